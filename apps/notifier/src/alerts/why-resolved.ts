@@ -1,9 +1,11 @@
 import { type ResolvedBecause } from '@tocsin/api/timeline';
-import { type Alert, endedWithoutData, isResolved, type Resolution } from '@tocsin/common/alerts/alert';
-import { type Labels } from '@tocsin/common/labels/label-set';
+import { type Alert, endedWithoutData, isResolved, NO_DATA, type Resolution } from '@tocsin/common/alerts/alert';
+import { type Labels, labelValue } from '@tocsin/common/labels/label-set';
 
 export interface WhyResolved {
   readonly because: ResolvedBecause;
+  /** See `Resolution`. */
+  readonly value?: string | undefined;
   /** Labels of the alert that continues it with the new labels of its rule. */
   readonly continuedBy?: Labels | undefined;
 }
@@ -40,6 +42,14 @@ export const RESOLVED_TEXTS: Readonly<Record<ResolvedBecause, string>> = {
   'rule-relabelled': 'the labels of its rule were changed',
   'rule-removed': 'its rule was removed',
 };
+
+/** Why an alert has ended, such as "71, threshold 80" or "its series is gone". Null: it is firing. */
+export function resolvedText(alert: Ended, nowMs: number): string | null {
+  const why = whyResolved(alert, nowMs);
+  if (why === null) return null;
+  if (why.because === 'no-data') return labelValue(alert.annotations, NO_DATA) ?? RESOLVED_TEXTS['no-data'];
+  return why.value ?? RESOLVED_TEXTS[why.because];
+}
 
 /** The resolution of a firing alert that a message resolves. If the expression of its rule is a new one since the last message, that
  *  is the reason. */

@@ -1,5 +1,6 @@
 import { type EndedAlert, type ReceivedDetail, type ResolvedBecause } from '@tocsin/api/timeline';
 import { type Alert, isResolved } from '@tocsin/common/alerts/alert';
+import { groupBy } from '@tocsin/common/group-by';
 import { fingerprint as fingerprintOf } from '@tocsin/common/labels/fingerprint';
 import { type AlertWrite } from '../../alerts/alert-store';
 import { RESOLVED_TEXTS, whyResolved } from '../../alerts/why-resolved';
@@ -58,16 +59,6 @@ export function timedOutEvents(groupId: string, alerts: readonly Alert[], nowMs:
 function resolvedEvents(alerts: readonly Alert[], nowMs: number): TimelineEvent[] {
   const byReason = groupBy(alerts, (alert): ResolvedBecause => whyResolved(alert, nowMs)?.because ?? 'sender');
   return Array.from(byReason).flatMap(([because, some]) => eventsOf({ change: 'resolved', because }, some, nowMs));
-}
-
-function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): ReadonlyMap<Key, readonly Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
 }
 
 function changeOf({ expected, alert }: Extract<AlertWrite, { kind: 'store' }>, nowMs: number): Change {
