@@ -139,3 +139,18 @@ export interface RuleSample {
   /** Such as `1e+00`, or the text of a native histogram. */
   readonly value: string;
 }
+
+/** Data of `GET /api/tocsin/v1/rules/status`: what people must know to trust the list of alerts. */
+export interface EvaluationStatus {
+  /** Those with firing alerts that are kept, the oldest first. */
+  readonly jobsWithoutData: readonly JobWithoutData[];
+}
+
+/** A job of which no target delivers metrics, because its targets are down or its sender is silent. */
+export interface JobWithoutData {
+  /** '' for series without this label. */
+  readonly job: string;
+  readonly since: string;
+  /** The number of firing alerts that are in doubt because of it. */
+  readonly keptAlerts: number;
+}

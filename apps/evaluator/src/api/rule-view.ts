@@ -1,4 +1,5 @@
 import type * as api from '@tocsin/api/rules';
+import { groupBy } from '@tocsin/common/group-by';
 import { type Labels, labelValue } from '@tocsin/common/labels/label-set';
 import { type Matcher, matchesLabels } from '@tocsin/common/matchers/matcher';
 import { formatFloat } from '@tocsin/go/number/format-float';
@@ -6,7 +7,7 @@ import { compareBytes } from '@tocsin/go/text/strings';
 import { formatRfc3339Nano, GO_ZERO_TIME_MS } from '@tocsin/go/time/rfc3339';
 import type { AlertingRule, RecordingRule, Rule, RuleGroup } from '../rules/rule-group';
 import { NO_ALERTS, type RuleAlerts, type TrackedAlert } from '../state/alert-state';
-import type { GroupState } from '../state/group-states.service';
+import type { GroupState, LatestEvaluation } from '../state/group-states.service';
 import { healthOfRule, type RuleHealth } from '../state/rule-state-codec';
 
 /** A group with its state; null if it was never evaluated. */
@@ -54,6 +55,18 @@ export function ruleGroupViews(
 /** The alerts of `/api/v1/alerts`. */
 export function alertViews(groups: readonly ViewedGroup[]): api.RuleAlert[] {
   return groups.flatMap(({ group, state }) => group.rules.flatMap((rule) => activeAlerts(state?.alerts.get(rule.id))));
+}
+
+/** Adds up the kept alerts of all rules. */
+export function jobsWithoutData(latest: readonly (LatestEvaluation | null)[]): api.JobWithoutData[] {
+  const kept = latest.flatMap((group) => Object.values(group?.summary.rules ?? {}).flatMap((rule) => rule.kept ?? []));
+  kept.sort((a, b) => a.sinceMs - b.sinceMs);
+  const byJob = groupBy(kept, ({ job }) => job);
+  return Array.from(byJob, ([job, ofJob]) => ({
+    job,
+    since: formatRfc3339Nano(ofJob[0]!.sinceMs),
+    keptAlerts: ofJob.reduce((sum, { count }) => sum + count, 0),
+  }));
 }
 
 function groupMatches({ name, file }: RuleGroup, { ruleGroups, files }: RuleFilter): boolean {
