@@ -26,7 +26,7 @@ const GROUPS = 100;
 /** Each case goes on with the server of the one before. The first warms up. */
 const CASES: readonly PushCase[] = [
   { name: 'warm-up', pushes: 2_000, group: (push) => `known-${push % GROUPS}`, goal: 0 },
-  { name: `10000 pushes to ${GROUPS} groups`, pushes: 10_000, group: (push) => `known-${push % GROUPS}`, goal: 0.2 },
+  { name: `10000 pushes to ${GROUPS} groups`, pushes: 10_000, group: (push) => `known-${push % GROUPS}`, goal: 0.3 },
   { name: '1000 pushes to new groups', pushes: 1_000, group: (push) => `new-${push}`, goal: 0.1 },
 ];
 

@@ -1,7 +1,7 @@
 import { type Labels, labelSetText } from '@tocsin/common/labels/label-set';
 import { quote } from '@tocsin/go/text/quote';
 import { isHistogram, type MetricType } from '../formats/metric-family';
-import { groupId, type GroupMetric, hasSameMetrics, type KnownPushedGroup, type PushedGroup } from './pushed-group';
+import { groupId, type GroupMetric, type KnownPushedGroup, type PushedGroup } from './pushed-group';
 
 /** Finds out whether the metrics of a group fit to those of all others, without reading these. */
 export class MetricIndex {
@@ -25,7 +25,6 @@ export class MetricIndex {
    *  same. */
   conflictOf(before: PushedGroup | undefined, after: PushedGroup, metrics: readonly GroupMetric[]): string | null {
     if (metrics.some(({ metric }) => metric.hasTime)) return 'pushed metrics must not have timestamps';
-    if (before && hasSameMetrics(before, after)) return null;
     for (const { name, type } of after.families.values()) {
       const conflict = this.typeConflict(before, after, name, type);
       if (conflict !== null) return conflict;

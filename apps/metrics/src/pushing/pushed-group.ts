@@ -1,4 +1,4 @@
-import { type Labels, labelSetsEqual, NO_LABELS, sortedNames, withoutEmpty } from '@tocsin/common/labels/label-set';
+import { type Labels, NO_LABELS, sortedNames, withoutEmpty } from '@tocsin/common/labels/label-set';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import { createHash } from 'node:crypto';
 import type { Metric, MetricFamily, MetricType } from '../formats/metric-family';
@@ -41,30 +41,12 @@ export function withPush(
   for (const [name, family] of families) {
     if (name !== PUSH_TIME && name !== REFUSED_TIME) all.set(name, { ...family, pushedAtMs: nowMs });
   }
-  const isSame = group !== undefined && labelSetsEqual(group.labels, labels);
-  return {
-    // Then `hasSameMetrics` need not compare them.
-    labels: isSame ? group.labels : labels,
-    pushedAtMs: nowMs,
-    refusedAtMs: group?.refusedAtMs ?? 0,
-    families: all,
-  };
+  return { labels, pushedAtMs: nowMs, refusedAtMs: group?.refusedAtMs ?? 0, families: all };
 }
 
 /** The group after a refused push. */
 export function withRefusal(group: PushedGroup | undefined, { labels }: Push, nowMs: number): PushedGroup {
   return { labels, pushedAtMs: 0, families: new Map(), ...group, refusedAtMs: nowMs };
-}
-
-/** Whether a push has changed only values. The labels of a metric are the same object then, see `readRepeatedText`. */
-export function hasSameMetrics(before: PushedGroup, after: PushedGroup): boolean {
-  if (before.labels !== after.labels || before.families.size !== after.families.size) return false;
-  for (const [name, { type, metrics }] of after.families) {
-    const known = before.families.get(name);
-    if (known?.type !== type || known.metrics.length !== metrics.length) return false;
-    if (metrics.some(({ labels }, at) => labels !== known.metrics[at]!.labels)) return false;
-  }
-  return true;
 }
 
 /** The version with the later push. */
@@ -114,22 +96,13 @@ export interface KnownPushedGroup {
   readonly metrics: readonly GroupMetric[];
 }
 
-/** `before`: an earlier version. Most pushes change only values, and creating ids for all metrics takes much longer. */
-export function metricsOf(group: PushedGroup, before?: KnownPushedGroup): GroupMetric[] {
-  const knownMetrics = before?.group?.labels === group.labels ? before.metrics : [];
-  const all: GroupMetric[] = [];
-  for (const { name, type, metrics } of familiesOf(group)) {
-    for (const metric of metrics) {
-      const known = knownMetrics[all.length];
-      if (known?.metric.labels === metric.labels && known.name === name) {
-        all.push({ id: known.id, name, type, labels: known.labels, metric });
-      } else {
-        const labels = labelsIn(group, metric);
-        all.push({ id: name + textOf(labels), name, type, labels, metric });
-      }
-    }
-  }
-  return all;
+export function metricsOf(group: PushedGroup): GroupMetric[] {
+  return familiesOf(group).flatMap(({ name, type, metrics }) =>
+    metrics.map((metric) => {
+      const labels = labelsIn(group, metric);
+      return { id: name + textOf(labels), name, type, labels, metric };
+    }),
+  );
 }
 
 /** The labels of a group replace those of its metrics. Without `instance`, a metric gets an empty one. */
@@ -137,16 +110,11 @@ export function labelsIn(group: PushedGroup, metric: Metric): Labels {
   return { instance: '', ...metric.labels, ...group.labels };
 }
 
-const groupIds = new WeakMap<Labels, string>();
-
 /** Labels without value do not count, as everywhere in Prometheus. */
 export function groupId(labels: Labels): string {
-  const known = groupIds.get(labels);
-  if (known !== undefined) return known;
-  const text = textOf(withoutEmpty(labels));
-  const id = createHash('sha256').update(text).digest('base64url');
-  groupIds.set(labels, id);
-  return id;
+  return createHash('sha256')
+    .update(textOf(withoutEmpty(labels)))
+    .digest('base64url');
 }
 
 /** A text that only these labels have. */

@@ -13,7 +13,6 @@ import type { GroupWriteResult, PushedGroupRow, PushedGroupStore } from './pushe
 import {
   groupId,
   type GroupMetric,
-  hasSameMetrics,
   type KnownPushedGroup,
   laterGroup,
   metadataOf,
@@ -119,11 +118,11 @@ export class PushedGroupsService {
     return this.change(groupId(push.labels), (known) => {
       const before = known?.group;
       const group = withPush(before, push, nowMs);
-      const metrics = metricsOf(group, known);
+      const metrics = metricsOf(group);
       const reason = this.index.conflictOf(before, group, metrics);
       if (reason === null) return { group, metrics, outcome: ACCEPTED };
       const refused = withRefusal(before, push, nowMs);
-      return { group: refused, metrics: metricsOf(refused, known), outcome: { kind: 'inconsistent', reason } };
+      return { group: refused, metrics: metricsOf(refused), outcome: { kind: 'inconsistent', reason } };
     });
   }
 
@@ -199,7 +198,6 @@ export class PushedGroupsService {
     if (after) this.known.set(id, after);
     else this.known.delete(id);
     this.writer.replace(before?.series, after?.series, this.options.clock.nowMs());
-    if (before?.group && after?.group && hasSameMetrics(before.group, after.group)) return;
     this.index.replace(before, after);
     for (const family of after?.group?.families.values() ?? []) {
       this.options.metadata.add(family.name, metadataOf(family));
