@@ -2,7 +2,7 @@ import { Controller, Get, Inject, Req, Res } from '@nestjs/common';
 import { pathOf, sendJson } from '@tocsin/common/http/server/error.filter';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { API_PARTS, type ApiParts } from './api-parts';
-import { openApiDocument } from './openapi';
+import document from './openapi.json';
 
 /** `GET /api/v2/openapi.json`. Alertmanager has this document, but does not serve it. */
 @Controller('api/v2/openapi.json')
@@ -12,6 +12,7 @@ export class OpenApiController {
   @Get()
   get(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
     const serverUrl = pathOf(request).replace(/\/openapi\.json\/?$/, '');
-    sendJson(reply, openApiDocument(serverUrl, this.parts.build.version));
+    const info = { ...document.info, version: this.parts.build.version };
+    sendJson(reply, { ...document, info, servers: [{ url: serverUrl }] });
   }
 }
