@@ -1,5 +1,4 @@
 import { createMatcher, type Matcher } from '@tocsin/common/matchers/matcher';
-import { runAtOnce } from '@tocsin/common/time/slices';
 import { type NotifierConfig } from '@tocsin/notifier/config/notifier-config';
 import { DEFAULT_LIMITS } from '@tocsin/notifier/notification/delivery-limits';
 import { type Integration } from '@tocsin/notifier/notification/integration';
@@ -18,7 +17,7 @@ export function buildConfig({ routes, inhibits }: Scenario, isNew: boolean): Not
   const nobody = aRoute({ receiver: 'team', matchers: [equal('team', 'nobody')] });
   const changed = { ...root, groupBy: [...root.groupBy, 'cluster'], children: [nobody, ...children] };
   return aNotifierConfig({
-    routes: isNew ? runAtOnce(keepRouteIds(buildRouteTree(changed), [routeTree])) : routeTree,
+    routes: isNew ? keepRouteIds(buildRouteTree(changed), [routeTree]) : routeTree,
     hash: isNew ? 2 : 1,
     inhibitRules: inhibits
       ? [

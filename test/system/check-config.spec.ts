@@ -93,7 +93,7 @@ function amtool(...args: string[]): { status: number | null; text: string } {
 function original(text: string): string {
   const checked = runAtOnce(checkConfig(text, 'fallback'));
   if (!checked.ok) throw new Error(checked.findings.map(({ message }) => message).join());
-  return runAtOnce(printConfig(checked.file));
+  return printConfig(checked.file);
 }
 
 /** The last line of files that Alertmanager 0.25 reads differently contains the reason. Version 0.34 reads them like

@@ -198,7 +198,7 @@ function intervalOf(interval: string): TimeInterval {
   const text = configWithMuting('http://127.0.0.1:1/', interval);
   const checked = runAtOnce(checkConfig(text, 'fallback'));
   if (!checked.ok) throw new Error(checked.findings.map(({ message }) => message).join());
-  const [found] = runAtOnce(compileConfig(checked.file, text)).timeIntervals.get('mute') ?? [];
+  const [found] = compileConfig(checked.file, text).timeIntervals.get('mute') ?? [];
   if (found === undefined) throw new Error('expected a time interval');
   return found;
 }

@@ -40,7 +40,7 @@ function errorsOf(onCall: string, extensions?: string): string[] {
 function configOf(onCall: string, extensions?: string): NotifierConfig {
   const { text, checked } = read(onCall, extensions);
   if (!checked.ok) throw new Error(errorsOf(onCall, extensions).join('\n'));
-  return runAtOnce(compileConfig(checked.file, text, checked.lint));
+  return compileConfig(checked.file, text, checked.lint);
 }
 
 /** A policy with one step. */
@@ -125,10 +125,10 @@ describe('the on-call file', () => {
   });
 
   it('is part of the configuration that the status API shows, which can be read again', () => {
-    const shown = runAtOnce(configOf(FILE).original());
+    const shown = configOf(FILE).original();
     const checked = runAtOnce(checkConfig(shown, 'fallback'));
     if (!checked.ok) throw new Error(checked.findings.map((finding) => findingText('shown', finding)).join('\n'));
-    const again = runAtOnce(compileConfig(checked.file, shown));
+    const again = compileConfig(checked.file, shown);
     expect(again.escalationPolicies).toEqual(configOf(FILE).escalationPolicies);
     expect(again.schedules).toEqual(configOf(FILE).schedules);
     expect(shown).not.toContain('a_1-B');

@@ -1,10 +1,9 @@
 import { AppError } from '@tocsin/common/errors/app-error';
-import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { type Integration, integrationKey } from '../notification/integration';
 import { namesIn } from '../on-call/escalation';
 import { peopleOf } from '../on-call/schedule';
 import { buildIntegration } from '../receivers/configured.integration';
-import { importSenders, type SenderFactories } from '../receivers/integration-kinds';
+import { importSenders } from '../receivers/integration-kinds';
 import { IntegrationRegistry } from '../receivers/integration-registry';
 import { sectionOf } from '../receivers/receiver.schema';
 import { type OutgoingContext } from '../receivers/sending/integration-context';
@@ -21,22 +20,11 @@ const RECEIVER_UNUSABLE = 'receivers.unusable';
  * ignores them, so errors there do not stop the start.
  */
 export async function buildIntegrations(
-  config: NotifierConfig,
-  outgoing: OutgoingContext,
-): Promise<IntegrationRegistry> {
-  const kinds = config.receivers.flatMap(({ integrations }) => integrations.map(({ kind }) => kind));
-  const senders = await importSenders(kinds);
-  const { registry, errors } = await runInSlices(buildAll(config, outgoing, senders));
-  if (errors.length === 0) return registry;
-  void registry.close();
-  throw new AppError(RECEIVER_UNUSABLE, errors.join('; '));
-}
-
-function* buildAll(
   { receivers, routes, escalationPolicies, schedules, templates }: NotifierConfig,
   outgoing: OutgoingContext,
-  senders: SenderFactories,
-): Sliced<{ registry: IntegrationRegistry; errors: readonly string[] }> {
+): Promise<IntegrationRegistry> {
+  const kinds = receivers.flatMap(({ integrations }) => integrations.map(({ kind }) => kind));
+  const senders = await importSenders(kinds);
   const used = new Set([...routes.byId.values()].map(({ receiver }) => receiver));
   for (const name of [...escalationPolicies.values()].flatMap(namesIn)) used.add(name);
   for (const name of schedules.flatMap(peopleOf)) used.add(name);
@@ -46,7 +34,6 @@ function* buildAll(
   for (const { name, integrations, templateLanguage } of receivers) {
     const context = { ...outgoing, templates: templates[templateLanguage] };
     for (const integration of integrations) {
-      yield;
       const { kind, index } = integration;
       try {
         built.push(buildIntegration(name, integration, context, senders));
@@ -57,5 +44,8 @@ function* buildAll(
       }
     }
   }
-  return { registry: new IntegrationRegistry(built, unusable), errors };
+  const registry = new IntegrationRegistry(built, unusable);
+  if (errors.length === 0) return registry;
+  void registry.close();
+  throw new AppError(RECEIVER_UNUSABLE, errors.join('; '));
 }

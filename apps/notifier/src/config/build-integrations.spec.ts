@@ -17,7 +17,7 @@ const context = {
 function build(text: string): Promise<IntegrationRegistry> {
   const checked = runAtOnce(checkConfig(text, 'fallback'));
   if (!checked.ok) throw new Error(checked.findings.map(({ message }) => message).join());
-  return buildIntegrations(runAtOnce(compileConfig(checked.file, text)), context);
+  return buildIntegrations(compileConfig(checked.file, text), context);
 }
 
 describe('buildIntegrations', () => {

@@ -42,7 +42,7 @@ export function* checkConfig(text: string, matcherMode: MatcherMode, form: Confi
   const decoder = configDecoder({ matcherMode, onWarning: () => undefined });
   const placeholders = yield* findPlaceholders(decoder, document, form.variables ? 'nowhere' : 'everywhere');
   const lint = [
-    ...(yield* lintConfig(file, document)),
+    ...lintConfig(file, document),
     ...placeholders.map((finding) => ({
       ...explained(finding, Boolean(form.variables)),
       code: 'placeholder' as const,
@@ -123,14 +123,14 @@ function* readDocuments(
   // The extensions can add settings to the receivers of people.
   const misplaced = [
     ...(onCall === null ? [] : addOnCall(document, onCall)),
-    ...(extensions === null ? [] : yield* addExtensions(document, extensions, matcherMode)),
+    ...(extensions === null ? [] : addExtensions(document, extensions, matcherMode)),
   ];
   const warnings: YamlFinding[] = [];
   const onWarning = (path: YamlPath, message: string): void => void warnings.push(document.finding(path, message));
   const decoding = new DecodeContext(document);
   const people = onCall === null ? null : peopleIn(onCall);
   const file = yield* decodeInSlices(configDecoder({ matcherMode, onWarning }), decoding);
-  const invalid = [...misplaced, ...decoding.findings(), ...(yield* checkSections(decoding, people))];
+  const invalid = [...misplaced, ...decoding.findings(), ...checkSections(decoding, people)];
   // A value without its variable is often invalid, too.
   const others = invalid.filter((finding) => !missing.some((one) => byPosition(one, finding) === 0));
   const explain = (finding: YamlFinding) => (onCall === null ? finding : explainContact(finding, onCall));

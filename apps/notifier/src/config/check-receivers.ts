@@ -1,6 +1,5 @@
 import { type DecodeContext, list, object, withDefault } from '@tocsin/common/config/decode';
 import { type YamlFinding } from '@tocsin/common/config/yaml-document';
-import { type Sliced } from '@tocsin/common/time/slices';
 import { type Kind, settings } from '../receivers/integration-kinds';
 import { type EntriesByKind, receiver, type ReceiverFields, sectionOf, usedKinds } from '../receivers/receiver.schema';
 import { isIncomingWebhook } from '../receivers/slack/slack.schema';
@@ -11,7 +10,7 @@ const sections = object({ global: globalConfig, receivers: withDefault(list(rece
 
 /** Finds integrations that are incomplete even with the settings they inherit from `global`. Entries with other errors are
  *  skipped, and all entries if `global` has errors. */
-export function* checkReceivers(decoding: DecodeContext, people: readonly string[]): Sliced<YamlFinding[]> {
+export function checkReceivers(decoding: DecodeContext, people: readonly string[]): YamlFinding[] {
   const { document } = decoding;
   const context = decoding.again();
   const decoded = sections.decode(document.root, context);
@@ -19,7 +18,6 @@ export function* checkReceivers(decoding: DecodeContext, people: readonly string
   const receivers: readonly (ReceiverFields | undefined)[] = decoded.receivers ?? [];
   const findings: YamlFinding[] = [];
   for (const [at, fields] of receivers.entries()) {
-    yield;
     if (fields === undefined) continue;
     const global = globalFor(fields, decoded.global);
     for (const { index, message } of people.includes(fields.name) ? webhookErrors(fields.entries, global) : []) {

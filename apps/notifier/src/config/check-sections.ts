@@ -7,7 +7,6 @@ import {
   type YamlPlace,
 } from '@tocsin/common/config/yaml-document';
 import { type DecodeContext } from '@tocsin/common/config/decode';
-import { type Sliced } from '@tocsin/common/time/slices';
 import { didYouMean } from '@tocsin/common/errors/similar-name';
 import { quote } from '@tocsin/go/text/quote';
 import { checkReceivers } from './check-receivers';
@@ -16,11 +15,11 @@ import { NEWER_DEFAULTS } from '../receivers/settings/global.schema';
 
 /** Checks that concern several sections. They use the document instead of decoded values, so an invalid field does not hide
  *  other errors. */
-export function* checkSections(
+export function checkSections(
   decoding: DecodeContext,
   /** The receivers that are people. Null: unknown, because the file was written by `printConfig`. */
   people: readonly string[] | null = null,
-): Sliced<YamlFinding[]> {
+): YamlFinding[] {
   const { document } = decoding;
   if (document.root.node === null) return [document.finding([], 'no route provided in config')];
   const checks = new SectionChecks(document);
@@ -32,13 +31,13 @@ export function* checkSections(
     checks.report(document.root, 'no routes provided');
   } else if (isMap(root.node)) {
     checks.checkRoot(root);
-    yield* checks.checkReceiversOf(root);
+    checks.checkReceiversOf(root);
     checks.checkIntervalNames();
-    yield* checks.checkIntervalsOf(root);
+    checks.checkIntervalsOf(root);
     checks.checkIntervalsOfSchedules();
     if (checks.isTrue(root, 'continue')) checks.report(root, 'cannot have continue in root route');
   }
-  return [...checks.findings, ...(yield* checkReceivers(decoding, people ?? []))];
+  return [...checks.findings, ...checkReceivers(decoding, people ?? [])];
 }
 
 /** `KEY` and `KEY_file` cannot be set together. */
@@ -175,12 +174,11 @@ class SectionChecks {
     }
   }
 
-  *checkReceiversOf(
+  checkReceiversOf(
     route: YamlPlace,
     known: ReadonlySet<string> = new Set(this.receiverNames.map(({ name }) => name)),
-  ): Sliced<void> {
-    yield;
-    for (const child of this.items(this.document.at(route, 'routes'))) yield* this.checkReceiversOf(child, known);
+  ): void {
+    for (const child of this.items(this.document.at(route, 'routes'))) this.checkReceiversOf(child, known);
     const place = this.document.at(route, 'receiver');
     const name = this.text(place);
     if (place === undefined || name === '' || known.has(name)) return;
@@ -195,9 +193,8 @@ class SectionChecks {
     }
   }
 
-  *checkIntervalsOf(route: YamlPlace): Sliced<void> {
-    yield;
-    for (const child of this.items(this.document.at(route, 'routes'))) yield* this.checkIntervalsOf(child);
+  checkIntervalsOf(route: YamlPlace): void {
+    for (const child of this.items(this.document.at(route, 'routes'))) this.checkIntervalsOf(child);
     for (const key of ['active_time_intervals', 'mute_time_intervals']) this.checkIntervalsIn(route, key, 'route');
   }
 

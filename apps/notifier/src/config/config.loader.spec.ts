@@ -135,7 +135,7 @@ escalation_policies: {a: {steps: [{notify: [schedule: db]}]}}`;
     expect(webhooksOf(b)[0]?.httpConfig.headers['X-Team']?.files).toEqual([`${folder}/good/header`]);
     expect(webhooksOf(b)[0]?.urlFile).toBe('url');
     const { original } = await good('every-field');
-    expect(runAtOnce(original())).toContain(`templates:\n- ${folder}/good/*.tmpl\n- /etc/templates/*.tmpl\n`);
+    expect(original()).toContain(`templates:\n- ${folder}/good/*.tmpl\n- /etc/templates/*.tmpl\n`);
   });
 
   it('supports anchors, and booleans and numbers of YAML 1.1', async () => {
@@ -153,7 +153,7 @@ escalation_policies: {a: {steps: [{notify: [schedule: db]}]}}`;
     const text = 'route: {receiver: a}\nreceivers: [{name: a}]\n';
     const checked = runAtOnce(checkConfig(text, 'fallback'));
     // `alertmanager_config_hash` of Alertmanager 0.25.
-    expect(checked.ok && runAtOnce(compileConfig(checked.file, text)).hash).toBe(184_816_797_860_636);
+    expect(checked.ok && compileConfig(checked.file, text).hash).toBe(184_816_797_860_636);
   });
 });
 
@@ -172,7 +172,7 @@ receivers:
     if (!loaded.ok) throw new Error(findingLines('', loaded.findings));
     const { receivers, original, lint } = loaded.config;
     expect(receivers[0]?.integrations).toMatchObject([{ config: { channel: '#team' } }]);
-    const shown = runAtOnce(original()) + JSON.stringify([lint, loaded.config]);
+    const shown = original() + JSON.stringify([lint, loaded.config]);
     expect(shown).toContain('#team');
     expect(shown).not.toContain('canary');
   });

@@ -123,7 +123,7 @@ async function readTexts(text: string, folder: string, options: ConfigOptions): 
   const checked = await runInSlices(checkConfig(text, matcherMode, form));
   if (!checked.ok) return checked;
   const { document, warnings } = checked;
-  const file = await runInSlices(resolvePaths(checked.file, folder));
+  const file = resolvePaths(checked.file, folder);
   const opened = await openTemplates(file.templates, usesHandlebars(file));
   if (!opened.ok) {
     return {
@@ -132,7 +132,7 @@ async function readTexts(text: string, folder: string, options: ConfigOptions): 
     };
   }
   const effective = variables === null ? text : withValues(text, variables);
-  const config = await runInSlices(compileConfig(file, effective, checked.lint, opened.templates, opened.files));
+  const config = compileConfig(file, effective, checked.lint, opened.templates, opened.files);
   const nowMs = Date.now();
   for (const schedule of config.schedules) {
     // The first call counts the turns of years.
@@ -143,8 +143,8 @@ async function readTexts(text: string, folder: string, options: ConfigOptions): 
   const lint = [
     ...config.lint,
     ...missing.findings,
-    ...(await runInSlices(lintTemplates(config, document, !missing.explainsUndefined && !isPart))),
-    ...(await runInSlices(lintAddresses(config, document))),
+    ...lintTemplates(config, document, !missing.explainsUndefined && !isPart),
+    ...lintAddresses(config, document),
     ...(await runInSlices(lintSchedules(config, document, nowMs))),
   ].sort(byPosition);
   return { ok: true, config: { ...config, lint }, warnings };

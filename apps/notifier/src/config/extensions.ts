@@ -9,7 +9,6 @@ import {
 } from '@tocsin/common/config/yaml-document';
 import { compareMatchers, type Matcher, matcherText } from '@tocsin/common/matchers/matcher';
 import { type MatcherMode, parseMatchers } from '@tocsin/common/matchers/parse-matchers';
-import { type Sliced } from '@tocsin/common/time/slices';
 import { quote } from '@tocsin/go/text/quote';
 import { tocsinKinds } from '../receivers/integration-kinds';
 import { sectionOf } from '../receivers/receiver.schema';
@@ -19,11 +18,7 @@ const TOCSIN_SECTIONS: ReadonlySet<string> = new Set(tocsinKinds.map(sectionOf))
 
 /** Adds the settings of the file with extensions to `alertmanager.yml`, as if they were written there. So they are decoded,
  *  checked and shown like all others. */
-export function* addExtensions(
-  main: YamlDocument,
-  extensions: YamlDocument,
-  matcherMode: MatcherMode,
-): Sliced<YamlFinding[]> {
+export function addExtensions(main: YamlDocument, extensions: YamlDocument, matcherMode: MatcherMode): YamlFinding[] {
   const { node } = extensions.root;
   if (node === null || !isMap(main.root.node)) return [];
   if (!isMap(node)) return [extensions.finding([], 'expected global, receivers or routes')];
@@ -31,11 +26,10 @@ export function* addExtensions(
   const merge = new Merge(main, matcherMode);
   const global = main.at(main.root, 'global');
   for (const setting of node.items) {
-    yield;
     const key = nameOf(setting);
     const value = main.at(extensions.root, key);
-    if (key === 'receivers') yield* merge.addToReceivers(value);
-    else if (key === 'routes') yield* merge.addToRoutes(value);
+    if (key === 'receivers') merge.addToReceivers(value);
+    else if (key === 'routes') merge.addToRoutes(value);
     else if (key === 'global' && isMap(global?.node)) merge.addSettings([global], settingsOf(value));
     else merge.addSettings([main.root], [setting]);
   }
@@ -56,14 +50,13 @@ class Merge {
     private readonly matcherMode: MatcherMode,
   ) {}
 
-  *addToReceivers(list: YamlPlace | undefined): Sliced<void> {
+  addToReceivers(list: YamlPlace | undefined): void {
     const receivers = new Map(
       this.items(this.main.at(this.main.root, 'receivers')).map(
         (place) => [this.main.textAt(place, 'name'), place] as const,
       ),
     );
     for (const entry of this.items(list)) {
-      yield;
       const name = this.main.textAt(entry, 'name');
       const receiver = receivers.get(name);
       if (receiver === undefined) {
@@ -90,16 +83,14 @@ class Merge {
     else this.report(settings, `expected a map: its settings apply to all ${key} of the receiver`);
   }
 
-  *addToRoutes(list: YamlPlace | undefined): Sliced<void> {
+  addToRoutes(list: YamlPlace | undefined): void {
     const routes = new Map<string, WrittenRoute[]>();
     for (const route of this.routesBelow(this.main.at(this.main.root, 'route'))) {
-      yield;
       const same = routes.get(route.receiver);
       if (same === undefined) routes.set(route.receiver, [route]);
       else same.push(route);
     }
     for (const entry of this.items(list)) {
-      yield;
       const { receiver, matchers } = this.written(entry);
       const hasMatchers = this.main.at(entry, 'matchers') !== undefined;
       const found = (routes.get(receiver) ?? []).filter((route) => !hasMatchers || isSame(route.matchers, matchers));

@@ -1,6 +1,5 @@
 import { type YamlDocument, type YamlPath } from '@tocsin/common/config/yaml-document';
 import { checkHttpUrl } from '@tocsin/common/http/client/url.schema';
-import { type Sliced } from '@tocsin/common/time/slices';
 import { quote } from '@tocsin/go/text/quote';
 import { parseAddresses, parseExactly } from '../receivers/email/email-addresses';
 import { type EmailConfig } from '../receivers/email/email.schema';
@@ -11,16 +10,15 @@ import { type LintCode, type LintFinding } from './lint-finding';
 import { type NotifierConfig } from './notifier-config';
 
 /** Finds addresses of mails and webhooks that nothing can be sent to. Templates count if their text is the same for all alerts. */
-export function* lintAddresses(
+export function lintAddresses(
   { receivers, templates, templateFiles }: Pick<NotifierConfig, 'receivers' | 'templates' | 'templateFiles'>,
   document: YamlDocument,
-): Sliced<LintFinding[]> {
+): LintFinding[] {
   const findings = new Map<string, LintFinding>();
   const texts = new FixedTexts(templates, templateFiles);
   for (const [at, { name, templateLanguage, integrations }] of receivers.entries()) {
     const known = (text: string): string => texts.of(text, templateLanguage, name) ?? text;
     for (const { kind, index, config } of integrations) {
-      yield;
       const entry = ['receivers', at, sectionOf(kind), index];
       const problems =
         kind === 'email'

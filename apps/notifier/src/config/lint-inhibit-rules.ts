@@ -1,5 +1,4 @@
 import { type Matcher } from '@tocsin/common/matchers/matcher';
-import { type Sliced } from '@tocsin/common/time/slices';
 import { quote } from '@tocsin/go/text/quote';
 import { type InhibitRuleFields } from '../muting/inhibition/inhibit-rule.schema';
 import { allMatchers } from '../routing/all-matchers';
@@ -17,11 +16,10 @@ interface Rule {
 }
 
 /** Finds inhibition rules without effect, and pairs of rules that inhibit all alerts of an incident. */
-export function* lintInhibitRules(fields: readonly InhibitRuleFields[], report: ReportLint): Sliced<void> {
+export function lintInhibitRules(fields: readonly InhibitRuleFields[], report: ReportLint): void {
   /** By the matchers of their targets. */
   const reversible = new ImpliedIndex<Rule>();
   for (const [at, written] of fields.entries()) {
-    yield;
     const rule = toRule(written, at);
     const path = ['inhibit_rules', rule.at];
     const reason = contradictionIn(rule);

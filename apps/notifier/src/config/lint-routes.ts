@@ -1,7 +1,6 @@
 import { type Matcher, matchersText } from '@tocsin/common/matchers/matcher';
 import { type YamlPath } from '@tocsin/common/config/yaml-document';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import { type Sliced } from '@tocsin/common/time/slices';
 import { type RouteFields } from '../routing/route.schema';
 import { allMatchers } from '../routing/all-matchers';
 import { ROOT_DEFAULTS } from './compile-config';
@@ -17,15 +16,15 @@ interface Timers {
 const MAX_DEVIATION = 0.2;
 
 /** Finds unreachable routes, and intervals that do not fit together. */
-export function* lintRoutes(root: RouteFields, report: ReportLint): Sliced<void> {
-  yield* lintRoute(root, ROOT_DEFAULTS);
+export function lintRoutes(root: RouteFields, report: ReportLint): void {
+  lintRoute(root, ROOT_DEFAULTS);
 
-  function* lintRoute(
+  function lintRoute(
     route: RouteFields,
     inherited: Timers,
     path: YamlPath = ['route'],
     above: readonly Matcher[] = [],
-  ): Sliced<void> {
+  ): void {
     const timers = {
       groupIntervalMs: route.groupIntervalMs ?? inherited.groupIntervalMs,
       repeatIntervalMs: route.repeatIntervalMs ?? inherited.repeatIntervalMs,
@@ -35,13 +34,12 @@ export function* lintRoutes(root: RouteFields, report: ReportLint): Sliced<void>
     }
     const before = new ImpliedIndex<Sibling>();
     for (const [at, child] of route.children.entries()) {
-      yield;
       const own = allMatchers(child);
       const matchers = [...above, ...own];
       const childPath = [...path, 'routes', at];
       const reason = unreachableReason(matchers, before);
       if (!child.continue) before.add(own, { matchers: own, position: at + 1 });
-      if (reason === null) yield* lintRoute(child, timers, childPath, matchers);
+      if (reason === null) lintRoute(child, timers, childPath, matchers);
       else report('route-unreachable', childPath, `unreachable route: ${reason}`);
     }
   }

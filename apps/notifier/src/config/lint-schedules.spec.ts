@@ -20,7 +20,7 @@ escalation_policies: {a: {steps: [{notify: [schedule: ${schedule}, schedule: web
 `;
   const checked = runAtOnce(checkConfig(text, 'fallback'));
   if (!checked.ok) throw new Error(checked.findings.map(({ message }) => message).join());
-  const config = runAtOnce(compileConfig(checked.file, text));
+  const config = compileConfig(checked.file, text);
   return runAtOnce(lintSchedules(config, checked.document, NOW_MS)).map(({ message }) => message);
 }
 

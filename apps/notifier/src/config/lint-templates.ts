@@ -1,7 +1,6 @@
 import { isMap, isScalar, isSeq } from 'yaml';
 import { Secret } from '@tocsin/common/config/secret';
 import { sourceText, type YamlDocument, type YamlPlace } from '@tocsin/common/config/yaml-document';
-import { type Sliced } from '@tocsin/common/time/slices';
 import { type IntegrationConfig } from '../receivers/integration-kinds';
 import { sectionOf } from '../receivers/receiver.schema';
 import { DEFAULT_TEMPLATES } from '../receivers/templates/default-templates';
@@ -13,14 +12,13 @@ import { type NotifierConfig, type Receiver } from './notifier-config';
 
 /** Renders all templates of receivers with typical notifications. An error in a default template has the position of the
  *  integration. `findsUndefined`: whether to report calls of templates that do not exist. */
-export function* lintTemplates(
+export function lintTemplates(
   config: Pick<NotifierConfig, 'receivers' | 'templates' | 'templateFiles'>,
   document: YamlDocument,
   findsUndefined = true,
-): Sliced<LintFinding[]> {
+): LintFinding[] {
   const findings: LintFinding[] = [];
-  for (const failure of yield* templateFailures(config)) {
-    yield;
+  for (const failure of templateFailures(config)) {
     if (!findsUndefined && UNDEFINED.test(failure.error)) continue;
     const entry = ['receivers', failure.at, sectionOf(failure.kind), failure.index];
     const place = findText(document, document.placeOf(entry), failure.source);
@@ -64,35 +62,34 @@ interface TemplateFailure {
 const EXTERNAL_URL = 'http://notifier.example';
 
 /** Renders equal templates only once, and those that differ only in their texts, too. */
-function* templateFailures({
+function templateFailures({
   receivers,
   templates: library,
   templateFiles,
-}: Pick<NotifierConfig, 'receivers' | 'templates' | 'templateFiles'>): Sliced<TemplateFailure[]> {
+}: Pick<NotifierConfig, 'receivers' | 'templates' | 'templateFiles'>): TemplateFailure[] {
   const known = new Map<string, readonly string[]>();
-  function* errorsOnce(template: Template, receiver: Receiver): Sliced<readonly string[]> {
+  function errorsOnce(template: Template, receiver: Receiver): readonly string[] {
     const { form, isSecret, source } = template;
     const key = `${receiver.templateLanguage} ${form} ${isSecret} ${source}`;
-    const errors = known.get(key) ?? (yield* findErrors(template, receiver));
+    const errors = known.get(key) ?? findErrors(template, receiver);
     known.set(key, errors);
     return errors;
   }
-  function* findErrors(template: Template, receiver: Receiver): Sliced<readonly string[]> {
+  function findErrors(template: Template, receiver: Receiver): readonly string[] {
     const { name, templateLanguage } = receiver;
     // A file can replace the built-in templates.
     if (templateFiles.length === 0 && templateLanguage === 'go' && callsBuiltIn(template.source)) return [];
     const source = withoutTexts(template);
-    const isValid = source !== template.source && (yield* errorsOnce({ ...template, source }, receiver)).length === 0;
-    return isValid ? [] : yield* errorsOf(template, library, templateLanguage, typicalGroups(name, EXTERNAL_URL));
+    const isValid = source !== template.source && errorsOnce({ ...template, source }, receiver).length === 0;
+    return isValid ? [] : errorsOf(template, library, templateLanguage, typicalGroups(name, EXTERNAL_URL));
   }
   const failures: TemplateFailure[] = [];
   for (const [at, receiver] of receivers.entries()) {
     for (const integration of receiver.integrations) {
-      yield;
       const { kind, index } = integration;
       for (const template of templatesOf(integration)) {
         const { source } = template;
-        for (const error of yield* errorsOnce(template, receiver)) failures.push({ at, kind, index, source, error });
+        for (const error of errorsOnce(template, receiver)) failures.push({ at, kind, index, source, error });
       }
     }
   }
@@ -117,15 +114,14 @@ interface Template {
   readonly isSecret: boolean;
 }
 
-function* errorsOf(
+function errorsOf(
   { source, form, isSecret }: Template,
   library: TemplateLibrary,
   language: TemplateLanguage,
   groups: readonly TypicalGroup[],
-): Sliced<readonly string[]> {
+): readonly string[] {
   const shown = (error: string): string => (isSecret ? redactTemplateError(error) : error);
   for (const { description, facts } of groups) {
-    yield;
     const rendered = library[language].of(facts)[form](source);
     if (!rendered.ok) return [`${shown(rendered.error)} (on ${description})`];
   }

@@ -16,7 +16,7 @@ function read(text: string): ConfigFile {
 }
 
 function print(file: ConfigFile): string {
-  return runAtOnce(printConfig(file));
+  return printConfig(file);
 }
 
 function original(name: string): string {
@@ -216,7 +216,7 @@ templates:
   it.each(readdirSync(folder))('hides the secrets of %s', (name) => {
     const text = readFileSync(`${folder}/${name}`, 'utf8');
     expect(print(read(text))).not.toContain('canary');
-    expect(JSON.stringify(runAtOnce(compileConfig(read(text), text)))).not.toContain('canary');
+    expect(JSON.stringify(compileConfig(read(text), text))).not.toContain('canary');
   });
 
   it.each(readdirSync(folder))('prints a valid configuration with the same settings: %s', (name) => {

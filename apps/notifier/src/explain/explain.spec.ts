@@ -66,7 +66,7 @@ let service: ExplainService;
 beforeEach(() => {
   const checked = runAtOnce(checkConfig(configText, 'fallback'));
   if (!checked.ok) throw new Error(checked.findings[0]?.message);
-  const config = runAtOnce(compileConfig(checked.file, configText));
+  const config = compileConfig(checked.file, configText);
   clock = new SimulatedClock(startMs);
   silences = new Map();
   lookup = new SilenceLookup([]);

@@ -1,5 +1,4 @@
 import { createMatcher, type Matcher } from '@tocsin/common/matchers/matcher';
-import { runAtOnce } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
 import { aRoute } from '../testing/a-config';
 import { keepRouteIds } from './keep-route-ids';
@@ -13,7 +12,7 @@ function matching(value: string, options: Partial<RouteSpec> = {}): RouteSpec {
   return aRoute({ receiver: 'own', groupBy: ['alertname'], ...options, matchers });
 }
 
-const keep = (root: RouteSpec, ...earlier: RouteTree[]) => runAtOnce(keepRouteIds(buildRouteTree(root), earlier));
+const keep = (root: RouteSpec, ...earlier: RouteTree[]) => keepRouteIds(buildRouteTree(root), earlier);
 const childIds = ({ root }: RouteTree) => root.children.map(({ id }) => id);
 
 describe('keepRouteIds', () => {

@@ -1,7 +1,6 @@
 import { compareBytes } from '@tocsin/go/text/strings';
-import { type Sliced } from '@tocsin/common/time/slices';
 import { type Route, type RouteTree } from './route';
-import { buildRouteTreeInSlices, digest } from './route-tree';
+import { buildRouteTree, digest } from './route-tree';
 
 /**
  * Gives the routes the ids that they had in earlier configurations, so that their groups keep timers, notification records and
@@ -10,13 +9,12 @@ import { buildRouteTreeInSlices, digest } from './route-tree';
  * As in Alertmanager, a route is the same if it has the same matchers from the root on, and the same receiver. Of several such
  * routes, the most similar one is taken.
  */
-export function* keepRouteIds(tree: RouteTree, earlier: readonly RouteTree[]): Sliced<RouteTree> {
+export function keepRouteIds(tree: RouteTree, earlier: readonly RouteTree[]): RouteTree {
   const ids = new Map<string, string>();
   const taken = new Set<string>();
   for (const identityOf of IDENTITIES) {
-    const known = yield* idsByIdentity(earlier, identityOf);
+    const known = idsByIdentity(earlier, identityOf);
     for (const [hash, route] of routesOf(tree)) {
-      yield;
       const id = ids.has(hash) ? undefined : known.get(identityOf(hash, route))?.find((one) => !taken.has(one));
       if (id === undefined) continue;
       ids.set(hash, id);
@@ -32,7 +30,7 @@ export function* keepRouteIds(tree: RouteTree, earlier: readonly RouteTree[]): S
     taken.add(id);
   }
   const isSame = [...tree.idByHash].every(([hash, id]) => ids.get(hash) === id);
-  return isSame ? tree : yield* buildRouteTreeInSlices(tree.root, ids);
+  return isSame ? tree : buildRouteTree(tree.root, ids);
 }
 
 type Identity = (hash: string, route: Route) => string;
@@ -45,10 +43,9 @@ const IDENTITIES: readonly Identity[] = [
   (_, { key, receiver }) => JSON.stringify([key, receiver]),
 ];
 
-function* idsByIdentity(trees: readonly RouteTree[], identityOf: Identity): Sliced<Map<string, string[]>> {
+function idsByIdentity(trees: readonly RouteTree[], identityOf: Identity): Map<string, string[]> {
   const ids = new Map<string, string[]>();
   for (const [hash, route] of trees.flatMap(routesOf)) {
-    yield;
     const identity = identityOf(hash, route);
     const same = ids.get(identity);
     if (same === undefined) ids.set(identity, [route.id]);

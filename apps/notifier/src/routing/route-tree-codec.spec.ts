@@ -1,5 +1,4 @@
 import { createMatcher, type Matcher, matcherText } from '@tocsin/common/matchers/matcher';
-import { runAtOnce } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
 import { aRoute } from '../testing/a-config';
 import { type Route } from './route';
@@ -23,7 +22,7 @@ describe('decodeRoutes', () => {
     // Labels with the names of route fields must not be mistaken for them.
     const labels = { 'a"b': '{{ .x }}', id: '1', key: '2', matchers: '3', children: '4' };
     const tree = buildRouteTree(aRoute({ groupBy: ['b', 'a'], labels, children: [child, child] }));
-    const decoded = runAtOnce(decodeRoutes(runAtOnce(encodeRoutes(tree))));
+    const decoded = decodeRoutes(encodeRoutes(tree));
     const plain = ({ matchers, children, ...route }: Route): unknown => ({
       ...route,
       matchers: matchers.map(matcherText),
@@ -37,6 +36,6 @@ describe('decodeRoutes', () => {
   });
 
   it.each(['', '{}', '{"matchers":[["a","=~","("]],"children":[]}', 'null'])('returns null for %j', (text) => {
-    expect(runAtOnce(decodeRoutes(text))).toBeNull();
+    expect(decodeRoutes(text)).toBeNull();
   });
 });

@@ -1,25 +1,23 @@
 import { createMatcher, type Matcher } from '@tocsin/common/matchers/matcher';
-import { type Sliced } from '@tocsin/common/time/slices';
 import { type Route, type RouteTree } from './route';
-import { buildRouteTreeInSlices, type RouteSpec } from './route-tree';
+import { buildRouteTree, type RouteSpec } from './route-tree';
 
-export function* encodeRoutes({ root }: RouteTree): Sliced<string> {
-  return JSON.stringify(yield* encodeRoute(root));
+export function encodeRoutes({ root }: RouteTree): string {
+  return JSON.stringify(encodeRoute(root));
 }
 
-function* encodeRoute({ id: _id, key: _key, matchers, children, ...route }: Route): Sliced<EncodedRoute> {
-  const encoded: EncodedRoute[] = [];
-  for (const child of children) {
-    encoded.push(yield* encodeRoute(child));
-    yield;
-  }
-  return { ...route, matchers: matchers.map(({ name, op, value }) => [name, op, value]), children: encoded };
+function encodeRoute({ id: _id, key: _key, matchers, children, ...route }: Route): EncodedRoute {
+  return {
+    ...route,
+    matchers: matchers.map(({ name, op, value }) => [name, op, value]),
+    children: children.map(encodeRoute),
+  };
 }
 
-/** `keptIds`: see `buildRouteTreeInSlices`. Null if the text has the format of another version. */
-export function* decodeRoutes(text: string, keptIds?: RouteTree['idByHash']): Sliced<RouteTree | null> {
+/** `keptIds`: see `buildRouteTree`. Null if the text has the format of another version. */
+export function decodeRoutes(text: string, keptIds?: RouteTree['idByHash']): RouteTree | null {
   try {
-    return yield* buildRouteTreeInSlices(decodeRoute(JSON.parse(text) as EncodedRoute), keptIds);
+    return buildRouteTree(decodeRoute(JSON.parse(text) as EncodedRoute), keptIds);
   } catch {
     return null;
   }

@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import { type Labels } from '@tocsin/common/labels/label-set';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { matchersText, matchesLabels } from '@tocsin/common/matchers/matcher';
-import { runAtOnce, type Sliced } from '@tocsin/common/time/slices';
 import { childrenToTest } from './children-to-test';
 import { type Route, type RouteTree } from './route';
 
@@ -11,19 +10,11 @@ export interface RouteSpec extends Omit<Route, 'id' | 'key' | 'children'> {
   readonly children: readonly RouteSpec[];
 }
 
-/** Gives every route its key and id. */
-export function buildRouteTree(root: RouteSpec): RouteTree {
-  return runAtOnce(buildRouteTreeInSlices(root));
-}
-
-/** `keptIds`: by hash. The id of other routes is their hash. */
-export function* buildRouteTreeInSlices(
-  root: RouteSpec,
-  keptIds: RouteTree['idByHash'] = new Map(),
-): Sliced<RouteTree> {
+/** Gives every route its key and id. `keptIds`: by hash. The id of other routes is their hash. */
+export function buildRouteTree(root: RouteSpec, keptIds: RouteTree['idByHash'] = new Map()): RouteTree {
   const placed: Placed = { keptIds, idByHash: new Map(), byId: new Map() };
-  const shape = yield* shapeOf(root);
-  const rootRoute = yield* place(shape, digest('root', shape.own), '{}', placed);
+  const shape = shapeOf(root);
+  const rootRoute = place(shape, digest('root', shape.own), '{}', placed);
   const { idByHash, byId } = placed;
   // Trees with the same ids may still group alerts differently.
   const partition = digest(...Array.from(idByHash, ([hash, id]) => (hash === id ? id : `${hash} ${id}`)).sort());
@@ -68,23 +59,19 @@ interface Shape {
   readonly children: readonly Shape[];
 }
 
-function* shapeOf(spec: RouteSpec): Sliced<Shape> {
-  yield;
+function shapeOf(spec: RouteSpec): Shape {
   const groupBy = spec.groupBy === 'all' ? 'all' : [...spec.groupBy].sort(compareBytes);
   // The matchers have been sorted already, so their order in the file does not matter.
   const own = JSON.stringify([matchersText(spec.matchers), spec.receiver, groupBy]);
-  const children: Shape[] = [];
-  for (const child of spec.children) children.push(yield* shapeOf(child));
+  const children = spec.children.map(shapeOf);
   return { spec, own, whole: digest(own, ...children.map(({ whole }) => whole).sort()), children };
 }
 
-function* place({ spec, children }: Shape, hash: string, key: string, placed: Placed): Sliced<Route> {
-  yield;
-  const hashes = yield* childHashes(children, hash);
-  const routes: Route[] = [];
-  for (const child of children) {
-    routes.push(yield* place(child, hashes.get(child)!, `${key}/${matchersText(child.spec.matchers)}`, placed));
-  }
+function place({ spec, children }: Shape, hash: string, key: string, placed: Placed): Route {
+  const hashes = childHashes(children, hash);
+  const routes = children.map((child) =>
+    place(child, hashes.get(child)!, `${key}/${matchersText(child.spec.matchers)}`, placed),
+  );
   const id = placed.keptIds.get(hash) ?? hash;
   const route: Route = Object.freeze({ ...spec, id, key, children: Object.freeze(routes) });
   placed.idByHash.set(hash, id);
@@ -94,14 +81,13 @@ function* place({ spec, children }: Shape, hash: string, key: string, placed: Pl
 
 /** Numbers siblings with the same matchers, receiver and grouping. They are sorted by the routes below them first,
  *  so that hashes stay the same if siblings change places. */
-function* childHashes(children: readonly Shape[], parent: string): Sliced<Map<Shape, string>> {
+function childHashes(children: readonly Shape[], parent: string): Map<Shape, string> {
   const counts = new Map<string, number>();
   const hashes = new Map<Shape, string>();
   for (const child of [...children].sort((a, b) => compareBytes(a.whole, b.whole))) {
     const ordinal = counts.get(child.own) ?? 0;
     counts.set(child.own, ordinal + 1);
     hashes.set(child, digest(parent, child.own, String(ordinal)));
-    yield;
   }
   return hashes;
 }

@@ -1,4 +1,3 @@
-import { type Sliced } from '@tocsin/common/time/slices';
 import { type NotifierConfig } from '../config/notifier-config';
 import { DEFAULT_LIMITS } from '../notification/delivery-limits';
 import { type Integration, integrationKey } from '../notification/integration';
@@ -43,15 +42,10 @@ export function aNotifierConfig(overrides: Partial<NotifierConfig> = {}): Notifi
     templates: { go: fakeTemplates(), handlebars: fakeTemplates() },
     templateFiles: [],
     templateLanguage: 'go',
-    original: () => printedAs(''),
+    original: () => '',
     hash: 1,
     ...overrides,
   };
-}
-
-/** For `original`. */
-export function* printedAs(text: string): Sliced<string> {
-  return text;
 }
 
 /** An integration `receiver/webhook/0` that accepts everything. */

@@ -1,7 +1,6 @@
 import { Controller, Get, Inject, Res } from '@nestjs/common';
 import type * as api from '@tocsin/api/config';
 import { sendJson } from '@tocsin/common/http/server/error.filter';
-import { runInSlices } from '@tocsin/common/time/slices';
 import type { FastifyReply } from 'fastify';
 import { API_PARTS, type ApiParts } from '../v2/api-parts';
 
@@ -11,10 +10,9 @@ export class ConfigController {
   constructor(@Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'active'>) {}
 
   @Get()
-  async get(@Res() reply: FastifyReply): Promise<void> {
+  get(@Res() reply: FastifyReply): void {
     const { original, hash } = this.parts.active.config;
-    const config = await runInSlices(original());
-    sendJson(reply, { config, hash: String(hash) } satisfies api.RunningConfig);
+    sendJson(reply, { config: original(), hash: String(hash) } satisfies api.RunningConfig);
   }
 
   @Get('lint')

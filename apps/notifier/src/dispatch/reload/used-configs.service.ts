@@ -1,6 +1,5 @@
 import { type DueQueue } from '@tocsin/common/due-queue/due-queue';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
-import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { type AlertStore } from '../../alerts/alert-store';
 import { type NotifierConfig } from '../../config/notifier-config';
 import { type CloseRemovedGroupsService, type RemovedByReload } from '../flush/close-removed-groups.service';
@@ -48,7 +47,7 @@ export class UsedConfigsService {
       }
       const previous = this.hasStarted ? [] : await store.all();
       for (const config of previous) if (!this.isActive(config.hash)) await this.replace(config);
-      await store.remember(await this.running());
+      await store.remember(this.running());
       this.hasStarted = true;
     } catch (error) {
       log.warn('Previous configurations cannot be read: alerts of removed routes may stay open at their receivers', {
@@ -78,7 +77,7 @@ export class UsedConfigsService {
       return { ...config, routes: await routesWithKeptIds(store, config, this.knownConfig()) };
     } catch (error) {
       this.warn(error);
-      return { ...config, routes: await runInSlices(keepRouteIds(config.routes, [active.config.routes])) };
+      return { ...config, routes: keepRouteIds(config.routes, [active.config.routes]) };
     }
   }
 
@@ -91,7 +90,7 @@ export class UsedConfigsService {
   /** Stores the running configuration. Does not throw. */
   private async remember(): Promise<void> {
     try {
-      await this.parts.store.remember(await this.running());
+      await this.parts.store.remember(this.running());
     } catch (error) {
       this.warn(error);
     }
@@ -105,7 +104,7 @@ export class UsedConfigsService {
   private async replace(used: UsedConfig): Promise<void> {
     const { store, active, alertStore, flushQueue, timers, mode } = this.parts;
     const { hash, integrations } = used;
-    const tree = await runInSlices(treeOf(used));
+    const tree = treeOf(used);
     if (tree === null) return store.forget(hash);
     const { config, groups } = active;
     if (mode === 'keep timers') {
@@ -127,13 +126,13 @@ export class UsedConfigsService {
     closeRemoved.add({ ...removed, onDone });
   }
 
-  private async running(): Promise<UsedConfig> {
+  private running(): UsedConfig {
     const { config, integrations } = this.parts.active;
     const { hash, routes } = config;
     const kept = [...routes.idByHash].filter(([ofRoute, id]) => ofRoute !== id);
     return {
       hash,
-      routes: await runInSlices(encodeRoutes(routes)),
+      routes: encodeRoutes(routes),
       ...(kept.length > 0 && { keptIds: Object.fromEntries(kept) }),
       integrations: integrations.all().map(({ key }) => key),
     };
@@ -161,23 +160,18 @@ export async function routesWithKeptIds(
   running?: RoutedConfig,
 ): Promise<RouteTree> {
   const used = await store.all();
-  const same = await treesOf(used.filter((config) => config.hash === hash));
-  if (same.length > 0) return runInSlices(keepRouteIds(routes, same));
+  const same = treesOf(used.filter((config) => config.hash === hash));
+  if (same.length > 0) return keepRouteIds(routes, same);
   // In the same order on all notifiers.
   const others = used.filter((config) => config.hash !== running?.hash).sort((a, b) => a.hash - b.hash);
-  const earlier = [...(running ? [running.routes] : []), ...(await treesOf(others))];
-  return runInSlices(keepRouteIds(routes, earlier));
+  const earlier = [...(running ? [running.routes] : []), ...treesOf(others)];
+  return keepRouteIds(routes, earlier);
 }
 
-async function treesOf(used: readonly UsedConfig[]): Promise<RouteTree[]> {
-  const trees: RouteTree[] = [];
-  for (const config of used) {
-    const tree = await runInSlices(treeOf(config));
-    if (tree !== null) trees.push(tree);
-  }
-  return trees;
+function treesOf(used: readonly UsedConfig[]): RouteTree[] {
+  return used.flatMap((config) => treeOf(config) ?? []);
 }
 
-function treeOf({ routes, keptIds = {} }: UsedConfig): Sliced<RouteTree | null> {
+function treeOf({ routes, keptIds = {} }: UsedConfig): RouteTree | null {
   return decodeRoutes(routes, new Map(Object.entries(keptIds)));
 }

@@ -1,5 +1,4 @@
 import { nullLog } from '@tocsin/common/log/log';
-import { runAtOnce } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
 import { InhibitionIndex } from '../../muting/inhibition/inhibition-index';
 import { IntegrationRegistry } from '../../receivers/integration-registry';
@@ -79,7 +78,7 @@ describe('UsedConfigsService', () => {
   });
 
   it('takes over the ids later if Redis was unavailable at the start', async () => {
-    const routes = runAtOnce(keepRouteIds(second.routes, [first.routes]));
+    const routes = keepRouteIds(second.routes, [first.routes]);
     const other = open({ ...second, routes });
     await other.service.start();
     const { service, active, redis } = open(second, other.stored);
@@ -92,7 +91,7 @@ describe('UsedConfigsService', () => {
   });
 
   it('uses the stored ids at a reload during the start', async () => {
-    const routes = runAtOnce(keepRouteIds(first.routes, [second.routes]));
+    const routes = keepRouteIds(first.routes, [second.routes]);
     const other = open({ ...first, routes });
     await other.service.start();
     const { service } = open(first, other.stored);
@@ -100,7 +99,7 @@ describe('UsedConfigsService', () => {
   });
 
   it('agrees with a notifier of version 0.2.0, which stores hashes as ids, and closes the groups with other ids', async () => {
-    const routes = runAtOnce(keepRouteIds(second.routes, [first.routes]));
+    const routes = keepRouteIds(second.routes, [first.routes]);
     const { service, active, stored, removed } = open({ ...second, routes });
     await service.start();
     await service.update();

@@ -27,7 +27,7 @@ export class SimulateService {
   /** Parses the text of a configuration file. Other files that it names are not read. */
   async prepareConfig(text: string): Promise<SimulatedConfig> {
     const read = await runInSlices(decodeConfig(text, this.matcherMode));
-    if (read.ok) return { ok: true, config: await runInSlices(compileConfig(read.file, text)) };
+    if (read.ok) return { ok: true, config: compileConfig(read.file, text) };
     return { ok: false, error: firstLines(read.findings.map((finding) => findingText('config', finding))) };
   }
 

@@ -3,7 +3,6 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { runAtOnce } from '@tocsin/common/time/slices';
 import { readConfig } from '../../config/config.loader';
 import { aNotification } from '../../notification/integration.contract';
 import { NotificationFacts } from './notification-facts';
@@ -98,7 +97,7 @@ describe('openTemplates', () => {
 
   it('shows the template language in the effective configuration', async () => {
     const loaded = await load(config({}, { receiver: { template_language: 'handlebars' } }));
-    expect(loaded.ok && runAtOnce(loaded.config.original())).toContain('template_language: handlebars');
+    expect(loaded.ok && loaded.config.original()).toContain('template_language: handlebars');
   });
 });
 

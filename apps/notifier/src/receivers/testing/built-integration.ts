@@ -40,7 +40,7 @@ function integrationConfigOf(kind: Kind, entry: object, global: object): Integra
   });
   const checked = runAtOnce(checkConfig(text, 'fallback'));
   if (!checked.ok) throw new Error(checked.findings.map(({ message }) => message).join('; '));
-  return runAtOnce(compileConfig(checked.file, text)).receivers[0]!.integrations[0]!;
+  return compileConfig(checked.file, text).receivers[0]!.integrations[0]!;
 }
 
 type ContextOverrides = Partial<IntegrationContext> & { global?: object; index?: number };

@@ -1,7 +1,6 @@
 import { ProblemError, badRequest } from '@tocsin/common/http/server/http.errors';
 import { type MatcherMode } from '@tocsin/common/matchers/parse-matchers';
 import { type BuildInfo } from '@tocsin/common/metrics/build-info';
-import { runInSlices } from '@tocsin/common/time/slices';
 import { type TaskResult, WorkerThread } from '@tocsin/common/worker/worker-thread.client';
 import { type ActiveConfig } from '../../../dispatch/active-config';
 import { type Scenario } from '../../../explain/simulation/simulation';
@@ -26,7 +25,7 @@ export class PreviewClient {
   /** `config`: the text of a configuration file; null: the running configuration. */
   async simulate(config: string | null, scenario: Scenario): Promise<SimulationAnswer> {
     const { matcherMode, build } = this;
-    const text = config ?? (await runInSlices(this.active.config.original()));
+    const text = config ?? this.active.config.original();
     return valueOf(await this.worker.run('simulate', { config: text, scenario, matcherMode, build }), 'simulation');
   }
 

@@ -4,13 +4,13 @@ import { nullLog } from '@tocsin/common/log/log';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { BODY_LIMITS } from '../../body-limits';
-import { aNotifierConfig, printedAs } from '../../../testing/a-config';
+import { aNotifierConfig } from '../../../testing/a-config';
 import { SIMULATE_PARTS, SimulateController } from './simulate.controller';
 import { PreviewClient } from './preview.client';
 
 const startMs = Date.UTC(2026, 0, 5, 12);
 const running = 'route: {receiver: r, group_wait: 10s}\nreceivers: [{name: r, webhook_configs: [{url: <secret>}]}]\n';
-const config = aNotifierConfig({ original: () => printedAs(running) });
+const config = aNotifierConfig({ original: () => running });
 const preview = new PreviewClient({ config }, 'fallback', NO_BUILD);
 
 @Module({
