@@ -14,7 +14,6 @@ const UNCHECKED = [
   'libs/common/src/config/file-pattern.ts',
   'libs/go-template/src/basic-types.ts',
   'libs/go/src/time/rfc3339.ts',
-  'libs/go/src/time/zone-abbreviations.ts',
 ];
 
 const LENGTH = 10_000;

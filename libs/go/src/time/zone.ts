@@ -1,4 +1,4 @@
-import { type Abbreviations, abbreviationsOf } from './zone-abbreviations';
+import { abbreviationOf } from './zone-abbreviations';
 
 /** Offset and abbreviation of a time zone at an instant. */
 export interface ZoneReading {
@@ -25,8 +25,7 @@ export function fixedZone(name: string, offsetSec: number): Zone {
 
 export type LoadedZone = { ok: true; zone: Zone } | { ok: false; error: string };
 
-/** The time zone with an IANA name; '' is UTC, and `Local` that of this machine. Abbreviations are those since 2000. Source: Go
- *  `time.LoadLocation`. */
+/** The time zone with an IANA name; '' is UTC, and `Local` that of this machine. Source: Go `time.LoadLocation`. */
 export function loadZone(name: string): LoadedZone {
   if (name === '' || name === 'UTC') return { ok: true, zone: UTC };
   if (name === 'Local') return { ok: true, zone: LOCAL };
@@ -35,7 +34,7 @@ export function loadZone(name: string): LoadedZone {
   if (known !== undefined) return { ok: true, zone: known };
   const zone = ianaZone(name);
   if (zone === null) return { ok: false, error: `unknown time zone ${name}` };
-  loaded.set(name, zone);
+  if (loaded.size < maxLoaded) loaded.set(name, zone);
   return { ok: true, zone };
 }
 
@@ -51,22 +50,21 @@ function readOfProcess(epochSec: number): ZoneReading {
   return offsetSec === 0 ? utcReading : { offsetSec, abbreviation: numericAbbreviation(offsetSec) };
 }
 
-// Contains only existing zones, so its size is limited.
 const loaded = new Map<string, Zone>();
+/** More than there are. But an alias can be written in many ways, such as `US/PACIFIC`. */
+const maxLoaded = 1_000;
+
+/** Intl takes these, but they are not in the database: abbreviations such as `PST`, offsets, and parts in lower case. */
+const NOT_IANA = /^(?!CET|EET|EST|GMT|HST|MET|MST|PRC|ROC|ROK|UCT|WET)\w{3}$|^SystemV|(?:^|\/)[^A-Z]/;
 
 function ianaZone(name: string): Zone | null {
-  const format = offsetFormat(name);
-  if (format === null) return null;
-  const abbreviations = abbreviationsOf(name);
-  // Names are case-sensitive in Go, but not in Intl. Zones that are newer than the table are known to Intl.
-  if (abbreviations === null && format.resolvedOptions().timeZone !== name) return null;
-  return new IanaZone(name, format, abbreviations ?? new Map());
-}
-
-function offsetFormat(name: string): Intl.DateTimeFormat | null {
-  if (!/^[A-Za-z]/.test(name)) return null;
+  if (NOT_IANA.test(name)) return null;
   try {
-    return new Intl.DateTimeFormat('en-US', { timeZone: name, timeZoneName: 'longOffset' });
+    const offsets = new Intl.DateTimeFormat('en-US', { timeZone: name, timeZoneName: 'longOffset' });
+    // Names are case-sensitive in Go, but not in Intl.
+    const { timeZone } = offsets.resolvedOptions();
+    if (timeZone !== name && timeZone.toLowerCase() === name.toLowerCase()) return null;
+    return new IanaZone(name, offsets);
   } catch (error) {
     if (error instanceof RangeError) return null;
     throw error;
@@ -80,11 +78,11 @@ const maxBuckets = 256;
 
 class IanaZone implements Zone {
   private readonly known = new Map<number, ZoneReading>();
+  private longNames: Intl.DateTimeFormat | undefined;
 
   constructor(
     readonly name: string,
-    private readonly format: Intl.DateTimeFormat,
-    private readonly abbreviations: Abbreviations,
+    private readonly offsets: Intl.DateTimeFormat,
   ) {}
 
   at(epochSec: number): ZoneReading {
@@ -99,9 +97,24 @@ class IanaZone implements Zone {
   }
 
   private read(epochSec: number): ZoneReading {
-    const inRange = Math.min(Math.max(epochSec, -maxDateSec), maxDateSec);
-    const offsetSec = offsetOf(this.format.format(new Date(inRange * 1000)));
-    return { offsetSec, abbreviation: this.abbreviations.get(offsetSec / 60) ?? numericAbbreviation(offsetSec) };
+    const date = new Date(Math.min(Math.max(epochSec, -maxDateSec), maxDateSec) * 1000);
+    const offsetSec = offsetOf(this.offsets.format(date));
+    const find = (): string => this.abbreviationAt(date, offsetSec);
+    let found: string | undefined;
+    return {
+      offsetSec,
+      // Schedules read thousands of offsets, and no abbreviation.
+      get abbreviation() {
+        return (found ??= find());
+      },
+    };
+  }
+
+  private abbreviationAt(date: Date, offsetSec: number): string {
+    // For Intl, the zone GMT is UTC.
+    if (offsetSec === 0 && /GMT|Greenwich/.test(this.name)) return 'GMT';
+    this.longNames ??= new Intl.DateTimeFormat('en-US', { timeZone: this.name, timeZoneName: 'long' });
+    return abbreviationOf(this.longNames.format(date).split(', ')[1] ?? '') ?? numericAbbreviation(offsetSec);
   }
 }
 
