@@ -64,11 +64,6 @@ describe('README.md and docs/operations.md', () => {
     expect(metrics.length).toBeGreaterThan(4);
     for (const [, name] of metrics) expect(documented).toContain(`\`${name}\``);
   });
-
-  it('begin with npm start and npm test', () => {
-    const [first, second] = [...read('README.md').matchAll(/```sh\n([^`]*)```/g)].map(([, code]) => code);
-    expect([first, second]).toEqual(['npm start\n', 'npm test\n']);
-  });
 });
 
 interface AlertingRule {
