@@ -302,3 +302,20 @@ describe('DeliverDueService', () => {
     ]);
   });
 });
+
+describe('resolved notifications that are delivered together', () => {
+  it('are settled in one write, and their groups are removed in another', async () => {
+    const run = new DeliveryFixture({}, { groupIntervalMs: 1_000 });
+    await run.fire('a', 'b', 'c');
+    await run.clock.advance(1_000);
+    await run.work();
+    await run.resolve('a', 'b', 'c');
+    const commits = vi.spyOn(run.alertStore, 'commit');
+    const removals = vi.spyOn(run.flushQueue, 'removeUnchanged');
+    await run.clock.advance(1_000);
+    await run.work();
+    expect(run.summaries().slice(3).sort()).toEqual(['resolved a', 'resolved b', 'resolved c']);
+    expect(commits.mock.calls.map(([{ writes }]) => writes.length)).toEqual([3]);
+    expect(removals.mock.calls.map(([members]) => members.length)).toEqual([3]);
+  });
+});
