@@ -40,7 +40,7 @@ describe('titleWords', () => {
     ["o'clock''s", "O'clock''S", "O'clock''S"],
     ['a.b c:d', 'A.b C:d', 'A.b C:d'],
     ['e-mail x_y 1st', 'E-Mail X_y 1St', 'E-Mail X_y 1St'],
-    ['ßen ﬁne', 'Ssen Fine', 'Ssen Fine'],
+    ['ǆabc ßen ﬁne', 'ǅabc Ssen Fine', 'ǅabc Ssen Fine'],
     ['ΑΣΣ ΑΣ', 'Ασς Ας', 'ΑΣΣ ΑΣ'],
     ['ΣΑΣ.', 'Σας.', 'ΣΑΣ.'],
     ["éCOLE d'été", "École D'été", "ÉCOLE D'été"],

@@ -24,7 +24,9 @@ export function trimSpace(text: string): string {
 export function titleWords(text: string, lowerRest: boolean): string {
   return text.replace(word, (whole, first: string) => {
     // `ß` becomes `Ss`.
-    const [capital = '', ...others] = georgian.test(first) ? first : first.toUpperCase();
+    const [capital = '', ...others] = georgian.test(first)
+      ? first
+      : (digraphs.get(first.toLowerCase()) ?? first.toUpperCase());
     const rest = lowerRest ? whole.toLowerCase().slice(first.toLowerCase().length) : whole.slice(first.length);
     return capital + others.join('').toLowerCase() + rest;
   });
@@ -34,6 +36,9 @@ export function titleWords(text: string, lowerRest: boolean): string {
  *  without spaces between words. Without a limit of its length, a huge word would overflow the stack. */
 const word =
   /(\p{Cased})(?:['’‘:.·]?(?![\p{Ideographic}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}])[\p{Alphabetic}\p{Nd}\p{M}\p{Pc}]){0,10000}/gu;
+
+/** Two letters in one character: only the first becomes a capital. */
+const digraphs = new Map([...'ǅǈǋǲ'].map((title) => [title.toLowerCase(), title]));
 
 /** Georgian has capitals only for texts written entirely in capitals. */
 const georgian = /\p{sc=Georgian}/u;
