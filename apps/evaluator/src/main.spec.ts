@@ -321,6 +321,7 @@ describe('startEvaluator', () => {
       retentionMs: 86_400_000,
       lookbackMs: 300_000,
       lateMs: 60_000,
+      scrapeFailures: async () => [],
       queryAll: async () => answer,
       write: async () => answer,
       handle: async () => ({ status: 404, headers: {}, body: '' }),

@@ -39,6 +39,7 @@ async function start(options: Partial<EvaluatorOptions>, configText = ''): Promi
     retentionMs: Infinity,
     lookbackMs: 300_000,
     lateMs: 0,
+    scrapeFailures: async () => [],
     configText,
     queryAll: async (expressions) => ({ kind: 'done', value: expressions.map(() => null) }),
     write: async () => ({ kind: 'done', value: new Map() }),

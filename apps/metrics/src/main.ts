@@ -90,6 +90,10 @@ export async function startMetrics(
     lookbackMs: options.queries.lookbackMs,
     lateMs: options.lateMs,
     queryAll: (expressions, atMs, signal) => thread.call('queryAll', { expressions, atMs }, signal),
+    scrapeFailures: async () => {
+      const failures = await thread.call('scrapeFailures', undefined);
+      return failures.kind === 'done' ? failures.value : [];
+    },
     write: (samples) => thread.call('write', samples),
     handle: async (request, signal) => {
       const response = await thread.call('handle', request, signal);

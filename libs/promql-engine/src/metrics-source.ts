@@ -23,6 +23,8 @@ export interface MetricsSource {
     atMs: number,
     signal: AbortSignal,
   ): Promise<CallResult<readonly (RuleResult | null)[]>>;
+  /** The targets that are down; none while the thread is starting again. */
+  scrapeFailures(): Promise<readonly ScrapeFailure[]>;
   /** Stores samples of rules. Returns why some were not stored, by index. */
   write(samples: readonly RuleSample[]): Promise<CallResult<ReadonlyMap<number, string>>>;
   /** Answers an HTTP request. The body is handed over: do not use it any more. */
@@ -39,6 +41,13 @@ export interface RuleResult {
   readonly durationMs: number;
   /** Whether series may be missing, because some targets have not been scraped twice since the start. */
   readonly isPartial: boolean;
+}
+
+export interface ScrapeFailure {
+  /** The labels of the target. */
+  readonly labels: Labels;
+  /** Such as "connection refused". */
+  readonly reason: string;
 }
 
 /** A sample that a rule recorded, or of `ALERTS`. */

@@ -86,6 +86,7 @@ export class EvaluatorRun {
       retentionMs: Infinity,
       lookbackMs: 300_000,
       lateMs: 0,
+      scrapeFailures: async () => [],
       configText: '',
       queryAll: async (expressions, atMs) => {
         if (this.metrics === 'datasource unavailable') return { kind: 'unavailable', reason: 'connection refused' };

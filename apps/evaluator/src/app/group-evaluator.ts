@@ -1,4 +1,5 @@
 import type { Log } from '@tocsin/common/log/log';
+import type { RelabelConfig } from '@tocsin/common/relabel/relabel';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { Datasource } from '../datasource/datasource';
 import { DataCheckService } from '../evaluation/data-check.service';
@@ -11,6 +12,13 @@ import { ResendAlertsService } from '../evaluation/resend-alerts.service';
 import { RestoreAlertsService } from '../evaluation/restore-alerts.service';
 import { RuleConcurrencyLimit } from '../evaluation/run-in-order.service';
 import type { EvaluatorMetrics } from '../metrics/evaluator.metrics';
+import {
+  type AlertEnds,
+  AlertEndsService,
+  AS_PROMETHEUS,
+  type MissingDataSettings,
+} from '../missing-data/alert-ends.service';
+import { SilentJobsService } from '../missing-data/silent-jobs.service';
 import type { SeriesWriter } from '../recording/series-writer';
 import type { RuleGroup } from '../rules/rule-group';
 import type { External } from '../rules/rule-template';
@@ -20,9 +28,7 @@ import type { GroupStatesService } from '../state/group-states.service';
 import { SystemDatasource } from '../system-alerts/system-datasource.client';
 import { SYSTEM_FILE } from '../system-alerts/system-rules';
 
-export interface EvaluationSettings extends RuleSettings {
-  /** A series that always exists; without it, no alert resolves. '': no such check. */
-  readonly canary: string;
+export interface EvaluationSettings extends RuleSettings, MissingDataSettings {
   /** Whether to restore alerts without stored state from `ALERTS_FOR_STATE`. */
   readonly restoresFromSeries: boolean;
   /** See `RuleConcurrencyLimit`. */
@@ -40,6 +46,8 @@ export interface GroupEvaluatorParts {
   readonly groups: () => readonly RuleGroup[];
   /** As of the last reload. */
   readonly external: () => External;
+  /** `alert_relabel_configs` as of the last reload. Default: none. */
+  readonly relabelConfigs?: () => readonly RelabelConfig[];
   readonly settings: EvaluationSettings;
   readonly history: EvaluationHistory;
   readonly metrics: EvaluatorMetrics;
@@ -50,28 +58,27 @@ export interface GroupEvaluatorParts {
 /** Creates the evaluators of configured groups and of system alerts, which have different datasources. */
 export function createGroupEvaluator(parts: GroupEvaluatorParts): GroupEvaluator {
   const { datasource, states, sender, writer, groups, external, settings, clock, log } = parts;
+  const { resendDelayMs } = settings;
   const concurrencyLimit = new RuleConcurrencyLimit(settings.maxConcurrentRules);
-  const evaluatorOf = (
-    source: Datasource,
-    dataCheck: DataCheckService,
-    restoreToleranceMs: number,
-  ): EvaluateGroupService => {
-    const rules = new EvaluateRuleService({ ...parts, datasource: source, dataCheck });
+  const relabelConfigs = parts.relabelConfigs ?? (() => []);
+  const sendSettings = () => ({ resendDelayMs, external: external(), relabelConfigs: relabelConfigs() });
+  const evaluatorOf = (source: Datasource, ends: AlertEnds, restoreToleranceMs: number): EvaluateGroupService => {
     return new EvaluateGroupService({
       ...parts,
-      rules,
+      rules: new EvaluateRuleService({ ...parts, datasource: source, dataCheck: new DataCheckService(source), ends }),
       restore: new RestoreAlertsService(source, external, restoreToleranceMs),
-      resend: new ResendAlertsService(sender, external, settings.resendDelayMs, clock),
+      resend: new ResendAlertsService(sender, sendSettings, clock),
       removedRules: new RemovedRulesService(states, sender, writer, groups, external, clock),
       concurrencyLimit,
       report: new EvaluationReportService(parts.history, log),
     });
   };
-  const dataCheck = datasource && new DataCheckService(datasource, settings.canary);
-  const systemDatasource = new SystemDatasource(groups, states, dataCheck, clock);
-  const ofSystemAlerts = evaluatorOf(systemDatasource, new DataCheckService(systemDatasource), 0);
+  const silentJobs = datasource && new SilentJobsService(datasource);
+  const systemDatasource = new SystemDatasource(groups, states, silentJobs, clock);
+  const ofSystemAlerts = evaluatorOf(systemDatasource, silentJobs ?? AS_PROMETHEUS, 0);
   const restoreToleranceMs = settings.restoresFromSeries ? settings.forOutageToleranceMs : 0;
-  const ofFiles = datasource && dataCheck && evaluatorOf(datasource, dataCheck, restoreToleranceMs);
+  const ends = datasource && new AlertEndsService({ datasource, groups, external, relabelConfigs, settings });
+  const ofFiles = datasource && ends && evaluatorOf(datasource, ends, restoreToleranceMs);
   const evaluatorFor = ({ file }: RuleGroup): EvaluateGroupService => {
     return file === SYSTEM_FILE ? ofSystemAlerts : (ofFiles ?? ofSystemAlerts);
   };

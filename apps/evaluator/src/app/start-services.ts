@@ -45,6 +45,7 @@ export async function startServices(opened: OpenEvaluator): Promise<EvaluatorSer
     writer: writerOf(opened),
     groups: () => active.groups,
     external: opened.external,
+    relabelConfigs: () => active.config.alertRelabelConfigs,
     settings: settingsOf(options),
     history,
     metrics,
@@ -175,7 +176,8 @@ function serverOptions({ options, guard, external }: OpenEvaluator): Omit<HttpSe
 
 function settingsOf(options: EvaluatorOptions): EvaluationSettings {
   return {
-    canary: options.canary ?? '',
+    onNoData: options.onNoData ?? null,
+    noDataGraceMs: options.noDataGraceMs ?? 3_600_000,
     maxConcurrentRules: options.maxConcurrentRules ?? 0,
     restoresFromSeries: true,
     findsMissingSeries: options.systemAlerts?.includes('TocsinRuleReadsNothing') ?? false,

@@ -1,10 +1,14 @@
-import type { MetricsSource } from '@tocsin/promql-engine/metrics-source';
+import type { MetricsSource, ScrapeFailure } from '@tocsin/promql-engine/metrics-source';
 import { type Datasource, type DatasourceResult, FOUND_NOTHING, type RuleQuery } from './datasource';
 import { ruleResult } from './query-samples';
 
 /** Evaluates expressions with the built-in metrics source. */
 export class BuiltInDatasource implements Datasource {
-  constructor(private readonly source: Pick<MetricsSource, 'queryAll'>) {}
+  readonly lookbackMs: number;
+
+  constructor(private readonly source: Pick<MetricsSource, 'queryAll' | 'lookbackMs' | 'scrapeFailures'>) {
+    this.lookbackMs = source.lookbackMs;
+  }
 
   async query(expr: string, atMs: number, signal: AbortSignal): Promise<DatasourceResult> {
     const [result] = await this.queryAll([{ expr }], atMs, signal);
@@ -25,6 +29,10 @@ export class BuiltInDatasource implements Datasource {
     }
     const failed: DatasourceResult = { kind: 'failed', reason: `metrics source unavailable: ${results.reason}` };
     return queries.map(() => failed);
+  }
+
+  scrapeFailures(): Promise<readonly ScrapeFailure[]> {
+    return this.source.scrapeFailures();
   }
 
   async close(): Promise<void> {}

@@ -15,7 +15,10 @@ function parsed(text: string) {
   return parsed.expression;
 }
 
-const source: Pick<MetricsSource, 'queryAll'> = {
+const SETTINGS = { lookbackMs: 300_000, scrapeFailures: async () => [] };
+
+const source: Pick<MetricsSource, 'queryAll' | 'lookbackMs' | 'scrapeFailures'> = {
+  ...SETTINGS,
   queryAll: async (expressions, atMs) => {
     evaluated.push([...expressions]);
     const value = expressions.map((text) => {
@@ -53,19 +56,23 @@ describe('BuiltInDatasource', () => {
   });
 
   it('recognises what found nothing', async () => {
-    const datasource = new BuiltInDatasource({ queryAll: async () => ({ kind: 'done', value: [null] }) });
+    const datasource = new BuiltInDatasource({
+      ...SETTINGS,
+      queryAll: async () => ({ kind: 'done', value: [null] }),
+    });
     expect((await datasource.queryAll(queries('up'), 0, never))[0]).toBe(FOUND_NOTHING);
   });
 
   it('passes on that series may be missing', async () => {
     const nothing = evaluateInstant({ text: 'down', expression: parsed('down') }, series, 0);
     const value = [{ result: nothing, durationMs: 0, isPartial: true }];
-    const datasource = new BuiltInDatasource({ queryAll: async () => ({ kind: 'done', value }) });
+    const datasource = new BuiltInDatasource({ ...SETTINGS, queryAll: async () => ({ kind: 'done', value }) });
     expect(await datasource.query('down', 0, never)).toMatchObject({ samples: [], isComplete: false });
   });
 
   it('fails all queries while the source is unavailable', async () => {
     const datasource = new BuiltInDatasource({
+      ...SETTINGS,
       queryAll: async () => ({ kind: 'unavailable', reason: 'the metrics thread is starting again' }),
     });
     const failed = { kind: 'failed', reason: 'metrics source unavailable: the metrics thread is starting again' };

@@ -3,12 +3,6 @@ import { printExpression } from '@tocsin/promql/print-expression';
 import type { Datasource, QueryVector } from '../datasource/datasource';
 import type { Rule, RuleGroup } from '../rules/rule-group';
 
-/** How long a result of the check is valid, ms: rules of many groups need it at about the same time. */
-const VALID_MS = 5_000;
-
-/** How long empty results count as lost data, ms. After that they are accepted. */
-const LOSS_MS = 3_600_000;
-
 const SERIES_CHECK_MS = 3_600_000;
 const SERIES_CHECK_SPREAD_MS = 600_000;
 
@@ -25,32 +19,11 @@ interface SeriesCheck {
   waitMs: number;
 }
 
-/** Checks whether an empty result is real, or the datasource has no data. */
+/** Checks whether the datasource has the series that rules read. */
 export class DataCheckService {
-  private last: { readonly atMs: number; readonly signal: AbortSignal; readonly isLost: Promise<boolean> } | null =
-    null;
-  private canarySeenAtMs = -Infinity;
   private readonly seriesChecks = new WeakMap<Rule, SeriesCheck>();
 
-  constructor(
-    private readonly datasource: Datasource,
-    /** A series that always exists; '' disables the check for lost data. Source: `--rules.canary`. */
-    private readonly canary = '',
-  ) {}
-
-  /** Returns a reason if the datasource has lost its data: the canary existed within the last hour, and now does
-   *  not. */
-  async dataLossReason(atMs: number, signal: AbortSignal): Promise<string | null> {
-    if (this.canary === '') return null;
-    if (this.last === null || this.last.signal.aborted || Math.abs(atMs - this.last.atMs) >= VALID_MS) {
-      this.last = { atMs, signal, isLost: this.check(atMs, signal) };
-    }
-    const check = this.last;
-    const isLost = await check.isLost;
-    // The check was cancelled with the evaluation that started it.
-    if (check.signal.aborted && !signal.aborted) return this.dataLossReason(atMs, signal);
-    return isLost ? `${this.canary} has no series any more` : null;
-  }
+  constructor(private readonly datasource: Datasource) {}
 
   /** Whether no series that the rule reads exists. This is checked at most once an hour, and first some minutes after
    *  the rule was added, so that not all rules are checked together. */
@@ -79,24 +52,5 @@ export class DataCheckService {
     const counted = await this.datasource.query([...new Set(counts)].join(' or '), atMs, signal, group.queryExtras);
     // After a failed query, series may exist.
     return counted.kind === 'failed' || !counted.isComplete || counted.samples.length > 0;
-  }
-
-  private async check(atMs: number, signal: AbortSignal): Promise<boolean> {
-    const now = await this.count(this.canary, atMs, signal);
-    if (now === 'some') this.canarySeenAtMs = atMs;
-    if (now !== 'none') return false;
-    // `last_over_time` does not work if the store was emptied, and `canarySeenAtMs` not after a restart of this
-    // process. It may be later than `atMs`: groups with a `query_offset` ask about an earlier time.
-    if (Math.abs(atMs - this.canarySeenAtMs) <= LOSS_MS) return true;
-    return (await this.count(`last_over_time(${this.canary}[1h])`, atMs, signal)) === 'some';
-  }
-
-  private async count(series: string, atMs: number, signal: AbortSignal): Promise<'some' | 'none' | 'unknown'> {
-    const result = await this.datasource.query(`count(${series})`, atMs, signal);
-    if (result.kind === 'failed' || !result.isComplete) return 'unknown';
-    const [sample, another] = result.samples;
-    if (sample === undefined) return 'none';
-    // Any other result is not from PromQL.
-    return another === undefined && Object.keys(sample.labels).length === 0 ? 'some' : 'unknown';
   }
 }

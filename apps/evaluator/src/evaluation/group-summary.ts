@@ -79,7 +79,7 @@ function healthOf(
   writeErrors: ReadonlyMap<string, string> = new Map(),
 ): Record<string, RuleHealth> {
   const health: Record<string, RuleHealth> = {};
-  for (const [{ id }, { error, durationMs, evaluatedAtMs, problems }] of evaluated) {
+  for (const [{ id }, { error, durationMs, evaluatedAtMs, problems, kept, lastResult }] of evaluated) {
     const lastError = error ?? writeErrors.get(id) ?? null;
     health[id] = {
       health: lastError === null ? 'ok' : 'err',
@@ -87,6 +87,8 @@ function healthOf(
       durationMs,
       evaluatedAtMs,
       ...(problems.length > 0 && { problems }),
+      ...(kept && { kept }),
+      ...(lastResult && { lastResult }),
     };
   }
   return health;

@@ -70,7 +70,7 @@ describe('EvaluateGroupService with a datasource that evaluates groups', () => {
     const state = await states.load(group.id);
     const healths = group.rules.map(({ id }) => healthOfRule(state?.summary, id));
     const ok = { health: 'ok', lastError: '', durationMs: 0, evaluatedAtMs: 0 };
-    expect(healths).toEqual([ok, ok, ok]);
+    expect(healths).toMatchObject([ok, ok, ok]);
     expect(group.rules.map(({ id }) => history.of(group.id, id).map(({ sampleCount }) => sampleCount))).toEqual([
       [0],
       [0],

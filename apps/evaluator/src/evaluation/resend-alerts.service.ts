@@ -1,7 +1,6 @@
 import type { Clock, Timer } from '@tocsin/common/time/clock';
-import type { External } from '../rules/rule-template';
 import type { AlertSender } from '../sending/alert-sender';
-import { alertsToResend } from '../sending/alerts-to-send';
+import { alertsToResend, type SendSettings } from '../sending/alerts-to-send';
 import { NO_ALERTS, type RuleAlerts } from '../state/alert-state';
 import type { GroupEvaluation } from './evaluate-rule.service';
 
@@ -17,9 +16,7 @@ export class ResendAlertsService {
   constructor(
     private readonly sender: AlertSender,
     /** As of the last reload. */
-    private readonly external: () => External,
-    /** See `RuleSettings`. */
-    private readonly resendDelayMs: number,
+    private readonly sendSettings: () => SendSettings,
     private readonly clock: Clock,
   ) {}
 
@@ -28,12 +25,7 @@ export class ResendAlertsService {
     let timer: Timer | null = null;
     let count = 0;
     const resend = async (): Promise<void> => {
-      const context = {
-        evaluationTimeMs: this.clock.nowMs(),
-        intervalMs: group.intervalMs,
-        resendDelayMs: this.resendDelayMs,
-        external: this.external(),
-      };
+      const context = { ...this.sendSettings(), evaluationTimeMs: this.clock.nowMs(), intervalMs: group.intervalMs };
       const due = group.rules.flatMap((rule) => {
         if (rule.kind === 'recording') return [];
         return alertsToResend(rule, alerts.get(rule.id) ?? NO_ALERTS, context).messages;

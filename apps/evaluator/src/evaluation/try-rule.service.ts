@@ -4,6 +4,7 @@ import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { Datasource, DatasourceResult } from '../datasource/datasource';
 import { EvaluatorMetrics } from '../metrics/evaluator.metrics';
+import { AS_PROMETHEUS } from '../missing-data/alert-ends.service';
 import { parseRuleFile } from '../rules/parse-rule-files';
 import type { Rule } from '../rules/rule-group';
 import type { External } from '../rules/rule-template';
@@ -60,6 +61,7 @@ export class TryRuleService {
     const rules = new EvaluateRuleService({
       datasource,
       dataCheck: new DataCheckService(datasource),
+      ends: AS_PROMETHEUS,
       external: this.external,
       settings: { resendDelayMs: 0, forOutageToleranceMs: 0, findsMissingSeries: false },
       metrics: this.metrics,

@@ -12,6 +12,7 @@ import { DataCheckService } from '../evaluation/data-check.service';
 import { EvaluateRuleService } from '../evaluation/evaluate-rule.service';
 import { orderRules } from '../evaluation/rule-order';
 import { EvaluatorMetrics } from '../metrics/evaluator.metrics';
+import { AS_PROMETHEUS } from '../missing-data/alert-ends.service';
 import type { SeriesSample } from '../recording/series-writer';
 import type { Rule, RuleGroup } from '../rules/rule-group';
 import { nextEvaluationTime, scheduleOf } from '../scheduling/group-schedule';
@@ -117,6 +118,7 @@ export class ReplayRulesService {
     const rules = new EvaluateRuleService({
       datasource: source,
       dataCheck: new DataCheckService(source),
+      ends: AS_PROMETHEUS,
       external: () => ({ labels: externalLabels, url: datasource.urls[0] ?? '' }),
       settings: { resendDelayMs: 60_000, forOutageToleranceMs: 0, findsMissingSeries: false },
       metrics: this.metrics,

@@ -1,3 +1,4 @@
+import type { Resolution } from '@tocsin/common/alerts/alert';
 import { type Labels, sortedNames } from '@tocsin/common/labels/label-set';
 import type { NamedTemplates } from '../rules/rule-group';
 import type { External } from '../rules/rule-template';
@@ -12,6 +13,8 @@ import type { External } from '../rules/rule-template';
  *      ├─────────────────┘  ▲                                          seen: a new alert              │   │
  *      │                    └─────────────────────────────────────────────────────────────────────────┘   │
  *      └──────────────────────────────────────────────────────────────── kept for 15 minutes ─────────────┘
+ *
+ * "Not seen" means that the problem is over. If only its data is missing, a pending or firing alert stays so, with a `Doubt`.
  */
 export type AlertState = Inactive | Pending | Firing | Resolved;
 
@@ -21,8 +24,10 @@ export interface Inactive {
 
 export interface Pending {
   readonly phase: 'pending';
-  /** When it was first seen, plus the time without evaluations since then. */
+  /** When it was first seen, plus the time without evaluations or data since then. */
   readonly activeAtMs: number;
+  /** Absent: its data is there. */
+  readonly doubt?: Doubt | undefined;
 }
 
 export interface Firing {
@@ -32,6 +37,38 @@ export interface Firing {
   readonly lastSentMs: number | null;
   /** Since when there is no result, while `keep_firing_for` keeps it firing. */
   readonly keepFiringSinceMs: number | null;
+  /** Why there is none, while `keep_firing_for` keeps it firing. */
+  readonly resolution?: Resolution | undefined;
+  /** Absent: its data is there. */
+  readonly doubt?: Doubt | undefined;
+}
+
+/** An alert is in doubt if it is missing in the result, and it is not known that the problem is over. It stays pending or firing. */
+export interface Doubt {
+  /** The last evaluation with the alert in the result. */
+  readonly seenMs: number;
+  /** The first one without it, plus the time without evaluations since then. */
+  readonly sinceMs: number;
+  /** Since when its data is back, while the ranges of the expression are not full again. Null: that is not the case. */
+  readonly backSinceMs: number | null;
+  /** How many targets seemed to have ended series of the alert at the last evaluation. */
+  readonly endingTargets: number;
+}
+
+/** What is known of an alert that is missing in the result. */
+export type Verdict =
+  | { readonly kind: 'over'; readonly resolution: Resolution }
+  /** `text`: why, for people; null: it is too early to mention. `silentJob`: the job, if it delivers nothing at all. */
+  | { readonly kind: 'doubt'; readonly doubt: Doubt; readonly text: string | null; readonly silentJob?: SilentJob }
+  /** Its data has been missing for too long. It ends, and nobody knows whether the problem has. */
+  | { readonly kind: 'expired'; readonly text: string };
+
+/** By `labelsKey`. Missing alerts without one have ended. */
+export type Verdicts = ReadonlyMap<string, Verdict>;
+
+export interface SilentJob {
+  readonly job: string;
+  readonly sinceMs: number;
 }
 
 export interface Resolved {
@@ -40,6 +77,8 @@ export interface Resolved {
   readonly firedAtMs: number;
   readonly resolvedAtMs: number;
   readonly lastSentMs: number | null;
+  /** Absent: only that it was missing in the result is known. */
+  readonly resolution?: Resolution | undefined;
 }
 
 export const INACTIVE: Inactive = { phase: 'inactive' };

@@ -24,7 +24,7 @@ export function setStateBack<State extends EvaluatedState>(state: State, atMs: n
 }
 
 function setAlertBack(alert: TrackedAlert, byMs: number, back: (ms: number) => number): TrackedAlert {
-  const { state } = alert;
+  const state = withDoubtBack(alert.state, byMs, back);
   // The jump forwards did not count towards `for`, so it had moved this time.
   if (state.phase === 'pending') return { ...alert, state: { ...state, activeAtMs: state.activeAtMs - byMs } };
   const firedAtMs = back(state.firedAtMs);
@@ -36,4 +36,16 @@ function setAlertBack(alert: TrackedAlert, byMs: number, back: (ms: number) => n
   }
   const { keepFiringSinceMs } = state;
   return { ...alert, state: { ...state, ...times, keepFiringSinceMs: keepFiringSinceMs && back(keepFiringSinceMs) } };
+}
+
+function withDoubtBack(
+  state: TrackedAlert['state'],
+  byMs: number,
+  back: (ms: number) => number,
+): TrackedAlert['state'] {
+  if (state.phase === 'resolved' || state.doubt === undefined) return state;
+  const { seenMs, sinceMs, backSinceMs } = state.doubt;
+  // As with `for`, the jump forwards had moved `sinceMs`.
+  const times = { seenMs: back(seenMs), sinceMs: sinceMs - byMs, backSinceMs: backSinceMs && back(backSinceMs) };
+  return { ...state, doubt: { ...state.doubt, ...times } };
 }

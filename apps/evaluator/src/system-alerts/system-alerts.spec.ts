@@ -27,7 +27,6 @@ async function sent({ group: text = {}, answer = () => vector(), takesMs = 0, un
   const group: RuleGroup = aRuleGroup(text);
   const evaluator = anEvaluator({
     groups: () => [group],
-    canary: 'up',
     findsMissingSeries: true,
     resendDelayMs: 600 * MINUTE,
   });
@@ -78,7 +77,7 @@ describe('system alerts', () => {
         group: { rules: [{ on_no_data: 'alert' }] },
         answer: (expr) => (expr === 'count(up)' ? vector({ labels: {}, value: 1 }) : vector()),
       },
-      [[0, 'TocsinRuleInDoubt', place, reason('No series that it reads exists.')]],
+      [[0, 'TocsinRuleInDoubt', place, reason('Series that it reads are missing.')]],
     ],
     [
       'has partial data and on_partial: alert',
@@ -107,14 +106,6 @@ describe('system alerts', () => {
       'is not evaluated any more',
       { until: 10, answer: (expr) => (expr.startsWith('count') ? vector({ labels: {}, value: 1 }) : vector()) },
       [[19, 'TocsinRuleGroupNotEvaluated', ['rules.yml;group'], reason('three intervals')]],
-    ],
-    [
-      'has a datasource that lost its data',
-      {
-        answer: (expr) =>
-          expr.startsWith('count(last') || expr === 'count(a)' ? vector({ labels: {}, value: 1 }) : vector(),
-      },
-      [[0, 'TocsinDatasourceWithoutData', [], reason('up has no series any more')]],
     ],
     [
       'has no problems (no alert)',

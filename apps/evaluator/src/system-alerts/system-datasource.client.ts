@@ -1,7 +1,7 @@
 import { reasonOf } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
-import type { Datasource, DatasourceResult } from '../datasource/datasource';
-import type { DataCheckService } from '../evaluation/data-check.service';
+import { type Datasource, type DatasourceResult, FOUND_NOTHING } from '../datasource/datasource';
+import type { SilentJobsService } from '../missing-data/silent-jobs.service';
 import type { RuleGroup } from '../rules/rule-group';
 import type { GroupStatesService } from '../state/group-states.service';
 import { SYSTEM_SERIES_NAMES } from './system-rules';
@@ -18,7 +18,7 @@ export class SystemDatasource implements Datasource {
     private readonly groups: () => readonly RuleGroup[],
     private readonly states: GroupStatesService,
     /** Null without datasource. */
-    private readonly data: DataCheckService | null,
+    private readonly silentJobs: SilentJobsService | null,
     private readonly clock: Clock,
   ) {
     this.updateSince(groups());
@@ -27,16 +27,13 @@ export class SystemDatasource implements Datasource {
   async query(expr: string, atMs: number, signal: AbortSignal): Promise<DatasourceResult> {
     const name = SYSTEM_SERIES_NAMES.find((one) => one === expr);
     if (name === undefined) return { kind: 'failed', reason: `unknown series: ${expr}` };
+    if (name === 'tocsin_datasource_without_data') return this.silentJobs?.query(atMs, signal) ?? FOUND_NOTHING;
     try {
       if (this.last?.atMs !== atMs) this.last = { atMs, groups: await this.knownGroups() };
     } catch (error) {
       return { kind: 'failed', reason: `cannot read rule states: ${reasonOf(error)}` };
     }
-    const { groups } = this.last;
-    const isAboutData = name === 'tocsin_datasource_without_data';
-    const dataLossReason = isAboutData ? ((await this.data?.dataLossReason(atMs, signal)) ?? null) : null;
-    const context = { nowMs: this.clock.nowMs(), dataLossReason };
-    const samples = systemSeries(name, groups, context);
+    const samples = systemSeries(name, this.last.groups, this.clock.nowMs());
     return { kind: 'vector', samples, isComplete: true, warnings: [] };
   }
 

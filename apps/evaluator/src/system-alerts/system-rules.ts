@@ -76,8 +76,9 @@ const SYSTEM_ALERTS = {
   TocsinDatasourceWithoutData: {
     series: 'tocsin_datasource_without_data',
     forMs: 0,
-    summary: 'The datasource of the rules has lost its data',
-    description: 'It responds, but {{ $labels.reason }}. Alerts are kept for an hour.',
+    summary: 'No data from job {{ $labels.job }}',
+    description:
+      'Its series up has ended, although no scraper has removed its targets. Check whatever sends its metrics.',
     isDefault: true,
   },
 } as const satisfies Readonly<Record<string, SystemAlert>>;
@@ -130,7 +131,11 @@ export function systemGroup(names: readonly SystemAlertName[]): RuleGroup {
       forMs,
       keepFiringForMs: 0,
       debug: false,
-      missingData: { onNoData: 'resolve', onError: 'keep', onPartial: 'keep' },
+      missingData: {
+        onNoData: series === 'tocsin_datasource_without_data' ? null : 'resolve',
+        onError: 'keep',
+        onPartial: 'keep',
+      },
     };
   });
   const id = groupIdOf(SYSTEM_FILE, GROUP_NAME);

@@ -13,20 +13,14 @@ export interface KnownGroup {
   readonly sinceMs: number;
 }
 
-export interface SystemSeriesContext {
-  readonly nowMs: number;
-  /** See `DataCheckService.dataLossReason`. */
-  readonly dataLossReason: string | null;
-}
-
 /** A group counts as not evaluated after this many intervals. */
 const MISSED_INTERVALS = 3;
 
 /** The current samples of a built-in series. Their labels are those of the resulting alert, and `reason`. */
 export function systemSeries(
-  name: SystemSeriesName,
+  name: Exclude<SystemSeriesName, 'tocsin_datasource_without_data'>,
   groups: readonly KnownGroup[],
-  context: SystemSeriesContext,
+  nowMs: number,
 ): Sample[] {
   switch (name) {
     case 'tocsin_rule_failing':
@@ -45,10 +39,8 @@ export function systemSeries(
       return samplesOfGroups(groups, ({ group, latest }) => (latest?.summary.durationMs ?? 0) > group.intervalMs);
     case 'tocsin_rule_group_not_evaluated':
       return samplesOfGroups(groups, ({ group, latest, sinceMs }) => {
-        return context.nowMs - Math.max(latest?.evaluationTimeMs ?? 0, sinceMs) > MISSED_INTERVALS * group.intervalMs;
+        return nowMs - Math.max(latest?.evaluationTimeMs ?? 0, sinceMs) > MISSED_INTERVALS * group.intervalMs;
       });
-    case 'tocsin_datasource_without_data':
-      return context.dataLossReason === null ? [] : [{ labels: { reason: context.dataLossReason }, value: 1 }];
   }
 }
 
@@ -78,7 +70,7 @@ function has(problem: RuleProblem): (health: RuleHealth) => boolean {
 /** Which data is missing, if the rule asks to be alerted about it. */
 function missingDataOf({ problems = [], lastError }: RuleHealth): string | null {
   if (problems.includes('query-failed')) return lastError;
-  if (problems.includes('no-data')) return 'No series that it reads exists.';
+  if (problems.includes('no-data')) return 'Series that it reads are missing.';
   return problems.includes('partial') ? 'The datasource returned partial data.' : null;
 }
 

@@ -29,7 +29,7 @@ import { RecordingService } from '../recording/recording.service';
 import { REMOTE_WRITE_PATHS, RemoteWriteHandler } from '../receiving/remote-write.handler';
 import { RemoteWriteReceiverMetrics } from '../receiving/receiving.metrics';
 import { ScrapeClient } from '../scraping/scrape.client';
-import { ScrapeService } from '../scraping/scrape.service';
+import { LISTED_TARGETS, ScrapeService } from '../scraping/scrape.service';
 import { withSelfJob } from '../scraping/self-job';
 import { selfPages } from '../scraping/self-pages.client';
 import type { MetricsOptions } from './metrics-options';
@@ -75,6 +75,8 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
     scraping.apply(withSelfJob({ configs, defaults }, selfUrls));
   };
   scrape();
+  const targets = state.table('targets', LISTED_TARGETS);
+  scraping.endRemoved(targets.get('listed') ?? []);
   const pushing = await startPushing(parts);
   const recording = new RecordingService({ sink: store, stream: shared.ruleSeries, clock, log });
   await recording.start();
@@ -100,6 +102,7 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
       const isPartial = lacksSelf || atMs < scraping.scrapedTwiceMs;
       return results.map((timed) => packResult({ ...timed, isPartial }));
     },
+    scrapeFailures: () => scraping.failures(),
     write: (samples: readonly RuleSample[]) => recording.write(samples),
     handle: async (request: ApiRequest, signal: AbortSignal): Promise<ApiResponse> => {
       if (writePaths.has(request.path)) return writes.handle(request, signal);
@@ -121,6 +124,7 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
     completeSinceMs: () => store.completeSinceMs,
     stop: async () => {
       recording.stop();
+      targets.put('listed', scraping.listedTargets);
       await Promise.all([scraping.stop(), pushing.stop(), forwarding.samples.stop(), forwarding.metadata.stop()]);
       await shared.close();
       await Promise.all([store.close(), state.close()]);

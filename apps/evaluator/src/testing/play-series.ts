@@ -1,0 +1,69 @@
+import { NO_DATA } from '@tocsin/common/alerts/alert';
+import type { AlertMessage } from '@tocsin/common/alerts/alerts.queue';
+import { parseSeries } from '@tocsin/promql/parse-series';
+import type { Datasource } from '../datasource/datasource';
+import { SeriesDatasource } from '../datasource/series-datasource.client';
+import { RuleTestSeries } from '../rule-tests/rule-test-series.store';
+import type { RuleGroup } from '../rules/rule-group';
+import { anEvaluator, type EvaluatorParts } from './an-evaluator';
+
+const MINUTE_MS = 60_000;
+const NEVER = new AbortController().signal;
+
+export interface Play extends Pick<EvaluatorParts, 'onNoData' | 'relabelConfigs' | 'externalLabels'> {
+  /** In the notation of rule tests, with a value for each minute: `mem{instance="a"} 90x5 stale`. */
+  readonly series: readonly string[];
+  /** What is evaluated at a minute. None: the evaluator is off. */
+  readonly groupsAt: (minute: number) => readonly RuleGroup[];
+  /** The last minute. */
+  readonly until: number;
+  /** Lets the datasource misbehave. */
+  readonly through?: (datasource: SeriesDatasource) => Datasource;
+}
+
+/** Evaluates groups 10 s after each minute. Each evaluation reads its state from disk, as after a restart. */
+export async function playSeries({ series, groupsAt, until, through = (same) => same, ...parts }: Play) {
+  const store = storeOf(series);
+  const source = through(new SeriesDatasource(store.all));
+  const queries: string[][] = [];
+  const datasource = Object.assign(Object.create(source) as Datasource, {
+    query: (...args: Parameters<Datasource['query']>) => (queries.at(-1)!.push(args[0]), source.query(...args)),
+  });
+  let groups = groupsAt(0);
+  const evaluator = anEvaluator({ onNoData: null, ...parts, datasource, writer: store, groups: () => groups });
+  const [changes, last] = [[] as string[], new Map<string, string>()];
+  for (let minute = 0; minute <= until; minute++) {
+    const atMs = minute * MINUTE_MS + 10_000;
+    groups = groupsAt(minute);
+    queries.push([]);
+    evaluator.clock.set(atMs);
+    for (const group of groups) {
+      await evaluator.service.evaluate(group, atMs, NEVER);
+      evaluator.states.forget(group.id);
+    }
+    for (const alert of evaluator.sender.messages.splice(0).flatMap(({ alerts }) => alerts)) {
+      const name = alert.labels['instance'] ?? alert.labels['job'] ?? alert.labels['alertname']!;
+      const text = stateText(alert, atMs);
+      if (last.get(name) !== text) changes.push(`${minute}m ${name} ${text}`);
+      last.set(name, text);
+    }
+  }
+  return { ...evaluator, /** Such as `5m a resolved: 71, threshold 80`. */ changes, /** By minute. */ queries };
+}
+
+function storeOf(series: readonly string[]): RuleTestSeries {
+  const inputs = series.map((text) => {
+    const parsed = parseSeries(text);
+    if (!parsed.ok) throw new Error(`${text}: ${parsed.error}`);
+    return parsed;
+  });
+  const store = new RuleTestSeries(inputs, 0, MINUTE_MS);
+  store.loadUntil(Infinity);
+  return store;
+}
+
+function stateText({ annotations, endsAtMs, resolution }: AlertMessage, atMs: number): string {
+  const noData = annotations[NO_DATA];
+  if (endsAtMs > atMs) return noData === undefined ? 'firing' : `in doubt: ${noData}`;
+  return noData === undefined ? `resolved: ${resolution?.value ?? resolution?.because}` : `ended: ${noData}`;
+}
