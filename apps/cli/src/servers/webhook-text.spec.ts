@@ -4,6 +4,21 @@ import { webhookBody, webhookText } from './webhook-text';
 const text = (body: object) => webhookText(webhookBody.parse(body), '12:00:00');
 
 describe('webhookText', () => {
+  it('does not call alerts resolved that have ended without data', () => {
+    const alerts = [
+      { status: 'resolved', labels: { alertname: 'Full' }, annotations: { no_data: 'no data for one hour' } },
+      { status: 'resolved', labels: { alertname: 'Slow' }, resolution: '71, threshold 80' },
+    ];
+    expect(
+      text({ receiver: 'team', status: 'resolved', notification_reason: 'no data', alerts }).split('\n', 4),
+    ).toEqual([
+      '12:00:00  [UNKNOWN]  1 unknown, 1 resolved  to team (no data)',
+      '  group (all alerts of the route)',
+      '  unknown  Full (no data for one hour)',
+      '  resolved Slow (71, threshold 80)',
+    ]);
+  });
+
   it('shows receiver and reason, and one line for each alert', () => {
     const printed = text({
       receiver: 'team',

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { NO_DATA } from '@tocsin/common/alerts/alert';
 import { onOneLine } from '../command-line/text-output';
 
 const labels = z.record(z.string(), z.string()).default({});
@@ -8,6 +9,7 @@ const alert = z.looseObject({
   labels,
   annotations: labels,
   acknowledgedBy: z.string().optional(),
+  resolution: z.string().optional(),
 });
 
 const acknowledgement = z.looseObject({
@@ -32,18 +34,22 @@ export type WebhookBody = z.infer<typeof webhookBody>;
 /** One line for each alert. */
 export function webhookText(received: WebhookBody, time: string): string {
   const body = onOneLine(received);
-  const firing = body.alerts.filter(({ status }) => status === 'firing').length;
-  const counts = [`${firing} firing`, `${body.alerts.length - firing} resolved`].filter(
-    (text) => !text.startsWith('0 '),
+  const isUnknown = body.notification_reason === 'no data';
+  const alerts = body.alerts.map((one) =>
+    isUnknown && one.status !== 'firing' && NO_DATA in one.annotations ? { ...one, status: 'unknown' } : one,
   );
-  const facts = [time, `[${body.status.toUpperCase()}]`, counts.join(', '), `to ${body.receiver}`];
+  const counts = ['firing', 'unknown', 'resolved']
+    .map((name) => `${alerts.filter(({ status }) => status === name).length} ${name}`)
+    .filter((text) => !text.startsWith('0 '));
+  const state = isUnknown && body.status !== 'firing' ? 'unknown' : body.status;
+  const facts = [time, `[${state.toUpperCase()}]`, counts.join(', '), `to ${body.receiver}`];
   const reason = reasonText(body);
   const more = body.truncatedAlerts > 0 ? [`  and ${body.truncatedAlerts} more`] : [];
   return [
     `${facts.join('  ')}${reason === '' ? '' : ` (${reason})`}`,
     ...(body.why === '' ? [] : [`  ${body.why}`]),
     `  group ${pairs(body.groupLabels) || '(all alerts of the route)'}`,
-    ...body.alerts.map((one) => alertLine(one, body.groupLabels)),
+    ...alerts.map((one) => alertLine(one, body.groupLabels)),
     ...more,
     '',
     '',
@@ -57,14 +63,17 @@ function reasonText({ notification_reason: reason, acknowledgement: made }: Webh
 }
 
 function alertLine(
-  { status, labels: own, annotations, acknowledgedBy: by }: WebhookBody['alerts'][number],
+  { status, labels: own, annotations, acknowledgedBy: by, resolution }: WebhookBody['alerts'][number],
   group: object,
 ): string {
   const { alertname = '', ...others } = own;
   const otherLabels = Object.fromEntries(Object.entries(others).filter(([name]) => !(name in group)));
   const about = annotations['summary'] ?? annotations['message'] ?? annotations['description'];
   const taken = by === undefined ? '' : `(acknowledged by ${by})`;
-  const parts = [status.padEnd(8), alertname, pairs(otherLabels), taken].filter((part) => part !== '');
+  const note = annotations[NO_DATA] ?? resolution;
+  const parts = [status.padEnd(8), alertname, pairs(otherLabels), taken, note ? `(${note})` : ''].filter(
+    (part) => part !== '',
+  );
   return `  ${parts.join(' ')}${about === undefined ? '' : `: ${about}`}`;
 }
 

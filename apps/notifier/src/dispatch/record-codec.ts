@@ -29,6 +29,7 @@ import {
   type NotifiedAcknowledgement,
   type NotifiedAlert,
   type NotifiedGroup,
+  type NotifiedResolution,
   type PendingNotification,
   type SuppressionNote,
   type WithheldAlerts,
@@ -105,6 +106,7 @@ const delivered = fields<DeliveredNotification>({
   open: optional(listOf(text)),
   sentAtMs: optional(time),
   acknowledged: optional(mapOf(time)),
+  withoutData: optional(mapOf(text)),
   calledAtMs: optional(time),
   hashing: optional(oneOf('xxhash')),
   receiverData: optional(mapOf<string | number>((value) => (typeof value === 'string' ? null : number(value)))),
@@ -129,6 +131,7 @@ const pending = fields<StoredPending>({
       generatorURL: text,
       muted: optional(oneOf(true)),
       acknowledgedBy: optional(text),
+      resolution: optional(fields<NotifiedResolution>({ text, isInferred: optional(oneOf(true)) })),
     }),
   ),
   untold: optional(

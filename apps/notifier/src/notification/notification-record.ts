@@ -1,11 +1,12 @@
-import { type Alert } from '@tocsin/common/alerts/alert';
-import { type Labels } from '@tocsin/common/labels/label-set';
+import { type Alert, NO_DATA } from '@tocsin/common/alerts/alert';
+import { type Labels, labelValue } from '@tocsin/common/labels/label-set';
 import { type OnMuted } from './delivery-limits';
 import { type Incident } from './incident';
 
 /** Why a notification is sent. Source: Alertmanager's dedup stage. Ours are `muted by …` (with `on_muted: close`),
  *  `route removed` (by a reload), `acknowledged` (somebody works on the alerts) and `not acknowledged` (nobody does
- *  any more, or an escalation policy notifies again). Route labels are rendered with `unknown`, because that happens
+ *  any more, or an escalation policy notifies again), and `no data` (in place of `… alerts resolved`, if alerts have ended
+ *  without data). Route labels are rendered with `unknown`, because that happens
  *  before the decision. */
 export type NotifyReason =
   | 'first notification'
@@ -16,6 +17,7 @@ export type NotifyReason =
   | 'route removed'
   | 'acknowledged'
   | 'not acknowledged'
+  | 'no data'
   | 'unknown'
   | `muted by ${string}`;
 
@@ -57,6 +59,9 @@ export interface DeliveredNotification {
   /** The alerts on which somebody works, as far as the receiver knows: `atMs` of their acknowledgements by fingerprint. If it has one
    *  incident for all alerts: only while that is acknowledged there. Absent: none. */
   readonly acknowledged?: Readonly<Record<string, number>>;
+  /** Alerts that have ended without data since the first notification, and have not fired since: their names by fingerprint. They have
+   *  left the group, but the end of the other alerts is no good news because of them. Absent: none. */
+  readonly withoutData?: Readonly<Record<string, string>>;
   /** `calledAtMs` of the last call that the receiver accepted. Absent: there was none. */
   readonly calledAtMs?: number;
   /** The record was imported from Alertmanager's notification log: the lists may contain its label hashes, too. */
@@ -167,13 +172,27 @@ export interface NotifiedAlert extends Pick<
   readonly muted?: true;
   /** Who works on it. Absent: nobody, or it is sent as resolved. */
   readonly acknowledgedBy?: string;
+  /** Why it has resolved. Absent: it fires, it has ended without data, or no more is known than that it is over. */
+  readonly resolution?: NotifiedResolution;
   /** Version in the alert store, so that exactly this state of the alert is settled. */
   readonly version: number;
+}
+
+export interface NotifiedResolution {
+  /** `71, threshold 80`, `its series is gone`, … */
+  readonly text: string;
+  /** Its sender has not said so. For example, the alert has timed out. */
+  readonly isInferred?: true;
 }
 
 /** Whether a notification says that the alert fires. It may have resolved since, or fire although it is sent as resolved. */
 export function isNotifiedAsFiring({ endsAtMs }: Pick<NotifiedAlert, 'endsAtMs'>): boolean {
   return endsAtMs === 0;
+}
+
+/** Whether a notification says that the alert has ended without data: nobody knows whether its problem is over. */
+export function isNotifiedAsUnknown(alert: NotifiedAlert): boolean {
+  return !isNotifiedAsFiring(alert) && alert.muted !== true && labelValue(alert.annotations, NO_DATA) !== undefined;
 }
 
 /** The latest notification that the receiver rejected, or did not accept before the deadline. */
@@ -282,7 +301,17 @@ export function recordExpiryMs(nowMs: number, route: RouteIntervals): number {
   return nowMs + 2 * Math.max(route.repeatIntervalMs, route.groupIntervalMs);
 }
 
-/** The same if the group's route is unknown: the latest time of all routes. */
+/** How long records remember an acknowledged incident that was left open. */
+const LEFT_OPEN_MS = 30 * 24 * 3_600_000;
+
+/** The earliest expiry of these records. If alerts end without data, their incident stays open. If it is acknowledged, it calls nobody for
+ *  the next alert of the group, unless the record still says so. */
+export function earliestExpiryMs(nowMs: number, records: Iterable<NotificationRecord>): number {
+  const isLeftOpen = [...records].some(({ lastNotified: last }) => last?.withoutData && last.acknowledged);
+  return isLeftOpen ? nowMs + LEFT_OPEN_MS : nowMs;
+}
+
+/** The same as `recordExpiryMs` if the group's route is unknown: the latest time of all routes. */
 export function latestRecordExpiryMs(nowMs: number, routes: Iterable<RouteIntervals>): number {
   return Math.max(...Array.from(routes, (route) => recordExpiryMs(nowMs, route)));
 }

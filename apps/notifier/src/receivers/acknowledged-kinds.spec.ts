@@ -7,7 +7,8 @@ import { opsgenieRequests } from './opsgenie/opsgenie-message';
 import { slackMessage } from './slack/slack-message';
 import { configOf, rendered } from './testing/built-integration';
 import { NotificationFacts } from './templates/notification-facts';
-import { type Rendering, renderAcknowledged } from './templates/rendering';
+import { acknowledgedMessage } from './templates/own-news';
+import { renderBuiltIn, type Rendering } from './templates/rendering';
 import { fakeTemplates } from './templates/testing/fake-templates';
 import { victoropsMessage, victoropsMessages } from './victorops/victorops-message';
 import { webhookMessage } from './webhook/webhook-message';
@@ -21,11 +22,8 @@ function acknowledged<T>(make: (rendering: Rendering) => T, changes: Partial<Not
     acknowledgement: { by: 'bob', atMs, note: 'looking at it', untilMs: null },
     ...changes,
   });
-  const result = renderAcknowledged(
-    new NotificationFacts(notification, 'team', 'http://x.test'),
-    fakeTemplates(),
-    make,
-  );
+  const facts = new NotificationFacts(notification, 'team', 'http://x.test');
+  const result = renderBuiltIn(acknowledgedMessage(facts), facts, fakeTemplates(), make);
   if (!result.ok) throw new Error(result.error);
   expect(result.degraded).toBeNull();
   return result.message;

@@ -15,8 +15,10 @@ import {
 import { type HttpSettings, IntegrationHttpClient } from './sending/integration-http.client';
 import { type IntegrationContext } from './sending/integration-context';
 import { type Attempt, type Sender } from './sending/sender';
+import { type FallbackMessage } from './templates/fallback-message';
 import { NotificationFacts } from './templates/notification-facts';
-import { renderAcknowledged, type Rendering, renderMessage, type RenderResult } from './templates/rendering';
+import { acknowledgedMessage, unknownMessage } from './templates/own-news';
+import { renderBuiltIn, type Rendering, renderMessage, type RenderResult } from './templates/rendering';
 
 /** Errors may contain the whole response of a receiver, such as the web page of a proxy. They are stored with each notification, and shown
  *  to people. */
@@ -69,13 +71,15 @@ export class ConfiguredIntegration<A extends Attempt> implements Integration {
 
   private async attempt(notification: Notification, signal: AbortSignal): Promise<DeliveryOutcome> {
     const { externalUrl, templates } = this.context;
-    const facts = new NotificationFacts(notification, this.receiver, externalUrl());
-    const isAcknowledgement = notification.acknowledgement !== undefined;
-    const renderIn =
-      isAcknowledgement && ['text', 'status'].includes(ACKNOWLEDGED_AS[this.kind]) ? renderAcknowledged : renderMessage;
+    const unknownAs = ACKNOWLEDGED_AS[this.kind] === 'data' ? 'resolved' : 'unknown';
+    const facts = new NotificationFacts(notification, this.receiver, externalUrl(), unknownAs);
+    const builtIn = builtInMessage(this.kind, facts);
     let templateError: string | null = null;
     const render = <T>(make: (rendering: Rendering) => T, renderedFacts = facts): RenderResult<T> => {
-      const rendered = renderIn(renderedFacts, templates, make);
+      const rendered =
+        builtIn === null
+          ? renderMessage(renderedFacts, templates, make)
+          : renderBuiltIn(builtIn, renderedFacts, templates, make);
       if (rendered.ok) templateError ??= rendered.degraded;
       return rendered;
     };
@@ -90,6 +94,14 @@ export class ConfiguredIntegration<A extends Attempt> implements Integration {
     // Receivers often reject a fallback message because a value from the template is missing.
     return { ...outcome, message: `${message} (fallback message: ${excerpt(templateError, MAX_ERROR_LENGTH)})` };
   }
+}
+
+/** The message that replaces the templates for Tocsin's own news. Null: they are used. */
+function builtInMessage(kind: Kind, facts: NotificationFacts): FallbackMessage | null {
+  const form = ACKNOWLEDGED_AS[kind];
+  if (form === 'data') return null;
+  if (facts.state === 'unknown') return unknownMessage(facts);
+  return facts.notification.acknowledgement === undefined || form === 'update' ? null : acknowledgedMessage(facts);
 }
 
 /** With them, anybody can acknowledge and silence the alerts. Some receivers repeat in an error what they got. */

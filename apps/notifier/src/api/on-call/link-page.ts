@@ -72,7 +72,8 @@ function contentOf(state: LinkState, nowMs: number): Content {
     case 'refused':
       return { status: 400, title: 'Not possible', text: state.message };
     case 'resolved':
-      return { status: 200, title: 'The alerts have resolved', text: 'There is nothing left to do.' };
+      // They may have ended without data.
+      return { status: 200, title: 'The alerts no longer fire', text: 'There is nothing to acknowledge or silence.' };
     case 'outdated': {
       const text = 'This notification is too old to act on them. Use the latest one, or open the alerts.';
       // Not 200: ntfy would remove the notification, as if it had worked.

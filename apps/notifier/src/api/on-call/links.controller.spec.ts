@@ -118,7 +118,7 @@ describe('a link of a notification', () => {
     await call('POST', linkOf('silence'));
     expect(JSON.stringify(silenced)).not.toContain('db2');
     firing = [alert('db2')];
-    expect(await call('POST', linkOf('acknowledge'))).toBe('200 The alerts have resolved');
+    expect(await call('POST', linkOf('acknowledge'))).toBe('200 The alerts no longer fire');
     expect(acknowledgedBy).toBeNull();
   });
 
@@ -167,9 +167,9 @@ describe('a link of a notification', () => {
     expect(await press()).toContain('While that lasts, nobody gets a message.');
   });
 
-  it('says that the alerts have resolved', async () => {
+  it('says that the alerts no longer fire', async () => {
     firing = [];
-    expect(await call('POST', linkOf('acknowledge'))).toBe('200 The alerts have resolved');
+    expect(await call('POST', linkOf('acknowledge'))).toBe('200 The alerts no longer fire');
   });
 
   it.each(['GET', 'POST'])(

@@ -8,15 +8,18 @@ import {
   failPending,
   isInterrupted,
   isNotifiedAsFiring,
+  isNotifiedAsUnknown,
   isOverdue,
   isUntried,
   type NotificationRecord,
   type NotifiedAlert,
+  type NotifyReason,
   openFingerprints,
   type PendingNotification,
   type ReceiverData,
   wasHeldBack,
 } from '../../notification/notification-record';
+import { namesOf } from '../../receivers/templates/alert-names';
 import { decideAcknowledgement } from '../steps/acknowledge';
 import { decideNotification, openAlerts } from '../steps/notify-of-changes';
 
@@ -64,13 +67,40 @@ export function deliveryStep(
     return { kind: 'superseded', next: { ...afterDelivery(record, pending, nowMs), lastFailed: record.lastFailed } };
   }
   const alerts = sent.length === pending.alerts.length ? pending.alerts : onlyThese(pending.alerts, new Set(sent));
-  // The flush knew that the alerts are sent as resolved for another reason, which cannot be seen from the record.
-  const isClosing = pending.reason.startsWith('muted by') || pending.reason === 'route removed';
-  const reason = verdict === 'all alerts resolved' && isClosing ? pending.reason : verdict;
+  const reason = reasonOf(verdict, { reason: pending.reason, alerts }, lastNotified);
   // The time before the first attempt does not count if a rate limit or a restart was the reason.
   const hasWaited = wasInterrupted || (isUntried(pending) && wasHeldBack(pending, heldBackUntilMs));
   const deadlineMs = hasWaited ? pending.deadlineMs + nowMs - decidedAtMs : pending.deadlineMs;
   return { kind: 'send', pending: { ...pending, reason, deadlineMs }, alerts };
+}
+
+/** The verdict, unless it would call alerts resolved whose problem may go on. */
+function reasonOf(
+  verdict: NotifyReason,
+  { reason, alerts }: Pick<PendingNotification, 'reason' | 'alerts'>,
+  lastNotified: DeliveredNotification | null,
+): NotifyReason {
+  if (verdict === 'some alerts resolved') return alerts.some(isNotifiedAsUnknown) ? 'no data' : verdict;
+  if (verdict !== 'all alerts resolved') return verdict;
+  // The flush knew that the alerts are sent as resolved for another reason, which cannot be seen from the record.
+  if (reason.startsWith('muted by') || reason === 'route removed') return reason;
+  return Object.keys(withoutDataAfter(alerts, lastNotified)).length > 0 ? 'no data' : verdict;
+}
+
+/** A group that never stops firing must not collect them for ever. */
+const MAX_WITHOUT_DATA = 1_000;
+
+/** See `DeliveredNotification.withoutData`. */
+function withoutDataAfter(
+  alerts: readonly NotifiedAlert[],
+  previous: DeliveredNotification | null,
+): Readonly<Record<string, string>> {
+  const names = new Map(Object.entries(previous?.withoutData ?? {}));
+  for (const alert of alerts) {
+    if (!isNotifiedAsUnknown(alert)) names.delete(alert.fingerprint);
+    else if (names.size < MAX_WITHOUT_DATA) names.set(alert.fingerprint, namesOf([alert]).join());
+  }
+  return Object.fromEntries(names);
 }
 
 function onlyThese(alerts: readonly NotifiedAlert[], wanted: ReadonlySet<NotifiedAlert>): readonly NotifiedAlert[] {
@@ -256,9 +286,11 @@ function deliveredNotification(
   nowMs: number,
   receiverData: ReceiverData,
 ): DeliveredNotification {
-  const { sequence, reason, calledAtMs = previous?.calledAtMs } = delivered;
+  const { sequence, reason, alerts, calledAtMs = previous?.calledAtMs } = delivered;
   const isAcknowledgement = reason === 'acknowledged';
-  const acknowledged = acknowledgedAfter(delivered, isAcknowledgement ? previous : null);
+  // The incident stays open, and acknowledged.
+  const isLeftOpen = reason === 'no data' && !alerts.some(isNotifiedAsFiring);
+  const acknowledged = acknowledgedAfter(delivered, isAcknowledgement || isLeftOpen ? previous : null);
   const common = {
     sequence,
     atMs: nowMs,
@@ -268,7 +300,13 @@ function deliveredNotification(
   };
   // It says nothing new about the alerts.
   if (isAcknowledgement && previous !== null) return { ...previous, ...common };
-  const notification = { ...common, ...fingerprintsOf(delivered) };
+  // After a first notification, a real end closes an incident that was left open.
+  const withoutData = withoutDataAfter(alerts, reason === 'first notification' ? null : previous);
+  const notification = {
+    ...common,
+    ...fingerprintsOf(delivered),
+    ...(Object.keys(withoutData).length > 0 && { withoutData }),
+  };
   if (delivered.onMuted !== 'close') {
     const withheld = delivered.withheld?.open;
     return withheld === undefined ? notification : { ...notification, open: [...notification.firing, ...withheld] };
@@ -277,7 +315,7 @@ function deliveredNotification(
   for (const fingerprint of notification.resolved) open.delete(fingerprint);
   if (previous?.hashing === undefined) return { ...notification, open: [...open] };
   // The open alerts of an imported record may be label hashes.
-  for (const alert of delivered.alerts) if (!isNotifiedAsFiring(alert)) open.delete(labelHash(alert.labels));
+  for (const alert of alerts) if (!isNotifiedAsFiring(alert)) open.delete(labelHash(alert.labels));
   return { ...notification, open: [...open], hashing: previous.hashing };
 }
 

@@ -20,12 +20,12 @@ const MAX_USERNAME = 80;
 export function discordMessage(config: DiscordConfig, rendering: Rendering): object {
   const { facts } = rendering;
   return {
-    content: renderField(rendering, config.content, RULES.content),
+    content: renderField(rendering, config.content, RULES.content, 'tone'),
     embeds: [
       {
         title: renderField(rendering, config.title, RULES.title, 'subject'),
         description: renderField(rendering, config.message, RULES.description, 'body'),
-        color: facts.status === 'firing' ? RED : facts.suppression === '' ? GREEN : GREY,
+        color: facts.status === 'firing' ? RED : facts.state === 'resolved' ? GREEN : GREY,
       },
     ],
     username: usernameOf(config),

@@ -1,6 +1,7 @@
 import { type Labels, labelsOf } from '@tocsin/common/labels/label-set';
+import { isNotifiedAsUnknown } from '../../notification/notification-record';
 import { renderField } from '../templates/field-rules';
-import { NotificationFacts } from '../templates/notification-facts';
+import { type NotificationFacts } from '../templates/notification-facts';
 import { type Rendering } from '../templates/rendering';
 import { truncateRunes } from '../templates/truncate';
 import { alertsMessage } from '../webhook/webhook-message';
@@ -22,8 +23,16 @@ export function incidentioMessage(
   rendering: Rendering,
   truncated: number,
 ): string {
-  const { facts, fallback } = rendering;
-  const form = { version: '1', truncated, fallback, metadata: metadataOf(config, rendering) };
+  const {
+    fallback,
+    facts: { alerts, state },
+  } = rendering;
+  // What has ended without data stays open.
+  const facts = rendering.facts.withAlerts(
+    alerts.map((one) => (isNotifiedAsUnknown(one) ? { ...one, endsAtMs: 0 } : one)),
+  );
+  const status = state === 'unknown' ? 'firing' : facts.status;
+  const form = { version: '1', status, truncated, fallback, metadata: metadataOf(config, rendering) };
   const message = alertsMessage(facts, form);
   if (Buffer.byteLength(message) <= MAX_BYTES) return message;
   const first = alertsMessage(facts, { ...form, listed: facts.alerts.slice(0, 1) });
@@ -38,11 +47,11 @@ function metadataOf({ metadata }: Pick<IncidentioConfig, 'metadata'>, rendering:
   return labelsOf(entries.map(([key, source]) => [key, renderField(rendering, source, { max })]));
 }
 
-function withShortAnnotations({ notification, receiver, externalUrl }: NotificationFacts): NotificationFacts {
-  const alerts = notification.alerts.map((alert) => {
+function withShortAnnotations(facts: NotificationFacts): NotificationFacts {
+  const alerts = facts.alerts.map((alert) => {
     const annotations = Object.entries(alert.annotations);
     const max = Math.floor(MAX_ANNOTATIONS / annotations.length);
     return { ...alert, annotations: labelsOf(annotations.map(([name, text]) => [name, truncateRunes(text, max)])) };
   });
-  return new NotificationFacts({ ...notification, alerts }, receiver, externalUrl);
+  return facts.withAlerts(alerts);
 }

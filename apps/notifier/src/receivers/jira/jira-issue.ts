@@ -18,6 +18,8 @@ export interface JiraIssue {
   /** Request bodies for a new and for an existing issue. */
   readonly created: JiraFields;
   readonly updated: JiraFields;
+  /** Request body for a comment with the text of the description. */
+  readonly comment: object;
 }
 
 export interface JiraFields {
@@ -65,6 +67,7 @@ export function jiraIssue(config: JiraConfig, rendering: Rendering): JiraIssue {
     project,
     created: { fields: new Map([...fields, ...ownFields]) },
     updated: { fields: new Map([...updated, ...ownFields]) },
+    comment: { body: description },
   };
 }
 

@@ -33,7 +33,7 @@ export class JiraSender implements Sender<HttpAttempt> {
   async send(attempt: HttpAttempt): Promise<DeliveryOutcome> {
     const rendered = attempt.render((rendering) => jiraIssue(this.config, rendering));
     if (!rendered.ok) return rejected(rendered.error);
-    const { project, created, updated } = rendered.message;
+    const { project, created, updated, comment } = rendered.message;
     const search = await this.search(attempt, project);
     if (!search.ok) return search.outcome;
     const { issue } = search;
@@ -41,6 +41,11 @@ export class JiraSender implements Sender<HttpAttempt> {
       // No issue is created for resolved alerts.
       if (attempt.facts.status === 'resolved') return DELIVERED;
       return this.save(attempt, 'POST', 'issue', created);
+    }
+    if (attempt.facts.state === 'unknown') {
+      // The issue stays open, and keeps the description of the problem.
+      const response = await this.request(attempt, this.write('POST', `issue/${issue.key}/comment`, comment));
+      return response.ok ? DELIVERED : response.outcome;
     }
     const saved = await this.save(attempt, 'PUT', `issue/${issue.key}`, updated);
     if (saved.kind !== 'delivered') return saved;

@@ -1,4 +1,4 @@
-import { type Rendering } from '../templates/rendering';
+import { type FallbackPart, type Rendering } from '../templates/rendering';
 import { omitEmpty } from '@tocsin/go/encoding/json';
 import { type FieldRules, LINK, markdownText, renderField } from '../templates/field-rules';
 import { type MattermostConfig } from './mattermost.schema';
@@ -19,7 +19,8 @@ export interface MattermostMessage {
 
 /** The request body. Without attachments the settings of the integration make one. Source: Alertmanager, `mattermost`. */
 export function mattermostMessage(config: MattermostConfig, rendering: Rendering): MattermostMessage {
-  const text = (source: string): string | undefined => omitEmpty(renderField(rendering, source, RULES.other));
+  const text = (source: string, part?: FallbackPart): string | undefined =>
+    omitEmpty(renderField(rendering, source, RULES.other, part));
   const link = (source: string): string | undefined => omitEmpty(renderField(rendering, source, LINK));
   // A fallback message has no texts for them.
   const attachments = rendering.fallback === null ? config.attachments : [];
@@ -29,7 +30,7 @@ export function mattermostMessage(config: MattermostConfig, rendering: Rendering
     channel: omitEmpty(channelOf(config, rendering)),
     username: text(config.username),
     icon_url: link(config.iconUrl),
-    icon_emoji: text(config.iconEmoji),
+    icon_emoji: text(config.iconEmoji, 'tone'),
     attachments: (isSingle ? [config] : attachments).map((attachment) => attachmentOf(attachment, rendering)),
     type: text(config.type),
     props:
@@ -46,13 +47,14 @@ function channelOf({ channel }: MattermostConfig, rendering: Rendering): string 
 }
 
 function attachmentOf(attachment: MattermostConfig['attachments'][number], rendering: Rendering): object {
-  const text = (source: string): string | undefined => omitEmpty(renderField(rendering, source, RULES.other));
+  const text = (source: string, part?: FallbackPart): string | undefined =>
+    omitEmpty(renderField(rendering, source, RULES.other, part));
   const link = (source: string): string | undefined => omitEmpty(renderField(rendering, source, LINK));
   const fields = rendering.fallback === null ? attachment.fields : [];
   return {
     fallback: omitEmpty(renderField(rendering, attachment.fallback, { max: RULES.other.max }, 'subject')),
-    color: text(attachment.color),
-    pretext: text(attachment.pretext),
+    color: text(attachment.color, 'color'),
+    pretext: text(attachment.pretext, 'tone'),
     text: omitEmpty(renderField(rendering, attachment.text, RULES.text, 'body')),
     author_name: text(attachment.authorName),
     author_link: link(attachment.authorLink),
@@ -76,7 +78,7 @@ function attachmentOf(attachment: MattermostConfig['attachments'][number], rende
 /** Mattermost rejects other combinations. */
 function priorityOf({ priority }: MattermostConfig, rendering: Rendering): object | undefined {
   if (priority === null || priority.priority === '') return undefined;
-  const wanted = rendering.text(priority.priority).toLowerCase();
+  const wanted = rendering.text(priority.priority, 'tone').toLowerCase();
   const level = PRIORITIES.has(wanted) ? wanted : 'standard';
   return {
     priority: level,

@@ -22,6 +22,6 @@ export function msteamsMessage({ title, summary, text }: MsteamsConfig, renderin
     title: renderField(rendering, title, TEAMS_RULES.title, 'subject'),
     summary: renderField(rendering, summary, TEAMS_RULES.title, 'subject'),
     text: renderField(rendering, text, TEAMS_RULES.text, 'body'),
-    themeColor: facts.status === 'firing' ? RED : facts.suppression === '' ? GREEN : GREY,
+    themeColor: facts.status === 'firing' ? RED : facts.state === 'resolved' ? GREEN : GREY,
   };
 }

@@ -18,7 +18,7 @@ export function msteamsv2Message({ title, text }: Msteamsv2Config, rendering: Re
         size: 'Medium',
         wrap: true,
         style: 'heading',
-        color: facts.status === 'firing' ? 'Attention' : facts.suppression === '' ? 'Good' : 'Default',
+        color: facts.status === 'firing' ? 'Attention' : facts.state === 'resolved' ? 'Good' : 'Default',
       },
       {
         type: 'TextBlock',

@@ -1,6 +1,5 @@
 import { encodeJson, omitEmpty } from '@tocsin/go/encoding/json';
 import { type ActionUrls } from '../../notification/integration';
-import { type NotifiedAcknowledgement } from '../../notification/notification-record';
 import { type FieldRules, oneLine, renderField } from '../templates/field-rules';
 import { type Rendering } from '../templates/rendering';
 import { truncateBytes, truncateJson, truncateLink } from '../templates/truncate';
@@ -18,6 +17,7 @@ const PRIORITIES: ReadonlyMap<string, number> = new Map([
   ['urgent', 5],
 ]);
 const LOW = 2;
+const DEFAULT = 3;
 const URGENT = 5;
 
 /** A button of a notification, as ntfy expects it. */
@@ -50,16 +50,12 @@ export interface NtfyMessage {
 
 /** The request body. The buttons for the alerts come before the configured actions: ntfy shows three in all. */
 export function ntfyMessage(config: NtfyConfig, rendering: Rendering): NtfyMessage {
-  const { links, acknowledgement, loudness } = rendering.facts.notification;
+  const { links } = rendering.facts.notification;
   const icon = rendering.text(config.icon).trim();
   const rest = {
     topic: rendering.secret(config.topic.reveal(), 'topic').trim(),
     title: omitEmpty(oneLine(renderField(rendering, config.title, TITLE, 'subject'))),
-    priority: acknowledgement === undefined && loudness !== 'quiet' ? priorityOf(config, rendering) : LOW,
-    tags:
-      acknowledgement === undefined
-        ? omitEmpty(tagsOf(rendering.text(config.tags)))
-        : acknowledgedTags(acknowledgement),
+    ...toneOf(config, rendering),
     click: omitEmpty(linkOf(rendering.text(config.click))),
     // ntfy refuses a message with another icon, also with `HTTPS://`.
     icon: /^https?:\/\//.test(icon) ? omitEmpty(linkOf(icon)) : undefined,
@@ -70,6 +66,16 @@ export function ntfyMessage(config: NtfyConfig, rendering: Rendering): NtfyMessa
   const text = truncateBytes(rendering.text(config.message, 'body').trim(), MAX_BYTES.message);
   const spare = MAX_BYTES.request - Buffer.byteLength(encodeJson({ ...rest, message: '' }));
   return { ...rest, message: truncateJson(text, spare) || '(no details)' };
+}
+
+function toneOf(config: NtfyConfig, rendering: Rendering): Pick<NtfyMessage, 'priority' | 'tags'> {
+  const { state, notification } = rendering.facts;
+  const { acknowledgement, loudness } = notification;
+  if (state === 'unknown') return { priority: DEFAULT, tags: ['grey_question'] };
+  // If other alerts still fire, an emoji would look as if all were well.
+  if (acknowledgement) return { priority: LOW, tags: acknowledgement.unacknowledged ? undefined : ['ok_hand'] };
+  const priority = loudness === 'quiet' ? LOW : priorityOf(config, rendering);
+  return { priority, tags: omitEmpty(tagsOf(rendering.text(config.tags))) };
 }
 
 /** The highest priority that the template names, so that it can name one for each alert. */
@@ -133,9 +139,4 @@ function fitting(actions: readonly NtfyAction[]): NtfyAction[] {
 
 function mapValues<T>(values: Readonly<Record<string, T>>, change: (value: T) => string): Record<string, string> {
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, change(value)]));
-}
-
-/** None if other alerts still fire: an emoji would look as if all were well. */
-function acknowledgedTags({ unacknowledged }: NotifiedAcknowledgement): string[] | undefined {
-  return unacknowledged === undefined ? ['ok_hand'] : undefined;
 }

@@ -34,6 +34,13 @@ export function opsgenieRequests(config: OpsgenieConfig, rendering: Rendering): 
   const alias = rendering.facts.keyHash;
   const alertUrl = (path: string): string =>
     joinUrl(config.apiUrl, `v2/alerts/${alias}/${path}`, { identifierType: 'alias' });
+  if (rendering.facts.state === 'unknown') {
+    const body = {
+      source: renderField(rendering, config.source, RULES.source),
+      note: renderField(rendering, config.note, RULES.note, 'body'),
+    };
+    return [{ method: 'POST', url: alertUrl('notes'), body }];
+  }
   if (rendering.facts.status === 'resolved') {
     const body = {
       source: renderField(rendering, config.source, RULES.source),

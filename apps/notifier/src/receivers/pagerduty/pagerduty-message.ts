@@ -95,7 +95,8 @@ function severityOf({ severity }: PagerdutyConfig, rendering: Rendering): string
 
 function actionOf({ facts }: Rendering): 'trigger' | 'acknowledge' | 'resolve' {
   if (facts.notification.acknowledgement !== undefined) return 'acknowledge';
-  return facts.status === 'firing' ? 'trigger' : 'resolve';
+  // With the key of an open incident, a trigger only adds to its log.
+  return facts.status === 'firing' || facts.state === 'unknown' ? 'trigger' : 'resolve';
 }
 
 function summaryOf({ description }: PagerdutyConfig, rendering: Rendering): string {

@@ -36,7 +36,7 @@ export function pushoverParameters(
     retry: `${Math.max(MIN_RETRY, seconds(config.retryMs))}`,
     expire: `${Math.min(MAX_EXPIRE, seconds(config.expireMs))}`,
     device: rendering.text(config.device),
-    sound: rendering.text(config.sound),
+    sound: rendering.text(config.sound, 'tone'),
     ...(ttl > 0 && { ttl: `${ttl}` }),
   };
 }
@@ -56,7 +56,7 @@ function truncated(message: string): string {
 
 /** Pushover rejects other values than -2 to 2. Then it is that of the default template. */
 function priorityOf({ priority }: PushoverConfig, rendering: Rendering): string {
-  const text = rendering.text(priority).trim();
+  const text = rendering.text(priority, 'tone').trim();
   if (/^(?:-?[12]|0)$/.test(text) || (text === '' && rendering.fallback === null)) return text;
   return rendering.facts.status === 'firing' ? '2' : '0';
 }

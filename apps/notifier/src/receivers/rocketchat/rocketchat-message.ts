@@ -1,4 +1,4 @@
-import { type Rendering } from '../templates/rendering';
+import { type FallbackPart, type Rendering } from '../templates/rendering';
 import { omitEmpty } from '@tocsin/go/encoding/json';
 import { type FieldRules, LINK, markdownText, renderField } from '../templates/field-rules';
 import { type RocketchatConfig } from './rocketchat.schema';
@@ -18,7 +18,8 @@ export interface RocketchatMessage {
 
 /** The request body. Source: Alertmanager, `rocketchat`. */
 export function rocketchatMessage(config: RocketchatConfig, rendering: Rendering): RocketchatMessage {
-  const text = (source: string): string | undefined => omitEmpty(renderField(rendering, source, RULES.other));
+  const text = (source: string, part?: FallbackPart): string | undefined =>
+    omitEmpty(renderField(rendering, source, RULES.other, part));
   const link = (source: string): string | undefined => omitEmpty(renderField(rendering, source, LINK));
   return {
     channel: omitEmpty(rendering.required(config.channel, 'channel')),
@@ -26,14 +27,15 @@ export function rocketchatMessage(config: RocketchatConfig, rendering: Rendering
       config.messageText === ''
         ? undefined
         : omitEmpty(renderField(rendering, config.messageText, RULES.text, 'subject')),
-    emoji: text(config.emoji),
+    emoji: text(config.emoji, 'tone'),
     avatar: link(config.iconUrl),
     attachments: [attachment(config, rendering)],
   };
 }
 
 function attachment(config: RocketchatConfig, rendering: Rendering): object {
-  const text = (source: string): string | undefined => omitEmpty(renderField(rendering, source, RULES.other));
+  const text = (source: string, part?: FallbackPart): string | undefined =>
+    omitEmpty(renderField(rendering, source, RULES.other, part));
   const link = (source: string): string | undefined => omitEmpty(renderField(rendering, source, LINK));
   // In a fallback message they could be invalid.
   const fields = rendering.fallback === null ? config.fields : [];
@@ -44,7 +46,7 @@ function attachment(config: RocketchatConfig, rendering: Rendering): object {
     text: omitEmpty(renderField(rendering, config.text, RULES.text, 'body')),
     image_url: link(config.imageUrl),
     thumb_url: link(config.thumbUrl),
-    color: text(config.color),
+    color: text(config.color, 'color'),
     fields: omitEmpty(
       fields.map(({ title, value, short }) => ({
         short: short ?? config.shortFields,

@@ -1,4 +1,4 @@
-import { type Rendering } from '../templates/rendering';
+import { type FallbackPart, type Rendering } from '../templates/rendering';
 import { omitEmpty } from '@tocsin/go/encoding/json';
 import { type Notification } from '../../notification/integration';
 import { type FieldRules, LINK, renderField, slackText } from '../templates/field-rules';
@@ -60,13 +60,14 @@ export function slackMessage(
   rendering: Rendering,
   previous: PreviousMessage | null,
 ): SlackMessage {
-  const text = (source: string): string | undefined => omitEmpty(renderField(rendering, source, RULES.other));
+  const text = (source: string, part?: FallbackPart): string | undefined =>
+    omitEmpty(renderField(rendering, source, RULES.other, part));
   const link = (source: string): string | undefined => omitEmpty(renderField(rendering, source, LINK));
   return {
     channel: previous?.posted.channel ?? omitEmpty(channelOf(config, rendering)),
     ...(previous && { [previous.action === 'update' ? 'ts' : 'thread_ts']: previous.posted.ts }),
     username: text(config.username),
-    icon_emoji: text(config.iconEmoji),
+    icon_emoji: text(config.iconEmoji, 'tone'),
     icon_url: link(config.iconUrl),
     // In a fallback message, `@channel` is only a text.
     link_names: omitEmpty(config.linkNames && rendering.fallback === null),
@@ -84,7 +85,8 @@ function channelOf({ channel }: SlackConfig, rendering: Rendering): string {
 }
 
 function attachment(config: SlackConfig, rendering: Rendering): object {
-  const text = (source: string): string | undefined => omitEmpty(renderField(rendering, source, RULES.other));
+  const text = (source: string, part?: FallbackPart): string | undefined =>
+    omitEmpty(renderField(rendering, source, RULES.other, part));
   const link = (source: string): string | undefined => omitEmpty(renderField(rendering, source, LINK));
   // In a fallback message they could be invalid.
   const fields = rendering.fallback === null ? config.fields : [];
@@ -97,7 +99,7 @@ function attachment(config: SlackConfig, rendering: Rendering): object {
   return {
     title: omitEmpty(renderField(rendering, config.title, RULES.title, 'subject')),
     title_link: link(config.titleLink),
-    pretext: isAcknowledgement ? undefined : text(config.pretext),
+    pretext: isAcknowledgement ? undefined : text(config.pretext, 'tone'),
     text: renderField(rendering, config.text, RULES.text, 'body'),
     fallback: renderField(rendering, config.fallback, RULES.other, 'subject'),
     // Slack requires one for buttons.
@@ -124,7 +126,7 @@ function attachment(config: SlackConfig, rendering: Rendering): object {
     image_url: link(config.imageUrl),
     thumb_url: link(config.thumbUrl),
     footer: renderField(rendering, config.footer, RULES.footer),
-    color: isAcknowledgement && acknowledgement.unacknowledged === undefined ? BLUE : text(config.color),
+    color: isAcknowledgement && acknowledgement.unacknowledged === undefined ? BLUE : text(config.color, 'color'),
     mrkdwn_in: mrkdwnIn(config, rendering),
   };
 }

@@ -19,7 +19,9 @@ export function telegramMessage(
   rejectedMarkup: string | null = null,
 ): Map<string, string> {
   const { text, parseMode } = textOf(config, rendering, rejectedMarkup);
-  const isSilent = config.disableNotifications || rendering.facts.notification.loudness === 'quiet';
+  const { notification, state } = rendering.facts;
+  // After an end without data, somebody has to look.
+  const isSilent = config.disableNotifications || (notification.loudness === 'quiet' && state !== 'unknown');
   const parameters = {
     chat_id: chatId,
     text,
@@ -27,7 +29,7 @@ export function telegramMessage(
     disable_notification: isSilent ? 'true' : '',
     parse_mode: parseMode,
     message_thread_id: config.messageThreadId === 0 ? '' : String(config.messageThreadId),
-    reply_markup: keyboard(rendering.facts.notification),
+    reply_markup: keyboard(notification),
   };
   return new Map(Object.entries(parameters).filter(([name, value]) => name === 'text' || value !== ''));
 }

@@ -14,7 +14,11 @@ export function nameOf({ labels, annotations }: Named): string {
 
 /** What is wrong and where, such as `DiskFull db1`, for the first alerts. Then `and 5 more`. */
 export function namesOf(alerts: readonly Named[]): string[] {
-  const names = [...new Set(alerts.map(fullNameOf))];
+  return firstNames(alerts.map(fullNameOf));
+}
+
+export function firstNames(all: readonly string[]): string[] {
+  const names = [...new Set(all)];
   const more = names.length - MAX_ALERTS;
   return [...names.slice(0, MAX_ALERTS), ...(more > 0 ? [`and ${more} more`] : [])];
 }

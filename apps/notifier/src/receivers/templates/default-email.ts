@@ -1,3 +1,8 @@
+import { NO_DATA } from '@tocsin/common/alerts/alert';
+
+/** Removes the annotation that `.Note` says in words. */
+export const WITHOUT_NO_DATA = `Remove (stringSlice "${NO_DATA}")`;
+
 const FONT = "font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif";
 const LINK = 'color:#1a6fb5';
 const CELL = `${FONT};font-size:14px;line-height:1.6`;
@@ -39,8 +44,8 @@ function section(name: string, list: string): string {
 const RESOLVED = '{{ if .Suppression }}{{ title .State }}{{ else }}Resolved{{ end }}';
 
 const ALERT = row(
-  `<strong>Labels</strong><br>\n${pairs('.Labels')}` +
-    `{{ if .Annotations }}<strong>Annotations</strong><br>\n${pairs('.Annotations')}{{ end }}` +
+  `{{ with .Note }}<em>{{ . }}</em><br>\n{{ end }}<strong>Labels</strong><br>\n${pairs('.Labels')}` +
+    `{{ with .Annotations.${WITHOUT_NO_DATA} }}<strong>Annotations</strong><br>\n${pairs('')}{{ end }}` +
     `<a href="{{ .GeneratorURL }}" style="${LINK}">Source</a>`,
 );
 
@@ -70,7 +75,7 @@ const PAGE = `
 <tr>{{ if .Alerts.Firing }}${banner('#c8401f')}{{ else if .Suppression }}${banner('#6b7280')}{{ else }}${banner('#3f7d20')}{{ end }}</tr>
 <tr><td class="pad" style="padding:30px">
 <table role="presentation" width="100%" cellpadding="0" cellspacing="0">
-${row(BUTTON)}{{ with or .Suppression .Acknowledgement }}${row('<strong>{{ . }}</strong>')}{{ end }}${section('Firing', '.Alerts.Firing')}${BOTH}${section(RESOLVED, '.Alerts.Resolved')}</table>
+${row(BUTTON)}{{ with or .Suppression .Acknowledgement }}${row('<strong>{{ . }}</strong>')}{{ end }}${section('Firing', '.Alerts.Firing')}${section('Unknown', '.Alerts.Unknown')}${BOTH}${section(RESOLVED, '.Alerts.Resolved')}</table>
 </td></tr>
 </table>
 <p class="foot" style="${FONT};font-size:12px;padding:0 0 20px"><a href="{{ .ExternalURL }}" style="color:#6b7280">Sent by {{ template "__alertmanager" . }}</a></p>

@@ -1,6 +1,11 @@
 import { fingerprint } from '@tocsin/common/labels/fingerprint';
 import { type Labels } from '@tocsin/common/labels/label-set';
-import { isNotifiedAsFiring, type NotifiedAlert, type NotifyReason } from '../../notification/notification-record';
+import {
+  isNotifiedAsFiring,
+  isNotifiedAsUnknown,
+  type NotifiedAlert,
+  type NotifyReason,
+} from '../../notification/notification-record';
 import { commonPairs } from './notification-facts';
 import { type Notification } from '../../notification/integration';
 
@@ -31,8 +36,9 @@ export function exampleNotification(
 ): Notification {
   const alerts = examples.map((alert) => frozen(alert, nowMs));
   const isResolved = !alerts.some(isNotifiedAsFiring);
+  const end = alerts.some(isNotifiedAsUnknown) ? 'no data' : 'all alerts resolved';
   return {
-    reason: reason ?? (isResolved ? 'all alerts resolved' : 'first notification'),
+    reason: reason ?? (isResolved ? end : 'first notification'),
     sequence: nowMs,
     groupKey: '{}:{}',
     groupLabels: groupLabels ?? commonPairs(alerts.map(({ labels }) => labels)),

@@ -6,21 +6,30 @@ import { type Instant, instantOfMs, ZERO_TIME } from '@tocsin/go/time/instant';
 import { fixedZone, UTC, type Zone } from '@tocsin/go/time/zone';
 import { GoList, GoStruct, type ListType, type Value } from '@tocsin/go-template/value';
 import { isNotifiedAsFiring, type NotifiedAlert } from '../../notification/notification-record';
+import { noteOf, notesOf } from './alert-notes';
 import { type TemplateAlert, type TemplateData } from './template-data';
 import { KV, kvValue } from './kv-value';
 import { type NotificationFacts } from './notification-facts';
 import { quoteMeta } from '@tocsin/go/text/quote';
 
 /** Source: Alertmanager, `template.Alert`. */
-const ALERT = structType<TemplateAlert>('template.Alert', {
-  Status: { type: STRING, jsonName: 'status', get: ({ status }) => status },
-  Labels: { type: KV, jsonName: 'labels', get: ({ labels }) => kvValue(labels) },
-  Annotations: { type: KV, jsonName: 'annotations', get: ({ annotations }) => kvValue(annotations) },
-  StartsAt: { type: TIME, jsonName: 'startsAt', get: ({ startsAt }) => timeValue(startsAt) },
-  EndsAt: { type: TIME, jsonName: 'endsAt', get: ({ endsAt }) => timeValue(endsAt) },
-  GeneratorURL: { type: STRING, jsonName: 'generatorURL', get: ({ generatorURL }) => generatorURL },
-  Fingerprint: { type: STRING, jsonName: 'fingerprint', get: ({ fingerprint }) => fingerprint },
-});
+const ALERT = structType<TemplateAlert>(
+  'template.Alert',
+  {
+    Status: { type: STRING, jsonName: 'status', get: ({ status }) => status },
+    Labels: { type: KV, jsonName: 'labels', get: ({ labels }) => kvValue(labels) },
+    Annotations: { type: KV, jsonName: 'annotations', get: ({ annotations }) => kvValue(annotations) },
+    StartsAt: { type: TIME, jsonName: 'startsAt', get: ({ startsAt }) => timeValue(startsAt) },
+    EndsAt: { type: TIME, jsonName: 'endsAt', get: ({ endsAt }) => timeValue(endsAt) },
+    GeneratorURL: { type: STRING, jsonName: 'generatorURL', get: ({ generatorURL }) => generatorURL },
+    Fingerprint: { type: STRING, jsonName: 'fingerprint', get: ({ fingerprint }) => fingerprint },
+  },
+  {
+    // Tocsin only.
+    Note: method(signature([], STRING), ({ note = '' }) => note),
+    Resolution: method(signature([], STRING), ({ resolution = '' }) => resolution),
+  },
+);
 
 const ALERT_LIST = listType(ALERT);
 
@@ -28,6 +37,8 @@ const ALERT_LIST = listType(ALERT);
 const ALERTS: ListType = listType(ALERT, 'template.Alerts', {
   Firing: method(signature([], ALERT_LIST), (self) => withStatus(self, 'firing')),
   Resolved: method(signature([], ALERT_LIST), (self) => withStatus(self, 'resolved')),
+  // Tocsin only.
+  Unknown: method(signature([], ALERT_LIST), (self) => withStatus(self, 'unknown')),
 });
 
 const FIELDS: Parameters<typeof structType<TemplateData>>[1] = {
@@ -53,6 +64,7 @@ const METHODS: Parameters<typeof structType<TemplateData>>[2] = {
   State: method(signature([], STRING), ({ state, status }) => state ?? status),
   Suppression: method(signature([], STRING), ({ suppression = '' }) => suppression),
   Acknowledgement: method(signature([], STRING), ({ acknowledgement = '' }) => acknowledgement),
+  Notes: method(signature([], STRING), ({ notes = '' }) => notes),
   Why: method(signature([], STRING), ({ why = '' }) => why),
   AcknowledgeURL: method(signature([], STRING), ({ acknowledgeUrl = '' }) => acknowledgeUrl),
   SilenceURL: method(signature([], STRING), ({ silenceUrl = '' }) => silenceUrl),
@@ -87,7 +99,7 @@ class NotificationData implements TemplateData {
   }
 
   get alerts(): readonly TemplateAlert[] {
-    return this.facts.alerts.map((alert) => new NotificationAlert(alert));
+    return this.facts.alerts.map((alert) => new NotificationAlert(alert, this.facts.statusOf(alert)));
   }
 
   get reason(): string {
@@ -126,6 +138,10 @@ class NotificationData implements TemplateData {
     return this.facts.acknowledgement;
   }
 
+  get notes(): string {
+    return notesOf(this.facts.alerts).join('\n');
+  }
+
   get why(): string {
     return this.facts.notification.why ?? '';
   }
@@ -140,10 +156,17 @@ class NotificationData implements TemplateData {
 }
 
 class NotificationAlert implements TemplateAlert {
-  constructor(private readonly alert: NotifiedAlert) {}
+  constructor(
+    private readonly alert: NotifiedAlert,
+    readonly status: string,
+  ) {}
 
-  get status(): string {
-    return isNotifiedAsFiring(this.alert) ? 'firing' : 'resolved';
+  get note(): string {
+    return noteOf(this.alert);
+  }
+
+  get resolution(): string {
+    return this.alert.resolution?.text ?? '';
   }
 
   get labels(): Labels {

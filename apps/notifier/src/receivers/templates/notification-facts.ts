@@ -1,15 +1,22 @@
 import { labelsOf, labelValue, type Labels, NO_LABELS } from '@tocsin/common/labels/label-set';
 import { type Notification } from '../../notification/integration';
-import { isNotifiedAsFiring, type NotifiedAlert } from '../../notification/notification-record';
+import {
+  isNotifiedAsFiring,
+  isNotifiedAsUnknown,
+  type NotifiedAlert,
+  type SuppressionNote,
+} from '../../notification/notification-record';
 import { groupKeyHash } from '../../routing/group-key';
 import { namesOf } from './alert-names';
 import { suppressionText } from './suppression-text';
+
+/** `unknown`: it has ended without data. */
+export type AlertStatus = 'firing' | 'resolved' | 'unknown';
 
 /** A notification with the values that messages and templates derive from it. Each is computed at its first use. */
 export class NotificationFacts {
   readonly status: 'firing' | 'resolved';
   readonly firing: readonly NotifiedAlert[];
-  readonly resolved: readonly NotifiedAlert[];
   private cachedLabels: Labels | undefined;
   private cachedAnnotations: Labels | undefined;
   private cachedKeyHash: string | undefined;
@@ -19,9 +26,10 @@ export class NotificationFacts {
     readonly receiver: string,
     /** Without a trailing slash. */
     readonly externalUrl: string,
+    /** The status of alerts that have ended without data. Programs behind webhooks know only Alertmanager's two. */
+    private readonly unknownAs: AlertStatus = 'unknown',
   ) {
     this.firing = notification.alerts.filter(isNotifiedAsFiring);
-    this.resolved = notification.alerts.filter((alert) => !isNotifiedAsFiring(alert));
     this.status = this.firing.length > 0 ? 'firing' : 'resolved';
   }
 
@@ -30,9 +38,16 @@ export class NotificationFacts {
     return this.notification.groupReceiver ?? this.receiver;
   }
 
-  /** The status, or how the alerts are suppressed if they are sent as resolved for that reason. */
-  get state(): string {
-    return this.notification.suppression?.kind ?? this.status;
+  /** The status, but `resolved` only if the problem is over. Otherwise `unknown` if alerts have ended without data, or how they are
+   *  suppressed. */
+  get state(): AlertStatus | SuppressionNote['kind'] {
+    const { suppression, reason } = this.notification;
+    return suppression?.kind ?? (this.status === 'resolved' && reason === 'no data' ? 'unknown' : this.status);
+  }
+
+  statusOf(alert: NotifiedAlert): AlertStatus {
+    if (isNotifiedAsFiring(alert)) return 'firing';
+    return isNotifiedAsUnknown(alert) ? this.unknownAs : 'resolved';
   }
 
   /** Who suppressed the alerts, and until when. '' unless they are sent as resolved for that reason. */
@@ -89,8 +104,11 @@ export class NotificationFacts {
   /** The notification with its first `maxAlerts` alerts only; 0: with all. */
   limitedTo(maxAlerts: number): NotificationFacts {
     if (maxAlerts === 0 || this.alerts.length <= maxAlerts) return this;
-    const alerts = this.alerts.slice(0, maxAlerts);
-    return new NotificationFacts({ ...this.notification, alerts }, this.receiver, this.externalUrl);
+    return this.withAlerts(this.alerts.slice(0, maxAlerts));
+  }
+
+  withAlerts(alerts: readonly NotifiedAlert[]): NotificationFacts {
+    return new NotificationFacts({ ...this.notification, alerts }, this.receiver, this.externalUrl, this.unknownAs);
   }
 }
 

@@ -1,6 +1,5 @@
 import { reasonOf } from '@tocsin/common/log/log';
 import { escapeHtml } from '@tocsin/go/text/escape';
-import { acknowledgedMessage } from './acknowledged-message';
 import { fallbackMessage, type FallbackMessage } from './fallback-message';
 import { type NotificationFacts } from './notification-facts';
 import { readYaml, renderValue } from './render-value';
@@ -13,7 +12,7 @@ export type FallbackPart = keyof FallbackMessage;
 /** Renders the templates of a message. A template error ends the creation of the message, see `renderMessage`. */
 export interface Rendering {
   readonly facts: NotificationFacts;
-  /** Null unless built-in text replaces the templates: in a fallback message, and in the message that somebody has acknowledged. */
+  /** Null unless built-in text replaces the templates: in a fallback message, and in those of `own-news.ts`. */
   readonly fallback: FallbackMessage | null;
   /** `part` replaces the template in a fallback message. Without it, a template that fails gives ''. */
   text(source: string, part?: FallbackPart): string;
@@ -49,15 +48,16 @@ export function renderMessage<T>(
   }
 }
 
-/** Creates the message that somebody has acknowledged the alerts, with `make` and built-in text in place of its templates. */
-export function renderAcknowledged<T>(
+/** Creates a message with `make`, and with `builtIn` in place of its templates. */
+export function renderBuiltIn<T>(
+  builtIn: FallbackMessage,
   facts: NotificationFacts,
   templates: Templates,
   make: (rendering: Rendering) => T,
 ): RenderResult<T> {
   const run = lazyRun(() => templates.of(facts));
   try {
-    return { ok: true, message: make(new FallbackRendering(facts, run, acknowledgedMessage(facts))), degraded: null };
+    return { ok: true, message: make(new FallbackRendering(facts, run, builtIn)), degraded: null };
   } catch (error) {
     return { ok: false, error: reasonOf(error) };
   }
@@ -140,12 +140,12 @@ class FallbackRendering implements Rendering {
   ) {}
 
   text(source: string, part?: FallbackPart): string {
-    return part === undefined ? this.orEmpty(source, (template) => this.run.text(template)) : this.fallback[part];
+    return (part && this.fallback[part]) ?? this.orEmpty(source, (template) => this.run.text(template));
   }
 
   html(source: string, part?: FallbackPart): string {
-    if (part !== undefined) return escapeHtml(this.fallback[part]);
-    return this.orEmpty(source, (template) => this.run.html(template));
+    const builtIn = part && this.fallback[part];
+    return builtIn === undefined ? this.orEmpty(source, (template) => this.run.html(template)) : escapeHtml(builtIn);
   }
 
   required(source: string, what: string): string {

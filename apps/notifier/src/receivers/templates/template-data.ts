@@ -13,6 +13,9 @@ export interface TemplateAlert {
   readonly endsAt: Instant;
   readonly generatorURL: string;
   readonly fingerprint: string;
+  /** See `noteOf`. Absent in data from a file, as is `resolution`. */
+  readonly note?: string;
+  readonly resolution?: string;
 }
 
 /** The data of templates. They can come from a notification or from a file, where the fields may contradict each other.
@@ -32,6 +35,7 @@ export interface TemplateData {
   readonly groupReceiver?: string;
   readonly suppression?: string;
   readonly acknowledgement?: string;
+  readonly notes?: string;
   readonly why?: string;
   readonly acknowledgeUrl?: string;
   readonly silenceUrl?: string;
@@ -54,10 +58,21 @@ export function notificationFactsOf(data: TemplateData): NotificationFacts {
   return new NotificationFacts(notification, data.receiver, data.externalUrl);
 }
 
-function frozen({ status, startsAt, endsAt, ...alert }: TemplateAlert): NotifiedAlert {
+function frozen({
+  status,
+  startsAt,
+  endsAt,
+  labels,
+  annotations,
+  generatorURL,
+  fingerprint,
+}: TemplateAlert): NotifiedAlert {
   const startsAtMs = msOf(startsAt);
   return {
-    ...alert,
+    labels,
+    annotations,
+    generatorURL,
+    fingerprint,
     startsAtMs,
     endsAtMs: status !== 'resolved' ? 0 : isZeroTime(endsAt) ? startsAtMs : msOf(endsAt),
     startsAtOffsetMin: 0,

@@ -39,6 +39,7 @@ export function victoropsMessage(config: VictoropsConfig, rendering: Rendering):
 function typeOf({ messageType }: VictoropsConfig, rendering: Rendering): string {
   const type = rendering.text(messageType);
   if (rendering.facts.notification.acknowledgement !== undefined) return 'ACKNOWLEDGEMENT';
+  if (rendering.facts.state === 'unknown') return 'INFO';
   if (rendering.facts.status === 'resolved') return 'RECOVERY';
   return TYPES.includes(type) ? type : 'CRITICAL';
 }

@@ -27,6 +27,8 @@ interface AlertsMessageOptions {
   /** Number of omitted alerts. */
   readonly truncated: number;
   readonly fallback: Rendering['fallback'];
+  /** Default: that of `facts`. */
+  readonly status?: string;
   /** Default: the alerts of `facts`. */
   readonly listed?: readonly NotifiedAlert[];
   /** Only for incident.io. Default: none. */
@@ -37,7 +39,7 @@ interface AlertsMessageOptions {
  *  encoded as in Go. */
 export function alertsMessage(
   facts: NotificationFacts,
-  { version, truncated, fallback, listed = facts.alerts, metadata = {} }: AlertsMessageOptions,
+  { version, truncated, fallback, status = facts.status, listed = facts.alerts, metadata = {} }: AlertsMessageOptions,
 ): string {
   const { notification } = facts;
   const { loudness, why } = notification;
@@ -51,7 +53,7 @@ export function alertsMessage(
     return json;
   };
   return escapeJson(
-    `{"receiver":${JSON.stringify(quoteMeta(facts.receiver))},"status":"${facts.status}"` +
+    `{"receiver":${JSON.stringify(quoteMeta(facts.receiver))},"status":"${status}"` +
       `,"alerts":[${listed.map((alert) => alertJson(alert, encodeOnce)).join(',')}]` +
       `,"notification_reason":"${notification.reason}"` +
       `,"groupLabels":${stringMapJson(notification.groupLabels)}` +
@@ -78,6 +80,7 @@ function acknowledgementJson(acknowledgement: NotifiedAcknowledgement | undefine
 }
 
 function alertJson(alert: NotifiedAlert, encodeOnce: (labels: Labels) => string): string {
+  const { resolution } = alert;
   const resolved = !isNotifiedAsFiring(alert);
   const endsAt = resolved ? formatRfc3339Nano(alert.endsAtMs, alert.endsAtOffsetMin) : GO_ZERO_TIME;
   return (
@@ -85,6 +88,7 @@ function alertJson(alert: NotifiedAlert, encodeOnce: (labels: Labels) => string)
     `,"annotations":${encodeOnce(alert.annotations)}` +
     `,"startsAt":"${formatRfc3339Nano(alert.startsAtMs, alert.startsAtOffsetMin)}","endsAt":"${endsAt}"` +
     `,"generatorURL":${JSON.stringify(alert.generatorURL)},"fingerprint":"${alert.fingerprint}"` +
+    `${resolution === undefined || resolution.isInferred ? '' : `,"resolution":${JSON.stringify(resolution.text)}`}` +
     `${alert.acknowledgedBy === undefined ? '' : `,"acknowledgedBy":${JSON.stringify(alert.acknowledgedBy)}`}}`
   );
 }

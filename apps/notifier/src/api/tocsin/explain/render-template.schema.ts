@@ -20,6 +20,7 @@ const REASONS = [
   'route removed',
   'acknowledged',
   'not acknowledged',
+  'no data',
 ] as const;
 
 const reason = z.string().transform((text, context): NotifyReason => {

@@ -1,3 +1,5 @@
+import { ENDED_AFTER } from './hbs-messages';
+
 const FONT = "font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif";
 
 /** Many email clients ignore style sheets, so essential styles are inline. */
@@ -22,7 +24,8 @@ const TITLE =
 
 const TIME =
   `<div class="quiet" style="${FONT};font-size:13px;line-height:1.5;color:#6b7280">` +
-  '{{#if (or (eq status "firing") @root.suppression)}}firing for {{duration}}, since {{else}}resolved after {{duration}}, started {{/if}}' +
+  '{{#if note}}<strong>{{note}}</strong><br>{{/if}}' +
+  `{{#if (or (eq status "firing") @root.suppression)}}firing for {{duration}}, since {{else}}${ENDED_AFTER} {{duration}}, started {{/if}}` +
   '{{date startsAt "YYYY-MM-DD HH:mm ZZ"}}';
 
 const cell = (content: string): string =>
@@ -71,12 +74,12 @@ export const HBS_EMAIL = `<!DOCTYPE html>
 <table class="sheet" role="presentation" width="600" cellpadding="0" cellspacing="0" style="width:600px;max-width:100%;margin:20px 0;background:#ffffff;border:1px solid #dfe2e6;border-radius:8px">
 <tr><td style="${FONT};background:{{#if firing}}#c8401f{{else}}{{#if suppression}}#6b7280{{else}}#3f7d20{{/if}}{{/if}};color:#ffffff;padding:18px 20px;border-radius:8px 8px 0 0">
 <div style="font-size:18px;font-weight:700;line-height:1.3;overflow-wrap:anywhere">{{> group-name}}</div>
-<div style="font-size:14px;line-height:1.5">{{#if firing}}{{count firing}} firing{{/if}}{{#if (and firing resolved)}}, {{/if}}{{#if resolved}}{{count resolved}} {{#if suppression}}{{suppression}}{{else}}resolved{{/if}}{{/if}}</div>
+<div style="font-size:14px;line-height:1.5">{{#if firing}}{{count firing}} firing{{/if}}{{#if (and firing unknown)}}, {{count unknown}} unknown{{/if}}{{#if (and firing resolved)}}, {{/if}}{{#if resolved}}{{count resolved}} {{#if suppression}}{{suppression}}{{else}}resolved{{/if}}{{/if}}</div>
 </td></tr>
 <tr><td style="padding:4px 20px 20px">
 {{#if acknowledgeUrl}}<p style="${FONT};font-size:16px;margin:16px 0 0"><a href="{{acknowledgeUrl}}" ${BUTTON}>Acknowledge</a></p>
 {{/if}}{{#if acknowledgement}}<p class="text" style="${FONT};font-size:14px;color:#24282c;margin:16px 0 0"><strong>{{acknowledgement}}</strong></p>
-{{/if}}${section('New', 'new')}${section('Firing again', 'unmuted')}${section('Still firing', 'stillFiring')}${section('{{#if suppression}}No longer notified{{else}}Resolved{{/if}}', 'resolved')}
+{{/if}}${section('New', 'new')}${section('Firing again', 'unmuted')}${section('Still firing', 'stillFiring')}${section('Unknown', 'unknown')}${section('{{#if suppression}}No longer notified{{else}}Resolved{{/if}}', 'resolved')}
 <p style="${FONT};font-size:14px;margin:20px 0 0"><a href="{{links.alerts}}" ${LINK}>All alerts of {{receiver}}</a></p>
 </td></tr>
 </table>

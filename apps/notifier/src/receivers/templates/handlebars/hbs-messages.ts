@@ -29,7 +29,9 @@ const MAX_LISTED = 20;
 const MAX_TITLE = 100;
 const MAX_DESCRIPTION = { single: 1500, several: 300 };
 
-const TIME = '({{#if (or (eq status "firing") @root.suppression)}}for{{else}}resolved after{{/if}} {{duration}})';
+/** For an alert that has ended. */
+export const ENDED_AFTER = '{{#if (eq status "unknown")}}ended{{else}}resolved{{/if}} after';
+export const TIME = `({{#if (or (eq status "firing") @root.suppression)}}for{{else}}${ENDED_AFTER}{{/if}} {{duration}})`;
 
 function value({ escape }: Markup, text: string): string {
   return escape === '' ? `{{${text}}}` : `{{${escape} ${text.includes(' ') ? `(${text})` : text}}}`;
@@ -50,6 +52,7 @@ function detailedAlert(markup: Markup): string {
   ].join('');
   return (
     `${bold(value(markup, `truncate title ${MAX_TITLE}`))} ${TIME}${newLine}` +
+    `{{#if note}}${value(markup, 'note')}${newLine}{{/if}}` +
     `{{#if description}}{{#if (eq (count @root.alerts) 1)}}${description(MAX_DESCRIPTION.single)}{{else}}` +
     `${description(MAX_DESCRIPTION.several)}{{/if}}${newLine}{{/if}}` +
     (link('', '') === '' ? '' : `${links}${newLine}`) +
@@ -60,7 +63,8 @@ function detailedAlert(markup: Markup): string {
 function alertLine(markup: Markup): string {
   const details = markup.link('details', '{{links.alert}}');
   const title = value(markup, `truncate title ${MAX_TITLE}`);
-  return `${markup.escape === 'slackText' ? '•' : '-'} ${title} ${TIME}${details && ` ${details}`}\n`;
+  const note = `{{#if note}} ${value(markup, `truncate note ${MAX_TITLE}`)}{{/if}}`;
+  return `${markup.escape === 'slackText' ? '•' : '-'} ${title} ${TIME}${note}${details && ` ${details}`}\n`;
 }
 
 /** Without a heading if all alerts belong to it, and the title of the message says the same. */
@@ -81,6 +85,7 @@ function message(markup: Markup, end = ''): string {
     section(markup, 'New', 'new'),
     section(markup, 'Firing again', 'unmuted'),
     section(markup, 'Still firing', 'stillFiring'),
+    section(markup, 'Unknown', 'unknown'),
     section(markup, '{{#if suppression}}No longer notified{{else}}Resolved{{/if}}', 'resolved'),
   ];
   const notes = ['suppression', 'acknowledgement'].map((name) => `{{#if ${name}}}${value(markup, name)}\n\n{{/if}}`);

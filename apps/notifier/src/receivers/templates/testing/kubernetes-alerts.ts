@@ -103,6 +103,20 @@ const bare = alert({ alertname: 'Backlog', queue: 'invoices' }, {}, { minutes: 1
 
 const many = Array.from({ length: 12 }, (_, at) => crashLooping(at, { minutes: 15 + at }));
 
+const withoutData = (of: NotifiedAlert, why: string): NotifiedAlert => ({
+  ...of,
+  annotations: { ...of.annotations, no_data: why },
+});
+
+const missingData = [
+  withoutData(diskFull, 'target worker-3:9100 is down (connection refused)'),
+  withoutData(
+    crashLooping(0, { isResolved: true, minutes: 73 }),
+    'no data for one hour: nobody knows whether this goes on',
+  ),
+  { ...longDescription, endsAtMs: NOW_MS, resolution: { text: '31, threshold 10' } },
+];
+
 type Case = readonly [alerts: readonly NotifiedAlert[], groupBy: readonly string[]];
 
 const SILENCED: SuppressionNote = {
@@ -122,6 +136,7 @@ const CASES = {
   silenced: [[crashLooping(0, { isResolved: true, minutes: 73 })], ['alertname', 'namespace']],
   'a long description': [[longDescription], []],
   'no annotations': [[bare], []],
+  'missing data': [missingData, []],
 } satisfies Record<string, Case>;
 
 export type KubernetesCase = keyof typeof CASES;

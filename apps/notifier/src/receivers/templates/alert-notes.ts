@@ -1,0 +1,51 @@
+import { NO_DATA } from '@tocsin/common/alerts/alert';
+import { groupBy } from '@tocsin/common/group-by';
+import { labelValue } from '@tocsin/common/labels/label-set';
+import { isNotifiedAsUnknown, type NotifiedAlert } from '../../notification/notification-record';
+import { namesOf } from './alert-names';
+
+export const NOBODY_KNOWS = 'nobody knows whether this goes on';
+
+/** A note is one line of a message, but any sender can write the annotation. */
+const MAX_LENGTH = 300;
+
+/** Different notes in a message. */
+const MAX_NOTES = 10;
+
+/**
+ * What built-in messages say about the state of an alert, or '':
+ *
+ * - `In doubt: target db1:9100 is down (connection refused)`
+ * - `No data for one hour: nobody knows whether this goes on`
+ * - `Resolved: 71, threshold 80`
+ *
+ * Only what the sender has said. Alerts of Prometheus have no note, so their messages are those of Alertmanager.
+ */
+export function noteOf(alert: NotifiedAlert): string {
+  const { annotations, resolution } = alert;
+  const missing = labelValue(annotations, NO_DATA)?.slice(0, MAX_LENGTH).toWellFormed().replace(/\s+/g, ' ');
+  if (missing === undefined) return resolution === undefined || resolution.isInferred ? '' : resolvedNote(alert);
+  if (!isNotifiedAsUnknown(alert)) return `In doubt: ${missing}`;
+  // If its evaluator has died meanwhile, the annotation still says only why data was missing.
+  if (!missing.includes('nobody knows')) return `No data, ${NOBODY_KNOWS}: ${missing}`;
+  return missing.charAt(0).toUpperCase() + missing.slice(1);
+}
+
+/** Also with a reason that the notifier has inferred. '' if there is none. */
+export function resolvedNote({ resolution }: NotifiedAlert): string {
+  return resolution === undefined ? '' : `Resolved: ${resolution.text}`;
+}
+
+/** For each note a paragraph that lists its alerts. `without`: the heading of alerts without a note; '': they are left out. */
+export function notesOf(alerts: readonly NotifiedAlert[], without = ''): string[] {
+  const noted = [...groupBy(alerts, (alert) => noteOf(alert) || without)].filter(([note]) => note !== '');
+  const others = noted.slice(MAX_NOTES).flatMap(([, ofNote]) => ofNote).length;
+  return [
+    ...noted.slice(0, MAX_NOTES).map(([note, ofNote]) => paragraph(note, namesOf(ofNote))),
+    ...(others > 0 ? [`and ${others} more`] : []),
+  ];
+}
+
+export function paragraph(heading: string, names: readonly string[]): string {
+  return [heading, ...names.map((name) => `• ${name}`)].join('\n');
+}
