@@ -42,10 +42,13 @@ const test = (name: string, job: string) => `
 const fileWith = (...tests: string[]) => `rule_files: [rules.yml]\ntests:${tests.join('')}`;
 
 describe('tocsin test rules', () => {
-  it.each([exampleFile, example('monitoring/rules_test.yml')])('passes %s', async (file) => {
-    const out = `Unit Testing:  ${file}\n  SUCCESS\n\n`;
-    expect(await tocsin('test', 'rules', file)).toEqual({ code: 0, out, err: '' });
-  });
+  it.each([exampleFile, example('monitoring/rules_test.yml'), example('metrics/rules_test.yml')])(
+    'passes %s',
+    async (file) => {
+      const out = `Unit Testing:  ${file}\n  SUCCESS\n\n`;
+      expect(await tocsin('test', 'rules', file)).toEqual({ code: 0, out, err: '' });
+    },
+  );
 
   it('has the output and exit code of promtool for a failure', async () => {
     const file = write('test.yml', fileWith(test('right', 'a'), test('wrong', 'b')));
