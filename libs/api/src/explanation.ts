@@ -66,6 +66,8 @@ export interface ExplainedAlert {
   readonly status: 'firing' | 'resolved';
   readonly startsAt: string;
   readonly endsAt: string;
+  /** Why its data is missing, while it is firing. Absent: it is not in doubt. */
+  readonly inDoubt?: string;
   /** Why it resolved. `text` is for people, `continuedBy` the fingerprint of the alert that continues it with the new labels of
    *  its rule. Absent: it is firing. */
   readonly resolved?: { readonly because: ResolvedBecause; readonly text: string; readonly continuedBy?: string };

@@ -60,6 +60,8 @@ export interface AlertingRule extends EvaluatedRule {
   readonly annotations: Labels;
   /** Null with the parameter `exclude_alerts`. */
   readonly alerts: readonly RuleAlert[] | null;
+  /** How many of its pending and firing alerts are in doubt, and why the first one is. Absent: none. Not in Prometheus' API. */
+  readonly inDoubt?: { readonly alerts: number; readonly reason: string };
 }
 
 export interface RecordingRule extends EvaluatedRule {
@@ -144,6 +146,8 @@ export interface RuleSample {
 export interface EvaluationStatus {
   /** Those with firing alerts that are kept, the oldest first. */
   readonly jobsWithoutData: readonly JobWithoutData[];
+  /** Since when the evaluator cannot use Redis, and evaluates all rules alone. Absent: it does not. */
+  readonly aloneSince?: string;
 }
 
 /** A job of which no target delivers metrics, because its targets are down or its sender is silent. */

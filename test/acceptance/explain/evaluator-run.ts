@@ -50,7 +50,7 @@ export class EvaluatorRun {
       metricsSource: run.source(),
       datasourcePublicUrl: null,
       rulesPerQuery: 1,
-      servesQueries: false,
+      servesQueries: true,
       flags: {},
       notifierUrls: [],
       notifierQueue: 'auto',
@@ -102,7 +102,12 @@ export class EvaluatorRun {
         };
       },
       write: async () => ({ kind: 'done', value: new Map() }),
-      handle: async () => ({ status: 404, headers: {}, body: '' }),
+      // The queries of `explain`: no target is down, and the disk has space.
+      handle: async (request) => {
+        const result = JSON.stringify(request).includes('absent') ? [] : [{ metric: {}, value: [0, '0.4'] }];
+        const body = JSON.stringify({ status: 'success', data: { resultType: 'vector', result } });
+        return { status: 200, headers: { 'content-type': 'application/json' }, body };
+      },
       reload: async () => null,
       metrics: async () => '',
     };

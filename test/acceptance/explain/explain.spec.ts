@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { type TimelinePage } from '@tocsin/api/timeline';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../../support/started';
 import { TempFolder } from '../../support/temp-folder';
@@ -114,6 +115,62 @@ describe('the answer to "Is it firing?" after a change of its rule', () => {
     const { sentence } = (await explain(run.notifier)).firing;
     // The path of the file decides in which second of a minute the rule is evaluated.
     expect(sentence.replace(/(\d\d:\d\d):\d\d/g, '$1')).toBe(firing);
+  });
+});
+
+describe('an alert whose data is missing', () => {
+  /** As an evaluator sends it. It has been firing since noon. */
+  async function send({ notifier }: NotifierRun, forMs: number, noData?: string, value?: string) {
+    const slotMs = notifier.clock.nowMs();
+    const alert = {
+      labels: LABELS,
+      annotations: noData === undefined ? {} : { no_data: noData },
+      startsAtMs: Date.parse('2026-01-05T12:00Z'),
+      endsAtMs: slotMs + forMs,
+      generatorURL: '',
+      ...(value !== undefined && { resolution: { because: 'no-result', value } as const }),
+    };
+    await notifier.receive({ v: 1, ruleGroupId: 'g', slotMs, alerts: [alert] });
+    await notifier.pass(60_000);
+  }
+  const sentences = async (run: NotifierRun) => {
+    const { firing, answers } = await explain(run);
+    return [firing.sentence, answers[0]?.sentence];
+  };
+  const timeline = async ({ notifier }: NotifierRun) => {
+    const { events } = (await notifier.request('GET', '/api/tocsin/v1/timeline?kind=received')) as TimelinePage;
+    return events.map(({ message }) => message).reverse();
+  };
+
+  it('is in doubt, and resolves with its value when the data is back', async () => {
+    const run = await NotifierRun.start(started, configOf({}));
+    await send(run, 240_000);
+    await send(run, 240_000, 'target db1 is down');
+    expect((await sentences(run))[0]).toBe('Firing since 12:00, but in doubt: target db1 is down.');
+    await send(run, 240_000);
+    await send(run, 0, undefined, '71, threshold 80');
+    expect((await sentences(run))[0]).toBe('Resolved at 12:03: 71, threshold 80.');
+    expect(await timeline(run)).toEqual([
+      'firing: DiskFull',
+      'in doubt: DiskFull (target db1 is down)',
+      'no longer in doubt: DiskFull',
+      'resolved: DiskFull (71, threshold 80)',
+    ]);
+  });
+
+  it.each([
+    ['no data for one hour: nobody knows whether this goes on', 'No data for one hour'],
+    ['target db1 is down', 'No data (target db1 is down)'],
+  ])('is not called resolved if it ends with "%s"', async (noData, start) => {
+    const run = await NotifierRun.start(started, configOf({}));
+    await send(run, 240_000);
+    await send(run, 0, noData);
+    const text = `${start}: nobody knows whether this goes on`;
+    expect(await sentences(run)).toEqual([
+      `Ended at 12:01. ${text}.`,
+      expect.stringMatching(/^"No data" notification will be sent at 12:05:30/),
+    ]);
+    expect((await timeline(run)).at(-1)).toBe(`ended: DiskFull. ${text}`);
   });
 });
 

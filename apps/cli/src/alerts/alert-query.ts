@@ -1,4 +1,5 @@
 import { type Labels } from '@tocsin/api/labels';
+import { NO_DATA } from '@tocsin/common/alerts/alert';
 import { matcherText } from '@tocsin/common/matchers/matcher';
 import { callNotifier } from '../client/call-api';
 import { type RunCommand } from '../command-line/command';
@@ -35,7 +36,7 @@ function alertTable(alerts: readonly ListedAlert[]): string {
     labels['alertname'] ?? '',
     timeText(startsAt),
     annotations['summary'] ?? '',
-    status.state,
+    annotations[NO_DATA] === undefined ? status.state : `${status.state}, in doubt: ${annotations[NO_DATA]}`,
   ]);
   return textTable([['Alertname', 'Starts At', 'Summary', 'State'], ...rows]);
 }

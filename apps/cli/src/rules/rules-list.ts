@@ -56,7 +56,7 @@ function stateOf(rule: Rule): (typeof STATES)[number] {
 function ruleTable(rules: readonly ListedRule[]): string {
   if (rules.length === 0) return 'No rules.\n';
   const rows = STATES.flatMap((state) => rules.filter(({ rule }) => stateOf(rule) === state)).map(({ group, rule }) => [
-    stateOf(rule),
+    rule.type === 'alerting' && rule.inDoubt ? `${stateOf(rule)}, ${rule.inDoubt.alerts} in doubt` : stateOf(rule),
     rule.name,
     group.name,
     stateOf(rule) === 'unknown' ? '' : secondsText(rule.evaluationTime),

@@ -1,4 +1,5 @@
 import type * as api from '@tocsin/api/rules';
+import { NO_DATA } from '@tocsin/common/alerts/alert';
 import { groupBy } from '@tocsin/common/group-by';
 import { type Labels, labelValue } from '@tocsin/common/labels/label-set';
 import { type Matcher, matchesLabels } from '@tocsin/common/matchers/matcher';
@@ -134,7 +135,17 @@ function alertingView(
     ...healthView(health),
     type: 'alerting',
     id: rule.id,
+    ...doubtView(alerts),
   };
+}
+
+function doubtView(alerts: RuleAlerts): Pick<api.AlertingRule, 'inDoubt'> {
+  const reasons: string[] = [];
+  for (const { state, annotations } of alerts.values()) {
+    const reason = labelValue(annotations, NO_DATA);
+    if (reason !== undefined && state.phase !== 'resolved') reasons.push(reason);
+  }
+  return reasons.length === 0 ? {} : { inDoubt: { alerts: reasons.length, reason: reasons[0]! } };
 }
 
 function recordingView({ id, name, expr, labels }: RecordingRule, health: RuleHealth | undefined): api.RecordingRule {

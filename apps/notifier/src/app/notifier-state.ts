@@ -32,6 +32,8 @@ export interface StateConnection {
   writeProblem(): string | null;
   /** Null until `join` was called. */
   instances(): InstanceRegistry | null;
+  /** The last heartbeat of any evaluator in Redis, epoch ms. Null: there is none, or Redis is not used or unavailable. */
+  evaluatorHeartbeatMs(): Promise<number | null>;
   /** Announces this notifier to the others. */
   join(address: string): Promise<void>;
   stop(): Promise<void>;

@@ -131,6 +131,10 @@ function connect(
     onSwitch: (listener) => state.stateSwitch.onSwitch((_, after) => listener(after === state.shared)),
     writeProblem: () => null,
     instances: () => instances,
+    evaluatorHeartbeatMs: async () => {
+      if (!mode.status().isAvailable) return null;
+      return Number(await redis.commands.get(keys.lastHeartbeat('evaluator')).catch(() => null)) || null;
+    },
     join: async (address) => {
       const self = { name: instance, address };
       const registry = new RedisInstanceRegistry({

@@ -2,6 +2,7 @@ import { type DynamicModule, Module } from '@nestjs/common';
 import { FailedNotificationsService } from '../dispatch/delivery/failed-notifications.service';
 import { ReceiverHealthService } from '../dispatch/delivery/receiver-health.service';
 import { TestNotificationsService } from '../explain/test-notifications/test-notifications.service';
+import { DatasourceClient } from '../explain/datasource.client';
 import { ExplainService } from '../explain/explain.service';
 import { LiveFeedService } from '../api/live/live-feed.service';
 import { EvaluatorClient } from '../api/tocsin/evaluator.client';
@@ -39,6 +40,7 @@ export interface TocsinServices {
   readonly lastMatches: LastMatchesService;
   readonly receivers: ReceiverHealthService;
   readonly rules: EvaluatorClient;
+  readonly datasource: DatasourceClient;
   readonly acknowledgements: Acknowledgements;
   readonly links: LinksParts;
 }
@@ -82,6 +84,7 @@ export class TocsinApiModule {
         { provide: GROUP_ACKNOWLEDGEMENTS, useValue: services.acknowledgements },
         { provide: LINKS_PARTS, useValue: services.links },
         { provide: EvaluatorClient, useValue: services.rules },
+        { provide: DatasourceClient, useValue: services.datasource },
       ],
     };
   }

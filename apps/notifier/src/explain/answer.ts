@@ -1,3 +1,4 @@
+import { endedWithoutData, NO_DATA } from '@tocsin/common/alerts/alert';
 import { ENDED_HINTS } from '../dispatch/ingest/ended-on-arrival';
 import { type StoredAlert } from '../alerts/alert-store';
 import { type DeliveredNotification } from '../notification/notification-record';
@@ -42,7 +43,8 @@ function answerIfItFired(
       ? `a notification follows if nobody acknowledges (${settingText('after', firstCall.afterMs)})`
       : `${group.timer === 'group_wait' ? 'the first notification follows' : 'it is sent with its group'} (${timerText(group)})`;
     const then = suppression === null ? sentence`. Then ${next}` : sentence`, and ${suppression}`;
-    return { state, sentence: sentence`Not notified: pending until ${firesAt}${then}.` };
+    const until = Object.hasOwn(found.alert.annotations, NO_DATA) ? 'its data is back, or longer' : firesAt;
+    return { state, sentence: sentence`Not notified: pending until ${until}${then}.` };
   }
   const time = isLater ? stepText(firstCall) : sentence`at ${{ atMs: group.nextFlushMs }} (${timerText(group)})`;
   const result =
@@ -132,7 +134,10 @@ function answerForResolved(subject: Subject): Answer {
   const { alert, group, integration, suppression, nowMs } = subject;
   const { record, sendResolved, onMuted } = integration;
   const { lastNotified: last } = record;
-  const resolved = sentence`it resolved at ${{ atMs: alert.endsAtMs }}`;
+  const [ended, notification] = endedWithoutData(alert, nowMs)
+    ? ['ended without data', '"No data" notification']
+    : ['resolved', 'Resolved notification'];
+  const resolved = sentence`it ${ended} at ${{ atMs: alert.endsAtMs }}`;
   const isSent = last !== null && isListed(last, last.resolved, alert);
   if (last === null || !(isSent || isOpen(last, alert))) return answerForNeverNotified(subject, resolved);
   if (!sendResolved) {
@@ -140,7 +145,7 @@ function answerForResolved(subject: Subject): Answer {
     return { state: 'not sent', sentence: text };
   }
   if (isSent && integration.isBeyondMaxAlerts) return beyondMaxAlerts(integration, last);
-  if (isSent) return { state: 'notified', sentence: sentence`Resolved notification sent at ${{ atMs: last.atMs }}.` };
+  if (isSent) return { state: 'notified', sentence: sentence`${notification} sent at ${{ atMs: last.atMs }}.` };
   const failed = failedAnswer(subject);
   if (failed !== null) return failed;
   if (suppression !== null && onMuted === 'ignore') {
@@ -149,7 +154,7 @@ function answerForResolved(subject: Subject): Answer {
   if (alert.settledIn.includes(group.group.id)) {
     return { state: 'suppressed', sentence: sentence`Notified, but not that ${resolved}: it was suppressed then.` };
   }
-  return { state: 'scheduled', sentence: sentence`Resolved notification will be sent ${nextFlush(group, nowMs)}.` };
+  return { state: 'scheduled', sentence: sentence`${notification} will be sent ${nextFlush(group, nowMs)}.` };
 }
 
 /** When the receiver was last notified that the alert fires, as far as the record shows. */

@@ -1,15 +1,26 @@
-import { firingSinceMs } from '@tocsin/common/alerts/alert';
+import { lastPushedText } from '@tocsin/api/pushes';
+import { unknownEndText } from '@tocsin/api/timeline';
+import { firingSinceMs, NO_DATA } from '@tocsin/common/alerts/alert';
 import { type Labels, labelSetText, labelValue } from '@tocsin/common/labels/label-set';
 import { fingerprint } from '@tocsin/common/labels/fingerprint';
-import { RESOLVED_TEXTS, whyResolved } from '../alerts/why-resolved';
+import { type StoredAlert } from '../alerts/alert-store';
+import { resolvedText, whyResolved } from '../alerts/why-resolved';
 import { type Explanation } from './explain-alert';
 import { differingLabels, labelTexts } from './meant-alert';
+import { dataText, missingText } from './rule-data';
 import { type EvaluatedRule, findRuleAlert, firesAtMs, type RuleLookup } from './rule-lookup';
 import { type Sentence, sentence, type SentencePart, settingText } from './sentence';
 
-/** Whether the alert is firing, and why or why not: what the evaluator knows comes first. */
+/** Whether the alert is firing, and why or why not. */
 export function firingSentence(explanation: Explanation): Sentence {
-  const { nowMs, alert, isFiring, labels, rules, matching, similar } = explanation;
+  const { latePush, nowMs } = explanation;
+  const pushed = latePush === null ? '' : ` Its metrics were ${lastPushedText(latePush, nowMs)}.`;
+  return sentence`${stateText(explanation)}${pushed}`;
+}
+
+/** What the evaluator knows comes first. */
+function stateText(explanation: Explanation): Sentence {
+  const { alert, isFiring, labels, rules } = explanation;
   const found = findRuleAlert(rules, labels);
   const known = isFiring && alert !== null ? sentence`Firing since ${{ atMs: firingSinceMs(alert) }}` : null;
   const failing = rules.kind === 'rules' ? rules.rules.find(({ health }) => health === 'err') : undefined;
@@ -19,6 +30,11 @@ export function firingSentence(explanation: Explanation): Sentence {
     const { rule, alert: atRule } = found;
     const sinceMs = Date.parse(atRule.activeAt);
     if (atRule.state === 'pending') {
+      const doubt = labelValue(atRule.annotations, NO_DATA);
+      if (doubt !== undefined) {
+        const waits = `Time without data does not count (${settingText('for', rule.duration * 1_000)})`;
+        return sentence`Not firing yet: pending, but in doubt: ${doubt}. ${waits}.`;
+      }
       const fires = sentence`fires at ${{ atMs: firesAtMs(rule, atRule) }} if its expression still returns it`;
       return sentence`Not firing yet: pending since ${{ atMs: sinceMs }}, ${fires} (${settingText('for', rule.duration * 1_000)}).`;
     }
@@ -31,15 +47,32 @@ export function firingSentence(explanation: Explanation): Sentence {
     if (known === null)
       return sentence`Firing at the evaluator since ${{ atMs: sinceMs }}, but the alert has not arrived here.`;
   }
-  if (known !== null) return sentence`${known}${explanation.later === null ? '' : ', but it may resolve before then'}.`;
-  if (alert !== null) {
-    const why = whyResolved(alert, nowMs);
-    const reason = why === null ? '' : `: ${RESOLVED_TEXTS[why.because]}`;
-    return sentence`Resolved at ${{ atMs: alert.endsAtMs }}${reason}.${successorText(labels, why?.continuedBy)}`;
-  }
+  if (alert === null) return notFiringText(explanation);
+  if (known === null) return endText(alert, explanation);
+  const doubt = labelValue(alert.annotations, NO_DATA);
+  if (doubt !== undefined) return sentence`${known}, but in doubt: ${doubt}.`;
+  return sentence`${known}${explanation.later === null ? '' : ', but it may resolve before then'}.`;
+}
+
+function endText(alert: StoredAlert, { nowMs, labels, data }: Explanation): Sentence {
+  const at = { atMs: alert.endsAtMs };
+  const noData = labelValue(alert.annotations, NO_DATA);
+  const why = whyResolved(alert, nowMs);
+  const missing = missingText(data);
+  // With `on_no_data: resolve`, that is all that the evaluator says about missing data.
+  const isSuspect = missing !== null && (noData !== undefined || why?.because === 'no-result');
+  const now = isSuspect ? ` The rule has no data: ${missing}.${dataText(data)}` : '';
+  if (noData !== undefined) return sentence`Ended at ${at}. ${unknownEndText(noData)}.${now}`;
+  return sentence`Resolved at ${at}: ${resolvedText(alert, nowMs) ?? ''}.${successorText(labels, why?.continuedBy)}${now}`;
+}
+
+function notFiringText({ labels, rules, matching, similar, data }: Explanation): Sentence {
   if (matching.length > 1) return sentence`${matching.length} alerts have at least these labels.`;
-  if (similar !== null) return sentence`Not firing: ${similarText(labels, similar)}.`;
-  return sentence`Not firing${whyNot(rules, labels)}.`;
+  const missing = missingText(data);
+  const why = similar === null ? whyNot(rules, labels) : sentence`: ${similarText(labels, similar)}`;
+  if (missing === null) return sentence`Not firing${why}.${dataText(data)}`;
+  const other = similar === null ? '' : sentence` ${similarText(labels, similar)}.`;
+  return sentence`Not firing, but its rule has no data: ${missing}.${dataText(data)}${other}`;
 }
 
 function successorText(labels: Labels, successor: Labels | undefined): Sentence {

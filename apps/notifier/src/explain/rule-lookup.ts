@@ -6,7 +6,15 @@ export type EvaluatorResponse =
   /** `body`: JSON. */
   | { readonly kind: 'response'; readonly status: number; readonly body: string }
   | { readonly kind: 'no evaluator' }
-  | { readonly kind: 'failed'; readonly reason: string };
+  /** `isRefused`: it runs, but does not accept the notifier's credentials. */
+  | { readonly kind: 'failed'; readonly reason: string; readonly isRefused?: true };
+
+export interface Evaluator {
+  get(path: string, timeoutMs: number): Promise<EvaluatorResponse>;
+}
+
+/** An answer without the evaluator's part is better than a late one. */
+export const EVALUATOR_TIMEOUT_MS = 3_000;
 
 /** The alerting rules with the name of an alert. */
 export type RuleLookup =
@@ -43,12 +51,19 @@ export function rulesPath(alertname: string, labels: Labels): string {
   return `api/v1/rules?${new URLSearchParams({ type: 'alert', 'rule_name[]': alertname, alert_labels: alertLabels }).toString()}`;
 }
 
-export function readRules(response: EvaluatorResponse, labels: Labels): RuleLookup {
+/** The data of an answer of Prometheus' API. */
+export function readData<Data>(
+  response: EvaluatorResponse,
+): { readonly kind: 'data'; readonly data: Data } | Exclude<EvaluatorResponse, { kind: 'response' }> {
   if (response.kind !== 'response') return response;
-  const answer = readAnswer(response.body);
-  if (answer?.status !== 'success') {
-    return { kind: 'failed', reason: answer?.error ?? `it answered with status ${response.status}` };
-  }
+  const answer = readAnswer<Data>(response.body);
+  if (answer?.status === 'success') return { kind: 'data', data: answer.data };
+  return { kind: 'failed', reason: answer?.error ?? `it answered with status ${response.status}` };
+}
+
+export function readRules(response: EvaluatorResponse, labels: Labels): RuleLookup {
+  const answer = readData<Rules>(response);
+  if (answer.kind !== 'data') return answer;
   const rules = answer.data.groups.flatMap(({ interval, rules }) =>
     rules.flatMap((rule) =>
       rule.type === 'alerting' ? [{ ...rule, interval, alerts: rule.alerts?.map(asSent) ?? null }] : [],
@@ -77,9 +92,9 @@ function isPossible(rule: AlertingRule, wanted: Labels): boolean {
   );
 }
 
-function readAnswer(body: string): PrometheusResponse<Rules> | null {
+function readAnswer<Data>(body: string): PrometheusResponse<Data> | null {
   try {
-    return JSON.parse(body) as PrometheusResponse<Rules>;
+    return JSON.parse(body) as PrometheusResponse<Data>;
   } catch {
     return null;
   }

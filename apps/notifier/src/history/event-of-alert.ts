@@ -1,4 +1,4 @@
-import { type EndedAlert, type SuppressionDetail } from '@tocsin/api/timeline';
+import { type ReceivedDetail, type SuppressionDetail } from '@tocsin/api/timeline';
 import { countsText } from '../dispatch/delivery/delivery-report.service';
 import { changeText } from '../dispatch/ingest/received-events';
 import { type TimelineEvent } from '../telemetry/timeline-event';
@@ -13,9 +13,9 @@ export function eventOfAlert(event: TimelineEvent, fingerprint: string): Timelin
 }
 
 function receivedOf(event: TimelineEvent, fingerprint: string): TimelineEvent {
-  const { alerts, ...detail } = event.detail ?? {};
-  const own = (alerts as readonly EndedAlert[] | undefined)?.filter((alert) => alert.fingerprint === fingerprint);
-  return { ...event, message: changeText(detail), detail: { ...detail, ...(own && { alerts: own }) } };
+  const { alerts, ...change } = (event.detail ?? {}) as unknown as ReceivedDetail;
+  const detail = { ...change, ...(alerts && { alerts: alerts.filter((alert) => alert.fingerprint === fingerprint) }) };
+  return { ...event, message: changeText(detail), detail };
 }
 
 function suppressedOf(event: TimelineEvent, fingerprint: string): TimelineEvent {

@@ -28,31 +28,6 @@ export function LiveButton() {
   );
 }
 
-/** Notifications still go out, so this is a warning only. */
-export function RedisBanner() {
-  const { redisUnavailableSince: sinceMs, connection } = useLive();
-  // Without a connection, nothing is known about Redis.
-  if (sinceMs === null || connection.phase === 'disconnected') return null;
-  return (
-    <div className={classes.banner} data-state="redis" role="alert">
-      <span>
-        <strong>Redis unavailable</strong> since <ClockTime ms={sinceMs} />. Notifications may be late or sent twice.
-      </span>
-    </div>
-  );
-}
-
-/** What the notifier warns of on every page. */
-export function WarningsBanner() {
-  const { warnings, connection } = useLive();
-  if (warnings.length === 0 || connection.phase === 'disconnected') return null;
-  return (
-    <div className={classes.banner} role="alert">
-      {warnings.join(' ')}
-    </div>
-  );
-}
-
 /** Warns while the data is stale: the connection is lost, or updates are paused. */
 export function ConnectionBanner() {
   const isPaused = useIsPaused();

@@ -7,7 +7,8 @@ import { useKeys } from '../browser/use-keys';
 import { Notes } from '../components/note';
 import { EmptyState, LoadError, Loading } from '../components/states';
 import { type PageEntry, pages } from '../pages/pages';
-import { ConnectionBanner, LiveButton, RedisBanner, WarningsBanner } from './connection';
+import { Banners } from './banners';
+import { ConnectionBanner, LiveButton } from './connection';
 import { ErrorBoundary } from './error-boundary';
 import { FaviconBadge } from './favicon-badge';
 import { KeyboardHelp } from './keyboard-help';
@@ -62,8 +63,7 @@ export function Shell() {
         </div>
       </header>
       <ConnectionBanner />
-      <RedisBanner />
-      <WarningsBanner />
+      <Banners />
       <UndeliveredBanner />
       <FaviconBadge />
       <main className={classes.content} id="content" tabIndex={-1}>

@@ -38,6 +38,8 @@ describe('alertFilter', () => {
     ['@route=critical', false, { groups: ['g'] }],
     ['@route=""', true, { groups: ['gone'] }],
     ['@state=active', true, {}],
+    ['@state=no-data', false, {}],
+    ['@state=no-data', true, { annotations: { no_data: 'target db is down' }, silencedBy: ['s'] }],
     ['@state=active', false, { silencedBy: ['s'] }],
     ['@state=suppressed', true, { inhibitedBy: 'g' }],
     ['@state!=silenced', false, { silencedBy: ['s'] }],
@@ -94,7 +96,7 @@ describe('parseTerms', () => {
     ['@state', /^@state cannot be ""/],
     [
       '@state=firing',
-      /^@state cannot be "firing"; available: active, acknowledged, suppressed, silenced, inhibited, muted$/,
+      /^@state cannot be "firing"; available: active, acknowledged, suppressed, silenced, inhibited, muted, no-data$/,
     ],
     ['@state!=firing', /^@state cannot be "firing"/],
     ['@notification=~"sent"', /^@notification cannot be "sent"; available: failed, undelivered$/],

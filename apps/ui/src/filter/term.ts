@@ -2,7 +2,15 @@ import type { Alert, Group } from '@tocsin/api/live-events';
 import { createMatcher, type Matcher, matcherText } from '@tocsin/common/matchers/matcher';
 import { parseMatchers } from '@tocsin/common/matchers/parse-matchers';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import { acknowledgementOf, hasFailure, isMuted, labelOf, routesOf, suppressionOf } from '../live/alert-properties';
+import {
+  acknowledgementOf,
+  doubtOf,
+  hasFailure,
+  isMuted,
+  labelOf,
+  routesOf,
+  suppressionOf,
+} from '../live/alert-properties';
 
 /** One condition of a filter. An alert must meet all of them. */
 export type Term =
@@ -19,7 +27,10 @@ type Groups = ReadonlyMap<string, Group>;
 
 /** Names that matchers can use besides labels, and how to read their values. */
 export const alertFields: Readonly<Record<string, (alert: Alert, groups: Groups) => readonly string[]>> = {
-  '@state': statesOf,
+  '@state': (alert, groups) => {
+    const states = statesOf(alert, groups);
+    return doubtOf(alert) === undefined ? states : [...states, 'no-data'];
+  },
   '@acknowledged': whoAcknowledged,
   '@notification': notificationsOf,
   '@receiver': ({ groups: ids }, groups) => ids.map((id) => groups.get(id)?.receiver ?? ''),
@@ -31,7 +42,7 @@ export const alertFields: Readonly<Record<string, (alert: Alert, groups: Groups)
 
 /** The values of fields that have only these. '': none. */
 const fieldValues: Readonly<Record<string, readonly string[]>> = {
-  '@state': ['active', 'acknowledged', 'suppressed', 'silenced', 'inhibited', 'muted'],
+  '@state': ['active', 'acknowledged', 'suppressed', 'silenced', 'inhibited', 'muted', 'no-data'],
   '@notification': ['failed', 'undelivered', ''],
 };
 

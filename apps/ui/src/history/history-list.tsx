@@ -1,10 +1,12 @@
 import { Button } from '@mantine/core';
+import { unknownEndText } from '@tocsin/api/timeline';
 import { type Matcher, matchersText } from '@tocsin/common/matchers/matcher';
 import { useEffect, useState } from 'react';
 import { formatAddress } from '../browser/address';
 import { LabelList } from '../components/label-list';
 import { LinkedText } from '../components/linked-text';
 import { EmptyState, Loading, NotLoaded } from '../components/states';
+import { doubtOf } from '../live/alert-properties';
 import { durationText } from '../time/format-time';
 import { ClockTime } from '../time/times';
 import { Repetitions } from '../timeline/timeline';
@@ -81,10 +83,11 @@ const outcomes = {
 } as const satisfies Record<HistoryEntry['kind'], string>;
 
 function Entry({ joined: { entry, count, sinceMs } }: { joined: JoinedEntry }) {
+  const isUnknown = entry.kind === 'resolved' && doubtOf(entry.alert) !== undefined;
   return (
-    <li data-kind={entry.kind}>
+    <li data-kind={isUnknown ? 'no data' : entry.kind}>
       <ClockTime ms={entry.atMs} seconds />
-      <span className={classes.outcome}>{outcomes[entry.kind]}</span>
+      <span className={classes.outcome}>{isUnknown ? 'Ended' : outcomes[entry.kind]}</span>
       <span className={classes.what}>
         {entry.kind === 'resolved' ? <PastAlertText entry={entry} /> : <GroupEntryText entry={entry} />}
         <Repetitions count={count} sinceMs={sinceMs} />
@@ -94,12 +97,17 @@ function Entry({ joined: { entry, count, sinceMs } }: { joined: JoinedEntry }) {
 }
 
 function PastAlertText({ entry: { alert } }: { entry: PastAlert }) {
-  const { fingerprint, labels, startsAtMs, endsAtMs } = alert;
+  const { fingerprint, labels, startsAtMs, endsAtMs, reason } = alert;
+  const noData = doubtOf(alert);
+  const why = noData === undefined ? reason && `: ${reason}` : `. ${unknownEndText(noData)}`;
   return (
     <>
       <a href={formatAddress(['alerts'], [['alert', fingerprint]])}>{labels['alertname'] ?? 'Alert'}</a>
       <LabelList labels={labels} without={['alertname']} />
-      <span className={classes.text}>was firing for {durationText(endsAtMs - startsAtMs)}</span>
+      <span className={classes.text}>
+        was firing for {durationText(endsAtMs - startsAtMs)}
+        {why}
+      </span>
     </>
   );
 }

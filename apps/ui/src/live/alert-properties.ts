@@ -1,5 +1,6 @@
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert, Group } from '@tocsin/api/live-events';
+import { NO_DATA } from '@tocsin/common/alerts/alert';
 import { type Labels, labelValue } from '@tocsin/common/labels/label-set';
 import type { Snapshot } from './snapshot';
 
@@ -16,6 +17,11 @@ export function routesOf({ groups: ids }: Alert, groups: ReadonlyMap<string, Gro
 /** Whether a notification of the group failed, or is not delivered yet after a failed attempt. */
 export function hasFailure(group: Group | undefined): group is Group {
   return group?.failed !== undefined || group?.retrying !== undefined;
+}
+
+/** Why the data of the alert is missing. While it fires, it is in doubt then. Undefined: its data is there. */
+export function doubtOf({ annotations }: Pick<Alert, 'annotations'>): string | undefined {
+  return labelValue(annotations, NO_DATA);
 }
 
 export type SuppressedBy = 'silenced' | 'inhibited' | 'muted';

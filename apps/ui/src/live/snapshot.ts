@@ -1,4 +1,4 @@
-import type { Alert, Changes, Group } from '@tocsin/api/live-events';
+import { type Alert, ALL_EVALUATED, type Changes, type EvaluatorStatus, type Group } from '@tocsin/api/live-events';
 import type { Silence } from '@tocsin/api/silences';
 
 /** The notifier's current alerts, groups and silences, and what failed. Immutable. */
@@ -13,6 +13,7 @@ export interface Snapshot {
   readonly redisUnavailableSince: number | null;
   /** Sentences for the top of every page. */
   readonly warnings: readonly string[];
+  readonly evaluator: EvaluatorStatus;
 }
 
 export const EMPTY_SNAPSHOT: Snapshot = {
@@ -23,6 +24,7 @@ export const EMPTY_SNAPSHOT: Snapshot = {
   failedNotifications: 0,
   redisUnavailableSince: null,
   warnings: [],
+  evaluator: ALL_EVALUATED,
 };
 
 /** Applies `changes` events and makes snapshots of the result. */
@@ -36,6 +38,7 @@ export class SnapshotBuilder {
   private failedNotifications = 0;
   private redisUnavailableSince: number | null = null;
   private warnings = EMPTY_SNAPSHOT.warnings;
+  private evaluator = ALL_EVALUATED;
 
   get alertCount(): number {
     return this.alerts.size;
@@ -45,6 +48,7 @@ export class SnapshotBuilder {
     this.failedNotifications = changes.failedNotifications ?? this.failedNotifications;
     if (changes.redisUnavailableSince !== undefined) this.redisUnavailableSince = changes.redisUnavailableSince;
     this.warnings = changes.warnings ?? this.warnings;
+    this.evaluator = changes.evaluator ?? this.evaluator;
     for (const group of groups) this.groups.set(group.id, group);
     for (const alert of alerts) this.alerts.set(alert.fingerprint, alert);
     for (const silence of silences) this.silences.set(silence.id, silence);
@@ -67,6 +71,7 @@ export class SnapshotBuilder {
       failedNotifications,
       redisUnavailableSince,
       warnings,
+      evaluator: this.evaluator,
     };
     Object.assign(changed, { alerts: false, groups: false, silences: false });
     return this.latest;

@@ -6,6 +6,8 @@ import { Repeated } from '../time/repeated';
 import { type Instance, INSTANCE_TTL_MS, type InstanceRegistry } from './instance-registry';
 
 const HEARTBEAT_MS = 1_000;
+/** An application that has not run for a week is no longer part of the installation. */
+const KEEP_LAST_HEARTBEAT_MS = 7 * 86_400_000;
 
 export interface RedisInstanceRegistryOptions {
   /** Name of the application: only its own instances are listed. */
@@ -62,7 +64,7 @@ export class RedisInstanceRegistry implements InstanceRegistry {
   }
 
   private async sendHeartbeat(): Promise<void> {
-    const { redis, clock } = this.options;
+    const { app, redis, keys, clock } = this.options;
     const nowMs = clock.nowMs();
     const replies = await redis.commands
       .pipeline()
@@ -73,6 +75,7 @@ export class RedisInstanceRegistry implements InstanceRegistry {
       .zrange(this.key, '0', '-1')
       .hset(this.detailsKey, this.self.name, JSON.stringify(this.self.details ?? {}))
       .hgetall(this.detailsKey)
+      .set(keys.lastHeartbeat(app), nowMs, 'PX', KEEP_LAST_HEARTBEAT_MS)
       .exec();
     for (const [error] of replies ?? []) if (error) throw error;
     this.hasJoined = true;

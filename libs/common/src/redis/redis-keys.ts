@@ -28,6 +28,8 @@ export function redisKeys(prefix: string = DEFAULT_REDIS_PREFIX) {
     instances: (app: string) => key('instances', app),
     /** Hash: name of an instance → its details in JSON. */
     instanceDetails: (app: string) => key('instance-details', app),
+    /** Integer: the last heartbeat of any instance. Expires. */
+    lastHeartbeat: (app: string) => key('last-heartbeat', app),
     /** String: random, replaced after a loss of data. During the restoration: `restoring INSTANCE`. */
     epoch: () => key('epoch'),
     /** Integer: incremented by a notifier to check that Redis accepts writes and has not lost data. */

@@ -1,3 +1,4 @@
+import { ALL_EVALUATED } from '@tocsin/api/live-events';
 import { nullLog } from '@tocsin/common/log/log';
 import { type Labels } from '@tocsin/common/labels/label-set';
 import { AdjustableClock } from '@tocsin/common/testing/adjustable-clock';
@@ -70,6 +71,7 @@ function createFeed(name: string, time: Clock = clock): LiveFeedService {
         failures,
         redisUnavailableSinceMs,
         warnings,
+        evaluator: ALL_EVALUATED,
       };
     },
     time,
@@ -149,6 +151,7 @@ describe('LiveFeedService', () => {
           failedNotifications: 0,
           redisUnavailableSince: null,
           warnings: [],
+          evaluator: { jobsWithoutData: [] },
           gone: { alerts: [], groups: [], silences: [] },
         },
       ],

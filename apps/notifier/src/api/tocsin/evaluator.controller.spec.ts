@@ -5,12 +5,15 @@ import { EvaluatorController } from './evaluator.controller';
 describe('EvaluatorController', () => {
   it('forwards only requests for known paths to the evaluator', async () => {
     const paths: string[] = [];
-    const controller = new EvaluatorController({
-      get: async (path) => {
-        paths.push(path);
-        return { kind: 'failed', reason: 'unavailable' };
+    const controller = new EvaluatorController(
+      {
+        get: async (path) => {
+          paths.push(path);
+          return { kind: 'failed', reason: 'unavailable' };
+        },
       },
-    });
+      { lastPushes: async () => [] },
+    );
     const reply = {} as FastifyReply;
     const request = (url: string, route = '') => ({ url, routeOptions: { url: route } }) as FastifyRequest;
     await expect(controller.evaluations('a/b', '..c', reply)).rejects.toThrow('unavailable');

@@ -1,8 +1,9 @@
 import { Controller, Get, Inject, Param, Req, Res } from '@nestjs/common';
-import { pathOf } from '@tocsin/common/http/server/error.filter';
+import { pathOf, sendJson } from '@tocsin/common/http/server/error.filter';
 import { ProblemError } from '@tocsin/common/http/server/http.errors';
 import { pathPart } from '@tocsin/common/http/server/path-part';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import { DatasourceClient } from '../../explain/datasource.client';
 import { EvaluatorClient } from './evaluator.client';
 
 /** Paths of Prometheus' API that the web page needs for its pages Query and Targets, below `/api/v1/`. */
@@ -11,7 +12,16 @@ const QUERIES = ['query', 'query_range', 'series', 'labels', 'metadata', 'target
 /** What the web page shows of an evaluator, because browsers may not reach it. Status 204: none is configured. */
 @Controller('api/tocsin/v1')
 export class EvaluatorController {
-  constructor(@Inject(EvaluatorClient) private readonly evaluator: Pick<EvaluatorClient, 'get'>) {}
+  constructor(
+    @Inject(EvaluatorClient) private readonly evaluator: Pick<EvaluatorClient, 'get'>,
+    @Inject(DatasourceClient) private readonly datasource: Pick<DatasourceClient, 'lastPushes'>,
+  ) {}
+
+  /** Pushed groups whose last push is older than usual. */
+  @Get('pushes')
+  async pushes(@Res() reply: FastifyReply): Promise<void> {
+    sendJson(reply, await this.datasource.lastPushes());
+  }
 
   /** Has the parameters of Prometheus' `/api/v1/rules`. */
   @Get('rules')

@@ -1,9 +1,10 @@
-import { type EndedAlert, type ReceivedDetail, type ResolvedBecause } from '@tocsin/api/timeline';
-import { type Alert, isResolved } from '@tocsin/common/alerts/alert';
+import { type EndedAlert, type ReceivedDetail, type ResolvedBecause, unknownEndText } from '@tocsin/api/timeline';
+import { type Alert, isResolved, NO_DATA } from '@tocsin/common/alerts/alert';
 import { groupBy } from '@tocsin/common/group-by';
 import { fingerprint as fingerprintOf } from '@tocsin/common/labels/fingerprint';
+import { type Labels, labelValue } from '@tocsin/common/labels/label-set';
 import { type AlertWrite } from '../../alerts/alert-store';
-import { RESOLVED_TEXTS, whyResolved } from '../../alerts/why-resolved';
+import { RESOLVED_TEXTS, resolvedText, whyResolved } from '../../alerts/why-resolved';
 import { type TimelineEvent } from '../../telemetry/timeline-event';
 
 /** The API returns these names in `detail`. */
@@ -12,6 +13,8 @@ type Change = ReceivedDetail['change'];
 const changeTexts: Readonly<Record<Change, string>> = {
   started: 'firing',
   resolved: 'resolved',
+  'in-doubt': 'in doubt',
+  'data-back': 'no longer in doubt',
   changed: 'updated',
   ended: 'already ended when received',
 };
@@ -29,16 +32,26 @@ export function receivedEvents(
   refused: readonly string[],
   nowMs: number,
 ): TimelineEvent[] {
-  const changed: Record<Change, Alert[]> = { started: [], resolved: [], changed: [], ended: [] };
+  const changed: Record<Change, Alert[]> = {
+    started: [],
+    resolved: [],
+    'in-doubt': [],
+    'data-back': [],
+    changed: [],
+    ended: [],
+  };
   const isRefused = refused.length === 0 ? () => false : (fingerprint: string) => refused.includes(fingerprint);
   for (const write of writes) {
     if (write.kind !== 'store' || isRefused(write.alert.fingerprint)) continue;
     changed[changeOf(write, nowMs)].push(write.alert);
   }
   const { started, resolved, changed: updated, ended } = changed;
+  const byDoubt = groupBy(changed['in-doubt'], ({ annotations }) => annotations[NO_DATA]!);
   return [
     ...eventsOf({ change: 'started' }, started, nowMs),
     ...resolvedEvents(resolved, nowMs),
+    ...Array.from(byDoubt).flatMap(([reason, some]) => eventsOf({ change: 'in-doubt', reason }, some, nowMs)),
+    ...eventsOf({ change: 'data-back' }, changed['data-back'], nowMs),
     ...eventsOf({ change: 'changed' }, updated, nowMs),
     ...eventsOf({ change: 'ended' }, ended, nowMs),
   ];
@@ -65,56 +78,54 @@ function changeOf({ expected, alert }: Extract<AlertWrite, { kind: 'store' }>, n
   const wasFiring = expected !== null && !isResolved(expected, nowMs);
   const isFiring = !isResolved(alert, nowMs);
   if (expected === null && !isFiring) return 'ended';
-  if (isFiring) return wasFiring ? 'changed' : 'started';
+  if (isFiring) return wasFiring ? changeWhileFiring(expected.annotations ?? {}, alert.annotations) : 'started';
   // It may have timed out a moment ago, before any flush has seen that.
   return wasFiring || expected!.endsAtMs > expected!.updatedAtMs ? 'resolved' : 'changed';
 }
 
-function eventsOf(
-  detail: Pick<ReceivedDetail, 'change' | 'because'>,
-  alerts: readonly Alert[],
-  nowMs: number,
-): TimelineEvent[] {
-  const isEnd = detail.change === 'resolved' || detail.change === 'ended';
+function changeWhileFiring(before: Labels, after: Labels): Change {
+  const [was, is] = [labelValue(before, NO_DATA), labelValue(after, NO_DATA)];
+  if (was === is) return 'changed';
+  return is === undefined ? 'data-back' : 'in-doubt';
+}
+
+function eventsOf(change: Omit<ReceivedDetail, 'alerts'>, alerts: readonly Alert[], nowMs: number): TimelineEvent[] {
+  const isEnd = change.change === 'resolved' || change.change === 'ended';
   const events: TimelineEvent[] = [];
   for (let start = 0; start < alerts.length; start += MAX_DESCRIBED) {
     const some = alerts.slice(start, start + MAX_DESCRIBED);
+    const detail = { ...change, ...(isEnd && { alerts: some.map((alert) => endedAlert(alert, nowMs)) }) };
     events.push({
       atMs: nowMs,
       kind: 'received',
       fingerprints: some.map(({ fingerprint }) => fingerprint),
       message: messageOf(detail, some),
-      detail: { ...detail, ...(isEnd && { alerts: some.map(endedAlert) }) } satisfies ReceivedDetail,
+      detail,
     });
   }
   return events;
 }
 
-function messageOf({ change, because }: Pick<ReceivedDetail, 'change' | 'because'>, alerts: readonly Alert[]): string {
+function messageOf(detail: ReceivedDetail, alerts: readonly Alert[]): string {
   const names = alerts.slice(0, MAX_NAMES).map(({ labels }) => labels['alertname'] ?? '(no alertname)');
   const more = alerts.length > MAX_NAMES ? ` and ${alerts.length - MAX_NAMES} more` : '';
-  return `${changeTexts[change]}: ${names.join(', ')}${more}${reasonOf(because)}`;
+  return changeText(detail, `: ${names.join(', ')}${more}`);
 }
 
-/** For the timeline of a single alert, such as `resolved (its rule was removed)`. Newer versions may know other changes. */
-export function changeText({ change, because }: Readonly<Record<string, unknown>>): string {
-  return `${changeTexts[change as Change] ?? String(change)}${reasonOf(because as ResolvedBecause | undefined)}`;
-}
-
-function reasonOf(because: ResolvedBecause | undefined): string {
-  return because === undefined ? '' : ` (${RESOLVED_TEXTS[because] ?? because})`;
+/** Such as `resolved (its rule was removed)`. `names`: of the alerts, unless it is for the timeline of a single one. Newer versions may
+ *  know other changes. */
+export function changeText({ change, because, reason, alerts = [] }: ReceivedDetail, names = ''): string {
+  const own = alerts.length === 1 ? alerts[0]?.reason : undefined;
+  if (because === 'no-data') return `ended${names}. ${own ?? 'No data: nobody knows whether this goes on'}`;
+  const why = because === undefined ? reason : (own ?? RESOLVED_TEXTS[because] ?? because);
+  return `${changeTexts[change] ?? change}${names}${why === undefined ? '' : ` (${why})`}`;
 }
 
 /** The alert is deleted a minute after its end. Then this is all that is known of it. */
-function endedAlert({
-  fingerprint,
-  labels,
-  annotations,
-  startsAtMs,
-  endsAtMs,
-  generatorURL,
-  resolution,
-}: Alert): EndedAlert {
+function endedAlert(alert: Alert, nowMs: number): EndedAlert {
+  const { fingerprint, labels, annotations, startsAtMs, endsAtMs, generatorURL, resolution } = alert;
+  const noData = labelValue(annotations, NO_DATA);
+  const reason = noData === undefined ? resolvedText(alert, nowMs) : unknownEndText(noData);
   const continuedBy = resolution?.continuedBy;
   return {
     fingerprint,
@@ -123,6 +134,7 @@ function endedAlert({
     startsAtMs,
     endsAtMs,
     ...(generatorURL !== '' && { generatorURL }),
+    ...(reason !== null && reason !== RESOLVED_TEXTS.sender && { reason }),
     ...(continuedBy !== undefined && { continuedBy: fingerprintOf(continuedBy) }),
   };
 }

@@ -13,7 +13,7 @@ import classes from './alert-chart.module.css';
 import { silencesDuring } from './firing-periods';
 import { useFiringPeriods } from './previously-firing';
 import { useAlertingRule } from './use-alerting-rule';
-import { useAlertEnd } from './use-ended-alert';
+import { useAlertEnd, useEndReason } from './use-ended-alert';
 
 const REFRESH_MS = 5_000;
 const MAX_TICKS = 5;
@@ -28,6 +28,7 @@ export function AlertChart({ alert, isResolved }: { alert: Alert; isResolved: bo
   const { data: recorded } = useFiringPeriods(fingerprint, isResolved);
   const pendingMs = (useAlertingRule(alert)?.duration ?? 0) * 1_000;
   const endsAtMs = useAlertEnd(alert, isResolved);
+  const isEndUnknown = useEndReason(alert, isResolved)?.kind === 'no data';
   const silencesOfAlert = silencesDuring(
     { startMs: startsAt, endMs: endsAtMs ?? nowMs },
     labels,
@@ -36,6 +37,7 @@ export function AlertChart({ alert, isResolved }: { alert: Alert; isResolved: bo
   const chart = alertChart({
     startsAtMs: startsAt,
     endsAtMs,
+    isEndUnknown,
     pendingMs,
     earlier: recorded?.periods.slice(1) ?? [],
     events,

@@ -16,6 +16,8 @@ export interface AlertHistory {
   readonly startsAtMs: number;
   /** Null: it is firing. */
   readonly endsAtMs: number | null;
+  /** Whether it ended without data. */
+  readonly isEndUnknown?: boolean;
   /** `for` of its rule; 0: none, or unknown. */
   readonly pendingMs: number;
   /** When it was firing before. */
@@ -40,7 +42,7 @@ export interface ChartRow {
   readonly notifications: readonly ChartNotification[];
 }
 
-export type SpanState = 'pending' | 'firing' | 'resolved' | 'acknowledged' | 'suppressed';
+export type SpanState = 'pending' | 'firing' | 'resolved' | 'no data' | 'acknowledged' | 'suppressed';
 
 export interface ChartNotification {
   readonly atMs: number;
@@ -89,7 +91,9 @@ function lastEventMs({ events }: AlertHistory, endsAtMs: number): number {
   return Math.max(endsAtMs, ...events.slice(0, 1).map(({ at }) => Date.parse(at)));
 }
 
-function stateSpans({ startsAtMs, endsAtMs, pendingMs, earlier }: AlertHistory, shown: Span): ChartRow['spans'] {
+function stateSpans(history: AlertHistory, shown: Span): ChartRow['spans'] {
+  const { startsAtMs, endsAtMs, pendingMs, earlier } = history;
+  const after: SpanState = history.isEndUnknown ? 'no data' : 'resolved';
   const before = earlier.flatMap(({ startMs, endMs }) =>
     startMs === null || endMs === null ? [] : [{ startMs, endMs, state: 'firing' as const }],
   );
@@ -98,7 +102,7 @@ function stateSpans({ startsAtMs, endsAtMs, pendingMs, earlier }: AlertHistory, 
       ...before,
       { startMs: startsAtMs - pendingMs, endMs: startsAtMs, state: 'pending' },
       { startMs: startsAtMs, endMs: endsAtMs ?? shown.endMs, state: 'firing' },
-      ...(endsAtMs === null ? [] : [{ startMs: endsAtMs, endMs: shown.endMs, state: 'resolved' as const }]),
+      ...(endsAtMs === null ? [] : [{ startMs: endsAtMs, endMs: shown.endMs, state: after }]),
     ],
     shown,
   );

@@ -1,9 +1,10 @@
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert, Group } from '@tocsin/api/live-events';
 import { memo } from 'react';
-import { AcknowledgeIcon, ChevronIcon, SuppressedIcon, WarningIcon } from '../../components/icons';
+import { AcknowledgeIcon, ChevronIcon, DoubtIcon, SuppressedIcon, WarningIcon } from '../../components/icons';
 import { LabelList } from '../../components/label-list';
-import { classOf, labelOf } from '../../live/alert-properties';
+import { useLastPushed } from '../../graph/last-pushes';
+import { classOf, doubtOf, labelOf } from '../../live/alert-properties';
 import { TimeFromNow } from '../../time/times';
 import classes from './alert-rows.module.css';
 import type { Placement } from './list-rows';
@@ -20,6 +21,7 @@ interface HeaderRowProps {
 export const HeaderRow = memo(function HeaderRow({ section, isExpanded, onToggle }: HeaderRowProps) {
   const { labels, receivers, mutedBy, counts, acknowledgement, oldestMs } = section;
   const title = titleOf(section);
+  const doubts = section.alerts.flatMap((alert) => doubtOf(alert) ?? []);
   return (
     <button
       type="button"
@@ -43,6 +45,12 @@ export const HeaderRow = memo(function HeaderRow({ section, isExpanded, onToggle
         </span>
       </span>
       <FailedMark groups={[...section.failed.values()]} isUndelivered={false} />
+      {doubts.length > 0 && (
+        <DoubtMark
+          text={doubts.length < section.alerts.length ? `no data for ${doubts.length}` : 'no data'}
+          title={`In doubt: ${doubts[0]}`}
+        />
+      )}
       {acknowledgement !== null && <AcknowledgedMark acknowledgement={acknowledgement} />}
       {mutedBy.length > 0 && (
         <span className={classes.muted} title={`Muted: ${mutedBy.join(', ')}`}>
@@ -75,6 +83,16 @@ function FailedMark({ groups, isUndelivered }: { groups: readonly Group[]; isUnd
     <span className={classes.failed} title={titles.filter(Boolean).join('\n')}>
       <WarningIcon />
       <span>{isUndelivered ? 'nobody notified' : text}</span>
+    </span>
+  );
+}
+
+/** Marks what may no longer be true, because its data is missing or old. */
+function DoubtMark({ text, title }: { text: string; title: string }) {
+  return (
+    <span className={classes.doubt} title={title}>
+      <DoubtIcon />
+      <span>{text}</span>
     </span>
   );
 }
@@ -116,6 +134,8 @@ export const AlertRow = memo(function AlertRow({ alert, section, placement, isOp
   if (!isStandalone) hidden.push(...Object.keys(commonLabels(section)));
   const name = hidden.includes('alertname') ? '' : labelOf(labels, 'alertname');
   const summary = ['summary', 'message', 'title', 'description'].map((key) => labelOf(annotations, key)).find(Boolean);
+  const doubt = doubtOf(alert);
+  const lastPushed = useLastPushed(labels);
   return (
     <button
       type="button"
@@ -137,6 +157,11 @@ export const AlertRow = memo(function AlertRow({ alert, section, placement, isOp
         groups={alert.groups.flatMap((id) => section.failed.get(id) ?? [])}
         isUndelivered={alert.undelivered === true}
       />
+      {doubt !== undefined ? (
+        <DoubtMark text="no data" title={`In doubt: ${doubt}`} />
+      ) : (
+        lastPushed !== null && <DoubtMark text={lastPushed} title={`Its metrics were ${lastPushed}`} />
+      )}
       {typeof inactivity === 'string' ? (
         <span className={classes.suppression}>
           <SuppressedIcon />

@@ -215,7 +215,14 @@ function groupsOfAlerts(alerts: readonly Alert[]): readonly string[] {
 
 /** Also shows past alerts that match, because links in notifications lead here when all alerts have resolved. */
 function NoAlerts({ terms, onClearFilter }: { terms: readonly Term[]; onClearFilter: () => void }) {
-  if (terms.length === 0) return <EmptyState title="No alerts firing">New alerts appear automatically.</EmptyState>;
+  const isEvaluated = useLive().evaluator.unavailableSince === undefined;
+  if (terms.length === 0) {
+    return isEvaluated ? (
+      <EmptyState title="No alerts firing">New alerts appear automatically.</EmptyState>
+    ) : (
+      <EmptyState title="Alerts are unknown">Rules are not evaluated while the evaluator is unavailable.</EmptyState>
+    );
+  }
   return (
     <div className={classes.noAlerts}>
       <EmptyState title="No alerts match the filter">

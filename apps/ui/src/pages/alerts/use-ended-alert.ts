@@ -1,6 +1,7 @@
 import type { Alert } from '@tocsin/api/live-events';
 import type { EndedAlert, ReceivedDetail, TimelinePage } from '@tocsin/api/timeline';
 import { useExplanation } from '../../explain/explain-alert';
+import { doubtOf } from '../../live/alert-properties';
 import { useNewestEvents } from '../../timeline/use-timeline';
 
 const RETRY_MS = 3_000;
@@ -28,4 +29,19 @@ export function useAlertEnd({ fingerprint, labels }: Alert, isResolved: boolean)
   if (!isResolved) return null;
   // The notifier forgets resolved alerts after a minute. The timeline has them, but those that timed out only since the next flush.
   return known?.status === 'resolved' ? Date.parse(known.endsAt) : (ended?.endsAtMs ?? null);
+}
+
+/** Why the alert ended, from the same sources. `no data`: `text` is its annotation. Null: it is firing, or its sender gave no reason. */
+export function useEndReason(
+  alert: Alert,
+  isResolved: boolean,
+): { readonly kind: 'resolved' | 'no data'; readonly text: string } | null {
+  const known = useExplanation(alert.labels).data?.alert?.resolved;
+  const ended = useEndedAlert(alert.fingerprint, isResolved);
+  if (!isResolved || known?.because === 'sender') return null;
+  if (known !== undefined) return { kind: known.because === 'no-data' ? 'no data' : 'resolved', text: known.text };
+  // Until one of them has the end, an alert that was in doubt must not look resolved.
+  const noData = doubtOf(ended ?? alert);
+  if (noData !== undefined) return { kind: 'no data', text: noData };
+  return ended?.reason === undefined ? null : { kind: 'resolved', text: ended.reason };
 }

@@ -1,10 +1,14 @@
 import { Button, SegmentedControl } from '@mantine/core';
 import { useQuery, useQueryClient, type UseQueryResult } from '@tanstack/react-query';
-import type { ReactNode } from 'react';
+import { lastPushedText, latePushOf } from '@tocsin/api/pushes';
+import type { InstantQueryData } from '@tocsin/api/queries';
+import { labelSetText } from '@tocsin/common/labels/label-set';
+import { type ReactNode, useMemo } from 'react';
 import { formatAddress, param, withParams } from '../../browser/address';
 import { navigate, useAddress } from '../../browser/use-address';
 import { ListPage } from '../../components/page-layout';
 import { EmptyState, NotLoaded, StaleNote } from '../../components/states';
+import { useLastPushes } from '../../graph/last-pushes';
 import { LazyGraph } from '../../graph/lazy-graph';
 import { type QueryAnswer, queryAt, queryRange } from '../../graph/metrics.client';
 import { DEFAULT_RANGE, RANGES, rangeMsOf, timeRange } from '../../graph/time-range';
@@ -170,7 +174,11 @@ interface AnswerProps<Data> {
 }
 
 /** The states that a query can be in. */
-function Answer<Data extends NonNullable<QueryAnswer<unknown>>>({ query, isNow, children }: AnswerProps<Data>) {
+function Answer<Data extends NonNullable<QueryAnswer<InstantQueryData>>>({
+  query,
+  isNow,
+  children,
+}: AnswerProps<Data>) {
   const { data, error, dataUpdatedAt } = query;
   if (data === undefined) return <NotLoaded query={query} title="The query failed" />;
   if (data === null) {
@@ -197,9 +205,33 @@ function Answer<Data extends NonNullable<QueryAnswer<unknown>>>({ query, isNow, 
           {note}
         </p>
       ))}
+      {isNow && <LatePushes data={data.data} />}
       {children(data) || (
         <EmptyState title="No data">No series matches at this time. Check names, labels and the time range.</EmptyState>
       )}
     </>
+  );
+}
+
+const MAX_LATE_GROUPS = 3;
+
+/** Pushed values look current, however old they are. */
+function LatePushes({ data }: { data: InstantQueryData }) {
+  const pushes = useLastPushes();
+  const nowMs = useNow(REFRESH_MS);
+  const late = useMemo(() => {
+    const series = data.resultType === 'vector' || data.resultType === 'matrix' ? data.result : [];
+    return [...new Set(series.flatMap(({ metric }) => latePushOf(metric, pushes) ?? []))];
+  }, [data, pushes]);
+  if (late.length === 0) return null;
+  return (
+    <div className={classes.warning}>
+      {late.slice(0, MAX_LATE_GROUPS).map((push) => (
+        <div key={labelSetText(push.labels)}>
+          {labelSetText(push.labels)}: {lastPushedText(push, nowMs)}
+        </div>
+      ))}
+      {late.length > MAX_LATE_GROUPS && <a href="#/targets">and {late.length - MAX_LATE_GROUPS} more</a>}
+    </div>
   );
 }

@@ -1,8 +1,9 @@
-import type { AlertingRule } from '@tocsin/api/rules';
+import type { AlertingRule, Rule } from '@tocsin/api/rules';
 import { formatAddress } from '../../browser/address';
 import { ExpandableRow } from '../../components/expandable-row';
 import { LabelList } from '../../components/label-list';
 import { expressionIn } from '../../components/links';
+import { plural } from '../../components/wording';
 import { withTerms } from '../../filter/filter-params';
 import { equalTerm } from '../../filter/term';
 import { LazyConditionGraph } from '../../graph/lazy-condition-graph';
@@ -33,13 +34,14 @@ interface Props {
 export function RuleRow({ entry, isOpen, onToggle }: Props) {
   const { rule, group, status } = entry;
   const isEvaluated = status !== 'unknown';
+  const doubt = doubtText(rule);
   return (
     <ExpandableRow
       title={rule.name}
       status={status === 'ok' ? '' : isEvaluated ? status : 'not evaluated yet'}
       level={LEVELS[status]}
       note={group.name}
-      summary={rule.lastError || rule.query}
+      summary={rule.lastError || doubt || rule.query}
       aside={isEvaluated ? secondsText(rule.evaluationTime) : ''}
       asideTitle="Duration of the last evaluation"
       isOpen={isOpen}
@@ -50,11 +52,20 @@ export function RuleRow({ entry, isOpen, onToggle }: Props) {
   );
 }
 
+/** '' if no alert of the rule is in doubt. */
+function doubtText(rule: Rule): string {
+  if (rule.type !== 'alerting' || rule.inDoubt === undefined) return '';
+  const { alerts, reason } = rule.inDoubt;
+  return `${alerts} ${plural(alerts, 'alert')} in doubt${alerts > 1 ? ', for example' : ''}: ${reason}`;
+}
+
 function RuleDetails({ entry: { rule, group, status } }: { entry: RuleEntry }) {
+  const doubt = doubtText(rule);
   return (
     <>
       <pre>{rule.query}</pre>
       {rule.lastError && <p className={classes.error}>{rule.lastError}</p>}
+      {doubt !== '' && <p className={classes.doubt}>{doubt}</p>}
       <p>
         {rule.type === 'alerting' && rule.duration > 0 ? `for: ${durationText(rule.duration * 1_000)} · ` : ''}interval:{' '}
         {durationText(group.interval * 1_000)}

@@ -1,7 +1,9 @@
 import { SegmentedControl } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
+import { isLate, lastPushedText, type LatePush } from '@tocsin/api/pushes';
 import type { PrometheusResponse } from '@tocsin/api/rules';
 import type { ActiveTarget, Targets } from '@tocsin/api/targets';
+import { labelSetText } from '@tocsin/common/labels/label-set';
 import { request } from '../../api/request.client';
 import { formatAddress, param, withParams } from '../../browser/address';
 import { navigate, useAddress } from '../../browser/use-address';
@@ -10,7 +12,8 @@ import { LabelList } from '../../components/label-list';
 import { LongList } from '../../components/long-list';
 import { ListPage, PageTitle, SearchInput } from '../../components/page-layout';
 import { EmptyState, NotLoaded, StaleNote } from '../../components/states';
-import { TimeFromNow } from '../../time/times';
+import { useLastPushes } from '../../graph/last-pushes';
+import { ClockTime, TimeFromNow, useNow } from '../../time/times';
 import { secondsText } from '../rules/rules';
 import { filterTargets, type HealthFilter, healthFilters } from './targets';
 import classes from './targets.module.css';
@@ -18,7 +21,7 @@ import classes from './targets.module.css';
 const REFRESH_MS = 5_000;
 const ROW_PX = 56;
 
-/** `#/targets`: what the evaluator scrapes, with the result of the last scrape. */
+/** `#/targets`: what the evaluator scrapes, with the result of the last scrape, and pushed groups that are late. */
 export default function TargetsPage() {
   const { params } = useAddress();
   const query = useQuery({
@@ -32,6 +35,7 @@ export default function TargetsPage() {
     },
     refetchInterval: REFRESH_MS,
   });
+  const pushes = useLastPushes();
   const { data } = query;
   if (data === undefined) return <NotLoaded query={query} />;
   if (data === null) {
@@ -48,6 +52,10 @@ export default function TargetsPage() {
   const health = param(params, 'health');
   const filter = Object.hasOwn(healthFilters, health) ? (health as HealthFilter) : 'all';
   const targets = filterTargets(data, filter, text);
+  const isListed = ({ labels }: LatePush): boolean =>
+    filter === 'all' && labelSetText(labels).toLowerCase().includes(text.trim().toLowerCase());
+  const down = targets.filter((target) => target.health === 'down');
+  const rows = [...down, ...pushes.filter(isLate).filter(isListed), ...targets.slice(down.length)];
   const openKey = param(params, 'target');
   const change = (changes: Record<string, string>): void =>
     navigate(['targets'], withParams(params, changes), { replace: true });
@@ -74,7 +82,7 @@ export default function TargetsPage() {
   );
   return (
     <ListPage title="Targets" toolbar={toolbar}>
-      {targets.length === 0 ? (
+      {rows.length === 0 ? (
         <EmptyState title={data.length === 0 ? 'Nothing is scraped' : 'No targets match'}>
           {data.length === 0 && (
             <>
@@ -83,33 +91,54 @@ export default function TargetsPage() {
           )}
         </EmptyState>
       ) : (
-        <LongList items={targets} keyOf={keyOf} rowPx={ROW_PX}>
-          {(target) => (
-            <TargetRow
-              target={target}
-              isOpen={keyOf(target) === openKey}
-              onToggle={() => change({ target: keyOf(target) === openKey ? '' : keyOf(target) })}
-            />
-          )}
+        <LongList items={rows} keyOf={keyOf} rowPx={ROW_PX}>
+          {(row) => {
+            const isOpen = keyOf(row) === openKey;
+            const props = { isOpen, onToggle: () => change({ target: isOpen ? '' : keyOf(row) }) };
+            return 'lateAtMs' in row ? <LatePushRow push={row} {...props} /> : <TargetRow target={row} {...props} />;
+          }}
         </LongList>
       )}
     </ListPage>
   );
 }
 
-function keyOf({ scrapePool, scrapeUrl, labels }: ActiveTarget): string {
-  return `${scrapePool} ${scrapeUrl} ${JSON.stringify(labels)}`;
+function keyOf(row: ActiveTarget | LatePush): string {
+  return `${'lateAtMs' in row ? 'pushed' : `${row.scrapePool} ${row.scrapeUrl}`} ${JSON.stringify(row.labels)}`;
 }
 
-interface TargetRowProps {
-  readonly target: ActiveTarget;
+interface RowProps {
   readonly isOpen: boolean;
   readonly onToggle: () => void;
 }
 
+function LatePushRow({ push, ...props }: RowProps & { push: LatePush }) {
+  const { labels, lateAtMs } = push;
+  const status = lastPushedText(push, useNow(60_000));
+  return (
+    <ExpandableRow
+      title={labels['job'] ?? ''}
+      status={status}
+      level="warning"
+      note=""
+      summary={labelSetText(labels)}
+      aside=""
+      asideTitle=""
+      {...props}
+    >
+      <div className={classes.details}>
+        <p>
+          Last push: <ClockTime ms={lateAtMs} />. Rules and queries see its values until the group is deleted.
+        </p>
+        <LabelList labels={labels} />
+      </div>
+    </ExpandableRow>
+  );
+}
+
 const STATUS = { up: '', down: 'down', unknown: 'not scraped yet' } as const;
 
-function TargetRow({ target, isOpen, onToggle }: TargetRowProps) {
+function TargetRow({ target, isOpen, onToggle }: RowProps & { target: ActiveTarget }) {
   const { scrapePool, scrapeUrl, health, labels, lastError, lastScrapeDuration } = target;
   return (
     <ExpandableRow

@@ -39,6 +39,8 @@ const explanation: Explanation = {
   rules: { kind: 'not asked' },
   matching: [{ labels: { alertname: 'a', c: 'd' }, state: 'pending' }],
   similar: null,
+  data: null,
+  latePush: null,
   later: null,
   ended: null,
   route: {

@@ -1,10 +1,12 @@
 // The API calls the last notification `told`.
 import type * as api from '@tocsin/api/explanation';
+import { NO_DATA } from '@tocsin/common/alerts/alert';
 import { fingerprint } from '@tocsin/common/labels/fingerprint';
+import { labelValue } from '@tocsin/common/labels/label-set';
 import { matchersText } from '@tocsin/common/matchers/matcher';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { type StoredAlert } from '../../../alerts/alert-store';
-import { RESOLVED_TEXTS, whyResolved } from '../../../alerts/why-resolved';
+import { resolvedText, whyResolved } from '../../../alerts/why-resolved';
 import { ENDED_HINTS } from '../../../dispatch/ingest/ended-on-arrival';
 import { answerFor, answerWithoutIntegrations } from '../../../explain/answer';
 import { type Explanation } from '../../../explain/explain-alert';
@@ -31,7 +33,7 @@ export function explanationJson(explanation: Explanation): api.Explanation {
       status: isFiring ? 'firing' : 'resolved',
       startsAt: formatRfc3339Millis(alert.startsAtMs),
       endsAt: formatRfc3339Millis(alert.endsAtMs),
-      ...resolvedJson(alert, nowMs),
+      ...reasonJson(alert, nowMs),
       ...(ended && {
         endedOnArrival: { at: formatRfc3339Millis(ended.receivedAtMs), hint: ENDED_HINTS[ended.because] },
       }),
@@ -64,12 +66,13 @@ function partJson(part: SentencePart): api.SentencePart {
   return typeof part === 'object' && 'atMs' in part ? { time: formatRfc3339Millis(part.atMs) } : part;
 }
 
-function resolvedJson(alert: StoredAlert, nowMs: number): Pick<api.ExplainedAlert, 'resolved'> {
+function reasonJson(alert: StoredAlert, nowMs: number): Pick<api.ExplainedAlert, 'inDoubt' | 'resolved'> {
   const why = whyResolved(alert, nowMs);
-  if (why === null) return {};
+  const inDoubt = labelValue(alert.annotations, NO_DATA);
+  if (why === null) return inDoubt === undefined ? {} : { inDoubt };
   const { because, continuedBy } = why;
   const successor = continuedBy && { continuedBy: fingerprint(continuedBy) };
-  return { resolved: { because, text: RESOLVED_TEXTS[because], ...successor } };
+  return { resolved: { because, text: resolvedText(alert, nowMs) ?? '', ...successor } };
 }
 
 function routeJson({ route, outcome, matchers, notifies, children }: RouteTrace): api.ExplainedRoute {

@@ -1,0 +1,78 @@
+import { isLate, type LastPush } from '@tocsin/api/pushes';
+import { type InstantQueryData } from '@tocsin/api/queries';
+import { type Labels } from '@tocsin/common/labels/label-set';
+import { reasonOf } from '@tocsin/common/log/log';
+import { type Clock } from '@tocsin/common/time/clock';
+import { hasPassed } from '@tocsin/common/time/set-back';
+import { dataQueries, readRuleData, type RuleData, type Series } from './rule-data';
+import { type EvaluatedRule, type Evaluator, EVALUATOR_TIMEOUT_MS, readData } from './rule-lookup';
+
+/** The longest pause that a push has ended in the last day, seconds. Steps make it cheap. */
+const USUAL_PAUSE = 'max_over_time((time() - (push_time_seconds < push_time_seconds @ end()))[1d:5m])';
+
+/** The time of the last push of each group, or 0 unless it is older than usual. docs/pushing.md says what that means. */
+const LAST_PUSHES = `push_time_seconds and (
+  time() - push_time_seconds > 25 * 3600 or time() - push_time_seconds > clamp_min(2 * ${USUAL_PAUSE}, 600)
+) or 0 * push_time_seconds`;
+
+const KEEP_PUSHES_MS = 30_000;
+
+/** Asks the datasource of the evaluator, with instant queries only. */
+export class DatasourceClient {
+  private pushes: { readonly atMs: number; readonly all: Promise<readonly LastPush[]> } | null = null;
+
+  constructor(
+    private readonly evaluator: Evaluator,
+    private readonly clock: Clock,
+  ) {}
+
+  /** What the rule finds for an alert with these labels. Null: there is nothing to ask. */
+  async ruleData(rule: EvaluatedRule, labels: Labels): Promise<RuleData | null> {
+    const queries = dataQueries(rule, labels);
+    if (queries === null) return null;
+    const { counts, down, values } = queries;
+    const answers = [...counts.values(), down].map(async (query) => [query, await this.query(query)] as const);
+    // The whole expression may be slow. The answer does without it.
+    if (values !== null)
+      answers.push(
+        this.query(values).then(
+          (series) => [values, series] as const,
+          () => [values, []],
+        ),
+      );
+    try {
+      const results = new Map(await Promise.all(answers));
+      return readRuleData(queries, (query) => results.get(query) ?? []);
+    } catch (error) {
+      return { kind: 'failed', reason: reasonOf(error) };
+    }
+  }
+
+  /** The pushed groups of all jobs with a late group. Empty if the datasource cannot be asked. One query serves all clients. */
+  lastPushes(): Promise<readonly LastPush[]> {
+    const atMs = this.clock.nowMs();
+    if (this.pushes === null || hasPassed(KEEP_PUSHES_MS, this.pushes.atMs, atMs)) {
+      this.pushes = { atMs, all: this.query(LAST_PUSHES).then(pushesOfLateJobs, () => []) };
+    }
+    return this.pushes.all;
+  }
+
+  private async query(query: string): Promise<readonly Series[]> {
+    const params = new URLSearchParams({ query, timeout: `${EVALUATOR_TIMEOUT_MS / 1_000}s` });
+    const answer = readData<InstantQueryData>(await this.evaluator.get(`api/v1/query?${params}`, EVALUATOR_TIMEOUT_MS));
+    if (answer.kind !== 'data') throw new Error(answer.kind === 'failed' ? answer.reason : answer.kind);
+    if (answer.data.resultType !== 'vector') return [];
+    return answer.data.result.flatMap(({ metric: { __name__: _, ...labels }, value }) =>
+      value === undefined ? [] : [{ labels, value: Number(value[1].replace('Inf', 'Infinity')) }],
+    );
+  }
+}
+
+function pushesOfLateJobs(series: readonly Series[]): readonly LastPush[] {
+  const pushes = series.map(({ labels, value }) => ({
+    labels,
+    lateAtMs: value > 0 ? Math.round(value * 1_000) : null,
+  }));
+  const jobs = new Set(pushes.filter(isLate).map(({ labels }) => labels['job']));
+  return pushes.filter(({ labels }) => jobs.has(labels['job']));
+}
