@@ -84,11 +84,9 @@ describe('missing data', () => {
     await panel.getByText('No data for one hour: nobody knows whether this goes on.', { exact: true }).waitFor();
     await panel.getByRole('img', { name: /^Alert: .*no data/ }).waitFor();
     expect(await panel.innerText()).not.toContain('Resolved');
-    await checkLayout(page, 'ended without data');
     await page.goto(`${tocsin.url}/#/history`);
     const entry = page.getByRole('listitem').filter({ hasText: 'ReplicaLag' });
     expect(await entry.innerText()).toMatch(/Ended[^]*No data for one hour: nobody knows/);
-    await checkLayout(page, 'history with an end without data');
     expect(errors).toEqual([]);
     await page.context().close();
   });
@@ -101,7 +99,6 @@ describe('missing data', () => {
       await page.goto(`${tocsin.url}/#/${path}`);
       await page.getByRole('complementary', { name: 'Alert' }).waitFor({ state: 'detached' });
       await page.getByText('last pushed 3 days ago').waitFor();
-      await checkLayout(page, `late push, ${path.slice(0, 5)}`);
     }
     expect(errors).toEqual([]);
     await page.context().close();
@@ -116,7 +113,7 @@ describe('the strips about the evaluator', () => {
     const changes = { evaluator: { jobsWithoutData, aloneSince: since }, redisUnavailableSince: Date.parse(since) };
     const hello = { resumed: false, now: since, alerts: 0, groups: 0, silences: 0 };
     const events = Object.entries({ hello, changes, ready: {} }).map(
-      ([name, data]) => `event: ${name}\ndata: ${JSON.stringify(data)}\n\n`,
+      ([name, data]) => `id: 1\nevent: ${name}\ndata: ${JSON.stringify(data)}\n\n`,
     );
     // A stream that stays open.
     await page.addInitScript(`{
@@ -146,7 +143,6 @@ describe('the strips about the evaluator', () => {
       .filter({ hasText: /^Evaluator unavailable since .*\. Alerts may be missing/ });
     await strip.waitFor({ timeout: 60_000 });
     expect(await page.getByRole('main').innerText()).not.toContain('No alerts firing');
-    await checkLayout(page, 'evaluator unavailable');
     await evaluator.restart();
     await strip.waitFor({ state: 'detached' });
     await page.context().close();

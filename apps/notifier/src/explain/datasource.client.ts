@@ -8,10 +8,10 @@ import { dataQueries, readRuleData, type RuleData, type Series } from './rule-da
 import { type EvaluatedRule, type Evaluator, EVALUATOR_TIMEOUT_MS, readData } from './rule-lookup';
 
 /** The longest pause that a push has ended in the last day, seconds. Steps make it cheap. */
-const USUAL_PAUSE = 'max_over_time((time() - (push_time_seconds < push_time_seconds @ end()))[1d:5m])';
+const USUAL_PAUSE = 'max_over_time((push_time_seconds - push_time_seconds offset 5m > 0)[1d:5m])';
 
 /** The time of the last push of each group, or 0 unless it is older than usual. docs/pushing.md says what that means. */
-const LAST_PUSHES = `push_time_seconds and (
+export const LAST_PUSHES = `push_time_seconds and (
   time() - push_time_seconds > 25 * 3600 or time() - push_time_seconds > clamp_min(2 * ${USUAL_PAUSE}, 600)
 ) or 0 * push_time_seconds`;
 

@@ -91,6 +91,7 @@ beforeEach(() => {
     acknowledgements: new Map(),
     endedOnArrival: new Map(),
     evaluator,
+    datasource: { ruleData: async () => null, lastPushes: async () => [] },
   });
 });
 

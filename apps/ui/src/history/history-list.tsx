@@ -99,14 +99,13 @@ function Entry({ joined: { entry, count, sinceMs } }: { joined: JoinedEntry }) {
 function PastAlertText({ entry: { alert } }: { entry: PastAlert }) {
   const { fingerprint, labels, startsAtMs, endsAtMs, reason } = alert;
   const noData = doubtOf(alert);
-  const why = noData === undefined ? reason && `: ${reason}` : `. ${unknownEndText(noData)}`;
+  const why = noData === undefined ? reason : unknownEndText(noData);
   return (
     <>
       <a href={formatAddress(['alerts'], [['alert', fingerprint]])}>{labels['alertname'] ?? 'Alert'}</a>
       <LabelList labels={labels} without={['alertname']} />
       <span className={classes.text}>
-        was firing for {durationText(endsAtMs - startsAtMs)}
-        {why}
+        {why !== undefined && `${why}; `}was firing for {durationText(endsAtMs - startsAtMs)}
       </span>
     </>
   );
