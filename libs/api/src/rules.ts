@@ -146,7 +146,7 @@ export interface RuleSample {
 export interface EvaluationStatus {
   /** Those with firing alerts that are kept, the oldest first. */
   readonly jobsWithoutData: readonly JobWithoutData[];
-  /** Since when the evaluator cannot use Redis, and evaluates all rules alone. Absent: it does not. */
+  /** Since when the evaluator has evaluated all rules alone, RFC 3339. Absent while Redis is usable. */
   readonly aloneSince?: string;
 }
 
