@@ -137,8 +137,8 @@ describe('an alert whose data is missing', () => {
     const { firing, answers } = await explain(run);
     return [firing.sentence, answers[0]?.sentence];
   };
-  const timeline = async ({ notifier }: NotifierRun) => {
-    const { events } = (await notifier.request('GET', '/api/tocsin/v1/timeline?kind=received')) as TimelinePage;
+  const timeline = async ({ notifier }: NotifierRun, kind = 'received') => {
+    const { events } = (await notifier.request('GET', `/api/tocsin/v1/timeline?kind=${kind}`)) as TimelinePage;
     return events.map(({ message }) => message).reverse();
   };
 
@@ -171,6 +171,8 @@ describe('an alert whose data is missing', () => {
       expect.stringMatching(/^"No data" notification will be sent at 12:05:30/),
     ]);
     expect((await timeline(run)).at(-1)).toBe(`ended: DiskFull. ${text}`);
+    await passes('5m')(run);
+    expect((await timeline(run, 'delivered')).at(-1)).toMatch(/: 1 without data$/);
   });
 });
 

@@ -31,6 +31,15 @@ describe('eventOfAlert', () => {
     expect(messageOf({ ...sent, detail: { resolved: ['c'] } }, 'c')).toContain('(r): resolved, fallback');
   });
 
+  it('does not call an alert resolved that was sent without data', () => {
+    const message = 'notified x (r): 1 firing, 1 resolved, 1 without data';
+    const sent = { kind: 'delivered' as const, message, detail: { resolved: ['b', 'c'], noData: ['c'] } };
+    expect([messageOf(sent), messageOf(sent, 'c')]).toEqual([
+      'notified x (r): resolved',
+      'notified x (r): without data',
+    ]);
+  });
+
   it('says what suppresses this alert', () => {
     const suppressed = [
       { kind: 'silence', text: 'silenced by s', fingerprints: ['a'] },

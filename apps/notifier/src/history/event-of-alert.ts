@@ -28,10 +28,11 @@ function suppressedOf(event: TimelineEvent, fingerprint: string): TimelineEvent 
 /** Replaces the numbers of alerts by the state in which this one was sent. */
 function deliveredOf(event: TimelineEvent, count: number, fingerprint: string): TimelineEvent {
   const resolved = (event.detail?.['resolved'] ?? []) as readonly string[];
+  const noData = (event.detail?.['noData'] ?? []) as readonly string[];
   const isResolved = resolved.includes(fingerprint);
   const message = event.message.replace(
-    `: ${countsText(count - resolved.length, resolved.length)}`,
-    isResolved ? ': resolved' : ': firing',
+    `: ${countsText(count - resolved.length, resolved.length, noData.length)}`,
+    noData.includes(fingerprint) ? ': without data' : isResolved ? ': resolved' : ': firing',
   );
   return {
     ...event,

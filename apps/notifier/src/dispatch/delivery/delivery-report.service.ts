@@ -1,5 +1,6 @@
 import { integrationText } from '@tocsin/api/integration-name';
 import { notificationMessageStart } from '@tocsin/api/timeline';
+import { NO_DATA } from '@tocsin/common/alerts/alert';
 import { type Log } from '@tocsin/common/log/log';
 import { asksToWait, type DeliveryOutcome, type FailureReason } from '../../notification/delivery-outcome';
 import { type Integration } from '../../notification/integration';
@@ -42,13 +43,18 @@ export class DeliveryReportService {
     const attempts = pending.attempts + 1;
     const firing = alerts.filter(isNotifiedAsFiring);
     const resolved = alerts.flatMap((alert) => (isNotifiedAsFiring(alert) ? [] : [alert.fingerprint]));
+    const noData = alerts.flatMap((alert) =>
+      !isNotifiedAsFiring(alert) && !alert.muted && Object.hasOwn(alert.annotations, NO_DATA)
+        ? [alert.fingerprint]
+        : [],
+    );
     const wasFailing = this.attemptFailures.delete(integration.key);
     this.permanentFailures.delete(integration.key);
     this.log[wasFailing ? 'info' : 'debug']('Notify success', fieldsOf(delivery, attempts));
     const reason = reasonText(pending.reason, addedAlerts(previous, firing), alerts);
-    const message = `${notificationMessageStart('delivered', integration.key)}(${reason}): ${countsText(firing.length, resolved.length)}`;
+    const message = `${notificationMessageStart('delivered', integration.key)}(${reason}): ${countsText(firing.length, resolved.length, noData.length)}`;
     const sent = { ...delivery, pending: { ...pending, alerts } };
-    const detail = { attempts, ...(resolved.length > 0 && { resolved }) };
+    const detail = { attempts, ...(resolved.length > 0 && { resolved }), ...(noData.length > 0 && { noData }) };
     if (degraded === null) {
       this.templateErrors.delete(integration.key);
       this.record(sent, nowMs, 'delivered', message, detail);
@@ -146,9 +152,13 @@ function isNew(reasons: Map<string, string>, { key }: Pick<Integration, 'key'>, 
   return !isKnown;
 }
 
-/** `2 firing, 1 resolved` */
-export function countsText(firing: number, resolved: number): string {
-  const counts = [firing > 0 && `${firing} firing`, resolved > 0 && `${resolved} resolved`];
+/** `2 firing, 1 resolved`. `noData`: how many of those that were sent as resolved had no data. */
+export function countsText(firing: number, resolved: number, noData = 0): string {
+  const counts = [
+    firing > 0 && `${firing} firing`,
+    resolved > noData && `${resolved - noData} resolved`,
+    noData > 0 && `${noData} without data`,
+  ];
   return counts.filter((text) => text !== false).join(', ');
 }
 
