@@ -246,6 +246,15 @@ describe.skipIf(missing !== '' && !process.env['CI'])(`the Helm chart${missing &
     expect(own.filter((arg) => arg.startsWith('--notifier.url'))).toEqual(['--notifier.url=https://a:b@c']);
   });
 
+  it('gives the evaluator a way to each notifier beside Redis', () => {
+    const args = argsOf(`${EVALUATOR}redis: { url: "redis://a" }\nnotifier: { replicas: 2 }`, 'evaluator');
+    expect(args.filter((arg) => arg.startsWith('--notifier.'))).toEqual([
+      '--notifier.queue=always',
+      '--notifier.url=http://tocsin-notifier-0.tocsin-notifier-headless:9093',
+      '--notifier.url=http://tocsin-notifier-1.tocsin-notifier-headless:9093',
+    ]);
+  });
+
   it('lets the evaluator scrape what its configuration names, and does not read that as rules', () => {
     const values = VALUES['a cluster with everything'];
     const args = argsOf(values, 'evaluator');

@@ -144,6 +144,8 @@ export interface RuleSample {
 export interface EvaluationStatus {
   /** Those with firing alerts that are kept, the oldest first. */
   readonly jobsWithoutData: readonly JobWithoutData[];
+  /** Since when the evaluator has evaluated all rules alone, RFC 3339. Absent while Redis is usable. */
+  readonly aloneSince?: string;
 }
 
 /** A job of which no target delivers metrics, because its targets are down or its sender is silent. */

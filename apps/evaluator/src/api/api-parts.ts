@@ -36,6 +36,8 @@ export interface ApiParts {
   lastReload(): { readonly ok: boolean; readonly atMs: number };
   alertmanagers(): KnownAlertmanagers;
   readonly sentLabels: SentLabels;
+  /** Since when this evaluator works without Redis. Null: it does not. */
+  aloneSinceMs(): number | null;
   nowMs(): number;
 }
 

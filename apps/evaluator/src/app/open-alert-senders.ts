@@ -4,6 +4,7 @@ import type { ShutdownService } from '@tocsin/common/instance/shutdown.service';
 import { InProcessQueue } from '@tocsin/common/queue/in-process-queue';
 import type { QueueProducer } from '@tocsin/common/queue/queue';
 import type { EvaluatorMetrics } from '../metrics/evaluator.metrics';
+import type { OutageModeService } from '../outage/outage-mode.service';
 import type { ActiveFiles } from '../reload/active-files';
 import { AlertmanagerAlertSender } from '../sending/alertmanager-alert.sender';
 import { CombinedAlertSender } from '../sending/combined-alert.sender';
@@ -16,19 +17,24 @@ export interface AlertSenders {
   readonly alertmanagers: AlertmanagerAlertSender;
 }
 
-export async function openAlertSenders(
-  options: EvaluatorOptions,
-  active: ActiveFiles,
-  http: HttpClientOptions,
-  metrics: EvaluatorMetrics,
-  shutdown: ShutdownService,
-): Promise<AlertSenders> {
+interface SenderParts {
+  readonly active: ActiveFiles;
+  readonly http: HttpClientOptions;
+  readonly metrics: EvaluatorMetrics;
+  readonly shutdown: ShutdownService;
+  /** Null without Redis. */
+  readonly mode: OutageModeService | null;
+}
+
+export async function openAlertSenders(options: EvaluatorOptions, parts: SenderParts): Promise<AlertSenders> {
+  const { active, http, metrics, shutdown, mode } = parts;
   const alertmanagers = new AlertmanagerAlertSender(http, metrics, options.log);
   alertmanagers.prepare(active.config.alertmanagers).use();
-  const producer = await openProducer(options, shutdown);
+  const producer = await openProducer(options, parts);
+  const isCutOff = (): boolean => !options.notifier && mode !== null && mode.isAlone;
   const sender = new CombinedAlertSender({
     alertmanagers,
-    notifier: producer && new QueueAlertSender(producer, metrics, options.backend.clock),
+    notifier: producer && new QueueAlertSender(producer, metrics, options.backend.clock, isCutOff),
     // Who starts a notifier in this process wants it to notify, also if prometheus.yml still names the old Alertmanager.
     queueUse: options.notifier && options.notifierQueue === 'auto' ? 'always' : options.notifierQueue,
     relabelConfigs: () => active.config.alertRelabelConfigs,
@@ -40,14 +46,25 @@ export async function openAlertSenders(
 
 /** Sends to the notifier of this installation; null if there is none. */
 async function openProducer(
+  options: EvaluatorOptions,
+  { shutdown, mode }: SenderParts,
+): Promise<QueueProducer<AlertsMessage> | null> {
+  const { backend, log } = options;
+  const inProcess = openInProcess(options, shutdown);
+  if (backend.kind !== 'redis') return inProcess;
+  // Imported only if needed, because loading BullMQ takes as long as half of the start.
+  const { openBullmqProducer } = await import('@tocsin/common/queue/bullmq-queue');
+  const queue = openBullmqProducer({ ...backend, definition: alertsQueue, log });
+  return {
+    add: (message) => ((mode?.isAlone && inProcess) || queue).add(message),
+    close: () => queue.close(),
+  };
+}
+
+function openInProcess(
   { backend, notifier, log }: EvaluatorOptions,
   shutdown: ShutdownService,
-): Promise<QueueProducer<AlertsMessage> | null> {
-  if (backend.kind === 'redis') {
-    // Imported only if needed, because loading BullMQ takes as long as half of the start.
-    const { openBullmqProducer } = await import('@tocsin/common/queue/bullmq-queue');
-    return openBullmqProducer({ ...backend, definition: alertsQueue, log });
-  }
+): QueueProducer<AlertsMessage> | null {
   if (!notifier) return null;
   const queue = new InProcessQueue({ definition: alertsQueue, clock: backend.clock, log });
   queue.consume((message) => notifier.receive(message));

@@ -11,6 +11,7 @@ import { ActiveFiles } from '../reload/active-files';
 import { RemoteWriteService } from '../remote-write/remote-write.service';
 import type { External } from '../rules/rule-template';
 import { METRICS_SINCE } from '../scheduling/group-schedule';
+import { systemGroup } from '../system-alerts/system-rules';
 import type { EvaluatorOptions } from './evaluator-options';
 import { EVALUATOR_URL_INVALID } from './evaluator.errors';
 import type { LoadedEvaluator } from './load-evaluator';
@@ -57,14 +58,15 @@ export async function openEvaluator(loaded: LoadedEvaluator): Promise<OpenEvalua
   const url = externalUrlOf(options, port, loaded.guard?.isSecure ?? false);
 
   const datasource = openDatasource(options, http);
-  const stores = openStores(backend, { name: options.instance, address, details: detailsOf(datasource) }, log);
-  metrics.observeState(stores.unreadable);
+  const self = { name: options.instance, address, details: detailsOf(datasource) };
+  const stores = openStores(backend, self, outageOptions(options, active), log);
+  metrics.observeState(stores.unreadable, () => stores.mode?.isAlone ?? false);
   shutdown.add('stores', 'state', () => stores.stop());
   for (const rules of loaded.validRules) shutdown.add('queues', 'valid rules', () => rules.stop());
   const remoteWrite = new RemoteWriteService({ ...stores, http, registry, log });
   shutdown.add('queues', 'remote write', () => remoteWrite.stop());
   await remoteWrite.writer.prepare(files.config.remoteWrites, files.config.externalLabels).use();
-  const alerts = await openAlertSenders(options, active, http, metrics, shutdown);
+  const alerts = await openAlertSenders(options, { active, http, metrics, shutdown, mode: stores.mode });
   if (options.metricsSource) {
     registry.include(options.metricsSource);
     // The metrics source has it, too. Without labels, it must not appear twice.
@@ -75,6 +77,13 @@ export async function openEvaluator(loaded: LoadedEvaluator): Promise<OpenEvalua
   const external = (): External => ({ labels: active.config.externalLabels, url });
   const connections = { listeners, pushListeners, address, stores, remoteWrite, alerts, datasource };
   return { ...loaded, ...connections, active, external, registry, metrics, shutdown };
+}
+
+function outageOptions(options: EvaluatorOptions, active: ActiveFiles) {
+  const { redisOutageGraceMs: graceMs = 30_000, forOutageToleranceMs, systemAlerts = [] } = options;
+  const ofSystemAlerts = systemGroup(systemAlerts);
+  const groupOf = (id: string) => (id === ofSystemAlerts.id ? ofSystemAlerts : active.groups.find((one) => one.id === id));
+  return { graceMs, forOutageToleranceMs, groupOf };
 }
 
 /** What other instances know about this one. */

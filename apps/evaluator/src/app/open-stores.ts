@@ -1,9 +1,8 @@
-import type { DueQueue } from '@tocsin/common/due-queue/due-queue';
 import { EmbeddedDueQueue } from '@tocsin/common/due-queue/embedded-due-queue';
 import { RedisDueQueue } from '@tocsin/common/due-queue/redis-due-queue';
-import { RELAXED_WRITE_MS } from '@tocsin/common/embedded/embedded-table';
+import { RELAXED_WRITE_MS, type TableStore } from '@tocsin/common/embedded/embedded-table';
 import { MemoryStore } from '@tocsin/common/embedded/memory.store';
-import type { Backend } from '@tocsin/common/instance/backend.client';
+import type { Backend, EmbeddedBackend, RedisBackend } from '@tocsin/common/instance/backend.client';
 import {
   EmbeddedInstanceRegistry,
   type Instance,
@@ -11,40 +10,48 @@ import {
 } from '@tocsin/common/instance/instance-registry';
 import { RedisInstanceRegistry } from '@tocsin/common/instance/redis-instance-registry';
 import type { Log } from '@tocsin/common/log/log';
+import { luaCommand, runLua } from '@tocsin/common/redis/lua-command.loader';
 import { UnreadableRows } from '@tocsin/common/stored/unreadable-rows';
+import type { Clock } from '@tocsin/common/time/clock';
+import checkWriteText from '../outage/commands/checkWrite-1.lua';
+import { OutageModeService } from '../outage/outage-mode.service';
+import { type GroupStores, SwitchedGroups, type SwitchedGroupsOptions } from '../outage/switched-groups.store';
+import { SwitchedSampleQueue } from '../outage/switched-sample-queue.store';
 import { EmbeddedSampleQueue } from '../remote-write/embedded-sample-queue';
 import { RedisSampleQueue } from '../remote-write/redis-sample-queue';
-import { type SampleQueue, SAMPLES_QUEUE } from '../remote-write/sample-queue';
+import type { SampleQueues } from '../remote-write/remote-write.service';
+import { SAMPLES_QUEUE } from '../remote-write/sample-queue';
 import { EmbeddedRuleStateStore } from '../state/embedded-rule-state.store';
 import { RedisRuleStateStore } from '../state/redis-rule-state.store';
-import type { RuleStateStore } from '../state/rule-state.store';
 import { checkRule, decodeSummary } from '../state/rule-state-codec';
 
 /** The evaluator's state, in LMDB or Redis. */
-export interface EvaluatorStores {
-  readonly states: RuleStateStore;
-  /** Rule groups that are due. */
-  readonly evaluations: DueQueue;
-  readonly samples: SampleQueue;
-  readonly samplesDue: DueQueue;
+export interface EvaluatorStores extends GroupStores, SampleQueues {
+  /** For samples during an outage of Redis. */
+  readonly inMemory?: SampleQueues;
   readonly unreadable: UnreadableRows;
   /** The evaluators that share this state. */
   readonly instances: InstanceRegistry;
-  /** Why no rules can be evaluated yet. Null: the state could be used at least once since the start. */
-  notReadyBecause(): string | null;
+  /** Null without Redis. */
+  readonly mode: OutageModeService | null;
   /** Announces this instance to the others, and starts to receive their messages. */
   start(): Promise<void>;
   stop(): Promise<void>;
 }
 
-const EVALUATIONS_QUEUE = 'evaluations';
-
-export function openStores(backend: Backend, self: Instance, log: Log): EvaluatorStores {
-  return backend.kind === 'embedded' ? openEmbedded(backend, self) : openRedis(backend, self, log);
+interface OutageOptions extends Pick<SwitchedGroupsOptions, 'groupOf' | 'forOutageToleranceMs'> {
+  readonly graceMs: number;
 }
 
-function openEmbedded({ store, clock }: Extract<Backend, { kind: 'embedded' }>, self: Instance): EvaluatorStores {
-  const samplesDue = new EmbeddedDueQueue({ queue: SAMPLES_QUEUE, store: new MemoryStore(), clock });
+const EVALUATIONS_QUEUE = 'evaluations';
+
+const checkWrite = luaCommand('checkWrite-1', checkWriteText);
+
+export function openStores(backend: Backend, self: Instance, outage: OutageOptions, log: Log): EvaluatorStores {
+  return backend.kind === 'embedded' ? openEmbedded(backend, self) : openRedis(backend, self, outage, log);
+}
+
+function openEmbedded({ store, clock }: EmbeddedBackend, self: Instance): EvaluatorStores {
   return {
     states: new EmbeddedRuleStateStore(store, clock, { summary: decodeSummary, rule: checkRule }),
     evaluations: new EmbeddedDueQueue({
@@ -53,37 +60,56 @@ function openEmbedded({ store, clock }: Extract<Backend, { kind: 'embedded' }>, 
       clock,
       completionsWithinMs: RELAXED_WRITE_MS,
     }),
-    samples: new EmbeddedSampleQueue({ store, due: samplesDue, clock }),
-    samplesDue,
+    ...openSamples(store, clock),
     unreadable: store.unreadable,
     instances: new EmbeddedInstanceRegistry(self),
-    notReadyBecause: () => null,
+    mode: null,
     start: async () => {},
     stop: async () => {},
   };
 }
 
-function openRedis(
-  { redis, keys, clock }: Extract<Backend, { kind: 'redis' }>,
-  self: Instance,
-  log: Log,
-): EvaluatorStores {
+function openRedis(backend: RedisBackend, self: Instance, outage: OutageOptions, log: Log): EvaluatorStores {
+  const { redis, keys, clock } = backend;
+  const check = async (): Promise<unknown> => {
+    const problem = backend.unusableBecause();
+    if (problem !== null) throw new Error(problem);
+    return runLua(redis.commands, checkWrite, [keys.permissionCheck(self.name)], []);
+  };
+  const mode = new OutageModeService({ check, graceMs: outage.graceMs, clock, log });
+  const shared = {
+    states: new RedisRuleStateStore(redis, keys),
+    evaluations: new RedisDueQueue({ queue: EVALUATIONS_QUEUE, redis, keys, clock }),
+  };
+  const groups = new SwitchedGroups({ ...outage, shared, mode, clock, log });
   const instances = new RedisInstanceRegistry({ app: 'evaluator', self, redis, keys, clock, log });
   const samples = new RedisSampleQueue({ redis, keys, clock });
   const samplesDue = new RedisDueQueue({ queue: SAMPLES_QUEUE, redis, keys, clock });
+  const inMemory = openSamples(new MemoryStore(), clock);
   return {
-    states: new RedisRuleStateStore(redis, keys),
-    evaluations: new RedisDueQueue({ queue: EVALUATIONS_QUEUE, redis, keys, clock }),
-    samples,
+    states: groups.states,
+    evaluations: groups.evaluations,
+    samples: new SwitchedSampleQueue(samples, inMemory.samples, mode),
     samplesDue,
+    inMemory,
     unreadable: new UnreadableRows(log),
-    instances,
-    notReadyBecause: () => (instances.hasJoined ? null : 'Redis has been unavailable since the start'),
+    instances: { self, live: () => (mode.isAlone ? [self] : instances.live()) },
+    mode,
     start: async () => {
-      await instances.start();
+      await Promise.all([instances.start(), mode.start()]);
+      groups.start();
       // Not awaited: they subscribe as soon as Redis is available.
       for (const queue of [samples, samplesDue]) queue.start().catch(() => undefined);
     },
-    stop: () => instances.stop(),
+    stop: () => {
+      mode.stop();
+      groups.stop();
+      return instances.stop();
+    },
   };
+}
+
+function openSamples(store: TableStore, clock: Clock): SampleQueues {
+  const samplesDue = new EmbeddedDueQueue({ queue: SAMPLES_QUEUE, store: new MemoryStore(), clock });
+  return { samples: new EmbeddedSampleQueue({ store, due: samplesDue, clock }), samplesDue };
 }

@@ -63,6 +63,7 @@ export async function startServices(opened: OpenEvaluator): Promise<EvaluatorSer
   remoteWrite.start();
   await stores.start();
   shutdown.add('workers', 'evaluations', () => scheduler.stop());
+  stores.mode?.onSwitch(() => scheduler.wake());
   await scheduler.apply(evaluatedGroups());
   shutdown.add('workers', 'abandoned groups', async () => abandoned.stop());
   abandoned.start();
@@ -124,7 +125,7 @@ function createServer(opened: OpenEvaluator, { reloader, ...parts }: ServedParts
   const module = EvaluatorModule.of({
     base: {
       home: { name: 'Tocsin evaluator', version: build.version, links: HOME_LINKS },
-      readiness: stores,
+      readiness: stores.mode ?? { notReadyBecause: () => null },
       reloader,
       registry,
     },
@@ -147,6 +148,7 @@ function createServer(opened: OpenEvaluator, { reloader, ...parts }: ServedParts
       lastReload: () => reloader.last,
       alertmanagers: () => alerts.alertmanagers.known,
       sentLabels: (labels) => sentLabels(labels, external().labels, active.config.alertRelabelConfigs),
+      aloneSinceMs: () => stores.mode?.aloneSinceMs ?? null,
       nowMs: () => clock.nowMs(),
     },
   });

@@ -39,9 +39,10 @@ export function summarize(
   };
 }
 
-/** The rules that were not in the group at its last evaluation. They may have been in another one. */
+/** The rules that were not in the group at its last evaluation. They may have been in another one. A copy may lack alerts of any
+ *  rule. */
 export function newRules({ rules }: RuleGroup, prev: GroupState | null): readonly Rule[] {
-  return prev === null ? rules : rules.filter(({ id }) => !wasEvaluated(prev.summary, id));
+  return prev === null || prev.isCopy ? rules : rules.filter(({ id }) => !wasEvaluated(prev.summary, id));
 }
 
 /** The states of all rules after an evaluation. */
@@ -102,7 +103,7 @@ function quietRules({ rules }: RuleGroup, health: Readonly<Record<string, RuleHe
 
 /** Until when the last evaluation counts towards `for`: for an interval, or as long as it took if that was longer. So a
  *  slow datasource does not prolong `for`. */
-export function coveredUntil({ evaluationTimeMs, summary }: GroupState, { intervalMs }: RuleGroup): number {
+export function coveredUntil({ evaluationTimeMs, summary }: GroupState, { intervalMs }: Pick<RuleGroup, 'intervalMs'>): number {
   const { evaluatedAtMs, durationMs } = summary;
   const nextMs = evaluationTimeMs + Math.max(summary.intervalMs, intervalMs);
   // An evaluation that was repeated after an outage does not cover the outage.

@@ -125,6 +125,7 @@ export const evaluatorMetrics = {
     'Number of Alertmanagers that alerts are sent to; the notifier of the installation is one of them.',
   ),
   unreadableRows: unreadableRowsGauge,
+  alone: gauge('tocsin_evaluator_outage_mode', 'Whether this evaluator works alone because Redis is unavailable.'),
 } as const;
 
 /** Quantiles over the last minutes. */
@@ -188,8 +189,11 @@ export class EvaluatorMetrics {
     this.groupDuration = new Summary({ ...groupDuration, percentiles: [...groupDuration.percentiles], ...aged });
   }
 
-  observeState(unreadable: Pick<UnreadableRows, 'count'>): void {
-    this.registry.beforeScrape(() => this.metrics.unreadableRows.set(unreadable.count));
+  observeState(unreadable: Pick<UnreadableRows, 'count'>, isAlone: () => boolean): void {
+    this.registry.beforeScrape(() => {
+      this.metrics.unreadableRows.set(unreadable.count);
+      this.metrics.alone.set(isAlone() ? 1 : 0);
+    });
   }
 
   observeKubernetes(api: { readonly isCurrent: boolean }, resourceErrors: () => readonly unknown[]): void {

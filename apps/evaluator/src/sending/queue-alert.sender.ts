@@ -13,6 +13,8 @@ export class QueueAlertSender implements AlertSender {
     private readonly producer: QueueProducer<AlertsMessage>,
     private readonly metrics: EvaluatorMetrics,
     private readonly clock: Clock,
+    /** Whether messages are dropped, so that evaluations go on. Their alerts are sent again when Redis is back. */
+    private readonly isCutOff: () => boolean = () => false,
   ) {
     metrics.createSendCounters(NOTIFIER);
   }
@@ -21,6 +23,7 @@ export class QueueAlertSender implements AlertSender {
     const startedAtMs = this.clock.nowMs();
     let isAccepted = false;
     try {
+      if (this.isCutOff()) return;
       await this.producer.add(message);
       isAccepted = true;
     } finally {

@@ -71,6 +71,8 @@ export class PushedGroupsService {
   private readonly writer: GroupWriter;
   /** The last change of each group that is under way. */
   private readonly turns = new Map<string, Promise<unknown>>();
+  /** Groups whose last push is in memory only, because the shared store was unavailable. */
+  private readonly unstored = new Set<string>();
   private readonly unreadable: UnreadableRows;
   private readonly failure;
   private readonly writes: Repeated;
@@ -153,6 +155,12 @@ export class PushedGroupsService {
           continue;
         }
         if (result.kind === 'written') this.replace(id, group && { revision: result.revision, group, metrics, series });
+        if (result.kind === 'written') this.unstored.delete(id);
+        else if (group && group !== known?.group && this.options.store.isShared) {
+          // Rules are evaluated without Redis, too. They would take a job that still pushes for dead.
+          this.replace(id, { revision: known?.revision ?? 0, group, metrics, series });
+          this.unstored.add(id);
+        }
         if (outcome.kind !== 'accepted') return outcome;
         if (result.problem !== null) return { kind: 'not-stored', reason: result.problem };
         return series.isComplete ? ACCEPTED : FULL;
@@ -224,6 +232,7 @@ export class PushedGroupsService {
       if (this.reads.isStopped) return;
       this.failure.recovered('Pushed groups can be read again');
       if (kind === 'lost') return await this.restore();
+      if (this.unstored.size > 0) return void (await this.storeAgain([...this.unstored]));
       for (const group of groups) {
         // The revision of a damaged row can be 0.
         if (group.revision > (this.known.get(group.id)?.revision ?? -1)) this.adopt(group.id, group);
@@ -244,17 +253,22 @@ export class PushedGroupsService {
     }
   }
 
-  /** Stores all groups again after the store has lost its data. Of two versions, the one with the later push counts. */
+  /** Stores all groups again after the store has lost its data. */
   private async restore(): Promise<void> {
     this.options.log.warn('The pushed groups in Redis were lost, they are stored again', { groups: this.known.size });
-    const restored = [...this.known].map(([id, known]) => {
-      this.known.set(id, { ...known, revision: 0 });
+    for (const [id, known] of this.known) this.known.set(id, { ...known, revision: 0 });
+    if (await this.storeAgain([...this.known.keys()])) this.position = null;
+  }
+
+  /** Of two versions of a group, the one with the later push counts. Returns whether all were stored. */
+  private async storeAgain(ids: readonly string[]): Promise<boolean> {
+    const changes = ids.map((id) => {
+      const own = this.known.get(id)?.group;
       return this.change(id, (stored) => {
-        const group = laterGroup(known.group, stored?.group);
+        const group = laterGroup(own, stored?.group);
         return { group, metrics: group ? metricsOf(group) : [], outcome: ACCEPTED };
       });
     });
-    const outcomes = await Promise.all(restored);
-    if (outcomes.every(({ kind }) => kind !== 'not-stored')) this.position = null;
+    return (await Promise.all(changes)).every(({ kind }) => kind !== 'not-stored');
   }
 }

@@ -11,7 +11,7 @@ const SLICE = 2_000;
 
 /** How long a resolved alert is kept by default, ms. Its sender repeats its end for 15 minutes. Without the alert, that would look as
  *  if it had ended before it arrived. */
-const KEPT_MS = 20 * 60_000;
+export const KEPT_MS = 20 * 60_000;
 
 /** Deletes resolved alerts that are settled in all their groups. */
 export class ForgetAlertsService {

@@ -15,6 +15,15 @@
 {{- with $settings.datasourceUrl }}{{ $_ := set $flags "datasource.url" . }}{{ end }}
 {{- if and .Values.notifier.enabled (not (include "tocsin.hasRedis" .)) }}
 {{- $_ := set $flags "notifier.url" (printf "http://%s-notifier:9093" (include "tocsin.name" .)) }}
+{{- else if .Values.notifier.enabled }}
+{{- /* While Redis is unavailable, each notifier needs the alerts. The queue stays for notifiers that ask for a password. */}}
+{{- $name := printf "%s-notifier" (include "tocsin.name" .) }}
+{{- $urls := list }}
+{{- range until (int .Values.notifier.replicas) }}
+{{- $urls = append $urls (printf "http://%s-%d.%s-headless:9093" $name . $name) }}
+{{- end }}
+{{- $_ := set $flags "notifier.url" $urls }}
+{{- $_ := set $flags "notifier.queue" "always" }}
 {{- end }}
 {{- with .Values.notifier.externalUrl }}{{ $_ := set $flags "notifier.public-url" . }}{{ end }}
 {{- if $rules.enabled }}

@@ -4,7 +4,7 @@ import { RESOLUTION_REASONS } from './alert';
 
 /** Why an alert resolved. `continuedBy`: the labels of the alert that continues it with the new labels of the rule.
  *  Reasons of newer versions are ignored. */
-const resolution = z
+export const resolutionSchema = z
   .object({
     because: z.enum(RESOLUTION_REASONS),
     value: z.string().optional(),
@@ -21,7 +21,7 @@ const alertMessage = z.object({
   endsAtMs: z.int(),
   generatorURL: z.string(),
   /** Absent: it is firing, or the evaluator is of an older version. */
-  resolution,
+  resolution: resolutionSchema,
 });
 export type AlertMessage = z.infer<typeof alertMessage>;
 

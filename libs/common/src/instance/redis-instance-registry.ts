@@ -21,8 +21,6 @@ export interface RedisInstanceRegistryOptions {
 
 /** Keeps the time of each instance's last heartbeat in a Redis sorted set. */
 export class RedisInstanceRegistry implements InstanceRegistry {
-  /** Whether Redis has accepted a heartbeat since the start. */
-  hasJoined = false;
   private others: readonly Instance[] = [];
   private readonly heartbeats: Repeated;
 
@@ -75,7 +73,6 @@ export class RedisInstanceRegistry implements InstanceRegistry {
       .hgetall(this.detailsKey)
       .exec();
     for (const [error] of replies ?? []) if (error) throw error;
-    this.hasJoined = true;
     const members = (replies?.[3]?.[1] ?? []) as string[];
     const details = (replies?.[5]?.[1] ?? {}) as Record<string, string>;
     this.others = members

@@ -1,0 +1,224 @@
+import { type DueQueue, LEASE_MS } from '@tocsin/common/due-queue/due-queue';
+import { EmbeddedDueQueue } from '@tocsin/common/due-queue/embedded-due-queue';
+import { MemoryStore } from '@tocsin/common/embedded/memory.store';
+import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import { type Clock, resultWithin } from '@tocsin/common/time/clock';
+import { Repeated } from '@tocsin/common/time/repeated';
+import type { RuleGroup } from '../rules/rule-group';
+import { evaluationTimeAt, scheduleOf } from '../scheduling/group-schedule';
+import { EVALUATION_PARTITION, type EvaluationQueue } from '../scheduling/group-scheduler.service';
+import { EmbeddedRuleStateStore } from '../state/embedded-rule-state.store';
+import { GroupStatesService } from '../state/group-states.service';
+import type { LoadedGroup, RuleStateStore } from '../state/rule-state.store';
+import { mergeStates } from './merge-states';
+import type { OutageModeService } from './outage-mode.service';
+
+const COPY_INTERVAL_MS = 60_000;
+
+/** If Redis takes longer for summaries, those of the copy are used, ms. */
+const SUMMARIES_LIMIT_MS = 1_000;
+
+/** Where rule groups are due, and where their states are. */
+export interface GroupStores {
+  readonly evaluations: EvaluationQueue;
+  readonly states: RuleStateStore;
+}
+
+export interface SwitchedGroupsOptions {
+  /** In Redis. */
+  readonly shared: GroupStores;
+  readonly mode: Pick<OutageModeService, 'isAvailable' | 'isAlone'>;
+  /** A configured group by its id, as of the last reload. */
+  readonly groupOf: (id: string) => RuleGroup | undefined;
+  /** See `RuleSettings`. */
+  readonly forOutageToleranceMs: number;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/**
+ * The due times and states of rule groups: in Redis, or during an outage in memory (ADR 6).
+ *
+ * Each group moves by itself, when it is claimed. At that moment this evaluator does not evaluate it, so no evaluation begins in one
+ * place and ends in the other.
+ */
+export class SwitchedGroups implements GroupStores {
+  /** Its states are copies of those in Redis, until this evaluator works alone. */
+  private readonly local: { readonly evaluations: DueQueue; readonly states: RuleStateStore };
+  /** The groups that are evaluated in memory, with the time of their first evaluation there; null: none yet. */
+  private readonly aloneFromMs = new Map<string, number | null>();
+  private copied: readonly string[] = [];
+  private readonly copies: Repeated;
+  private readonly copyFailure;
+  private readonly returnFailure;
+
+  constructor(private readonly options: SwitchedGroupsOptions) {
+    const { clock, log } = options;
+    const store = new MemoryStore();
+    this.local = {
+      evaluations: new EmbeddedDueQueue({ queue: 'evaluations', store, clock }),
+      states: new EmbeddedRuleStateStore(store, clock),
+    };
+    this.copies = new Repeated({ clock, delayMs: () => COPY_INTERVAL_MS, round: () => this.copyAll() });
+    this.copyFailure = onReasonChange(log);
+    this.returnFailure = onReasonChange(log);
+  }
+
+  start(): void {
+    void this.copyAll();
+    this.copies.start();
+  }
+
+  stop(): void {
+    // Not awaited, because Redis may hang.
+    void this.copies.stop();
+  }
+
+  readonly evaluations: EvaluationQueue = {
+    arm: async (arms) => {
+      await this.takeIfAlone(arms.map(({ id }) => id));
+      await this.ask(arms, ({ id }) => id, async ({ evaluations }, some) => (await evaluations.arm(some), []));
+    },
+    claimMembers: async (partition, ids, leaseMs) => {
+      await this.takeIfAlone(ids);
+      for (const id of ids) if (this.options.mode.isAvailable && this.aloneFromMs.has(id)) await this.tryToReturn(id);
+      return this.ask(ids, String, ({ evaluations }, some) => evaluations.claimMembers(partition, some, leaseMs));
+    },
+    dueTimes: async (partition, ids) => {
+      await this.takeIfAlone(ids);
+      return this.ask(ids, String, ({ evaluations }, some) => evaluations.dueTimes(partition, some));
+    },
+    extend: async (claims, leaseMs) => {
+      const lost = claims.map((claim) => this.storesOf(claim.id).evaluations.extend([claim], leaseMs));
+      return (await Promise.all(lost)).flat();
+    },
+    complete: async (completions) => {
+      const results = completions.map((one) => this.storesOf(one.claim.id).evaluations.complete([one]));
+      return (await Promise.all(results)).flat();
+    },
+    bringForward: (partitions, latest, ids) =>
+      this.storesOf(ids?.[0] ?? '').evaluations.bringForward(partitions, latest, ids),
+    members: (partition) => (this.options.mode.isAlone ? this.local : this.options.shared).evaluations.members(partition),
+  };
+
+  readonly states: RuleStateStore = {
+    load: async (groupId, knownTimeMs) => {
+      if (this.aloneFromMs.has(groupId) || this.options.mode.isAlone) return this.loadLocal(groupId, knownTimeMs);
+      return this.available().states.load(groupId, knownTimeMs);
+    },
+    summaries: async (groupIds) => {
+      const { mode, shared, clock } = this.options;
+      const reading = mode.isAvailable ? shared.states.summaries(groupIds).catch(() => null) : null;
+      const read = reading && (await resultWithin(clock, SUMMARIES_LIMIT_MS, reading));
+      return read ?? this.local.states.summaries(groupIds);
+    },
+    save: (groupId, change) => {
+      if (this.aloneFromMs.get(groupId) === null) this.aloneFromMs.set(groupId, change.evaluationTimeMs);
+      return this.storesOf(groupId).states.save(groupId, change);
+    },
+    remove: (groupId) => this.storesOf(groupId).states.remove(groupId),
+  };
+
+  private storesOf(groupId: string): GroupStores {
+    return this.aloneFromMs.has(groupId) ? this.local : this.options.shared;
+  }
+
+  /** Throws instead of letting the caller wait for a Redis that hangs. */
+  private available(): GroupStores {
+    if (!this.options.mode.isAvailable) throw new Error('Redis is unavailable');
+    return this.options.shared;
+  }
+
+  /** Makes one call for the groups in memory and one for those in Redis. Returns the answers in the order of `items`. */
+  private async ask<Item, Answer>(
+    items: readonly Item[],
+    groupIdOf: (item: Item) => string,
+    call: (stores: GroupStores, items: readonly Item[]) => Promise<readonly Answer[]>,
+  ): Promise<Answer[]> {
+    const isLocal = items.map((item) => this.aloneFromMs.has(groupIdOf(item)));
+    const [own, others] = [items.filter((_, at) => isLocal[at]), items.filter((_, at) => !isLocal[at])];
+    const local = (own.length > 0 ? await call(this.local, own) : []).values();
+    const shared = (others.length > 0 ? await call(this.available(), others) : []).values();
+    return isLocal.map((is) => (is ? local : shared).next().value as Answer);
+  }
+
+  /** Moves groups to memory. They are due at once, because their latest evaluation may be missing. */
+  private async takeIfAlone(ids: readonly string[]): Promise<void> {
+    const { mode, groupOf, clock } = this.options;
+    if (!mode.isAlone) return;
+    const arms = ids
+      .filter((id) => !this.aloneFromMs.has(id))
+      .map((id) => {
+        this.aloneFromMs.set(id, null);
+        const group = groupOf(id);
+        const dueMs = group ? evaluationTimeAt(scheduleOf(group), clock.nowMs()) : clock.nowMs();
+        return { partition: EVALUATION_PARTITION, id, dueMs, mode: 'set' } as const;
+      });
+    await this.local.evaluations.arm(arms);
+  }
+
+  private async loadLocal(groupId: string, knownTimeMs: number | null): Promise<LoadedGroup> {
+    const { states } = this.local;
+    const loaded = await states.load(groupId, knownTimeMs);
+    if (loaded.kind === 'newer') return { ...loaded, group: { ...loaded.group, isCopy: !this.aloneFromMs.get(groupId) } };
+    // The caller has a later state and will save all of it. No rule of the copy must be left beside that.
+    if (loaded.kind === 'missing' && this.aloneFromMs.get(groupId) === null) await states.remove(groupId);
+    return loaded;
+  }
+
+  /** If it fails, the group is evaluated in memory once more. */
+  private async tryToReturn(id: string): Promise<void> {
+    try {
+      await this.returnToRedis(id);
+      this.returnFailure.recovered('States of rule groups are merged into Redis again');
+    } catch (error) {
+      this.returnFailure.failed('Merging the state of a rule group into Redis failed', error);
+    }
+  }
+
+  /** Merges the state under a claim, so that no other evaluator saves one meanwhile. Does nothing if another one has the claim. */
+  private async returnToRedis(id: string): Promise<void> {
+    const { shared, forOutageToleranceMs } = this.options;
+    const partition = EVALUATION_PARTITION;
+    const own = await new GroupStatesService(this.local.states).stored(id);
+    const [nextMs] = await this.local.evaluations.dueTimes(partition, [id]);
+    if (own !== null && nextMs != null) {
+      await shared.evaluations.arm([{ partition, id, dueMs: own.evaluationTimeMs, mode: 'set' }]);
+      const [result] = await shared.evaluations.claimMembers(partition, [id], LEASE_MS);
+      if (result?.kind !== 'claimed') return;
+      const states = new GroupStatesService(shared.states);
+      const stored = await states.load(id);
+      const aloneFromMs = this.aloneFromMs.get(id) ?? own.evaluationTimeMs;
+      const merged = mergeStates(own, stored, { aloneFromMs, forOutageToleranceMs });
+      const ruleIds = [merged.alerts, merged.series, stored?.series].flatMap((rules) => [...(rules?.keys() ?? [])]);
+      const saved = await states.save({ id }, merged, new Map(ruleIds.map((ruleId) => [ruleId, 'all'])), []);
+      if (saved === 'outdated') return;
+      await shared.evaluations.complete([{ claim: result.claim, unchanged: nextMs, changed: nextMs }]);
+    }
+    this.aloneFromMs.delete(id);
+  }
+
+  /** Copies the states that have changed in Redis, one group after the other. */
+  private async copyAll(): Promise<void> {
+    const { shared, mode } = this.options;
+    const { states } = this.local;
+    if (!mode.isAvailable) return;
+    try {
+      const ids = await shared.evaluations.members(EVALUATION_PARTITION);
+      const current = new Set(ids);
+      for (const id of this.copied) if (!current.has(id) && !this.aloneFromMs.has(id)) await states.remove(id);
+      this.copied = ids;
+      for (const id of ids) {
+        if (this.copies.isStopped) return;
+        const [known] = await states.summaries([id]);
+        const loaded = await shared.states.load(id, known?.evaluationTimeMs ?? null);
+        if (loaded.kind !== 'newer' || this.aloneFromMs.has(id)) continue;
+        const { rules: written, ...summary } = loaded.group;
+        await Promise.all([states.remove(id), states.save(id, { ...summary, written, removed: [] })]);
+      }
+      this.copyFailure.recovered('States of rule groups are copied from Redis again');
+    } catch (error) {
+      if (!this.copies.isStopped) this.copyFailure.failed('States of rule groups could not be copied from Redis', error);
+    }
+  }
+}

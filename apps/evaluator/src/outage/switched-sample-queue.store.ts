@@ -1,0 +1,44 @@
+import type { Added, Addition, QueuedRecord, SampleQueue, SentRecords } from '../remote-write/sample-queue';
+import type { OutageModeService } from './outage-mode.service';
+
+/** The sample queue in Redis. While Redis is unavailable, samples are added to one in memory, which has a sender of its own. */
+export class SwitchedSampleQueue implements SampleQueue {
+  private readonly listeners: ((sent: SentRecords) => void)[] = [];
+
+  constructor(
+    private readonly shared: SampleQueue,
+    private readonly local: SampleQueue,
+    private readonly mode: Pick<OutageModeService, 'isAvailable' | 'isAlone'>,
+  ) {}
+
+  async add(additions: readonly Addition[]): Promise<readonly Added[]> {
+    if (!this.mode.isAlone) return this.shared.add(additions);
+    for (const { remote, groupId } of additions) {
+      if ((await this.local.oldest(remote, groupId, 1)).length > 0) continue;
+      // Positions in Redis are higher. After one of them, these samples would count as sent.
+      for (const listener of this.listeners) listener({ remote, groupId, through: 0, rejections: [] });
+    }
+    return this.local.add(additions);
+  }
+
+  oldest(remote: string, groupId: string, maxSamples: number): Promise<readonly QueuedRecord[]> {
+    return this.shared.oldest(remote, groupId, maxSamples);
+  }
+
+  removeSent(sent: SentRecords): Promise<void> {
+    return this.shared.removeSent(sent);
+  }
+
+  onSent(listener: (sent: SentRecords) => void): void {
+    this.listeners.push(listener);
+    for (const queue of [this.shared, this.local]) queue.onSent(listener);
+  }
+
+  async waiting(remote: string): Promise<number> {
+    return (await this.local.waiting(remote)) + (this.mode.isAvailable ? await this.shared.waiting(remote) : 0);
+  }
+
+  async keepOnly(remotes: readonly string[]): Promise<void> {
+    for (const queue of [this.shared, this.local]) await queue.keepOnly(remotes);
+  }
+}
