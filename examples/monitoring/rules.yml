@@ -133,11 +133,11 @@ groups:
           documentation: docs/operations.md#a-cluster
 
       - alert: TocsinWorksAlone
-        expr: tocsin_outage_mode{job=~".*tocsin.*"} == 1
+        expr: tocsin_outage_mode{job=~".*tocsin.*"} == 1 or tocsin_evaluator_outage_mode{job=~".*tocsin.*"} == 1
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} works alone, because Redis is unavailable'
-          description: Notifications are still sent, and may be repeated by other notifiers. Evaluators with this Redis evaluate no rules. Repair Redis.
+          description: Notifications are still sent, and may be repeated by other notifiers. Evaluators reach notifiers only by --notifier.url. Repair Redis.
           documentation: docs/operations.md#redis-outages
 
       - alert: TocsinConfigurationsDiffer
@@ -172,7 +172,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $value }} rule groups of {{ $labels.job }} are not evaluated'
-          description: Their alerts resolve although the problems may go on. The log of the evaluators has the reason, such as a Redis that they cannot reach.
+          description: Their alerts resolve although the problems may go on. The log of the evaluators has the reason.
           documentation: docs/operations.md#failures
 
       - alert: TocsinAlertsNotSent

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { reportOfEvaluators } from './evaluators/play-evaluators';
 import { reportOf } from './many-traces';
 import { reportOfNight } from './night/random-nights';
 import { runSeed } from './run-trace';
@@ -26,6 +27,7 @@ const { values } = parseArgs({
     jobs: { type: 'string', default: String(availableParallelism()) },
     exact: { type: 'boolean', default: false },
     nights: { type: 'boolean', default: false },
+    evaluators: { type: 'boolean', default: false },
     part: { type: 'string' },
   },
 });
@@ -67,7 +69,7 @@ async function playPart(part: number): Promise<void> {
   // A trace throws hundreds of errors whose stacks nobody reads.
   Error.stackTraceLimit = 0;
   for (let seed = first + part; seed < first + traces; seed += jobs) {
-    const report = values.nights ? await reportOfNight(seed) : await reportOfTrace(seed);
+    const report = await (values.nights ? reportOfNight : values.evaluators ? reportOfEvaluators : reportOfTrace)(seed);
     process.send?.({ seed, report } satisfies Played);
   }
   process.disconnect?.();

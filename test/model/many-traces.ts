@@ -16,13 +16,19 @@ const PROGRESS_EVERY = 500;
 /** Traces with faults that show a bug which is not mended yet. Remove a seed when its trace passes. */
 const KNOWN_BUGS: ReadonlyMap<number, string> = new Map();
 
-/** Runs traces with consecutive seeds. TOCSIN_SEED selects a single one. Long runs start with a random seed, others
- *  with 1, so that their result is always the same. Throws a report of the first trace that fails. */
-export async function playMany(isExact: boolean, { long, all, quick }: Extent): Promise<void> {
+/** Consecutive seeds. TOCSIN_SEED selects a single one. Long runs start with a random seed, others with 1, so that their result is
+ *  always the same. */
+export function seedsOf({ long, all, quick }: Extent): { first: number; count: number } {
   const given = process.env['TOCSIN_SEED'];
   const isLong = process.env['TOCSIN_LONG'] === '1';
   const first = Number(given ?? (isLong ? Math.floor(Math.random() * 2 ** 30) : 1));
   const count = given !== undefined ? 1 : isLong ? long : process.env['TOCSIN_TEST_ALL'] === '1' ? all : quick;
+  return { first, count };
+}
+
+/** Throws a report of the first trace that fails. */
+export async function playMany(isExact: boolean, extent: Extent): Promise<void> {
+  const { first, count } = seedsOf(extent);
   for (let seed = first; seed < first + count; seed++) {
     const verdict = await runSeed(seed, isExact);
     const bug = isExact ? undefined : KNOWN_BUGS.get(seed);

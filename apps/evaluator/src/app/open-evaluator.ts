@@ -82,7 +82,8 @@ export async function openEvaluator(loaded: LoadedEvaluator): Promise<OpenEvalua
 function outageOptions(options: EvaluatorOptions, active: ActiveFiles) {
   const { redisOutageGraceMs: graceMs = 30_000, forOutageToleranceMs, systemAlerts = [] } = options;
   const ofSystemAlerts = systemGroup(systemAlerts);
-  const groupOf = (id: string) => (id === ofSystemAlerts.id ? ofSystemAlerts : active.groups.find((one) => one.id === id));
+  const groupOf = (id: string) =>
+    id === ofSystemAlerts.id ? ofSystemAlerts : active.groups.find((one) => one.id === id);
   return { graceMs, forOutageToleranceMs, groupOf };
 }
 

@@ -103,7 +103,10 @@ function quietRules({ rules }: RuleGroup, health: Readonly<Record<string, RuleHe
 
 /** Until when the last evaluation counts towards `for`: for an interval, or as long as it took if that was longer. So a
  *  slow datasource does not prolong `for`. */
-export function coveredUntil({ evaluationTimeMs, summary }: GroupState, { intervalMs }: Pick<RuleGroup, 'intervalMs'>): number {
+export function coveredUntil(
+  { evaluationTimeMs, summary }: GroupState,
+  { intervalMs }: Pick<RuleGroup, 'intervalMs'>,
+): number {
   const { evaluatedAtMs, durationMs } = summary;
   const nextMs = evaluationTimeMs + Math.max(summary.intervalMs, intervalMs);
   // An evaluation that was repeated after an outage does not cover the outage.

@@ -61,7 +61,10 @@ export function mergeStates(own: GroupState, stored: GroupState | null, context:
 function withAlerts(state: GroupState, alerts: ReadonlyMap<string, RuleAlerts>): GroupState {
   const unsent = (alert: TrackedAlert): TrackedAlert =>
     alert.state.phase === 'pending' ? alert : { ...alert, state: { ...alert.state, lastSentMs: null } };
-  const rules = Array.from(alerts, ([id, all]) => [id, new Map(Array.from(all, ([key, one]) => [key, unsent(one)]))] as const);
+  const rules = Array.from(
+    alerts,
+    ([id, all]) => [id, new Map(Array.from(all, ([key, one]) => [key, unsent(one)]))] as const,
+  );
   return { ...state, evaluationTimeMs: state.evaluationTimeMs + 1, alerts: new Map(rules) };
 }
 
@@ -72,10 +75,13 @@ function wasUnknown({ state }: TrackedAlert, laterByMs: number): boolean {
 
 function mergeAlert(earlier: SideAlert, later: SideAlert): TrackedAlert {
   const [a, b] = [earlier.alert.state, later.alert.state];
-  if (b.phase === 'resolved') return a.phase !== 'resolved' && a.activeAtMs > b.resolvedAtMs ? earlier.alert : later.alert;
+  if (b.phase === 'resolved')
+    return a.phase !== 'resolved' && a.activeAtMs > b.resolvedAtMs ? earlier.alert : later.alert;
   // Only a new result makes a resolved alert active again.
   if (a.phase === 'resolved') {
-    return b.phase === 'firing' && b.keepFiringSinceMs !== null && b.activeAtMs <= a.resolvedAtMs ? earlier.alert : later.alert;
+    return b.phase === 'firing' && b.keepFiringSinceMs !== null && b.activeAtMs <= a.resolvedAtMs
+      ? earlier.alert
+      : later.alert;
   }
   // The later side has seen it end and start again.
   if (b.activeAtMs > earlier.knownUntilMs) return later.alert;

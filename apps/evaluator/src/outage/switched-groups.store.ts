@@ -9,7 +9,7 @@ import { evaluationTimeAt, scheduleOf } from '../scheduling/group-schedule';
 import { EVALUATION_PARTITION, type EvaluationQueue } from '../scheduling/group-scheduler.service';
 import { EmbeddedRuleStateStore } from '../state/embedded-rule-state.store';
 import { GroupStatesService } from '../state/group-states.service';
-import type { LoadedGroup, RuleStateStore } from '../state/rule-state.store';
+import type { GroupChange, LoadedGroup, RuleStateStore, StoredGroup } from '../state/rule-state.store';
 import { mergeStates } from './merge-states';
 import type { OutageModeService } from './outage-mode.service';
 
@@ -77,7 +77,11 @@ export class SwitchedGroups implements GroupStores {
   readonly evaluations: EvaluationQueue = {
     arm: async (arms) => {
       await this.takeIfAlone(arms.map(({ id }) => id));
-      await this.ask(arms, ({ id }) => id, async ({ evaluations }, some) => (await evaluations.arm(some), []));
+      await this.ask(
+        arms,
+        ({ id }) => id,
+        async ({ evaluations }, some) => (await evaluations.arm(some), []),
+      );
     },
     claimMembers: async (partition, ids, leaseMs) => {
       await this.takeIfAlone(ids);
@@ -98,13 +102,15 @@ export class SwitchedGroups implements GroupStores {
     },
     bringForward: (partitions, latest, ids) =>
       this.storesOf(ids?.[0] ?? '').evaluations.bringForward(partitions, latest, ids),
-    members: (partition) => (this.options.mode.isAlone ? this.local : this.options.shared).evaluations.members(partition),
+    members: (partition) =>
+      (this.options.mode.isAlone ? this.local : this.options.shared).evaluations.members(partition),
   };
 
   readonly states: RuleStateStore = {
     load: async (groupId, knownTimeMs) => {
       if (this.aloneFromMs.has(groupId) || this.options.mode.isAlone) return this.loadLocal(groupId, knownTimeMs);
-      return this.available().states.load(groupId, knownTimeMs);
+      const loaded = await this.available().states.load(groupId, knownTimeMs);
+      return loaded.kind === 'missing' ? this.restoreFromCopy(groupId, knownTimeMs) : loaded;
     },
     summaries: async (groupIds) => {
       const { mode, shared, clock } = this.options;
@@ -160,10 +166,19 @@ export class SwitchedGroups implements GroupStores {
   private async loadLocal(groupId: string, knownTimeMs: number | null): Promise<LoadedGroup> {
     const { states } = this.local;
     const loaded = await states.load(groupId, knownTimeMs);
-    if (loaded.kind === 'newer') return { ...loaded, group: { ...loaded.group, isCopy: !this.aloneFromMs.get(groupId) } };
+    if (loaded.kind === 'newer')
+      return { ...loaded, group: { ...loaded.group, isCopy: !this.aloneFromMs.get(groupId) } };
     // The caller has a later state and will save all of it. No rule of the copy must be left beside that.
     if (loaded.kind === 'missing' && this.aloneFromMs.get(groupId) === null) await states.remove(groupId);
     return loaded;
+  }
+
+  /** For a Redis that has lost its data without a long outage. */
+  private async restoreFromCopy(groupId: string, knownTimeMs: number | null): Promise<LoadedGroup> {
+    const copy = await this.loadLocal(groupId, knownTimeMs);
+    if (copy.kind !== 'newer') return { kind: 'missing' };
+    await this.options.shared.states.save(groupId, asChange(copy.group));
+    return copy;
   }
 
   /** If it fails, the group is evaluated in memory once more. */
@@ -213,12 +228,16 @@ export class SwitchedGroups implements GroupStores {
         const [known] = await states.summaries([id]);
         const loaded = await shared.states.load(id, known?.evaluationTimeMs ?? null);
         if (loaded.kind !== 'newer' || this.aloneFromMs.has(id)) continue;
-        const { rules: written, ...summary } = loaded.group;
-        await Promise.all([states.remove(id), states.save(id, { ...summary, written, removed: [] })]);
+        await Promise.all([states.remove(id), states.save(id, asChange(loaded.group))]);
       }
       this.copyFailure.recovered('States of rule groups are copied from Redis again');
     } catch (error) {
-      if (!this.copies.isStopped) this.copyFailure.failed('States of rule groups could not be copied from Redis', error);
+      if (!this.copies.isStopped)
+        this.copyFailure.failed('States of rule groups could not be copied from Redis', error);
     }
   }
+}
+
+function asChange({ evaluationTimeMs, summary, rules }: StoredGroup): GroupChange {
+  return { evaluationTimeMs, summary, written: rules, removed: [] };
 }

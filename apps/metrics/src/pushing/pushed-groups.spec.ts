@@ -135,6 +135,25 @@ x{__proto="b"} 1
     expect(await push.ask('PUT /metrics/job/a', 'x 2\n')).toBe('200');
   });
 
+  it('uses a push while Redis is unavailable, and stores it afterwards', async () => {
+    const clock = new FakeClock(0);
+    const store = Object.assign(new EmbeddedPushedGroupStore(new MemoryStore()), { isShared: true });
+    const push = new PushInstance({ store, clock });
+    await push.service.start();
+    await push.ask('PUT /metrics/job/a', 'x 1\n');
+    const { write } = store;
+    store.write = () => Promise.reject(new Error('Redis is gone'));
+    await clock.advance(1_000);
+    expect(await push.request('PUT /metrics/job/a', 'x 2\n')).toMatchObject({ status: 503 });
+    await clock.advance(3_000);
+    expect(push.samples('x')).toEqual(['{job="a"} 1@0 2@1']);
+    store.write = write;
+    await clock.advance(1_000);
+    const other = new PushInstance({ store });
+    await other.service.start();
+    expect(await other.page()).toEqual(['x{instance="",job="a"} 2']);
+  });
+
   it('takes new values while the series store is full, and adds new series of the same push when there is room', async () => {
     const clock = new FakeClock(0);
     const sink = new MemorySink(3);

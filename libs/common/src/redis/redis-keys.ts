@@ -33,7 +33,7 @@ export function redisKeys(prefix: string = DEFAULT_REDIS_PREFIX) {
     /** Integer: incremented by a notifier to check that Redis accepts writes and has not lost data. */
     checks: (instance: string) => key('looks', instance),
 
-    /** String: for commands that check permissions, see `needed-commands.ts`. Expires. */
+    /** String: for commands that check permissions, see `needed-commands.ts`, or that Redis accepts writes. Expires. */
     permissionCheck: (id: string) => key('permission-check', id),
 
     /** Hash: hash of a previous configuration → its routes and integrations in JSON, until all its notifications are closed. */

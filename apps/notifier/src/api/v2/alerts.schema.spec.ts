@@ -25,6 +25,12 @@ const labels = { alertname: 'A' };
 const iso = (ms: number) => new Date(ms).toISOString();
 
 describe('parsePostedAlerts', () => {
+  it('reads why our evaluator resolved an alert, and ignores anything else in that field', () => {
+    const resolution = { because: 'no-result', value: '71, threshold 80' };
+    const { alerts } = posted([resolution, 'fixed'].map((one) => ({ labels, resolution: one })));
+    expect(alerts.map((alert) => alert.resolution)).toEqual([resolution, undefined]);
+  });
+
   it.each([
     ['neither time', {}, nowMs, nowMs + 300_000, true],
     ['no end', { startsAt: iso(nowMs - 5) }, nowMs - 5, nowMs + 300_000, true],

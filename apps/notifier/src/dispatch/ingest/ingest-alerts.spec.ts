@@ -193,6 +193,21 @@ describe('AlertsProcessor', () => {
     expect(counted).toEqual([['queue', { firing: 0, resolved: 0, [state]: 1 }]]);
   });
 
+  it('ignores firing alerts that have waited for so long that their end may be forgotten', async () => {
+    const slotMs = nowMs - 3_600_000;
+    const alerts = [0, 240_000, 7_200_000].map((validMs) => {
+      return { labels: {}, annotations: {}, startsAtMs: 0, endsAtMs: slotMs + validMs, generatorURL: `${validMs}` };
+    });
+    const ingested: string[] = [];
+    const processor = new AlertsProcessor(
+      { ingest: async (all) => void ingested.push(...all.map((one) => one.generatorURL)) },
+      clock,
+      metrics,
+    );
+    await processor.process({ v: 1, ruleGroupId: 'g', slotMs, alerts });
+    expect(ingested).toEqual(['0', '7200000']);
+  });
+
   it('accepts a message if the disk is full, so that evaluations continue', async () => {
     const message: AlertsMessage = { v: 1, ruleGroupId: 'g', slotMs: nowMs, alerts: [] };
     const processed = (error: Error) =>

@@ -1,0 +1,15 @@
+import { describe, expect, it } from 'vitest';
+import { LIMIT_MS, seedsOf } from '../many-traces';
+import { reportOfEvaluators } from './play-evaluators';
+
+describe('evaluators with shared state', () => {
+  it(
+    'go on evaluating, fire when "for" is met, and resolve nothing wrongly, under random faults',
+    async () => {
+      const { first, count } = seedsOf({ long: 3_000, all: 60, quick: 10 });
+      console.log(`${count} traces from seed ${first} on`);
+      for (let seed = first; seed < first + count; seed++) expect(await reportOfEvaluators(seed)).toBeNull();
+    },
+    LIMIT_MS,
+  );
+});

@@ -1,0 +1,224 @@
+import { type Alert, isResolved } from '@tocsin/common/alerts/alert';
+import { labelSetText } from '@tocsin/common/labels/label-set';
+import { SimulatedClock } from '@tocsin/common/time/simulated-clock';
+import { FakeDatasource, vector } from '@tocsin/evaluator/datasource/fake-datasource';
+import type { SeriesSample, SeriesWriter } from '@tocsin/evaluator/recording/series-writer';
+import { aRuleGroup } from '@tocsin/evaluator/testing/a-rule-group';
+import { mergeAlert } from '@tocsin/notifier/alerts/merge-alert';
+import { alertOf } from '@tocsin/notifier/dispatch/ingest/alerts.processor';
+import { type Random, randomFrom } from '../../support/random';
+import { settle, withoutTurns } from '../settle';
+import { GRACE_MS, ModelEvaluator, ModelRedis, type RedisFault, type Surroundings } from './model-evaluator';
+
+const [SECOND, MINUTE] = [1_000, 60_000];
+const START_MS = Date.UTC(2026, 0, 1);
+const END_MS = START_MS + 25 * MINUTE;
+const INTERVAL_MS = 10 * SECOND;
+
+/** If `for` of the second rule started anew, its alerts would time out: that takes four minutes. */
+const RULES = [
+  { alert: 'Now', forMs: 0, keepFiringForMs: 0 },
+  { alert: 'Late', forMs: 6 * MINUTE, keepFiringForMs: 0 },
+  { alert: 'Kept', forMs: 30 * SECOND, keepFiringForMs: 3 * MINUTE },
+];
+
+/** Longest time without an evaluation of a group: the grace period, a command that hangs, a lease, an interval. */
+const LONGEST_GAP_MS = GRACE_MS + 15 * SECOND + INTERVAL_MS;
+/** How much a fault may delay an alert: the copy of its state may be a minute old. */
+const DELAY_MS = MINUTE + LONGEST_GAP_MS;
+const TIMEOUT_MS = 4 * MINUTE;
+
+interface Span {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+/** A series that is in the result of a rule for some time, and what the notifier knew of its alert. */
+interface Problem extends Span {
+  readonly rule: (typeof RULES)[number];
+  readonly id: string;
+  hasFired: boolean;
+}
+
+/** Runs evaluators under random faults. Returns what went wrong and the events before; null if nothing did. */
+export function reportOfEvaluators(seed: number): Promise<string | null> {
+  return withoutTurns(async () => {
+    const trace = new Trace(randomFrom(seed));
+    const found = await trace.play();
+    if (found === null) return null;
+    return [`evaluators failed (reproduce it with TOCSIN_SEED=${seed}): ${found}`, ...trace.events].join('\n');
+  });
+}
+
+class Trace implements Surroundings {
+  readonly clock = new SimulatedClock(START_MS);
+  readonly redis = new ModelRedis(this.clock);
+  readonly datasource = new FakeDatasource();
+  readonly groups = RULES.map((rule) => {
+    const rules = [{ ...rule, expr: rule.alert, on_no_data: 'resolve' as const }];
+    return aRuleGroup({ name: rule.alert, intervalMs: INTERVAL_MS, rules });
+  });
+  readonly writer: SeriesWriter | null;
+  readonly events: string[] = [];
+  private readonly problems: readonly Problem[];
+  private readonly evaluators: ModelEvaluator[] = [];
+  private readonly faults: Span[] = [];
+  /** `machine`: null for all. */
+  private redisFault: { readonly kind: RedisFault; readonly machine: number | null } | null = null;
+  /** What the notifier knows, by id of the problem. */
+  private readonly alerts = new Map<string, Alert>();
+  private readonly evaluatedAtMs = new Map<string, number>();
+  /** The last sample of each series of `ALERTS_FOR_STATE`. */
+  private readonly written = new Map<string, SeriesSample>();
+
+  constructor(private readonly random: Random) {
+    this.problems = RULES.flatMap((rule) =>
+      Array.from({ length: 12 }, (_, at): Problem => {
+        const fromMs = random.integer(START_MS, END_MS - 5 * MINUTE);
+        const untilMs = fromMs + random.integer(MINUTE, 15 * MINUTE);
+        return { rule, id: `${rule.alert} ${at}`, fromMs, untilMs, hasFired: false };
+      }),
+    );
+    this.datasource.answer = (expr, atMs) => this.answer(expr, atMs);
+    this.writer = random.pick([
+      null,
+      { write: async (batch) => this.write(batch), takeRejection: () => null },
+    ] as (SeriesWriter | null)[]);
+    this.log(this.writer === null ? 'series are not stored' : 'series are stored');
+  }
+
+  async play(): Promise<string | null> {
+    const machines = this.random.integer(2, 3);
+    for (let machine = 0; machine < machines; machine++) this.startEvaluator(machine);
+    // Between two faults, every evaluator copies the states once.
+    for (let atMs = START_MS + 90 * SECOND; atMs < END_MS;) atMs = this.planFault(atMs, machines) + 90 * SECOND;
+    for (let untilMs = START_MS; untilMs < END_MS; untilMs += SECOND) {
+      do await settle();
+      while (this.clock.fireNext(untilMs));
+      this.clock.set(untilMs);
+      const found = this.check(untilMs);
+      if (found !== null) return `${timeText(untilMs)}: ${found}`;
+    }
+    return null;
+  }
+
+  faultFor(machine: number): RedisFault | null {
+    const fault = this.redisFault;
+    return fault !== null && (fault.machine ?? machine) === machine ? fault.kind : null;
+  }
+
+  receive: Surroundings['receive'] = ({ alerts }) => {
+    const nowMs = this.clock.nowMs();
+    for (const message of alerts) {
+      const id = message.labels['id'] ?? '';
+      this.alerts.set(id, mergeAlert(this.alerts.get(id), alertOf(message, nowMs, nowMs), nowMs));
+    }
+  };
+
+  log(text: string): void {
+    this.events.push(`${timeText(this.clock.nowMs())} ${text}`);
+  }
+
+  private startEvaluator(machine: number): void {
+    const evaluator = new ModelEvaluator(this, machine, `evaluator ${machine} of ${timeText(this.clock.nowMs())}`);
+    this.evaluators[machine] = evaluator;
+    void evaluator.start();
+  }
+
+  /** Plans a fault of Redis, of an evaluator, or of both. Returns its end. */
+  private planFault(fromMs: number, machines: number): number {
+    const { random } = this;
+    const at = (atMs: number, text: string, act: () => void): void => {
+      this.clock.setTimer(atMs - START_MS, () => (this.log(text), act()));
+    };
+    const kind = random.pick([null, 'away', 'away', 'hanging', 'refusing'] as const);
+    const isShort = random.integer(0, 3) === 0;
+    const backMs = fromMs + (isShort ? random.integer(0, GRACE_MS) : random.integer(2 * GRACE_MS, 6 * MINUTE));
+    const cutOff = random.pick([null, null, random.integer(0, machines - 1)]);
+    const isEmptied = kind === 'away' && cutOff === null && random.integer(0, 1) === 0;
+    if (kind !== null) {
+      at(fromMs, `Redis is ${kind} for ${cutOff ?? 'all'}`, () => (this.redisFault = { kind, machine: cutOff }));
+      at(backMs, `Redis is back${isEmptied ? ', empty' : ''}`, () => {
+        this.redisFault = null;
+        if (isEmptied) this.redis.empty();
+      });
+    }
+    const machine = random.integer(0, machines - 1);
+    const how = random.pick([null, 'killed', 'killed', 'paused'] as const);
+    const downMs = random.pick([fromMs, random.integer(fromMs, backMs)]);
+    // A new evaluator on an empty Redis has nothing to go by, unless others have worked alone or saved their states again.
+    const upMs =
+      isEmptied && isShort ? backMs + 30 * SECOND : random.pick([backMs, random.integer(downMs, backMs + MINUTE)]);
+    if (how !== null) {
+      at(downMs, `evaluator ${machine} is ${how}`, () => this.evaluators[machine]?.pause());
+      at(upMs, `evaluator ${machine} runs again`, () => {
+        if (how === 'killed') this.startEvaluator(machine);
+        else this.evaluators[machine]?.resume();
+      });
+    }
+    const untilMs = Math.max(backMs, upMs);
+    this.faults.push({ fromMs, untilMs: untilMs + LONGEST_GAP_MS });
+    return untilMs;
+  }
+
+  private answer(expr: string, atMs: number) {
+    if (expr.includes('ALERTS_FOR_STATE')) {
+      const samples = [...this.written.values()].filter(({ labels }) => expr.includes(`"${labels['alertname']}"`));
+      const live = samples.flatMap(({ value, ...rest }) => (typeof value === 'number' ? [{ ...rest, value }] : []));
+      if (!expr.includes('timestamp')) return vector(...live);
+      const latest = live.toSorted((a, b) => b.atMs - a.atMs).slice(0, 1);
+      return vector(...latest.map(({ labels, atMs: writtenAtMs }) => ({ labels, value: writtenAtMs / SECOND })));
+    }
+    this.evaluatedAtMs.set(expr, this.clock.nowMs());
+    const found = this.problems.filter(
+      ({ rule, fromMs, untilMs }) => rule.alert === expr && fromMs <= atMs && atMs < untilMs,
+    );
+    return vector(...found.map(({ id }) => ({ id })));
+  }
+
+  /** As in Prometheus, the first sample for a time counts. */
+  private write({ rules }: Parameters<SeriesWriter['write']>[0]): { kind: 'accepted' } {
+    for (const sample of rules.flatMap(({ samples }) => samples)) {
+      const series = labelSetText(sample.labels);
+      const isNew = sample.atMs > (this.written.get(series)?.atMs ?? 0);
+      if (isNew && sample.labels['__name__'] === 'ALERTS_FOR_STATE') this.written.set(series, sample);
+    }
+    return { kind: 'accepted' };
+  }
+
+  private check(nowMs: number): string | null {
+    for (const { alert } of RULES) {
+      if (nowMs - (this.evaluatedAtMs.get(alert) ?? START_MS) > LONGEST_GAP_MS) return `${alert} is not evaluated`;
+    }
+    for (const problem of this.problems) {
+      const found = this.checkAlert(problem, nowMs);
+      if (found !== null) return `${problem.id} (${timeText(problem.fromMs)} to ${timeText(problem.untilMs)}) ${found}`;
+    }
+    return null;
+  }
+
+  private checkAlert(problem: Problem, nowMs: number): string | null {
+    const { rule, fromMs, untilMs } = problem;
+    const alert = this.alerts.get(problem.id);
+    const isFiring = alert !== undefined && !isResolved(alert, nowMs);
+    problem.hasFired ||= isFiring;
+    const faultsSince = (sinceMs: number) =>
+      this.faults.filter((one) => one.untilMs > sinceMs && one.fromMs < nowMs).length;
+    const lateMs = (sinceMs: number): number => 2 * INTERVAL_MS + faultsSince(sinceMs) * DELAY_MS;
+    if (isFiring) {
+      if (nowMs < fromMs + rule.forMs) return 'fires too early';
+      // If its evaluator died just after it fired, the others may not know it.
+      const timeoutMs = faultsSince(untilMs - DELAY_MS) > 0 ? TIMEOUT_MS : 0;
+      return nowMs > untilMs + rule.keepFiringForMs + lateMs(untilMs) + timeoutMs ? 'does not resolve' : null;
+    }
+    if (!problem.hasFired)
+      return nowMs < untilMs && nowMs > fromMs + rule.forMs + lateMs(fromMs) ? 'does not fire' : null;
+    // The same goes for `keep_firing_for`.
+    const isKnown = faultsSince(untilMs - DELAY_MS) === 0 || untilMs - fromMs > rule.forMs + DELAY_MS;
+    return nowMs < untilMs + (isKnown ? rule.keepFiringForMs : 0) ? 'has resolved wrongly' : null;
+  }
+}
+
+function timeText(atMs: number): string {
+  return new Date(atMs).toISOString().slice(14, 23);
+}
