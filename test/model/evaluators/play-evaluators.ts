@@ -15,12 +15,14 @@ const START_MS = Date.UTC(2026, 0, 1);
 const END_MS = START_MS + 25 * MINUTE;
 const INTERVAL_MS = 10 * SECOND;
 
+const GROUPS = ['A', 'B', 'C'];
+
 /** If `for` of the second rule started anew, its alerts would time out: that takes four minutes. */
-const RULES = [
-  { alert: 'Now', forMs: 0, keepFiringForMs: 0 },
-  { alert: 'Late', forMs: 6 * MINUTE, keepFiringForMs: 0 },
-  { alert: 'Kept', forMs: 30 * SECOND, keepFiringForMs: 3 * MINUTE },
-];
+const RULES = GROUPS.flatMap((group) => [
+  { alert: `Now${group}`, forMs: 0, keepFiringForMs: 0 },
+  { alert: `Late${group}`, forMs: 6 * MINUTE, keepFiringForMs: 0 },
+  { alert: `Kept${group}`, forMs: 30 * SECOND, keepFiringForMs: 3 * MINUTE },
+]);
 
 /** Longest time without an evaluation of a group: the grace period, a command that hangs, a lease, an interval. */
 const LONGEST_GAP_MS = GRACE_MS + 15 * SECOND + INTERVAL_MS;
@@ -54,17 +56,21 @@ class Trace implements Surroundings {
   readonly clock = new SimulatedClock(START_MS);
   readonly redis = new ModelRedis(this.clock);
   readonly datasource = new FakeDatasource();
-  readonly groups = RULES.map((rule) => {
-    const rules = [{ ...rule, expr: rule.alert, on_no_data: 'resolve' as const }];
-    return aRuleGroup({ name: rule.alert, intervalMs: INTERVAL_MS, rules });
+  readonly groups = GROUPS.map((name) => {
+    const rules = RULES.filter(({ alert }) => alert.endsWith(name));
+    return aRuleGroup({
+      name,
+      intervalMs: INTERVAL_MS,
+      rules: rules.map((rule) => ({ ...rule, expr: rule.alert, on_no_data: 'resolve' })),
+    });
   });
   readonly writer: SeriesWriter | null;
   readonly events: string[] = [];
   private readonly problems: readonly Problem[];
   private readonly evaluators: ModelEvaluator[] = [];
   private readonly faults: Span[] = [];
-  /** `machine`: null for all. */
-  private redisFault: { readonly kind: RedisFault; readonly machine: number | null } | null = null;
+  /** What is wrong with Redis, by machine. */
+  private readonly redisFaults = new Map<number, RedisFault>();
   /** What the notifier knows, by id of the problem. */
   private readonly alerts = new Map<string, Alert>();
   private readonly evaluatedAtMs = new Map<string, number>();
@@ -73,7 +79,7 @@ class Trace implements Surroundings {
 
   constructor(private readonly random: Random) {
     this.problems = RULES.flatMap((rule) =>
-      Array.from({ length: 12 }, (_, at): Problem => {
+      Array.from({ length: 6 }, (_, at): Problem => {
         const fromMs = random.integer(START_MS, END_MS - 5 * MINUTE);
         const untilMs = fromMs + random.integer(MINUTE, 15 * MINUTE);
         return { rule, id: `${rule.alert} ${at}`, fromMs, untilMs, hasFired: false };
@@ -88,7 +94,7 @@ class Trace implements Surroundings {
   }
 
   async play(): Promise<string | null> {
-    const machines = this.random.integer(2, 3);
+    const machines = this.random.pick([2, 2, 3]);
     for (let machine = 0; machine < machines; machine++) this.startEvaluator(machine);
     // Between two faults, every evaluator copies the states once.
     for (let atMs = START_MS + 90 * SECOND; atMs < END_MS;) atMs = this.planFault(atMs, machines) + 90 * SECOND;
@@ -103,8 +109,7 @@ class Trace implements Surroundings {
   }
 
   faultFor(machine: number): RedisFault | null {
-    const fault = this.redisFault;
-    return fault !== null && (fault.machine ?? machine) === machine ? fault.kind : null;
+    return this.redisFaults.get(machine) ?? null;
   }
 
   receive: Surroundings['receive'] = ({ alerts }) => {
@@ -131,24 +136,27 @@ class Trace implements Surroundings {
     const at = (atMs: number, text: string, act: () => void): void => {
       this.clock.setTimer(atMs - START_MS, () => (this.log(text), act()));
     };
-    const kind = random.pick([null, 'away', 'away', 'hanging', 'refusing'] as const);
-    const isShort = random.integer(0, 3) === 0;
-    const backMs = fromMs + (isShort ? random.integer(0, GRACE_MS) : random.integer(2 * GRACE_MS, 6 * MINUTE));
-    const cutOff = random.pick([null, null, random.integer(0, machines - 1)]);
+    const kind = random.pick([null, 'away', 'away', 'away', 'hanging', 'refusing'] as const);
+    const isShort = random.integer(0, 4) === 0;
+    const backMs = fromMs + (isShort ? random.integer(0, GRACE_MS) : random.integer(3 * GRACE_MS, 5 * MINUTE));
+    const cutOff = random.pick([null, null, null, random.integer(0, machines - 1)]);
     const isEmptied = kind === 'away' && cutOff === null && random.integer(0, 1) === 0;
-    if (kind !== null) {
-      at(fromMs, `Redis is ${kind} for ${cutOff ?? 'all'}`, () => (this.redisFault = { kind, machine: cutOff }));
-      at(backMs, `Redis is back${isEmptied ? ', empty' : ''}`, () => {
-        this.redisFault = null;
-        if (isEmptied) this.redis.empty();
-      });
-    }
     const machine = random.integer(0, machines - 1);
-    const how = random.pick([null, 'killed', 'killed', 'paused'] as const);
-    const downMs = random.pick([fromMs, random.integer(fromMs, backMs)]);
+    if (isEmptied) at(backMs, 'Redis is emptied', () => this.redis.empty());
+    for (let one = 0; kind !== null && one < machines; one++) {
+      if (one !== (cutOff ?? one)) continue;
+      // An evaluator that starts together with Redis may reach it before the others do.
+      const reconnectMs = one === machine || isShort ? 0 : random.integer(0, 8 * SECOND);
+      at(fromMs, `Redis is ${kind} for evaluator ${one}`, () => this.redisFaults.set(one, kind));
+      at(backMs + reconnectMs, `Redis is back for evaluator ${one}`, () => this.redisFaults.delete(one));
+    }
+    const how = random.pick([null, 'killed', 'killed', 'killed', 'paused'] as const);
+    const downMs = random.pick([fromMs, fromMs, random.integer(fromMs, backMs)]);
     // A new evaluator on an empty Redis has nothing to go by, unless others have worked alone or saved their states again.
     const upMs =
-      isEmptied && isShort ? backMs + 30 * SECOND : random.pick([backMs, random.integer(downMs, backMs + MINUTE)]);
+      isEmptied && isShort
+        ? backMs + 30 * SECOND
+        : random.pick([backMs, backMs, random.integer(downMs, backMs + MINUTE)]);
     if (how !== null) {
       at(downMs, `evaluator ${machine} is ${how}`, () => this.evaluators[machine]?.pause());
       at(upMs, `evaluator ${machine} runs again`, () => {
@@ -163,11 +171,15 @@ class Trace implements Surroundings {
 
   private answer(expr: string, atMs: number) {
     if (expr.includes('ALERTS_FOR_STATE')) {
-      const samples = [...this.written.values()].filter(({ labels }) => expr.includes(`"${labels['alertname']}"`));
+      const samples = [...this.written.values()].filter(({ labels }) => expr.includes(labels['alertname'] ?? ''));
       const live = samples.flatMap(({ value, ...rest }) => (typeof value === 'number' ? [{ ...rest, value }] : []));
       if (!expr.includes('timestamp')) return vector(...live);
-      const latest = live.toSorted((a, b) => b.atMs - a.atMs).slice(0, 1);
-      return vector(...latest.map(({ labels, atMs: writtenAtMs }) => ({ labels, value: writtenAtMs / SECOND })));
+      const times = new Map(
+        live.toSorted((a, b) => a.atMs - b.atMs).map((one) => [one.labels['alertname'] ?? '', one.atMs]),
+      );
+      return vector(
+        ...Array.from(times, ([alertname, writtenAtMs]) => ({ labels: { alertname }, value: writtenAtMs / SECOND })),
+      );
     }
     this.evaluatedAtMs.set(expr, this.clock.nowMs());
     const found = this.problems.filter(
