@@ -1,4 +1,4 @@
-// `npm run model -- [--traces N] [--seed N] [--jobs N] [--exact] [--nights]`: bundles the model test (test/model) and runs it in several processes.
+// `npm run model -- [--traces N] [--seed N] [--jobs N] [--exact] [--nights] [--evaluators]`: bundles the model test (test/model) and runs it in several processes.
 import { build } from 'esbuild';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
