@@ -72,7 +72,7 @@ export class PushedGroupsService {
   /** The last change of each group that is under way. */
   private readonly turns = new Map<string, Promise<unknown>>();
   /** Groups whose last push is in memory only, because the shared store was unavailable. */
-  private readonly unstored = new Set<string>();
+  private readonly inMemoryOnly = new Set<string>();
   private readonly unreadable: UnreadableRows;
   private readonly failure;
   private readonly writes: Repeated;
@@ -155,11 +155,11 @@ export class PushedGroupsService {
           continue;
         }
         if (result.kind === 'written') this.replace(id, group && { revision: result.revision, group, metrics, series });
-        if (result.kind === 'written') this.unstored.delete(id);
+        if (result.kind === 'written') this.inMemoryOnly.delete(id);
         else if (group && group !== known?.group && this.options.store.isShared) {
           // Rules are evaluated without Redis, too. They would take a job that still pushes for dead.
           this.replace(id, { revision: known?.revision ?? 0, group, metrics, series });
-          this.unstored.add(id);
+          this.inMemoryOnly.add(id);
         }
         if (outcome.kind !== 'accepted') return outcome;
         if (result.problem !== null) return { kind: 'not-stored', reason: result.problem };
@@ -232,7 +232,7 @@ export class PushedGroupsService {
       if (this.reads.isStopped) return;
       this.failure.recovered('Pushed groups can be read again');
       if (kind === 'lost') return await this.restore();
-      if (this.unstored.size > 0) return void (await this.storeAgain([...this.unstored]));
+      if (this.inMemoryOnly.size > 0) return void (await this.storeAgain([...this.inMemoryOnly]));
       for (const group of groups) {
         // The revision of a damaged row can be 0.
         if (group.revision > (this.known.get(group.id)?.revision ?? -1)) this.adopt(group.id, group);
