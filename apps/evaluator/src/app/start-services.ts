@@ -45,6 +45,7 @@ export async function startServices(opened: OpenEvaluator): Promise<EvaluatorSer
     writer: writerOf(opened),
     groups: () => active.groups,
     external: opened.external,
+    relabelConfigs: () => active.config.alertRelabelConfigs,
     settings: settingsOf(options),
     history,
     metrics,
@@ -63,6 +64,7 @@ export async function startServices(opened: OpenEvaluator): Promise<EvaluatorSer
   remoteWrite.start();
   await stores.start();
   shutdown.add('workers', 'evaluations', () => scheduler.stop());
+  stores.mode?.onSwitch(() => scheduler.wake());
   await scheduler.apply(evaluatedGroups());
   shutdown.add('workers', 'abandoned groups', async () => abandoned.stop());
   abandoned.start();
@@ -124,7 +126,7 @@ function createServer(opened: OpenEvaluator, { reloader, ...parts }: ServedParts
   const module = EvaluatorModule.of({
     base: {
       home: { name: 'Tocsin evaluator', version: build.version, links: HOME_LINKS },
-      readiness: stores,
+      readiness: stores.mode ?? { notReadyBecause: () => null },
       reloader,
       registry,
     },
@@ -147,6 +149,7 @@ function createServer(opened: OpenEvaluator, { reloader, ...parts }: ServedParts
       lastReload: () => reloader.last,
       alertmanagers: () => alerts.alertmanagers.known,
       sentLabels: (labels) => sentLabels(labels, external().labels, active.config.alertRelabelConfigs),
+      aloneSinceMs: () => stores.mode?.aloneSinceMs ?? null,
       nowMs: () => clock.nowMs(),
     },
   });
@@ -175,7 +178,8 @@ function serverOptions({ options, guard, external }: OpenEvaluator): Omit<HttpSe
 
 function settingsOf(options: EvaluatorOptions): EvaluationSettings {
   return {
-    canary: options.canary ?? '',
+    onNoData: options.onNoData ?? null,
+    noDataGraceMs: options.noDataGraceMs ?? 3_600_000,
     maxConcurrentRules: options.maxConcurrentRules ?? 0,
     restoresFromSeries: true,
     findsMissingSeries: options.systemAlerts?.includes('TocsinRuleReadsNothing') ?? false,

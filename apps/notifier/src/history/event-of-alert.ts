@@ -1,4 +1,4 @@
-import { type EndedAlert, type SuppressionDetail } from '@tocsin/api/timeline';
+import { type ReceivedDetail, type SuppressionDetail } from '@tocsin/api/timeline';
 import { countsText } from '../dispatch/delivery/delivery-report.service';
 import { changeText } from '../dispatch/ingest/received-events';
 import { type TimelineEvent } from '../telemetry/timeline-event';
@@ -13,9 +13,9 @@ export function eventOfAlert(event: TimelineEvent, fingerprint: string): Timelin
 }
 
 function receivedOf(event: TimelineEvent, fingerprint: string): TimelineEvent {
-  const { alerts, ...detail } = event.detail ?? {};
-  const own = (alerts as readonly EndedAlert[] | undefined)?.filter((alert) => alert.fingerprint === fingerprint);
-  return { ...event, message: changeText(detail), detail: { ...detail, ...(own && { alerts: own }) } };
+  const { alerts, ...change } = (event.detail ?? {}) as unknown as ReceivedDetail;
+  const detail = { ...change, ...(alerts && { alerts: alerts.filter((alert) => alert.fingerprint === fingerprint) }) };
+  return { ...event, message: changeText(detail), detail };
 }
 
 function suppressedOf(event: TimelineEvent, fingerprint: string): TimelineEvent {
@@ -28,10 +28,11 @@ function suppressedOf(event: TimelineEvent, fingerprint: string): TimelineEvent 
 /** Replaces the numbers of alerts by the state in which this one was sent. */
 function deliveredOf(event: TimelineEvent, count: number, fingerprint: string): TimelineEvent {
   const resolved = (event.detail?.['resolved'] ?? []) as readonly string[];
+  const noData = (event.detail?.['noData'] ?? []) as readonly string[];
   const isResolved = resolved.includes(fingerprint);
   const message = event.message.replace(
-    `: ${countsText(count - resolved.length, resolved.length)}`,
-    isResolved ? ': resolved' : ': firing',
+    `: ${countsText(count - resolved.length, resolved.length, noData.length)}`,
+    noData.includes(fingerprint) ? ': without data' : isResolved ? ': resolved' : ': firing',
   );
   return {
     ...event,

@@ -38,7 +38,7 @@ const word =
   /(\p{Cased})(?:['’‘:.·]?(?![\p{Ideographic}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}])[\p{Alphabetic}\p{Nd}\p{M}\p{Pc}]){0,10000}/gu;
 
 /** Two letters in one character: only the first becomes a capital. */
-const digraphs = new Map([...'ǅǈǋǲ'].map((title) => [title.toLowerCase(), title]));
+const digraphs = new Map(['ǅ', 'ǈ', 'ǋ', 'ǲ'].map((title) => [title.toLowerCase(), title]));
 
 /** Georgian has capitals only for texts written entirely in capitals. */
 const georgian = /\p{sc=Georgian}/u;
