@@ -80,7 +80,7 @@ function healthOf(
   writeErrors: ReadonlyMap<string, string> = new Map(),
 ): Record<string, RuleHealth> {
   const health: Record<string, RuleHealth> = {};
-  for (const [{ id }, { error, durationMs, evaluatedAtMs, problems }] of evaluated) {
+  for (const [{ id }, { error, durationMs, evaluatedAtMs, problems, kept, lastResult }] of evaluated) {
     const lastError = error ?? writeErrors.get(id) ?? null;
     health[id] = {
       health: lastError === null ? 'ok' : 'err',
@@ -88,6 +88,8 @@ function healthOf(
       durationMs,
       evaluatedAtMs,
       ...(problems.length > 0 && { problems }),
+      ...(kept && { kept }),
+      ...(lastResult && { lastResult }),
     };
   }
   return health;

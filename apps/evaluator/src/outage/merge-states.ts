@@ -79,9 +79,8 @@ function mergeAlert(earlier: SideAlert, later: SideAlert): TrackedAlert {
     return a.phase !== 'resolved' && a.activeAtMs > b.resolvedAtMs ? earlier.alert : later.alert;
   // Only a new result makes a resolved alert active again.
   if (a.phase === 'resolved') {
-    return b.phase === 'firing' && b.keepFiringSinceMs !== null && b.activeAtMs <= a.resolvedAtMs
-      ? earlier.alert
-      : later.alert;
+    const hasResult = b.doubt === undefined && (b.phase === 'pending' || b.keepFiringSinceMs === null);
+    return hasResult || b.activeAtMs > a.resolvedAtMs ? later.alert : earlier.alert;
   }
   // The later side has seen it end and start again.
   if (b.activeAtMs > earlier.knownUntilMs) return later.alert;
