@@ -60,6 +60,8 @@ export interface AlertingRule extends EvaluatedRule {
   readonly annotations: Labels;
   /** Null with the parameter `exclude_alerts`. */
   readonly alerts: readonly RuleAlert[] | null;
+  /** How many of its pending and firing alerts are in doubt, and why the first one is. Absent: none. Not in Prometheus' API. */
+  readonly inDoubt?: { readonly alerts: number; readonly reason: string };
 }
 
 export interface RecordingRule extends EvaluatedRule {
