@@ -84,6 +84,17 @@ describe('an alert that ends without data', () => {
     expect(run.sink.accepted.at(-1)?.body.alerts).toMatchObject([{ resolution: '71, threshold 80' }]);
   });
 
+  it('is what becomes of an alert whose evaluator has died', async () => {
+    const { send, firing, reasons, pagerduty, notifier, run } = await start();
+    await send({ ...firing('a'), resolution: { because: 'no-data' } });
+    await notifier.pass(125 * MINUTE_MS);
+    expect(reasons().at(-1)).toBe(UNKNOWN);
+    expect(pagerduty.changes).toEqual(['opened db']);
+    expect(run.sink.accepted.at(-1)?.body.alerts).toMatchObject([
+      { annotations: { no_data: 'no data from its evaluator: nobody knows whether this goes on' } },
+    ]);
+  });
+
   it('makes the later end of the other alerts no good news, also after a restart', async () => {
     const { send, firing, unknown, resolved, reasons, pagerduty, notifier } = await start();
     await send(firing('a'), firing('b'));

@@ -60,6 +60,7 @@ describe('alertsToSend', () => {
       startsAtMs: 2 * minute,
       endsAtMs: 14 * minute,
       generatorURL: 'http://evaluator/graph?g0.expr=disk&g0.tab=1',
+      resolution: { because: 'no-data' },
     });
   });
 
@@ -71,7 +72,7 @@ describe('alertsToSend', () => {
   it('sets end time and reason of a resolved alert', () => {
     const [alert] = alertsToSend(rule, resolved(9 * minute, null), context()).messages;
     expect(alert).toMatchObject({ endsAtMs: 9 * minute, resolution: { because: 'no-result' } });
-    expect(alertsToSend(rule, firing(null), context()).messages[0]).not.toHaveProperty('resolution');
+    expect(alertsToSend(rule, firing(null), context()).messages[0]?.resolution).toEqual({ because: 'no-data' });
   });
 
   it('adds external labels that the alert does not have', () => {

@@ -13,6 +13,7 @@ describe('whyResolved', () => {
     ['an end of a sender whose clock is fast', { endsAtMs: sentMs + 9_000 }, { because: 'sender' }],
     ['no end, and no new message', { endsAtMs: nowMs, timeout: true }, { because: 'resolve-timeout' }],
     ['a later end, and no new message', { endsAtMs: nowMs }, { because: 'not-sent-again' }],
+    ['the same from our evaluator', { endsAtMs: nowMs, resolution: { because: 'no-data' } }, { because: 'no-data' }],
     [
       'the reason of an evaluator',
       { endsAtMs: sentMs, resolution: { because: 'rule-relabelled', continuedBy: { a: 'b' } } },

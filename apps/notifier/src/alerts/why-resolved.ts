@@ -1,6 +1,6 @@
 import { type ResolvedBecause } from '@tocsin/api/timeline';
-import { type Alert, endedWithoutData, isResolved, NO_DATA, type Resolution } from '@tocsin/common/alerts/alert';
-import { type Labels, labelValue } from '@tocsin/common/labels/label-set';
+import { type Alert, endedWithoutData, isResolved, type Resolution, whyUnknown } from '@tocsin/common/alerts/alert';
+import { type Labels } from '@tocsin/common/labels/label-set';
 
 export interface WhyResolved {
   readonly because: ResolvedBecause;
@@ -47,8 +47,7 @@ export const RESOLVED_TEXTS: Readonly<Record<ResolvedBecause, string>> = {
 export function resolvedText(alert: Ended, nowMs: number): string | null {
   const why = whyResolved(alert, nowMs);
   if (why === null) return null;
-  if (why.because === 'no-data') return labelValue(alert.annotations, NO_DATA) ?? RESOLVED_TEXTS['no-data'];
-  return why.value ?? RESOLVED_TEXTS[why.because];
+  return whyUnknown(alert, nowMs) ?? why.value ?? RESOLVED_TEXTS[why.because];
 }
 
 /** The resolution of a firing alert that a message resolves. If the expression of its rule is a new one since the last message, that

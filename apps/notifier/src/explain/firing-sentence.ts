@@ -1,6 +1,6 @@
 import { lastPushedText } from '@tocsin/api/pushes';
 import { unknownEndText } from '@tocsin/api/timeline';
-import { firingSinceMs, NO_DATA } from '@tocsin/common/alerts/alert';
+import { firingSinceMs, NO_DATA, whyUnknown } from '@tocsin/common/alerts/alert';
 import { type Labels, labelSetText, labelValue } from '@tocsin/common/labels/label-set';
 import { fingerprint } from '@tocsin/common/labels/fingerprint';
 import { type StoredAlert } from '../alerts/alert-store';
@@ -56,7 +56,7 @@ function stateText(explanation: Explanation): Sentence {
 
 function endText(alert: StoredAlert, { nowMs, labels, data }: Explanation): Sentence {
   const at = { atMs: alert.endsAtMs };
-  const noData = labelValue(alert.annotations, NO_DATA);
+  const noData = whyUnknown(alert, nowMs);
   const why = whyResolved(alert, nowMs);
   const missing = missingText(data);
   // With `on_no_data: resolve`, that is all that the evaluator says about missing data.

@@ -20,7 +20,7 @@ const alertMessage = z.object({
   startsAtMs: z.int(),
   endsAtMs: z.int(),
   generatorURL: z.string(),
-  /** Absent: it is firing, or the evaluator is of an older version. */
+  /** What its end means. Absent: the evaluator is of an older version. */
   resolution: resolutionSchema,
 });
 export type AlertMessage = z.infer<typeof alertMessage>;
