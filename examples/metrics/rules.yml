@@ -1,7 +1,7 @@
 # For jobs that push their results. Replace `db_backup` and its metric by yours. Tests: rules_test.yml.
 #
-# A job that has never pushed has no series to compare, so each alert has a second rule with `absent`. It waits for a day and an hour:
-# a new installation stays quiet until a daily job has had its turn.
+# A job that has never pushed has no series to compare, so each alert has a second rule with `absent`. It waits for 25 hours, so that
+# a daily job has time for its first run after the installation.
 groups:
   - name: jobs
     rules:

@@ -172,7 +172,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $value }} rule groups of {{ $labels.job }} are not evaluated'
-          description: Their alerts resolve although the problems may go on. The log of the evaluators has the reason.
+          description: New problems are not noticed, and firing alerts time out. The log of the evaluators has the reason.
           documentation: docs/operations.md#failures
 
       - alert: TocsinAlertsNotSent

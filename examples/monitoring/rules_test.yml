@@ -166,7 +166,7 @@ tests:
           - exp_labels: { job: tocsin, severity: critical }
             exp_annotations:
               summary: 1 rule groups of tocsin are not evaluated
-              description: Their alerts resolve although the problems may go on. The log of the evaluators has the reason.
+              description: New problems are not noticed, and firing alerts time out. The log of the evaluators has the reason.
               documentation: docs/operations.md#failures
 
   - name: service discovery that fails, and one that failed for a moment

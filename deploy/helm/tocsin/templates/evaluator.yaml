@@ -16,7 +16,7 @@
 {{- if and .Values.notifier.enabled (not (include "tocsin.hasRedis" .)) }}
 {{- $_ := set $flags "notifier.url" (printf "http://%s-notifier:9093" (include "tocsin.name" .)) }}
 {{- else if .Values.notifier.enabled }}
-{{- /* While Redis is unavailable, each notifier needs the alerts. The queue stays for notifiers that ask for a password. */}}
+{{- /* While Redis is unavailable, each notifier needs the alerts. The queue is used, too, because these URLs fail if notifiers need TLS or a password. */}}
 {{- $name := printf "%s-notifier" (include "tocsin.name" .) }}
 {{- $urls := list }}
 {{- range until (int .Values.notifier.replicas) }}
