@@ -1,10 +1,10 @@
 import type { Labels } from './labels';
 
-/** The answer of `GET /api/tocsin/v1/pushes` lists these for the jobs with a late group. */
+/** A pushed group in the answer of `GET /api/tocsin/v1/pushes`, which lists all groups of the jobs that have a late one. */
 export interface LastPush {
   /** Of the pushed group. */
   readonly labels: Labels;
-  /** Epoch ms. Null: it is not older than usual. */
+  /** The time of its last push, epoch ms. Null: that is not older than usual. */
   readonly lateAtMs: number | null;
 }
 
@@ -16,7 +16,7 @@ export function isLate(push: LastPush): push is LatePush {
   return push.lateAtMs !== null;
 }
 
-/** The group of a series or an alert, if its last push is older than usual. Of `{job}` and `{job, instance}`, the longer one counts. */
+/** The group of a series or an alert, if its last push is older than usual. If several groups match, the one with more labels counts. */
 export function latePushOf(labels: Labels, pushes: readonly LastPush[]): LatePush | null {
   let found: LastPush | null = null;
   for (const push of pushes) {

@@ -144,7 +144,7 @@ export interface RuleSample {
 
 /** Data of `GET /api/tocsin/v1/rules/status`: what people must know to trust the list of alerts. */
 export interface EvaluationStatus {
-  /** Those with firing alerts that are kept, the oldest first. */
+  /** Only jobs with firing alerts in doubt, the oldest first. */
   readonly jobsWithoutData: readonly JobWithoutData[];
   /** Since when the evaluator has evaluated all rules alone, RFC 3339. Absent while Redis is usable. */
   readonly aloneSince?: string;

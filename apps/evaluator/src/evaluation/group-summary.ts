@@ -39,8 +39,8 @@ export function summarize(
   };
 }
 
-/** The rules that were not in the group at its last evaluation. They may have been in another one. A copy may lack alerts of any
- *  rule. */
+/** The rules that were not in the group at its last evaluation. They may have been in another one. If the state is a copy
+ *  (`isCopy`), all rules count as new, because it may lack their latest alerts. */
 export function newRules({ rules }: RuleGroup, prev: GroupState | null): readonly Rule[] {
   return prev === null || prev.isCopy ? rules : rules.filter(({ id }) => !wasEvaluated(prev.summary, id));
 }

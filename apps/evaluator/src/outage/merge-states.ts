@@ -5,7 +5,7 @@ import { NO_ALERTS, type RuleAlerts, type TrackedAlert } from '../state/alert-st
 import type { GroupState } from '../state/group-states.service';
 
 export interface MergeContext {
-  /** The first evaluation time of this evaluator alone. */
+  /** The time of the first evaluation without Redis. */
   readonly aloneFromMs: number;
   /** See `RuleSettings`. */
   readonly forOutageToleranceMs: number;
@@ -14,13 +14,14 @@ export interface MergeContext {
 /** One of two states of a rule group. */
 interface Side {
   readonly evaluationTimeMs: number;
-  /** If an alert that is active here starts on the other side no later than this, it is the same one: the other side did not know it. */
+  /** An alert that is active in this state, and starts in the other one by this time, has not ended in between: the other evaluator
+   *  just saw it for the first time. */
   readonly knownUntilMs: number;
 }
 
 type SideAlert = Side & { readonly alert: TrackedAlert };
 
-/** Other evaluators may use Redis again so much earlier than this one, ms. */
+/** Other evaluators may return to Redis up to this long before this one, ms. */
 const RETURN_MS = 10_000;
 
 /**

@@ -39,7 +39,7 @@ export interface SwitchedGroupsOptions {
 /**
  * The due times and states of rule groups: in Redis, or during an outage in memory (ADR 6).
  *
- * Each group moves by itself, when it is claimed. At that moment this evaluator does not evaluate it, so no evaluation begins in one
+ * Groups move one by one, when the scheduler arms or claims them. The group is not being evaluated then, so no evaluation begins in one
  * place and ends in the other.
  */
 export class SwitchedGroups implements GroupStores {
@@ -168,7 +168,7 @@ export class SwitchedGroups implements GroupStores {
     const loaded = await states.load(groupId, knownTimeMs);
     if (loaded.kind === 'newer')
       return { ...loaded, group: { ...loaded.group, isCopy: !this.aloneFromMs.get(groupId) } };
-    // The caller has a later state and will save all of it. No rule of the copy must be left beside that.
+    // The caller has a later state and will save all of it. Remove the copy, so that none of its rules are left over.
     if (loaded.kind === 'missing' && this.aloneFromMs.get(groupId) === null) await states.remove(groupId);
     return loaded;
   }

@@ -1,7 +1,7 @@
 import type { Added, Addition, QueuedRecord, SampleQueue, SentRecords } from '../remote-write/sample-queue';
 import type { OutageModeService } from './outage-mode.service';
 
-/** The sample queue in Redis. While Redis is unavailable, samples are added to one in memory, which has a sender of its own. */
+/** The sample queue in Redis. While this evaluator works alone, samples go to a queue in memory, which has its own sender. */
 export class SwitchedSampleQueue implements SampleQueue {
   private readonly listeners: ((sent: SentRecords) => void)[] = [];
 
@@ -15,7 +15,7 @@ export class SwitchedSampleQueue implements SampleQueue {
     if (!this.mode.isAlone) return this.shared.add(additions);
     for (const { remote, groupId } of additions) {
       if ((await this.local.oldest(remote, groupId, 1)).length > 0) continue;
-      // Positions in Redis are higher. After one of them, these samples would count as sent.
+      // Resets the position that listeners know. Positions in Redis are higher, so these samples would count as already sent.
       for (const listener of this.listeners) listener({ remote, groupId, through: 0, rejections: [] });
     }
     return this.local.add(additions);

@@ -13,7 +13,7 @@ export class QueueAlertSender implements AlertSender {
     private readonly producer: QueueProducer<AlertsMessage>,
     private readonly metrics: EvaluatorMetrics,
     private readonly clock: Clock,
-    /** Whether messages are dropped, so that evaluations go on. Their alerts are sent again when Redis is back. */
+    /** While true, messages are dropped, so that evaluations do not wait for Redis. Their alerts are sent again when Redis is back. */
     private readonly isCutOff: () => boolean = () => false,
   ) {
     metrics.createSendCounters(NOTIFIER);

@@ -37,7 +37,7 @@ export interface Firing {
   readonly lastSentMs: number | null;
   /** Since when there is no result, while `keep_firing_for` keeps it firing. */
   readonly keepFiringSinceMs: number | null;
-  /** Why there is none, while `keep_firing_for` keeps it firing. */
+  /** Why it will resolve, while `keep_firing_for` keeps it firing. */
   readonly resolution?: Resolution | undefined;
   /** Absent: its data is there. */
   readonly doubt?: Doubt | undefined;
@@ -51,7 +51,7 @@ export interface Doubt {
   readonly sinceMs: number;
   /** Since when its data is back, while the ranges of the expression are not full again. Null: that is not the case. */
   readonly backSinceMs: number | null;
-  /** How many targets seemed to have ended series of the alert at the last evaluation. */
+  /** How many of its targets were `series-gone` at the last evaluation. That must be seen twice before the alert resolves. */
   readonly endingTargets: number;
 }
 
@@ -60,10 +60,10 @@ export type Verdict =
   | { readonly kind: 'over'; readonly resolution: Resolution }
   /** `text`: why, for people; null: it is too early to mention. `silentJob`: the job, if it delivers nothing at all. */
   | { readonly kind: 'doubt'; readonly doubt: Doubt; readonly text: string | null; readonly silentJob?: SilentJob }
-  /** Its data has been missing for too long. It ends, and nobody knows whether the problem has. */
+  /** Its data has been missing for too long. It ends, but nobody knows whether the problem is over. */
   | { readonly kind: 'expired'; readonly text: string };
 
-/** By `labelsKey`. Missing alerts without one have ended. */
+/** By `labelsKey`. A missing alert without a verdict has ended. */
 export type Verdicts = ReadonlyMap<string, Verdict>;
 
 export interface SilentJob {

@@ -78,7 +78,7 @@ const SYSTEM_ALERTS = {
     forMs: 0,
     summary: 'No data from job {{ $labels.job }}',
     description:
-      'Its series up has ended, although no scraper has removed its targets. Check whatever sends its metrics.',
+      'Its "up" series have ended, but no scraper has removed its targets. Check the Prometheus or agent that sends its metrics.',
     isDefault: true,
   },
 } as const satisfies Readonly<Record<string, SystemAlert>>;

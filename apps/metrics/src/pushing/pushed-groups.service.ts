@@ -157,7 +157,7 @@ export class PushedGroupsService {
         if (result.kind === 'written') this.replace(id, group && { revision: result.revision, group, metrics, series });
         if (result.kind === 'written') this.inMemoryOnly.delete(id);
         else if (group && group !== known?.group && this.options.store.isShared) {
-          // Rules are evaluated without Redis, too. They would take a job that still pushes for dead.
+          // Rules are evaluated without Redis, too. Without this, they would report a job that still pushes as dead.
           this.replace(id, { revision: known?.revision ?? 0, group, metrics, series });
           this.inMemoryOnly.add(id);
         }

@@ -17,7 +17,7 @@ export class RuleExpressions {
     { source, options }: Pick<QueryContext, 'source' | 'options'>,
   ): Iterable<Evaluation> {
     for (const text of texts) {
-      // Most queries that come alone are about missing data. They contain times, so they never come again.
+      // Single queries are not cached: most are about missing data, and their offsets change each time.
       const parsed = texts.length > 1 ? this.parse(text) : parseExpression(text, ALL_FEATURES);
       if (parsed.ok) yield startInstant({ text, expression: parsed.expression }, source, atMs, options);
       else yield invalid(parsed.error);

@@ -43,7 +43,7 @@ function answerIfItFired(
       ? `a notification follows if nobody acknowledges (${settingText('after', firstCall.afterMs)})`
       : `${group.timer === 'group_wait' ? 'the first notification follows' : 'it is sent with its group'} (${timerText(group)})`;
     const then = suppression === null ? sentence`. Then ${next}` : sentence`, and ${suppression}`;
-    const until = Object.hasOwn(found.alert.annotations, NO_DATA) ? 'its data is back, or longer' : firesAt;
+    const until = Object.hasOwn(found.alert.annotations, NO_DATA) ? 'its data is back and "for" has passed' : firesAt;
     return { state, sentence: sentence`Not notified: pending until ${until}${then}.` };
   }
   const time = isLater ? stepText(firstCall) : sentence`at ${{ atMs: group.nextFlushMs }} (${timerText(group)})`;

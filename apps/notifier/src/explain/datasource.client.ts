@@ -7,7 +7,7 @@ import { hasPassed } from '@tocsin/common/time/set-back';
 import { dataQueries, readRuleData, type RuleData, type Series } from './rule-data';
 import { type EvaluatedRule, type Evaluator, EVALUATOR_TIMEOUT_MS, readData } from './rule-lookup';
 
-/** The longest pause that a push has ended in the last day, seconds. Steps make it cheap. */
+/** The longest time between two pushes in the last day, seconds. Steps of five minutes keep the query cheap. */
 const USUAL_PAUSE = 'max_over_time((push_time_seconds - push_time_seconds offset 5m > 0)[1d:5m])';
 
 /** The time of the last push of each group, or 0 unless it is older than usual. docs/pushing.md says what that means. */
@@ -32,7 +32,7 @@ export class DatasourceClient {
     if (queries === null) return null;
     const { counts, down, values } = queries;
     const answers = [...counts.values(), down].map(async (query) => [query, await this.query(query)] as const);
-    // The whole expression may be slow. The answer does without it.
+    // This query evaluates the whole expression and may time out. The answer then has no value.
     if (values !== null)
       answers.push(
         this.query(values).then(

@@ -59,7 +59,7 @@ function endText(alert: StoredAlert, { nowMs, labels, data }: Explanation): Sent
   const noData = whyUnknown(alert, nowMs);
   const why = whyResolved(alert, nowMs);
   const missing = missingText(data);
-  // With `on_no_data: resolve`, that is all that the evaluator says about missing data.
+  // With `on_no_data: resolve`, the evaluator says `no-result` also if the data was missing.
   const isSuspect = missing !== null && (noData !== undefined || why?.because === 'no-result');
   const now = isSuspect ? ` The rule has no data: ${missing}.${dataText(data)}` : '';
   if (noData !== undefined) return sentence`Ended at ${at}. ${unknownEndText(noData)}.${now}`;

@@ -72,7 +72,7 @@ function narrow({ selector, shares }: Input, labels: readonly LabelMatcher[]): V
   return { ...selector, matchers: [...labels.filter((one) => shares(one.name) && isNew(one)), ...selector.matchers] };
 }
 
-/** Those of the jobs that have the series. If there is no series, nothing says which job should have it. */
+/** A query for the targets that are down in the jobs that have the series. Without any series, it is for all jobs. */
 function downTargets(text: string, selector: VectorSelector): string {
   const matchers = selector.matchers.filter(({ name }) => name === 'job' || name === 'instance');
   const down = `${printExpression({ ...selector, name: 'up', matchers, edges: null })} == 0`;
@@ -87,7 +87,7 @@ export function readRuleData(queries: DataQueries, resultOf: (query: string) => 
   return {
     kind: 'data',
     missing: [...queries.counts].flatMap(([selector, query]) => (resultOf(query).length === 0 ? [selector] : [])),
-    // The targets have the value 0.
+    // The result has the targets with the value 0, and their count as one more series.
     down: { names: names.sort(), count: Math.max(0, ...down.map(({ value }) => value)) },
     values: [...new Set(values)].sort((a, b) => a - b),
     threshold: queries.threshold,

@@ -60,7 +60,7 @@ export interface DeliveredNotification {
    *  incident for all alerts: only while that is acknowledged there. Absent: none. */
   readonly acknowledged?: Readonly<Record<string, number>>;
   /** Alerts that have ended without data since the first notification, and have not fired since: their names by fingerprint. They have
-   *  left the group, but the end of the other alerts is no good news because of them. Absent: none. */
+   *  left the group, but because of them the end of the other alerts is sent as `no data`. Absent: none. */
   readonly withoutData?: Readonly<Record<string, string>>;
   /** `calledAtMs` of the last call that the receiver accepted. Absent: there was none. */
   readonly calledAtMs?: number;
@@ -304,8 +304,8 @@ export function recordExpiryMs(nowMs: number, route: RouteIntervals): number {
 /** How long records remember an acknowledged incident that was left open. */
 const LEFT_OPEN_MS = 30 * 24 * 3_600_000;
 
-/** The earliest expiry of these records. If alerts end without data, their incident stays open. If it is acknowledged, it calls nobody for
- *  the next alert of the group, unless the record still says so. */
+/** The records must be kept at least until this time. After an end without data, an acknowledged incident stays open at the receiver.
+ *  The record must remember the acknowledgement; otherwise the next alert of the group would join that incident and call nobody. */
 export function earliestExpiryMs(nowMs: number, records: Iterable<NotificationRecord>): number {
   const isLeftOpen = [...records].some(({ lastNotified: last }) => last?.withoutData && last.acknowledged);
   return isLeftOpen ? nowMs + LEFT_OPEN_MS : nowMs;

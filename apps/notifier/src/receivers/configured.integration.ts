@@ -96,7 +96,7 @@ export class ConfiguredIntegration<A extends Attempt> implements Integration {
   }
 }
 
-/** The message that replaces the templates for Tocsin's own news. Null: they are used. */
+/** The message that replaces the templates for an acknowledgement or an end without data. Null: the templates are used. */
 function builtInMessage(kind: Kind, facts: NotificationFacts): FallbackMessage | null {
   const form = ACKNOWLEDGED_AS[kind];
   if (form === 'data') return null;

@@ -19,7 +19,7 @@ export function hasFailure(group: Group | undefined): group is Group {
   return group?.failed !== undefined || group?.retrying !== undefined;
 }
 
-/** Why the data of the alert is missing. While it fires, it is in doubt then. Undefined: its data is there. */
+/** Why the data of the alert is missing. A firing alert with such a reason is in doubt. Undefined: its data is there. */
 export function doubtOf({ annotations }: Pick<Alert, 'annotations'>): string | undefined {
   return labelValue(annotations, NO_DATA);
 }

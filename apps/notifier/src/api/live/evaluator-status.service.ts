@@ -16,16 +16,16 @@ export interface EvaluatorStatusParts {
   readonly onChange: () => void;
 }
 
-/** Also without an open page, so that one that is opened later shows since when the evaluator is unavailable. */
+/** Checks also run while no page is open, so that a page opened later can show since when the evaluator is unavailable. */
 const CHECK_INTERVAL_MS = 10_000;
 /** While a page is open. */
 const REFRESH_MS = 4_000;
-/** A restart takes less, and so does an evaluator's way back to a Redis that was unavailable. */
+/** How long an evaluator must be missing before the page says so, ms. A restart or a reconnect to Redis takes less. */
 const GRACE_MS = 15_000;
 
 /**
  * Finds out whether rules are evaluated, for the strips of the web page. An evaluator runs if the one of `--evaluator.url` answers, or
- * if any has a heartbeat in Redis. A notifier with neither, such as one behind Prometheus, misses no evaluator.
+ * if any has a heartbeat in Redis. A notifier with neither, such as one behind Prometheus, expects no evaluator.
  */
 export class EvaluatorStatusService {
   private status = ALL_EVALUATED;

@@ -72,7 +72,7 @@ function contentOf(state: LinkState, nowMs: number): Content {
     case 'refused':
       return { status: 400, title: 'Not possible', text: state.message };
     case 'resolved':
-      // They may have ended without data.
+      // Not "resolved": they may have ended without data.
       return { status: 200, title: 'The alerts no longer fire', text: 'There is nothing to acknowledge or silence.' };
     case 'outdated': {
       const text = 'This notification is too old to act on them. Use the latest one, or open the alerts.';

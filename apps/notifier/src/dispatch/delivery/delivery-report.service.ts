@@ -1,12 +1,12 @@
 import { integrationText } from '@tocsin/api/integration-name';
 import { notificationMessageStart } from '@tocsin/api/timeline';
-import { NO_DATA } from '@tocsin/common/alerts/alert';
 import { type Log } from '@tocsin/common/log/log';
 import { asksToWait, type DeliveryOutcome, type FailureReason } from '../../notification/delivery-outcome';
 import { type Integration } from '../../notification/integration';
 import {
   type DeliveredNotification,
   isNotifiedAsFiring,
+  isNotifiedAsUnknown,
   type NotifiedAlert,
   type PendingNotification,
 } from '../../notification/notification-record';
@@ -43,11 +43,7 @@ export class DeliveryReportService {
     const attempts = pending.attempts + 1;
     const firing = alerts.filter(isNotifiedAsFiring);
     const resolved = alerts.flatMap((alert) => (isNotifiedAsFiring(alert) ? [] : [alert.fingerprint]));
-    const noData = alerts.flatMap((alert) =>
-      !isNotifiedAsFiring(alert) && !alert.muted && Object.hasOwn(alert.annotations, NO_DATA)
-        ? [alert.fingerprint]
-        : [],
-    );
+    const noData = alerts.filter(isNotifiedAsUnknown).map(({ fingerprint }) => fingerprint);
     const wasFailing = this.attemptFailures.delete(integration.key);
     this.permanentFailures.delete(integration.key);
     this.log[wasFailing ? 'info' : 'debug']('Notify success', fieldsOf(delivery, attempts));

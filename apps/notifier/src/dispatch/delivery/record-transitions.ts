@@ -87,7 +87,7 @@ function reasonOf(
   return Object.keys(withoutDataAfter(alerts, lastNotified)).length > 0 ? 'no data' : verdict;
 }
 
-/** A group that never stops firing must not collect them for ever. */
+/** Limits `withoutData`, which would grow for ever in a group that never stops firing. */
 const MAX_WITHOUT_DATA = 1_000;
 
 /** See `DeliveredNotification.withoutData`. */
@@ -300,7 +300,7 @@ function deliveredNotification(
   };
   // It says nothing new about the alerts.
   if (isAcknowledgement && previous !== null) return { ...previous, ...common };
-  // After a first notification, a real end closes an incident that was left open.
+  // A first notification forgets earlier ends without data, so that the next real end closes the incident that was left open.
   const withoutData = withoutDataAfter(alerts, reason === 'first notification' ? null : previous);
   const notification = {
     ...common,

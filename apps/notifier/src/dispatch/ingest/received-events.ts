@@ -112,7 +112,7 @@ function messageOf(detail: ReceivedDetail, alerts: readonly Alert[]): string {
   return changeText(detail, `: ${names.join(', ')}${more}`);
 }
 
-/** Such as `resolved (its rule was removed)`. `names`: of the alerts, unless it is for the timeline of a single one. Newer versions may
+/** Such as `resolved (its rule was removed)`. `names` lists the alerts; it is empty in the timeline of one alert. Newer versions may
  *  know other changes. */
 export function changeText({ change, because, reason, alerts = [] }: ReceivedDetail, names = ''): string {
   const own = alerts.length === 1 ? alerts[0]?.reason : undefined;
@@ -121,7 +121,7 @@ export function changeText({ change, because, reason, alerts = [] }: ReceivedDet
   return `${changeTexts[change] ?? change}${names}${why === undefined ? '' : ` (${why})`}`;
 }
 
-/** The alert is deleted a minute after its end. Then this is all that is known of it. */
+/** The alert is deleted soon after its end. Then this is all that is known of it. */
 function endedAlert(alert: Alert, nowMs: number): EndedAlert {
   const { fingerprint, labels, annotations, startsAtMs, endsAtMs, generatorURL, resolution } = alert;
   const noData = whyUnknown(alert, nowMs);

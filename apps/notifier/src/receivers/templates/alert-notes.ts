@@ -6,10 +6,10 @@ import { namesOf } from './alert-names';
 
 export const NOBODY_KNOWS = 'nobody knows whether this goes on';
 
-/** A note is one line of a message, but any sender can write the annotation. */
+/** Any sender can write the annotation, so it is cut to fit one line of a message. */
 const MAX_LENGTH = 300;
 
-/** Different notes in a message. */
+/** Maximum number of different notes in a message. */
 const MAX_NOTES = 10;
 
 /**
@@ -19,7 +19,7 @@ const MAX_NOTES = 10;
  * - `No data for one hour: nobody knows whether this goes on`
  * - `Resolved: 71, threshold 80`
  *
- * Only what the sender has said. Alerts of Prometheus have no note, so their messages are those of Alertmanager.
+ * Reasons that the notifier has inferred are left out. So alerts of Prometheus have no note, and their messages are as in Alertmanager.
  */
 export function noteOf(alert: NotifiedAlert): string {
   const { annotations, resolution } = alert;
@@ -31,7 +31,7 @@ export function noteOf(alert: NotifiedAlert): string {
   return missing.charAt(0).toUpperCase() + missing.slice(1);
 }
 
-/** Also with a reason that the notifier has inferred. '' if there is none. */
+/** `Resolved: …`, also for a reason that the notifier has inferred. '' if no reason is known. */
 export function resolvedNote({ resolution }: NotifiedAlert): string {
   return resolution === undefined ? '' : `Resolved: ${resolution.text}`;
 }

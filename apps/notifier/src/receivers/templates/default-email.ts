@@ -1,6 +1,6 @@
 import { NO_DATA } from '@tocsin/common/alerts/alert';
 
-/** Removes the annotation that `.Note` says in words. */
+/** Removes the annotation `no_data` from a list, because `.Note` already shows it. */
 export const WITHOUT_NO_DATA = `Remove (stringSlice "${NO_DATA}")`;
 
 const FONT = "font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif";

@@ -6,8 +6,8 @@ import { type FallbackMessage, groupTitle, subjectOf } from './fallback-message'
 import { groupLinks, withoutMarkup } from './links';
 import { type NotificationFacts } from './notification-facts';
 
-// Templates are written for "firing" and "resolved". They would make an alarm of an acknowledgement, and good news of an end without data.
-// So built-in messages replace them for news that Alertmanager does not have.
+// Templates are written for "firing" and "resolved". With them, an acknowledgement would look like a new alert, and an end without data
+// like good news. So these two use built-in messages instead.
 
 /** The built-in text for everybody who was notified: somebody works on the alerts, or on some of them. */
 export function acknowledgedMessage(facts: NotificationFacts): FallbackMessage {
