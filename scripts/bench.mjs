@@ -13,7 +13,7 @@ await build({
   bundle: true,
   format: 'esm',
   platform: 'node',
-  target: 'node20.19',
+  target: 'node24',
   packages: 'external',
   sourcemap: 'inline',
   logLevel: 'warning',

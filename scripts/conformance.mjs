@@ -12,7 +12,7 @@ await build({
   bundle: true,
   format: 'esm',
   platform: 'node',
-  target: 'node20.19',
+  target: 'node24',
   packages: 'external',
   loader: { '.lua': 'text' },
   sourcemap: 'inline',

@@ -3,13 +3,12 @@ import { mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { root } from './lib/process.mjs';
-import { build, ensureInstalled } from './lib/setup.mjs';
+import { build } from './lib/setup.mjs';
 import { assembleApplication, ARCHITECTURES } from './package/application.mjs';
 import { buildArchive } from './package/archive.mjs';
 import { buildDebianPackage } from './package/debian.mjs';
 import { buildNpmPackage } from './package/npm.mjs';
 
-await ensureInstalled();
 await build();
 
 const output = `${root}packages`;

@@ -1,5 +1,4 @@
-// Installs packages and builds the program, as far as that is needed.
-import { build, ensureInstalled } from './lib/setup.mjs';
+// Builds the program, as far as that is needed.
+import { build } from './lib/setup.mjs';
 
-await ensureInstalled();
 await build();

@@ -1,5 +1,5 @@
 // `npm test [-- FILTERS]`: sets everything up, runs the quick suites, or those files of any suite that match a filter, and ends
-// with one line: `N passed, N failed[, N skipped]`. `--all` runs every suite, then the quick ones on each supported version of
+// with one line: `N passed, N failed[, N skipped]`. `--all` runs every suite, then the quick ones on each later version of
 // Node.js; `--rest` what is left out without it.
 import { chmodSync, mkdtempSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,15 +7,15 @@ import { join } from 'node:path';
 import { endProcessesWith } from './lib/end-processes.mjs';
 import { run } from './lib/process.mjs';
 import { provideServers } from './lib/servers.mjs';
-import { build, ensureInstalled } from './lib/setup.mjs';
+import { build } from './lib/setup.mjs';
 import { TestResults } from './lib/test-results.mjs';
 
 /** Projects of `vitest.config.ts`. */
 const QUICK = ['together'];
 const LONG = ['system', 'browser'];
 
-/** Supported versions: the oldest, and the newest of each later one with long-term support. */
-const NODE_VERSIONS = ['20.19', '22', '24', '26'];
+/** Supported versions with long-term support besides the one in package.json. */
+const NODE_VERSIONS = ['26'];
 
 /** These tests start processes and depend on real time: a file that fails gets a second try. Not those about faults: what fails there only
  *  now and then is a notification that was lost or repeated. */
@@ -29,7 +29,7 @@ const filters = args.filter((arg) => !arg.startsWith('--'));
 const isAll = args.includes('--all');
 const isRest = args.includes('--rest');
 
-const [{ env: servers, missing }] = await Promise.all([provideServers(), ensureInstalled().then(build)]);
+const [{ env: servers, missing }] = await Promise.all([provideServers(), build()]);
 if (missing.length > 0) console.log(missing.join('\n'));
 if (missing.length > 0 && isTrue(process.env.CI)) finish({ passed: 0, failed: 1, skipped: 0 });
 

@@ -1,7 +1,6 @@
 // `npm run verify`: all checks that need no servers. `--static`: without the tests. `--lint`: what `npm run lint` runs.
 import { availableParallelism } from 'node:os';
 import { run } from './lib/process.mjs';
-import { ensureInstalled } from './lib/setup.mjs';
 
 const cache = 'node_modules/.cache';
 
@@ -20,8 +19,6 @@ const checks = [
   { name: 'folder cycles', command: 'depcruise apps libs --config .dependency-cruiser-folders.mjs', isLint: true },
   { name: 'format', command: `prettier --check . --cache --cache-location ${cache}/prettier/verify` },
 ];
-
-await ensureInstalled();
 
 const only = { '--static': ({ isTest }) => !isTest, '--lint': ({ isLint }) => isLint }[process.argv[2]] ?? (() => true);
 const waiting = checks.filter(only);

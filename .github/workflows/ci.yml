@@ -17,7 +17,7 @@ jobs:
     runs-on: ubuntu-latest
     # The tests compare with Debian's Prometheus and Alertmanager. As root they install them.
     container:
-      image: node:20-bookworm
+      image: node:24-bookworm
       # The tests of the packages mount file systems.
       options: --privileged
     timeout-minutes: 90

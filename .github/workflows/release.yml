@@ -41,7 +41,7 @@ jobs:
       - uses: actions/deploy-pages@v4
         if: env.CHANNEL == 'latest'
 
-  # Each architecture on its own machine, which saves machine code for a faster start.
+  # Each architecture on its own machine, which fills the compile cache for a faster start.
   build:
     needs: website
     strategy:

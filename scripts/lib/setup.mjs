@@ -4,7 +4,6 @@ import { fail, root, run } from './process.mjs';
 
 /** Installs packages if node_modules does not match package-lock.json. `folder`: where both are, with a slash at the end. */
 export async function ensureInstalled(folder = root) {
-  checkNode();
   if (isInstalled(folder)) return;
   console.log('Installing packages (npm ci); the first time this takes a minute …');
   const options = ['--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
@@ -23,14 +22,6 @@ export async function build() {
   console.log(cached ? 'Build is up to date.' : `Built in ${((Date.now() - startedMs) / 1000).toFixed(1)} s.`);
 }
 
-function checkNode() {
-  const { engines } = JSON.parse(readFileSync(`${root}package.json`, 'utf8'));
-  const [major, minor] = process.versions.node.split('.').map(Number);
-  const [needMajor, needMinor] = engines.node.replace('>=', '').split('.').map(Number);
-  if (major > needMajor || (major === needMajor && minor >= needMinor)) return;
-  fail(`Tocsin needs Node.js ${engines.node}; this is ${process.versions.node}.`);
-}
-
 /** npm writes node_modules/.package-lock.json at the end of an installation, so an interrupted one has none. */
 function isInstalled(folder) {
   const installedFile = `${folder}node_modules/.package-lock.json`;
@@ -40,6 +31,6 @@ function isInstalled(folder) {
   // Optional packages may be for other platforms.
   return Object.entries(wanted).every(
     ([path, { version, optional }]) =>
-      !path.startsWith('node_modules/') || optional || installed[path]?.version === version,
+      !path.startsWith('node_modules/') || (path in installed ? installed[path].version === version : optional),
   );
 }

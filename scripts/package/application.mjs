@@ -1,12 +1,9 @@
 // The application with its own Node.js, as the archive, the Debian package and the image contain it.
+import { execFileSync } from 'node:child_process';
 import { copyFileSync, cpSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { saveMachineCode } from '../lib/machine-code.mjs';
 import { fail, root, run } from '../lib/process.mjs';
 import { licensesOfBundle } from './licenses.mjs';
-
-/** The newest long-term support release that runs on a minimal Debian: Node.js 26 also needs libatomic. */
-const NODE_VERSION = '24.23.0';
 
 /** As Node.js calls them. */
 export const ARCHITECTURES = ['x64', 'arm64'];
@@ -44,16 +41,23 @@ export async function assembleApplication(folder, architecture) {
   rmSync(node, { recursive: true });
   removeUnneeded(`${folder}/node_modules`);
 
-  if (architecture === process.arch) saveMachineCode(`${folder}/dist/tocsin.cjs`, `${folder}/bin/node`);
-  else
-    console.log(
-      `No saved machine code for ${architecture}: it starts slower than a package built on that architecture.`,
-    );
+  if (architecture === process.arch) fillCompileCache(folder);
+  else console.log(`No compile cache for ${architecture}: it starts slower than a package built on that architecture.`);
+}
+
+/** Once it is installed, the program usually cannot write to its folder. */
+function fillCompileCache(folder) {
+  // Each loads one bundle. Without the user's environment, because other flags of Node.js need another cache.
+  for (const args of [['--version'], ['notifier', '--help']]) {
+    execFileSync(`${folder}/bin/tocsin`, args, { env: { PATH: process.env.PATH } });
+  }
+  // Node.js lets only the owner read these files.
+  execFileSync('chmod', ['-R', 'a+rX', `${folder}/dist/cache`]);
 }
 
 /** The built program without what depends on this Node.js, and what belongs to it in every package. */
 export function copyProgram(folder) {
-  cpSync(`${root}dist`, `${folder}/dist`, { recursive: true, filter: (path) => !/\.(code|map)$/.test(path) });
+  cpSync(`${root}dist`, `${folder}/dist`, { recursive: true, filter: (path) => !/\.map$|\/dist\/cache$/.test(path) });
   for (const name of ['quickstart', 'oncall', 'monitoring'])
     cpSync(`${root}examples/${name}`, `${folder}/examples/${name}`, { recursive: true });
   for (const name of ['rules.yml', 'rules_test.yml']) linkToWebsite(`${folder}/examples/monitoring/${name}`);
@@ -75,7 +79,8 @@ async function installPackages(folder, architecture) {
   const { name, version, overrides } = manifest;
   const dependencies = runtimeDependencies();
   // npm refuses other dependencies for another architecture than this machine's.
-  const optionalDependencies = { [`node-linux-${architecture}`]: NODE_VERSION };
+  const node = `node-linux-${architecture}`;
+  const optionalDependencies = { [node]: manifest.optionalDependencies[node] };
   writeFileSync(
     `${folder}/package.json`,
     JSON.stringify({ name, version, dependencies, optionalDependencies, overrides }),

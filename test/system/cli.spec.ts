@@ -1,5 +1,5 @@
 import { execFile, execFileSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { chmodSync, copyFileSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -59,40 +59,39 @@ describe('bin/tocsin', () => {
   });
 
   it.each([
-    ['without a server', ['--version']],
-    ['with one', ['notifier', '--nope']],
-  ])('uses the V8 code cache of the build, so that it starts quickly %s', async (_, args) => {
-    const folder = await started.add(new TempFolder());
-    const hook = folder.write(
-      'hook.cjs',
-      `process.on('exit', () => {
-        const { exports } = Object.values(require.cache).find(({ exports }) => exports.scripts !== undefined);
-        for (const load of Object.values(exports.packages())) load();
-        console.log('refused:', ...exports.scripts.map(({ script }) => script.cachedDataRejected));
-      });`,
-    );
-    const { out } = await run(PROGRAM, args, ROOT, { NODE_OPTIONS: `--require=${hook}` });
-    expect(out).toContain('refused: false false\n');
+    ['tools', ['--version']],
+    ['program', ['notifier', '--help']],
+  ])('starts faster the second time, with the compile cache of its bundle %s', async (bundle, args) => {
+    await tocsin(...args);
+    const { err } = await run(PROGRAM, args, ROOT, { NODE_DEBUG_NATIVE: 'COMPILE_CACHE' });
+    expect(err).toMatch(new RegExp(`cache for .*/${bundle}-\\w+\\.cjs was accepted`));
   });
 
-  it('also uses it in the thread of the metrics source', async () => {
-    const folder = await started.add(new TempFolder());
-    const hook = folder.write(
-      'hook.cjs',
-      `process.on('exit', () => {
-        const file = require('node:path').join(require('node:path').dirname(process.argv[1]), 'metrics.cjs');
-        const refused = new Int32Array(new SharedArrayBuffer(4)).fill(-1);
-        const code = \`const { workerData } = require('node:worker_threads');
-          const { scripts } = require(\${JSON.stringify(file)});
-          Atomics.store(workerData, 0, scripts.filter(({ script }) => script.cachedDataRejected !== false).length);
-          Atomics.notify(workerData, 0);\`;
-        new (require('node:worker_threads').Worker)(code, { eval: true, workerData: refused, execArgv: [] });
-        Atomics.wait(refused, 0, -1, 30_000);
-        console.log('refused:', refused[0]);
-      });`,
-    );
-    const { out } = await run(PROGRAM, ['notifier', '--nope'], ROOT, { NODE_OPTIONS: `--require=${hook}` });
-    expect(out).toContain('refused: 0\n');
+  describe('on a machine with Node.js 20', () => {
+    async function oldMachine() {
+      const folder = await started.add(new TempFolder());
+      chmodSync(folder.write('node', '#!/bin/sh\necho v20.19.0\n'), 0o755);
+      return { folder, env: { PATH: `${folder.path}:${process.env['PATH']}` } };
+    }
+
+    it('runs with the Node.js that npm has installed', async () => {
+      const { folder, env } = await oldMachine();
+      symlinkSync(PROGRAM, folder.file('tocsin'));
+      const { code, out } = await run('./tocsin', ['--version'], folder.path, env);
+      expect([code, out]).toEqual([0, expect.stringContaining('node24.')]);
+    });
+
+    it('asks for Node.js 24 if there is none', async () => {
+      const { folder, env } = await oldMachine();
+      for (const name of ['bin', 'dist']) mkdirSync(folder.file(name));
+      folder.write('dist/tocsin.cjs', '');
+      copyFileSync(PROGRAM, folder.file('bin/tocsin'));
+      expect(await run('bin/tocsin', ['--version'], folder.path, env)).toEqual({
+        code: 1,
+        out: '',
+        err: 'tocsin: error: Tocsin needs Node.js 24 or newer: please install it\n',
+      });
+    });
   });
 
   it('has enough threads to look up names while DNS does not answer for others', async () => {

@@ -1,0 +1,13 @@
+// Installs the packages, as far as that is needed. This is the only script that runs on an older Node.js, such as 20.
+import { rmSync } from 'node:fs';
+import { fail, root, run } from './lib/process.mjs';
+import { ensureInstalled } from './lib/setup.mjs';
+
+await ensureInstalled();
+
+const installedNode = `${root}node_modules/.bin/node`;
+if ((await run(installedNode, ['--version'])).code !== 0) {
+  // npm also installs it where it cannot run, such as on Alpine. There it would hide the machine's own.
+  rmSync(installedNode, { force: true });
+  if (parseInt(process.versions.node) < 24) fail('Tocsin needs Node.js 24 or newer: please install it.');
+}
