@@ -9,6 +9,8 @@ updates:
     ignore:
       # Types of the oldest supported Node.js.
       - { dependency-name: '@types/node', update-types: ['version-update:semver-major'] }
+      # Node.js itself. Version 26 needs libatomic, which a minimal Debian does not have.
+      - { dependency-name: 'node-*', update-types: ['version-update:semver-major'] }
 
   - package-ecosystem: npm
     directory: /docs

@@ -15,7 +15,7 @@ export interface Status {
     readonly branch: string;
     readonly buildDate: string;
     readonly buildUser: string;
-    /** The runtime, such as `node20.20.2`. */
+    /** The runtime, such as `node24.23.0`. */
     readonly goVersion: string;
     readonly revision: string;
     /** The Alertmanager version whose API this is, and Tocsin's: `0.35.1+tocsin.0.2.0`. */

@@ -5,7 +5,7 @@ export interface BuildInfo {
   readonly branch: string;
   readonly buildUser: string;
   readonly buildDate: string;
-  /** Such as `node20.19.0`. */
+  /** Such as `node24.23.0`. */
   readonly runtime: string;
   readonly platform: string;
   readonly arch: string;
