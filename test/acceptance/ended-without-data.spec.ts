@@ -90,9 +90,10 @@ describe('an alert that ends without data', () => {
     await notifier.pass(125 * MINUTE_MS);
     expect(reasons().at(-1)).toBe(UNKNOWN);
     expect(pagerduty.changes).toEqual(['opened db']);
-    expect(run.sink.accepted.at(-1)?.body.alerts).toMatchObject([
-      { annotations: { no_data: 'no data from its evaluator: nobody knows whether this goes on' } },
-    ]);
+    const annotations = { no_data: 'no data from its evaluator: nobody knows whether this goes on' };
+    expect(run.sink.accepted.at(-1)?.body.alerts).toMatchObject([{ annotations }]);
+    const timeline = await notifier.request('GET', '/api/tocsin/v1/timeline');
+    expect(JSON.stringify(timeline)).toContain(JSON.stringify(annotations));
   });
 
   it('makes the later end of the other alerts no good news, also after a restart', async () => {

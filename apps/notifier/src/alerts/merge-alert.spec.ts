@@ -129,6 +129,12 @@ describe('mergeAlert', () => {
     expect(mergeAlert(first, sentAt('new', [401, 701, 401], true), 401)).toMatchObject({ startsAtMs: 401 });
   });
 
+  it('takes the reason of a real end that arrives after the alert has timed out', () => {
+    const timedOut: Alert = { ...sentAt('old', [100, 900, 500]), resolution: { because: 'no-data' } };
+    const ended: Alert = { ...sentAt('new', [100, 600, 950]), resolution: { because: 'series-gone' } };
+    expect(mergeAlert(timedOut, ended, nowMs).resolution).toEqual({ because: 'series-gone' });
+  });
+
   it('drops other fields of the known alert', () => {
     const stored = { ...sentAt('old', [100, 1_100, 500]), version: 7, settledIn: ['g'] };
     const merged = mergeAlert(stored, sentAt('new', [200, 1_050, 400]), nowMs);

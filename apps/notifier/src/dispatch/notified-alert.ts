@@ -1,4 +1,4 @@
-import { isResolved, NO_DATA, whyUnknown } from '@tocsin/common/alerts/alert';
+import { isResolved, shownAnnotations } from '@tocsin/common/alerts/alert';
 import { type StoredAlert } from '../alerts/alert-store';
 import { resolvedText, whyResolved } from '../alerts/why-resolved';
 import { type NotifiedAlert, type NotifiedResolution } from '../notification/notification-record';
@@ -11,10 +11,8 @@ export function notifiedAlert(
   acknowledgements: GroupAcknowledgements | null = null,
 ): NotifiedAlert {
   if (isResolved(alert, nowMs)) {
-    const [ended, unknown] = [withEnd(alert, alert.endsAtMs), whyUnknown(alert, nowMs)];
-    if (unknown !== undefined) return { ...ended, annotations: { ...ended.annotations, [NO_DATA]: unknown } };
-    const resolution = resolutionOf(alert, nowMs);
-    return { ...ended, ...(resolution && { resolution }) };
+    const [annotations, resolution] = [shownAnnotations(alert, nowMs), resolutionOf(alert, nowMs)];
+    return { ...withEnd(alert, alert.endsAtMs), annotations, ...(resolution && { resolution }) };
   }
   const firing = withEnd(alert, 0);
   const acknowledgement = findAcknowledgement(acknowledgements, alert, nowMs);
@@ -31,6 +29,7 @@ function resolutionOf(alert: StoredAlert, nowMs: number): NotifiedResolution | n
   if (why === null || text === null) return null;
   switch (why.because) {
     case 'sender':
+    case 'no-data':
       return null;
     case 'no-result':
       return why.value === undefined ? null : { text };

@@ -127,7 +127,7 @@ describe('The notification that alerts have ended without data', () => {
     const alerts = [{ ...inDoubt, ...ended }, unknown, resolved, timedOut];
     const { message } = JSON.parse((await received('ntfy', { alerts, previous })).replace('POST /', ''));
     expect(message.split('\n\n').slice(0, -1)).toEqual([
-      'Unknown. No data, nobody knows whether this goes on: target db1:9100 is down (connection refused)\n• DiskFull db1',
+      'Unknown. No data (target db1:9100 is down (connection refused)): nobody knows whether this goes on\n• DiskFull db1',
       'No data for one hour: nobody knows whether this goes on\n• DiskFull db2',
       'Ended earlier without data: nobody knows whether this goes on\n• DiskFull db0',
       'Resolved: 71, threshold 80\n• DiskFull db3',

@@ -1,5 +1,5 @@
 import { type EndedAlert, type ReceivedDetail, type ResolvedBecause, unknownEndText } from '@tocsin/api/timeline';
-import { type Alert, isResolved, NO_DATA, whyUnknown } from '@tocsin/common/alerts/alert';
+import { type Alert, isResolved, NO_DATA, shownAnnotations, whyUnknown } from '@tocsin/common/alerts/alert';
 import { groupBy } from '@tocsin/common/group-by';
 import { fingerprint as fingerprintOf } from '@tocsin/common/labels/fingerprint';
 import { type Labels, labelValue } from '@tocsin/common/labels/label-set';
@@ -123,14 +123,14 @@ export function changeText({ change, because, reason, alerts = [] }: ReceivedDet
 
 /** The alert is deleted soon after its end. Then this is all that is known of it. */
 function endedAlert(alert: Alert, nowMs: number): EndedAlert {
-  const { fingerprint, labels, annotations, startsAtMs, endsAtMs, generatorURL, resolution } = alert;
+  const { fingerprint, labels, startsAtMs, endsAtMs, generatorURL, resolution } = alert;
   const noData = whyUnknown(alert, nowMs);
   const reason = noData === undefined ? resolvedText(alert, nowMs) : unknownEndText(noData);
   const continuedBy = resolution?.continuedBy;
   return {
     fingerprint,
     labels,
-    annotations,
+    annotations: shownAnnotations(alert, nowMs),
     startsAtMs,
     endsAtMs,
     ...(generatorURL !== '' && { generatorURL }),

@@ -1,10 +1,9 @@
+import { unknownEndText } from '@tocsin/api/timeline';
 import { NO_DATA } from '@tocsin/common/alerts/alert';
 import { groupBy } from '@tocsin/common/group-by';
 import { labelValue } from '@tocsin/common/labels/label-set';
 import { isNotifiedAsUnknown, type NotifiedAlert } from '../../notification/notification-record';
 import { namesOf } from './alert-names';
-
-export const NOBODY_KNOWS = 'nobody knows whether this goes on';
 
 /** Any sender can write the annotation, so it is cut to fit one line of a message. */
 const MAX_LENGTH = 300;
@@ -25,10 +24,7 @@ export function noteOf(alert: NotifiedAlert): string {
   const { annotations, resolution } = alert;
   const missing = labelValue(annotations, NO_DATA)?.slice(0, MAX_LENGTH).toWellFormed().replace(/\s+/g, ' ');
   if (missing === undefined) return resolution === undefined || resolution.isInferred ? '' : resolvedNote(alert);
-  if (!isNotifiedAsUnknown(alert)) return `In doubt: ${missing}`;
-  // If its evaluator has died meanwhile, the annotation still says only why data was missing.
-  if (!missing.includes('nobody knows')) return `No data, ${NOBODY_KNOWS}: ${missing}`;
-  return missing.charAt(0).toUpperCase() + missing.slice(1);
+  return isNotifiedAsUnknown(alert) ? unknownEndText(missing) : `In doubt: ${missing}`;
 }
 
 /** `Resolved: …`, also for a reason that the notifier has inferred. '' if no reason is known. */

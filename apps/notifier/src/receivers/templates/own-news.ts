@@ -1,7 +1,8 @@
+import { NOBODY_KNOWS } from '@tocsin/api/timeline';
 import { NO_LABELS } from '@tocsin/common/labels/label-set';
 import { isNotifiedAsUnknown } from '../../notification/notification-record';
 import { firstNames, namesOf } from './alert-names';
-import { NOBODY_KNOWS, notesOf, paragraph } from './alert-notes';
+import { notesOf, paragraph } from './alert-notes';
 import { type FallbackMessage, groupTitle, subjectOf } from './fallback-message';
 import { groupLinks, withoutMarkup } from './links';
 import { type NotificationFacts } from './notification-facts';
