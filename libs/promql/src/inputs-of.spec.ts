@@ -1,0 +1,54 @@
+import { describe, expect, it } from 'vitest';
+import type { Expression } from './ast';
+import { comparedValue } from './compared-value';
+import { inputsOf } from './inputs-of';
+import { parseExpression } from './parse-expression';
+import { printExpression } from './print-expression';
+
+function parsed(text: string): Expression {
+  const result = parseExpression(text);
+  if (!result.ok) throw new Error(result.error);
+  return result.expression;
+}
+
+describe('inputsOf', () => {
+  /** Each input as its name, `?` if it is optional, its range in minutes, and which of the labels a, b and c it shares. */
+  it.each<[string, string[]]>([
+    ['x > 5', ['x 0 abc']],
+    ['sum by (a) (rate(x[5m])) / sum without (b) (y)', ['x 5 a', 'y 0 ac']],
+    ['max_over_time(rate(x[5m])[1h:])', ['x 65 abc']],
+    ['topk(3, x)', ['x 0 abc']],
+    ['x and on (a) y', ['x 0 abc', 'y 0 a']],
+    ['x or y', ['x? 0 abc', 'y? 0 abc']],
+    ['x unless y', ['x 0 abc']],
+    ['x * on (a) group_left (b) y', ['x 0 ac', 'y 0 ab']],
+    ['x / ignoring (a) y', ['x 0 bc', 'y 0 bc']],
+    ['label_replace(x, "a", "$1", "b", "(.*)") > scalar(y)', ['x 0 bc', 'y 0 ']],
+    ['count_values by (a, b) ("a", x)', ['x 0 b']],
+    ['x < x offset 1h', ['x 0 abc']],
+    ['absent(x) or vector(1)', []],
+  ])('finds those of %s', (text, expected) => {
+    const inputs = inputsOf(parsed(text)).map(({ selector, isOptional, rangeMs, shares }) => {
+      return `${selector.name}${isOptional ? '?' : ''} ${rangeMs / 60_000} ${['a', 'b', 'c'].filter(shares).join('')}`;
+    });
+    expect(inputs).toEqual(expected);
+  });
+});
+
+describe('comparedValue', () => {
+  /** The value, the threshold, and which of 1, 5 and 9 are normal. */
+  it.each<[string, [string, number | null, number[]] | null]>([
+    ['x > 5', ['x', 5, [1, 5]]],
+    ['5 > x', ['x', 5, [5, 9]]],
+    ['(x / y <= -1) and z', ['x / y', -1, [1, 5, 9]]],
+    ['x == 1', ['x', null, [5, 9]]],
+    ['x > y', ['x', null, []]],
+    ['x > bool 5', null],
+    ['x > 5 or y > 5', null],
+  ])('reads %s', (text, expected) => {
+    const found = comparedValue(parsed(text));
+    expect(found && [printExpression(found.value), found.threshold, [1, 5, 9].filter(found.isNormal)]).toEqual(
+      expected,
+    );
+  });
+});
