@@ -1,6 +1,5 @@
 import type * as api from '@tocsin/api/rules';
 import { NO_DATA } from '@tocsin/common/alerts/alert';
-import { groupBy } from '@tocsin/common/group-by';
 import { type Labels, labelValue } from '@tocsin/common/labels/label-set';
 import { type Matcher, matchesLabels } from '@tocsin/common/matchers/matcher';
 import { formatFloat } from '@tocsin/go/number/format-float';
@@ -62,7 +61,7 @@ export function alertViews(groups: readonly ViewedGroup[]): api.RuleAlert[] {
 export function jobsWithoutData(latest: readonly (LatestEvaluation | null)[]): api.JobWithoutData[] {
   const kept = latest.flatMap((group) => Object.values(group?.summary.rules ?? {}).flatMap((rule) => rule.kept ?? []));
   kept.sort((a, b) => a.sinceMs - b.sinceMs);
-  const byJob = groupBy(kept, ({ job }) => job);
+  const byJob = Map.groupBy(kept, ({ job }) => job);
   return Array.from(byJob, ([job, ofJob]) => ({
     job,
     since: formatRfc3339Nano(ofJob[0]!.sinceMs),

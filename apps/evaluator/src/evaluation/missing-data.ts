@@ -1,4 +1,3 @@
-import { groupBy } from '@tocsin/common/group-by';
 import { fnv1a64Hex } from '@tocsin/common/labels/fingerprint';
 import type { DatasourceResult, QueryVector } from '../datasource/datasource';
 import type { MissingDataPolicies, Rule } from '../rules/rule-group';
@@ -63,5 +62,5 @@ export function keptAlerts(alerts: RuleAlerts, verdicts: Verdicts): readonly Kep
   });
   if (jobs.length === 0) return undefined;
   jobs.sort((a, b) => a.sinceMs - b.sinceMs);
-  return Array.from(groupBy(jobs, ({ job }) => job).values(), (same) => ({ ...same[0]!, count: same.length }));
+  return Array.from(Map.groupBy(jobs, ({ job }) => job).values(), (same) => ({ ...same[0]!, count: same.length }));
 }

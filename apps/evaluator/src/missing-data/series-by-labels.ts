@@ -1,4 +1,3 @@
-import { groupBy } from '@tocsin/common/group-by';
 import { type Labels, labelValue } from '@tocsin/common/labels/label-set';
 import type { Sample } from '../datasource/datasource';
 
@@ -15,7 +14,7 @@ export class SeriesByLabels {
     const indexKey = JSON.stringify(names);
     let index = this.indexes.get(indexKey);
     if (index === undefined) {
-      index = groupBy(this.samples, ({ labels: own }) => valuesOf(own, names));
+      index = Map.groupBy(this.samples, ({ labels: own }) => valuesOf(own, names));
       this.indexes.set(indexKey, index);
     }
     return index.get(valuesOf(labels, names)) ?? [];

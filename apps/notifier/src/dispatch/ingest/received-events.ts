@@ -1,6 +1,5 @@
 import { type EndedAlert, type ReceivedDetail, type ResolvedBecause, unknownEndText } from '@tocsin/api/timeline';
 import { type Alert, isResolved, NO_DATA, shownAnnotations, whyUnknown } from '@tocsin/common/alerts/alert';
-import { groupBy } from '@tocsin/common/group-by';
 import { fingerprint as fingerprintOf } from '@tocsin/common/labels/fingerprint';
 import { type Labels, labelValue } from '@tocsin/common/labels/label-set';
 import { type AlertWrite } from '../../alerts/alert-store';
@@ -46,7 +45,7 @@ export function receivedEvents(
     changed[changeOf(write, nowMs)].push(write.alert);
   }
   const { started, resolved, changed: updated, ended } = changed;
-  const byDoubt = groupBy(changed['in-doubt'], ({ annotations }) => annotations[NO_DATA]!);
+  const byDoubt = Map.groupBy(changed['in-doubt'], ({ annotations }) => annotations[NO_DATA]!);
   return [
     ...eventsOf({ change: 'started' }, started, nowMs),
     ...resolvedEvents(resolved, nowMs),
@@ -60,7 +59,7 @@ export function receivedEvents(
 /** Timeline events for alerts of a group that resolved without a message. Each flush repeats them, and the timeline stores them
  *  once. */
 export function timedOutEvents(groupId: string, alerts: readonly Alert[], nowMs: number): TimelineEvent[] {
-  const byEnd = groupBy(alerts, ({ endsAtMs }) => endsAtMs);
+  const byEnd = Map.groupBy(alerts, ({ endsAtMs }) => endsAtMs);
   return Array.from(byEnd).flatMap(([endsAtMs, some]) =>
     resolvedEvents(some, nowMs).map((event, index) => ({
       ...event,
@@ -70,7 +69,7 @@ export function timedOutEvents(groupId: string, alerts: readonly Alert[], nowMs:
 }
 
 function resolvedEvents(alerts: readonly Alert[], nowMs: number): TimelineEvent[] {
-  const byReason = groupBy(alerts, (alert): ResolvedBecause => whyResolved(alert, nowMs)?.because ?? 'sender');
+  const byReason = Map.groupBy(alerts, (alert): ResolvedBecause => whyResolved(alert, nowMs)?.because ?? 'sender');
   return Array.from(byReason).flatMap(([because, some]) => eventsOf({ change: 'resolved', because }, some, nowMs));
 }
 

@@ -1,6 +1,5 @@
 import { unknownEndText } from '@tocsin/api/timeline';
 import { NO_DATA } from '@tocsin/common/alerts/alert';
-import { groupBy } from '@tocsin/common/group-by';
 import { labelValue } from '@tocsin/common/labels/label-set';
 import { isNotifiedAsUnknown, type NotifiedAlert } from '../../notification/notification-record';
 import { namesOf } from './alert-names';
@@ -34,7 +33,7 @@ export function resolvedNote({ resolution }: NotifiedAlert): string {
 
 /** For each note a paragraph that lists its alerts. `without`: the heading of alerts without a note; '': they are left out. */
 export function notesOf(alerts: readonly NotifiedAlert[], without = ''): string[] {
-  const noted = [...groupBy(alerts, (alert) => noteOf(alert) || without)].filter(([note]) => note !== '');
+  const noted = [...Map.groupBy(alerts, (alert) => noteOf(alert) || without)].filter(([note]) => note !== '');
   const others = noted.slice(MAX_NOTES).flatMap(([, ofNote]) => ofNote).length;
   return [
     ...noted.slice(0, MAX_NOTES).map(([note, ofNote]) => paragraph(note, namesOf(ofNote))),
