@@ -119,12 +119,14 @@ describe('EvaluateGroupService', () => {
             labels: { host: 'a', alertname: 'A', cluster: 'eu' },
             annotations: { on: 'eu' },
             generatorURL: 'http://evaluator:8880/graph?g0.expr=a&g0.tab=1',
+            resolution: { because: 'no-data' },
           },
           {
             ...times,
             labels: { host: 'b > 1', alertname: 'B', cluster: 'eu' },
             annotations: {},
             generatorURL: 'http://evaluator:8880/graph?g0.expr=b+%3E+1&g0.tab=1',
+            resolution: { because: 'no-data' },
           },
         ],
       },
@@ -303,7 +305,9 @@ describe('EvaluateGroupService', () => {
     await evaluate(1);
     groups.now = edited;
     for (let minute = 2; minute < 6; minute++) await evaluate(minute);
-    const resolved = evaluator.sender.messages.flatMap(({ alerts }) => alerts).find(({ resolution }) => resolution);
+    const resolved = evaluator.sender.messages
+      .flatMap(({ alerts }) => alerts)
+      .find(({ resolution }) => resolution?.because !== 'no-data');
     expect(resolved?.resolution).toEqual({ because });
   });
 
