@@ -94,6 +94,7 @@ describe('an alert that ends without data', () => {
     expect(run.sink.accepted.at(-1)?.body.alerts).toMatchObject([{ annotations }]);
     const timeline = await notifier.request('GET', '/api/tocsin/v1/timeline');
     expect(JSON.stringify(timeline)).toContain(JSON.stringify(annotations));
+    expect(JSON.stringify(timeline)).not.toContain('due: all alerts resolved');
   });
 
   it('makes the later end of the other alerts no good news, also after a restart', async () => {

@@ -67,7 +67,7 @@ export function deliveryStep(
     return { kind: 'superseded', next: { ...afterDelivery(record, pending, nowMs), lastFailed: record.lastFailed } };
   }
   const alerts = sent.length === pending.alerts.length ? pending.alerts : onlyThese(pending.alerts, new Set(sent));
-  const reason = reasonOf(verdict, { reason: pending.reason, alerts }, lastNotified);
+  const reason = sentReason(verdict, { reason: pending.reason, alerts }, lastNotified);
   // The time before the first attempt does not count if a rate limit or a restart was the reason.
   const hasWaited = wasInterrupted || (isUntried(pending) && wasHeldBack(pending, heldBackUntilMs));
   const deadlineMs = hasWaited ? pending.deadlineMs + nowMs - decidedAtMs : pending.deadlineMs;
@@ -75,7 +75,7 @@ export function deliveryStep(
 }
 
 /** The verdict, unless it would call alerts resolved whose problem may go on. */
-function reasonOf(
+export function sentReason(
   verdict: NotifyReason,
   { reason, alerts }: Pick<PendingNotification, 'reason' | 'alerts'>,
   lastNotified: DeliveredNotification | null,

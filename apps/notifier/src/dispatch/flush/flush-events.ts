@@ -11,6 +11,7 @@ import {
 } from '../../notification/notification-record';
 import { reasonText } from '../../notification/reason-text';
 import { type TimelineEvent } from '../../telemetry/timeline-event';
+import { sentReason } from '../delivery/record-transitions';
 import { type GroupRef } from '../groups';
 import { addedAlerts } from '../steps/notify-of-changes';
 
@@ -85,7 +86,7 @@ export class FlushEvents {
         receiver,
         fingerprints: members,
         integration: key,
-        message: `notification due: ${reasonText(verdict, added, alerts)}`,
+        message: `notification due: ${reasonText(sentReason(verdict, { reason: verdict, alerts }, lastNotified), added, alerts)}`,
         detail: { verdict },
         state: {
           key: `${id}|${key}`,
