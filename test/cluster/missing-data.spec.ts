@@ -127,8 +127,10 @@ describe('"resolved"', { timeout: 600_000 }, () => {
     const stillBad = db.slice(1);
     await Promise.all(db.map((host) => host.stop()));
     await watch.doubt(notifier, stillBad, /is down/);
-    const status = await fetch(`${evaluators[0]!.evaluatorUrl}/api/tocsin/v1/rules/status`);
-    expect(await status.json()).toMatchObject({ data: { jobsWithoutData: [{ job: 'db' }] } });
+    await waitFor('the job to be listed as without data', async () => {
+      const status = await fetch(`${evaluators[0]!.evaluatorUrl}/api/tocsin/v1/rules/status`);
+      return (await status.text()).includes('"jobsWithoutData":[{"job":"db"');
+    });
     await Promise.all(db.map((host) => host.listen()));
     await watch.doubt(notifier, stillBad, null);
 
