@@ -177,7 +177,7 @@ describe('simulate', () => {
         { numRuns: randomRuns(60) },
       );
       // Otherwise nothing was compared.
-      expect(notifications).toBeGreaterThan(20);
+      expect(notifications).toBeGreaterThan(randomRuns(60));
     },
   );
 });
