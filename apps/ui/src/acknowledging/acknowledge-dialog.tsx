@@ -1,17 +1,13 @@
-import { Button, Modal, TextInput } from '@mantine/core';
+import { Button, TextInput } from '@mantine/core';
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import { useState } from 'react';
 import { NoAnswerError } from '../api/request.client';
-import { useReturnedFocus } from '../browser/use-returned-focus';
 import { userName } from '../browser/user-name.client';
-import dialog from '../components/dialog.module.css';
-import { showFailure } from '../components/note';
-import { useIsShown } from '../components/use-is-shown';
-import { UserNameField } from '../components/user-name-field';
+import { Dialog, NAME_MISSING, UserNameField, useSending } from '../components/dialog';
+import classes from '../components/dialog.module.css';
 import { plural } from '../components/wording';
-import classes from './acknowledge-dialog.module.css';
 import { AcknowledgedText } from './acknowledged-text';
-import { type Acknowledged, acknowledgeAlerts, type AcknowledgeTarget, withdraw } from './acknowledgements.client';
+import { acknowledgeAlerts, type Acknowledged, type AcknowledgeTarget, withdraw } from './acknowledgements.client';
 
 /** Values of `until`. Without one, the acknowledgement ends with its alerts or after `acknowledge_timeout`. */
 const durations = [
@@ -31,46 +27,30 @@ interface Props {
   readonly onAcknowledged: (acknowledged: Acknowledged) => void;
 }
 
-interface Failure {
-  readonly text: string;
-  /** The acknowledgement before a request without an answer. If it changes, the request has worked. Null: there was an answer. */
-  readonly unlessChanged: { readonly current: Acknowledgement | null } | null;
-}
-
-function hasWorked({ unlessChanged }: Failure, current: Acknowledgement | null): boolean {
-  return unlessChanged !== null && unlessChanged.current?.at !== current?.at;
-}
-
 /** Acknowledges alerts with a name, a note and an end, or withdraws their acknowledgement. */
 export function AcknowledgeDialog({ target, name: alertsName, current, replaces, onClose, onAcknowledged }: Props) {
   const { length: count } = target.alerts;
   const groupCount = target.groups.filter((id) => target.alerts.some(({ groups }) => groups.includes(id))).length;
   const [name, setName] = useState(userName);
   const [note, setNote] = useState(current?.by === name ? (current.note ?? '') : '');
-  const [failure, setFailure] = useState<Failure | null>(null);
-  const [isSending, setSending] = useState(false);
-  const isShown = useIsShown();
-  useReturnedFocus();
+  const { isSending, failure, setFailure, send: sendChange } = useSending();
+  /** The acknowledgement before a request without an answer. If it changes, the request has worked. Null: there was an answer. */
+  const [unanswered, setUnanswered] = useState<{ readonly before: Acknowledgement | null } | null>(null);
+  const hasWorked = unanswered !== null && unanswered.before?.at !== current?.at;
 
-  const send = async (change: () => Promise<void>, failed: string): Promise<void> => {
-    setSending(true);
-    setFailure(null);
-    try {
-      await change();
-    } catch (thrown) {
-      const text = `${failed}: ${thrown instanceof Error ? thrown.message : String(thrown)}`;
-      if (!isShown.current) {
-        const named = alertsName === '' ? text : `${alertsName}: ${text}`;
-        return void showFailure(named, named);
-      }
-      setFailure({ text, unlessChanged: thrown instanceof NoAnswerError ? { current } : null });
-      setSending(false);
-    }
-  };
+  const send = (change: () => Promise<void>, failed: string): Promise<void> =>
+    sendChange(
+      () =>
+        change().catch((error: unknown) => {
+          setUnanswered(error instanceof NoAnswerError ? { before: current } : null);
+          throw error;
+        }),
+      (reason, isNote) => `${isNote && alertsName !== '' ? `${alertsName}: ` : ''}${failed}: ${reason}`,
+    );
   const acknowledge = (until?: string): void => {
     const by = name.trim();
-    if (by === '')
-      return setFailure({ text: 'Enter your name, so that others know whom to ask.', unlessChanged: null });
+    setUnanswered(null);
+    if (by === '') return setFailure(NAME_MISSING);
     const body = {
       by,
       replace: replaces,
@@ -81,12 +61,10 @@ export function AcknowledgeDialog({ target, name: alertsName, current, replaces,
   };
 
   return (
-    <Modal
-      opened
-      // A failure would not be seen.
-      onClose={() => isSending || onClose()}
+    <Dialog
       title={`Acknowledge ${count} ${plural(count, 'alert')}${groupCount > 1 ? ` in ${groupCount} groups` : ''}`}
-      size="29rem"
+      isSending={isSending}
+      onClose={onClose}
     >
       {alertsName !== '' && <p className={classes.name}>{alertsName}</p>}
       {current !== null && (
@@ -108,12 +86,12 @@ export function AcknowledgeDialog({ target, name: alertsName, current, replaces,
           data-autofocus={current !== null || undefined}
           onChange={(event) => setNote(event.currentTarget.value)}
         />
-        {failure !== null && !hasWorked(failure, current) && (
-          <p className={dialog.error} role="alert">
-            {failure.text}
+        {failure !== '' && !hasWorked && (
+          <p className={classes.error} role="alert">
+            {failure}
           </p>
         )}
-        <div className={dialog.buttons}>
+        <div className={classes.buttons}>
           <Button type="submit" size="sm" data-autofocus={current === null || undefined} disabled={isSending}>
             Acknowledge
           </Button>
@@ -138,6 +116,6 @@ export function AcknowledgeDialog({ target, name: alertsName, current, replaces,
           )}
         </div>
       </form>
-    </Modal>
+    </Dialog>
   );
 }

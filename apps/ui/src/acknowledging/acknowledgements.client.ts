@@ -2,6 +2,7 @@ import type { AcknowledgedGroup, NewAcknowledgement, WithdrawnAcknowledgement } 
 import type { Alert } from '@tocsin/api/live-events';
 import { requestChange, RequestError } from '../api/request.client';
 import { rememberUserName, userName } from '../browser/user-name.client';
+import { inTurn } from '../api/request.client';
 
 /** Alerts, and the IDs of the notification groups in which they are acknowledged. */
 export interface AcknowledgeTarget {
@@ -64,20 +65,6 @@ function byGroup({ groups, alerts }: AcknowledgeTarget): readonly { id: string; 
   const fingerprintsIn = (id: string): readonly string[] =>
     alerts.filter((alert) => alert.groups.includes(id)).map(({ fingerprint }) => fingerprint);
   return groups.map((id) => ({ id, alerts: fingerprintsIn(id) })).filter((group) => group.alerts.length > 0);
-}
-
-/** Like `Promise.all`, but with four requests at a time. Browsers send only a few at once, and the time limit of a request begins when it
- *  is made. */
-async function inTurn<Item, Answer>(items: readonly Item[], send: (item: Item) => Promise<Answer>): Promise<Answer[]> {
-  const answers: Answer[] = [];
-  const left = items.entries();
-  const work = async (): Promise<void> => {
-    for (const [at, item] of left) answers[at] = await send(item);
-  };
-  // After a failure, too, nothing is being sent any more when this returns.
-  const ends = await Promise.allSettled([work(), work(), work(), work()]);
-  for (const end of ends) if (end.status === 'rejected') throw end.reason;
-  return answers;
 }
 
 /** Null: the group, or its acknowledgement, no longer exists, because its alerts have resolved. */

@@ -12,6 +12,7 @@ import { live, useLive } from '../live/use-live';
 import { AcknowledgeDialog } from './acknowledge-dialog';
 import { type Acknowledged, acknowledgeAlerts, type AcknowledgeTarget, withdrawOwn } from './acknowledgements.client';
 import { nameOf } from './affected-alerts';
+import { errorText } from '../api/request.client';
 
 /** Acknowledged rows move down. A second tap at the same place would acknowledge the next one. */
 const DOUBLE_TAP_MS = 500;
@@ -76,8 +77,7 @@ async function acknowledgeNow(target: AcknowledgeTarget): Promise<void> {
     close();
     showAcknowledged(acknowledged);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    const text = `${name === '' ? 'Not' : `${name} not`} acknowledged: ${reason}`;
+    const text = `${name === '' ? 'Not' : `${name} not`} acknowledged: ${errorText(error)}`;
     const closeFailure = showFailure(key, text, () => openDialog(target));
     if (error instanceof NoAnswerError) onceTaken(target, closeFailure);
   } finally {

@@ -1,3 +1,5 @@
+import { useQuery, type UseQueryOptions } from '@tanstack/react-query';
+
 /** `path` is below `api/`. The URL is relative to the page, so it is right behind any proxy and route prefix. */
 export function apiUrl(path: string): URL {
   return new URL(`api/${path}`, document.baseURI.replace(/[?#].*$/, ''));
@@ -53,6 +55,11 @@ export async function request<Answer>(
   return (text === '' ? null : JSON.parse(text)) as Answer;
 }
 
+/** The answer to a GET request, as a query. Its key is the path, unless the options have another one. */
+export function useApi<Answer>(path: string, options: Partial<UseQueryOptions<Answer>> = {}) {
+  return useQuery({ queryKey: [path], queryFn: ({ signal }) => request<Answer>(path, { signal }), ...options });
+}
+
 /** On a bad connection, browsers may wait for minutes. */
 const CHANGE_TIMEOUT_MS = 20_000;
 
@@ -77,6 +84,27 @@ export async function requestChange<Answer>(path: string, method: 'POST' | 'DELE
   } finally {
     clearTimeout(timeout);
   }
+}
+
+/** Like `Promise.all`, but with four requests at a time. Browsers send only a few at once, and the time limit of a request begins when it
+ *  is made. */
+export async function inTurn<Item, Answer>(
+  items: readonly Item[],
+  send: (item: Item) => Promise<Answer>,
+): Promise<Answer[]> {
+  const answers: Answer[] = [];
+  const left = items.entries();
+  const work = async (): Promise<void> => {
+    for (const [at, item] of left) answers[at] = await send(item);
+  };
+  // After a failure, too, nothing is being sent any more when this returns.
+  const ends = await Promise.allSettled([work(), work(), work(), work()]);
+  for (const end of ends) if (end.status === 'rejected') throw end.reason;
+  return answers;
+}
+
+export function errorText(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
 }
 
 /** What a response says that is not OK. Proxies answer with a page, or redirect to their login. */

@@ -1,6 +1,6 @@
 import { Kbd, Modal } from '@mantine/core';
 import { pages } from '../pages/pages';
-import classes from './keyboard-help.module.css';
+import classes from './shell.module.css';
 
 const alertShortcuts = [
   ['/', 'filter'],
@@ -17,7 +17,7 @@ export function KeyboardHelp({ isOpen, close }: { isOpen: boolean; close: () => 
   const pageShortcuts = pages.map(({ key, title }) => [`g  ${key}`, title] as const);
   return (
     <Modal opened={isOpen} onClose={close} title="Keyboard shortcuts" size="lg">
-      <div className={classes.columns}>
+      <div className={classes.shortcuts}>
         <Shortcuts title="Alerts" shortcuts={alertShortcuts} />
         <Shortcuts title="Global" shortcuts={[...pageShortcuts, ['?', 'this help']]} />
       </div>

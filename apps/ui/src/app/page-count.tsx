@@ -1,7 +1,8 @@
 import { plural } from '../components/wording';
 import { useLive } from '../live/use-live';
 import { failingRuleCount } from '../pages/rules/rules';
-import classes from './page-count.module.css';
+import classes from './shell.module.css';
+import { VisuallyHidden } from '@mantine/core';
 
 /** What has failed, beside the name of the page in the menu. */
 export function PageCount({ path }: { path: string }) {
@@ -17,7 +18,7 @@ function Count({ count, word }: { count: number; word: string }) {
   return (
     <span className={classes.count} title={`${number} ${plural(count, word)}`}>
       {number}
-      <span className={classes.word}> {plural(count, word)}</span>
+      <VisuallyHidden> {plural(count, word)}</VisuallyHidden>
     </span>
   );
 }

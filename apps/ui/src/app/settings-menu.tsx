@@ -12,7 +12,7 @@ export function SettingsMenu({ onHelp }: { onHelp: () => void }) {
   return (
     <Menu position="bottom-end" withinPortal width={200} closeOnItemClick={false}>
       <Menu.Target>
-        <ActionIcon variant="subtle" color="gray" aria-label="Settings" size="lg">
+        <ActionIcon aria-label="Settings" size="lg">
           <GearIcon />
         </ActionIcon>
       </Menu.Target>
@@ -39,17 +39,14 @@ export function SettingsMenu({ onHelp }: { onHelp: () => void }) {
   );
 }
 
-function Options<Name extends string>({
-  title,
-  options,
-  selected,
-  select,
-}: {
-  title: string;
-  options: Readonly<Record<Name, string>>;
-  selected: Name;
-  select: (name: Name) => void;
-}) {
+interface OptionsProps<Name extends string> {
+  readonly title: string;
+  readonly options: Readonly<Record<Name, string>>;
+  readonly selected: Name;
+  readonly select: (name: Name) => void;
+}
+
+function Options<Name extends string>({ title, options, selected, select }: OptionsProps<Name>) {
   return (
     <>
       <Menu.Label>{title}</Menu.Label>

@@ -7,16 +7,14 @@ import { useKeys } from '../browser/use-keys';
 import { Notes } from '../components/note';
 import { EmptyState, LoadError, Loading } from '../components/states';
 import { type PageEntry, pages } from '../pages/pages';
-import { Banners } from './banners';
-import { ConnectionBanner, LiveButton } from './connection';
+import { Banners, ConnectionBanner, UndeliveredBanner } from './banners';
 import { ErrorBoundary } from './error-boundary';
 import { FaviconBadge } from './favicon-badge';
 import { KeyboardHelp } from './keyboard-help';
 import { PageCount } from './page-count';
-import { PageMenu } from './page-menu';
+import { LiveButton, PageMenu } from './page-menu';
 import { SettingsMenu } from './settings-menu';
 import classes from './shell.module.css';
-import { UndeliveredBanner } from './undelivered-banner';
 
 const lazyPages = new Map<PageEntry, LazyExoticComponent<ComponentType>>(pages.map((page) => [page, lazy(page.load)]));
 

@@ -40,15 +40,19 @@ export const theme = createTheme({
   spacing: { xs: '0.375rem', sm: '0.625rem', md: '0.875rem', lg: '1.25rem', xl: '2rem' },
   cursorType: 'pointer',
   respectReducedMotion: true,
-  components: { Modal: { defaultProps: { closeButtonProps: { 'aria-label': 'Close' } } } },
+  components: {
+    ActionIcon: { defaultProps: { variant: 'subtle', color: 'gray' } },
+    Modal: { defaultProps: { closeButtonProps: { 'aria-label': 'Close' } } },
+  },
 });
 
 /** Gives Mantine components the colours of `app.css`. */
 export const cssVariables: CSSVariablesResolver = () => {
-  const shared = { '--mantine-color-body': 'var(--surface)', '--mantine-color-text': 'var(--ink)' };
-  return {
-    variables: {},
-    light: { ...shared, '--mantine-color-dimmed': 'var(--ink-2)', '--mantine-color-default-border': 'var(--line-2)' },
-    dark: { ...shared, '--mantine-color-dimmed': 'var(--ink-2)', '--mantine-color-default-border': 'var(--line-2)' },
+  const colours = {
+    '--mantine-color-body': 'var(--surface)',
+    '--mantine-color-text': 'var(--ink)',
+    '--mantine-color-dimmed': 'var(--ink-2)',
+    '--mantine-color-default-border': 'var(--line-2)',
   };
+  return { variables: {}, light: colours, dark: colours };
 };

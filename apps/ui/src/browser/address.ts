@@ -27,9 +27,24 @@ export function formatAddress(path: readonly string[], params: Params = []): str
   return `#/${path.map(encodeURIComponent).join('/')}${text === '' ? '' : `?${text}`}`;
 }
 
+/** The page with the panel of this alert. */
+export function alertAddress(fingerprint: string): string {
+  return formatAddress(['alerts'], [['alert', fingerprint]]);
+}
+
 /** The first value of a parameter, or ''. */
 export function param(params: Params, name: string): string {
   return params.find(([other]) => other === name)?.[1] ?? '';
+}
+
+/** The parameter if it is one of the keys of `choices`; otherwise undefined. */
+export function choiceParam<Key extends string>(
+  params: Params,
+  name: string,
+  choices: Readonly<Record<Key, unknown>>,
+): Key | undefined {
+  const value = param(params, name);
+  return Object.hasOwn(choices, value) ? (value as Key) : undefined;
 }
 
 /** A parameter with a time in RFC 3339, as epoch ms. Null: there is none. */

@@ -18,7 +18,7 @@ export class SharedValue<T> {
     return useSyncExternalStore(this.subscribe, this.get);
   }
 
-  private readonly subscribe = (listener: () => void): (() => void) => {
+  readonly subscribe = (listener: () => void): (() => void) => {
     this.listeners.add(listener);
     return () => void this.listeners.delete(listener);
   };

@@ -1,5 +1,6 @@
 import { type Address, formatAddress, type Params, parseAddress } from './address';
 import { SharedValue } from './shared-value';
+import { withParams } from './address';
 
 const current = new SharedValue<Address>(parseAddress(location.hash));
 
@@ -37,4 +38,10 @@ export function navigate(path: readonly string[], params: Params = [], { replace
   }
   history.replaceState(history.state, '', hash);
   refreshAddress();
+}
+
+/** Replaces parameters of the current page, without an entry in the browser's history; '' removes one. */
+export function changeParams(changes: Readonly<Record<string, string>>): void {
+  const { path, params } = current.get();
+  navigate(path.slice(0, 1), withParams(params, changes), { replace: true });
 }

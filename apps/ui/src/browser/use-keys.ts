@@ -1,4 +1,4 @@
-import { useEffect, useRef } from 'react';
+import { useEffect, useEffectEvent } from 'react';
 
 /** Handlers by key: `?`, `/`, `Escape`, or `g a` for two keys in a row. */
 export type KeyBindings = Readonly<Record<string, (event: KeyboardEvent) => void>>;
@@ -8,17 +8,14 @@ const SEQUENCE_MS = 1_200;
 
 /** Handles keys while the component is mounted, except in inputs, dialogs and menus. */
 export function useKeys(keys: KeyBindings): void {
-  const latest = useRef(keys);
-  useEffect(() => {
-    latest.current = keys;
-  });
+  const handlerOf = useEffectEvent((key: string) => keys[key]);
   useEffect(() => {
     let previous = { key: '', atMs: 0 };
     const listen = (event: KeyboardEvent): void => {
       if (event.ctrlKey || event.metaKey || event.altKey || isTyping(event.target)) return;
       // Every component that uses this hook must ignore the second key of a sequence: `g s` is not `s`.
       const isSequence = previous.key === 'g' && event.timeStamp - previous.atMs < SEQUENCE_MS;
-      const handle = latest.current[isSequence ? `g ${event.key}` : event.key];
+      const handle = handlerOf(isSequence ? `g ${event.key}` : event.key);
       previous = { key: isSequence ? '' : event.key, atMs: event.timeStamp };
       if (handle === undefined) return;
       event.preventDefault();

@@ -39,7 +39,7 @@ export function CopyLinkIcon({ address, label }: { address: string; label: strin
   const [state, copy] = useCopy(new URL(address, location.href).href);
   const title = { idle: label, copied: 'Link copied', failed: 'Could not copy' }[state];
   return (
-    <ActionIcon variant="subtle" color="gray" aria-label={title} title={title} onClick={copy}>
+    <ActionIcon aria-label={title} title={title} onClick={copy}>
       {state === 'copied' ? <CheckIcon /> : <LinkIcon />}
     </ActionIcon>
   );

@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import classes from './expandable-row.module.css';
+import classes from './list-page.module.css';
 
 interface Props {
   readonly title: string;

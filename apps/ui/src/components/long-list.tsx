@@ -1,8 +1,66 @@
 import { useVirtualizer } from '@tanstack/react-virtual';
 import { type ReactNode, useEffect, useRef } from 'react';
-import classes from './long-list.module.css';
+import classes from './list-page.module.css';
+import { SegmentedControl, TextInput } from '@mantine/core';
+import { PageTitle } from './page-layout';
 
-interface Props<Item> {
+interface ListPageProps {
+  readonly title: string;
+  /** Filters and sorting, above the list. */
+  readonly toolbar: ReactNode;
+  /** The list, which scrolls. */
+  readonly children: ReactNode;
+}
+
+export function ListPage({ title, toolbar, children }: ListPageProps) {
+  return (
+    <div className={classes.listPage}>
+      <PageTitle>{title}</PageTitle>
+      <div className={classes.toolbar}>{toolbar}</div>
+      {children}
+    </div>
+  );
+}
+
+interface SearchInputProps {
+  readonly label: string;
+  readonly placeholder: string;
+  readonly value: string;
+  readonly onChange: (text: string) => void;
+}
+
+/** For the toolbar of a `ListPage`, where it takes the remaining width. */
+export function SearchInput({ label, placeholder, value, onChange }: SearchInputProps) {
+  return (
+    <TextInput
+      className={classes.search ?? ''}
+      size="xs"
+      aria-label={label}
+      placeholder={placeholder}
+      value={value}
+      onChange={(event) => onChange(event.currentTarget.value)}
+    />
+  );
+}
+
+interface StateTabsProps<State extends string> {
+  /** Titles by state. */
+  readonly states: Readonly<Record<State, string>>;
+  readonly value: State;
+  /** Number of entries; null: not known. */
+  readonly countOf: (state: State) => number | null;
+  readonly onChange: (state: string) => void;
+}
+
+/** For the toolbar of a `ListPage`: chooses the state of the entries that are listed. */
+export function StateTabs<State extends string>({ states, value, countOf, onChange }: StateTabsProps<State>) {
+  const data = (Object.keys(states) as State[]).map((state) => {
+    return { value: String(state), label: `${states[state]} ${countOf(state) ?? ''}`.trimEnd() };
+  });
+  return <SegmentedControl size="xs" aria-label="State" value={String(value)} onChange={onChange} data={data} />;
+}
+
+interface LongListProps<Item> {
   readonly items: readonly Item[];
   readonly keyOf: (item: Item) => string;
   /** Estimated height of a row, px, until it is rendered and measured. */
@@ -14,7 +72,7 @@ interface Props<Item> {
 }
 
 /** A scrolling list that only renders the visible rows, so that it can have any number of them. */
-export function LongList<Item>({ items, keyOf, rowPx, linkedIndex = -1, children }: Props<Item>) {
+export function LongList<Item>({ items, keyOf, rowPx, linkedIndex = -1, children }: LongListProps<Item>) {
   const scroller = useRef<HTMLDivElement>(null);
   const virtualizer = useVirtualizer({
     count: items.length,
@@ -31,8 +89,8 @@ export function LongList<Item>({ items, keyOf, rowPx, linkedIndex = -1, children
     // Not again when its index changes: the reader may have scrolled away.
   }, [hasLinked]);
   return (
-    <div className={classes.scroller} ref={scroller}>
-      <div className={classes.rows} style={{ height: virtualizer.getTotalSize() }} role="list">
+    <div className="scrolling" ref={scroller}>
+      <div className={classes.items} style={{ height: virtualizer.getTotalSize() }} role="list">
         {virtualizer.getVirtualItems().map(({ index, start, key }) => {
           const item = items[index];
           if (item === undefined) return null;
@@ -41,7 +99,7 @@ export function LongList<Item>({ items, keyOf, rowPx, linkedIndex = -1, children
               key={key}
               ref={virtualizer.measureElement}
               data-index={index}
-              className={classes.row}
+              className={classes.item}
               role="listitem"
               style={{ transform: `translateY(${start}px)` }}
             >

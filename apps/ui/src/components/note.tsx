@@ -2,6 +2,7 @@ import { Button } from '@mantine/core';
 import { Fragment, type ReactNode, useEffect, useState } from 'react';
 import { SharedValue } from '../browser/shared-value';
 import classes from './note.module.css';
+import { errorText } from '../api/request.client';
 
 const SHOWN_MS = 30_000;
 
@@ -88,7 +89,7 @@ export function UndoNote({ text, undo, stillDone, onClose, children }: Props) {
     } catch (error) {
       setSending(false);
       // Not in this note: another one may have replaced it.
-      showFailure(`undo ${text}`, `${stillDone}: ${error instanceof Error ? error.message : String(error)}`);
+      showFailure(`undo ${text}`, `${stillDone}: ${errorText(error)}`);
     }
   };
   return (

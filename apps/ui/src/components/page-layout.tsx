@@ -1,49 +1,10 @@
-import { TextInput } from '@mantine/core';
+import { VisuallyHidden } from '@mantine/core';
 import type { ReactNode } from 'react';
 import classes from './page-layout.module.css';
 
 /** A heading for screen readers only, on pages without a visible one. */
 export function PageTitle({ children }: { children: string }) {
-  return <h1 className={classes.title}>{children}</h1>;
-}
-
-interface ListPageProps {
-  readonly title: string;
-  /** Filters and sorting, above the list. */
-  readonly toolbar: ReactNode;
-  /** The list, which scrolls. */
-  readonly children: ReactNode;
-}
-
-export function ListPage({ title, toolbar, children }: ListPageProps) {
-  return (
-    <div className={classes.listPage}>
-      <PageTitle>{title}</PageTitle>
-      <div className={classes.toolbar}>{toolbar}</div>
-      {children}
-    </div>
-  );
-}
-
-interface SearchInputProps {
-  readonly label: string;
-  readonly placeholder: string;
-  readonly value: string;
-  readonly onChange: (text: string) => void;
-}
-
-/** For the toolbar of a `ListPage`, where it takes the remaining width. */
-export function SearchInput({ label, placeholder, value, onChange }: SearchInputProps) {
-  return (
-    <TextInput
-      className={classes.search ?? ''}
-      size="xs"
-      aria-label={label}
-      placeholder={placeholder}
-      value={value}
-      onChange={(event) => onChange(event.currentTarget.value)}
-    />
-  );
+  return <VisuallyHidden component="h1">{children}</VisuallyHidden>;
 }
 
 interface DocumentPageProps {
@@ -73,5 +34,15 @@ export function PageSection({ title, note, children }: { title: string; note?: R
       </h2>
       {children}
     </section>
+  );
+}
+
+/** An entry of a `dl`. */
+export function Fact({ name, children }: { name: string; children: ReactNode }) {
+  return (
+    <div>
+      <dt>{name}</dt>
+      <dd>{children}</dd>
+    </div>
   );
 }

@@ -4,7 +4,7 @@ import { type ReactNode, useEffect, useState } from 'react';
 import { RequestError } from '../api/request.client';
 import { live } from '../live/use-live';
 import { ClockTime, TimeFromNow, useNow } from '../time/times';
-import classes from './states.module.css';
+import classes from './page-layout.module.css';
 
 /** Whether the component has been there for this long. */
 export function useIsAfter(ms: number): boolean {
@@ -35,6 +35,15 @@ export function EmptyState({ title, children }: { title: string; children?: Reac
       <h2>{title}</h2>
       {children !== undefined && <div>{children}</div>}
     </div>
+  );
+}
+
+/** `purpose`: what the page does with one, such as `show rules`. */
+export function NoEvaluator({ purpose }: { purpose: string }) {
+  return (
+    <EmptyState title="No evaluator configured">
+      Set <code>--evaluator.url</code> on the notifier to {purpose}.
+    </EmptyState>
   );
 }
 

@@ -1,6 +1,7 @@
 import { createMatcher, matchersText } from '@tocsin/common/matchers/matcher';
 import { param, type Params, withParams } from '../browser/address';
 import { equalTerm, parseTerms, type Term, termText } from './term';
+import { formatAddress } from '../browser/address';
 
 export interface AddressFilter {
   readonly terms: readonly Term[];
@@ -37,6 +38,12 @@ export function parseFilterParams(params: Params): AddressFilter {
 export function withTerms(params: Params, terms: readonly Term[]): Params {
   const others = withParams(params, { filter: '', receiver: '', silenced: '', inhibited: '', active: '' });
   return [...filterValues(terms).map((value) => ['filter', value] as const), ...others];
+}
+
+/** The address of a page with a filter for these labels or fields. */
+export function addressWith(page: 'alerts' | 'explain', values: Readonly<Record<string, string>>): string {
+  const terms = Object.entries(values).map(([name, value]) => equalTerm(name, value));
+  return formatAddress([page], withTerms([], terms));
 }
 
 /** All matchers are one value, `{a="b",c="d"}`, as in Alertmanager's links. */

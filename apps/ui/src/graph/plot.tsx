@@ -1,5 +1,6 @@
 import { useComputedColorScheme } from '@mantine/core';
-import { useEffect, useRef, useState } from 'react';
+import { useElementSize, useMergedRef } from '@mantine/hooks';
+import { useEffect, useEffectEvent, useRef } from 'react';
 import uPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
 import { useSettings } from '../browser/settings.client';
@@ -50,13 +51,13 @@ interface Props {
 /** Lines over time, drawn by uPlot. */
 export function Plot({ data, marks, height, only, onZoom, onPoint }: Props) {
   const place = useRef<HTMLDivElement>(null);
-  const width = useWidth(place);
+  const size = useElementSize();
+  const ref = useMergedRef(place, size.ref);
+  const width = Math.floor(size.width);
   const { zone } = useSettings();
   const scheme = useComputedColorScheme();
-  const latest = useRef({ onZoom, onPoint });
-  useEffect(() => {
-    latest.current = { onZoom, onPoint };
-  });
+  const handleZoom = useEffectEvent(onZoom);
+  const handlePoint = useEffectEvent(onPoint);
   useEffect(() => {
     if (width === 0) return undefined;
     // 0: no line is close to the pointer.
@@ -80,9 +81,9 @@ export function Plot({ data, marks, height, only, onZoom, onPoint }: Props) {
         ],
         hooks: {
           drawClear: [(self) => drawPeriods(self, marks.firing, colourNamed('--critical-soft'))],
-          setSelect: [(self) => zoom(self, latest.current.onZoom)],
+          setSelect: [(self) => zoom(self, handleZoom)],
           setSeries: [(_, at, changed) => void (nearest = 'focus' in changed ? (at ?? 0) : nearest)],
-          setCursor: [(self) => latest.current.onPoint(pointedIn(self, nearest))],
+          setCursor: [(self) => handlePoint(pointedIn(self, nearest))],
         },
       },
       [
@@ -95,7 +96,7 @@ export function Plot({ data, marks, height, only, onZoom, onPoint }: Props) {
     return () => plot.destroy();
     // The colours of the axes depend on the scheme.
   }, [data, marks, height, only, width, zone, scheme]);
-  return <div ref={place} style={{ minHeight: height }} />;
+  return <div ref={ref} style={{ minHeight: height }} />;
 }
 
 function lineOf(series: number, show: boolean): uPlot.Series {
@@ -131,15 +132,4 @@ function pointedIn({ cursor, over }: uPlot, nearest: number): Pointed | null {
   const { idx, left = -1, top = -1 } = cursor;
   if (typeof idx !== 'number' || left < 0 || nearest === 0) return null;
   return { series: nearest - 1, at: idx, left: left + over.offsetLeft, top: top + over.offsetTop };
-}
-
-/** The width of an element, px; 0 before it is known. */
-function useWidth(element: { readonly current: HTMLElement | null }): number {
-  const [width, setWidth] = useState(0);
-  useEffect(() => {
-    const observer = new ResizeObserver(([entry]) => setWidth(Math.floor(entry?.contentRect.width ?? 0)));
-    observer.observe(element.current!);
-    return () => observer.disconnect();
-  }, [element]);
-  return width;
 }

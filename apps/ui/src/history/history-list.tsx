@@ -20,6 +20,7 @@ import {
   type PastAlert,
 } from './history-entries';
 import classes from './history-list.module.css';
+import { alertAddress } from '../browser/address';
 
 const REFRESH_MS = 10_000;
 const PAGE_SIZE = 100;
@@ -102,7 +103,7 @@ function PastAlertText({ entry: { alert } }: { entry: PastAlert }) {
   const why = noData === undefined ? reason : unknownEndText(noData);
   return (
     <>
-      <a href={formatAddress(['alerts'], [['alert', fingerprint]])}>{labels['alertname'] ?? 'Alert'}</a>
+      <a href={alertAddress(fingerprint)}>{labels['alertname'] ?? 'Alert'}</a>
       <LabelList labels={labels} without={['alertname']} />
       <span className={classes.text}>
         {why !== undefined && `${why}; `}was firing for {durationText(endsAtMs - startsAtMs)}
@@ -126,7 +127,7 @@ function GroupEntryText({ entry }: { entry: GroupEntry }) {
 
 /** The only alert that it is about, or its group. */
 function groupAddress({ fingerprints: [first, ...others], receiver, groupLabels }: GroupEntry): string {
-  if (first !== undefined && others.length === 0) return formatAddress(['alerts'], [['alert', first]]);
+  if (first !== undefined && others.length === 0) return alertAddress(first);
   const matchers = Object.entries(groupLabels).map(([name, value]) => ({ name, op: '=' as const, value }));
   return formatAddress(
     ['alerts'],

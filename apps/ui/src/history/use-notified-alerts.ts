@@ -1,7 +1,6 @@
-import { useQuery } from '@tanstack/react-query';
 import type { TimelinePage } from '@tocsin/api/timeline';
 import { type Matcher, matchersText } from '@tocsin/common/matchers/matcher';
-import { request } from '../api/request.client';
+import { useApi } from '../api/request.client';
 
 /** The most that the server returns at once. */
 const MAX_NOTIFICATIONS = '1000';
@@ -17,12 +16,12 @@ export function useNotifiedAlerts(
   readonly refetch: () => unknown;
 } {
   const filter = matchers.length === 0 ? '' : matchersText(matchers);
-  const { data, error, refetch } = useQuery({
-    queryKey: ['notified-alerts', filter],
-    queryFn: ({ signal }) => {
-      const params = { kind: 'delivered,dead-letter', limit: MAX_NOTIFICATIONS, ...(filter && { filter }) };
-      return request<TimelinePage>(`tocsin/v1/timeline?${new URLSearchParams(params).toString()}`, { signal });
-    },
+  const params = new URLSearchParams({
+    kind: 'delivered,dead-letter',
+    limit: MAX_NOTIFICATIONS,
+    ...(filter && { filter }),
+  });
+  const { data, error, refetch } = useApi<TimelinePage>(`tocsin/v1/timeline?${params}`, {
     enabled: receivers.length > 0,
   });
   const sent = data?.events.filter(({ receiver = '' }) => receivers.every(({ matches }) => matches(receiver)));

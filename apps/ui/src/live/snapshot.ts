@@ -32,23 +32,17 @@ export class SnapshotBuilder {
   private readonly alerts = new Map<string, Alert>();
   private readonly groups = new Map<string, Group>();
   private readonly silences = new Map<string, Silence>();
+  /** The latest snapshot, but with the current status. */
   private latest = EMPTY_SNAPSHOT;
   /** What has changed since the latest snapshot. */
   private readonly changed = { alerts: false, groups: false, silences: false };
-  private failedNotifications = 0;
-  private redisUnavailableSince: number | null = null;
-  private warnings = EMPTY_SNAPSHOT.warnings;
-  private evaluator = ALL_EVALUATED;
 
   get alertCount(): number {
     return this.alerts.size;
   }
 
-  apply({ groups = [], alerts = [], silences = [], gone, ...changes }: Changes): void {
-    this.failedNotifications = changes.failedNotifications ?? this.failedNotifications;
-    if (changes.redisUnavailableSince !== undefined) this.redisUnavailableSince = changes.redisUnavailableSince;
-    this.warnings = changes.warnings ?? this.warnings;
-    this.evaluator = changes.evaluator ?? this.evaluator;
+  apply({ groups = [], alerts = [], silences = [], gone, ...status }: Changes): void {
+    this.latest = { ...this.latest, ...status };
     for (const group of groups) this.groups.set(group.id, group);
     for (const alert of alerts) this.alerts.set(alert.fingerprint, alert);
     for (const silence of silences) this.silences.set(silence.id, silence);
@@ -62,16 +56,13 @@ export class SnapshotBuilder {
 
   /** Copies only what has changed and shares the rest with the snapshot before. */
   snapshot(): Snapshot {
-    const { alerts, groups, silences, changed, latest, failedNotifications, redisUnavailableSince, warnings } = this;
+    const { alerts, groups, silences, changed, latest } = this;
     this.latest = {
+      ...latest,
       alerts: changed.alerts ? [...alerts.values()] : latest.alerts,
       alertById: changed.alerts ? new Map(alerts) : latest.alertById,
       groups: changed.groups ? new Map(groups) : latest.groups,
       silences: changed.silences ? new Map(silences) : latest.silences,
-      failedNotifications,
-      redisUnavailableSince,
-      warnings,
-      evaluator: this.evaluator,
     };
     Object.assign(changed, { alerts: false, groups: false, silences: false });
     return this.latest;

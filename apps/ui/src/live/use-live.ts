@@ -2,6 +2,7 @@ import { useSyncExternalStore } from 'react';
 import { apiUrl, onUnanswered } from '../api/request.client';
 import { type LiveState, LiveStore } from './live.store';
 import { OpenWindows } from './open-windows.client';
+import { SharedValue } from '../browser/shared-value';
 
 const [page] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
 /** HTTP/2 and 3 send all streams over one connection. */
@@ -13,33 +14,23 @@ live.start();
 onUnanswered((sentAtMs) => live.handleUnanswered(sentAtMs));
 
 /** What the page shows while live updates are paused; null: they are not. */
-let paused: LiveState | null = null;
-const listeners = new Set<() => void>();
+const paused = new SharedValue<LiveState | null>(null);
 
 export function setPaused(isPaused: boolean): void {
-  paused = isPaused ? live.get() : null;
-  for (const listener of listeners) listener();
-}
-
-function subscribe(listener: () => void): () => void {
-  listeners.add(listener);
-  const unsubscribe = live.subscribe(listener);
-  return () => {
-    listeners.delete(listener);
-    unsubscribe();
-  };
+  paused.set(isPaused ? live.get() : null);
 }
 
 /** Current alerts, groups and silences, or those from the moment when live updates were paused. */
 export function useShown(): LiveState {
-  return useSyncExternalStore(subscribe, () => paused ?? live.get());
+  const frozen = paused.use();
+  return useSyncExternalStore(live.subscribe, () => frozen ?? live.get());
 }
 
 /** Current alerts, groups and silences even while live updates are paused. */
 export function useLive(): LiveState {
-  return useSyncExternalStore(subscribe, live.get);
+  return useSyncExternalStore(live.subscribe, live.get);
 }
 
 export function useIsPaused(): boolean {
-  return useSyncExternalStore(subscribe, () => paused !== null);
+  return paused.use() !== null;
 }

@@ -1,20 +1,17 @@
-import { Button, Modal, TextInput } from '@mantine/core';
+import { Button, TextInput } from '@mantine/core';
 import type { PlainMatcher } from '@tocsin/common/matchers/api-matcher';
-import { createMatcher, matchersText, matchesLabels, matcherText } from '@tocsin/common/matchers/matcher';
+import { createMatcher, matchersText, matcherText, matchesLabels } from '@tocsin/common/matchers/matcher';
 import { useMemo, useState } from 'react';
 import { formatAddress } from '../browser/address';
-import { useReturnedFocus } from '../browser/use-returned-focus';
 import { userName } from '../browser/user-name.client';
-import dialog from '../components/dialog.module.css';
-import { showFailure } from '../components/note';
-import { useIsShown } from '../components/use-is-shown';
-import { UserNameField } from '../components/user-name-field';
+import { Dialog, NAME_MISSING, UserNameField, useSending } from '../components/dialog';
+import classes from '../components/dialog.module.css';
+import { showNote, UndoNote } from '../components/note';
 import { plural } from '../components/wording';
 import { useLive } from '../live/use-live';
 import { useNow } from '../time/times';
-import classes from './silence-dialog.module.css';
 import type { SilenceProposal } from './silence-proposal';
-import { type QuickSilence, silenceNow } from './silences.client';
+import { expireSilence, type QuickSilence, silenceNow } from './silences.client';
 
 const HOUR_MS = 3_600_000;
 const durations = [
@@ -23,60 +20,34 @@ const durations = [
   ['Until resolved', 'until resolved'],
 ] as const satisfies readonly (readonly [string, QuickSilence['lasts']])[];
 
-export interface CreatedSilence {
-  readonly id: string;
-  /** `DiskFull: 3 alerts silenced for 1 h`. */
-  readonly text: string;
-}
-
-interface Props {
-  readonly request: SilenceProposal;
-  readonly onClose: () => void;
-  readonly onCreated: (silence: CreatedSilence) => void;
-}
-
 /** Creates a silence with one more click. `More options` opens the complete form. */
-export function SilenceDialog({ request, onClose, onCreated }: Props) {
+export function SilenceDialog({ request, onClose }: { request: SilenceProposal; onClose: () => void }) {
   const { matchers, selected: preselected, ignored = [] } = request;
   const [selected, setSelected] = useState(preselected);
   const [createdBy, setCreatedBy] = useState(userName);
   const [comment, setComment] = useState('');
-  const [error, setError] = useState('');
-  const [isSending, setSending] = useState(false);
-  const isShown = useIsShown();
+  const { isSending, failure, setFailure, send } = useSending();
   const nowMs = useNow();
   const count = useMatchCount(selected);
-  useReturnedFocus();
 
   const create = async (duration: string, lasts: QuickSilence['lasts']): Promise<void> => {
-    if (createdBy.trim() === '') return setError('Enter your name, so that others know whom to ask.');
-    setSending(true);
-    setError('');
-    try {
-      const author = createdBy.trim();
+    const author = createdBy.trim();
+    if (author === '') return setFailure(NAME_MISSING);
+    const silence = async (): Promise<void> => {
       const id = await silenceNow({ matchers: selected, lasts, createdBy: author, comment: comment.trim(), nowMs });
       const period = lasts === 'until resolved' ? 'until resolved' : `for ${duration}`;
       const alertname = selected.find(({ name, op }) => name === 'alertname' && op === '=')?.value;
       const name = alertname === undefined ? '' : `${alertname}: `;
-      onCreated({ id, text: `${name}${count} ${plural(count, 'alert')} silenced ${period}` });
-    } catch (failure) {
-      const text = `Not silenced: ${failure instanceof Error ? failure.message : String(failure)}`;
-      if (!isShown.current) return void showFailure(text, text);
-      setError(text);
-      setSending(false);
-    }
+      onClose();
+      showCreated(id, `${name}${count} ${plural(count, 'alert')} silenced ${period}.`);
+    };
+    await send(silence, (reason) => `Not silenced: ${reason}`);
   };
   const toggle = (matcher: PlainMatcher): void =>
     setSelected(selected.includes(matcher) ? selected.filter((other) => other !== matcher) : [...selected, matcher]);
 
   return (
-    <Modal
-      opened
-      // A failure would not be seen.
-      onClose={() => isSending || onClose()}
-      title={`Silence ${count} ${plural(count, 'alert')}`}
-      size="29rem"
-    >
+    <Dialog title={`Silence ${count} ${plural(count, 'alert')}`} isSending={isSending} onClose={onClose}>
       <div className={classes.matchers} role="group" aria-label="Matchers">
         {matchers.map((matcher) => (
           <button
@@ -102,12 +73,12 @@ export function SilenceDialog({ request, onClose, onCreated }: Props) {
         mt="xs"
         onChange={(event) => setComment(event.currentTarget.value)}
       />
-      {error !== '' && (
-        <p className={dialog.error} role="alert">
-          {error}
+      {failure !== '' && (
+        <p className={classes.error} role="alert">
+          {failure}
         </p>
       )}
-      <div className={dialog.buttons}>
+      <div className={classes.buttons}>
         {durations.map(([name, lasts], at) => (
           <Button
             key={name}
@@ -129,7 +100,25 @@ export function SilenceDialog({ request, onClose, onCreated }: Props) {
           More options
         </Button>
       </div>
-    </Modal>
+    </Dialog>
+  );
+}
+
+/** Confirms a silence that was created just now, and offers to undo it. */
+function showCreated(id: string, text: string): void {
+  const close = showNote(
+    'silenced',
+    <UndoNote
+      key={id}
+      text={text}
+      undo={() => expireSilence({ id })}
+      stillDone="Still silenced"
+      onClose={() => close()}
+    >
+      <Button size="compact-sm" variant="subtle" color="gray" component="a" href={formatAddress(['silences', id])}>
+        Show
+      </Button>
+    </UndoNote>,
   );
 }
 

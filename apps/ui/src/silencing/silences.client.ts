@@ -8,6 +8,7 @@ import {
 import { matcherToApi, type PlainMatcher } from '@tocsin/common/matchers/api-matcher';
 import { requestChange } from '../api/request.client';
 import { rememberUserName, userName } from '../browser/user-name.client';
+import { errorText, inTurn } from '../api/request.client';
 
 /** Says who changes a silence, which need not be its creator. '' if this browser does not know. */
 function changedBy(): string {
@@ -59,25 +60,14 @@ export interface UpdateResult {
   readonly failures: readonly { readonly silence: Silence; readonly message: string }[];
 }
 
-/** Concurrent requests. */
-const CONCURRENCY = 4;
-
 /** Updates all silences, also after failures. */
 export async function updateSilences(
   silences: readonly Silence[],
   update: (silence: Silence) => Promise<void>,
 ): Promise<UpdateResult> {
-  const remaining = [...silences];
   const failures: { silence: Silence; message: string }[] = [];
-  const work = async (): Promise<void> => {
-    for (let silence = remaining.shift(); silence !== undefined; silence = remaining.shift()) {
-      try {
-        await update(silence);
-      } catch (error) {
-        failures.push({ silence, message: error instanceof Error ? error.message : String(error) });
-      }
-    }
-  };
-  await Promise.all(Array.from({ length: CONCURRENCY }, work));
+  await inTurn(silences, (silence) =>
+    update(silence).catch((error: unknown) => void failures.push({ silence, message: errorText(error) })),
+  );
   return { updated: silences.length - failures.length, failures };
 }

@@ -2,28 +2,18 @@ import { useSyncExternalStore } from 'react';
 import { useSettings } from '../browser/settings.client';
 import { live } from '../live/use-live';
 import { clockText, durationText, utcText } from './format-time';
+import { SharedValue } from '../browser/shared-value';
 
-const listeners = new Set<() => void>();
-let browserMs = Date.now();
-
-setInterval(() => {
-  if (document.hidden) return;
-  browserMs = Date.now();
-  for (const listener of listeners) listener();
-}, 1_000);
-
-function subscribe(listener: () => void): () => void {
-  listeners.add(listener);
-  return () => void listeners.delete(listener);
-}
+const browserMs = new SharedValue(Date.now());
+setInterval(() => document.hidden || browserMs.set(Date.now()), 1_000);
 
 /** Server time, epoch ms, rounded down to a multiple of `everyMs`: the component renders that often. */
 export function useNow(everyMs = 1_000): number {
-  return useSyncExternalStore(subscribe, () => serverMs(everyMs));
+  return useSyncExternalStore(browserMs.subscribe, () => serverMs(everyMs));
 }
 
 function serverMs(everyMs: number): number {
-  return Math.floor((browserMs + live.get().clockOffsetMs) / everyMs) * everyMs;
+  return Math.floor((browserMs.get() + live.get().clockOffsetMs) / everyMs) * everyMs;
 }
 
 /** Server time, epoch ms, for requests. That of `useNow` is old when a hidden page is shown again. */
@@ -46,7 +36,7 @@ export function ClockTime({ ms, seconds = false }: { ms: number; seconds?: boole
 export function TimeFromNow({ ms }: { ms: number }) {
   const { zone } = useSettings();
   // The text, so that it renders only when that changes: a list has many of them.
-  const text = useSyncExternalStore(subscribe, () => durationText(Math.abs(serverMs(1_000) - ms)));
+  const text = useSyncExternalStore(browserMs.subscribe, () => durationText(Math.abs(serverMs(1_000) - ms)));
   return (
     <time
       dateTime={new Date(ms).toISOString()}

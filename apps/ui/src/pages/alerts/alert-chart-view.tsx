@@ -11,9 +11,8 @@ import { useNewestEvents, useTimeline } from '../../timeline/use-timeline';
 import { alertChart, axisTicks, type ChartRow, silencedSpans, type Span } from './alert-chart';
 import classes from './alert-chart.module.css';
 import { silencesDuring } from './firing-periods';
-import { useFiringPeriods } from './previously-firing';
 import { useAlertingRule } from './use-alerting-rule';
-import { useAlertEnd, useEndReason } from './use-ended-alert';
+import { useAlertEnd, useEndReason, useFiringPeriods } from './use-ended-alert';
 
 const REFRESH_MS = 5_000;
 const MAX_TICKS = 5;

@@ -2,7 +2,7 @@ import type { Alert, Group } from '@tocsin/api/live-events';
 import { useMemo } from 'react';
 import { compareTexts } from '../../components/compare-texts';
 import { activeCount, labelOf } from '../../live/alert-properties';
-import classes from './alert-columns.module.css';
+import classes from './alert-list.module.css';
 import { AlertList } from './alert-list';
 import type { Sorting } from './alerts-view';
 import { listRows } from './list-rows';

@@ -56,7 +56,7 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, showNoti
     <aside ref={panel} className={classes.panel} aria-label="Alert" tabIndex={-1}>
       <div className={classes.head}>
         <h2>{title}</h2>
-        <ActionIcon variant="subtle" color="gray" aria-label="Close" onClick={onClose}>
+        <ActionIcon aria-label="Close" onClick={onClose}>
           <CloseIcon />
         </ActionIcon>
       </div>

@@ -15,7 +15,7 @@ import { HistoryList } from '../../history/history-list';
 import { useNotifiedAlerts } from '../../history/use-notified-alerts';
 import { live, setPaused, useIsPaused, useShown, useLive } from '../../live/use-live';
 import { proposalForAlert, proposalForFilter, type SilenceProposal } from '../../silencing/silence-proposal';
-import { Silencing } from '../../silencing/silencing';
+import { SilenceDialog } from '../../silencing/silence-dialog';
 import { AlertColumns } from './alert-columns';
 import { AlertList, focusAlert, focusedRow } from './alert-list';
 import { AlertPanel, scrollToNotifications } from './alert-panel';
@@ -201,10 +201,13 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
           showNotifications={param(params, 'why') !== ''}
         />
       )}
-      <Silencing
-        request={silencing}
-        onClose={(closed) => setSilencing((current) => (current === closed ? null : current))}
-      />
+      {silencing !== null && (
+        <SilenceDialog
+          request={silencing}
+          // When its request is answered, another dialog may be open.
+          onClose={() => setSilencing((current) => (current === silencing ? null : current))}
+        />
+      )}
     </div>
   );
 }

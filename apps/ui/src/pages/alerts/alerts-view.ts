@@ -1,5 +1,6 @@
 import { param, type Params } from '../../browser/address';
 import { type AddressFilter, parseFilterParams } from '../../filter/filter-params';
+import { choiceParam } from '../../browser/address';
 
 /** What a section of the list contains. */
 export type Grouping =
@@ -31,11 +32,10 @@ export interface AlertsView extends AddressFilter {
 }
 
 export function parseView(params: Params): AlertsView {
-  const sorting = param(params, 'sort');
   return {
     ...parseFilterParams(params),
     grouping: parseGrouping(param(params, 'group')),
-    sorting: Object.hasOwn(sortings, sorting) ? (sorting as Sorting) : 'urgent',
+    sorting: choiceParam(params, 'sort', sortings) ?? 'urgent',
     columnLabel: param(params, 'lanes'),
     openAlert: param(params, 'alert'),
   };

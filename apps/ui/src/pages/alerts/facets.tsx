@@ -2,7 +2,7 @@ import { useState } from 'react';
 import type { Facet } from '../../filter/label-index';
 import { selectedValues, withValueToggled } from '../../filter/facet-values';
 import type { Term } from '../../filter/term';
-import classes from './facets.module.css';
+import classes from './toolbar.module.css';
 
 interface Props {
   readonly facets: readonly Facet[];

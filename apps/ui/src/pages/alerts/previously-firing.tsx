@@ -1,39 +1,14 @@
-import { useQuery } from '@tanstack/react-query';
 import type { Alert } from '@tocsin/api/live-events';
-import { request } from '../../api/request.client';
 import { formatAddress } from '../../browser/address';
 import { LinkedText } from '../../components/linked-text';
 import { durationText } from '../../time/format-time';
 import { ClockTime } from '../../time/times';
 import classes from './alert-panel.module.css';
-import {
-  type FiringPeriod,
-  firingPeriods,
-  type ReceivedEvent,
-  type SilenceEvent,
-  silencesDuring,
-} from './firing-periods';
+import { type FiringPeriod, silencesDuring } from './firing-periods';
 import { PanelSection } from './panel-section';
+import { useFiringPeriods } from './use-ended-alert';
 
 const MAX_PERIODS = 5;
-
-/** When the alert was firing, and all silences, from the timeline. */
-export function useFiringPeriods(fingerprint: string, isResolved: boolean) {
-  return useQuery({
-    queryKey: ['previously-firing', fingerprint, isResolved],
-    queryFn: async ({ signal }) => {
-      const [received, silences] = await Promise.all([
-        request<{ events: readonly ReceivedEvent[] }>(
-          `tocsin/v1/timeline?kind=received&fingerprint=${fingerprint}&limit=200`,
-          { signal },
-        ),
-        request<{ events: readonly SilenceEvent[] }>('tocsin/v1/timeline?kind=silence&limit=1000', { signal }),
-      ]);
-      return { periods: firingPeriods(received.events), silences: silences.events };
-    },
-    staleTime: 60_000,
-  });
-}
 
 /** When the alert was firing before, and who silenced it then. Nothing if it never was. */
 export function PreviouslyFiring({ alert, isResolved }: { alert: Alert; isResolved: boolean }) {

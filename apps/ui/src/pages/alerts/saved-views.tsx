@@ -45,8 +45,6 @@ export function SavedViews({ params, onChange }: { params: Params; onChange: (pa
             rightSection={
               <ActionIcon
                 size="sm"
-                variant="subtle"
-                color="gray"
                 aria-label={`Delete ${view.name}`}
                 onClick={(event) => {
                   event.stopPropagation();

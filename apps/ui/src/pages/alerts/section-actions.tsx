@@ -1,11 +1,11 @@
 import { ActionIcon } from '@mantine/core';
 import type { AcknowledgeTarget } from '../../acknowledging/acknowledgements.client';
-import { formatAddress } from '../../browser/address';
+import { alertAddress } from '../../browser/address';
 import { CopyLinkIcon } from '../../components/copy-text-button';
 import { AcknowledgeIcon, SuppressedIcon } from '../../components/icons';
-import { withTerms } from '../../filter/filter-params';
-import { equalTerm, type Term } from '../../filter/term';
-import { type SilenceProposal, proposalForAlert, proposalForGroup } from '../../silencing/silence-proposal';
+import { addressWith } from '../../filter/filter-params';
+import type { Term } from '../../filter/term';
+import { proposalForAlert, proposalForGroup, type SilenceProposal } from '../../silencing/silence-proposal';
 import classes from './alert-rows.module.css';
 import { commonLabels, type Section, titleOf } from './sections';
 
@@ -20,22 +20,11 @@ export function SectionActions({ section, onSilence, onAcknowledge }: GroupActio
   const groups = groupsOfSection(section);
   const [only] = alerts.length === 1 ? alerts : [];
   const name = titleOf(only ?? section) || 'this group';
-  const address =
-    only === undefined
-      ? formatAddress(
-          ['alerts'],
-          withTerms(
-            [],
-            Object.entries(labels).map(([label, value]) => equalTerm(label, value)),
-          ),
-        )
-      : formatAddress(['alerts'], [['alert', only.fingerprint]]);
+  const address = only === undefined ? addressWith('alerts', labels) : alertAddress(only.fingerprint);
   return (
     <span className={classes.actions}>
       {groups.length > 0 && (
         <ActionIcon
-          variant="subtle"
-          color="gray"
           className={acknowledgement === null ? '' : (classes.taken ?? '')}
           aria-label={acknowledgement === null ? `Acknowledge ${name}` : `Change acknowledgement of ${name}`}
           title={acknowledgement === null ? 'Acknowledge' : 'Change acknowledgement'}
@@ -44,13 +33,7 @@ export function SectionActions({ section, onSilence, onAcknowledge }: GroupActio
           <AcknowledgeIcon />
         </ActionIcon>
       )}
-      <ActionIcon
-        variant="subtle"
-        color="gray"
-        aria-label={`Silence ${name}`}
-        title="Silence (s)"
-        onClick={() => onSilence(section)}
-      >
+      <ActionIcon aria-label={`Silence ${name}`} title="Silence (s)" onClick={() => onSilence(section)}>
         <SuppressedIcon />
       </ActionIcon>
       <CopyLinkIcon address={address} label={`Copy link to ${name}`} />

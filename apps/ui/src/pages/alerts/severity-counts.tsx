@@ -1,5 +1,6 @@
 import { type AlertClass, byUrgency } from '../../live/alert-properties';
-import classes from './severity-counts.module.css';
+import classes from './alert-rows.module.css';
+import { VisuallyHidden } from '@mantine/core';
 
 const words = {
   critical: 'critical',
@@ -24,7 +25,7 @@ export function SeverityCounts({ counts }: { counts: Readonly<Record<AlertClass,
             title={`${counts[severity]} ${words[severity]}`}
           >
             {counts[severity]}
-            <span className={classes.word}> {words[severity]}</span>
+            <VisuallyHidden> {words[severity]}</VisuallyHidden>
           </span>
         ))}
     </span>

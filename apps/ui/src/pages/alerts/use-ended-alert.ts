@@ -3,6 +3,9 @@ import type { EndedAlert, ReceivedDetail, TimelinePage } from '@tocsin/api/timel
 import { useExplanation } from '../../explain/explain-alert';
 import { doubtOf } from '../../live/alert-properties';
 import { useNewestEvents } from '../../timeline/use-timeline';
+import { useQuery } from '@tanstack/react-query';
+import { request } from '../../api/request.client';
+import { firingPeriods, type ReceivedEvent, type SilenceEvent } from './firing-periods';
 
 const RETRY_MS = 3_000;
 
@@ -44,4 +47,22 @@ export function useEndReason(
   const noData = doubtOf(ended ?? alert);
   if (noData !== undefined) return { kind: 'no data', text: noData };
   return ended?.reason === undefined ? null : { kind: 'resolved', text: ended.reason };
+}
+
+/** When the alert was firing, and all silences, from the timeline. */
+export function useFiringPeriods(fingerprint: string, isResolved: boolean) {
+  return useQuery({
+    queryKey: ['previously-firing', fingerprint, isResolved],
+    queryFn: async ({ signal }) => {
+      const [received, silences] = await Promise.all([
+        request<{ events: readonly ReceivedEvent[] }>(
+          `tocsin/v1/timeline?kind=received&fingerprint=${fingerprint}&limit=200`,
+          { signal },
+        ),
+        request<{ events: readonly SilenceEvent[] }>('tocsin/v1/timeline?kind=silence&limit=1000', { signal }),
+      ]);
+      return { periods: firingPeriods(received.events), silences: silences.events };
+    },
+    staleTime: 60_000,
+  });
 }

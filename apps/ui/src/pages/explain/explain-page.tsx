@@ -1,15 +1,14 @@
 import type { Explanation } from '@tocsin/api/explanation';
 import type { Labels } from '@tocsin/common/labels/label-set';
 import { useMemo } from 'react';
-import { formatAddress } from '../../browser/address';
 import { navigate, useAddress } from '../../browser/use-address';
 import { LabelList } from '../../components/label-list';
 import { EmptyState, NotLoaded } from '../../components/states';
 import { AnswersAndRoute, useExplanation } from '../../explain/explain-alert';
 import { isSearch, questionLabels } from '../../explain/question-labels';
 import { FilterBar } from '../../filter/filter-bar';
-import { parseFilterParams, withTerms } from '../../filter/filter-params';
-import { alertFilter, equalTerm, hasAge, type Term } from '../../filter/term';
+import { addressWith, parseFilterParams, withTerms } from '../../filter/filter-params';
+import { alertFilter, hasAge, type Term } from '../../filter/term';
 import { labelOf } from '../../live/alert-properties';
 import { useShown } from '../../live/use-live';
 import { useNow } from '../../time/times';
@@ -74,7 +73,7 @@ function Choices({ title, alerts }: { title: string; alerts: readonly Choice[] }
       <ul>
         {alerts.slice(0, MAX_CHOICES).map(({ labels, state }) => (
           <li key={JSON.stringify(labels)}>
-            <a href={explainAddress(labels)}>
+            <a href={addressWith('explain', labels)}>
               <strong>{labelOf(labels, 'alertname')}</strong> <LabelList labels={labels} without={['alertname']} />
             </a>
             {state !== undefined && ` ${state}`}
@@ -89,9 +88,4 @@ function Choices({ title, alerts }: { title: string; alerts: readonly Choice[] }
 interface Choice {
   readonly labels: Labels;
   readonly state?: string;
-}
-
-function explainAddress(labels: Labels): string {
-  const terms = Object.entries(labels).map(([name, value]) => equalTerm(name, value));
-  return formatAddress(['explain'], withTerms([], terms));
 }

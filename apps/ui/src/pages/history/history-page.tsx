@@ -1,15 +1,14 @@
-import { NativeSelect } from '@mantine/core';
-import { useQuery } from '@tanstack/react-query';
-import { param, type Params, timeParam, withParams } from '../../browser/address';
-import { navigate, useAddress } from '../../browser/use-address';
+import { Box, NativeSelect } from '@mantine/core';
+import type { Receivers } from '@tocsin/api/receivers';
+import { useApi } from '../../api/request.client';
+import { param, timeParam } from '../../browser/address';
+import { changeParams, navigate, useAddress } from '../../browser/use-address';
+import { ListPage } from '../../components/long-list';
 import { TimeInput } from '../../components/time-input';
-import { ListPage } from '../../components/page-layout';
 import { FilterBar } from '../../filter/filter-bar';
 import { parseFilterParams, withTerms } from '../../filter/filter-params';
 import { isOnLabel, termText } from '../../filter/term';
 import { HistoryList } from '../../history/history-list';
-import { loadReceivers } from '../receivers/receivers.client';
-import classes from './history.module.css';
 
 /** Keys are values of the address parameter `show`. */
 const contents = {
@@ -33,31 +32,30 @@ export default function HistoryPage() {
   const untilMs = timeParam(params, 'until');
   const { terms, errors } = parseFilterParams(params);
   const others = terms.filter((term) => !isOnLabel(term)).map(termText);
-  const change = (next: Params): void => navigate(['history'], next, { replace: true });
   const toolbar = (
     <>
-      <div className={classes.filter}>
+      <Box flex="1 1 18rem" miw={0}>
         <FilterBar
           terms={terms}
-          onChange={(next) => change(withTerms(params, next))}
+          onChange={(next) => navigate(['history'], withTerms(params, next), { replace: true })}
           label="Filter history"
           placeholder={'alertname="DiskFull", team="web"'}
           errors={[...errors, ...others.map((text) => `${text}: the history can only be filtered by labels`)]}
         />
-      </div>
-      <ReceiverSelect value={receiver} onChange={(to) => change(withParams(params, { to }))} />
+      </Box>
+      <ReceiverSelect value={receiver} onChange={(to) => changeParams({ to })} />
       <NativeSelect
         size="sm"
         aria-label="Show"
         value={content}
         data={available.map((value) => ({ value, label: contents[value].label }))}
-        onChange={(event) => change(withParams(params, { show: event.currentTarget.value }))}
+        onChange={(event) => changeParams({ show: event.currentTarget.value })}
       />
       <TimeInput
         label="Until"
         prefix="to"
         ms={untilMs}
-        onChange={(ms) => change(withParams(params, { until: ms === null ? '' : new Date(ms).toISOString() }))}
+        onChange={(ms) => changeParams({ until: ms === null ? '' : new Date(ms).toISOString() })}
       />
     </>
   );
@@ -68,7 +66,7 @@ export default function HistoryPage() {
   };
   return (
     <ListPage title="History" toolbar={toolbar}>
-      <div className={classes.list}>
+      <div className="scrolling">
         <HistoryList query={query} matchers={terms.filter(isOnLabel).map(({ matcher }) => matcher)} />
       </div>
     </ListPage>
@@ -76,8 +74,8 @@ export default function HistoryPage() {
 }
 
 function ReceiverSelect({ value, onChange }: { value: string; onChange: (receiver: string) => void }) {
-  const { data = [] } = useQuery({ queryKey: ['receivers'], queryFn: ({ signal }) => loadReceivers(signal) });
-  const names = new Set([...data.map(({ name }) => name), value].filter(Boolean));
+  const receivers = useApi<Receivers>('tocsin/v1/receivers').data?.receivers ?? [];
+  const names = new Set([...receivers.map(({ name }) => name), value].filter(Boolean));
   return (
     <NativeSelect
       size="sm"

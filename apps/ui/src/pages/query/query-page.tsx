@@ -6,12 +6,12 @@ import { labelSetText } from '@tocsin/common/labels/label-set';
 import { type ReactNode, useMemo } from 'react';
 import { formatAddress, param, withParams } from '../../browser/address';
 import { navigate, useAddress } from '../../browser/use-address';
-import { ListPage } from '../../components/page-layout';
-import { EmptyState, NotLoaded, StaleNote } from '../../components/states';
+import { ListPage } from '../../components/long-list';
+import { EmptyState, NoEvaluator, NotLoaded, StaleNote } from '../../components/states';
 import { useLastPushes } from '../../graph/last-pushes';
 import { LazyGraph } from '../../graph/lazy-graph';
 import { type QueryAnswer, queryAt, queryRange } from '../../graph/metrics.client';
-import { DEFAULT_RANGE, RANGES, rangeMsOf, timeRange } from '../../graph/time-range';
+import { DEFAULT_RANGE, rangeMsOf, RANGES, timeRange } from '../../graph/time-range';
 import { ClockTime, currentMs, useNow } from '../../time/times';
 import { ExpressionEditor } from './expression-editor';
 import classes from './query.module.css';
@@ -181,13 +181,7 @@ function Answer<Data extends NonNullable<QueryAnswer<InstantQueryData>>>({
 }: AnswerProps<Data>) {
   const { data, error, dataUpdatedAt } = query;
   if (data === undefined) return <NotLoaded query={query} title="The query failed" />;
-  if (data === null) {
-    return (
-      <EmptyState title="No evaluator configured">
-        Set <code>--evaluator.url</code> on the notifier to query metrics.
-      </EmptyState>
-    );
-  }
+  if (data === null) return <NoEvaluator purpose="query metrics" />;
   return (
     <>
       {error !== null && (

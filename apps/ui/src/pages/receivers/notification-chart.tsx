@@ -4,7 +4,7 @@ import { useSettings } from '../../browser/settings.client';
 import { clockText } from '../../time/format-time';
 import { ClockTime, useNow } from '../../time/times';
 import { CHART_HEIGHT, CHART_HOURS, countsText, fallbackText, hourBars } from './notification-history';
-import classes from './notification-chart.module.css';
+import classes from './receivers.module.css';
 
 /** Width of an hour, px. */
 const HOUR_WIDTH = 5;

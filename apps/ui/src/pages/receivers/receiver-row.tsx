@@ -1,15 +1,15 @@
 import { Button } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
 import { integrationName } from '@tocsin/api/integration-name';
-import type { Integration, IntegrationTest, Receiver } from '@tocsin/api/receivers';
+import type { Integration, IntegrationTest, Receiver, ReceiverTest } from '@tocsin/api/receivers';
 import type { IntegrationHistory } from '@tocsin/api/timeline';
 import { useState } from 'react';
 import { ClockTime, TimeFromNow } from '../../time/times';
 import { Timeline } from '../../timeline/timeline';
 import { integrationHealth } from './integration-health';
 import { FallbackNote, NotificationChart } from './notification-chart';
-import { sendTest } from './receivers.client';
 import classes from './receivers.module.css';
+import { request } from '../../api/request.client';
 
 interface Props {
   readonly receiver: Receiver;
@@ -20,7 +20,8 @@ interface Props {
 /** Delivery status and notifications of a receiver's integrations, a button to test them, and the timeline. */
 export function ReceiverRow({ receiver: { name, integrations, escalation }, history }: Props) {
   const [isTimelineOpen, setTimelineOpen] = useState(false);
-  const test = useMutation({ mutationFn: () => sendTest(name) });
+  const testPath = `tocsin/v1/receivers/${encodeURIComponent(name)}/test`;
+  const test = useMutation({ mutationFn: () => request<ReceiverTest>(testPath, { method: 'POST' }) });
   return (
     <li className={classes.receiver}>
       <div className={classes.head}>
@@ -63,7 +64,7 @@ export function ReceiverRow({ receiver: { name, integrations, escalation }, hist
       )}
       {test.data && (
         <ul className={classes.testResults} role="status" aria-label="Test result">
-          {test.data.map((result) => (
+          {test.data.integrations.map((result) => (
             <li key={result.integration} data-outcome={result.outcome}>
               {testResultText(result)}
             </li>

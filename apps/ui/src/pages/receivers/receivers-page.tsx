@@ -1,11 +1,17 @@
-import { useQuery } from '@tanstack/react-query';
+import { Button } from '@mantine/core';
+import { useMutation, useQueryClient } from '@tanstack/react-query';
+import type { FailedNotification, FailedNotifications } from '@tocsin/api/failed-notifications';
+import type { Receivers } from '@tocsin/api/receivers';
+import type { Schedule, Schedules, Shift } from '@tocsin/api/schedules';
+import type { NotificationHistory } from '@tocsin/api/timeline';
+import { useState } from 'react';
+import { requestChange, useApi } from '../../api/request.client';
+import { LabelList } from '../../components/label-list';
 import { DocumentPage, PageSection } from '../../components/page-layout';
 import { NotLoaded, StaleNote } from '../../components/states';
+import { plural } from '../../components/wording';
 import { ClockTime } from '../../time/times';
-import { FailedNotifications } from './failed-notifications';
-import { OnCall } from './on-call';
 import { ReceiverRow } from './receiver-row';
-import { loadFailedNotifications, loadNotificationHistory, loadReceivers, loadSchedules } from './receivers.client';
 import classes from './receivers.module.css';
 
 const REFRESH_MS = 5_000;
@@ -13,28 +19,18 @@ const REFRESH_MS = 5_000;
 const HISTORY_REFRESH_MS = 60_000;
 const SCHEDULES_REFRESH_MS = 30_000;
 
+const MAX_FAILED = 200;
+const FAILED_PATH = `tocsin/v1/dead-letters?limit=${MAX_FAILED}`;
+
 /** `#/receivers` */
 export default function ReceiversPage() {
-  const receivers = useQuery({
-    queryKey: ['receivers'],
-    queryFn: ({ signal }) => loadReceivers(signal),
-    refetchInterval: REFRESH_MS,
-  });
-  const deadLetters = useQuery({
-    queryKey: ['dead-letters'],
-    queryFn: ({ signal }) => loadFailedNotifications(signal),
-    refetchInterval: REFRESH_MS,
-  });
-  const history = useQuery({
-    queryKey: ['notification-history'],
-    queryFn: ({ signal }) => loadNotificationHistory(signal),
+  const receivers = useApi<Receivers>('tocsin/v1/receivers', { refetchInterval: REFRESH_MS });
+  const deadLetters = useApi<FailedNotifications>(FAILED_PATH, { refetchInterval: REFRESH_MS });
+  const history = useApi<NotificationHistory>('tocsin/v1/timeline/notifications', {
     refetchInterval: HISTORY_REFRESH_MS,
   }).data;
-  const schedules = useQuery({
-    queryKey: ['schedules'],
-    queryFn: ({ signal }) => loadSchedules(signal),
-    refetchInterval: SCHEDULES_REFRESH_MS,
-  });
+  const onCall = useApi<Schedules>('tocsin/v1/schedules', { refetchInterval: SCHEDULES_REFRESH_MS });
+  const schedules = onCall.data?.schedules ?? [];
   const { data } = receivers;
   if (data === undefined) return <NotLoaded query={receivers} />;
   const failed = deadLetters.data?.deadLetters ?? [];
@@ -44,22 +40,29 @@ export default function ReceiversPage() {
       {deadLetters.data === undefined && deadLetters.error && (
         <NotLoaded query={deadLetters} title="Could not load failed notifications" />
       )}
-      {schedules.data === undefined && schedules.error && (
-        <NotLoaded query={schedules} title="Could not load who is on call" />
-      )}
-      {schedules.data !== undefined && schedules.data.length > 0 && (
+      {onCall.data === undefined && onCall.error && <NotLoaded query={onCall} title="Could not load who is on call" />}
+      {schedules.length > 0 && (
         <PageSection title="On call">
-          <OnCall schedules={schedules.data} />
+          <ul className={classes.list}>
+            {schedules.map((schedule) => (
+              <ScheduleRow key={schedule.name} schedule={schedule} />
+            ))}
+          </ul>
         </PageSection>
       )}
       {failed.length > 0 && (
         <PageSection title="Failed notifications" note="The latest for each group">
-          <FailedNotifications failed={failed} hasMore={deadLetters.data?.next !== null} />
+          <ul className={classes.list}>
+            {failed.map((notification) => (
+              <FailedRow key={notification.id} notification={notification} />
+            ))}
+          </ul>
+          {deadLetters.data?.next !== null && <p className={classes.note}>Showing the first {MAX_FAILED}.</p>}
         </PageSection>
       )}
       <PageSection title="All receivers" note={history && <HistoryNote from={history.from} />}>
         <ul className={classes.list}>
-          {data.map((receiver) => (
+          {data.receivers.map((receiver) => (
             <ReceiverRow key={receiver.name} receiver={receiver} history={history?.integrations} />
           ))}
         </ul>
@@ -73,5 +76,91 @@ function HistoryNote({ from }: { from: string }) {
     <>
       Notifications by hour since <ClockTime ms={Date.parse(from)} />
     </>
+  );
+}
+
+/** Who is on call now and next. */
+function ScheduleRow({ schedule: { name, shifts } }: { schedule: Schedule }) {
+  const [isOpen, setOpen] = useState(false);
+  const [current, next] = shifts;
+  if (current === undefined) return null;
+  return (
+    <li className={classes.receiver}>
+      <div className={classes.head}>
+        <h3>{name}</h3>
+        <span>
+          <Person shift={current} />
+          {current.until !== null && (
+            <span className={classes.note}>
+              {' '}
+              until <ClockTime ms={Date.parse(current.until)} />
+              {next !== undefined && <>, then {next.person ?? 'nobody'}</>}
+            </span>
+          )}
+        </span>
+        {shifts.length > 1 && (
+          <span className={classes.actions}>
+            <Button size="compact-xs" variant="subtle" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+              {isOpen ? 'Hide shifts' : 'Shifts'}
+            </Button>
+          </span>
+        )}
+      </div>
+      {isOpen && (
+        <ul className={classes.shifts}>
+          {shifts.map((shift, at) => (
+            <li key={shift.from}>
+              <span className={classes.note}>{at === 0 ? 'now' : <ClockTime ms={Date.parse(shift.from)} />}</span>
+              <Person shift={shift} />
+            </li>
+          ))}
+        </ul>
+      )}
+    </li>
+  );
+}
+
+function Person({ shift: { person } }: { shift: Shift }) {
+  return person === null ? <strong className={classes.error}>nobody</strong> : <strong>{person}</strong>;
+}
+
+function FailedRow({ notification }: { notification: FailedNotification }) {
+  const { id, integration, groupLabels, attempts, error, givenUpAt } = notification;
+  const queryClient = useQueryClient();
+  const path = `tocsin/v1/dead-letters/${encodeURIComponent(id)}`;
+  const mutation = useMutation({
+    // A retry notifies the receiver of the group's current alerts, not of those from when it failed.
+    mutationFn: (action: 'retry' | 'dismiss') =>
+      action === 'retry' ? requestChange(`${path}/replay`, 'POST') : requestChange(path, 'DELETE'),
+    onSuccess: () => queryClient.invalidateQueries({ queryKey: [FAILED_PATH] }),
+  });
+  const { isPending, mutate } = mutation;
+  return (
+    <li className={classes.receiver}>
+      <div className={classes.head}>
+        <h3>{integration}</h3>
+        <LabelList labels={groupLabels} />
+        <span className={classes.actions}>
+          <Button size="compact-xs" variant="default" loading={isPending} onClick={() => mutate('retry')}>
+            Retry
+          </Button>
+          <Button size="compact-xs" variant="subtle" disabled={isPending} onClick={() => mutate('dismiss')}>
+            Dismiss
+          </Button>
+        </span>
+      </div>
+      <p className={classes.reason}>
+        Failed at <ClockTime ms={Date.parse(givenUpAt)} />{' '}
+        {attempts === 0
+          ? 'without an attempt because of earlier failures'
+          : `after ${attempts} ${plural(attempts, 'attempt')}`}
+        : {error}
+      </p>
+      {mutation.error && (
+        <p className={classes.error} role="alert">
+          {mutation.error.message}
+        </p>
+      )}
+    </li>
   );
 }

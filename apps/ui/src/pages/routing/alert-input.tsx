@@ -1,6 +1,6 @@
 import { useMemo } from 'react';
-import { timeParam, withParams } from '../../browser/address';
-import { navigate, useAddress } from '../../browser/use-address';
+import { timeParam } from '../../browser/address';
+import { changeParams, navigate, useAddress } from '../../browser/use-address';
 import { TimeInput } from '../../components/time-input';
 import { FilterBar } from '../../filter/filter-bar';
 import { parseFilterParams, withTerms } from '../../filter/filter-params';
@@ -25,10 +25,7 @@ export function AlertInput() {
         label="Evaluate at"
         prefix="at"
         ms={timeParam(params, 'at')}
-        onChange={(ms) => {
-          const at = ms === null ? '' : new Date(ms).toISOString();
-          navigate(['routing'], withParams(params, { at }), { replace: true });
-        }}
+        onChange={(ms) => changeParams({ at: ms === null ? '' : new Date(ms).toISOString() })}
       />
     </div>
   );

@@ -1,9 +1,7 @@
 import type { Route } from '@tocsin/api/routes';
 import type { ReactNode } from 'react';
-import { formatAddress } from '../../browser/address';
 import { plural } from '../../components/wording';
-import { withTerms } from '../../filter/filter-params';
-import { equalTerm } from '../../filter/term';
+import { addressWith } from '../../filter/filter-params';
 import { routeSettings } from './route-settings';
 import classes from './routing.module.css';
 
@@ -32,7 +30,7 @@ function Details({ route, parent, alerts }: DetailsProps) {
       {isMutedByTime && <span className={classes.muted}>muted now</span>}
       <span className={classes.settings}>{routeSettings(route, parent).join(' · ')}</span>
       {alerts > 0 && (
-        <a className={classes.count} href={formatAddress(['alerts'], withTerms([], [equalTerm('@route', id)]))}>
+        <a className={classes.count} href={addressWith('alerts', { '@route': id })}>
           {alerts} {plural(alerts, 'alert')}
         </a>
       )}

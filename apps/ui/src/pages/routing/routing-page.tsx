@@ -1,14 +1,13 @@
-import { useQuery } from '@tanstack/react-query';
 import type { Routes } from '@tocsin/api/routes';
 import { useDeferredValue, useMemo } from 'react';
-import { request } from '../../api/request.client';
+import { useApi } from '../../api/request.client';
 import { timeParam } from '../../browser/address';
 import { useAddress } from '../../browser/use-address';
 import { DocumentPage, PageSection } from '../../components/page-layout';
 import { NotLoaded, StaleNote } from '../../components/states';
+import { countRoutes, withEvaluation } from '../../explain/evaluated-route';
 import { Answers, useExplanation } from '../../explain/explain-alert';
 import { RouteTree } from '../../explain/route-tree';
-import { countRoutes, withEvaluation } from '../../explain/evaluated-route';
 import { parseFilterParams } from '../../filter/filter-params';
 import { labelsOf } from '../../filter/term';
 import { useShown } from '../../live/use-live';
@@ -25,11 +24,7 @@ const MAX_OPEN_ROUTES = 40;
 
 /** `#/routing?filter={…}&at=…`: the routes, and the path of an alert with these labels through them. */
 export default function RoutingPage() {
-  const query = useQuery({
-    queryKey: ['routes'],
-    queryFn: ({ signal }) => request<Routes>('tocsin/v1/routes', { signal }),
-    refetchInterval: REFRESH_MS,
-  });
+  const query = useApi<Routes>('tocsin/v1/routes', { refetchInterval: REFRESH_MS });
   const { data } = query;
   if (data === undefined) return <NotLoaded query={query} />;
   return (

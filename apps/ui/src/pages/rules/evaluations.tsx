@@ -1,6 +1,5 @@
-import { useQuery } from '@tanstack/react-query';
 import type { RuleEvaluation, RuleEvaluations } from '@tocsin/api/rules';
-import { request } from '../../api/request.client';
+import { useApi } from '../../api/request.client';
 import { useSettings } from '../../browser/settings.client';
 import { Loading } from '../../components/states';
 import { clockText } from '../../time/format-time';
@@ -12,15 +11,9 @@ const REFRESH_MS = 5_000;
 
 /** Charts of the last evaluations of a rule, oldest first. */
 export function Evaluations({ groupId, ruleId }: { groupId: string; ruleId: string }) {
-  const { data, error } = useQuery({
-    queryKey: ['evaluations', groupId, ruleId],
-    queryFn: async ({ signal }) => {
-      const path = `tocsin/v1/rules/${encodeURIComponent(groupId)}/${encodeURIComponent(ruleId)}/evaluations`;
-      const answer = await request<{ data: RuleEvaluations }>(path, { signal });
-      return [...answer.data.evaluations].reverse();
-    },
-    refetchInterval: REFRESH_MS,
-  });
+  const path = `tocsin/v1/rules/${encodeURIComponent(groupId)}/${encodeURIComponent(ruleId)}/evaluations`;
+  const { data: answer, error } = useApi<{ data: RuleEvaluations }>(path, { refetchInterval: REFRESH_MS });
+  const data = answer?.data.evaluations.toReversed();
   if (data === undefined) return error ? <p className={classes.error}>{error.message}</p> : <Loading />;
   if (data.length === 0) return <p className={classes.note}>Not evaluated yet.</p>;
   return (

@@ -4,8 +4,7 @@ import { ExpandableRow } from '../../components/expandable-row';
 import { LabelList } from '../../components/label-list';
 import { expressionIn } from '../../components/links';
 import { plural } from '../../components/wording';
-import { withTerms } from '../../filter/filter-params';
-import { equalTerm } from '../../filter/term';
+import { addressWith } from '../../filter/filter-params';
 import { LazyConditionGraph } from '../../graph/lazy-condition-graph';
 import { SourceLink } from '../../graph/source-link';
 import { labelOf } from '../../live/alert-properties';
@@ -81,9 +80,7 @@ function RuleDetails({ entry: { rule, group, status } }: { entry: RuleEntry }) {
       <LabelList labels={rule.labels} />
       <p className={classes.links}>
         {rule.type === 'recording' && <a href={formatAddress(['query'], [['expr', rule.query]])}>Show graph</a>}
-        {rule.type === 'alerting' && (
-          <a href={formatAddress(['alerts'], withTerms([], [equalTerm('alertname', rule.name)]))}>Show alerts</a>
-        )}
+        {rule.type === 'alerting' && <a href={addressWith('alerts', { alertname: rule.name })}>Show alerts</a>}
       </p>
       {rule.type === 'alerting' && <RuleGraph rule={rule} />}
       <Evaluations groupId={group.id} ruleId={rule.id} />

@@ -1,13 +1,13 @@
-import { NativeSelect, SegmentedControl } from '@mantine/core';
+import { NativeSelect } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useDeferredValue, useMemo } from 'react';
-import { param, withParams } from '../../browser/address';
-import { navigate, useAddress } from '../../browser/use-address';
-import { LongList } from '../../components/long-list';
-import { ListPage, PageTitle, SearchInput } from '../../components/page-layout';
-import { EmptyState, NotLoaded, StaleNote } from '../../components/states';
+import { choiceParam, param } from '../../browser/address';
+import { changeParams, useAddress } from '../../browser/use-address';
+import { ListPage, LongList, SearchInput, StateTabs } from '../../components/long-list';
+import { PageTitle } from '../../components/page-layout';
+import { EmptyState, NoEvaluator, NotLoaded, StaleNote } from '../../components/states';
 import { RuleRow } from './rule-row';
-import { filterRules, sortings, type StatusFilter, statusFilters } from './rules';
+import { filterRules, sortings, statusFilters } from './rules';
 import { rulesQuery, rulesRefreshMs } from './rules.client';
 
 const ROW_PX = 56;
@@ -17,8 +17,8 @@ export default function RulesPage() {
   const { params } = useAddress();
   const query = useQuery(rulesQuery);
   const { data } = query;
-  const filter = keyOf(statusFilters, param(params, 'state'), 'all');
-  const sorting = keyOf(sortings, param(params, 'sort'), 'urgent');
+  const filter = choiceParam(params, 'state', statusFilters) ?? 'all';
+  const sorting = choiceParam(params, 'sort', sortings) ?? 'urgent';
   const text = useDeferredValue(param(params, 'text'));
   const openKey = param(params, 'rule');
   const entries = useMemo(() => filterRules(data ?? [], filter, text, sorting), [data, filter, text, sorting]);
@@ -28,26 +28,17 @@ export default function RulesPage() {
     return (
       <>
         <PageTitle>Rules</PageTitle>
-        <EmptyState title="No evaluator configured">
-          Set <code>--evaluator.url</code> on the notifier to show rules.
-        </EmptyState>
+        <NoEvaluator purpose="show rules" />
       </>
     );
   }
-  const changeParams = (changes: Record<string, string>): void =>
-    navigate(['rules'], withParams(params, changes), { replace: true });
-  const countOf = (status: StatusFilter): number => filterRules(data, status, text, 'file').length;
   const toolbar = (
     <>
-      <SegmentedControl
-        size="xs"
-        aria-label="State"
+      <StateTabs
+        states={statusFilters}
         value={filter}
+        countOf={(status) => filterRules(data, status, text, 'file').length}
         onChange={(state) => changeParams({ state: state === 'all' ? '' : state })}
-        data={(Object.keys(statusFilters) as StatusFilter[]).map((value) => ({
-          value,
-          label: `${statusFilters[value]} ${countOf(value)}`,
-        }))}
       />
       <SearchInput
         label="Search rules"
@@ -82,9 +73,4 @@ export default function RulesPage() {
       )}
     </ListPage>
   );
-}
-
-/** The value if it is one of the object's keys, else the default. */
-function keyOf<Name extends string>(names: Readonly<Record<Name, string>>, value: string, defaultName: Name): Name {
-  return Object.hasOwn(names, value) ? (value as Name) : defaultName;
 }

@@ -26,7 +26,7 @@ export function DurationInput({ draft, nowMs, error, onChange }: Props) {
   const endMs = draftEndMs(draft, nowMs);
   const duration = endMs === null ? '' : durationText(endMs - Math.max(startsAt ?? nowMs, nowMs)).replace(' ', '');
   return (
-    <fieldset className={classes.duration}>
+    <fieldset className={classes.fieldset}>
       <legend>Duration</legend>
       <div className={classes.presets}>
         {presets.map((text) => (

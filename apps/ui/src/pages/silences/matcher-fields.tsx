@@ -21,7 +21,7 @@ export function MatcherFields({ rows, errors, onChange }: Props) {
   const index = useLabelIndex(useLive());
   const names = useMemo(() => [...index.keys()].filter((name) => !name.startsWith('@')).sort(), [index]);
   return (
-    <fieldset className={classes.matchers}>
+    <fieldset className={classes.fieldset}>
       <legend>Matchers</legend>
       {rows.map((row, at) => (
         <MatcherRowFields
@@ -96,13 +96,7 @@ function MatcherRowFields({ row, names, index, error, onChange, onRemove }: RowP
         />
       )}
       {onRemove !== null && (
-        <ActionIcon
-          variant="subtle"
-          color="gray"
-          size="lg"
-          aria-label={name === '' ? 'Remove matcher' : `Remove matcher ${name}`}
-          onClick={onRemove}
-        >
+        <ActionIcon size="lg" aria-label={name === '' ? 'Remove matcher' : `Remove matcher ${name}`} onClick={onRemove}>
           <CloseIcon />
         </ActionIcon>
       )}

@@ -1,7 +1,7 @@
 import { isUntilResolved, type Silence } from '@tocsin/api/silences';
-import type { ReactNode } from 'react';
 import { formatAddress } from '../../browser/address';
 import { CopyTextButton } from '../../components/copy-text-button';
+import { Fact } from '../../components/page-layout';
 import { ClockTime, TimeFromNow } from '../../time/times';
 import classes from './silence-list.module.css';
 
@@ -41,15 +41,6 @@ export function SilenceDetails({ silence, lastMatch }: Props) {
         </Fact>
       </dl>
       <CopyTextButton text={new URL(formatAddress(['silences', id]), location.href).href}>Copy link</CopyTextButton>
-    </div>
-  );
-}
-
-function Fact({ name, children }: { name: string; children: ReactNode }) {
-  return (
-    <div>
-      <dt>{name}</dt>
-      <dd>{children}</dd>
     </div>
   );
 }

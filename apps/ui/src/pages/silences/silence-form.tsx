@@ -2,15 +2,15 @@ import { Button, Textarea, TextInput } from '@mantine/core';
 import { isUntilResolved } from '@tocsin/api/silences';
 import { type FormEvent, useDeferredValue, useMemo, useState } from 'react';
 import { formatAddress } from '../../browser/address';
-import { usePageTitle } from '../../browser/page-title';
 import { readStored, writeStored } from '../../browser/local-storage.client';
+import { usePageTitle } from '../../browser/page-title';
 import { navigate } from '../../browser/use-address';
 import { rememberUserName } from '../../browser/user-name.client';
 import { CopyTextButton } from '../../components/copy-text-button';
-import { showFailure } from '../../components/note';
-import { useIsShown } from '../../components/use-is-shown';
+import { useSending } from '../../components/dialog';
 import { loadRegexEngine } from '../../filter/regex-engine.client';
 import { useLive } from '../../live/use-live';
+import { saveSilence } from '../../silencing/silences.client';
 import { ClockTime, useNow } from '../../time/times';
 import { DurationInput } from './duration-input';
 import { MatcherFields } from './matcher-fields';
@@ -27,7 +27,6 @@ import {
   type StoredDraft,
 } from './silence-draft';
 import classes from './silence-form.module.css';
-import { saveSilence } from '../../silencing/silences.client';
 
 // Regexes are checked while they are typed.
 await loadRegexEngine();
@@ -39,8 +38,7 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
   const [initial, setInitial] = useState(createDraft);
   const [restored] = useState(() => restoreDraft(readStored<StoredDraft>(key), initial, Date.now()));
   const [draft, setDraft] = useState<Draft>(restored ?? initial);
-  const [error, setError] = useState('');
-  const [isSending, setSending] = useState(false);
+  const { isSending, failure, send } = useSending();
   const [isSubmitted, setSubmitted] = useState(false);
   const nowMs = useNow(10_000);
   const { alerts, groups, silences, isLoaded } = useLive();
@@ -63,7 +61,6 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
   };
   const title = draft.id === null ? 'New silence' : 'Edit silence';
   usePageTitle(title);
-  const isShown = useIsShown();
 
   const errors = {
     createdBy: draft.createdBy.trim() === '' ? 'Creator is required.' : null,
@@ -73,21 +70,15 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
     event.preventDefault();
     setSubmitted(true);
     if (!checked.ok || Object.values(errors).some((text) => text !== null)) return;
-    setSending(true);
-    setError('');
-    try {
+    const save = async (): Promise<void> => {
       const id = await saveSilence(silenceBody(draft, nowMs));
       // An edited silence may have been created by somebody else.
       if (draft.id === null) rememberUserName(draft.createdBy.trim());
       writeStored(key, null);
       // Replaced, so that "back" does not offer the same silence again. The user may have left the form meanwhile.
       if (location.hash === address) navigate(['silences', id], [], { replace: true });
-    } catch (failure) {
-      const text = failure instanceof Error ? failure.message : String(failure);
-      if (!isShown.current) return void showFailure(text, `Silence not saved: ${text}`);
-      setError(text);
-      setSending(false);
-    }
+    };
+    await send(save, (reason, isNote) => (isNote ? `Silence not saved: ${reason}` : reason));
   };
 
   return (
@@ -131,9 +122,9 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
           value={draft.comment}
           onChange={(event) => change({ comment: event.currentTarget.value })}
         />
-        {error !== '' && (
+        {failure !== '' && (
           <p className={classes.error} role="alert">
-            <strong>Not saved:</strong> {error.replace(/[.!]?$/, '.')} Your input is kept.
+            <strong>Not saved:</strong> {failure.replace(/[.!]?$/, '.')} Your input is kept.
           </p>
         )}
         {changed !== null && (

@@ -1,9 +1,8 @@
-import { Button, SegmentedControl } from '@mantine/core';
+import { Button } from '@mantine/core';
 import { useDeferredValue, useMemo, useState } from 'react';
-import { formatAddress, param, withParams } from '../../browser/address';
-import { navigate, useAddress } from '../../browser/use-address';
-import { LongList } from '../../components/long-list';
-import { ListPage, SearchInput } from '../../components/page-layout';
+import { choiceParam, formatAddress, param } from '../../browser/address';
+import { changeParams, useAddress } from '../../browser/use-address';
+import { ListPage, LongList, SearchInput, StateTabs } from '../../components/long-list';
 import { EmptyState, Loading } from '../../components/states';
 import { toggled } from '../../components/toggled';
 import { useNow } from '../../time/times';
@@ -21,12 +20,7 @@ export function SilenceList({ openId }: { openId: string }) {
   const nowMs = useNow(10_000);
   const { silence: opened, error: openError } = useSilence(openId);
   const [selectedIds, setSelectedIds] = useState<ReadonlySet<string>>(new Set());
-  const stateParam = param(params, 'state');
-  const state: SilenceState = Object.hasOwn(states, stateParam)
-    ? (stateParam as SilenceState)
-    : opened
-      ? silenceState(opened, nowMs)
-      : 'active';
+  const state = choiceParam(params, 'state', states) ?? (opened ? silenceState(opened, nowMs) : 'active');
   const text = useDeferredValue(param(params, 'text'));
 
   const { silences, hasOld, isLoading, alertCounts, lastMatches } = useSilences({ withOld: state === 'expired' });
@@ -39,26 +33,13 @@ export function SilenceList({ openId }: { openId: string }) {
   const [linkedId] = useState(openId);
   const linkedIndex = shown.findIndex(({ id }) => id === linkedId);
 
-  const countText = (of: SilenceState): string => {
-    if (of === 'expired' && !hasOld) return '';
-    return ` ${filterSilences(silences, of, text, nowMs).length}`;
-  };
-  const changeParams = (changes: Record<string, string>): void =>
-    navigate(['silences'], withParams(params, changes), { replace: true });
+  const countOf = (of: SilenceState): number | null =>
+    of === 'expired' && !hasOld ? null : filterSilences(silences, of, text, nowMs).length;
   const toggle = (id: string): void => setSelectedIds((before) => toggled(before, id));
 
   const toolbar = (
     <>
-      <SegmentedControl
-        size="xs"
-        aria-label="State"
-        value={state}
-        onChange={(value) => changeParams({ state: value })}
-        data={(Object.keys(states) as SilenceState[]).map((value) => ({
-          value,
-          label: `${states[value]}${countText(value)}`,
-        }))}
-      />
+      <StateTabs states={states} value={state} countOf={countOf} onChange={(value) => changeParams({ state: value })} />
       <SearchInput
         label="Search silences"
         placeholder="Search matchers, author, comment"

@@ -4,11 +4,11 @@ import { isUntilResolved, type Silence } from '@tocsin/api/silences';
 import { matcherFromApi } from '@tocsin/common/matchers/api-matcher';
 import { matcherText } from '@tocsin/common/matchers/matcher';
 import { memo, useState } from 'react';
+import { errorText } from '../../api/request.client';
 import { formatAddress } from '../../browser/address';
 import { LinkedText } from '../../components/linked-text';
 import { plural } from '../../components/wording';
-import { withTerms } from '../../filter/filter-params';
-import { equalTerm } from '../../filter/term';
+import { addressWith } from '../../filter/filter-params';
 import { expireSilence } from '../../silencing/silences.client';
 import { ClockTime, TimeFromNow, useNow } from '../../time/times';
 import type { SilenceState } from './filter-silences';
@@ -55,7 +55,7 @@ export const SilenceRow = memo(function SilenceRow(props: Props) {
       <div className={classes.status}>
         <Expiry silence={silence} state={state} />
         {state === 'active' && alertCount > 0 ? (
-          <a href={formatAddress(['alerts'], withTerms([], [equalTerm('@silenced_by', id)]))}>
+          <a href={addressWith('alerts', { '@silenced_by': id })}>
             {alertCount} {plural(alertCount, 'alert')}
           </a>
         ) : (
@@ -87,7 +87,7 @@ function ExpireButton({ silence }: { silence: Silence }) {
       await expireSilence(silence);
       await queryClient.invalidateQueries({ queryKey: ['silences'] });
     } catch (failure) {
-      setError(failure instanceof Error ? failure.message : String(failure));
+      setError(errorText(failure));
       setStep('offered');
     }
   };

@@ -1,7 +1,6 @@
-import { useQuery } from '@tanstack/react-query';
 import type { Silence, SilenceMatches } from '@tocsin/api/silences';
 import { useMemo } from 'react';
-import { request } from '../../api/request.client';
+import { useApi } from '../../api/request.client';
 import { useLive } from '../../live/use-live';
 
 export interface Silences {
@@ -18,15 +17,10 @@ export interface Silences {
 /** Live updates include silences until an hour after they expire. `withOld` loads all others, too. */
 export function useSilences({ withOld }: { withOld: boolean }): Silences {
   const { silences: recent, alerts, isLoaded } = useLive();
-  const { data, isLoading } = useQuery({
-    queryKey: ['silences'],
-    queryFn: ({ signal }) => request<Silence[]>('v2/silences', { signal }),
-    enabled: withOld,
-  });
-  const { data: lastMatches = {} } = useQuery({
+  const { data, isLoading } = useApi<Silence[]>('v2/silences', { queryKey: ['silences'], enabled: withOld });
+  const { data: lastMatches = {} } = useApi<SilenceMatches>('tocsin/v1/silence-matches', {
     // Starts like the key above, so that invalidating that one also refreshes this.
     queryKey: ['silences', 'matches'],
-    queryFn: ({ signal }) => request<SilenceMatches>('tocsin/v1/silence-matches', { signal }),
     staleTime: 0,
     refetchInterval: 30_000,
   });
@@ -42,26 +36,14 @@ export function useSilences({ withOld }: { withOld: boolean }): Silences {
     for (const { silencedBy = [] } of alerts) for (const id of silencedBy) counts.set(id, (counts.get(id) ?? 0) + 1);
     return counts;
   }, [alerts]);
-  return {
-    silences,
-    hasOld: old !== undefined,
-    isLoading: isLoading || !isLoaded,
-    alertCounts,
-    lastMatches,
-  };
+  return { silences, hasOld: old !== undefined, isLoading: isLoading || !isLoaded, alertCounts, lastMatches };
 }
 
 /** One silence, also if it expired long ago. `id`: '' for none. */
-export function useSilence(id: string): {
-  readonly silence: Silence | undefined;
-  readonly error: Error | null;
-  readonly refetch: () => unknown;
-} {
+export function useSilence(id: string) {
   const { silences, isLoaded } = useLive();
   const recent = silences.get(id);
-  const { data, error, refetch } = useQuery({
-    queryKey: ['silence', id],
-    queryFn: ({ signal }) => request<Silence>(`v2/silence/${encodeURIComponent(id)}`, { signal }),
+  const { data, error, refetch } = useApi<Silence>(`v2/silence/${encodeURIComponent(id)}`, {
     enabled: id !== '' && isLoaded && recent === undefined,
   });
   return { silence: recent ?? data, error, refetch };

@@ -3,10 +3,9 @@ import { useQuery } from '@tanstack/react-query';
 import type { Cluster } from '@tocsin/api/cluster';
 import type { ConfigLint, LintFinding } from '@tocsin/api/config';
 import type { Status } from '@tocsin/api/status';
-import type { ReactNode } from 'react';
-import { request } from '../../api/request.client';
+import { request, useApi } from '../../api/request.client';
 import { CopyTextButton } from '../../components/copy-text-button';
-import { DocumentPage, PageSection } from '../../components/page-layout';
+import { DocumentPage, Fact, PageSection } from '../../components/page-layout';
 import { Loading, NotLoaded, StaleNote } from '../../components/states';
 import { ClockTime, TimeFromNow } from '../../time/times';
 import classes from './status.module.css';
@@ -15,11 +14,7 @@ const REFRESH_MS = 5_000;
 
 /** `#/status`: version, storage, cluster members and configuration. */
 export default function StatusPage() {
-  const clusterQuery = useQuery({
-    queryKey: ['cluster'],
-    queryFn: ({ signal }) => request<Cluster>('tocsin/v1/cluster', { signal }),
-    refetchInterval: REFRESH_MS,
-  });
+  const clusterQuery = useApi<Cluster>('tocsin/v1/cluster', { refetchInterval: REFRESH_MS });
   const cluster = clusterQuery.data;
   const self = cluster?.instances.find(({ name }) => name === cluster.self);
   // The configuration can be long, so it is only loaded again when its hash changes.
@@ -72,15 +67,6 @@ export default function StatusPage() {
         </div>
       </PageSection>
     </DocumentPage>
-  );
-}
-
-function Fact({ name, children }: { name: string; children: ReactNode }) {
-  return (
-    <div>
-      <dt>{name}</dt>
-      <dd>{children}</dd>
-    </div>
   );
 }
 

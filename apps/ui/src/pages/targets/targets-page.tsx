@@ -1,21 +1,18 @@
-import { SegmentedControl } from '@mantine/core';
-import { useQuery } from '@tanstack/react-query';
 import { isLate, lastPushedText, type LatePush } from '@tocsin/api/pushes';
-import type { PrometheusResponse } from '@tocsin/api/rules';
 import type { ActiveTarget, Targets } from '@tocsin/api/targets';
 import { labelSetText } from '@tocsin/common/labels/label-set';
-import { request } from '../../api/request.client';
-import { formatAddress, param, withParams } from '../../browser/address';
-import { navigate, useAddress } from '../../browser/use-address';
+import { useApi } from '../../api/request.client';
+import { choiceParam, formatAddress, param } from '../../browser/address';
+import { changeParams, useAddress } from '../../browser/use-address';
 import { ExpandableRow } from '../../components/expandable-row';
 import { LabelList } from '../../components/label-list';
-import { LongList } from '../../components/long-list';
-import { ListPage, PageTitle, SearchInput } from '../../components/page-layout';
-import { EmptyState, NotLoaded, StaleNote } from '../../components/states';
+import { ListPage, LongList, SearchInput, StateTabs } from '../../components/long-list';
+import { PageTitle } from '../../components/page-layout';
+import { EmptyState, NoEvaluator, NotLoaded, StaleNote } from '../../components/states';
 import { useLastPushes } from '../../graph/last-pushes';
 import { ClockTime, TimeFromNow, useNow } from '../../time/times';
 import { secondsText } from '../rules/rules';
-import { filterTargets, type HealthFilter, healthFilters } from './targets';
+import { filterTargets, healthFilters } from './targets';
 import classes from './targets.module.css';
 
 const REFRESH_MS = 5_000;
@@ -24,58 +21,41 @@ const ROW_PX = 56;
 /** `#/targets`: what the evaluator scrapes, with the result of the last scrape, and pushed groups that are late. */
 export default function TargetsPage() {
   const { params } = useAddress();
-  const query = useQuery({
-    queryKey: ['targets'],
-    queryFn: async ({ signal }) => {
-      const answer = await request<Extract<PrometheusResponse<Targets>, { status: 'success' }> | null>(
-        'tocsin/v1/metrics/targets?state=active',
-        { signal },
-      );
-      return answer && answer.data.activeTargets;
-    },
+  const query = useApi<{ data: Targets } | null>('tocsin/v1/metrics/targets?state=active', {
     refetchInterval: REFRESH_MS,
   });
   const pushes = useLastPushes();
-  const { data } = query;
+  const data = query.data && query.data.data.activeTargets;
   if (data === undefined) return <NotLoaded query={query} />;
   if (data === null) {
     return (
       <>
         <PageTitle>Targets</PageTitle>
-        <EmptyState title="No evaluator configured">
-          Set <code>--evaluator.url</code> on the notifier to show targets.
-        </EmptyState>
+        <NoEvaluator purpose="show targets" />
       </>
     );
   }
   const text = param(params, 'text');
-  const health = param(params, 'health');
-  const filter = Object.hasOwn(healthFilters, health) ? (health as HealthFilter) : 'all';
+  const filter = choiceParam(params, 'health', healthFilters) ?? 'all';
   const targets = filterTargets(data, filter, text);
   const isListed = ({ labels }: LatePush): boolean =>
     filter === 'all' && labelSetText(labels).toLowerCase().includes(text.trim().toLowerCase());
   const down = targets.filter((target) => target.health === 'down');
   const rows = [...down, ...pushes.filter(isLate).filter(isListed), ...targets.slice(down.length)];
   const openKey = param(params, 'target');
-  const change = (changes: Record<string, string>): void =>
-    navigate(['targets'], withParams(params, changes), { replace: true });
   const toolbar = (
     <>
-      <SegmentedControl
-        size="xs"
-        aria-label="State"
+      <StateTabs
+        states={healthFilters}
         value={filter}
-        onChange={(value) => change({ health: value === 'all' ? '' : value })}
-        data={(Object.keys(healthFilters) as HealthFilter[]).map((value) => ({
-          value,
-          label: `${healthFilters[value]} ${filterTargets(data, value, text).length}`,
-        }))}
+        countOf={(health) => filterTargets(data, health, text).length}
+        onChange={(health) => changeParams({ health: health === 'all' ? '' : health })}
       />
       <SearchInput
         label="Search targets"
         placeholder="Search job, address, labels, error"
         value={text}
-        onChange={(value) => change({ text: value })}
+        onChange={(value) => changeParams({ text: value })}
       />
       <StaleNote query={query} />
     </>
@@ -94,7 +74,7 @@ export default function TargetsPage() {
         <LongList items={rows} keyOf={keyOf} rowPx={ROW_PX}>
           {(row) => {
             const isOpen = keyOf(row) === openKey;
-            const props = { isOpen, onToggle: () => change({ target: isOpen ? '' : keyOf(row) }) };
+            const props = { isOpen, onToggle: () => changeParams({ target: isOpen ? '' : keyOf(row) }) };
             return 'lateAtMs' in row ? <LatePushRow push={row} {...props} /> : <TargetRow target={row} {...props} />;
           }}
         </LongList>
