@@ -9,6 +9,10 @@ COPY apps/notifier/package.json apps/notifier/
 COPY apps/ui/package.json apps/ui/
 COPY libs/api/package.json libs/api/
 COPY libs/common/package.json libs/common/
+COPY libs/config/package.json libs/config/
+COPY libs/labels/package.json libs/labels/
+COPY libs/http/package.json libs/http/
+COPY libs/state/package.json libs/state/
 COPY libs/go/package.json libs/go/
 COPY libs/go-template/package.json libs/go-template/
 COPY libs/promql/package.json libs/promql/

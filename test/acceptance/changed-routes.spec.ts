@@ -1,5 +1,5 @@
-import { redisKeys } from '@tocsin/common/redis/redis-keys';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { redisKeys } from '@tocsin/state/redis/redis-keys';
 import { Redis } from 'ioredis';
 import { afterEach, describe, expect, it } from 'vitest';
 import { postAlerts } from '../support/alertmanager-api';

@@ -1,9 +1,9 @@
 import { cpSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { openBackend } from '@tocsin/common/instance/backend.client';
-import { EmbeddedStore } from '@tocsin/common/embedded/embedded-store.client';
 import { type Log, type LogFields, nullLog } from '@tocsin/common/log/log';
 import { randomRuns } from '@tocsin/common/testing/random-runs';
 import { startNotifier } from '@tocsin/notifier/main';
+import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { openBackend } from '@tocsin/state/instance/backend.client';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { getAlerts, metric, postAlerts } from '../support/alertmanager-api';
 import { anAlert } from '../support/alerts';
@@ -109,7 +109,7 @@ const BAD_ROWS: readonly (readonly [table: string, key: string, value: string])[
 describe('state with unreadable rows', () => {
   it('is loaded without them, and they are counted and kept', async () => {
     await writeState();
-    const store = await EmbeddedStore.open(folder.file('data'));
+    const store = await DiskStore.open(folder.file('data'));
     for (const [table, key, value] of BAD_ROWS) store.textTable(table).put(key, value);
     await store.close();
 

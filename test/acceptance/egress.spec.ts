@@ -1,9 +1,9 @@
-import { egressPolicy } from '@tocsin/common/http/client/egress.client';
-import { HttpPeer } from '@tocsin/common/http/testing/http-peer';
-import { openBackend } from '@tocsin/common/instance/backend.client';
 import { type Log, nullLog } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
+import { egressPolicy } from '@tocsin/http/client/egress.client';
+import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { startNotifier } from '@tocsin/notifier/main';
+import { openBackend } from '@tocsin/state/instance/backend.client';
 import { afterEach, describe, expect, it } from 'vitest';
 import { anAlert } from '../support/alerts';
 import { Started } from '../support/started';

@@ -1,5 +1,5 @@
-import { type FiringGroups } from '@tocsin/api/groups';
-import { type AlertMessage } from '@tocsin/common/alerts/alerts.queue';
+import type { FiringGroups } from '@tocsin/api/groups';
+import type { AlertMessage } from '@tocsin/state/queue/alerts.queue';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../support/started';
 import { FakePagerduty } from './support/fake-pagerduty';

@@ -1,5 +1,5 @@
+import { LEASE_MS } from '@tocsin/state/due-queue/due-queue';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { LEASE_MS } from '@tocsin/common/due-queue/due-queue';
 import { GROUP_INTERVAL_MS, GROUP_WAIT_MS, Pipeline } from './support/pipeline';
 
 /** Points before and after each await of a flush and its delivery, where something else can happen. */

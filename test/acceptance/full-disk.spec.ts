@@ -1,7 +1,7 @@
-import { EmbeddedStore } from '@tocsin/common/embedded/embedded-store.client';
 import { nullLog } from '@tocsin/common/log/log';
 import { useProgram } from '@tocsin/common/testing/child-program';
 import { startNotifier } from '@tocsin/notifier/main';
+import { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { afterEach, describe, expect, it } from 'vitest';
 import { getAlerts, metric, postAlerts, postBody } from '../support/alertmanager-api';
 import { anAlert } from '../support/alerts';
@@ -33,7 +33,7 @@ describe('notifier with a disk that does not answer', () => {
   it('continues to notify', async () => {
     const sink = await started.add(WebhookSink.start());
     const folder = await started.add(new TempFolder());
-    const store = await EmbeddedStore.open(folder.file('data'));
+    const store = await DiskStore.open(folder.file('data'));
     folder.write('alertmanager.yml', config(sink.url));
     const { url, stop } = await startNotifier({
       ...DEFAULT_OPTIONS,
@@ -63,7 +63,7 @@ describe('notifier with a full disk', () => {
     const sink = await started.add(WebhookSink.start());
     const folder = await started.add(new TempFolder());
     let freeBytes = 1e9;
-    const store = await EmbeddedStore.open(folder.file('data'), nullLog, () => freeBytes);
+    const store = await DiskStore.open(folder.file('data'), nullLog, () => freeBytes);
     const clock = new MovableClock();
     folder.write('alertmanager.yml', config(sink.url));
     const { url, stop } = await startNotifier({
@@ -102,7 +102,7 @@ describe('notifier with a full disk', () => {
   it('notifies groups with a silenced alert, whose next flush is at the end of the silence', async () => {
     const sink = await started.add(WebhookSink.start());
     const folder = await started.add(new TempFolder());
-    const store = await EmbeddedStore.open(folder.file('data'), nullLog, () => 1e6);
+    const store = await DiskStore.open(folder.file('data'), nullLog, () => 1e6);
     folder.write('alertmanager.yml', config(sink.url).replace('[alertname]', '[]'));
     const { url, stop } = await startNotifier({
       ...DEFAULT_OPTIONS,
@@ -128,7 +128,7 @@ describe('notifier with a full disk', () => {
   it('creates a silence once, although its request is repeated until it succeeds', async () => {
     const folder = await started.add(new TempFolder());
     let freeBytes = 1e6;
-    const store = await EmbeddedStore.open(folder.file('data'), nullLog, () => freeBytes);
+    const store = await DiskStore.open(folder.file('data'), nullLog, () => freeBytes);
     folder.write('alertmanager.yml', config('http://127.0.0.1:9'));
     const clock = new MovableClock();
     const { url, stop } = await startNotifier({
@@ -179,7 +179,7 @@ describe('notifier with a full disk', () => {
     folder.write('alertmanager.yml', config(sink.url));
     const clock = new MovableClock();
     const start = async (freeBytes: number) => {
-      const store = await EmbeddedStore.open(folder.file('data'), nullLog, () => freeBytes);
+      const store = await DiskStore.open(folder.file('data'), nullLog, () => freeBytes);
       const notifier = await startNotifier({
         ...DEFAULT_OPTIONS,
         configFile: folder.file('alertmanager.yml'),

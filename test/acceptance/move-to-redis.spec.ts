@@ -1,7 +1,7 @@
-import { type FiringGroups } from '@tocsin/api/groups';
-import { type PostableSilence, type Silence } from '@tocsin/api/silences';
+import type { FiringGroups } from '@tocsin/api/groups';
+import type { PostableSilence, Silence } from '@tocsin/api/silences';
+import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { afterEach, describe, expect, it } from 'vitest';
-import { HttpPeer } from '@tocsin/common/http/testing/http-peer';
 import { postAlerts } from '../support/alertmanager-api';
 import { anAlert, asResolved } from '../support/alerts';
 import { startRedis } from '../support/redis';

@@ -1,14 +1,14 @@
-import { type FiringGroups } from '@tocsin/api/groups';
-import { type Receivers } from '@tocsin/api/receivers';
-import { type Schedules } from '@tocsin/api/schedules';
-import { peerForTests } from '@tocsin/common/http/testing/peer-for-tests';
+import type { FiringGroups } from '@tocsin/api/groups';
+import type { Receivers } from '@tocsin/api/receivers';
+import type { Schedules } from '@tocsin/api/schedules';
+import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { afterEach, describe, expect, it } from 'vitest';
 import { postAlerts } from '../support/alertmanager-api';
 import { anAlert } from '../support/alerts';
 import { Started } from '../support/started';
 import { TempFolder } from '../support/temp-folder';
+import type { InProcessNotifier } from './support/in-process-notifier';
 import { NotifierRun } from './support/notifier-run';
-import { type InProcessNotifier } from './support/in-process-notifier';
 import { type ClusterOptions, SimulatedCluster } from './support/simulated-cluster';
 
 const MINUTE_MS = 60_000;

@@ -1,4 +1,4 @@
-import { HttpPeer } from '@tocsin/common/http/testing/http-peer';
+import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { OtlpSink } from '@tocsin/notifier/app/tracing/testing/otlp-sink';
 import { afterEach, describe, expect, it } from 'vitest';
 import { anAlert } from '../support/alerts';

@@ -31,13 +31,13 @@ export interface Target {
 export function targets(options: BenchOptions): Target[] {
   const ours: Target = options.redis
     ? { name: 'tocsin+redis', start: (config) => startDistributed(config, options.aof) }
-    : { name: 'tocsin', start: startEmbedded };
+    : { name: 'tocsin', start: startOnDisk };
   const peer: Target = { name: 'alertmanager', start: startPeer };
   if (options.peerOnly) return [peer];
   return options.peer ? [ours, peer] : [ours];
 }
 
-async function startEmbedded(config: string): Promise<Server> {
+async function startOnDisk(config: string): Promise<Server> {
   const tocsin = await startStandalone({ config });
   return {
     url: tocsin.url,

@@ -1,14 +1,14 @@
-import { type NotifiedAlert } from '@tocsin/notifier/notification/notification-record';
-import { aNotification, aNotifiedAlert } from '@tocsin/notifier/notification/integration.contract';
+import { aNotification, aNotifiedAlert } from '@tocsin/notifier/notifications/integration.contract';
+import type { NotifiedAlert } from '@tocsin/notifier/notifications/notification-record';
 import { slackMessage } from '@tocsin/notifier/receivers/slack/slack-message';
-import { configOf } from '@tocsin/notifier/receivers/testing/built-integration';
 import { GoTemplates } from '@tocsin/notifier/receivers/templates/go-templates';
 import { NotificationFacts } from '@tocsin/notifier/receivers/templates/notification-facts';
 import { type Rendering, renderMessage } from '@tocsin/notifier/receivers/templates/rendering';
+import { configOf } from '@tocsin/notifier/receivers/testing/built-integration';
 import { realisticAlert } from '../support/alerts';
-import { type BenchRun } from './bench-case';
+import type { BenchRun } from './bench-case';
 import { cpuOfCalls } from './measure';
-import { type Values } from './report';
+import type { Values } from './report';
 
 type Make = (rendering: Rendering) => unknown;
 

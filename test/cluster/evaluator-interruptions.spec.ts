@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import { openBackend } from '@tocsin/common/instance/backend.client';
-import { labelSetText } from '@tocsin/common/labels/label-set';
 import { nullLog } from '@tocsin/common/log/log';
-import { alertsQueue } from '@tocsin/common/alerts/alerts.queue';
-import { openBullmqConsumer } from '@tocsin/common/queue/bullmq-queue';
 import { machineClock as clock } from '@tocsin/common/time/clock';
+import { labelSetText } from '@tocsin/labels/label-set';
 import { RemoteStore } from '@tocsin/remote-write/testing/remote-store';
+import { openBackend } from '@tocsin/state/instance/backend.client';
+import { alertsQueue } from '@tocsin/state/queue/alerts.queue';
+import { openBullmqConsumer } from '@tocsin/state/queue/bullmq-queue';
 import { afterAll, describe, expect, it } from 'vitest';
 import { CuttingProxy } from '../support/cutting-proxy';
 import { FakeQueryApi, type FakeSeries } from '../support/fake-query-api';

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import type { EvaluationStatus } from '@tocsin/api/rules';
-import { RedisServer } from '@tocsin/common/testing/redis-server';
 import { RemoteStore } from '@tocsin/remote-write/testing/remote-store';
+import { RedisServer } from '@tocsin/state/testing/redis-server';
 import { afterAll, describe, expect, it } from 'vitest';
 import { metric } from '../support/alertmanager-api';
 import { FakeQueryApi } from '../support/fake-query-api';

@@ -1,13 +1,12 @@
-import { type Labels } from '@tocsin/api/labels';
+import type { Labels } from '@tocsin/api/labels';
 import { UNTIL_RESOLVED } from '@tocsin/api/silences';
-import { redisKeys } from '@tocsin/common/redis/redis-keys';
+import { redisKeys } from '@tocsin/state/redis/redis-keys';
 import { afterEach, describe, expect, it } from 'vitest';
-import { getAlerts, metric, postAlerts, postBody } from '../support/alertmanager-api';
-import { anAlert, asResolved } from '../support/alerts';
-import { type PostableAlert } from '../support/alerts';
-import { gist } from '../support/webhook-sink';
-import { type InProcessNotifier } from '../acceptance/support/in-process-notifier';
+import type { InProcessNotifier } from '../acceptance/support/in-process-notifier';
 import { type ClusterOptions, REDIS_USER, SimulatedCluster } from '../acceptance/support/simulated-cluster';
+import { getAlerts, metric, postAlerts, postBody } from '../support/alertmanager-api';
+import { anAlert, asResolved, type PostableAlert } from '../support/alerts';
+import { gist } from '../support/webhook-sink';
 
 const GRACE_MS = 10_000;
 const GROUP_WAIT_MS = 300;

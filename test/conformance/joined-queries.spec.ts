@@ -1,14 +1,15 @@
-import { labelSetText } from '@tocsin/common/labels/label-set';
-import { freePort } from '@tocsin/common/testing/free-port';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { freePort } from '@tocsin/common/testing/free-port';
 import { DatasourceServers, type ServerRequest } from '@tocsin/evaluator/datasource/datasource-servers.client';
 import { PrometheusClient } from '@tocsin/evaluator/datasource/prometheus.client';
-import { type RuleGroup } from '@tocsin/evaluator/rules/rule-group';
-import { type RuleHealth } from '@tocsin/evaluator/state/rule-state-codec';
+import { FakeSeriesWriter } from '@tocsin/evaluator/recording/fake-series-writer';
+import type { RuleGroup } from '@tocsin/evaluator/rules/rule-group';
+import type { RuleHealth } from '@tocsin/evaluator/state/rule-state-codec';
 import { aDatasource } from '@tocsin/evaluator/testing/a-datasource';
 import { aRuleGroup } from '@tocsin/evaluator/testing/a-rule-group';
 import { anEvaluator } from '@tocsin/evaluator/testing/an-evaluator';
-import { FakeSeriesWriter } from '@tocsin/evaluator/recording/fake-series-writer';
+import { labelSetText } from '@tocsin/labels/label-set';
+import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import { afterAll, describe, expect, it } from 'vitest';
 import { RunningProcess } from '../support/process';
 import { Prometheus } from '../support/prometheus';
@@ -18,7 +19,6 @@ import { Started } from '../support/started';
 import { TempFolder } from '../support/temp-folder';
 import { waitFor } from '../support/wait-for';
 import { writeSeries, type WrittenSeries } from '../support/write-series';
-import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 
 const started = new Started();
 afterAll(() => started.stopAll());

@@ -1,4 +1,4 @@
-import { type Labels, labelSetText } from '@tocsin/common/labels/label-set';
+import { type Labels, labelSetText } from '@tocsin/labels/label-set';
 import { TestedApi } from '@tocsin/metrics/querying/testing/tested-api';
 import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

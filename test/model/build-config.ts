@@ -1,12 +1,12 @@
-import { createMatcher, type Matcher } from '@tocsin/common/matchers/matcher';
-import { type NotifierConfig } from '@tocsin/notifier/config/notifier-config';
-import { DEFAULT_LIMITS } from '@tocsin/notifier/notification/delivery-limits';
-import { type Integration } from '@tocsin/notifier/notification/integration';
+import { createMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
+import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
+import { DEFAULT_LIMITS } from '@tocsin/notifier/notifications/delivery-limits';
+import type { Integration } from '@tocsin/notifier/notifications/integration';
 import { IntegrationRegistry } from '@tocsin/notifier/receivers/integration-registry';
 import { keepRouteIds } from '@tocsin/notifier/routing/keep-route-ids';
 import { buildRouteTree, type RouteSpec } from '@tocsin/notifier/routing/route-tree';
-import { aNotifierConfig, anIntegration, aRoute } from '@tocsin/notifier/testing/a-config';
-import { type RouteSpecification, type Scenario } from './scenario';
+import { anIntegration, aNotifierConfig, aRoute } from '@tocsin/notifier/testing/a-config';
+import type { RouteSpecification, Scenario } from './scenario';
 
 /** The configuration of a scenario. With `isNew`, it has another route that matches no alert, and the root groups by another label that no
  *  alert has: that must change nothing. */

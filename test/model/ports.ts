@@ -1,6 +1,6 @@
-import { type Clock } from '@tocsin/common/time/clock';
-import { type RecordWrite } from '@tocsin/notifier/dispatch/notification-log';
-import { type Random } from '../support/random';
+import type { Clock } from '@tocsin/common/time/clock';
+import type { RecordWrite } from '@tocsin/notifier/notifications/notification-log';
+import type { Random } from '../support/random';
 import { type SimulatedProcess, Unreachable } from './world';
 
 /** The clock of the process that calls the shared state. */

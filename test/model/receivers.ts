@@ -1,8 +1,8 @@
-import { LEASE_MS } from '@tocsin/common/due-queue/due-queue';
-import { type DeliveryOutcome } from '@tocsin/notifier/notification/delivery-outcome';
-import { type Notification } from '@tocsin/notifier/notification/integration';
+import type { DeliveryOutcome } from '@tocsin/notifier/notifications/delivery-outcome';
+import type { Notification } from '@tocsin/notifier/notifications/integration';
+import { LEASE_MS } from '@tocsin/state/due-queue/due-queue';
 import { ALERTS, type Behaviour } from './scenario';
-import { type SimulatedProcess, type World } from './world';
+import type { SimulatedProcess, World } from './world';
 
 /** An attempt to send a notification. */
 export interface Attempt {

@@ -1,16 +1,11 @@
-import { type Clock } from '@tocsin/common/time/clock';
-import {
-  type AlertStore,
-  type AlertChange,
-  type AlertView,
-  type AlertCommit,
-} from '@tocsin/notifier/alerts/alert-store';
-import { fingerprintOf, AlertReplica } from '@tocsin/notifier/alerts/alert-replica';
-import { type Silence } from '@tocsin/notifier/muting/silences/silence';
-import { type SilenceStore, type SilenceWrite } from '@tocsin/notifier/muting/silences/silence-store';
+import type { Clock } from '@tocsin/common/time/clock';
+import { AlertReplica, fingerprintOf } from '@tocsin/notifier/alerts/alert-replica';
+import type { AlertChange, AlertCommit, AlertStore, AlertView } from '@tocsin/notifier/alerts/alert-store';
 import { RowReplica, type RowState } from '@tocsin/notifier/shared-rows/row-replica';
-import { type RowWriteResult } from '@tocsin/notifier/shared-rows/row-store';
-import { type SharedState, type StreamEntry } from './shared-state';
+import type { RowWriteResult } from '@tocsin/notifier/shared-rows/row-store';
+import type { Silence } from '@tocsin/notifier/silences/silence';
+import type { SilenceStore, SilenceWrite } from '@tocsin/notifier/silences/silence-store';
+import type { SharedState, StreamEntry } from './shared-state';
 
 /** The way of a replica to the shared state and back. */
 export interface StateAccess {

@@ -1,5 +1,5 @@
-import { fingerprint } from '@tocsin/common/labels/fingerprint';
-import { type Random } from '../support/random';
+import { fingerprint } from '@tocsin/labels/fingerprint';
+import type { Random } from '../support/random';
 import { GRACE_MS } from './connection';
 import { type FaultRates, NO_FAULTS } from './world';
 

@@ -1,16 +1,12 @@
-import { type Claim, type Completion, type MemberRevision } from '@tocsin/common/due-queue/due-queue';
-import {
-  type LoadedRecords,
-  type RecordWrite,
-  type RecordWriteResult,
-} from '@tocsin/notifier/dispatch/notification-log';
-import { type ReplicatedRecord } from '@tocsin/notifier/state/outage/notification-replica';
-import { type CallListener } from './ports';
+import type { LoadedRecords, RecordWrite, RecordWriteResult } from '@tocsin/notifier/notifications/notification-log';
+import type { ReplicatedRecord } from '@tocsin/notifier/state/notification-replica';
+import type { Claim, Completion, MemberRevision } from '@tocsin/state/due-queue/due-queue';
+import { type ActualState, routesOf } from './actual-state';
+import type { CallListener } from './ports';
 import { type Attempt, groupName, type Receivers } from './receivers';
 import { ALERTS, type Scenario } from './scenario';
-import { type SharedState } from './shared-state';
-import { routesOf, type ActualState } from './actual-state';
-import { type SimulatedProcess, type World } from './world';
+import type { SharedState } from './shared-state';
+import type { SimulatedProcess, World } from './world';
 
 interface Load {
   readonly step: number;

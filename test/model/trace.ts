@@ -1,18 +1,18 @@
-import { type Alert } from '@tocsin/common/alerts/alert';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
-import { type NotifierConfig } from '@tocsin/notifier/config/notifier-config';
-import { NotifierMetrics } from '@tocsin/notifier/dispatch/notifier.metrics';
-import { type ReplicatedRecord } from '@tocsin/notifier/state/outage/notification-replica';
+import type { Alert } from '@tocsin/labels/alert';
+import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
+import { NotifierMetrics } from '@tocsin/notifier/pipeline/notifier.metrics';
+import type { ReplicatedRecord } from '@tocsin/notifier/state/notification-replica';
 import { randomFrom } from '../support/random';
+import { ActualState } from './actual-state';
 import { buildConfig, buildIntegrations, integrationKeys } from './build-config';
 import { ModelNotifier } from './model-notifier';
 import { CallersClock } from './ports';
 import { Receivers } from './receivers';
-import { type Action, ALERTS, type ClockJump, BUSY_MS, QUIET_MS, type Scenario, START_MS } from './scenario';
+import { type Action, ALERTS, BUSY_MS, type ClockJump, QUIET_MS, type Scenario, START_MS } from './scenario';
 import { settle } from './settle';
 import { SharedState } from './shared-state';
-import { ActualState } from './actual-state';
 import { StateObserver } from './state-observer';
 import { MAX_PAUSE_MS, NO_FAULTS, SimulatedProcess, World } from './world';
 

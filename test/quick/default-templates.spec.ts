@@ -1,18 +1,18 @@
-import { HttpPeer, type ReceivedRequest } from '@tocsin/common/http/testing/http-peer';
-import { TestAuthority } from '@tocsin/common/http/testing/certificates';
+import { TestAuthority } from '@tocsin/http/testing/certificates';
+import { HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { type ReceivedMail, SmtpPeer } from '@tocsin/notifier/receivers/email/testing/smtp-peer';
 import { truncateRunes } from '@tocsin/notifier/receivers/templates/truncate';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ALERT_GROUPS, type AlertGroupCase } from '../support/alert-groups';
 import { Alertmanager } from '../support/alertmanager';
 import { postAlerts } from '../support/alertmanager-api';
-import { type PostableAlert } from '../support/alerts';
-import { readMail } from '../support/read-mail';
-import { Started } from '../support/started';
-import { ALERT_GROUPS, type AlertGroupCase } from '../support/alert-groups';
-import { startNotifier } from '../support/tocsin';
-import { waitFor } from '../support/wait-for';
+import type { PostableAlert } from '../support/alerts';
 import { CUSTOM_TEMPLATES } from '../support/custom-templates';
 import { withoutGroupFilter } from '../support/oracle-templates';
+import { readMail } from '../support/read-mail';
+import { Started } from '../support/started';
+import { startNotifier } from '../support/tocsin';
+import { waitFor } from '../support/wait-for';
 
 /**
  * Compares messages made with the default templates: those of Debian's Alertmanager 0.25 and those of Tocsin for the same

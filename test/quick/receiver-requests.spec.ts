@@ -1,9 +1,9 @@
-import { type Answer, HttpPeer } from '@tocsin/common/http/testing/http-peer';
-import { fingerprint } from '@tocsin/common/labels/fingerprint';
-import { type Notification } from '@tocsin/notifier/notification/integration';
-import { type Kind } from '@tocsin/notifier/receivers/integration-kinds';
-import { builtIntegration } from '@tocsin/notifier/receivers/testing/built-integration';
+import { type Answer, HttpPeer } from '@tocsin/http/testing/http-peer';
+import { fingerprint } from '@tocsin/labels/fingerprint';
+import type { Notification } from '@tocsin/notifier/notifications/integration';
+import type { Kind } from '@tocsin/notifier/receivers/integration-kinds';
 import { fakeTemplates } from '@tocsin/notifier/receivers/templates/testing/fake-templates';
+import { builtIntegration } from '@tocsin/notifier/receivers/testing/built-integration';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Alertmanager } from '../support/alertmanager';
 import { postAlerts } from '../support/alertmanager-api';

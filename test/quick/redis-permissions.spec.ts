@@ -1,4 +1,4 @@
-import { aclRules } from '@tocsin/common/redis/needed-commands';
+import { aclRules } from '@tocsin/state/redis/needed-commands';
 import { Redis } from 'ioredis';
 import { afterEach, describe, expect, it } from 'vitest';
 import { postAlerts } from '../support/alertmanager-api';

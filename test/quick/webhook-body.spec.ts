@@ -1,15 +1,15 @@
-import { HttpPeer } from '@tocsin/common/http/testing/http-peer';
-import { fingerprint } from '@tocsin/common/labels/fingerprint';
-import { type Labels } from '@tocsin/common/labels/label-set';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
-import { flushOrder } from '@tocsin/notifier/dispatch/steps/flush-order';
-import { type NotifiedAlert } from '@tocsin/notifier/notification/notification-record';
-import { alertsMessage } from '@tocsin/notifier/receivers/webhook/webhook-message';
+import { HttpPeer } from '@tocsin/http/testing/http-peer';
+import { fingerprint } from '@tocsin/labels/fingerprint';
+import type { Labels } from '@tocsin/labels/label-set';
+import type { NotifiedAlert } from '@tocsin/notifier/notifications/notification-record';
+import { flushOrder } from '@tocsin/notifier/pipeline/steps/flush-order';
 import { NotificationFacts } from '@tocsin/notifier/receivers/templates/notification-facts';
+import { alertsMessage } from '@tocsin/notifier/receivers/webhook/webhook-message';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Alertmanager } from '../support/alertmanager';
 import { postAlerts } from '../support/alertmanager-api';
-import { type PostableAlert } from '../support/alerts';
+import type { PostableAlert } from '../support/alerts';
 import { Started } from '../support/started';
 import { waitFor } from '../support/wait-for';
 

@@ -1,4 +1,4 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 import type { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import type { Random } from './random';
 import type { WrittenSeries } from './write-series';

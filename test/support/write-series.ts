@@ -1,5 +1,5 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
 import { compress } from '@tocsin/common/snappy/snappy';
+import type { Labels } from '@tocsin/labels/label-set';
 import type { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { encodeLabels } from '@tocsin/remote-write/write-request';
 

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { TestAuthority } from '@tocsin/common/http/testing/certificates';
+import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { EmptySystem, PACKAGES, whyNoEmptySystem } from '../support/empty-system';
 import { TempFolder } from '../support/temp-folder';

@@ -1,6 +1,6 @@
-import { TestAuthority } from '@tocsin/common/http/testing/certificates';
-import { redisKeys } from '@tocsin/common/redis/redis-keys';
 import { freePort } from '@tocsin/common/testing/free-port';
+import { TestAuthority } from '@tocsin/http/testing/certificates';
+import { redisKeys } from '@tocsin/state/redis/redis-keys';
 import { Redis } from 'ioredis';
 import { afterEach, describe, expect, it } from 'vitest';
 import { postAlerts } from '../support/alertmanager-api';

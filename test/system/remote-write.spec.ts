@@ -1,19 +1,19 @@
-import { EmbeddedDueQueue } from '@tocsin/common/due-queue/embedded-due-queue';
-import { MemoryStore } from '@tocsin/common/embedded/memory.store';
-import { EmbeddedStore } from '@tocsin/common/embedded/embedded-store.client';
 import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { machineClock as clock } from '@tocsin/common/time/clock';
+import { DiskSampleQueue } from '@tocsin/evaluator/remote-write/disk-sample-queue';
+import { RemoteWriteService } from '@tocsin/evaluator/remote-write/remote-write.service';
+import { SAMPLES_QUEUE } from '@tocsin/evaluator/remote-write/sample-queue';
 import { remoteWriteTo } from '@tocsin/prometheus-config/remote-write.schema';
 import { histogramOf } from '@tocsin/promql/native-histogram';
-import { RemoteWriteService } from '@tocsin/evaluator/remote-write/remote-write.service';
-import { EmbeddedSampleQueue } from '@tocsin/evaluator/remote-write/embedded-sample-queue';
-import { SAMPLES_QUEUE } from '@tocsin/evaluator/remote-write/sample-queue';
+import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
 import { afterAll, describe, expect, it } from 'vitest';
 import { FaultyProxy } from '../support/faulty-proxy';
 import { Prometheus } from '../support/prometheus';
 import { seededRandom } from '../support/random';
-import { type Stoppable, Started } from '../support/started';
+import { Started, type Stoppable } from '../support/started';
 import { TempFolder } from '../support/temp-folder';
 import { VictoriaMetrics } from '../support/victoria-metrics';
 import { sleep, waitFor } from '../support/wait-for';
@@ -31,9 +31,9 @@ interface Receiver extends Stoppable {
 
 /** Starts remote write with its queue in this folder. */
 async function openWriter(path: string, url: string): Promise<Pick<RemoteWriteService, 'writer' | 'stop'>> {
-  const store = await EmbeddedStore.open(path);
-  const samplesDue = new EmbeddedDueQueue({ queue: SAMPLES_QUEUE, store: new MemoryStore(), clock });
-  const samples = new EmbeddedSampleQueue({ store, due: samplesDue, clock });
+  const store = await DiskStore.open(path);
+  const samplesDue = new DiskDueQueue({ queue: SAMPLES_QUEUE, store: new MemoryStore(), clock });
+  const samples = new DiskSampleQueue({ store, due: samplesDue, clock });
   const remoteWrite = new RemoteWriteService({
     samples,
     samplesDue,

@@ -1,9 +1,9 @@
-import { createServer, type Server } from 'node:http';
 import { writeFileSync } from 'node:fs';
-import { type Labels, labelSetText } from '@tocsin/common/labels/label-set';
+import { createServer, type Server } from 'node:http';
 import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { machineClock } from '@tocsin/common/time/clock';
+import { type Labels, labelSetText } from '@tocsin/labels/label-set';
 import { ScrapeService } from '@tocsin/metrics/scraping/scrape.service';
 import { scrapeConfigsIn } from '@tocsin/metrics/scraping/testing/scrape-configs';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';

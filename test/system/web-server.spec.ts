@@ -1,10 +1,10 @@
 import { execFile, spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { createServer, connect, type Server } from 'node:net';
 import { request } from 'node:https';
+import { connect, createServer, type Server } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { TestAuthority } from '@tocsin/common/http/testing/certificates';
+import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { hashSync } from 'bcryptjs';
 import { afterAll, describe, expect, it } from 'vitest';
 import { RunningProcess } from '../support/process';

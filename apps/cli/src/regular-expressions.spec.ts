@@ -11,7 +11,7 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 const UNCHECKED = [
   'apps/notifier/src/receivers/templates/handlebars/hbs-helpers.ts',
   'apps/notifier/src/receivers/templates/template-errors.ts',
-  'libs/common/src/config/file-pattern.ts',
+  'libs/config/src/file-pattern.ts',
   'libs/go-template/src/basic-types.ts',
   'libs/go/src/time/rfc3339.ts',
 ];

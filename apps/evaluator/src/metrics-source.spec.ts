@@ -1,13 +1,13 @@
-import type { ApiRequest } from '@tocsin/common/http/server/api-handler';
-import { type Backend, openBackend } from '@tocsin/common/instance/backend.client';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { nullLog } from '@tocsin/common/log/log';
 import { freePort } from '@tocsin/common/testing/free-port';
 import { testFolder } from '@tocsin/common/testing/test-folder';
 import { machineClock } from '@tocsin/common/time/clock';
+import type { ApiRequest } from '@tocsin/http/server/api-handler';
 import type { MetricsSource } from '@tocsin/promql-engine/metrics-source';
+import { type Backend, openBackend } from '@tocsin/state/instance/backend.client';
 import { hashSync } from 'bcryptjs';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { EvaluatorOptions } from './app/evaluator-options';
 import { type RunningEvaluator, startEvaluator } from './main';

@@ -1,8 +1,8 @@
-import { nullLog } from '@tocsin/common/log/log';
-import { useRedis } from '@tocsin/common/testing/redis-fixture';
-import { machineClock } from '@tocsin/common/time/clock';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
+import { nullLog } from '@tocsin/common/log/log';
+import { machineClock } from '@tocsin/common/time/clock';
+import { useRedis } from '@tocsin/state/testing/redis-fixture';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startMetrics } from './main';
 import { defaultOptions } from './testing/default-options';

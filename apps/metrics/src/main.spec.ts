@@ -1,12 +1,12 @@
-import { nullLog } from '@tocsin/common/log/log';
-import { HttpPeer } from '@tocsin/common/http/testing/http-peer';
-import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { testFolder } from '@tocsin/common/testing/test-folder';
-import { type Clock, machineClock } from '@tocsin/common/time/clock';
-import { RemoteStore } from '@tocsin/remote-write/testing/remote-store';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
+import { nullLog } from '@tocsin/common/log/log';
+import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { testFolder } from '@tocsin/common/testing/test-folder';
+import { type Clock, machineClock } from '@tocsin/common/time/clock';
+import { HttpPeer } from '@tocsin/http/testing/http-peer';
+import { RemoteStore } from '@tocsin/remote-write/testing/remote-store';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { METRICS_START_FAILED, type RunningMetrics, startMetrics } from './main';
 import { defaultOptions } from './testing/default-options';

@@ -1,15 +1,15 @@
-import { readTextFile } from '@tocsin/common/config/text-file.loader';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { fileReason } from '@tocsin/common/errors/file-reason';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
 import { MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { ServiceThread } from '@tocsin/common/worker/service-thread.client';
-import type { ApiResponse } from '@tocsin/common/http/server/api-handler';
+import { readTextFile } from '@tocsin/config/text-file.loader';
+import type { ApiResponse } from '@tocsin/http/server/api-handler';
 import type { MetricsSource } from '@tocsin/promql-engine/metrics-source';
 import { REPEAT_LATER } from './requests/plain-answer';
-import type { MetricsMethods } from './thread/metrics.processor';
 import type { MetricsOptions } from './thread/metrics-options';
+import type { MetricsMethods } from './thread/metrics.processor';
 import type { ThreadData } from './thread/start-thread.service';
 import { THREAD_METRICS } from './thread/thread.metrics';
 

@@ -1,24 +1,15 @@
-import {
-  custom,
-  type Decoder,
-  duration,
-  list,
-  object,
-  orEmpty,
-  string,
-  withDefault,
-} from '@tocsin/common/config/decode';
-import type { YamlFinding } from '@tocsin/common/config/yaml-document';
-import { type LabelNameMode, labelValue } from '@tocsin/common/labels/label-set';
-import type { RelabelConfig } from '@tocsin/common/relabel/relabel';
-import { relabelConfigs } from '@tocsin/common/relabel/relabel.schema';
+import { custom, type Decoder, duration, list, object, orEmpty, string, withDefault } from '@tocsin/config/decode';
+import type { YamlFinding } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
+import { type LabelNameMode, labelValue } from '@tocsin/labels/label-set';
+import type { RelabelConfig } from '@tocsin/labels/relabel/relabel';
+import { relabelConfigs } from '@tocsin/labels/relabel/relabel.schema';
 import { alertsPathBelow, invalidAddress, isTargetAddress } from './discovery/discovered-endpoints';
 import { discoveriesOf, discoveryFields } from './discovery/discovery.schema';
 import { ADDRESS } from './discovery/target-group';
 import { discoveryWarnings, unknownDiscoveries } from './discovery/unknown-discoveries.schema';
-import type { AlertmanagerConfig } from './prometheus-config';
 import { withInlineHttp } from './inline-http';
+import type { AlertmanagerConfig } from './prometheus-config';
 import { unsupported } from './unsupported';
 
 /** The section `alerting`. */

@@ -1,4 +1,4 @@
-import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/common/http/client/http-config';
+import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
 import { alertsPathBelow } from './discovery/discovered-endpoints';
 import { ADDRESS } from './discovery/target-group';
 import type { AlertmanagerConfig } from './prometheus-config';

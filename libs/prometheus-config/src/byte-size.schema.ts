@@ -1,4 +1,4 @@
-import { custom, type Decoder, string } from '@tocsin/common/config/decode';
+import { custom, type Decoder, string } from '@tocsin/config/decode';
 
 const PREFIXES = ['', 'K', 'M', 'G', 'T', 'P', 'E'];
 

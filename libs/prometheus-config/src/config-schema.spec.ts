@@ -1,7 +1,7 @@
-import { jsonSchemaOf } from '@tocsin/common/config/json-schema';
-import { schemaValidator } from '@tocsin/common/testing/schema-validator';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { schemaValidator } from '@tocsin/common/testing/schema-validator';
+import { jsonSchemaOf } from '@tocsin/config/json-schema';
 import { describe, expect, it } from 'vitest';
 import { prometheusConfig } from './prometheus-config.schema';
 

@@ -1,7 +1,7 @@
-import type { DecodeContext, Decoder, Shape } from '@tocsin/common/config/decode';
-import type { YamlPlace } from '@tocsin/common/config/yaml-document';
-import type { HttpConfig } from '@tocsin/common/http/client/http-config';
-import { httpConfig } from '@tocsin/common/http/client/http-config.schema';
+import type { DecodeContext, Decoder, Shape } from '@tocsin/config/decode';
+import type { YamlPlace } from '@tocsin/config/yaml-document';
+import type { HttpConfig } from '@tocsin/http/client/http-config';
+import { httpConfig } from '@tocsin/http/client/http-config.schema';
 import { isMap, Pair, YAMLMap } from 'yaml';
 
 /** Keys of an `http_config` that are inlined among other settings. Source: prometheus/common

@@ -1,14 +1,14 @@
-import type { Decoder } from '@tocsin/common/config/decode';
-import { alternatives, hasWildcard } from '@tocsin/common/config/file-pattern';
-import { filesMatchingDeep } from '@tocsin/common/config/file-pattern.loader';
-import { findPlaceholders } from '@tocsin/common/config/find-placeholders';
-import { whyUnmatched } from '@tocsin/common/config/unmatched-pattern.loader';
-import { sourceText, type YamlDocument, type YamlFinding, type YamlPlace } from '@tocsin/common/config/yaml-document';
-import { resolveFile } from '@tocsin/common/http/client/http-config';
-import { whyNoAddress } from '@tocsin/common/http/client/plain-reason';
+import { dirname, normalize } from 'node:path';
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { runInSlices } from '@tocsin/common/time/slices';
-import { dirname, normalize } from 'node:path';
+import type { Decoder } from '@tocsin/config/decode';
+import { alternatives, hasWildcard } from '@tocsin/config/file-pattern';
+import { filesMatchingDeep } from '@tocsin/config/file-pattern.loader';
+import { findPlaceholders } from '@tocsin/config/find-placeholders';
+import { whyUnmatched } from '@tocsin/config/unmatched-pattern.loader';
+import { sourceText, type YamlDocument, type YamlFinding, type YamlPlace } from '@tocsin/config/yaml-document';
+import { resolveFile } from '@tocsin/http/client/http-config';
+import { whyNoAddress } from '@tocsin/http/client/plain-reason';
 import { isMap, isScalar, isSeq } from 'yaml';
 
 export interface LintOptions {

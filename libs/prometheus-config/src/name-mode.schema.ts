@@ -1,4 +1,4 @@
-import { custom, string } from '@tocsin/common/config/decode';
+import { custom, string } from '@tocsin/config/decode';
 
 /** Source: `metric_name_validation_scheme`. */
 export const nameMode = custom(string, (scheme, report) => {

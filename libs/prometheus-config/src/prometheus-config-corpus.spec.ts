@@ -1,8 +1,8 @@
-import { decodeDocument } from '@tocsin/common/config/decode';
-import { parseYaml } from '@tocsin/common/config/parse-yaml';
-import type { YamlFinding } from '@tocsin/common/config/yaml-document';
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { decodeDocument } from '@tocsin/config/decode';
+import { parseYaml } from '@tocsin/config/parse-yaml';
+import type { YamlFinding } from '@tocsin/config/yaml-document';
 import { describe, expect, it } from 'vitest';
 import { prometheusConfig, type Scraping } from './prometheus-config.schema';
 

@@ -1,8 +1,8 @@
 import {
   any,
   custom,
-  type Decoded,
   DecodeContext,
+  type Decoded,
   type Decoder,
   duration,
   list,
@@ -12,10 +12,10 @@ import {
   shapeOf,
   string,
   withDefault,
-} from '@tocsin/common/config/decode';
-import type { YamlFinding, YamlPlace } from '@tocsin/common/config/yaml-document';
-import { isValidLabelName, type Labels, labelsOf } from '@tocsin/common/labels/label-set';
+} from '@tocsin/config/decode';
+import type { YamlFinding, YamlPlace } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
+import { isValidLabelName, type Labels, labelsOf } from '@tocsin/labels/label-set';
 import { alertingSection } from './alerting.schema';
 import { nameMode } from './name-mode.schema';
 import type { PrometheusConfig } from './prometheus-config';

@@ -1,12 +1,12 @@
-import { decodeDocument } from '@tocsin/common/config/decode';
-import { parseYaml } from '@tocsin/common/config/parse-yaml';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { decodeDocument } from '@tocsin/config/decode';
+import { parseYaml } from '@tocsin/config/parse-yaml';
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_PROMETHEUS_CONFIG } from './prometheus-config';
 import { loadPrometheusConfig } from './prometheus-config.loader';
-import { prometheusConfig, isRuleFilePattern } from './prometheus-config.schema';
+import { isRuleFilePattern, prometheusConfig } from './prometheus-config.schema';
 
 const environment = { REGION: 'eu', EMPTY: '' };
 

@@ -1,7 +1,7 @@
-import type { YamlFinding } from '@tocsin/common/config/yaml-document';
-import type { HttpConfig } from '@tocsin/common/http/client/http-config';
-import type { LabelNameMode, Labels } from '@tocsin/common/labels/label-set';
-import type { RelabelConfig } from '@tocsin/common/relabel/relabel';
+import type { YamlFinding } from '@tocsin/config/yaml-document';
+import type { HttpConfig } from '@tocsin/http/client/http-config';
+import type { LabelNameMode, Labels } from '@tocsin/labels/label-set';
+import type { RelabelConfig } from '@tocsin/labels/relabel/relabel';
 import type { Discovery } from './discovery/target-group';
 import type { RemoteWriteConfig } from './remote-write-config';
 import type { ScrapingConfig } from './scrape-config';

@@ -1,6 +1,6 @@
-import { hideUrlSecrets } from '@tocsin/common/config/secret';
-import { documentsIn } from '@tocsin/common/config/yaml-documents';
 import { runAtOnce } from '@tocsin/common/time/slices';
+import { hideUrlSecrets } from '@tocsin/config/secret';
+import { documentsIn } from '@tocsin/config/yaml-documents';
 import { isScalar, type Node, visit } from 'yaml';
 
 /** Settings with secret values, in any section. */

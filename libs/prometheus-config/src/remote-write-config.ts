@@ -1,5 +1,5 @@
-import type { HttpConfig } from '@tocsin/common/http/client/http-config';
-import type { Labels } from '@tocsin/common/labels/label-set';
+import type { HttpConfig } from '@tocsin/http/client/http-config';
+import type { Labels } from '@tocsin/labels/label-set';
 
 /** A remote write target. Source: an entry of `remote_write`, or `--remote-write.url`. */
 export interface RemoteWriteConfig {

@@ -1,5 +1,5 @@
-import { decodeDocument } from '@tocsin/common/config/decode';
-import { parseYaml } from '@tocsin/common/config/parse-yaml';
+import { decodeDocument } from '@tocsin/config/decode';
+import { parseYaml } from '@tocsin/config/parse-yaml';
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_REMOTE_WRITE_LIMITS, type RemoteWriteConfig } from './remote-write-config';
 import { remoteWriteSection, remoteWriteTo, withRemoteWriteUrls } from './remote-write.schema';

@@ -1,8 +1,8 @@
-import { decodeDocument } from '@tocsin/common/config/decode';
-import { parseYaml } from '@tocsin/common/config/parse-yaml';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { decodeDocument } from '@tocsin/config/decode';
+import { parseYaml } from '@tocsin/config/parse-yaml';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { loadPrometheusConfig } from './prometheus-config.loader';
 import { prometheusConfig } from './prometheus-config.schema';

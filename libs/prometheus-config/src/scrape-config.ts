@@ -1,6 +1,6 @@
-import type { HttpConfig } from '@tocsin/common/http/client/http-config';
-import type { LabelNameMode } from '@tocsin/common/labels/label-set';
-import type { RelabelConfig } from '@tocsin/common/relabel/relabel';
+import type { HttpConfig } from '@tocsin/http/client/http-config';
+import type { LabelNameMode } from '@tocsin/labels/label-set';
+import type { RelabelConfig } from '@tocsin/labels/relabel/relabel';
 import type { Discovery } from './discovery/target-group';
 
 /** Everything about scraping in `prometheus.yml`. */

@@ -10,8 +10,8 @@ import {
   string,
   uint,
   withDefault,
-} from '@tocsin/common/config/decode';
-import type { LabelNameMode } from '@tocsin/common/labels/label-set';
+} from '@tocsin/config/decode';
+import type { LabelNameMode } from '@tocsin/labels/label-set';
 import { byteSize } from './byte-size.schema';
 import { SCRAPE_PROTOCOLS, type ScrapeDefaults, type ScrapeLimits, type ScrapeProtocol } from './scrape-config';
 import { type Refusal, refused, unsupported } from './unsupported';

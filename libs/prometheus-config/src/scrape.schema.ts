@@ -10,14 +10,14 @@ import {
   optional,
   string,
   withDefault,
-} from '@tocsin/common/config/decode';
-import type { YamlFinding } from '@tocsin/common/config/yaml-document';
-import { type LabelNameMode, labelValue } from '@tocsin/common/labels/label-set';
-import { relabelConfigs } from '@tocsin/common/relabel/relabel.schema';
+} from '@tocsin/config/decode';
+import type { YamlFinding } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
+import { type LabelNameMode, labelValue } from '@tocsin/labels/label-set';
+import { relabelConfigs } from '@tocsin/labels/relabel/relabel.schema';
 import { discoveriesOf, discoveryFields } from './discovery/discovery.schema';
-import { discoveryWarnings, unknownDiscoveries } from './discovery/unknown-discoveries.schema';
 import { ADDRESS, type TargetGroup } from './discovery/target-group';
+import { discoveryWarnings, unknownDiscoveries } from './discovery/unknown-discoveries.schema';
 import { withInlineHttp } from './inline-http';
 import { nameMode } from './name-mode.schema';
 import type { ScrapeConfig, ScrapeDefaults } from './scrape-config';

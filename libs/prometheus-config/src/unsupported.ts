@@ -1,5 +1,5 @@
-import { any, type Decoder, notSupportedYet, shapeOf } from '@tocsin/common/config/decode';
-import type { YamlFinding } from '@tocsin/common/config/yaml-document';
+import { any, type Decoder, notSupportedYet, shapeOf } from '@tocsin/config/decode';
+import type { YamlFinding } from '@tocsin/config/yaml-document';
 
 /** A setting that Prometheus has and Tocsin does not support yet: decodes to a warning with its place in the file. */
 export function unsupported(name: string, consequence = 'and has no effect'): Decoder<readonly YamlFinding[]> {

@@ -1,5 +1,5 @@
-import { any, type Decoder, shapeOf } from '@tocsin/common/config/decode';
-import { fnv1a64Hex } from '@tocsin/common/labels/fingerprint';
+import { any, type Decoder, shapeOf } from '@tocsin/config/decode';
+import { fnv1a64Hex } from '@tocsin/labels/fingerprint';
 
 /** Adds a hash of a section, with which a reload finds out whether it has changed. Comparing decoded values would miss
  *  changes of secrets. `inherited`: settings from elsewhere that it depends on. */

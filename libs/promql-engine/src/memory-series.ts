@@ -1,4 +1,4 @@
-import { type Labels, labelValue, sortedNames } from '@tocsin/common/labels/label-set';
+import { type Labels, labelValue, sortedNames } from '@tocsin/labels/label-set';
 import type { LabelMatcher } from '@tocsin/promql/ast';
 import { SampleColumns } from './sample-columns';
 import { compileSeriesMatcher } from './series-matcher';

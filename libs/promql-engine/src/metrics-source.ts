@@ -1,6 +1,6 @@
-import type { ApiRequest, ApiResponse } from '@tocsin/common/http/server/api-handler';
-import type { Labels } from '@tocsin/common/labels/label-set';
 import type { CallResult } from '@tocsin/common/worker/service-thread.client';
+import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
+import type { Labels } from '@tocsin/labels/label-set';
 import type { QueryResult } from './query-result';
 
 /** The built-in metrics source: stores what is scraped, pushed and written, and evaluates queries over it. It runs in

@@ -1,4 +1,4 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 
 /** The result of a query. `error` is the text that Prometheus gives, such as `Parameter value is NaN`. */
 export type QueryResult =

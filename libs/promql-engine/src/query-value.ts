@@ -1,12 +1,12 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
 import type { Sliced } from '@tocsin/common/time/slices';
+import type { Labels } from '@tocsin/labels/label-set';
 import { type Budget, inParts, LABELS_COST } from './budget';
 import type { MatrixResult, MatrixSeries, VectorResult } from './query-result';
 import type { SampleColumns } from './sample-columns';
 import type { RangeVector } from './selectors/range-vector';
 import { sortByLabels } from './vectors/sort-by-labels';
-import { type Steps, timeOf } from './vectors/steps';
 import type { StepVector } from './vectors/step-vector';
+import { type Steps, timeOf } from './vectors/steps';
 
 /** The only step of a vector as a result. */
 export function* resultOfVector(vector: StepVector, timeMs: number): Sliced<VectorResult> {

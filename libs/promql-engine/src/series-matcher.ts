@@ -1,5 +1,5 @@
-import { compileLabelRegex } from '@tocsin/common/matchers/label-regex';
 import { compileRegex } from '@tocsin/go/text/regex';
+import { compileLabelRegex } from '@tocsin/labels/matchers/label-regex';
 import type { LabelMatcher } from '@tocsin/promql/ast';
 
 /** The only values that a matcher accepts, if it names them all; otherwise null. */
@@ -34,7 +34,7 @@ function knownPattern(pattern: string): SeriesPattern {
   return known;
 }
 
-/** In PromQL `.` matches a line break. Values with one are rare, so the faster regexes of `libs/common` decide about
+/** In PromQL `.` matches a line break. Values with one are rare, so the faster regexes of `libs/labels` decide about
  *  the others. */
 function compileDotAll(pattern: string): SeriesPattern {
   const compiled = compileLabelRegex(pattern);

@@ -1,4 +1,4 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 import type { LabelMatcher } from '@tocsin/promql/ast';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { describe, expect, it } from 'vitest';

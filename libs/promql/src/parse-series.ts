@@ -1,5 +1,5 @@
-import { labelsOf, type Labels } from '@tocsin/common/labels/label-set';
 import { quote } from '@tocsin/go/text/quote';
+import { type Labels, labelsOf } from '@tocsin/labels/label-set';
 import { readNumber } from './literals';
 import { parseMetricSelector } from './parse-expression';
 

@@ -1,8 +1,8 @@
-import type { HttpClientOptions } from '@tocsin/common/http/client/http-client.client';
-import type { Labels } from '@tocsin/common/labels/label-set';
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { pause } from '@tocsin/common/time/slices';
+import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import type { Labels } from '@tocsin/labels/label-set';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 import { RemoteWriteClient } from './remote-write.client';
 import type { RemoteWriteMetrics } from './remote-write.metrics';

@@ -1,10 +1,10 @@
-import { HttpClient, type HttpClientOptions } from '@tocsin/common/http/client/http-client.client';
-import { type HttpResult, statusText } from '@tocsin/common/http/client/http-result';
-import { retryAfter } from '@tocsin/common/http/client/retry-after';
 import { compress } from '@tocsin/common/snappy/snappy';
 import type { Clock } from '@tocsin/common/time/clock';
+import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import { type HttpResult, statusText } from '@tocsin/http/client/http-result';
+import { displayUrl, excerpt } from '@tocsin/http/client/message-text';
+import { retryAfter } from '@tocsin/http/client/retry-after';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
-import { displayUrl, excerpt } from '@tocsin/common/http/client/message-text';
 
 /** Client errors that may disappear without a change of the request. */
 const RETRYABLE: ReadonlySet<number> = new Set([401, 403, 404, 408, 425, 429]);

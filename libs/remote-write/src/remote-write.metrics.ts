@@ -1,7 +1,7 @@
 import { counter, gauge, histogram } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
+import { displayUrl } from '@tocsin/http/client/message-text';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
-import { displayUrl } from '@tocsin/common/http/client/message-text';
 
 const REMOTE = ['remote_name', 'url'] as const;
 

@@ -1,5 +1,5 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
 import { compress } from '@tocsin/common/snappy/snappy';
+import type { Labels } from '@tocsin/labels/label-set';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readRequest } from './testing/remote-store';

@@ -1,4 +1,4 @@
-import { type Labels, sortedNames } from '@tocsin/common/labels/label-set';
+import { type Labels, sortedNames } from '@tocsin/labels/label-set';
 import type { NativeHistogram } from '@tocsin/promql/native-histogram';
 import { histogramMessage } from './histogram-message';
 

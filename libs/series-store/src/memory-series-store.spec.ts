@@ -1,5 +1,5 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
 import { runAtOnce } from '@tocsin/common/time/slices';
+import type { Labels } from '@tocsin/labels/label-set';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { seriesSourceContract } from '@tocsin/promql-engine/series-source.contract';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';

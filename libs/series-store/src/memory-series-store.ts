@@ -1,8 +1,8 @@
-import { type Labels, NO_LABELS } from '@tocsin/common/labels/label-set';
 import type { Sliced } from '@tocsin/common/time/slices';
-import type { LabelMatcher } from '@tocsin/promql/ast';
+import { type Labels, NO_LABELS } from '@tocsin/labels/label-set';
 import type { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import type { SeriesSource } from '@tocsin/promql-engine/series-source';
+import type { LabelMatcher } from '@tocsin/promql/ast';
 import type { Chunk } from './chunks/chunk';
 import { selectSeries } from './index/select-series';
 import { NO_PAIR, SeriesIndex } from './index/series-index';

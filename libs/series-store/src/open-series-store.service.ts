@@ -1,7 +1,7 @@
-import { isReadOnlyError, lockFolder, makeFolder } from '@tocsin/common/embedded/folder-lock.client';
 import type { Log } from '@tocsin/common/log/log';
 import type { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import type { Clock } from '@tocsin/common/time/clock';
+import { isReadOnlyError, lockFolder, makeFolder } from '@tocsin/state/disk/folder-lock.client';
 import { freeBytesOf, PartFiles } from './disk/part-files.store';
 import { StoredParts } from './disk/stored-parts.store';
 import { MemorySeriesStore, type StoreOptions } from './memory-series-store';

@@ -1,10 +1,10 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { Repeated } from '@tocsin/common/time/repeated';
 import { runInSlices } from '@tocsin/common/time/slices';
-import { LogFollower, type LogPosition } from './disk/log-follower.client';
+import type { Labels } from '@tocsin/labels/label-set';
 import { KnownTables, loadChunks, loadLog } from './disk/load-part';
+import { LogFollower, type LogPosition } from './disk/log-follower.client';
 import { SampleLog } from './disk/sample-log.store';
 import type { Part, StoredParts } from './disk/stored-parts.store';
 import type { MemorySeriesStore } from './memory-series-store';

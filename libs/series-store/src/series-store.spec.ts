@@ -1,13 +1,13 @@
 import { appendFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { AppendedFile } from '@tocsin/common/embedded/appended-file.store';
 import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { AdjustableClock } from '@tocsin/common/testing/adjustable-clock';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { pause } from '@tocsin/common/time/slices';
 import { randomRuns } from '@tocsin/common/testing/random-runs';
 import { testFolder } from '@tocsin/common/testing/test-folder';
+import { pause } from '@tocsin/common/time/slices';
+import { AppendedFile } from '@tocsin/state/disk/appended-file.store';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { openSeriesStore, type SeriesStoreOptions } from './open-series-store.service';

@@ -1,19 +1,19 @@
-import { type FiringGroups } from '@tocsin/api/groups';
-import { type Silence } from '@tocsin/api/silences';
-import { runAtOnce } from '@tocsin/common/time/slices';
-import { type TimeInterval } from '@tocsin/notifier/muting/time-intervals/time-interval';
-import { slowlyContainsTime, ZONES } from '@tocsin/notifier/muting/time-intervals/testing/slow-calendar';
+import type { FiringGroups } from '@tocsin/api/groups';
+import type { Silence } from '@tocsin/api/silences';
 import { AdjustableClock } from '@tocsin/common/testing/adjustable-clock';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { randomRuns } from '@tocsin/common/testing/random-runs';
-import fc from 'fast-check';
-import { afterEach, describe, expect, it } from 'vitest';
+import { runAtOnce } from '@tocsin/common/time/slices';
 import { checkConfig } from '@tocsin/notifier/config/check-config';
 import { compileConfig } from '@tocsin/notifier/config/compile-config';
+import { slowlyContainsTime, ZONES } from '@tocsin/notifier/time-intervals/testing/slow-calendar';
+import type { TimeInterval } from '@tocsin/notifier/time-intervals/time-interval';
+import fc from 'fast-check';
+import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../../support/started';
 import { ClockedNotifier } from '../support/clocked-notifier';
-import { simulated } from '../support/simulated';
 import { NOON_MS, NotifierRun } from '../support/notifier-run';
+import { simulated } from '../support/simulated';
 
 const started = new Started();
 afterEach(() => started.stopAll());

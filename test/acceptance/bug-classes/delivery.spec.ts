@@ -1,14 +1,14 @@
-import { type TextTable } from '@tocsin/common/embedded/embedded-table';
-import { MemoryStore } from '@tocsin/common/embedded/memory.store';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import type { TextTable } from '@tocsin/state/disk/disk-table';
+import { MemoryStore } from '@tocsin/state/disk/memory.store';
 import { afterEach, describe, expect, it } from 'vitest';
 import { metric } from '../../support/alertmanager-api';
 import { Started } from '../../support/started';
 import { waitFor } from '../../support/wait-for';
 import { type SinkBehaviour, WebhookSink } from '../../support/webhook-sink';
 import { ClockedNotifier } from '../support/clocked-notifier';
-import { GROUP_INTERVAL_MS, GROUP_WAIT_MS, Pipeline } from '../support/pipeline';
 import { NOON_MS, NotifierRun } from '../support/notifier-run';
+import { GROUP_INTERVAL_MS, GROUP_WAIT_MS, Pipeline } from '../support/pipeline';
 
 const started = new Started();
 afterEach(() => started.stopAll());

@@ -20,8 +20,8 @@ describe('secret fields', () => {
     const schemas = integrationKinds.map((kind) => read(`${receivers}/${kind}/${kind}.schema.ts`));
     const others = [
       `${receivers}/settings/global`,
-      'libs/common/src/http/client/http-config',
-      'libs/common/src/http/client/tls-config',
+      'libs/http/src/client/http-config',
+      'libs/http/src/client/tls-config',
     ];
     const fields = new Set([
       ...schemas.flatMap((text) => [...text.matchAll(/secret(?:Text|Url)\('(\w+)'/g)].map(([, name]) => name)),

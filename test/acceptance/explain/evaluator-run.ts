@@ -1,9 +1,9 @@
-import { type EmbeddedStore } from '@tocsin/common/embedded/embedded-store.client';
-import { MemoryStore } from '@tocsin/common/embedded/memory.store';
 import { type RunningEvaluator, startEvaluator } from '@tocsin/evaluator/main';
-import { type KnownEvaluator } from '@tocsin/notifier/api/tocsin/evaluator.client';
-import { type MetricsSource } from '@tocsin/promql-engine/metrics-source';
-import { type Started } from '../../support/started';
+import type { KnownEvaluator } from '@tocsin/notifier/api/tocsin/evaluator.client';
+import type { MetricsSource } from '@tocsin/promql-engine/metrics-source';
+import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import type { Started } from '../../support/started';
 import { DEFAULT_OPTIONS } from '../support/in-process-notifier';
 import { NotifierRun } from '../support/notifier-run';
 import { configOf, type SituationConfig } from './situation';
@@ -39,7 +39,7 @@ export class EvaluatorRun {
     const run = new EvaluatorRun(notifier);
     const { clock } = notifier.notifier;
     const { listen, build, hostname, log } = DEFAULT_OPTIONS;
-    const store = new MemoryStore() as unknown as EmbeddedStore;
+    const store = new MemoryStore() as unknown as DiskStore;
     const starting = startEvaluator({
       configFile,
       ruleFiles: [ruleFile],

@@ -1,13 +1,13 @@
 import { setTimeout as realTime } from 'node:timers/promises';
-import { type AlertsMessage } from '@tocsin/common/alerts/alerts.queue';
-import { textsIn } from '@tocsin/common/embedded/embedded-line-log';
-import { type EmbeddedStore } from '@tocsin/common/embedded/embedded-store.client';
-import { MemoryStore } from '@tocsin/common/embedded/memory.store';
 import { type FakeClock, settle } from '@tocsin/common/testing/fake-clock';
-import { type Clock } from '@tocsin/common/time/clock';
+import type { Clock } from '@tocsin/common/time/clock';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import type { NotifierOptions } from '@tocsin/notifier/app/notifier-options';
 import { type RunningNotifier, startNotifier } from '@tocsin/notifier/main';
-import { type NotifierOptions } from '@tocsin/notifier/app/notifier-options';
+import { textsIn } from '@tocsin/state/disk/disk-line-log';
+import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
 import { TempFolder } from '../../support/temp-folder';
 import { DEFAULT_OPTIONS } from './in-process-notifier';
 
@@ -62,7 +62,7 @@ export class ClockedNotifier {
       instance: 'one',
       ...this.options,
       // The notifier uses only methods that a store in memory has, too.
-      backend: { kind: 'embedded', clock: seen, store: store as unknown as EmbeddedStore, close: async () => {} },
+      backend: { kind: 'embedded', clock: seen, store: store as unknown as DiskStore, close: async () => {} },
     });
     await this.waitUntilIdle();
   }

@@ -1,9 +1,9 @@
-import { type ServerResponse } from 'node:http';
-import { TestAuthority } from '@tocsin/common/http/testing/certificates';
-import { HttpPeer, type ReceivedRequest } from '@tocsin/common/http/testing/http-peer';
-import { SmtpPeer } from '@tocsin/notifier/receivers/email/testing/smtp-peer';
+import type { ServerResponse } from 'node:http';
 import { connect } from 'node:net';
-import { type Duplex } from 'node:stream';
+import type { Duplex } from 'node:stream';
+import { TestAuthority } from '@tocsin/http/testing/certificates';
+import { HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
+import { SmtpPeer } from '@tocsin/notifier/receivers/email/testing/smtp-peer';
 
 /** How a receiver answers. The answer always contains the whole request. */
 export type EchoMode = 'rejects' | 'fails' | 'reports an error with status 200' | 'redirects';

@@ -1,4 +1,4 @@
-import { HttpPeer } from '@tocsin/common/http/testing/http-peer';
+import { HttpPeer } from '@tocsin/http/testing/http-peer';
 
 interface Event {
   readonly routing_key: string;

@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import { type Backend, openBackend } from '@tocsin/common/instance/backend.client';
 import { nullLog } from '@tocsin/common/log/log';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
-import { type Clock } from '@tocsin/common/time/clock';
+import type { Clock } from '@tocsin/common/time/clock';
+import type { NotifierOptions } from '@tocsin/notifier/app/notifier-options';
 import { type RunningNotifier, startNotifier } from '@tocsin/notifier/main';
-import { type NotifierOptions } from '@tocsin/notifier/app/notifier-options';
-import { type RedisPlace } from '../../support/redis';
+import { type Backend, openBackend } from '@tocsin/state/instance/backend.client';
+import type { RedisPlace } from '../../support/redis';
 import { TempFolder } from '../../support/temp-folder';
 
 /** The defaults of the flags, but with a free port. */

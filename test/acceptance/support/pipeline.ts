@@ -1,35 +1,35 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Alert } from '@tocsin/common/alerts/alert';
-import { type Claim, LEASE_MS } from '@tocsin/common/due-queue/due-queue';
-import { type LeasedClaim } from '@tocsin/common/due-queue/due-runner.service';
-import { EmbeddedDueQueue } from '@tocsin/common/due-queue/embedded-due-queue';
-import { EmbeddedStore } from '@tocsin/common/embedded/embedded-store.client';
-import { type TableStore } from '@tocsin/common/embedded/embedded-table';
-import { MemoryStore } from '@tocsin/common/embedded/memory.store';
-import { fingerprint } from '@tocsin/common/labels/fingerprint';
 import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
-import { EmbeddedAlertStore } from '@tocsin/notifier/state/embedded/embedded-alert.store';
-import { IngestAlertsService } from '@tocsin/notifier/dispatch/ingest/ingest-alerts.service';
-import { type ActiveConfig } from '@tocsin/notifier/dispatch/active-config';
-import { createDispatch, type Dispatch } from '@tocsin/notifier/dispatch/create-dispatch';
-import { type DeliveryOutcome } from '@tocsin/notifier/notification/delivery-outcome';
-import { configuredRouteLabels, GroupIndex } from '@tocsin/notifier/dispatch/groups';
-import { NotifierMetrics } from '@tocsin/notifier/dispatch/notifier.metrics';
-import { EmbeddedNotificationLog } from '@tocsin/notifier/state/embedded/embedded-notification-log.store';
-import { InhibitionIndex } from '@tocsin/notifier/muting/inhibition/inhibition-index';
+import type { Alert } from '@tocsin/labels/alert';
+import { fingerprint } from '@tocsin/labels/fingerprint';
+import { DiskAlertStore } from '@tocsin/notifier/alerts/disk-alert.store';
+import { InhibitionIndex } from '@tocsin/notifier/inhibition/inhibition-index';
+import type { DeliveryOutcome } from '@tocsin/notifier/notifications/delivery-outcome';
+import { DiskNotificationLog } from '@tocsin/notifier/notifications/disk-notification-log.store';
+import type { Integration, Notification } from '@tocsin/notifier/notifications/integration';
 import { NO_ACKNOWLEDGEMENTS } from '@tocsin/notifier/on-call/testing/an-acknowledgement';
-import { SilenceLookup } from '@tocsin/notifier/muting/silences/silence-lookup';
-import { NO_TIMELINE } from '@tocsin/notifier/telemetry/timeline-event';
-import { type Integration, type Notification } from '@tocsin/notifier/notification/integration';
+import type { ActiveConfig } from '@tocsin/notifier/pipeline/active-config';
+import { createDispatch, type Dispatch } from '@tocsin/notifier/pipeline/create-dispatch';
+import { configuredRouteLabels, GroupIndex } from '@tocsin/notifier/pipeline/groups';
+import { IngestAlertsService } from '@tocsin/notifier/pipeline/ingest/ingest-alerts.service';
+import { NotifierMetrics } from '@tocsin/notifier/pipeline/notifier.metrics';
 import { IntegrationRegistry } from '@tocsin/notifier/receivers/integration-registry';
-import { type RouteTree } from '@tocsin/notifier/routing/route';
+import type { RouteTree } from '@tocsin/notifier/routing/route';
 import { buildRouteTree, type RouteSpec } from '@tocsin/notifier/routing/route-tree';
-import { aNotifierConfig, aRoute, anIntegration } from '@tocsin/notifier/testing/a-config';
+import { SilenceLookup } from '@tocsin/notifier/silences/silence-lookup';
+import { anIntegration, aNotifierConfig, aRoute } from '@tocsin/notifier/testing/a-config';
+import { NO_TIMELINE } from '@tocsin/notifier/timeline/timeline-event';
+import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import type { TableStore } from '@tocsin/state/disk/disk-table';
+import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
+import { type Claim, LEASE_MS } from '@tocsin/state/due-queue/due-queue';
+import type { LeasedClaim } from '@tocsin/state/due-queue/due-runner.service';
 
 /** Called before and after every call of a port, with a running number. A test can interfere there. */
 export type Pause = (point: number, what: string) => Promise<void>;
@@ -69,7 +69,7 @@ export class Pipeline {
   /** Notifications to the second and later integrations start with their index. */
   static async open(integrations = 1): Promise<Pipeline> {
     const folder = mkdtempSync(join(tmpdir(), 'tocsin-pipeline-'));
-    const store = await EmbeddedStore.open(folder);
+    const store = await DiskStore.open(folder);
     return Pipeline.on(store, integrations, {}, async () => {
       await store.close();
       rmSync(folder, { recursive: true, force: true });
@@ -191,10 +191,10 @@ export class Pipeline {
 
   private assemble(): Parts {
     const { clock, store, routes } = this;
-    const flushQueue = new EmbeddedDueQueue({ queue: 'groups', store, clock });
-    const deliveryQueue = new EmbeddedDueQueue({ queue: 'deliveries', store, clock });
-    const alertStore = new EmbeddedAlertStore(store, flushQueue, clock);
-    const log = new EmbeddedNotificationLog({
+    const flushQueue = new DiskDueQueue({ queue: 'groups', store, clock });
+    const deliveryQueue = new DiskDueQueue({ queue: 'deliveries', store, clock });
+    const alertStore = new DiskAlertStore(store, flushQueue, clock);
+    const log = new DiskNotificationLog({
       store,
       clock,
       flushQueue,
@@ -277,8 +277,8 @@ export class Pipeline {
 }
 
 interface Parts extends Pick<Dispatch, 'flusher' | 'deliverer'> {
-  flushQueue: EmbeddedDueQueue;
-  deliveryQueue: EmbeddedDueQueue;
+  flushQueue: DiskDueQueue;
+  deliveryQueue: DiskDueQueue;
   active: ActiveConfig;
   ingest: IngestAlertsService;
 }

@@ -1,11 +1,11 @@
 import { FakeClock, settle } from '@tocsin/common/testing/fake-clock';
-import { aclRules } from '@tocsin/common/redis/needed-commands';
-import { redisKeys } from '@tocsin/common/redis/redis-keys';
-import { RedisServer } from '@tocsin/common/testing/redis-server';
-import { fromStored, type StoredRecord } from '@tocsin/notifier/dispatch/record-codec';
-import { BLOCK_MS } from '@tocsin/notifier/state/redis/redis-stream';
+import { fromStored, type StoredRecord } from '@tocsin/notifier/notifications/record-codec';
+import { BLOCK_MS } from '@tocsin/notifier/shared-rows/redis-stream';
+import { aclRules } from '@tocsin/state/redis/needed-commands';
+import { redisKeys } from '@tocsin/state/redis/redis-keys';
+import { RedisServer } from '@tocsin/state/testing/redis-server';
 import { Redis } from 'ioredis';
-import { type RedisPlace } from '../../support/redis';
+import type { RedisPlace } from '../../support/redis';
 import { Started } from '../../support/started';
 import { sleep, waitFor } from '../../support/wait-for';
 import { WebhookSink } from '../../support/webhook-sink';

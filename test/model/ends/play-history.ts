@@ -1,10 +1,10 @@
-import { NO_DATA } from '@tocsin/common/alerts/alert';
-import { labelSetText } from '@tocsin/common/labels/label-set';
 import { SeriesDatasource } from '@tocsin/evaluator/datasource/series-datasource.client';
 import type { RuleTestSeries } from '@tocsin/evaluator/rule-tests/rule-test-series.store';
 import type { MissingDataPolicy, RuleGroup } from '@tocsin/evaluator/rules/rule-group';
 import { aRuleGroup } from '@tocsin/evaluator/testing/a-rule-group';
 import { anEvaluator } from '@tocsin/evaluator/testing/an-evaluator';
+import { NO_DATA } from '@tocsin/labels/alert';
+import { labelSetText } from '@tocsin/labels/label-set';
 import { END_MS, type History, MINUTE_MS, START_MS } from './history';
 
 /** Typical expressions of alerts. */

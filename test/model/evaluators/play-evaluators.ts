@@ -1,11 +1,11 @@
-import { type Alert, isResolved } from '@tocsin/common/alerts/alert';
-import { labelSetText } from '@tocsin/common/labels/label-set';
 import { SimulatedClock } from '@tocsin/common/time/simulated-clock';
 import { FakeDatasource, vector } from '@tocsin/evaluator/datasource/fake-datasource';
 import type { SeriesSample, SeriesWriter } from '@tocsin/evaluator/recording/series-writer';
 import { aRuleGroup } from '@tocsin/evaluator/testing/a-rule-group';
+import { type Alert, isResolved } from '@tocsin/labels/alert';
+import { labelSetText } from '@tocsin/labels/label-set';
 import { mergeAlert } from '@tocsin/notifier/alerts/merge-alert';
-import { alertOf } from '@tocsin/notifier/dispatch/ingest/alerts.processor';
+import { alertOf } from '@tocsin/notifier/pipeline/ingest/alerts.processor';
 import { type Random, randomFrom } from '../../support/random';
 import { settle, withoutTurns } from '../settle';
 import { GRACE_MS, ModelEvaluator, ModelRedis, type RedisFault, type Surroundings } from './model-evaluator';

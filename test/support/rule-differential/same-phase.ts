@@ -1,6 +1,6 @@
-import { labelHash } from '@tocsin/common/labels/label-hash';
 import { scheduleOf } from '@tocsin/evaluator/scheduling/group-schedule';
-import { type GroupCase } from './rule-groups';
+import { labelHash } from '@tocsin/labels/label-hash';
+import type { GroupCase } from './rule-groups';
 
 /** The offset in the interval at which Prometheus evaluates a group, ms. Source: Prometheus `Group.EvalTimestamp`, in
  *  ns there. */

@@ -1,8 +1,8 @@
-import { type Labels } from '@tocsin/api/labels';
-import { NO_DATA } from '@tocsin/common/alerts/alert';
-import { matcherText } from '@tocsin/common/matchers/matcher';
+import type { Labels } from '@tocsin/api/labels';
+import { NO_DATA } from '@tocsin/labels/alert';
+import { matcherText } from '@tocsin/labels/matchers/matcher';
 import { callNotifier } from '../client/call-api';
-import { type RunCommand } from '../command-line/command';
+import type { RunCommand } from '../command-line/command';
 import { formatOutput, textTable, timeText } from '../command-line/text-output';
 import { matchersFromArguments } from '../silences/silence-text';
 

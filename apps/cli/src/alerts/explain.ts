@@ -1,15 +1,10 @@
-import { quote } from '@tocsin/go/text/quote';
-import { labelSetText } from '@tocsin/common/labels/label-set';
-import {
-  type Explanation,
-  type ExplainedGroup,
-  type ExplainedIntegration,
-  type ExplainedRoute,
-} from '@tocsin/api/explanation';
+import type { ExplainedGroup, ExplainedIntegration, ExplainedRoute, Explanation } from '@tocsin/api/explanation';
 import { integrationText } from '@tocsin/api/integration-name';
+import { quote } from '@tocsin/go/text/quote';
+import { labelSetText } from '@tocsin/labels/label-set';
 import { callNotifier } from '../client/call-api';
 import { labelsFromArguments } from '../command-line/arguments';
-import { type RunCommand } from '../command-line/command';
+import type { RunCommand } from '../command-line/command';
 import { formatOutput } from '../command-line/text-output';
 
 export const explain: RunCommand = async (flags, args, console) => {

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
-import { type AddressInfo } from 'node:net';
-import { TestAuthority } from '@tocsin/common/http/testing/certificates';
+import type { AddressInfo } from 'node:net';
+import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { UsageError } from '../command-line/command';
 import { callApi } from './call-api';

@@ -1,12 +1,12 @@
 import { STATUS_CODES } from 'node:http';
-import { basicCredentialsIn } from '@tocsin/common/http/client/http-credentials.client';
-import { type HttpClientOptions } from '@tocsin/common/http/client/http-client.client';
-import { DEFAULT_HTTP_CONFIG, type HttpConfig, NO_PROXY_CONFIG } from '@tocsin/common/http/client/http-config';
-import { headerOf, type HttpResponse, statusText } from '@tocsin/common/http/client/http-result';
 import { reasonOf } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
+import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import { DEFAULT_HTTP_CONFIG, type HttpConfig, NO_PROXY_CONFIG } from '@tocsin/http/client/http-config';
+import { basicCredentialsIn } from '@tocsin/http/client/http-credentials.client';
+import { headerOf, type HttpResponse, statusText } from '@tocsin/http/client/http-result';
 import { UsageError } from '../command-line/command';
-import { type FlagValues } from '../command-line/parse-flags';
+import type { FlagValues } from '../command-line/parse-flags';
 import { parseJson } from '../command-line/read-input';
 import { VERSION } from '../command-line/version';
 
@@ -94,7 +94,7 @@ export async function callApi(baseUrl: string, call: ApiCall, options: CallOptio
 
 async function send({ url, method, headers, body }: HttpRequest, options: CallOptions): Promise<HttpResponse> {
   // Imported only if needed, so that other commands start faster.
-  const { HttpClient } = await import('@tocsin/common/http/client/http-client.client');
+  const { HttpClient } = await import('@tocsin/http/client/http-client.client');
   const file = options.httpConfigFile;
   const config = file === '' ? BY_DEFAULT : (await import('./load-http-config')).loadHttpConfig(file);
   let client;

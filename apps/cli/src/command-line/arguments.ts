@@ -1,8 +1,8 @@
 import { quote } from '@tocsin/go/text/quote';
-import { matcherText } from '@tocsin/common/matchers/matcher';
-import { parseMatcher, parseMatchers } from '@tocsin/common/matchers/parse-matchers';
+import { matcherText } from '@tocsin/labels/matchers/matcher';
+import { parseMatcher, parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { type Console, UsageError } from './command';
-import { type FlagValues } from './parse-flags';
+import type { FlagValues } from './parse-flags';
 
 /** Labels as `name=value`, or in a list as commands print them: `{name="value", …}`. A first argument without `=` is the alertname. */
 export function labelsFromArguments(args: readonly string[]): Record<string, string> {

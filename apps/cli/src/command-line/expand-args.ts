@@ -1,5 +1,5 @@
-import { readTextFileSync } from '@tocsin/common/config/text-file.loader';
 import { fileReason } from '@tocsin/common/errors/file-reason';
+import { readTextFileSync } from '@tocsin/config/text-file.loader';
 import { UsageError } from './command';
 
 /** Files nested deeper than this must include themselves. */

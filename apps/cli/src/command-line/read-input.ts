@@ -1,6 +1,6 @@
-import { fileText } from '@tocsin/common/config/file-text';
-import { readTextFile } from '@tocsin/common/config/text-file.loader';
 import { buffer } from 'node:stream/consumers';
+import { fileText } from '@tocsin/config/file-text';
+import { readTextFile } from '@tocsin/config/text-file.loader';
 
 /** The argument for the standard input. */
 export const STANDARD_INPUT = '-';

@@ -1,6 +1,6 @@
-import { findingLines } from '@tocsin/common/config/yaml-document';
-import type { LoadedConfig } from '@tocsin/notifier/config/config.loader';
 import { dirname } from 'node:path';
+import { findingLines } from '@tocsin/config/yaml-document';
+import type { LoadedConfig } from '@tocsin/notifier/config/config.loader';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
 import { inputName, readInput } from '../command-line/read-input';
 import { parseFeatures } from '../options/features';

@@ -1,13 +1,13 @@
 import { access } from 'node:fs/promises';
-import { isMap } from 'yaml';
 import { fileReason } from '@tocsin/common/errors/file-reason';
-import { parseYaml } from '@tocsin/common/config/parse-yaml';
-import { findingText, type YamlPlace } from '@tocsin/common/config/yaml-document';
-import { type HttpConfig } from '@tocsin/common/http/client/http-config';
 import { reasonOf } from '@tocsin/common/log/log';
-import { type LintOptions } from '@tocsin/prometheus-config/lint-prometheus-config.loader';
-import { type PrometheusConfig } from '@tocsin/prometheus-config/prometheus-config';
-import { type CheckOutcome, type RuleChecks } from '../rules/check-rules';
+import { parseYaml } from '@tocsin/config/parse-yaml';
+import { findingText, type YamlPlace } from '@tocsin/config/yaml-document';
+import type { HttpConfig } from '@tocsin/http/client/http-config';
+import type { LintOptions } from '@tocsin/prometheus-config/lint-prometheus-config.loader';
+import type { PrometheusConfig } from '@tocsin/prometheus-config/prometheus-config';
+import { isMap } from 'yaml';
+import type { CheckOutcome, RuleChecks } from '../rules/check-rules';
 
 /** Top-level keys that an `alertmanager.yml` does not have. */
 const PROMETHEUS_KEYS =

@@ -1,9 +1,9 @@
-import { type FailedNotification, type FailedNotifications, type RetryResult } from '@tocsin/api/failed-notifications';
-import { labelSetText } from '@tocsin/common/labels/label-set';
+import type { FailedNotification, FailedNotifications, RetryResult } from '@tocsin/api/failed-notifications';
+import { labelSetText } from '@tocsin/labels/label-set';
 import { type ApiCall, callNotifier } from '../client/call-api';
 import { forEachId } from '../command-line/arguments';
 import { type RunCommand, UsageError } from '../command-line/command';
-import { type FlagValues } from '../command-line/parse-flags';
+import type { FlagValues } from '../command-line/parse-flags';
 import { formatOutput, textTable } from '../command-line/text-output';
 
 const PAGE_SIZE = 1_000;

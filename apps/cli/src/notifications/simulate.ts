@@ -1,10 +1,10 @@
 import { dirname, resolve } from 'node:path';
-import { type SimulatedNotification, type Simulation } from '@tocsin/api/simulation';
-import { labelSetText } from '@tocsin/common/labels/label-set';
+import type { SimulatedNotification, Simulation } from '@tocsin/api/simulation';
 import { machineClock } from '@tocsin/common/time/clock';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import { type NotifierConfig } from '@tocsin/notifier/config/notifier-config';
-import { type Scenario } from '@tocsin/notifier/explain/simulation/simulation';
+import { labelSetText } from '@tocsin/labels/label-set';
+import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
+import type { Scenario } from '@tocsin/notifier/explain/simulation/simulation';
 import { callNotifier } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
 import { formatOutput } from '../command-line/text-output';

@@ -1,10 +1,10 @@
-import { readTextFile } from '@tocsin/common/config/text-file.loader';
 import { fileReason } from '@tocsin/common/errors/file-reason';
 import { machineClock } from '@tocsin/common/time/clock';
-import { type TemplateData } from '@tocsin/notifier/receivers/templates/template-data';
-import { type TemplateLanguage, type TemplateLibrary } from '@tocsin/notifier/receivers/templates/templates';
+import { readTextFile } from '@tocsin/config/text-file.loader';
+import type { TemplateData } from '@tocsin/notifier/receivers/templates/template-data';
+import type { TemplateLanguage, TemplateLibrary } from '@tocsin/notifier/receivers/templates/templates';
 import { type RunCommand, UsageError } from '../command-line/command';
-import { type FlagValues } from '../command-line/parse-flags';
+import type { FlagValues } from '../command-line/parse-flags';
 import { loadLocalConfig, refuseAddedFiles } from '../options/local-config';
 
 /** Needs no server. Source: `amtool template render`. */

@@ -1,17 +1,17 @@
 import { dirname, resolve } from 'node:path';
-import { labelSetText, type Labels } from '@tocsin/common/labels/label-set';
 import { reasonOf } from '@tocsin/common/log/log';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import {
-  type ActualGroup,
-  type ActualNotification,
-  type Difference,
-  type ExpectedGroup,
-  type ExpectedNotification,
-  type RouteTestDifferences,
+import { type Labels, labelSetText } from '@tocsin/labels/label-set';
+import type {
+  ActualGroup,
+  ActualNotification,
+  Difference,
+  ExpectedGroup,
+  ExpectedNotification,
+  RouteTestDifferences,
 } from '@tocsin/notifier/explain/route-tests/route-test';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
-import { type FlagValues } from '../command-line/parse-flags';
+import type { FlagValues } from '../command-line/parse-flags';
 import { BUILD } from '../command-line/version';
 import { loadLocalConfig } from '../options/local-config';
 
@@ -46,7 +46,7 @@ async function testFile(
   const { parseRouteTests } = await import('@tocsin/notifier/explain/route-tests/route-test.schema');
   const { findDifferences, hasDifferences } = await import('@tocsin/notifier/explain/route-tests/route-test');
   const { runRouteTest } = await import('@tocsin/notifier/explain/route-tests/run-route-test.service');
-  const { NotifierMetrics } = await import('@tocsin/notifier/dispatch/notifier.metrics');
+  const { NotifierMetrics } = await import('@tocsin/notifier/pipeline/notifier.metrics');
   const { MetricsRegistry } = await import('@tocsin/common/metrics/registry.metrics');
 
   const configFile = flags.text('config.file');

@@ -1,6 +1,6 @@
-import { parseListenAddress, type TcpAddress } from '@tocsin/common/http/server/listen-address';
+import { parseListenAddress, type TcpAddress } from '@tocsin/http/server/listen-address';
 import { UsageError } from '../command-line/command';
-import { type FlagValues } from '../command-line/parse-flags';
+import type { FlagValues } from '../command-line/parse-flags';
 
 export function httpUrl(flag: string, text: string): string {
   if (/^https?:\/\//.test(text) && URL.canParse(text)) return text;

@@ -1,4 +1,4 @@
-import { type MatcherMode } from '@tocsin/common/matchers/parse-matchers';
+import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 
 export interface Features {
   readonly matcherMode: MatcherMode;

@@ -2,7 +2,7 @@ import type { ConfigOptions } from '@tocsin/notifier/config/config.loader';
 import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
 import { UsageError } from '../command-line/command';
 import { type Flag, optIn, text } from '../command-line/flag';
-import { type FlagValues } from '../command-line/parse-flags';
+import type { FlagValues } from '../command-line/parse-flags';
 
 /** A configuration that the command loads itself. `TOCSIN_CONFIG_FILE` is ignored: it names the file of a notifier. */
 export function localConfigFlag(help: string): Flag {
@@ -39,7 +39,7 @@ export function configOptions(
 /** Throws a `UsageError` with all errors of the file. */
 export async function loadLocalConfig(file: string, flags: FlagValues): Promise<NotifierConfig> {
   const { loadConfig } = await import('@tocsin/notifier/config/config.loader');
-  const { findingLines } = await import('@tocsin/common/config/yaml-document');
+  const { findingLines } = await import('@tocsin/config/yaml-document');
   const loaded = await loadConfig(file, { matcherMode: 'fallback', ...configOptions(flags) });
   if (!loaded.ok) throw new UsageError(findingLines(file, loaded.findings));
   return loaded.config;

@@ -1,6 +1,6 @@
-import { parseRedisUrl } from '@tocsin/common/redis/redis-url';
+import { parseRedisUrl } from '@tocsin/state/redis/redis-url';
 import { UsageError } from '../command-line/command';
-import { type FlagValues } from '../command-line/parse-flags';
+import type { FlagValues } from '../command-line/parse-flags';
 
 /** Null: without Redis. */
 export function redisOptions(flags: FlagValues) {

@@ -1,15 +1,15 @@
-import { type TextInFile, textsInFile } from '@tocsin/common/config/manifests';
 import { reasonOf } from '@tocsin/common/log/log';
-import { type LabelNameMode } from '@tocsin/common/labels/label-set';
 import { runAtOnce } from '@tocsin/common/time/slices';
-import { type Datasource } from '@tocsin/evaluator/datasource/datasource';
-import { type LocatedRule, type RuleLint } from '@tocsin/evaluator/rules/lint-rules';
-import { type ExpressionLanguage } from '@tocsin/evaluator/rules/rule-expression';
-import { type RuleText } from '@tocsin/evaluator/rules/rule-texts.loader';
+import { type TextInFile, textsInFile } from '@tocsin/config/manifests';
+import type { Datasource } from '@tocsin/evaluator/datasource/datasource';
+import type { LocatedRule, RuleLint } from '@tocsin/evaluator/rules/lint-rules';
+import type { ExpressionLanguage } from '@tocsin/evaluator/rules/rule-expression';
+import type { RuleText } from '@tocsin/evaluator/rules/rule-texts.loader';
+import type { LabelNameMode } from '@tocsin/labels/label-set';
 import { HTTP_OPTIONS } from '../client/call-api';
-import { type Console, type RunCommand } from '../command-line/command';
+import type { Console, RunCommand } from '../command-line/command';
+import type { FlagValues } from '../command-line/parse-flags';
 import { inputName, readInput, STANDARD_INPUT } from '../command-line/read-input';
-import { type FlagValues } from '../command-line/parse-flags';
 import { datasourceOptions } from '../options/datasource-options';
 
 /** Output and exit codes of `promtool check rules`: 1 for errors, 3 for lint errors with `--lint-fatal`. */

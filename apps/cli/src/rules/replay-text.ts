@@ -1,7 +1,7 @@
-import { type Labels, labelSetText } from '@tocsin/common/labels/label-set';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import type { ReplayReport } from '@tocsin/evaluator/replay/replay-rules.service';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { type ReplayReport } from '@tocsin/evaluator/replay/replay-rules.service';
+import { type Labels, labelSetText } from '@tocsin/labels/label-set';
 import { textTable } from '../command-line/text-output';
 
 /** Output of `tocsin rules replay --output=json`. */

@@ -1,10 +1,10 @@
-import { type Alert } from '@tocsin/common/alerts/alert';
-import { fingerprint } from '@tocsin/common/labels/fingerprint';
-import { type Labels } from '@tocsin/common/labels/label-set';
-import { type Episode } from '@tocsin/evaluator/replay/episodes';
+import type { Episode } from '@tocsin/evaluator/replay/episodes';
 import { sentLabels } from '@tocsin/evaluator/sending/alerts-to-send';
-import { type Scenario } from '@tocsin/notifier/explain/simulation/simulation';
-import { type PrometheusConfig } from '@tocsin/prometheus-config/prometheus-config';
+import type { Alert } from '@tocsin/labels/alert';
+import { fingerprint } from '@tocsin/labels/fingerprint';
+import type { Labels } from '@tocsin/labels/label-set';
+import type { Scenario } from '@tocsin/notifier/explain/simulation/simulation';
+import type { PrometheusConfig } from '@tocsin/prometheus-config/prometheus-config';
 
 /** Added to `endsAt` of firing alerts, so that they only resolve when the replay says so. */
 const FAR_MS = 366 * 24 * 3_600_000;

@@ -1,9 +1,9 @@
-import { type TriedRule } from '@tocsin/api/rules';
-import { labelSetText } from '@tocsin/common/labels/label-set';
+import type { TriedRule } from '@tocsin/api/rules';
 import { seriesText } from '@tocsin/evaluator/datasource/series-text';
+import { labelSetText } from '@tocsin/labels/label-set';
 import { callEvaluator } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
-import { type FlagValues } from '../command-line/parse-flags';
+import type { FlagValues } from '../command-line/parse-flags';
 import { formatOutput } from '../command-line/text-output';
 import { secondsText } from './rules-list';
 

@@ -1,18 +1,18 @@
-import { type AlertsMessage } from '@tocsin/common/alerts/alerts.queue';
+import { dirname, resolve } from 'node:path';
 import { didYouMean } from '@tocsin/common/errors/similar-name';
-import { labelSetText, type Labels } from '@tocsin/common/labels/label-set';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { lastEvalTime, type RuleTest, type RuleTestFile } from '@tocsin/evaluator/rule-tests/rule-test';
-import {
-  type ExpectedNotification,
-  type NotificationDifference,
-  type ActualNotification,
-} from '@tocsin/notifier/explain/notification-tests/notification-test';
-import { type Scenario } from '@tocsin/notifier/explain/simulation/simulation';
 import { quote } from '@tocsin/go/text/quote';
-import { dirname, resolve } from 'node:path';
+import { type Labels, labelSetText } from '@tocsin/labels/label-set';
+import type {
+  ActualNotification,
+  ExpectedNotification,
+  NotificationDifference,
+} from '@tocsin/notifier/explain/notification-tests/notification-test';
+import type { Scenario } from '@tocsin/notifier/explain/simulation/simulation';
+import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
 import { UsageError } from '../command-line/command';
-import { type FlagValues } from '../command-line/parse-flags';
+import type { FlagValues } from '../command-line/parse-flags';
 import { BUILD } from '../command-line/version';
 import { loadLocalConfig } from '../options/local-config';
 
@@ -42,7 +42,7 @@ export async function openNotificationTester(
   const { simulateNotifications } =
     await import('@tocsin/notifier/explain/notification-tests/simulate-notifications.service');
   const { findNotificationDifferences } = await import('@tocsin/notifier/explain/notification-tests/notification-test');
-  const { NotifierMetrics } = await import('@tocsin/notifier/dispatch/notifier.metrics');
+  const { NotifierMetrics } = await import('@tocsin/notifier/pipeline/notifier.metrics');
   const { MetricsRegistry } = await import('@tocsin/common/metrics/registry.metrics');
   const metrics = new NotifierMetrics(new MetricsRegistry(false), BUILD);
   const receivers = config.receivers.map(({ name }) => name);
@@ -62,7 +62,7 @@ export async function openNotificationTester(
 
 /** Until the end of the last evaluation interval. */
 async function scenarioOf(test: RuleTest, sent: readonly AlertsMessage[], intervalMs: number): Promise<Scenario> {
-  const { alertOf } = await import('@tocsin/notifier/dispatch/ingest/alerts.processor');
+  const { alertOf } = await import('@tocsin/notifier/pipeline/ingest/alerts.processor');
   const { startMs } = test;
   const endMs = startMs + (Math.floor(lastEvalTime(test) / intervalMs) + 1) * intervalMs - 1;
   const alerts = sent.flatMap(({ slotMs, alerts }) =>

@@ -1,4 +1,4 @@
-import { hideUrlSecrets } from '@tocsin/common/config/secret';
+import { hideUrlSecrets } from '@tocsin/config/secret';
 
 /** What the quick start prints once all servers run. */
 export function banner(facts: {

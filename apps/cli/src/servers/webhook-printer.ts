@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { hostPort, parseListenAddress, type TcpAddress } from '@tocsin/common/http/server/listen-address';
-import { resolveHost } from '@tocsin/common/http/server/listener.client';
 import { reasonOf } from '@tocsin/common/log/log';
+import { hostPort, parseListenAddress, type TcpAddress } from '@tocsin/http/server/listen-address';
+import { resolveHost } from '@tocsin/http/server/listener.client';
 import { type RunCommand, UsageError } from '../command-line/command';
 import { parseJson } from '../command-line/read-input';
 import { serve } from './serve';

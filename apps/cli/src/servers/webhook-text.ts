@@ -1,5 +1,5 @@
+import { NO_DATA } from '@tocsin/labels/alert';
 import { z } from 'zod';
-import { NO_DATA } from '@tocsin/common/alerts/alert';
 import { onOneLine } from '../command-line/text-output';
 
 const labels = z.record(z.string(), z.string()).default({});

@@ -1,10 +1,10 @@
-import { type Silence } from '@tocsin/api/silences';
+import type { Silence } from '@tocsin/api/silences';
 import { quote } from '@tocsin/go/text/quote';
-import { matcherFromApi } from '@tocsin/common/matchers/api-matcher';
-import { type Matcher, matcherText } from '@tocsin/common/matchers/matcher';
-import { parseMatcher } from '@tocsin/common/matchers/parse-matchers';
+import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
+import { type Matcher, matcherText } from '@tocsin/labels/matchers/matcher';
+import { parseMatcher } from '@tocsin/labels/matchers/parse-matchers';
 import { UsageError } from '../command-line/command';
-import { type FlagValues } from '../command-line/parse-flags';
+import type { FlagValues } from '../command-line/parse-flags';
 import { formatOutput, textTable, timeText } from '../command-line/text-output';
 
 /** A first argument without an operator is the alertname. amtool also does that if the first argument has a syntax error,

@@ -1,10 +1,10 @@
-import { type PostableSilence, type SavedSilence, type Silence } from '@tocsin/api/silences';
-import { matcherToApi } from '@tocsin/common/matchers/api-matcher';
-import { matcherText } from '@tocsin/common/matchers/matcher';
+import type { PostableSilence, SavedSilence, Silence } from '@tocsin/api/silences';
+import { matcherToApi } from '@tocsin/labels/matchers/api-matcher';
+import { matcherText } from '@tocsin/labels/matchers/matcher';
 import { callNotifier, callServer } from '../client/call-api';
 import { forEachId, parsePairs, timeFromFlag } from '../command-line/arguments';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
-import { type FlagValues } from '../command-line/parse-flags';
+import type { FlagValues } from '../command-line/parse-flags';
 import { userName } from '../command-line/user-name';
 import { matchersFromArguments, silencesText } from './silence-text';
 

@@ -1,5 +1,5 @@
-import { Secret } from '@tocsin/common/config/secret';
 import { execFileSync } from 'node:child_process';
+import { Secret } from '@tocsin/config/secret';
 import { describe, expect, it } from 'vitest';
 import { curlCommand } from './curl-command';
 

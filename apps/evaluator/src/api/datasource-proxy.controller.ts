@@ -1,8 +1,8 @@
 import { Controller, Get, Inject, Post, Req, Res } from '@nestjs/common';
-import { headerOf } from '@tocsin/common/http/client/http-result';
-import { pathOf } from '@tocsin/common/http/server/error.filter';
-import { pathPart } from '@tocsin/common/http/server/path-part';
-import { RouteFlags } from '@tocsin/common/http/server/route-flags.controller';
+import { headerOf } from '@tocsin/http/client/http-result';
+import { pathOf } from '@tocsin/http/server/error.filter';
+import { pathPart } from '@tocsin/http/server/path-part';
+import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { API_PARTS, type ApiParts } from './api-parts';
 import { READ_OR_FORM } from './body-limits';

@@ -1,9 +1,9 @@
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { Secret } from '@tocsin/common/config/secret';
-import { DEFAULT_HTTP_CONFIG } from '@tocsin/common/http/client/http-config';
-import { type Answer, HttpPeer } from '@tocsin/common/http/testing/http-peer';
 import { machineClock } from '@tocsin/common/time/clock';
+import { Secret } from '@tocsin/config/secret';
+import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
+import { type Answer, HttpPeer } from '@tocsin/http/testing/http-peer';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { DatasourceServers } from '../datasource/datasource-servers.client';
 import { PrometheusClient } from '../datasource/prometheus.client';

@@ -1,4 +1,4 @@
-import { pathOf } from '@tocsin/common/http/server/error.filter';
+import { pathOf } from '@tocsin/http/server/error.filter';
 import type { MetricsSource } from '@tocsin/promql-engine/metrics-source';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { ApiParts } from './api-parts';

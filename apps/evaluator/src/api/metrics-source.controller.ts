@@ -1,7 +1,7 @@
 import { All, Controller, Get, Inject, Req, Res } from '@nestjs/common';
-import type { FastifyReply, FastifyRequest } from 'fastify';
-import { RouteFlags } from '@tocsin/common/http/server/route-flags.controller';
+import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { MetricsSource } from '@tocsin/promql-engine/metrics-source';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import { API_PARTS, type ApiParts } from './api-parts';
 import { forwardIfServed, forwardToMetrics } from './forward-to-metrics.sender';
 import { METRICS_INPUT } from './metrics-paths';

@@ -1,6 +1,6 @@
-import { afterEach, describe, expect, it } from 'vitest';
-import type { ApiRequest, ApiResponse } from '@tocsin/common/http/server/api-handler';
+import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import type { MetricsSource } from '@tocsin/promql-engine/metrics-source';
+import { afterEach, describe, expect, it } from 'vitest';
 import { startApi } from '../testing/an-api';
 import type { ApiParts } from './api-parts';
 

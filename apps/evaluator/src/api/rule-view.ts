@@ -1,10 +1,10 @@
 import type * as api from '@tocsin/api/rules';
-import { NO_DATA } from '@tocsin/common/alerts/alert';
-import { type Labels, labelValue } from '@tocsin/common/labels/label-set';
-import { type Matcher, matchesLabels } from '@tocsin/common/matchers/matcher';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { formatRfc3339Nano, GO_ZERO_TIME_MS } from '@tocsin/go/time/rfc3339';
+import { NO_DATA } from '@tocsin/labels/alert';
+import { type Labels, labelValue } from '@tocsin/labels/label-set';
+import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import type { AlertingRule, RecordingRule, Rule, RuleGroup } from '../rules/rule-group';
 import { NO_ALERTS, type RuleAlerts, type TrackedAlert } from '../state/alert-state';
 import type { GroupState, LatestEvaluation } from '../state/group-states.service';

@@ -1,6 +1,6 @@
-import { acceptsGzip } from '@tocsin/common/http/server/negotiation';
-import type { FastifyReply } from 'fastify';
 import { createGzip } from 'node:zlib';
+import { acceptsGzip } from '@tocsin/http/server/negotiation';
+import type { FastifyReply } from 'fastify';
 import { type Envelope, statusOf } from './envelope';
 
 /** Smaller responses are not compressed, because they fit into one or two packets. */

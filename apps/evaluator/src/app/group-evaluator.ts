@@ -1,6 +1,6 @@
 import type { Log } from '@tocsin/common/log/log';
-import type { RelabelConfig } from '@tocsin/common/relabel/relabel';
 import type { Clock } from '@tocsin/common/time/clock';
+import type { RelabelConfig } from '@tocsin/labels/relabel/relabel';
 import type { Datasource } from '../datasource/datasource';
 import { DataCheckService } from '../evaluation/data-check.service';
 import { EvaluateGroupService } from '../evaluation/evaluate-group.service';

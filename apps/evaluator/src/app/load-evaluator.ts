@@ -1,19 +1,19 @@
 import { AppError } from '@tocsin/common/errors/app-error';
-import type { HttpClientOptions } from '@tocsin/common/http/client/http-client.client';
-import { openWebGuard, type WebGuard } from '@tocsin/common/http/server/web-guard.service';
 import type { Log } from '@tocsin/common/log/log';
+import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import { openWebGuard, type WebGuard } from '@tocsin/http/server/web-guard.service';
 import { alertmanagerAt } from '@tocsin/prometheus-config/alertmanager-at';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 import { withRemoteWriteUrls } from '@tocsin/prometheus-config/remote-write.schema';
+import type { KubernetesRulesService } from '../kubernetes/kubernetes-rules.service';
+import { type LoadedResources, RuleResources } from '../kubernetes/rule-resources.loader';
 import {
   type EvaluatorFiles,
   type FileOptions,
   type LoadedFiles,
   loadEvaluatorFiles,
 } from '../reload/evaluator-files.loader';
-import type { KubernetesRulesService } from '../kubernetes/kubernetes-rules.service';
-import { type LoadedResources, RuleResources } from '../kubernetes/rule-resources.loader';
-import { EmbeddedValidRules } from '../rules/embedded-valid-rules.store';
+import { DiskValidRules } from '../rules/disk-valid-rules.store';
 import type { RuleParseOptions } from '../rules/parse-rule-files';
 import { RedisValidRules } from '../rules/redis-valid-rules.store';
 import { RuleFiles } from '../rules/rule-files.service';
@@ -98,7 +98,7 @@ function logResourceProblems({ errors, newWarnings }: LoadedResources, log: Log)
 function openValidRules({ backend, log }: EvaluatorOptions, source: 'files' | 'resources'): ValidRulesService {
   const store =
     backend.kind === 'embedded'
-      ? new EmbeddedValidRules(backend.store, source)
+      ? new DiskValidRules(backend.store, source)
       : new RedisValidRules(backend.redis, backend.keys, source);
   return new ValidRulesService(store, backend.clock, log);
 }

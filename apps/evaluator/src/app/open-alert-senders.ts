@@ -1,8 +1,8 @@
-import { type AlertsMessage, alertsQueue } from '@tocsin/common/alerts/alerts.queue';
-import type { HttpClientOptions } from '@tocsin/common/http/client/http-client.client';
-import type { ShutdownService } from '@tocsin/common/instance/shutdown.service';
-import { InProcessQueue } from '@tocsin/common/queue/in-process-queue';
-import type { QueueProducer } from '@tocsin/common/queue/queue';
+import type { ShutdownService } from '@tocsin/common/lifecycle/shutdown.service';
+import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import { type AlertsMessage, alertsQueue } from '@tocsin/state/queue/alerts.queue';
+import { InProcessQueue } from '@tocsin/state/queue/in-process-queue';
+import type { QueueProducer } from '@tocsin/state/queue/queue';
 import type { EvaluatorMetrics } from '../metrics/evaluator.metrics';
 import type { OutageModeService } from '../outage/outage-mode.service';
 import type { ActiveFiles } from '../reload/active-files';
@@ -53,7 +53,7 @@ async function openProducer(
   const inProcess = openInProcess(options, shutdown);
   if (backend.kind !== 'redis') return inProcess;
   // Imported only if needed, because loading BullMQ takes as long as half of the start.
-  const { openBullmqProducer } = await import('@tocsin/common/queue/bullmq-queue');
+  const { openBullmqProducer } = await import('@tocsin/state/queue/bullmq-queue');
   const queue = openBullmqProducer({ ...backend, definition: alertsQueue, log });
   return {
     add: (message) => ((mode?.isAlone && inProcess) || queue).add(message),

@@ -1,9 +1,9 @@
 import { AppError } from '@tocsin/common/errors/app-error';
-import { parseExternalUrl } from '@tocsin/common/http/server/external-url';
-import { hostPort } from '@tocsin/common/http/server/listen-address';
-import { type Listener, listenOn } from '@tocsin/common/http/server/listener.client';
-import { ShutdownService } from '@tocsin/common/instance/shutdown.service';
+import { ShutdownService } from '@tocsin/common/lifecycle/shutdown.service';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
+import { parseExternalUrl } from '@tocsin/http/server/external-url';
+import { hostPort } from '@tocsin/http/server/listen-address';
+import { type Listener, listenOn } from '@tocsin/http/server/listener.client';
 import { remoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import { type OpenDatasource, openDatasource } from '../datasource/open-datasource.client';
 import { EvaluatorMetrics } from '../metrics/evaluator.metrics';

@@ -1,27 +1,23 @@
-import { EmbeddedDueQueue } from '@tocsin/common/due-queue/embedded-due-queue';
-import { RedisDueQueue } from '@tocsin/common/due-queue/redis-due-queue';
-import { RELAXED_WRITE_MS, type TableStore } from '@tocsin/common/embedded/embedded-table';
-import { MemoryStore } from '@tocsin/common/embedded/memory.store';
-import type { Backend, EmbeddedBackend, RedisBackend } from '@tocsin/common/instance/backend.client';
-import {
-  EmbeddedInstanceRegistry,
-  type Instance,
-  type InstanceRegistry,
-} from '@tocsin/common/instance/instance-registry';
-import { RedisInstanceRegistry } from '@tocsin/common/instance/redis-instance-registry';
 import type { Log } from '@tocsin/common/log/log';
-import { luaCommand, runLua } from '@tocsin/common/redis/lua-command.loader';
-import { UnreadableRows } from '@tocsin/common/stored/unreadable-rows';
 import type { Clock } from '@tocsin/common/time/clock';
+import { RELAXED_WRITE_MS, type TableStore } from '@tocsin/state/disk/disk-table';
+import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
+import { RedisDueQueue } from '@tocsin/state/due-queue/redis-due-queue';
+import type { Backend, DiskBackend, RedisBackend } from '@tocsin/state/instance/backend.client';
+import { DiskInstanceRegistry, type Instance, type InstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import { RedisInstanceRegistry } from '@tocsin/state/instance/redis-instance-registry';
+import { luaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
+import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import checkWriteText from '../outage/commands/checkWrite-1.lua';
 import { OutageModeService } from '../outage/outage-mode.service';
 import { type GroupStores, SwitchedGroups, type SwitchedGroupsOptions } from '../outage/switched-groups.store';
 import { SwitchedSampleQueue } from '../outage/switched-sample-queue.store';
-import { EmbeddedSampleQueue } from '../remote-write/embedded-sample-queue';
+import { DiskSampleQueue } from '../remote-write/disk-sample-queue';
 import { RedisSampleQueue } from '../remote-write/redis-sample-queue';
 import type { SampleQueues } from '../remote-write/remote-write.service';
 import { SAMPLES_QUEUE } from '../remote-write/sample-queue';
-import { EmbeddedRuleStateStore } from '../state/embedded-rule-state.store';
+import { DiskRuleStateStore } from '../state/disk-rule-state.store';
 import { RedisRuleStateStore } from '../state/redis-rule-state.store';
 import { checkRule, decodeSummary } from '../state/rule-state-codec';
 
@@ -48,13 +44,13 @@ const EVALUATIONS_QUEUE = 'evaluations';
 const checkWrite = luaCommand('checkWrite-1', checkWriteText);
 
 export function openStores(backend: Backend, self: Instance, outage: OutageOptions, log: Log): EvaluatorStores {
-  return backend.kind === 'embedded' ? openEmbedded(backend, self) : openRedis(backend, self, outage, log);
+  return backend.kind === 'embedded' ? openDisk(backend, self) : openRedis(backend, self, outage, log);
 }
 
-function openEmbedded({ store, clock }: EmbeddedBackend, self: Instance): EvaluatorStores {
+function openDisk({ store, clock }: DiskBackend, self: Instance): EvaluatorStores {
   return {
-    states: new EmbeddedRuleStateStore(store, clock, { summary: decodeSummary, rule: checkRule }),
-    evaluations: new EmbeddedDueQueue({
+    states: new DiskRuleStateStore(store, clock, { summary: decodeSummary, rule: checkRule }),
+    evaluations: new DiskDueQueue({
       queue: EVALUATIONS_QUEUE,
       store,
       clock,
@@ -62,7 +58,7 @@ function openEmbedded({ store, clock }: EmbeddedBackend, self: Instance): Evalua
     }),
     ...openSamples(store, clock),
     unreadable: store.unreadable,
-    instances: new EmbeddedInstanceRegistry(self),
+    instances: new DiskInstanceRegistry(self),
     mode: null,
     start: async () => {},
     stop: async () => {},
@@ -110,6 +106,6 @@ function openRedis(backend: RedisBackend, self: Instance, outage: OutageOptions,
 }
 
 function openSamples(store: TableStore, clock: Clock): SampleQueues {
-  const samplesDue = new EmbeddedDueQueue({ queue: SAMPLES_QUEUE, store: new MemoryStore(), clock });
-  return { samples: new EmbeddedSampleQueue({ store, due: samplesDue, clock }), samplesDue };
+  const samplesDue = new DiskDueQueue({ queue: SAMPLES_QUEUE, store: new MemoryStore(), clock });
+  return { samples: new DiskSampleQueue({ store, due: samplesDue, clock }), samplesDue };
 }

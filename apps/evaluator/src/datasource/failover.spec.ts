@@ -1,4 +1,4 @@
-import type { HttpFailure, HttpResult } from '@tocsin/common/http/client/http-result';
+import type { HttpFailure, HttpResult } from '@tocsin/http/client/http-result';
 import { describe, expect, it } from 'vitest';
 import { nextServer, ReplicaOrder } from './failover';
 import type { PrometheusError } from './prometheus-response.schema';

@@ -1,5 +1,5 @@
-import type { HttpResult } from '@tocsin/common/http/client/http-result';
 import { hasPassed } from '@tocsin/common/time/set-back';
+import type { HttpResult } from '@tocsin/http/client/http-result';
 import type { PrometheusError } from './prometheus-response.schema';
 
 /** Where to send a request next. `none`: the result is final. `another`: to another replica. */

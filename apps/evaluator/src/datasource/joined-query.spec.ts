@@ -1,7 +1,7 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
-import { parseExpression } from '@tocsin/promql/parse-expression';
+import type { Labels } from '@tocsin/labels/label-set';
 import { evaluateInstant } from '@tocsin/promql-engine/evaluate-query';
 import { minutely } from '@tocsin/promql-engine/testing/evaluate-text';
+import { parseExpression } from '@tocsin/promql/parse-expression';
 import { describe, expect, it } from 'vitest';
 import type { Sample } from './datasource';
 import { joinExpressions, splitSamples } from './joined-query';

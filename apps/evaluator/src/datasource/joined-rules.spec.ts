@@ -1,5 +1,5 @@
-import { HttpPeer } from '@tocsin/common/http/testing/http-peer';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { aDatasource } from '../testing/a-datasource';
 import { type DatasourceResult, FOUND_NOTHING, type RuleQuery } from './datasource';

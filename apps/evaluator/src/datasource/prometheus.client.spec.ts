@@ -1,7 +1,7 @@
-import { Secret } from '@tocsin/common/config/secret';
-import { DEFAULT_HTTP_CONFIG } from '@tocsin/common/http/client/http-config';
-import { type Answer, HttpPeer } from '@tocsin/common/http/testing/http-peer';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { Secret } from '@tocsin/config/secret';
+import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
+import { type Answer, HttpPeer } from '@tocsin/http/testing/http-peer';
 import { afterEach, describe, expect, it } from 'vitest';
 import { aDatasource } from '../testing/a-datasource';
 import type { QueryExtras } from './datasource';

@@ -1,5 +1,5 @@
-import { type Labels, sortedNames } from '@tocsin/common/labels/label-set';
 import { quote } from '@tocsin/go/text/quote';
+import { type Labels, sortedNames } from '@tocsin/labels/label-set';
 
 /** The PromQL selector of a series: `up{job="a"}`. Names with special characters are quoted. */
 export function seriesText(labels: Labels): string {

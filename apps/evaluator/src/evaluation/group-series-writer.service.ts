@@ -1,8 +1,8 @@
-import { labelSetText } from '@tocsin/common/labels/label-set';
+import { isDeepStrictEqual } from 'node:util';
 import { reasonOf } from '@tocsin/common/log/log';
 import type { Clock, Timer } from '@tocsin/common/time/clock';
+import { labelSetText } from '@tocsin/labels/label-set';
 import type { SampleValue } from '@tocsin/remote-write/write-request';
-import { isDeepStrictEqual } from 'node:util';
 import type { RuleSeries, SeriesWriter } from '../recording/series-writer';
 import type { GroupEvaluation } from './evaluate-rule.service';
 import type { SeriesUse } from './rule-order';

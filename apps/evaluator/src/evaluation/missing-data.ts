@@ -1,4 +1,4 @@
-import { fnv1a64Hex } from '@tocsin/common/labels/fingerprint';
+import { fnv1a64Hex } from '@tocsin/labels/fingerprint';
 import type { DatasourceResult, QueryVector } from '../datasource/datasource';
 import type { MissingDataPolicies, Rule } from '../rules/rule-group';
 import type { RuleAlerts, Verdicts } from '../state/alert-state';

@@ -1,4 +1,4 @@
-import { labelSetText } from '@tocsin/common/labels/label-set';
+import { labelSetText } from '@tocsin/labels/label-set';
 import type { VectorSelector } from '@tocsin/promql/ast';
 import type { Rule } from '../rules/rule-group';
 

@@ -1,5 +1,5 @@
-import { DEFAULT_HTTP_CONFIG, type HttpConfig, NO_TLS_CONFIG } from '@tocsin/common/http/client/http-config';
-import { Secret } from '@tocsin/common/config/secret';
+import { Secret } from '@tocsin/config/secret';
+import { DEFAULT_HTTP_CONFIG, type HttpConfig, NO_TLS_CONFIG } from '@tocsin/http/client/http-config';
 
 /** Which `PrometheusRule` resources are evaluated. */
 export interface KubernetesOptions {

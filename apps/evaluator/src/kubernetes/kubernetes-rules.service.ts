@@ -1,6 +1,6 @@
-import { HttpClient, type HttpClientOptions } from '@tocsin/common/http/client/http-client.client';
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
 import { type Clock, sleep, type Timer } from '@tocsin/common/time/clock';
+import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import type { KubernetesOptions } from './kubernetes-options';
 import { type Resource, resourceKey } from './resource-event';
 import { ResourceWatch } from './resource-watch.client';

@@ -1,6 +1,6 @@
-import { DEFAULT_HTTP_CONFIG } from '@tocsin/common/http/client/http-config';
 import { type Log, nullLog } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
+import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeKubernetesApi } from './fake-kubernetes-api';
 import type { KubernetesOptions } from './kubernetes-options';

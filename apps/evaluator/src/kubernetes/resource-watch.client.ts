@@ -1,8 +1,8 @@
-import type { HttpClient } from '@tocsin/common/http/client/http-client.client';
+import type { Readable } from 'node:stream';
+import { StringDecoder } from 'node:string_decoder';
 import { reasonOf } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
-import { StringDecoder } from 'node:string_decoder';
-import type { Readable } from 'node:stream';
+import type { HttpClient } from '@tocsin/http/client/http-client.client';
 import {
   type ApiStatus,
   readJson,

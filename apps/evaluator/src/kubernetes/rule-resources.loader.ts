@@ -1,5 +1,5 @@
-import { messageOf, type YamlFinding } from '@tocsin/common/config/yaml-document';
 import { runInSlices } from '@tocsin/common/time/slices';
+import { messageOf, type YamlFinding } from '@tocsin/config/yaml-document';
 import { ParsedRuleFiles, type RuleParseOptions } from '../rules/parse-rule-files';
 import type { RuleGroup } from '../rules/rule-group';
 import type { ValidRulesService } from '../rules/valid-rules.service';

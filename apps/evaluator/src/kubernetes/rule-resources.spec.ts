@@ -1,8 +1,8 @@
-import { MemoryStore } from '@tocsin/common/embedded/memory.store';
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { MemoryStore } from '@tocsin/state/disk/memory.store';
 import { describe, expect, it } from 'vitest';
-import { EmbeddedValidRules } from '../rules/embedded-valid-rules.store';
+import { DiskValidRules } from '../rules/disk-valid-rules.store';
 import { ValidRulesService } from '../rules/valid-rules.service';
 import { type RuleResource, RuleResources } from './rule-resources.loader';
 
@@ -22,7 +22,7 @@ describe('RuleResources', () => {
     let current: readonly RuleResource[] = [];
     const store = new MemoryStore();
     const open = () => {
-      const saved = new ValidRulesService(new EmbeddedValidRules(store, 'resources'), new FakeClock(0), nullLog);
+      const saved = new ValidRulesService(new DiskValidRules(store, 'resources'), new FakeClock(0), nullLog);
       return new RuleResources(() => current, saved);
     };
     let resources = open();
@@ -45,11 +45,7 @@ describe('RuleResources', () => {
 
   it('warns once about a probable mistake', async () => {
     let current = [rule('a', 'up[5m]')];
-    const saved = new ValidRulesService(
-      new EmbeddedValidRules(new MemoryStore(), 'resources'),
-      new FakeClock(0),
-      nullLog,
-    );
+    const saved = new ValidRulesService(new DiskValidRules(new MemoryStore(), 'resources'), new FakeClock(0), nullLog);
     const resources = new RuleResources(() => current, saved);
     const warning = 'a: group "a", rule 1, "A": returns a range vector: its evaluation always fails (result-type)';
     const load = async () => (await resources.load(options)).newWarnings;

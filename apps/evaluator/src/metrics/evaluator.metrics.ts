@@ -1,9 +1,9 @@
 import { BUILD_INFO_LABELS, type BuildInfo, buildInfoLabels } from '@tocsin/common/metrics/build-info';
 import { counter, gauge, histogram } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
-import type { UnreadableRows } from '@tocsin/common/stored/unreadable-rows';
-import { unreadableRowsGauge } from '@tocsin/common/stored/unreadable-rows.metrics';
 import { DiscoveryMetrics } from '@tocsin/prometheus-config/discovery/discovery.metrics';
+import type { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
+import { unreadableRowsGauge } from '@tocsin/state/stored/unreadable-rows.metrics';
 import { Summary } from 'prom-client';
 import { groupKey, type RuleGroup } from '../rules/rule-group';
 

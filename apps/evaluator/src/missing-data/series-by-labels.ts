@@ -1,4 +1,4 @@
-import { type Labels, labelValue } from '@tocsin/common/labels/label-set';
+import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { Sample } from '../datasource/datasource';
 
 /** Finds samples by some of their labels. */

@@ -1,13 +1,13 @@
-import { type DueQueue, LEASE_MS } from '@tocsin/common/due-queue/due-queue';
-import { EmbeddedDueQueue } from '@tocsin/common/due-queue/embedded-due-queue';
-import { MemoryStore } from '@tocsin/common/embedded/memory.store';
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
 import { type Clock, resultWithin } from '@tocsin/common/time/clock';
 import { Repeated } from '@tocsin/common/time/repeated';
+import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
+import { type DueQueue, LEASE_MS } from '@tocsin/state/due-queue/due-queue';
 import type { RuleGroup } from '../rules/rule-group';
 import { evaluationTimeAt, scheduleOf } from '../scheduling/group-schedule';
 import { EVALUATION_PARTITION, type EvaluationQueue } from '../scheduling/group-scheduler.service';
-import { EmbeddedRuleStateStore } from '../state/embedded-rule-state.store';
+import { DiskRuleStateStore } from '../state/disk-rule-state.store';
 import { GroupStatesService } from '../state/group-states.service';
 import type { GroupChange, LoadedGroup, RuleStateStore, StoredGroup } from '../state/rule-state.store';
 import { mergeStates } from './merge-states';
@@ -56,8 +56,8 @@ export class SwitchedGroups implements GroupStores {
     const { clock, log } = options;
     const store = new MemoryStore();
     this.local = {
-      evaluations: new EmbeddedDueQueue({ queue: 'evaluations', store, clock }),
-      states: new EmbeddedRuleStateStore(store, clock),
+      evaluations: new DiskDueQueue({ queue: 'evaluations', store, clock }),
+      states: new DiskRuleStateStore(store, clock),
     };
     this.copies = new Repeated({ clock, delayMs: () => COPY_INTERVAL_MS, round: () => this.copyAll() });
     this.copyFailure = onReasonChange(log);

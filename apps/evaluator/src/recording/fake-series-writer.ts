@@ -1,4 +1,4 @@
-import { sortedNames } from '@tocsin/common/labels/label-set';
+import { sortedNames } from '@tocsin/labels/label-set';
 import { reasonForAll, type SeriesBatch, type SeriesWriter, type WriteResult } from './series-writer';
 
 /** Records batches and returns what the test sets. */

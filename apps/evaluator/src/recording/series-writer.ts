@@ -1,4 +1,4 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 import type { SampleValue } from '@tocsin/remote-write/write-request';
 
 /** Writes the series of rules: recorded ones, `ALERTS` and `ALERTS_FOR_STATE`. */

@@ -1,6 +1,6 @@
-import { findingText } from '@tocsin/common/config/yaml-document';
-import type { HttpClientOptions } from '@tocsin/common/http/client/http-client.client';
 import { normalize } from 'node:path';
+import { findingText } from '@tocsin/config/yaml-document';
+import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import {
   type AlertmanagerConfig,
   DEFAULT_PROMETHEUS_CONFIG,
@@ -8,8 +8,8 @@ import {
 } from '@tocsin/prometheus-config/prometheus-config';
 import { type ConfigUse, loadPrometheusConfig } from '@tocsin/prometheus-config/prometheus-config.loader';
 import { NO_EXPRESSION } from '../rules/check-rule-file';
-import type { ExpressionLanguage } from '../rules/rule-expression';
 import type { RuleParseOptions } from '../rules/parse-rule-files';
+import type { ExpressionLanguage } from '../rules/rule-expression';
 import { RuleFiles } from '../rules/rule-files.service';
 import type { RuleGroup } from '../rules/rule-group';
 import { loadRuleTemplates } from '../rules/rule-templates.loader';

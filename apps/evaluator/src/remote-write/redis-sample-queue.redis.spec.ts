@@ -1,6 +1,6 @@
-import { RedisDueQueue } from '@tocsin/common/due-queue/redis-due-queue';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { useRedis } from '@tocsin/common/testing/redis-fixture';
+import { RedisDueQueue } from '@tocsin/state/due-queue/redis-due-queue';
+import { useRedis } from '@tocsin/state/testing/redis-fixture';
 import { describe, expect, it } from 'vitest';
 import { RedisSampleQueue } from './redis-sample-queue';
 import { SAMPLES_QUEUE } from './sample-queue';

@@ -1,9 +1,9 @@
-import type { Arm } from '@tocsin/common/due-queue/due-queue';
-import { armArgs, dueSnippets } from '@tocsin/common/due-queue/redis-due-queue';
-import { luaCommand, runLua } from '@tocsin/common/redis/lua-command.loader';
-import type { RedisConnection } from '@tocsin/common/redis/redis-connection.client';
-import type { RedisKeys } from '@tocsin/common/redis/redis-keys';
 import type { Clock } from '@tocsin/common/time/clock';
+import type { Arm } from '@tocsin/state/due-queue/due-queue';
+import { armArgs, dueSnippets } from '@tocsin/state/due-queue/redis-due-queue';
+import { luaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
+import type { RedisConnection } from '@tocsin/state/redis/redis-connection.client';
+import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import addSamplesText from './commands/addSamples-N.lua';
 import countSamplesText from './commands/countSamples-1.lua';
 import removeSentSamplesText from './commands/removeSentSamples-2.lua';

@@ -1,15 +1,15 @@
-import type { HttpClientOptions } from '@tocsin/common/http/client/http-client.client';
-import type { Labels } from '@tocsin/common/labels/label-set';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
+import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import type { Labels } from '@tocsin/labels/label-set';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 import { RemoteWriteTarget } from '@tocsin/remote-write/remote-write-target.service';
 import type { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
+import { reasonForAll, type SeriesBatch, type SeriesWriter, type WriteResult } from '../recording/series-writer';
 import type { Addition, SampleQueue } from './sample-queue';
 import { samplesToQueue } from './sample-record';
 import { SendProgress } from './send-progress';
-import { reasonForAll, type SeriesBatch, type SeriesWriter, type WriteResult } from '../recording/series-writer';
 
 /** Maximum time that `write` waits until samples can be queried, ms. Waiting longer would delay the rules that read
  *  them even more. */

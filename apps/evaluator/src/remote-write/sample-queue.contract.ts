@@ -1,4 +1,4 @@
-import type { DueQueue } from '@tocsin/common/due-queue/due-queue';
+import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Addition, SampleQueue, SentRecords } from './sample-queue';
 

@@ -1,7 +1,7 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
-import type { Addition } from './sample-queue';
-import type { SeriesBatch } from '../recording/series-writer';
+import type { Labels } from '@tocsin/labels/label-set';
 import { type EncodedSample, seriesOf, writeRequest } from '@tocsin/remote-write/write-request';
+import type { SeriesBatch } from '../recording/series-writer';
+import type { Addition } from './sample-queue';
 
 /** Samples of a rule group with the same timestamp, as they are queued. */
 export interface SampleRecord {

@@ -1,15 +1,10 @@
-import {
-  type DueQueue,
-  LEASE_MS,
-  type PartitionCapacity,
-  POISON_INTERVAL_MS,
-} from '@tocsin/common/due-queue/due-queue';
-import { DueRunner, type LeasedClaim } from '@tocsin/common/due-queue/due-runner.service';
+import { setMaxListeners } from 'node:events';
 import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
-import { setMaxListeners } from 'node:events';
 import type { RemoteWriteTarget } from '@tocsin/remote-write/remote-write-target.service';
 import type { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
+import { type DueQueue, LEASE_MS, type PartitionCapacity, POISON_INTERVAL_MS } from '@tocsin/state/due-queue/due-queue';
+import { DueRunner, type LeasedClaim } from '@tocsin/state/due-queue/due-runner.service';
 import type { QueuedRecord, Rejection, SampleQueue } from './sample-queue';
 import { decodeRecord, encodedSeries, type SampleRecord } from './sample-record';
 

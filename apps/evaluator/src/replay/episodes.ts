@@ -1,4 +1,4 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 import type { Rule, RuleGroup } from '../rules/rule-group';
 import { labelsKey, type RuleAlerts } from '../state/alert-state';
 

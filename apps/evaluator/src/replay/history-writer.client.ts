@@ -1,11 +1,11 @@
-import type { HttpClientOptions } from '@tocsin/common/http/client/http-client.client';
-import type { Labels } from '@tocsin/common/labels/label-set';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
+import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import type { Labels } from '@tocsin/labels/label-set';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 import { RemoteWriteClient } from '@tocsin/remote-write/remote-write.client';
-import type { SeriesSample } from '../recording/series-writer';
 import { writeInParts } from '@tocsin/remote-write/write-in-parts';
 import { encodeLabels, writeRequest } from '@tocsin/remote-write/write-request';
+import type { SeriesSample } from '../recording/series-writer';
 
 /** How long to retry a failed request, ms. */
 const RETRY_LIMIT_MS = 60_000;

@@ -1,9 +1,9 @@
-import type { HttpClientOptions } from '@tocsin/common/http/client/http-client.client';
-import type { Labels } from '@tocsin/common/labels/label-set';
 import { nullLog } from '@tocsin/common/log/log';
 import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { sleep } from '@tocsin/common/time/clock';
+import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import type { Labels } from '@tocsin/labels/label-set';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 import { type DatasourceOptions, DatasourceServers } from '../datasource/datasource-servers.client';
 import { PrometheusClient } from '../datasource/prometheus.client';

@@ -1,7 +1,7 @@
-import { HttpPeer, type ReceivedRequest } from '@tocsin/common/http/testing/http-peer';
 import { machineClock } from '@tocsin/common/time/clock';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { remoteWriteTo } from '@tocsin/prometheus-config/remote-write.schema';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { RuleGroup } from '../rules/rule-group';
 import { aDatasource } from '../testing/a-datasource';
 import { aRuleGroup } from '../testing/a-rule-group';

@@ -1,4 +1,4 @@
-import { compareSeriesLabels, type Labels, labelSetsEqual } from '@tocsin/common/labels/label-set';
+import { compareSeriesLabels, type Labels, labelSetsEqual } from '@tocsin/labels/label-set';
 import type { AlertTexts } from './rule-test';
 import type { AlertDifference, AlertPair } from './rule-test-failure';
 

@@ -1,8 +1,8 @@
-import { compareSeriesLabels, labelSetsEqual } from '@tocsin/common/labels/label-set';
 import { quote } from '@tocsin/go/text/quote';
+import { compareSeriesLabels, labelSetsEqual } from '@tocsin/labels/label-set';
+import { numberOfSample } from '@tocsin/promql/native-histogram';
 import { parseMetric } from '@tocsin/promql/parse-series';
 import type { Sample } from '../datasource/datasource';
-import { numberOfSample } from '@tocsin/promql/native-histogram';
 import type { ExpressionTest } from './rule-test';
 import type { ComparedSample, SampleDifference } from './rule-test-failure';
 

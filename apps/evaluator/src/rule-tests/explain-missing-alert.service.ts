@@ -1,9 +1,9 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 import type { Expression } from '@tocsin/promql/ast';
+import { numberOfSample } from '@tocsin/promql/native-histogram';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { printExpression } from '@tocsin/promql/print-expression';
 import type { Datasource } from '../datasource/datasource';
-import { numberOfSample } from '@tocsin/promql/native-histogram';
 import type { AlertingRule } from '../rules/rule-group';
 import { labelsKey, type RuleAlerts } from '../state/alert-state';
 import { conditionsOf } from './conditions';

@@ -1,5 +1,5 @@
-import { NO_LABELS } from '@tocsin/common/labels/label-set';
 import { compareBytes } from '@tocsin/go/text/strings';
+import { NO_LABELS } from '@tocsin/labels/label-set';
 import type { AlertTexts } from './rule-test';
 
 /** A JSON value of objects, lists and texts. */

@@ -1,4 +1,4 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 import type { AlertTexts } from './rule-test';
 
 /** Why a test failed. `evalTimeMs` counts from the start of the test. */

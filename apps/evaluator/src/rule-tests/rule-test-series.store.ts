@@ -1,8 +1,8 @@
-import { type Labels, labelSetText } from '@tocsin/common/labels/label-set';
 import { formatFloat } from '@tocsin/go/number/format-float';
-import type { SeriesDescription, SeriesValue } from '@tocsin/promql/parse-series';
+import { type Labels, labelSetText } from '@tocsin/labels/label-set';
 import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import type { SampleColumns } from '@tocsin/promql-engine/sample-columns';
+import type { SeriesDescription, SeriesValue } from '@tocsin/promql/parse-series';
 import type { SeriesBatch, SeriesWriter, WriteResult } from '../recording/series-writer';
 
 interface Input {

@@ -1,9 +1,10 @@
-import { type Labels, labelSetText, labelsOf, sortedNames } from '@tocsin/common/labels/label-set';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { quote } from '@tocsin/go/text/quote';
 import { formatDurationMs } from '@tocsin/go/time/duration';
+import { type Labels, labelSetText, labelsOf, sortedNames } from '@tocsin/labels/label-set';
 import { seriesText } from '../datasource/series-text';
+import { differingParts } from './differing-parts';
 import { alertsAsJson, jsonDifference } from './json-difference';
 import type { AlertTexts } from './rule-test';
 import type {
@@ -13,7 +14,6 @@ import type {
   RuleTestFailure,
   SampleDifference,
 } from './rule-test-failure';
-import { differingParts } from './differing-parts';
 
 /** Formats a failure like promtool, followed by what differs, side by side, and why an alert does not fire. `name`: of
  *  the test, '' if it has none. `asDiff`: for `--diff`. */

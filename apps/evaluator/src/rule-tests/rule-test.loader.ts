@@ -1,8 +1,8 @@
-import { isBadPattern } from '@tocsin/common/config/file-pattern';
-import { filesMatching } from '@tocsin/common/config/file-pattern.loader';
-import { fileReason } from '@tocsin/common/errors/file-reason';
 import { readFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join } from 'node:path';
+import { fileReason } from '@tocsin/common/errors/file-reason';
+import { isBadPattern } from '@tocsin/config/file-pattern';
+import { filesMatching } from '@tocsin/config/file-pattern.loader';
 import type { LoadedRules } from '../rules/parse-rule-files';
 import { RuleFiles, type RuleLoadOptions } from '../rules/rule-files.service';
 import type { RuleGroup } from '../rules/rule-group';

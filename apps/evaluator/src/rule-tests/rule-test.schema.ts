@@ -11,13 +11,13 @@ import {
   object,
   string,
   withDefault,
-} from '@tocsin/common/config/decode';
-import { parseYaml } from '@tocsin/common/config/parse-yaml';
-import type { YamlFinding } from '@tocsin/common/config/yaml-document';
-import type { Labels } from '@tocsin/common/labels/label-set';
+} from '@tocsin/config/decode';
+import { parseYaml } from '@tocsin/config/parse-yaml';
+import type { YamlFinding } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { compileRegex } from '@tocsin/go/text/regex';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
+import type { Labels } from '@tocsin/labels/label-set';
 import { isScalar } from 'yaml';
 import type { RuleTestFile } from './rule-test';
 

@@ -1,7 +1,7 @@
-import { jsonSchemaOf } from '@tocsin/common/config/json-schema';
-import { isOfShape, schemaValidator } from '@tocsin/common/testing/schema-validator';
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { isOfShape, schemaValidator } from '@tocsin/common/testing/schema-validator';
+import { jsonSchemaOf } from '@tocsin/config/json-schema';
 import { describe, expect, it } from 'vitest';
 import { readRuleFile } from './read-rule-file';
 import { ruleFile } from './rule-file.schema';

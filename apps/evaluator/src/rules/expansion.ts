@@ -1,7 +1,7 @@
-import { type Labels, labelsOf } from '@tocsin/common/labels/label-set';
 import { Budget } from '@tocsin/go-template/budget';
 import type { PrometheusInputs, Sample as QueriedSample } from '@tocsin/go-template/functions/prometheus-functions';
 import { Failure, type GoStruct } from '@tocsin/go-template/value';
+import { type Labels, labelsOf } from '@tocsin/labels/label-set';
 import type { Sample } from '../datasource/datasource';
 import type { NamedTemplates } from './rule-group';
 import {

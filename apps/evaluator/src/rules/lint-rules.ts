@@ -1,9 +1,9 @@
-import type { YamlFinding, YamlPath } from '@tocsin/common/config/yaml-document';
-import { compareLabelSets, type Labels, labelSetText, labelValue, sortedNames } from '@tocsin/common/labels/label-set';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { Sliced } from '@tocsin/common/time/slices';
+import type { YamlFinding, YamlPath } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { compareBytes } from '@tocsin/go/text/strings';
+import { compareLabelSets, type Labels, labelSetText, labelValue, sortedNames } from '@tocsin/labels/label-set';
 import type { Expression } from '@tocsin/promql/ast';
 import { lookbackOf } from '@tocsin/promql/lookback-of';
 import { selectorsOf } from '@tocsin/promql/selectors-of';

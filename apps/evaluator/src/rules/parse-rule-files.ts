@@ -1,7 +1,7 @@
-import { type ReadableText, textsInFile } from '@tocsin/common/config/manifests';
-import { messageOf, type YamlFinding } from '@tocsin/common/config/yaml-document';
-import { runAtOnce, type Sliced } from '@tocsin/common/time/slices';
 import { createHash } from 'node:crypto';
+import { runAtOnce, type Sliced } from '@tocsin/common/time/slices';
+import { type ReadableText, textsInFile } from '@tocsin/config/manifests';
+import { messageOf, type YamlFinding } from '@tocsin/config/yaml-document';
 import { compileRules, type RuleDefaults } from './compile-rules';
 import { ruleMistakes } from './lint-rules';
 import { readRuleFileInSlices, type RuleReadOptions } from './read-rule-file';

@@ -1,4 +1,4 @@
-import { useRedis } from '@tocsin/common/testing/redis-fixture';
+import { useRedis } from '@tocsin/state/testing/redis-fixture';
 import { RedisValidRules } from './redis-valid-rules.store';
 import { validRulesContract } from './valid-rules.contract';
 

@@ -1,5 +1,5 @@
-import type { RedisConnection } from '@tocsin/common/redis/redis-connection.client';
-import type { RedisKeys } from '@tocsin/common/redis/redis-keys';
+import type { RedisConnection } from '@tocsin/state/redis/redis-connection.client';
+import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import type { RuleTexts, ValidRulesStore } from './valid-rules.store';
 
 /** Valid rules in Redis, shared by all evaluators. */

@@ -1,5 +1,5 @@
-import { type Labels, sortedNames } from '@tocsin/common/labels/label-set';
 import type { Sliced } from '@tocsin/common/time/slices';
+import { type Labels, sortedNames } from '@tocsin/labels/label-set';
 import type { Rule, RuleGroup } from './rule-group';
 
 /** Changes of rule groups by a reload. */

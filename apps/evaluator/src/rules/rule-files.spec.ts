@@ -1,12 +1,12 @@
-import { MemoryStore } from '@tocsin/common/embedded/memory.store';
-import { nullLog } from '@tocsin/common/log/log';
-import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { machineClock } from '@tocsin/common/time/clock';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { nullLog } from '@tocsin/common/log/log';
+import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { machineClock } from '@tocsin/common/time/clock';
+import { MemoryStore } from '@tocsin/state/disk/memory.store';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { EmbeddedValidRules } from './embedded-valid-rules.store';
+import { DiskValidRules } from './disk-valid-rules.store';
 import { RuleFiles } from './rule-files.service';
 import { ValidRulesService } from './valid-rules.service';
 
@@ -30,7 +30,7 @@ beforeEach(async () => {
 afterEach(() => rm(folder, { recursive: true }));
 
 function restart(): void {
-  files = new RuleFiles(new ValidRulesService(new EmbeddedValidRules(state, 'files'), new FakeClock(0), nullLog));
+  files = new RuleFiles(new ValidRulesService(new DiskValidRules(state, 'files'), new FakeClock(0), nullLog));
 }
 
 const write = (name: string, text: string): Promise<void> => writeFile(join(folder, name), text);

@@ -1,7 +1,7 @@
-import { filesMatchingDeep } from '@tocsin/common/config/file-pattern.loader';
-import { fileReason } from '@tocsin/common/errors/file-reason';
-import { readTextFile } from '@tocsin/common/config/text-file.loader';
 import { basename, normalize } from 'node:path';
+import { fileReason } from '@tocsin/common/errors/file-reason';
+import { filesMatchingDeep } from '@tocsin/config/file-pattern.loader';
+import { readTextFile } from '@tocsin/config/text-file.loader';
 import { NO_SHARED_TEMPLATES, sharedTemplates, type SharedTemplates } from './rule-template';
 
 export type LoadedTemplates = { ok: true; templates: SharedTemplates } | { ok: false; errors: readonly string[] };

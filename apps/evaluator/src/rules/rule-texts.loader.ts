@@ -1,13 +1,13 @@
-import { alternatives, hasWildcard } from '@tocsin/common/config/file-pattern';
-import { filesMatchingDeep } from '@tocsin/common/config/file-pattern.loader';
-import { hideUrlSecrets } from '@tocsin/common/config/secret';
-import { readTextFile } from '@tocsin/common/config/text-file.loader';
-import { fileReason } from '@tocsin/common/errors/file-reason';
-import { HttpClient, type HttpClientOptions } from '@tocsin/common/http/client/http-client.client';
-import { DEFAULT_HTTP_CONFIG } from '@tocsin/common/http/client/http-config';
-import { reasonOf } from '@tocsin/common/log/log';
-import { quote } from '@tocsin/go/text/quote';
 import { stat } from 'node:fs/promises';
+import { fileReason } from '@tocsin/common/errors/file-reason';
+import { reasonOf } from '@tocsin/common/log/log';
+import { alternatives, hasWildcard } from '@tocsin/config/file-pattern';
+import { filesMatchingDeep } from '@tocsin/config/file-pattern.loader';
+import { hideUrlSecrets } from '@tocsin/config/secret';
+import { readTextFile } from '@tocsin/config/text-file.loader';
+import { quote } from '@tocsin/go/text/quote';
+import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
 
 export type RuleText = { ok: true; text: string } | { ok: false; error: string };
 

@@ -1,8 +1,8 @@
-import { HttpPeer } from '@tocsin/common/http/testing/http-peer';
-import { machineClock } from '@tocsin/common/time/clock';
 import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { machineClock } from '@tocsin/common/time/clock';
+import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { RuleFiles } from './rule-files.service';
 

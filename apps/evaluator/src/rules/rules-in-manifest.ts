@@ -1,5 +1,5 @@
-import { filesInManifest, specOfManifest } from '@tocsin/common/config/manifest-texts';
-import type { Manifest, TextInFile } from '@tocsin/common/config/manifests';
+import { filesInManifest, specOfManifest } from '@tocsin/config/manifest-texts';
+import type { Manifest, TextInFile } from '@tocsin/config/manifests';
 import { isSeq } from 'yaml';
 
 /** The rule files in a manifest for Kubernetes. */

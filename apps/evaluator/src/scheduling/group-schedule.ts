@@ -1,5 +1,5 @@
-import type { Instance } from '@tocsin/common/instance/instance-registry';
-import { fnv1a64Hex } from '@tocsin/common/labels/fingerprint';
+import { fnv1a64Hex } from '@tocsin/labels/fingerprint';
+import type { Instance } from '@tocsin/state/instance/instance-registry';
 import { groupKey, type RuleGroup } from '../rules/rule-group';
 
 /** The evaluation times of a rule group: `phaseMs` after each multiple of the interval since the epoch. */

@@ -1,11 +1,11 @@
-import { LEASE_MS } from '@tocsin/common/due-queue/due-queue';
-import { EmbeddedDueQueue } from '@tocsin/common/due-queue/embedded-due-queue';
-import type { Instance, InstanceRegistry } from '@tocsin/common/instance/instance-registry';
 import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { AdjustableClock } from '@tocsin/common/testing/adjustable-clock';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { sleep } from '@tocsin/common/time/clock';
+import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
+import { LEASE_MS } from '@tocsin/state/due-queue/due-queue';
+import type { Instance, InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { EvaluatorMetrics } from '../metrics/evaluator.metrics';
 import type { RuleGroup } from '../rules/rule-group';
@@ -21,7 +21,7 @@ let clock: FakeClock;
 /** As the instances see it. */
 let wall: AdjustableClock;
 let disk: ReturnType<typeof memoryStore>;
-let queue: EmbeddedDueQueue;
+let queue: DiskDueQueue;
 let live: Instance[];
 let evaluated: { by: string; group: string; evaluationTimeMs: number; atMs: number }[];
 let cleanedUp: string[];
@@ -41,8 +41,8 @@ beforeEach(() => {
   failingCleanUps = 0;
 });
 
-function openQueue(): EmbeddedDueQueue {
-  return new EmbeddedDueQueue({ queue: 'evaluations', store: disk, clock: wall });
+function openQueue(): DiskDueQueue {
+  return new DiskDueQueue({ queue: 'evaluations', store: disk, clock: wall });
 }
 
 /** Starts an instance. `takesMs`: duration of an evaluation. */

@@ -1,4 +1,4 @@
-import type { AlertMessage } from '@tocsin/common/alerts/alerts.queue';
+import type { AlertMessage } from '@tocsin/state/queue/alerts.queue';
 import { describe, expect, it } from 'vitest';
 import { AlertBacklog, sentAt, type WaitingAlert } from './alert-backlog';
 

@@ -1,5 +1,5 @@
-import { endOnArrival } from '@tocsin/common/alerts/alert';
-import type { AlertMessage } from '@tocsin/common/alerts/alerts.queue';
+import { endOnArrival } from '@tocsin/labels/alert';
+import type { AlertMessage } from '@tocsin/state/queue/alerts.queue';
 import { labelsKey } from '../state/alert-state';
 
 export interface WaitingAlert {

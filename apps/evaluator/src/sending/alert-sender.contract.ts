@@ -1,4 +1,4 @@
-import type { AlertMessage, AlertsMessage } from '@tocsin/common/alerts/alerts.queue';
+import type { AlertMessage, AlertsMessage } from '@tocsin/state/queue/alerts.queue';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { AlertSender } from './alert-sender';
 

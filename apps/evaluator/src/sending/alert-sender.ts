@@ -1,4 +1,4 @@
-import type { AlertsMessage } from '@tocsin/common/alerts/alerts.queue';
+import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
 
 /** Sends alerts to notifiers. */
 export interface AlertSender {

@@ -1,9 +1,9 @@
-import type { AlertMessage } from '@tocsin/common/alerts/alerts.queue';
-import type { HttpClient } from '@tocsin/common/http/client/http-client.client';
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
-import type { AlertmanagerConfig } from '@tocsin/prometheus-config/prometheus-config';
+import type { HttpClient } from '@tocsin/http/client/http-client.client';
 import { type DiscoveredEndpoints, endpointsOf } from '@tocsin/prometheus-config/discovery/discovered-endpoints';
 import type { TargetGroup } from '@tocsin/prometheus-config/discovery/target-group';
+import type { AlertmanagerConfig } from '@tocsin/prometheus-config/prometheus-config';
+import type { AlertMessage } from '@tocsin/state/queue/alerts.queue';
 import { AlertBacklog, type WaitingAlert } from './alert-backlog';
 import { type AlertmanagerEndpoint, type EndpointTarget, QUEUE_CAPACITY } from './alertmanager-endpoint.client';
 import { relabelAlerts } from './alerts-to-send';

@@ -1,4 +1,4 @@
-import { labelsOf } from '@tocsin/common/labels/label-set';
+import { labelsOf } from '@tocsin/labels/label-set';
 import { describe, expect, it } from 'vitest';
 import type { RuleAlerts, TrackedAlert } from '../state/alert-state';
 import { alertsToSend, generatorUrl, type SendContext } from './alerts-to-send';

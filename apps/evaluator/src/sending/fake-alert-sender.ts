@@ -1,4 +1,4 @@
-import type { AlertsMessage } from '@tocsin/common/alerts/alerts.queue';
+import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
 import type { AlertSender } from './alert-sender';
 
 /** Records all messages. */

@@ -1,7 +1,7 @@
-import type { AlertsMessage } from '@tocsin/common/alerts/alerts.queue';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import type { QueueProducer } from '@tocsin/common/queue/queue';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
+import type { QueueProducer } from '@tocsin/state/queue/queue';
 import { describe, expect, it } from 'vitest';
 import { EvaluatorMetrics } from '../metrics/evaluator.metrics';
 import { A_BUILD } from '../testing/an-evaluator';

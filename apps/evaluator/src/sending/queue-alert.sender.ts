@@ -1,6 +1,6 @@
-import type { AlertsMessage } from '@tocsin/common/alerts/alerts.queue';
-import type { QueueProducer } from '@tocsin/common/queue/queue';
 import type { Clock } from '@tocsin/common/time/clock';
+import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
+import type { QueueProducer } from '@tocsin/state/queue/queue';
 import type { EvaluatorMetrics } from '../metrics/evaluator.metrics';
 import type { AlertSender } from './alert-sender';
 

@@ -1,4 +1,4 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 import { describe, expect, it } from 'vitest';
 import { vector as result } from '../datasource/fake-datasource';
 import { NO_QUERY_RESULTS } from '../rules/expansion';

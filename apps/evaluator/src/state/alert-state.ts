@@ -1,5 +1,5 @@
-import type { Resolution } from '@tocsin/common/alerts/alert';
-import { type Labels, sortedNames } from '@tocsin/common/labels/label-set';
+import type { Resolution } from '@tocsin/labels/alert';
+import { type Labels, sortedNames } from '@tocsin/labels/label-set';
 import type { NamedTemplates } from '../rules/rule-group';
 import type { External } from '../rules/rule-template';
 

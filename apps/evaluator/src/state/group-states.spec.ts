@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { aRuleGroup } from '../testing/a-rule-group';
 import { memoryStore } from '../testing/memory-store';
 import { labelsKey, NO_ALERTS, type RuleAlerts } from './alert-state';
-import { EmbeddedRuleStateStore } from './embedded-rule-state.store';
+import { DiskRuleStateStore } from './disk-rule-state.store';
 import { type ChangedRules, type GroupState, GroupStatesService } from './group-states.service';
 
 const group = aRuleGroup({ rules: [{ alert: 'A' }, { alert: 'B' }] });
@@ -36,7 +36,7 @@ function state(evaluationTimeMs: number, ofA: RuleAlerts, ofB: RuleAlerts): Grou
 const all = (...ids: string[]): ChangedRules => new Map(ids.map((id) => [id, 'all']));
 
 let disk: ReturnType<typeof memoryStore>;
-const openStore = () => new EmbeddedRuleStateStore(disk, new FakeClock(0));
+const openStore = () => new DiskRuleStateStore(disk, new FakeClock(0));
 const rulesOf = async (states: GroupStatesService) => [...((await states.load(group.id))?.alerts.keys() ?? [])].sort();
 
 beforeEach(() => {

@@ -1,4 +1,4 @@
-import { type Labels, withoutEmpty } from '@tocsin/common/labels/label-set';
+import { type Labels, withoutEmpty } from '@tocsin/labels/label-set';
 import type { Sample } from '../datasource/datasource';
 import type { SeriesSample } from '../recording/series-writer';
 import type { RecordingRule } from '../rules/rule-group';

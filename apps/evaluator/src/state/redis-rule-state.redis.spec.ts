@@ -1,4 +1,4 @@
-import { useRedis } from '@tocsin/common/testing/redis-fixture';
+import { useRedis } from '@tocsin/state/testing/redis-fixture';
 import { describe, expect, it } from 'vitest';
 import { type GroupState, GroupStatesService } from './group-states.service';
 import { RedisRuleStateStore } from './redis-rule-state.store';

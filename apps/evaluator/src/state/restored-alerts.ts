@@ -1,6 +1,6 @@
-import { type Labels, labelsOf, labelValue } from '@tocsin/common/labels/label-set';
-import type { Sample } from '../datasource/datasource';
+import { type Labels, labelsOf, labelValue } from '@tocsin/labels/label-set';
 import { numberOfSample } from '@tocsin/promql/native-histogram';
+import type { Sample } from '../datasource/datasource';
 import type { AlertingRule } from '../rules/rule-group';
 import { type Firing, labelsKey, type RuleAlerts, type TrackedAlert } from './alert-state';
 

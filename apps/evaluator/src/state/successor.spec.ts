@@ -1,5 +1,5 @@
+import type { Labels } from '@tocsin/labels/label-set';
 import { describe, expect, it } from 'vitest';
-import type { Labels } from '@tocsin/common/labels/label-set';
 import { Successors } from './successor';
 
 type Successor = readonly [labels: Labels, seriesLabels: string[]];

@@ -1,4 +1,4 @@
-import { type Labels, labelValue } from '@tocsin/common/labels/label-set';
+import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { RuleGroup } from '../rules/rule-group';
 import { isActive, type RuleAlerts } from './alert-state';
 import { type GroupSummary, healthOfRule } from './rule-state-codec';

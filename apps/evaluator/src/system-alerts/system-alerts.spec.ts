@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { DatasourceResult } from '../datasource/datasource';
 import { vector } from '../datasource/fake-datasource';
 import type { RuleGroup } from '../rules/rule-group';
-import { EmbeddedRuleStateStore } from '../state/embedded-rule-state.store';
+import { DiskRuleStateStore } from '../state/disk-rule-state.store';
 import { aRuleGroup, type GroupText } from '../testing/a-rule-group';
 import { anEvaluator } from '../testing/an-evaluator';
 import { memoryStore } from '../testing/memory-store';
@@ -142,7 +142,7 @@ describe('system alerts', () => {
   });
 
   it('fail while rule states cannot be read', async () => {
-    const store = new EmbeddedRuleStateStore(memoryStore(), new FakeClock(0));
+    const store = new DiskRuleStateStore(memoryStore(), new FakeClock(0));
     const summaries = store.summaries.bind(store);
     const { service, states } = anEvaluator({ store, groups: () => [aRuleGroup()] });
     const errorAt = async (minute: number): Promise<string | undefined> => {

@@ -1,4 +1,4 @@
-import { type Labels, labelsOf } from '@tocsin/common/labels/label-set';
+import { type Labels, labelsOf } from '@tocsin/labels/label-set';
 import type { Sample } from '../datasource/datasource';
 import { groupKey, type Rule, type RuleGroup } from '../rules/rule-group';
 import type { LatestEvaluation } from '../state/group-states.service';

@@ -1,4 +1,4 @@
-import { DEFAULT_HTTP_CONFIG } from '@tocsin/common/http/client/http-config';
+import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
 import type { DatasourceOptions } from '../datasource/datasource-servers.client';
 
 /** Options for a datasource without credentials. */

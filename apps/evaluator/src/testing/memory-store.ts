@@ -1,5 +1,5 @@
-import type { EmbeddedStore } from '@tocsin/common/embedded/embedded-store.client';
-import { MemoryStore } from '@tocsin/common/embedded/memory.store';
+import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { MemoryStore } from '@tocsin/state/disk/memory.store';
 
 /** A store in memory that commits at once, or fails. */
 class FailingStore extends MemoryStore {
@@ -11,6 +11,6 @@ class FailingStore extends MemoryStore {
 }
 
 /** An in-memory replacement for LMDB. It can be reused, like a disk after a restart. */
-export function memoryStore(): EmbeddedStore & Pick<FailingStore, 'failing' | 'skipped'> {
-  return new FailingStore() as unknown as EmbeddedStore & Pick<FailingStore, 'failing' | 'skipped'>;
+export function memoryStore(): DiskStore & Pick<FailingStore, 'failing' | 'skipped'> {
+  return new FailingStore() as unknown as DiskStore & Pick<FailingStore, 'failing' | 'skipped'>;
 }

@@ -1,6 +1,6 @@
-import { NO_DATA } from '@tocsin/common/alerts/alert';
-import type { AlertMessage } from '@tocsin/common/alerts/alerts.queue';
+import { NO_DATA } from '@tocsin/labels/alert';
 import { parseSeries } from '@tocsin/promql/parse-series';
+import type { AlertMessage } from '@tocsin/state/queue/alerts.queue';
 import type { Datasource } from '../datasource/datasource';
 import { SeriesDatasource } from '../datasource/series-datasource.client';
 import { RuleTestSeries } from '../rule-tests/rule-test-series.store';

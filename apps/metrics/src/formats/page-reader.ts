@@ -1,5 +1,5 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
 import { quote } from '@tocsin/go/text/quote';
+import type { Labels } from '@tocsin/labels/label-set';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import { type MetadataLine, passOn } from './metadata-lines';
 import type { ExpectedKeys, MetadataSink, SampleReader } from './sample-reader';

@@ -1,5 +1,5 @@
-import { type Labels, labelsOf } from '@tocsin/common/labels/label-set';
 import { quote } from '@tocsin/go/text/quote';
+import { type Labels, labelsOf } from '@tocsin/labels/label-set';
 import { floatLabel } from './sample-value';
 import {
   BRACE_CLOSE,

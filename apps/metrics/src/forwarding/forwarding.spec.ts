@@ -1,4 +1,5 @@
-import { MemoryStore } from '@tocsin/common/embedded/memory.store';
+import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { type Log, nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
@@ -10,8 +11,7 @@ import { RemoteStore } from '@tocsin/remote-write/testing/remote-store';
 import { openSeriesStore } from '@tocsin/series-store/open-series-store.service';
 import { SampleBatch } from '@tocsin/series-store/sample-batch';
 import type { SeriesStore } from '@tocsin/series-store/series-store.service';
-import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { MemoryStore } from '@tocsin/state/disk/memory.store';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { ForwardingService, LOG_POSITION } from './forwarding.service';
 

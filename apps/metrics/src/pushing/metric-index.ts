@@ -1,5 +1,5 @@
-import { type Labels, labelSetText } from '@tocsin/common/labels/label-set';
 import { quote } from '@tocsin/go/text/quote';
+import { type Labels, labelSetText } from '@tocsin/labels/label-set';
 import { isHistogram, type MetricType } from '../formats/metric-family';
 import { groupId, type GroupMetric, type KnownPushedGroup, type PushedGroup } from './pushed-group';
 

@@ -1,7 +1,7 @@
-import { isValidLabelName, type Labels, labelsOf } from '@tocsin/common/labels/label-set';
 import { decodeBase64Url } from '@tocsin/go/encoding/base64-url';
 import { queryUnescape } from '@tocsin/go/net/url';
 import { quote } from '@tocsin/go/text/quote';
+import { isValidLabelName, type Labels, labelsOf } from '@tocsin/labels/label-set';
 
 /** What a path of the push API stands for. */
 export type PushPath =

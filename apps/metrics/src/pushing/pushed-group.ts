@@ -1,6 +1,6 @@
-import { type Labels, NO_LABELS, sortedNames, withoutEmpty } from '@tocsin/common/labels/label-set';
-import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import { createHash } from 'node:crypto';
+import { type Labels, NO_LABELS, sortedNames, withoutEmpty } from '@tocsin/labels/label-set';
+import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import type { Metric, MetricFamily, MetricType } from '../formats/metric-family';
 
 /** The metrics that were pushed to one path. */

@@ -1,15 +1,12 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
 import { type Log, onReasonChange, reasonOf } from '@tocsin/common/log/log';
-import { UnreadableRows } from '@tocsin/common/stored/unreadable-rows';
 import type { Clock } from '@tocsin/common/time/clock';
 import { Repeated } from '@tocsin/common/time/repeated';
+import type { Labels } from '@tocsin/labels/label-set';
 import type { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import type { SeriesSink } from '@tocsin/series-store/series-sink';
-import { findOrCreateSeries, hasAll, type PushedSeries } from './pushed-series';
+import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import { GroupWriter } from './group-writer';
 import { MetricIndex } from './metric-index';
-import { decodePushedGroup, encodePushedGroup } from './pushed-group-codec';
-import type { GroupWriteResult, PushedGroupRow, PushedGroupStore } from './pushed-group.store';
 import {
   groupId,
   type GroupMetric,
@@ -22,6 +19,9 @@ import {
   withPush,
   withRefusal,
 } from './pushed-group';
+import { decodePushedGroup, encodePushedGroup } from './pushed-group-codec';
+import type { GroupWriteResult, PushedGroupRow, PushedGroupStore } from './pushed-group.store';
+import { findOrCreateSeries, hasAll, type PushedSeries } from './pushed-series';
 
 export interface PushedGroupsOptions {
   readonly store: PushedGroupStore;

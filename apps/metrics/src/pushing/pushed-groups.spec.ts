@@ -1,14 +1,14 @@
-import { MemoryStore } from '@tocsin/common/embedded/memory.store';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
+import { MemoryStore } from '@tocsin/state/disk/memory.store';
 import { describe, expect, it } from 'vitest';
-import { EmbeddedPushedGroupStore } from './embedded-pushed-group.store';
+import { DiskPushedGroupStore } from './disk-pushed-group.store';
 import { decodePushedGroup } from './pushed-group-codec';
 import type { PushedGroupStore } from './pushed-group.store';
 import { PushInstance } from './testing/push-instance';
 
 /** A store whose writes wait until `write` is replaced or `release` is called. */
-class SlowStore extends EmbeddedPushedGroupStore {
+class SlowStore extends DiskPushedGroupStore {
   release = (): void => {};
   private readonly released = new Promise<void>((resolve) => (this.release = resolve));
 
@@ -77,7 +77,7 @@ s_count 7
 
   it('keeps everything that was accepted over a restart', async () => {
     const disk = new MemoryStore();
-    const first = new PushInstance({ store: new EmbeddedPushedGroupStore(disk) });
+    const first = new PushInstance({ store: new DiskPushedGroupStore(disk) });
     const body = `# HELP h about h
 # TYPE h histogram
 h_bucket{le="0.5"} 1
@@ -91,7 +91,7 @@ x{__proto="b"} 1
     await first.ask('PUT /metrics/job/removed', 'x 1\n');
     await first.ask('DELETE /metrics/job/removed');
     const clock = new FakeClock(60_000);
-    const second = new PushInstance({ store: new EmbeddedPushedGroupStore(disk), clock });
+    const second = new PushInstance({ store: new DiskPushedGroupStore(disk), clock });
     await second.service.start();
     expect(await second.ask('GET /api/v1/metrics')).toBe(await first.ask('GET /api/v1/metrics'));
     expect(second.samples('x')).toEqual(['{job="a", proto="b"} 1@60']);
@@ -122,7 +122,7 @@ x{__proto="b"} 1
   });
 
   it('asks the client to repeat a push that could not be stored', async () => {
-    const store = new EmbeddedPushedGroupStore(new MemoryStore());
+    const store = new DiskPushedGroupStore(new MemoryStore());
     const push = new PushInstance({ store });
     await push.ask('PUT /metrics/job/a', 'x 1\n');
     const { write } = store;
@@ -137,7 +137,7 @@ x{__proto="b"} 1
 
   it('uses a push while Redis is unavailable, and stores it afterwards', async () => {
     const clock = new FakeClock(0);
-    const store = Object.assign(new EmbeddedPushedGroupStore(new MemoryStore()), { isShared: true });
+    const store = Object.assign(new DiskPushedGroupStore(new MemoryStore()), { isShared: true });
     const push = new PushInstance({ store, clock });
     await push.service.start();
     await push.ask('PUT /metrics/job/a', 'x 1\n');
@@ -177,7 +177,7 @@ x{__proto="b"} 1
   });
 
   it('writes as many series of a group from another instance as there is room for', async () => {
-    const store = new EmbeddedPushedGroupStore(new MemoryStore());
+    const store = new DiskPushedGroupStore(new MemoryStore());
     await new PushInstance({ store }).ask('PUT /metrics/job/a', 'x 1\ny 1\n');
     const full = new PushInstance({ store, sink: new MemorySink(3) });
     await full.service.start();
@@ -186,7 +186,7 @@ x{__proto="b"} 1
   });
 
   it('skips and counts a stored group that cannot be read, until the next push replaces it', async () => {
-    const store = new EmbeddedPushedGroupStore(new MemoryStore());
+    const store = new DiskPushedGroupStore(new MemoryStore());
     const other = new PushInstance({ store });
     await other.ask('PUT /metrics/job/a', 'x 1\n');
     const [group] = (await store.read(null)).groups;
@@ -202,10 +202,10 @@ x{__proto="b"} 1
 
   it.each(['1x', 'x'])('replaces a stored group with the damaged revision %s', async (revision) => {
     const disk = new MemoryStore();
-    await new PushInstance({ store: new EmbeddedPushedGroupStore(disk) }).ask('PUT /metrics/job/a', 'x 1\n');
+    await new PushInstance({ store: new DiskPushedGroupStore(disk) }).ask('PUT /metrics/job/a', 'x 1\n');
     const table = disk.textTable('pushed-groups');
     for (const { key, value } of table.entries()) table.put(key, value.replace('1', revision));
-    const push = new PushInstance({ store: new EmbeddedPushedGroupStore(disk, decodePushedGroup) });
+    const push = new PushInstance({ store: new DiskPushedGroupStore(disk, decodePushedGroup) });
     await push.service.start();
     expect(push.service.unreadableCount).toBe(1);
     for (const value of [2, 3]) expect(await push.ask('PUT /metrics/job/a', `x ${value}\n`)).toBe('200');
@@ -214,7 +214,7 @@ x{__proto="b"} 1
   });
 
   it('asks the client to repeat a push if other instances change the group all the time', async () => {
-    const store = new EmbeddedPushedGroupStore(new MemoryStore());
+    const store = new DiskPushedGroupStore(new MemoryStore());
     const push = new PushInstance({ store });
     const write = store.write.bind(store);
     let attempts = 0;
@@ -226,7 +226,7 @@ x{__proto="b"} 1
   it('counts groups that the store has left out', async () => {
     const disk = new MemoryStore();
     disk.textTable('pushed-groups').put('damaged', '1 {');
-    const push = new PushInstance({ store: new EmbeddedPushedGroupStore(disk, decodePushedGroup) });
+    const push = new PushInstance({ store: new DiskPushedGroupStore(disk, decodePushedGroup) });
     await push.service.start();
     expect(await push.registry.metrics()).toContain('tocsin_pushed_groups_unreadable 1');
     await push.service.stop();

@@ -1,4 +1,4 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 import type { SeriesSink } from '@tocsin/series-store/series-sink';
 import { allPoints, isHistogram, type Metric } from '../formats/metric-family';
 import { floatLabel } from '../formats/sample-value';

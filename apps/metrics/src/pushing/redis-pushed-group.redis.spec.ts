@@ -1,6 +1,6 @@
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { useRedis } from '@tocsin/common/testing/redis-fixture';
 import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
+import { useRedis } from '@tocsin/state/testing/redis-fixture';
 import { describe, expect, it } from 'vitest';
 import { pushedGroupStoreContract, revisionOf } from './pushed-group-store.contract';
 import { RedisPushedGroupStore } from './redis-pushed-group.store';

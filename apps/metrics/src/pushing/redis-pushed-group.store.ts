@@ -1,6 +1,6 @@
-import { luaCommand, runLua } from '@tocsin/common/redis/lua-command.loader';
-import type { RedisConnection } from '@tocsin/common/redis/redis-connection.client';
-import type { RedisKeys } from '@tocsin/common/redis/redis-keys';
+import { luaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
+import type { RedisConnection } from '@tocsin/state/redis/redis-connection.client';
+import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import writePushedGroupText from './commands/writePushedGroup-2.lua';
 import {
   type GroupWriteResult,

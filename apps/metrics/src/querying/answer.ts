@@ -1,6 +1,6 @@
 import type { PrometheusErrorType } from '@tocsin/api/rules';
-import { PROMETHEUS_STATUSES } from '@tocsin/common/http/server/prometheus-statuses';
 import type { Sliced } from '@tocsin/common/time/slices';
+import { PROMETHEUS_STATUSES } from '@tocsin/http/server/prometheus-statuses';
 import { jsonText } from './value-text';
 
 /** The answer of the query API. */

@@ -1,14 +1,8 @@
-import {
-  isValidLabelName,
-  isValidMetricName,
-  type Labels,
-  labelsOf,
-  sortedNames,
-} from '@tocsin/common/labels/label-set';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { sortedInSlices } from '@tocsin/common/time/sorted-in-slices';
-import { compareBytes } from '@tocsin/go/text/strings';
 import { formatFloat } from '@tocsin/go/number/format-float';
+import { compareBytes } from '@tocsin/go/text/strings';
+import { isValidLabelName, isValidMetricName, type Labels, labelsOf, sortedNames } from '@tocsin/labels/label-set';
 import { DEFAULT_QUERY_OPTIONS } from '@tocsin/promql-engine/query-options';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { sortByLabels } from '@tocsin/promql-engine/vectors/sort-by-labels';

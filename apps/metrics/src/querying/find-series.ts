@@ -1,8 +1,8 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { sortedInSlices } from '@tocsin/common/time/sorted-in-slices';
-import { compareBytes } from '@tocsin/go/text/strings';
 import { quote } from '@tocsin/go/text/quote';
+import { compareBytes } from '@tocsin/go/text/strings';
+import type { Labels } from '@tocsin/labels/label-set';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import type { SeriesSource } from '@tocsin/promql-engine/series-source';
 import type { RequestParameters } from '../requests/request-parameters';

@@ -1,8 +1,8 @@
-import type { Clock } from '@tocsin/common/time/clock';
-import { acceptsGzip } from '@tocsin/common/http/server/negotiation';
-import type { ApiRequest, ApiResponse } from '@tocsin/common/http/server/api-handler';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
+import type { Clock } from '@tocsin/common/time/clock';
+import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
+import { acceptsGzip } from '@tocsin/http/server/negotiation';
 import { plainAnswer } from '../requests/plain-answer';
 import { RequestParameters } from '../requests/request-parameters';
 import { type Answer, badData, bodyOf, type Job, statusOf } from './answer';

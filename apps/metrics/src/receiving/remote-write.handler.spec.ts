@@ -1,19 +1,19 @@
-import { labelSetText } from '@tocsin/common/labels/label-set';
+import { readFileSync } from 'node:fs';
 import { documentedAs } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { compress } from '@tocsin/common/snappy/snappy';
 import { literalBlock } from '@tocsin/common/snappy/snappy-block';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { labelSetText } from '@tocsin/labels/label-set';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { OUTCOME, type Outcome, type SeriesSink } from '@tocsin/series-store/series-sink';
 import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
-import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { NewMetadata } from '../ingesting/new-metadata';
-import { RemoteWriteHandler } from './remote-write.handler';
 import { RemoteWriteReceiverMetrics, remoteWriteReceiverMetrics } from './receiving.metrics';
+import { RemoteWriteHandler } from './remote-write.handler';
 import { packed, proto } from './testing/proto';
 import { WriteRequestV1 } from './write-request-v1';
 

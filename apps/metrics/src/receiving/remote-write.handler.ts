@@ -2,7 +2,7 @@ import { WireError } from '@tocsin/common/protobuf/wire-message';
 import { uncompress } from '@tocsin/common/snappy/snappy';
 import { uncompressedLength } from '@tocsin/common/snappy/snappy-block';
 import type { Clock } from '@tocsin/common/time/clock';
-import type { ApiHandler } from '@tocsin/common/http/server/api-handler';
+import type { ApiHandler } from '@tocsin/http/server/api-handler';
 import type { SeriesSink } from '@tocsin/series-store/series-sink';
 import type { MetadataSink } from '../formats/sample-reader';
 import { MAX_BODY_BYTES, plainAnswer, REPEAT_LATER } from '../requests/plain-answer';

@@ -1,6 +1,6 @@
-import { isValidUtf8, type Labels, labelsOf } from '@tocsin/common/labels/label-set';
 import { bytesTag, WireCursor } from '@tocsin/common/protobuf/wire-cursor';
 import { quote } from '@tocsin/go/text/quote';
+import { isValidUtf8, type Labels, labelsOf } from '@tocsin/labels/label-set';
 import { textOf } from '../formats/tokens';
 
 /** Tags of a label in a series, and of its parts. */

@@ -1,7 +1,7 @@
 import { nullLog } from '@tocsin/common/log/log';
-import { useRedis } from '@tocsin/common/testing/redis-fixture';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
+import { useRedis } from '@tocsin/state/testing/redis-fixture';
 import { afterEach, describe, expect, it } from 'vitest';
 import { sampleTexts } from '../scraping/testing/sample-texts';
 import { RecordingService } from './recording.service';

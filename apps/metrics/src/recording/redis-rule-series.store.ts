@@ -1,7 +1,7 @@
-import { oldestKeptId } from '@tocsin/common/redis/oldest-kept-id';
-import type { RedisConnection } from '@tocsin/common/redis/redis-connection.client';
-import type { RedisKeys } from '@tocsin/common/redis/redis-keys';
 import { compress, uncompress } from '@tocsin/common/snappy/snappy';
+import { oldestKeptId } from '@tocsin/state/redis/oldest-kept-id';
+import type { RedisConnection } from '@tocsin/state/redis/redis-connection.client';
+import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import type { RuleSeriesStream } from './rule-series-stream';
 
 /** Entries are kept for at least this time, ms. An instance that did not read for longer has a gap. */

@@ -1,4 +1,4 @@
-import type { ApiResponse } from '@tocsin/common/http/server/api-handler';
+import type { ApiResponse } from '@tocsin/http/server/api-handler';
 
 /** Largest body that clients may send, compressed or not. Source: remote write of Prometheus. */
 export const MAX_BODY_BYTES = 32 * 1024 * 1024;

@@ -1,5 +1,5 @@
 import { parseQuery, type QueryParameters } from '@tocsin/go/net/url';
-import type { ApiRequest } from '@tocsin/common/http/server/api-handler';
+import type { ApiRequest } from '@tocsin/http/server/api-handler';
 
 const FORM = /^application\/x-www-form-urlencoded\s*(?:;|$)/i;
 

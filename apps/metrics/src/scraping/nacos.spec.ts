@@ -1,13 +1,13 @@
-import { HttpPeer } from '@tocsin/common/http/testing/http-peer';
 import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { machineClock } from '@tocsin/common/time/clock';
+import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
 import { describe, expect, it } from 'vitest';
 import { ScrapeService } from './scrape.service';
-import { scrapeConfigsIn } from './testing/scrape-configs';
 import { sampleTexts } from './testing/sample-texts';
+import { scrapeConfigsIn } from './testing/scrape-configs';
 
 /** As Micrometer writes it: every label ends with a comma. */
 const PAGE = `# HELP nacos_monitor \x20

@@ -1,3 +1,4 @@
+import { quote } from '@tocsin/go/text/quote';
 import {
   isValidLabelName,
   isValidMetricName,
@@ -5,9 +6,8 @@ import {
   labelsOf,
   labelValue,
   withoutEmpty,
-} from '@tocsin/common/labels/label-set';
-import { relabel } from '@tocsin/common/relabel/relabel';
-import { quote } from '@tocsin/go/text/quote';
+} from '@tocsin/labels/label-set';
+import { relabel } from '@tocsin/labels/relabel/relabel';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import { type ScrapeError, scrapeError } from './scrape-error';
 

@@ -1,10 +1,10 @@
-import type { HttpClientOptions } from '@tocsin/common/http/client/http-client.client';
 import { onReasonChange, type RepeatedFailure } from '@tocsin/common/log/log';
+import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import type { TargetGroup } from '@tocsin/prometheus-config/discovery/target-group';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import type { EndedTargets } from './ended-targets.service';
-import type { PageSource, ScrapedPage } from './scrape.client';
 import type { ScrapeStore } from './scrape-store';
+import type { PageSource, ScrapedPage } from './scrape.client';
 import { type JobTargets, type ScrapeTarget, targetsOf } from './target-labels';
 import { type JobScraping, type LoopContext, TargetLoop } from './target-loop.service';
 import { TargetSeries } from './target-series';

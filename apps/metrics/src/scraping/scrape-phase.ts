@@ -1,4 +1,4 @@
-import { fnv1a64Hex } from '@tocsin/common/labels/fingerprint';
+import { fnv1a64Hex } from '@tocsin/labels/fingerprint';
 
 /** Samples get the planned time if the real one is at most this far away, ms: equal distances take less memory. */
 const TOLERANCE_MS = 2;

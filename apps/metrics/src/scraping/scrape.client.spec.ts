@@ -1,10 +1,10 @@
-import { HttpPeer } from '@tocsin/common/http/testing/http-peer';
-import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { machineClock } from '@tocsin/common/time/clock';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { machineClock } from '@tocsin/common/time/clock';
+import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import type * as Zlib from 'node:zlib';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';

@@ -1,10 +1,10 @@
-import { HttpClient, type HttpClientOptions } from '@tocsin/common/http/client/http-client.client';
-import { headerOf, type HttpResponse, statusText } from '@tocsin/common/http/client/http-result';
-import { reasonOf } from '@tocsin/common/log/log';
-import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import { STATUS_CODES } from 'node:http';
 import { promisify } from 'node:util';
 import { gunzip, gunzipSync } from 'node:zlib';
+import { reasonOf } from '@tocsin/common/log/log';
+import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import { headerOf, type HttpResponse, statusText } from '@tocsin/http/client/http-result';
+import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import type { PageFormat } from '../formats/sample-reader';
 import { acceptHeader, formatOf } from './page-format';
 import { type ScrapeError, scrapeError } from './scrape-error';

@@ -1,5 +1,5 @@
-import { DEFAULT_HTTP_CONFIG } from '@tocsin/common/http/client/http-config';
-import type { Labels } from '@tocsin/common/labels/label-set';
+import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
+import type { Labels } from '@tocsin/labels/label-set';
 import { ADDRESS } from '@tocsin/prometheus-config/discovery/target-group';
 import type { ScrapeConfig, ScrapingConfig } from '@tocsin/prometheus-config/scrape-config';
 

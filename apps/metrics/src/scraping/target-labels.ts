@@ -1,8 +1,8 @@
-import { isValidUtf8, type Labels, labelsOf, labelValue, sortedNames } from '@tocsin/common/labels/label-set';
-import { relabel } from '@tocsin/common/relabel/relabel';
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { pathEscape, queryEscape } from '@tocsin/go/net/url';
 import { quote } from '@tocsin/go/text/quote';
+import { isValidUtf8, type Labels, labelsOf, labelValue, sortedNames } from '@tocsin/labels/label-set';
+import { relabel } from '@tocsin/labels/relabel/relabel';
 import { ADDRESS, type TargetGroup } from '@tocsin/prometheus-config/discovery/target-group';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 

@@ -1,12 +1,12 @@
-import { hideUrlSecrets } from '@tocsin/common/config/secret';
 import { type Log, onReasonChange, type RepeatedFailure } from '@tocsin/common/log/log';
 import type { Clock, Timer } from '@tocsin/common/time/clock';
 import { runInSlices } from '@tocsin/common/time/slices';
+import { hideUrlSecrets } from '@tocsin/config/secret';
 import { REFUSED_SAMPLES } from '../ingesting/refused-samples';
 import { STORE_IS_FULL } from '../ingesting/store-is-full';
 import { scrapeError } from './scrape-error';
-import type { ScrapedPage } from './scrape.client';
 import { firstScrapeMs, nextScrapeMs, phaseOf, sampleTimeMs } from './scrape-phase';
+import type { ScrapedPage } from './scrape.client';
 import type { ScrapeMetrics } from './scrape.metrics';
 import type { ScrapeTarget } from './target-labels';
 import type { RefusedSamples, ScrapeOutcome, TargetSeries } from './target-series';

@@ -1,7 +1,7 @@
 import type { TargetMetadata } from '@tocsin/api/targets';
-import type { Labels } from '@tocsin/common/labels/label-set';
-import type { SeriesSource } from '@tocsin/promql-engine/series-source';
+import type { Labels } from '@tocsin/labels/label-set';
 import { compileSeriesMatcher } from '@tocsin/promql-engine/series-matcher';
+import type { SeriesSource } from '@tocsin/promql-engine/series-source';
 import type { LabelMatcher } from '@tocsin/promql/ast';
 import type { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 

@@ -1,6 +1,6 @@
 import type { ActiveTarget, Targets } from '@tocsin/api/targets';
-import { hideUrlSecrets } from '@tocsin/common/config/secret';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { hideUrlSecrets } from '@tocsin/config/secret';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import type { JobTargets, ScrapeTarget } from './target-labels';
 import type { LastScrape } from './target-loop.service';

@@ -1,5 +1,5 @@
-import type { TlsFiles } from '@tocsin/common/http/client/http-config';
 import type { BuildInfo } from '@tocsin/common/metrics/build-info';
+import type { TlsFiles } from '@tocsin/http/client/http-config';
 import type { Features } from '@tocsin/promql/features';
 
 /** Settings of the metrics source: plain data, because another thread gets them. */

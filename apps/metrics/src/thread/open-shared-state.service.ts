@@ -1,11 +1,11 @@
-import type { EmbeddedStore } from '@tocsin/common/embedded/embedded-store.client';
-import type { Log } from '@tocsin/common/log/log';
-import { TableJournal } from '@tocsin/common/embedded/table-journal.store';
-import { redisCertificates } from '@tocsin/common/instance/redis-certificates.client';
-import { redisKeys } from '@tocsin/common/redis/redis-keys';
-import { type Clock, resultWithin } from '@tocsin/common/time/clock';
 import { randomUUID } from 'node:crypto';
-import { EmbeddedPushedGroupStore } from '../pushing/embedded-pushed-group.store';
+import type { Log } from '@tocsin/common/log/log';
+import { type Clock, resultWithin } from '@tocsin/common/time/clock';
+import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { TableJournal } from '@tocsin/state/disk/table-journal.store';
+import { redisCertificates } from '@tocsin/state/instance/redis-certificates.client';
+import { redisKeys } from '@tocsin/state/redis/redis-keys';
+import { DiskPushedGroupStore } from '../pushing/disk-pushed-group.store';
 import { decodePushedGroup } from '../pushing/pushed-group-codec';
 import type { PushedGroupStore } from '../pushing/pushed-group.store';
 import { RedisPushedGroupStore } from '../pushing/redis-pushed-group.store';
@@ -32,18 +32,18 @@ export interface SharedState {
 /** Opens what instances share: in Redis, if there is one. `clock`: that of this machine. */
 export async function openSharedState(
   { redis, folder }: MetricsOptions,
-  embedded: EmbeddedStore,
+  embedded: DiskStore,
   clock: Clock,
   log: Log,
 ): Promise<SharedState> {
   if (redis === null) {
     const journal = new TableJournal({ folder, name: 'pushes', store: embedded, clock, moveMs: MOVE_PUSHES_MS });
-    const pushedGroups = new EmbeddedPushedGroupStore(journal, decodePushedGroup);
+    const pushedGroups = new DiskPushedGroupStore(journal, decodePushedGroup);
     return { clock, pushedGroups, ruleSeries: null, close: () => journal.close() };
   }
   // Imported only if needed: loading the packages for Redis takes a tenth of the thread's start.
-  const { RedisConnection } = await import('@tocsin/common/redis/redis-connection.client');
-  const { RedisClock } = await import('@tocsin/common/time/redis-clock.client');
+  const { RedisConnection } = await import('@tocsin/state/redis/redis-connection.client');
+  const { RedisClock } = await import('@tocsin/state/redis/redis-clock.client');
   const { url, prefix } = redis;
   const tls = redisCertificates(redis.tls);
   const connection = new RedisConnection({ url, prefix, tls, log });

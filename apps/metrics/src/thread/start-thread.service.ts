@@ -1,19 +1,19 @@
-import { EmbeddedStore } from '@tocsin/common/embedded/embedded-store.client';
-import type { HttpClientOptions } from '@tocsin/common/http/client/http-client.client';
+import { join } from 'node:path';
 import type { Log } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { type Clock, machineClock } from '@tocsin/common/time/clock';
 import type { CallMain } from '@tocsin/common/worker/tasks';
+import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import type { ApiHandler, ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import type { PrometheusConfig } from '@tocsin/prometheus-config/prometheus-config';
 import { withRemoteWriteUrls } from '@tocsin/prometheus-config/remote-write.schema';
 import { scrapeDefaultsOf } from '@tocsin/prometheus-config/scrape-defaults.schema';
-import type { ApiHandler, ApiRequest, ApiResponse } from '@tocsin/common/http/server/api-handler';
 import type { RuleSample } from '@tocsin/promql-engine/metrics-source';
 import { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { openSeriesStore } from '@tocsin/series-store/open-series-store.service';
 import type { SeriesStore } from '@tocsin/series-store/series-store.service';
-import { join } from 'node:path';
+import { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { ForwardingService, LOG_POSITION } from '../forwarding/forwarding.service';
 import { MetadataForwardingService } from '../forwarding/metadata-forwarding.service';
 import { NewMetadata } from '../ingesting/new-metadata';
@@ -25,9 +25,9 @@ import type { QueryContext } from '../querying/query-context';
 import { QueryRunner } from '../querying/query-runner.service';
 import { registerQueryingMetrics } from '../querying/querying.metrics';
 import { RuleExpressions } from '../querying/rule-expressions';
-import { RecordingService } from '../recording/recording.service';
-import { REMOTE_WRITE_PATHS, RemoteWriteHandler } from '../receiving/remote-write.handler';
 import { RemoteWriteReceiverMetrics } from '../receiving/receiving.metrics';
+import { REMOTE_WRITE_PATHS, RemoteWriteHandler } from '../receiving/remote-write.handler';
+import { RecordingService } from '../recording/recording.service';
 import { ScrapeClient } from '../scraping/scrape.client';
 import { LISTED_TARGETS, ScrapeService } from '../scraping/scrape.service';
 import { withSelfJob } from '../scraping/self-job';
@@ -49,7 +49,7 @@ interface Parts {
   readonly config: ThreadConfig;
   readonly store: SeriesStore;
   /** Pushed metrics and positions of forwarding. */
-  readonly state: EmbeddedStore;
+  readonly state: DiskStore;
   readonly shared: SharedState;
   readonly metadata: MetricMetadata;
   readonly registry: MetricsRegistry;
@@ -62,7 +62,7 @@ interface Parts {
 export async function startThread({ configText, ...options }: ThreadData, log: Log, callMain: CallMain) {
   const config = await ThreadConfig.open(options.configFile, configText);
   const [registry, metadata] = [new MetricsRegistry(false), new MetricMetadata()];
-  const state = await EmbeddedStore.open(join(options.folder, 'state'), log);
+  const state = await DiskStore.open(join(options.folder, 'state'), log);
   const shared = await openSharedState(options, state, machineClock, log);
   const { clock } = shared;
   const store = await openStore(options, registry, clock, log);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { parseChangeLines, ROW_LINES } from './alert-change-lines';
+import { ROW_LINES } from '../shared-rows/row-store';
+import { parseChangeLines } from './alert-change-lines';
 
 describe('parseChangeLines', () => {
   it('reads all kinds of lines and ignores unknown ones', () => {

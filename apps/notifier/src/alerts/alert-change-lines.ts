@@ -1,5 +1,5 @@
-import { type SharedTable } from '../shared-rows/row-store';
-import { type StreamedChange } from './alert-replica';
+import { ROW_LINES, type SharedTable } from '../shared-rows/row-store';
+import type { StreamedChange } from './alert-replica';
 
 /** One line of an entry in the change stream, as the Redis commands `commitAlerts` and `writeRows` write it. A stored alert or
  *  row itself is not in it. */
@@ -14,12 +14,6 @@ export interface RowLine {
   readonly table: SharedTable;
   readonly id: string;
 }
-
-/** First letters of the lines about rows. Notifiers of older versions ignore letters that they do not know. */
-export const ROW_LINES: Readonly<Record<SharedTable, { readonly stored: string; readonly deleted: string }>> = {
-  silences: { stored: 'S', deleted: 'F' },
-  acknowledgements: { stored: 'A', deleted: 'W' },
-};
 
 const ROW_KINDS = new Map(
   (Object.keys(ROW_LINES) as SharedTable[]).flatMap((table): [string, Omit<RowLine, 'id'>][] => [

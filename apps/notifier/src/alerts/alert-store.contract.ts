@@ -1,10 +1,10 @@
+import type { FakeClock } from '@tocsin/common/testing/fake-clock';
+import type { Alert } from '@tocsin/labels/alert';
+import type { Arm } from '@tocsin/state/due-queue/due-queue';
 import fc from 'fast-check';
-import { type Alert } from '@tocsin/common/alerts/alert';
-import { type Arm } from '@tocsin/common/due-queue/due-queue';
-import { type FakeClock } from '@tocsin/common/testing/fake-clock';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { anAlert } from '../testing/an-alert';
-import { type AlertStore, type AlertChange, type AlertWrite, type StoredAlert } from './alert-store';
+import type { AlertChange, AlertStore, AlertWrite, StoredAlert } from './alert-store';
 
 export interface AlertStoreHarness {
   /** Two instances of one installation. The same object if there can be only one. */

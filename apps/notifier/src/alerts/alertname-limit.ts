@@ -1,6 +1,6 @@
-import { DueHeap, type HeapEntry } from '@tocsin/common/due-queue/due-heap';
-import { labelValue } from '@tocsin/common/labels/label-set';
-import { type AlertChange, type StoredAlert } from './alert-store';
+import { labelValue } from '@tocsin/labels/label-set';
+import { DueHeap, type HeapEntry } from '@tocsin/state/due-queue/due-heap';
+import type { AlertChange, StoredAlert } from './alert-store';
 
 type Limited = Pick<StoredAlert, 'fingerprint' | 'labels' | 'endsAtMs'>;
 

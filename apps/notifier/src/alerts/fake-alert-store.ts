@@ -1,14 +1,7 @@
-import { type Alert } from '@tocsin/common/alerts/alert';
-import { type Arm } from '@tocsin/common/due-queue/due-queue';
-import {
-  type AlertStore,
-  type AlertChange,
-  type AlertView,
-  type AlertWrite,
-  type AlertCommit,
-  type StoredAlert,
-} from './alert-store';
+import type { Alert } from '@tocsin/labels/alert';
+import type { Arm } from '@tocsin/state/due-queue/due-queue';
 import { fingerprintOf, isAccepted } from './alert-replica';
+import type { AlertChange, AlertCommit, AlertStore, AlertView, AlertWrite, StoredAlert } from './alert-store';
 
 /** An alert store in memory. */
 export class FakeAlertStore implements AlertStore {

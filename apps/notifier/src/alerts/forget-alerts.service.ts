@@ -1,9 +1,9 @@
-import { isResolved } from '@tocsin/common/alerts/alert';
-import { type Log } from '@tocsin/common/log/log';
-import { type Clock } from '@tocsin/common/time/clock';
+import type { Log } from '@tocsin/common/log/log';
+import type { Clock } from '@tocsin/common/time/clock';
 import { Repeated } from '@tocsin/common/time/repeated';
 import { pause } from '@tocsin/common/time/slices';
-import { type AlertStore, type AlertWrite } from './alert-store';
+import { isResolved } from '@tocsin/labels/alert';
+import type { AlertStore, AlertWrite } from './alert-store';
 import { MAX_BATCH_WRITES } from './batch-writes';
 
 /** After this many alerts, other work of the event loop gets its turn. */

@@ -1,5 +1,5 @@
+import type { Alert } from '@tocsin/labels/alert';
 import { describe, expect, it } from 'vitest';
-import { type Alert } from '@tocsin/common/alerts/alert';
 import { mergeAlert } from './merge-alert';
 
 const nowMs = 1_000;

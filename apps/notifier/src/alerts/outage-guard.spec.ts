@@ -1,10 +1,10 @@
 import { type Log, nullLog } from '@tocsin/common/log/log';
 import { AdjustableClock } from '@tocsin/common/testing/adjustable-clock';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { MemoryStore } from '@tocsin/common/embedded/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/memory.store';
 import { describe, expect, it, vi } from 'vitest';
-import { EmbeddedLiveness } from '../state/embedded/embedded-liveness.store';
 import { anAlert } from '../testing/an-alert';
+import { DiskLiveness } from './disk-liveness.store';
 import { FakeAlertStore } from './fake-alert-store';
 import { type Liveness, OUTAGE_AFTER_MS } from './liveness';
 import { OutageGuardService } from './outage-guard.service';
@@ -15,7 +15,7 @@ class Setup {
   readonly clock = new FakeClock();
   readonly store = new MemoryStore();
   readonly alertStore = new FakeAlertStore();
-  liveness: Omit<Liveness, 'lastBeatMs'> = new EmbeddedLiveness(this.store);
+  liveness: Omit<Liveness, 'lastBeatMs'> = new DiskLiveness(this.store);
 
   guard(log: Log = nullLog): OutageGuardService {
     return new OutageGuardService(this.alertStore, this.liveness, this.clock, log, 'self');
@@ -187,7 +187,7 @@ describe('OutageGuardService', () => {
   it('is not clear when Redis is in use again after an outage, until it has restored the alerts there', async () => {
     const setup = new Setup();
     const shared = setup.liveness;
-    const local = new EmbeddedLiveness(new MemoryStore());
+    const local = new DiskLiveness(new MemoryStore());
     let current = shared;
     setup.liveness = {
       beat: (nowMs) => current.beat(nowMs),

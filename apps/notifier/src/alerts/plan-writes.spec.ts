@@ -1,6 +1,6 @@
-import { type Alert } from '@tocsin/common/alerts/alert';
+import type { Alert } from '@tocsin/labels/alert';
 import { describe, expect, it } from 'vitest';
-import { type AlertView, type StoredAlert } from './alert-store';
+import type { AlertView, StoredAlert } from './alert-store';
 import { planWrites } from './plan-writes';
 
 const nowMs = 100_000;

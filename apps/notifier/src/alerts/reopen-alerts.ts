@@ -1,6 +1,6 @@
-import { isResolved } from '@tocsin/common/alerts/alert';
-import { type Arm } from '@tocsin/common/due-queue/due-queue';
-import { type AlertStore, type AlertWrite } from './alert-store';
+import { isResolved } from '@tocsin/labels/alert';
+import type { Arm } from '@tocsin/state/due-queue/due-queue';
+import type { AlertStore, AlertWrite } from './alert-store';
 import { batchWrites } from './batch-writes';
 
 /** Attempts to write alerts that other notifiers change at the same time. */

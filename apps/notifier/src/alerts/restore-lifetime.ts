@@ -1,6 +1,6 @@
-import { isResolved } from '@tocsin/common/alerts/alert';
 import { wasSetAhead } from '@tocsin/common/time/set-back';
-import { type AlertWrite, type StoredAlert } from './alert-store';
+import { isResolved } from '@tocsin/labels/alert';
+import type { AlertWrite, StoredAlert } from './alert-store';
 
 /** A time in which no notifier received alerts. */
 export interface Outage {

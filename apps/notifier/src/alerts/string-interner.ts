@@ -1,4 +1,4 @@
-import { type Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 
 /** With more texts the interner starts over. Texts it has forgotten may then be in memory twice. */
 const MAX_TEXTS = 50_000;

@@ -1,4 +1,4 @@
-import { type Alert, type Resolution } from '@tocsin/common/alerts/alert';
+import type { Alert, Resolution } from '@tocsin/labels/alert';
 import { describe, expect, it } from 'vitest';
 import { anAlert } from '../testing/an-alert';
 import { resolutionAfter, whyResolved } from './why-resolved';

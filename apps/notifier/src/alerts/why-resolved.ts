@@ -1,6 +1,6 @@
-import { type ResolvedBecause } from '@tocsin/api/timeline';
-import { type Alert, endedWithoutData, isResolved, type Resolution, whyUnknown } from '@tocsin/common/alerts/alert';
-import { type Labels } from '@tocsin/common/labels/label-set';
+import { RESOLVED_TEXTS, type ResolvedBecause } from '@tocsin/api/timeline';
+import { type Alert, endedWithoutData, isResolved, type Resolution, whyUnknown } from '@tocsin/labels/alert';
+import type { Labels } from '@tocsin/labels/label-set';
 
 export interface WhyResolved {
   readonly because: ResolvedBecause;
@@ -28,20 +28,6 @@ const CLOCK_DIFFERENCE_MS = 10_000;
 export function hasTimedOut({ endsAtMs, updatedAtMs, timeout }: Ended, nowMs: number): boolean {
   return endsAtMs <= nowMs && (timeout || endsAtMs > updatedAtMs);
 }
-
-/** For people, after "resolved:". */
-export const RESOLVED_TEXTS: Readonly<Record<ResolvedBecause, string>> = {
-  sender: 'its sender resolved it',
-  'resolve-timeout': 'its sender did not send it again before resolve_timeout had passed',
-  'not-sent-again': 'its sender did not send it again before the end that it had given',
-  'no-data': 'its data is missing, so nobody knows whether the problem is over',
-  'no-result': 'its rule has no result for it any more',
-  'series-gone': 'its series is gone',
-  'target-removed': 'its target was removed',
-  'rule-changed': 'the expression of its rule was changed',
-  'rule-relabelled': 'the labels of its rule were changed',
-  'rule-removed': 'its rule was removed',
-};
 
 /** Why an alert has ended, such as "71, threshold 80" or "its series is gone". Null: it is firing. */
 export function resolvedText(alert: Ended, nowMs: number): string | null {

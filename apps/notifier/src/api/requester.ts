@@ -1,4 +1,4 @@
-import { userOf } from '@tocsin/common/http/server/basic-auth.client';
+import { userOf } from '@tocsin/http/server/basic-auth.client';
 import { nameText } from '../on-call/names-and-notes';
 
 /** Who changes something: the name that the client gives, and the user name of the request. Several people may share a user.

@@ -1,5 +1,5 @@
 import { Controller, Delete, Get, Inject, Post, Req, Res } from '@nestjs/common';
-import { sendJson } from '@tocsin/common/http/server/error.filter';
+import { sendJson } from '@tocsin/http/server/error.filter';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { API_PARTS, type ApiParts } from './v2/api-parts';
 

@@ -1,10 +1,10 @@
-import { AcknowledgeableGroups } from '../dispatch/acknowledgeable-groups.service';
-import { type CurrentSuppression } from '../dispatch/flush/current-suppression';
-import { AcknowledgementsService } from '../on-call/acknowledgements.service';
 import { AcknowledgementsMetrics } from '../on-call/acknowledgements.metrics';
-import { DeleteOldAcknowledgementsService } from '../on-call/delete-old-acknowledgements.service';
+import { AcknowledgementsService } from '../on-call/acknowledgements.service';
 import { CurrentAcknowledgements } from '../on-call/current-acknowledgements';
-import { type OpenNotifier } from './open-notifier';
+import { DeleteOldAcknowledgementsService } from '../on-call/delete-old-acknowledgements.service';
+import { AcknowledgeableGroups } from '../pipeline/acknowledgeable-groups.service';
+import type { CurrentSuppression } from '../pipeline/flush/current-suppression';
+import type { OpenNotifier } from './open-notifier';
 
 export interface Acknowledgements {
   readonly service: AcknowledgementsService;

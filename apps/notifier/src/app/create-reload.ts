@@ -1,8 +1,8 @@
-import { CloseRemovedGroupsService } from '../dispatch/flush/close-removed-groups.service';
-import { type EarlyFlushesService } from '../dispatch/flush/early-flushes.service';
-import { ConfigReloadService } from '../dispatch/reload/config-reload.service';
-import { UsedConfigsService } from '../dispatch/reload/used-configs.service';
-import { type OpenNotifier } from './open-notifier';
+import { CloseRemovedGroupsService } from '../pipeline/flush/close-removed-groups.service';
+import type { EarlyFlushesService } from '../pipeline/flush/early-flushes.service';
+import { ConfigReloadService } from '../pipeline/reload/config-reload.service';
+import { UsedConfigsService } from '../pipeline/reload/used-configs.service';
+import type { OpenNotifier } from './open-notifier';
 
 export interface Reload {
   readonly reload: ConfigReloadService['reload'];

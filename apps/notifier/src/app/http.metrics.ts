@@ -1,6 +1,6 @@
-import { type AnsweredRequest, type GetLimit } from '@tocsin/common/http/server/http-server.service';
 import { counter, DEFAULT_BUCKETS, gauge, histogram } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
+import type { AnsweredRequest, GetLimit } from '@tocsin/http/server/http-server.service';
 
 /** Names, types and labels are those of Alertmanager. */
 export const httpMetrics = {

@@ -1,15 +1,15 @@
-import { type InstanceRegistry } from '@tocsin/common/instance/instance-registry';
-import { type Log } from '@tocsin/common/log/log';
-import { type ActiveConfig } from '../dispatch/active-config';
-import { type UsedConfigs } from '../dispatch/reload/used-configs';
-import { type TimelineLimits, type TimelineStore } from '../history/timeline-store';
-import { type LastMatches } from '../muting/silences/last-matches.service';
-import { type LinkKeyStore } from '../on-call/link-key-store';
-import { type ImportProgressStore } from '../state/import/import-progress';
-import { type OutageMetrics } from '../state/outage/outage.metrics';
-import { type StatePorts } from '../state/outage/state-ports';
-import { type StateStatus } from '../state/outage/state-status';
-import { type Timeline } from '../telemetry/timeline-event';
+import type { Log } from '@tocsin/common/log/log';
+import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import type { ImportProgressStore } from '../import/import-progress';
+import type { LinkKeyStore } from '../on-call/link-key-store';
+import type { ActiveConfig } from '../pipeline/active-config';
+import type { UsedConfigs } from '../pipeline/reload/used-configs';
+import type { LastMatches } from '../silences/last-matches.service';
+import type { OutageMetrics } from '../state/outage.metrics';
+import type { StatePorts } from '../state/state-ports';
+import type { StateStatus } from '../state/state-status';
+import type { Timeline } from '../timeline/timeline-event';
+import type { TimelineLimits, TimelineStore } from '../timeline/timeline-store';
 
 /** All state of a notifier, in LMDB or Redis. */
 export interface NotifierStores extends StatePorts {

@@ -1,8 +1,8 @@
-import { INCIDENT } from '../notification/notification-record';
+import { INCIDENT } from '../notifications/notification-record';
 import { observeOnCall } from '../on-call/on-call.metrics';
-import { countAlerts, countAlertsByGroup } from '../dispatch/alert-counts';
-import { type Pipeline } from './create-pipeline';
-import { type OpenNotifier } from './open-notifier';
+import { countAlerts, countAlertsByGroup } from '../pipeline/alert-counts';
+import type { Pipeline } from './create-pipeline';
+import type { OpenNotifier } from './open-notifier';
 
 /** Failed notifications that are searched for those of people on call. */
 const MAX_FAILED = 1_000;

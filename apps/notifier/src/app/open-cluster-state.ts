@@ -1,24 +1,26 @@
-import { RedisDueQueue } from '@tocsin/common/due-queue/redis-due-queue';
-import { type RedisBackend } from '@tocsin/common/instance/backend.client';
-import { RedisInstanceRegistry } from '@tocsin/common/instance/redis-instance-registry';
-import { guardLua, type RedisClient } from '@tocsin/common/redis/lua-command.loader';
-import { UnreadableRows } from '@tocsin/common/stored/unreadable-rows';
-import { knownGroups } from '../state/outage/known-groups';
-import { NotificationReplica } from '../state/outage/notification-replica';
-import { type OutageModeService } from '../state/outage/outage-mode.service';
-import { RedisEpoch } from '../state/outage/redis-epoch.store';
-import { notificationPublisher, RedisNotificationFollower } from '../state/outage/redis-notification-stream.store';
-import { ReplicatedNotificationLog } from '../state/outage/replicated-notification-log.store';
-import { createOutageMode, createSwitchedState, type SwitchedState } from '../state/outage/switched-state';
-import { RedisAlertStore } from '../state/redis/redis-alert.store';
-import { RedisImportProgress } from '../state/redis/redis-import-progress.store';
-import { RedisLastMatches } from '../state/redis/redis-last-matches.store';
-import { RedisLinkKey } from '../state/redis/redis-link-key.store';
-import { RedisLiveness } from '../state/redis/redis-liveness.store';
-import { RedisNotificationLog } from '../state/redis/redis-notification-log.store';
-import { BLOCK_MS } from '../state/redis/redis-stream';
-import { RedisTimeline } from '../state/redis/redis-timeline.store';
-import { RedisUsedConfigs } from '../state/redis/redis-used-configs.store';
+import { RedisDueQueue } from '@tocsin/state/due-queue/redis-due-queue';
+import type { RedisBackend } from '@tocsin/state/instance/backend.client';
+import { RedisInstanceRegistry } from '@tocsin/state/instance/redis-instance-registry';
+import { guardLua, type RedisClient } from '@tocsin/state/redis/lua-command.loader';
+import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
+import { RedisAlertStore } from '../alerts/redis-alert.store';
+import { RedisLiveness } from '../alerts/redis-liveness.store';
+import { RedisImportProgress } from '../import/redis-import-progress.store';
+import { RedisNotificationLog } from '../notifications/redis-notification-log.store';
+import { ACKNOWLEDGEMENTS } from '../on-call/acknowledgement-store';
+import { RedisLinkKey } from '../on-call/redis-link-key.store';
+import { RedisUsedConfigs } from '../pipeline/reload/redis-used-configs.store';
+import { BLOCK_MS } from '../shared-rows/redis-stream';
+import { RedisLastMatches } from '../silences/redis-last-matches.store';
+import { SILENCES } from '../silences/silence-codec';
+import { knownGroups } from '../state/known-groups';
+import { NotificationReplica } from '../state/notification-replica';
+import type { OutageModeService } from '../state/outage-mode.service';
+import { RedisEpoch } from '../state/redis-epoch.store';
+import { notificationPublisher, RedisNotificationFollower } from '../state/redis-notification-stream.store';
+import { ReplicatedNotificationLog } from '../state/replicated-notification-log.store';
+import { createOutageMode, createSwitchedState, type SwitchedState } from '../state/switched-state';
+import { RedisTimeline } from '../timeline/redis-timeline.store';
 import {
   instanceDetails,
   type OpenState,
@@ -73,8 +75,8 @@ function createClusterState(backend: RedisBackend, { instance, recordRetentionMs
   const records = new ReplicatedNotificationLog(redisRecords, replica, publish);
   const shared = {
     alertStore,
-    silences: alertStore.silences,
-    acknowledgements: alertStore.acknowledgements,
+    silences: alertStore.table(SILENCES),
+    acknowledgements: alertStore.table(ACKNOWLEDGEMENTS),
     records,
     flushQueue,
     deliveryQueue,

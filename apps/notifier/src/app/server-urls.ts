@@ -1,6 +1,6 @@
 import { AppError } from '@tocsin/common/errors/app-error';
-import { type ParsedExternalUrl, parseExternalUrl } from '@tocsin/common/http/server/external-url';
-import { type NotifierOptions } from './notifier-options';
+import { type ParsedExternalUrl, parseExternalUrl } from '@tocsin/http/server/external-url';
+import type { NotifierOptions } from './notifier-options';
 import { EXTERNAL_URL_INVALID } from './notifier.errors';
 
 type Urls = Extract<ParsedExternalUrl, { ok: true }>;

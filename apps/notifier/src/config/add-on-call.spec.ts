@@ -1,11 +1,11 @@
 // cspell:ignore alise oncal peple
-import { findingText } from '@tocsin/common/config/yaml-document';
 import { runAtOnce } from '@tocsin/common/time/slices';
+import { findingText } from '@tocsin/config/yaml-document';
 import { describe, expect, it } from 'vitest';
 import { positionInFile, withFiles } from './added-files';
 import { checkConfig } from './check-config';
 import { compileConfig } from './compile-config';
-import { type NotifierConfig } from './notifier-config';
+import type { NotifierConfig } from './notifier-config';
 
 const MAIN = `global:
   smtp_smarthost: mail.example.com:25

@@ -1,4 +1,4 @@
-import { type Position } from '@tocsin/common/config/yaml-document';
+import type { Position } from '@tocsin/config/yaml-document';
 
 /** A file with further settings, beside `alertmanager.yml`. */
 export interface AddedFile {

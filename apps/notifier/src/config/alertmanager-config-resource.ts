@@ -1,5 +1,5 @@
-import { type Decoder, type Shape } from '@tocsin/common/config/decode';
-import { type Manifest, resourceName, type TextInFile } from '@tocsin/common/config/manifests';
+import type { Decoder, Shape } from '@tocsin/config/decode';
+import { type Manifest, resourceName, type TextInFile } from '@tocsin/config/manifests';
 import {
   entriesOf,
   itemsOf,
@@ -8,15 +8,15 @@ import {
   type PlacedValue,
   printPlaced,
   withEntries,
-} from '@tocsin/common/config/placed-value';
-import { unknownField } from '@tocsin/common/config/type-mistakes';
+} from '@tocsin/config/placed-value';
+import { unknownField } from '@tocsin/config/type-mistakes';
 import {
   type Position,
   sourceText,
   type YamlDocument,
   type YamlFinding,
   type YamlPlace,
-} from '@tocsin/common/config/yaml-document';
+} from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { isMap, isScalar, isSeq } from 'yaml';
 import { POST_MESSAGE } from '../receivers/slack/slack.schema';

@@ -1,13 +1,13 @@
 import { AppError } from '@tocsin/common/errors/app-error';
-import { type Integration, integrationKey } from '../notification/integration';
+import { type Integration, integrationKey } from '../notifications/integration';
 import { namesIn } from '../on-call/escalation';
 import { peopleOf } from '../on-call/schedule';
 import { buildIntegration } from '../receivers/configured.integration';
 import { importSenders } from '../receivers/integration-kinds';
 import { IntegrationRegistry } from '../receivers/integration-registry';
 import { sectionOf } from '../receivers/receiver.schema';
-import { type OutgoingContext } from '../receivers/sending/integration-context';
-import { type NotifierConfig } from './notifier-config';
+import type { OutgoingContext } from '../receivers/sending/integration-context';
+import type { NotifierConfig } from './notifier-config';
 
 /** An integration cannot be built, for example because a certificate file is missing. */
 const RECEIVER_UNUSABLE = 'receivers.unusable';

@@ -1,11 +1,11 @@
+import { machineClock } from '@tocsin/common/time/clock';
 import { runAtOnce } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
-import { machineClock } from '@tocsin/common/time/clock';
+import { DEFAULT_LIMITS } from '../notifications/delivery-limits';
+import type { IntegrationRegistry } from '../receivers/integration-registry';
+import { buildIntegrations } from './build-integrations.service';
 import { checkConfig } from './check-config';
 import { compileConfig } from './compile-config';
-import { DEFAULT_LIMITS } from '../notification/delivery-limits';
-import { buildIntegrations } from './build-integrations.service';
-import { type IntegrationRegistry } from '../receivers/integration-registry';
 
 const context = {
   userAgent: 'Tocsin/test',

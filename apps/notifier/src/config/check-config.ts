@@ -1,22 +1,22 @@
-import { DecodeContext, decodeInSlices } from '@tocsin/common/config/decode';
-import { findPlaceholders } from '@tocsin/common/config/find-placeholders';
-import { type ParsedYaml, type ParseOptions, parseYamlDocuments } from '@tocsin/common/config/parse-yaml';
+import type { Sliced } from '@tocsin/common/time/slices';
+import { DecodeContext, decodeInSlices } from '@tocsin/config/decode';
+import { findPlaceholders } from '@tocsin/config/find-placeholders';
+import { type ParsedYaml, type ParseOptions, parseYamlDocuments } from '@tocsin/config/parse-yaml';
 import {
   maskReferences,
   replaceVariables,
   unmaskReferences,
   VARIABLE_NOT_REPLACED,
   type Variables,
-} from '@tocsin/common/config/variables';
-import { byPosition, type YamlDocument, type YamlFinding, type YamlPath } from '@tocsin/common/config/yaml-document';
-import { type MatcherMode } from '@tocsin/common/matchers/parse-matchers';
-import { type Sliced } from '@tocsin/common/time/slices';
+} from '@tocsin/config/variables';
+import { byPosition, type YamlDocument, type YamlFinding, type YamlPath } from '@tocsin/config/yaml-document';
+import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { addOnCall, explainContact, peopleIn, withResolvedForSteps } from './add-on-call';
 import { checkSections } from './check-sections';
-import { lintConfig } from './lint-config';
 import { addExtensions } from './extensions';
-import { type LintFinding } from './lint-finding';
-import { type ConfigFile, configDecoder } from './notifier-config.schema';
+import { lintConfig } from './lint-config';
+import type { LintFinding } from './lint-finding';
+import { configDecoder, type ConfigFile } from './notifier-config.schema';
 
 interface ValidConfig {
   readonly ok: true;

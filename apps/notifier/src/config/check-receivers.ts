@@ -1,9 +1,9 @@
-import { type DecodeContext, list, object, withDefault } from '@tocsin/common/config/decode';
-import { type YamlFinding } from '@tocsin/common/config/yaml-document';
+import { type DecodeContext, list, object, withDefault } from '@tocsin/config/decode';
+import type { YamlFinding } from '@tocsin/config/yaml-document';
 import { type Kind, settings } from '../receivers/integration-kinds';
 import { type EntriesByKind, receiver, type ReceiverFields, sectionOf, usedKinds } from '../receivers/receiver.schema';
-import { isIncomingWebhook } from '../receivers/slack/slack.schema';
 import { globalConfig, type GlobalConfig } from '../receivers/settings/global.schema';
+import { isIncomingWebhook } from '../receivers/slack/slack.schema';
 import { globalFor } from './compile-receiver';
 
 const sections = object({ global: globalConfig, receivers: withDefault(list(receiver), []) }, 'config.plain');

@@ -1,17 +1,17 @@
-import { isMap, isScalar, isSeq } from 'yaml';
+import { didYouMean } from '@tocsin/common/errors/similar-name';
+import type { DecodeContext } from '@tocsin/config/decode';
 import {
   sourceText,
   type YamlDocument,
   type YamlEntry,
   type YamlFinding,
   type YamlPlace,
-} from '@tocsin/common/config/yaml-document';
-import { type DecodeContext } from '@tocsin/common/config/decode';
-import { didYouMean } from '@tocsin/common/errors/similar-name';
+} from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
-import { checkReceivers } from './check-receivers';
-import { HIDDEN } from '../receivers/settings/url.schema';
+import { isMap, isScalar, isSeq } from 'yaml';
 import { NEWER_DEFAULTS } from '../receivers/settings/global.schema';
+import { HIDDEN } from '../receivers/settings/url.schema';
+import { checkReceivers } from './check-receivers';
 
 /** Checks that concern several sections. They use the document instead of decoded values, so an invalid field does not hide
  *  other errors. */

@@ -1,12 +1,12 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { jsonSchemaOf } from '@tocsin/common/config/json-schema';
 import { isOfShape, schemaValidator } from '@tocsin/common/testing/schema-validator';
+import { runAtOnce } from '@tocsin/common/time/slices';
+import { jsonSchemaOf } from '@tocsin/config/json-schema';
 import { describe, expect, it } from 'vitest';
+import { onCallForm } from '../on-call/people.schema';
 import { checkConfig } from './check-config';
 import { extensionsForm } from './extensions.schema';
-import { onCallForm } from '../on-call/people.schema';
 import { configDecoder } from './notifier-config.schema';
 
 const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));

@@ -1,15 +1,14 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, it } from 'vitest';
 import { runAtOnce } from '@tocsin/common/time/slices';
-import { type Variables } from '@tocsin/common/config/variables';
-import { type YamlFinding } from '@tocsin/common/config/yaml-document';
+import type { Variables } from '@tocsin/config/variables';
+import { findingLines, type YamlFinding } from '@tocsin/config/yaml-document';
+import { describe, expect, it } from 'vitest';
+import type { WebhookConfig } from '../receivers/webhook/webhook.schema';
 import { checkConfig } from './check-config';
 import { compileConfig } from './compile-config';
-import { findingLines } from '@tocsin/common/config/yaml-document';
 import { loadConfig, readConfig } from './config.loader';
-import { type WebhookConfig } from '../receivers/webhook/webhook.schema';
-import { type NotifierConfig, type Receiver } from './notifier-config';
+import type { NotifierConfig, Receiver } from './notifier-config';
 
 const folder = fileURLToPath(new URL('testdata', import.meta.url));
 

@@ -1,13 +1,13 @@
-import { EncodingError } from '@tocsin/common/config/file-text';
-import { textsInFile } from '@tocsin/common/config/manifests';
-import { type ParseOptions } from '@tocsin/common/config/parse-yaml';
-import { readTextFile } from '@tocsin/common/config/text-file.loader';
-import { type Variables, withValues } from '@tocsin/common/config/variables';
 import { dirname } from 'node:path';
 import { fileReason } from '@tocsin/common/errors/file-reason';
-import { byPosition, type YamlFinding } from '@tocsin/common/config/yaml-document';
-import { type MatcherMode } from '@tocsin/common/matchers/parse-matchers';
 import { pause, runInSlices } from '@tocsin/common/time/slices';
+import { EncodingError } from '@tocsin/config/file-text';
+import { textsInFile } from '@tocsin/config/manifests';
+import type { ParseOptions } from '@tocsin/config/parse-yaml';
+import { readTextFile } from '@tocsin/config/text-file.loader';
+import { type Variables, withValues } from '@tocsin/config/variables';
+import { byPosition, type YamlFinding } from '@tocsin/config/yaml-document';
+import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { shiftAt } from '../on-call/schedule';
 import { openTemplates } from '../receivers/templates/open-templates.loader';
 import { type AddedFile, positionInFile, withFiles } from './added-files';
@@ -18,8 +18,8 @@ import { lintAddresses } from './lint-addresses';
 import { lintSchedules } from './lint-schedules';
 import { lintTemplateFiles } from './lint-template-files.loader';
 import { lintTemplates } from './lint-templates';
-import { type NotifierConfig } from './notifier-config';
-import { type ConfigFile } from './notifier-config.schema';
+import type { NotifierConfig } from './notifier-config';
+import type { ConfigFile } from './notifier-config.schema';
 
 export type LoadedConfig =
   | { ok: true; config: NotifierConfig; warnings: readonly YamlFinding[] }

@@ -1,6 +1,6 @@
-import { textsInFile } from '@tocsin/common/config/manifests';
-import { findingText } from '@tocsin/common/config/yaml-document';
 import { runAtOnce } from '@tocsin/common/time/slices';
+import { textsInFile } from '@tocsin/config/manifests';
+import { findingText } from '@tocsin/config/yaml-document';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { loadConfigs } from './config.loader';

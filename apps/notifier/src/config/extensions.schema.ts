@@ -1,7 +1,7 @@
-import { type Decoder, list, object, string, withDefault } from '@tocsin/common/config/decode';
+import { type Decoder, list, object, string, withDefault } from '@tocsin/config/decode';
 import { tocsinKinds } from '../receivers/integration-kinds';
 import { sectionOf } from '../receivers/receiver.schema';
-import { type MatcherOptions } from '../routing/matchers.schema';
+import type { MatcherOptions } from '../routing/matchers.schema';
 import { configDecoder } from './notifier-config.schema';
 
 type Fields = Readonly<Record<string, Decoder<unknown>>>;

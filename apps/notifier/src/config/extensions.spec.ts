@@ -1,9 +1,9 @@
-import { findingText } from '@tocsin/common/config/yaml-document';
 import { runAtOnce } from '@tocsin/common/time/slices';
+import { findingText } from '@tocsin/config/yaml-document';
 import { describe, expect, it } from 'vitest';
-import { checkConfig } from './check-config';
-import { type ConfigFile } from './notifier-config.schema';
 import { positionInFile, withFiles } from './added-files';
+import { checkConfig } from './check-config';
+import type { ConfigFile } from './notifier-config.schema';
 import { printConfig } from './print-config';
 
 const MAIN = `global:

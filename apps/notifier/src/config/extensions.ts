@@ -1,15 +1,9 @@
-import { isMap, isScalar, isSeq, type Pair } from 'yaml';
 import { didYouMean } from '@tocsin/common/errors/similar-name';
-import {
-  sourceText,
-  startOf,
-  type YamlDocument,
-  type YamlFinding,
-  type YamlPlace,
-} from '@tocsin/common/config/yaml-document';
-import { compareMatchers, type Matcher, matcherText } from '@tocsin/common/matchers/matcher';
-import { type MatcherMode, parseMatchers } from '@tocsin/common/matchers/parse-matchers';
+import { sourceText, startOf, type YamlDocument, type YamlFinding, type YamlPlace } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
+import { compareMatchers, type Matcher, matcherText } from '@tocsin/labels/matchers/matcher';
+import { type MatcherMode, parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
+import { isMap, isScalar, isSeq, type Pair } from 'yaml';
 import { tocsinKinds } from '../receivers/integration-kinds';
 import { sectionOf } from '../receivers/receiver.schema';
 import { allMatchers } from '../routing/all-matchers';

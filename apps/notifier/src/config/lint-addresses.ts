@@ -1,13 +1,13 @@
-import { type YamlDocument, type YamlPath } from '@tocsin/common/config/yaml-document';
-import { checkHttpUrl } from '@tocsin/common/http/client/url.schema';
+import type { YamlDocument, YamlPath } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
+import { checkHttpUrl } from '@tocsin/http/client/url.schema';
 import { parseAddresses, parseExactly } from '../receivers/email/email-addresses';
-import { type EmailConfig } from '../receivers/email/email.schema';
+import type { EmailConfig } from '../receivers/email/email.schema';
 import { sectionOf } from '../receivers/receiver.schema';
 import { HIDDEN } from '../receivers/settings/url.schema';
 import { FixedTexts } from '../receivers/templates/fixed-text';
-import { type LintCode, type LintFinding } from './lint-finding';
-import { type NotifierConfig } from './notifier-config';
+import type { LintCode, LintFinding } from './lint-finding';
+import type { NotifierConfig } from './notifier-config';
 
 /** Finds addresses of mails and webhooks that nothing can be sent to. Templates count if their text is the same for all alerts. */
 export function lintAddresses(

@@ -1,4 +1,4 @@
-import { type YamlFinding, type YamlPath } from '@tocsin/common/config/yaml-document';
+import type { YamlFinding, YamlPath } from '@tocsin/config/yaml-document';
 
 /** Documented in docs/alertmanager-yml.md. */
 export type LintCode =

@@ -1,9 +1,9 @@
-import { type Matcher } from '@tocsin/common/matchers/matcher';
 import { quote } from '@tocsin/go/text/quote';
-import { type InhibitRuleFields } from '../muting/inhibition/inhibit-rule.schema';
+import type { Matcher } from '@tocsin/labels/matchers/matcher';
+import { ImpliedIndex, MatcherFacts } from '@tocsin/labels/matchers/matcher-facts';
+import type { InhibitRuleFields } from '../inhibition/inhibit-rule.schema';
 import { allMatchers } from '../routing/all-matchers';
-import { type ReportLint } from './lint-finding';
-import { ImpliedIndex, MatcherFacts } from '@tocsin/common/matchers/matcher-facts';
+import type { ReportLint } from './lint-finding';
 
 interface Rule {
   readonly at: number;

@@ -1,11 +1,11 @@
-import { type Matcher, matchersText } from '@tocsin/common/matchers/matcher';
-import { type YamlPath } from '@tocsin/common/config/yaml-document';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import { type RouteFields } from '../routing/route.schema';
+import type { YamlPath } from '@tocsin/config/yaml-document';
+import { type Matcher, matchersText } from '@tocsin/labels/matchers/matcher';
+import { ImpliedIndex, MatcherFacts } from '@tocsin/labels/matchers/matcher-facts';
 import { allMatchers } from '../routing/all-matchers';
+import type { RouteFields } from '../routing/route.schema';
 import { ROOT_DEFAULTS } from './compile-config';
-import { type ReportLint } from './lint-finding';
-import { ImpliedIndex, MatcherFacts } from '@tocsin/common/matchers/matcher-facts';
+import type { ReportLint } from './lint-finding';
 
 interface Timers {
   readonly groupIntervalMs: number;

@@ -1,11 +1,11 @@
-import { type YamlDocument } from '@tocsin/common/config/yaml-document';
-import { type Sliced } from '@tocsin/common/time/slices';
+import type { Sliced } from '@tocsin/common/time/slices';
+import type { YamlDocument } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { localText } from '../on-call/local-time';
 import { schedulesOf } from '../on-call/on-call-warnings';
 import { onCallAt, type Schedule, shiftsBetween } from '../on-call/schedule';
-import { type LintCode, type LintFinding } from './lint-finding';
-import { type NotifierConfig } from './notifier-config';
+import type { LintCode, LintFinding } from './lint-finding';
+import type { NotifierConfig } from './notifier-config';
 
 /** Five weeks contain every time interval that repeats weekly or monthly. */
 const SEARCHED_MS = 5 * 7 * 24 * 3_600_000;

@@ -1,7 +1,7 @@
-import { whyUnmatched } from '@tocsin/common/config/unmatched-pattern.loader';
-import { type YamlDocument } from '@tocsin/common/config/yaml-document';
-import { type TemplateFile } from '../receivers/templates/template-files.loader';
-import { type LintFinding } from './lint-finding';
+import { whyUnmatched } from '@tocsin/config/unmatched-pattern.loader';
+import type { YamlDocument } from '@tocsin/config/yaml-document';
+import type { TemplateFile } from '../receivers/templates/template-files.loader';
+import type { LintFinding } from './lint-finding';
 
 const SIMILAR = /\.(?:tmpl|tpl|gotmpl|template|hbs|handlebars)$/;
 

@@ -1,6 +1,6 @@
-import { type HeaderValues, type TlsConfig } from '@tocsin/common/http/client/http-config';
-import { type ConfigView, headersView, tlsConfigView } from '@tocsin/common/http/client/http-config-view';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import type { HeaderValues, TlsConfig } from '@tocsin/http/client/http-config';
+import { type ConfigView, headersView, tlsConfigView } from '@tocsin/http/client/http-config-view';
 
 /** Where spans are sent with OTLP. Source: Alertmanager configuration, `tracing`. */
 export interface TracingConfig {

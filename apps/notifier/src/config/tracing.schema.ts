@@ -9,10 +9,10 @@ import {
   optional,
   string,
   withDefault,
-} from '@tocsin/common/config/decode';
-import { httpHeaders } from '@tocsin/common/http/client/http-config.schema';
-import { tlsConfig } from '@tocsin/common/http/client/tls-config.schema';
-import { type TracingConfig } from './tracing-config';
+} from '@tocsin/config/decode';
+import { httpHeaders } from '@tocsin/http/client/http-config.schema';
+import { tlsConfig } from '@tocsin/http/client/tls-config.schema';
+import type { TracingConfig } from './tracing-config';
 
 const clientType: Decoder<'grpc' | 'http'> = custom(named(string, 'tracing.plain'), (type, report) =>
   type === 'grpc' || type === 'http'

@@ -1,15 +1,15 @@
-import { endedWithoutData, NO_DATA } from '@tocsin/common/alerts/alert';
-import { ENDED_HINTS } from '../dispatch/ingest/ended-on-arrival';
-import { type StoredAlert } from '../alerts/alert-store';
-import { type DeliveredNotification } from '../notification/notification-record';
+import { endedWithoutData, NO_DATA } from '@tocsin/labels/alert';
+import type { StoredAlert } from '../alerts/alert-store';
+import type { DeliveredNotification } from '../notifications/notification-record';
+import { ENDED_HINTS } from '../pipeline/ingest/ended-on-arrival';
 import { failedAnswer, undeliveredAnswer } from './delivery-answer';
-import { type Explanation, type LaterExplanation } from './explain-alert';
+import type { Explanation, LaterExplanation } from './explain-alert';
 import { acknowledgedText, knowingAnswer, stepText, waitingAnswer } from './on-call-answer';
 import { findRuleAlert, firesAtMs } from './rule-lookup';
 import { type Sentence, sentence, settingText, spanText } from './sentence';
 import { type Answer, isListed, isOpen, type Subject } from './subject';
 import { suppressionSentence } from './suppression-sentence';
-import { type GroupTrace, type IntegrationTrace } from './trace-group';
+import type { GroupTrace, IntegrationTrace } from './trace-group';
 
 /** Answers "Why was I (not) notified?" for one integration. Command line and web page show this sentence first. */
 export function answerFor(explanation: Explanation, group: GroupTrace, integration: IntegrationTrace): Answer {

@@ -1,9 +1,9 @@
 import { isLate, type LastPush } from '@tocsin/api/pushes';
-import { type InstantQueryData } from '@tocsin/api/queries';
-import { type Labels } from '@tocsin/common/labels/label-set';
+import type { InstantQueryData } from '@tocsin/api/queries';
 import { reasonOf } from '@tocsin/common/log/log';
-import { type Clock } from '@tocsin/common/time/clock';
+import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
+import type { Labels } from '@tocsin/labels/label-set';
 import { dataQueries, readRuleData, type RuleData, type Series } from './rule-data';
 import { type EvaluatedRule, type Evaluator, EVALUATOR_TIMEOUT_MS, readData } from './rule-lookup';
 

@@ -1,14 +1,14 @@
-import { isResolved } from '@tocsin/common/alerts/alert';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { isResolved } from '@tocsin/labels/alert';
 import {
   type FailedNotification,
   isNotifiedAsFiring,
   type PendingNotification,
   wasHeldBack,
-} from '../notification/notification-record';
-import { type IntegrationTrace } from './trace-group';
+} from '../notifications/notification-record';
 import { type Sentence, sentence, settingText } from './sentence';
 import { type Answer, isListed, isOpen, type Subject } from './subject';
+import type { IntegrationTrace } from './trace-group';
 
 /** The answer while the receiver has not accepted a notification of the alert. Null: there is none. */
 export function undeliveredAnswer(subject: Subject): Answer | null {

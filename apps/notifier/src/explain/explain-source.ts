@@ -1,17 +1,17 @@
-import { type AlertView } from '../alerts/alert-store';
-import { type NotifierConfig } from '../config/notifier-config';
-import { type GateState } from '../dispatch/delivery/delivery-gate';
-import { type GroupIndex } from '../dispatch/groups';
-import { type EndedOnArrival } from '../dispatch/ingest/ended-on-arrival';
-import { type InhibitRule } from '../muting/inhibition/inhibit-rule';
-import { type Silence } from '../muting/silences/silence';
-import { type Suppression } from '../muting/suppression';
-import { type TimeIntervals } from '../muting/time-intervals/time-interval';
-import { type NotificationRecord } from '../notification/notification-record';
-import { type AcknowledgementView } from '../on-call/acknowledgement-store';
-import { type IntegrationRegistry } from '../receivers/integration-registry';
-import { type RouteTree } from '../routing/route';
-import { type RuleLookup } from './rule-lookup';
+import type { AlertView } from '../alerts/alert-store';
+import type { NotifierConfig } from '../config/notifier-config';
+import type { InhibitRule } from '../inhibition/inhibit-rule';
+import type { NotificationRecord } from '../notifications/notification-record';
+import type { Suppression } from '../notifications/suppression';
+import type { AcknowledgementView } from '../on-call/acknowledgement-store';
+import type { GateState } from '../pipeline/delivery/delivery-gate';
+import type { GroupIndex } from '../pipeline/groups';
+import type { EndedOnArrival } from '../pipeline/ingest/ended-on-arrival';
+import type { IntegrationRegistry } from '../receivers/integration-registry';
+import type { RouteTree } from '../routing/route';
+import type { Silence } from '../silences/silence';
+import type { TimeIntervals } from '../time-intervals/time-interval';
+import type { RuleLookup } from './rule-lookup';
 
 /** State and configuration of the notifier. */
 export interface ExplainSource {

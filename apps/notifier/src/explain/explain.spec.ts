@@ -1,26 +1,26 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
-import { LEASE_MS } from '@tocsin/common/due-queue/due-queue';
-import { MemoryStore } from '@tocsin/common/embedded/memory.store';
-import { fingerprint } from '@tocsin/common/labels/fingerprint';
-import { type Labels } from '@tocsin/common/labels/label-set';
 import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { SimulatedClock } from '@tocsin/common/time/simulated-clock';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
+import { SimulatedClock } from '@tocsin/common/time/simulated-clock';
+import { runAtOnce } from '@tocsin/common/time/slices';
+import { fingerprint } from '@tocsin/labels/fingerprint';
+import type { Labels } from '@tocsin/labels/label-set';
+import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { LEASE_MS } from '@tocsin/state/due-queue/due-queue';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { checkConfig } from '../config/check-config';
 import { compileConfig } from '../config/compile-config';
-import { NotifierMetrics } from '../dispatch/notifier.metrics';
-import { CurrentSuppression } from '../dispatch/flush/current-suppression';
-import { type StoredSilence } from '../muting/silences/silence';
-import { SilenceLookup } from '../muting/silences/silence-lookup';
-import { assembleSimulatedPipeline, type SimulatedPipeline } from './simulation/simulated-pipeline';
-import { recordingIntegrations } from './simulation/recording-integrations';
+import { CurrentSuppression } from '../pipeline/flush/current-suppression';
+import { NotifierMetrics } from '../pipeline/notifier.metrics';
+import type { StoredSilence } from '../silences/silence';
+import { SilenceLookup } from '../silences/silence-lookup';
 import { answerFor } from './answer';
 import { ExplainService } from './explain.service';
 import { firingSentence } from './firing-sentence';
-import { type RouteTrace } from './route-trace';
+import type { RouteTrace } from './route-trace';
 import { sentenceText } from './sentence';
+import { recordingIntegrations } from './simulation/recording-integrations';
+import { assembleSimulatedPipeline, type SimulatedPipeline } from './simulation/simulated-pipeline';
 
 const configText = `
 route:

@@ -1,11 +1,11 @@
 import { lastPushedText } from '@tocsin/api/pushes';
 import { unknownEndText } from '@tocsin/api/timeline';
-import { firingSinceMs, NO_DATA, whyUnknown } from '@tocsin/common/alerts/alert';
-import { type Labels, labelSetText, labelValue } from '@tocsin/common/labels/label-set';
-import { fingerprint } from '@tocsin/common/labels/fingerprint';
-import { type StoredAlert } from '../alerts/alert-store';
+import { firingSinceMs, NO_DATA, whyUnknown } from '@tocsin/labels/alert';
+import { fingerprint } from '@tocsin/labels/fingerprint';
+import { type Labels, labelSetText, labelValue } from '@tocsin/labels/label-set';
+import type { StoredAlert } from '../alerts/alert-store';
 import { resolvedText, whyResolved } from '../alerts/why-resolved';
-import { type Explanation } from './explain-alert';
+import type { Explanation } from './explain-alert';
 import { differingLabels, labelTexts } from './meant-alert';
 import { dataText, missingText } from './rule-data';
 import { type EvaluatedRule, findRuleAlert, firesAtMs, type RuleLookup } from './rule-lookup';

@@ -1,7 +1,7 @@
-import { isResolved } from '@tocsin/common/alerts/alert';
-import { type AlertView, type StoredAlert } from '../alerts/alert-store';
-import { findSuppressed, type Suppression } from '../muting/suppression';
-import { type Route } from '../routing/route';
+import { isResolved } from '@tocsin/labels/alert';
+import type { AlertView, StoredAlert } from '../alerts/alert-store';
+import { findSuppressed, type Suppression } from '../notifications/suppression';
+import type { Route } from '../routing/route';
 
 /** A question about a later time. Nobody knows when alerts resolve, so the answer assumes that those firing now still fire then. */
 export interface LaterTime {

@@ -1,8 +1,8 @@
-import { isResolved } from '@tocsin/common/alerts/alert';
-import { fingerprint } from '@tocsin/common/labels/fingerprint';
-import { type Labels, labelValue } from '@tocsin/common/labels/label-set';
 import { quote } from '@tocsin/go/text/quote';
-import { type AlertView, type StoredAlert } from '../alerts/alert-store';
+import { isResolved } from '@tocsin/labels/alert';
+import { fingerprint } from '@tocsin/labels/fingerprint';
+import { type Labels, labelValue } from '@tocsin/labels/label-set';
+import type { AlertView, StoredAlert } from '../alerts/alert-store';
 import { hasLabels, type RuleLookup } from './rule-lookup';
 
 /** Which alert a question is about. */

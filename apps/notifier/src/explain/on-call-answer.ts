@@ -1,8 +1,8 @@
 import { quote } from '@tocsin/go/text/quote';
-import { type AcknowledgementSummary, openFingerprints } from '../notification/notification-record';
+import { type AcknowledgementSummary, openFingerprints } from '../notifications/notification-record';
 import { type Sentence, sentence, settingText, spanText } from './sentence';
-import { type Answer, type Subject } from './subject';
-import { type StepTrace } from './trace-group';
+import type { Answer, Subject } from './subject';
+import type { StepTrace } from './trace-group';
 
 /** The answer if the integration gets a notification only at a step of the escalation policy. Null: it gets others, too. */
 export function waitingAnswer({ group, integration, nowMs }: Subject): Answer | null {

@@ -1,5 +1,5 @@
-import { isValidLabelName, type Labels, labelsOf } from '@tocsin/common/labels/label-set';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
+import { isValidLabelName, type Labels, labelsOf } from '@tocsin/labels/label-set';
 import { z } from 'zod';
 
 /** An RFC 3339 time; becomes epoch ms. */

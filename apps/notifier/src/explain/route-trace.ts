@@ -1,6 +1,6 @@
-import { labelValue, type Labels } from '@tocsin/common/labels/label-set';
-import { matcherText } from '@tocsin/common/matchers/matcher';
-import { type Route, type RouteTree } from '../routing/route';
+import { type Labels, labelValue } from '@tocsin/labels/label-set';
+import { matcherText } from '@tocsin/labels/matchers/matcher';
+import type { Route, RouteTree } from '../routing/route';
 import { matchRoutes } from '../routing/route-tree';
 
 /** How a route was evaluated for an alert. */

@@ -1,7 +1,7 @@
-import { type Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 import { describe, expect, it } from 'vitest';
 import { dataQueries, dataText, missingText, readRuleData, type Series } from './rule-data';
-import { type EvaluatedRule } from './rule-lookup';
+import type { EvaluatedRule } from './rule-lookup';
 
 const queriesOf = (query: string, labels: Labels = {}) => {
   const own = { severity: 'page' };

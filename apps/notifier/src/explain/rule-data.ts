@@ -1,13 +1,13 @@
 // What a rule finds in the datasource. An empty result looks the same whether a disk has space or its exporter is dead.
-import { type Labels, labelValue } from '@tocsin/common/labels/label-set';
-import { type LabelMatcher, type VectorSelector } from '@tocsin/promql/ast';
+import { type Labels, labelValue } from '@tocsin/labels/label-set';
+import type { LabelMatcher, VectorSelector } from '@tocsin/promql/ast';
 import { comparedValue } from '@tocsin/promql/compared-value';
 import { ALL_FEATURES } from '@tocsin/promql/features';
 import { type Input, inputsOf } from '@tocsin/promql/inputs-of';
 import { replaceSelectors } from '@tocsin/promql/map-operands';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { printExpression } from '@tocsin/promql/print-expression';
-import { type EvaluatedRule } from './rule-lookup';
+import type { EvaluatedRule } from './rule-lookup';
 
 export type RuleData =
   | {

@@ -1,5 +1,5 @@
-import { type AlertingRule, type PrometheusResponse, type RuleAlert, type Rules } from '@tocsin/api/rules';
-import { type Labels, labelsOf, labelValue } from '@tocsin/common/labels/label-set';
+import type { AlertingRule, PrometheusResponse, RuleAlert, Rules } from '@tocsin/api/rules';
+import { type Labels, labelsOf, labelValue } from '@tocsin/labels/label-set';
 
 /** Answer of an evaluator to a `GET` request. */
 export type EvaluatorResponse =

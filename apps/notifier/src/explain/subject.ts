@@ -1,9 +1,9 @@
-import { type StoredAlert } from '../alerts/alert-store';
-import { type EndedOnArrival } from '../dispatch/ingest/ended-on-arrival';
-import { openAlerts } from '../dispatch/steps/notify-of-changes';
-import { type DeliveredNotification } from '../notification/notification-record';
-import { type GroupTrace, type IntegrationTrace } from './trace-group';
-import { type Sentence } from './sentence';
+import type { StoredAlert } from '../alerts/alert-store';
+import type { DeliveredNotification } from '../notifications/notification-record';
+import type { EndedOnArrival } from '../pipeline/ingest/ended-on-arrival';
+import { openAlerts } from '../pipeline/steps/notify-of-changes';
+import type { Sentence } from './sentence';
+import type { GroupTrace, IntegrationTrace } from './trace-group';
 
 export type AnswerState =
   | 'notified'

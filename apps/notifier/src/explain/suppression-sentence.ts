@@ -1,11 +1,11 @@
 import { isUntilResolved } from '@tocsin/api/silences';
-import { type Labels, labelValue, labelSetText } from '@tocsin/common/labels/label-set';
 import { quote } from '@tocsin/go/text/quote';
-import { longestSilence, type Silence } from '../muting/silences/silence';
-import { type Explanation, type InhibitionTrace } from './explain-alert';
+import { type Labels, labelSetText, labelValue } from '@tocsin/labels/label-set';
+import { longestSilence, type Silence } from '../silences/silence';
+import type { Explanation, InhibitionTrace } from './explain-alert';
 import { differingLabels, labelTexts } from './meant-alert';
 import { joinSentences, type Sentence, sentence, spanText, zonedTimeText } from './sentence';
-import { type GroupTrace, type TimeMuteTrace } from './trace-group';
+import type { GroupTrace, TimeMuteTrace } from './trace-group';
 
 /** Everything that suppresses the alert at one route, with who, why and until when. Null: it is not suppressed. */
 export function suppressionSentence(

@@ -1,9 +1,9 @@
-import { readTextFile } from '@tocsin/common/config/text-file.loader';
-import { parseYaml } from '@tocsin/common/config/parse-yaml';
-import { byPosition, findingLines, type YamlFinding } from '@tocsin/common/config/yaml-document';
-import { yamlValues } from '@tocsin/common/config/yaml-values';
 import { fileReason } from '@tocsin/common/errors/file-reason';
-import { type InputError } from '@tocsin/common/errors/input-errors';
+import type { InputError } from '@tocsin/common/errors/input-errors';
+import { parseYaml } from '@tocsin/config/parse-yaml';
+import { readTextFile } from '@tocsin/config/text-file.loader';
+import { byPosition, findingLines, type YamlFinding } from '@tocsin/config/yaml-document';
+import { yamlValues } from '@tocsin/config/yaml-values';
 
 /** `error`: one line for each error, with file, line and column. */
 export type LoadedFile<Value> = { ok: true; value: Value } | { ok: false; error: string };

@@ -1,7 +1,7 @@
-import { type AcknowledgementDetail } from '@tocsin/api/timeline';
-import { type Labels } from '@tocsin/common/labels/label-set';
-import { type AcknowledgementSummary } from '../notification/notification-record';
-import { type TimelineEvent } from '../telemetry/timeline-event';
+import type { AcknowledgementDetail } from '@tocsin/api/timeline';
+import type { Labels } from '@tocsin/labels/label-set';
+import type { AcknowledgementSummary } from '../notifications/notification-record';
+import type { TimelineEvent } from '../timeline/timeline-event';
 
 interface EventGroup {
   readonly id: string;

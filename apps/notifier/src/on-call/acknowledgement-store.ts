@@ -1,5 +1,5 @@
-import { fields, listOf, mapOf, nullable, optional, parseStored, text, time } from '@tocsin/common/stored/shape';
-import { type RowKind, type RowStore, type RowView } from '../shared-rows/row-store';
+import { fields, listOf, mapOf, nullable, optional, parseStored, text, time } from '@tocsin/state/stored/shape';
+import type { RowKind, RowStore, RowView } from '../shared-rows/row-store';
 import { type Acknowledgement, correctAcknowledgements, type GroupAcknowledgements } from './acknowledgement';
 
 /** The acknowledgements of each group, by group ID. It can be that none of them applies to any alert any more. */

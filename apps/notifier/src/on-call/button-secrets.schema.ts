@@ -1,16 +1,7 @@
-import {
-  custom,
-  type Decoder,
-  object,
-  optional,
-  orEmpty,
-  secret,
-  string,
-  withDefault,
-} from '@tocsin/common/config/decode';
-import { type Secret } from '@tocsin/common/config/secret';
+import { custom, type Decoder, object, optional, orEmpty, secret, string, withDefault } from '@tocsin/config/decode';
+import type { Secret } from '@tocsin/config/secret';
 import { HIDDEN } from '../receivers/settings/url.schema';
-import { type ButtonChat } from './chat-buttons';
+import type { ButtonChat } from './chat-buttons';
 
 /** What proves that a request is from the chat: the signing secret of a Slack app, the secret token of a Telegram webhook. */
 export interface ButtonSecret {

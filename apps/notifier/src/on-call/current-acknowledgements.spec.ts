@@ -1,7 +1,7 @@
 import { UNTIL_RESOLVED } from '@tocsin/api/silences';
 import { describe, expect, it } from 'vitest';
-import { type StoredAlert } from '../alerts/alert-store';
-import { aStoredSilence } from '../muting/silences/testing/a-silence';
+import type { StoredAlert } from '../alerts/alert-store';
+import { aStoredSilence } from '../silences/testing/a-silence';
 import { anAlert } from '../testing/an-alert';
 import { CurrentAcknowledgements } from './current-acknowledgements';
 import { type AcknowledgementFields, anAcknowledgement } from './testing/an-acknowledgement';

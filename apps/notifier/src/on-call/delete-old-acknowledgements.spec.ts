@@ -1,9 +1,9 @@
-import { MemoryStore } from '@tocsin/common/embedded/memory.store';
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { MemoryStore } from '@tocsin/state/disk/memory.store';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { type StoredAlert } from '../alerts/alert-store';
-import { EmbeddedRowStore } from '../state/embedded/embedded-row.store';
+import type { StoredAlert } from '../alerts/alert-store';
+import { DiskRowStore } from '../shared-rows/disk-row.store';
 import { anAlert } from '../testing/an-alert';
 import { ACKNOWLEDGEMENTS, type AcknowledgementStore } from './acknowledgement-store';
 import { DeleteOldAcknowledgementsService } from './delete-old-acknowledgements.service';
@@ -18,7 +18,7 @@ let service: DeleteOldAcknowledgementsService;
 
 beforeEach(() => {
   clock = new FakeClock();
-  store = new EmbeddedRowStore(ACKNOWLEDGEMENTS, new MemoryStore());
+  store = new DiskRowStore(ACKNOWLEDGEMENTS, new MemoryStore());
   members = [{ ...anAlert('a', { startsAtMs: 1, endsAtMs: 9e15 }), version: 1, settledIn: [] }];
   const group = (id: string) => ({ id, key: '', receiver: '', labels: {}, members, acknowledgeTimeoutMs: null });
   service = new DeleteOldAcknowledgementsService(

@@ -1,4 +1,4 @@
-import { isScalar } from 'yaml';
+import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import {
   count,
   custom,
@@ -9,11 +9,11 @@ import {
   optional,
   string,
   withDefault,
-} from '@tocsin/common/config/decode';
-import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+} from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
+import { isScalar } from 'yaml';
 import { buildPolicy, type EscalationPolicy } from './escalation';
-import { type Schedule } from './schedule';
+import type { Schedule } from './schedule';
 
 /** An escalation policy as written in the file. */
 export interface PolicyFields {

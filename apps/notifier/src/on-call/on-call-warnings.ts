@@ -1,9 +1,9 @@
-import { labelSetText } from '@tocsin/common/labels/label-set';
 import { formatTime } from '@tocsin/go/time/format-time';
 import { instantOfMs } from '@tocsin/go/time/instant';
 import { UTC } from '@tocsin/go/time/zone';
-import { type FailedNotification } from '../notification/notification-record';
-import { type EscalationPolicy } from './escalation';
+import { labelSetText } from '@tocsin/labels/label-set';
+import type { FailedNotification } from '../notifications/notification-record';
+import type { EscalationPolicy } from './escalation';
 import { onCallAt, type Schedule, shiftAt } from './schedule';
 
 const WEEK_MS = 7 * 24 * 3_600_000;

@@ -1,6 +1,6 @@
 import { loadZone, type Zone } from '@tocsin/go/time/zone';
-import { containsTime } from '../muting/time-intervals/contains-time';
-import { type Range, type TimeInterval } from '../muting/time-intervals/time-interval';
+import { containsTime } from '../time-intervals/contains-time';
+import type { Range, TimeInterval } from '../time-intervals/time-interval';
 import { instantOf, localMsAt } from './local-time';
 
 /** People who take turns. */

@@ -1,20 +1,11 @@
-import {
-  custom,
-  type Decoder,
-  duration,
-  list,
-  object,
-  optional,
-  string,
-  withDefault,
-} from '@tocsin/common/config/decode';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { custom, type Decoder, duration, list, object, optional, string, withDefault } from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
 import { loadZone, UTC, type Zone } from '@tocsin/go/time/zone';
-import { type TimeIntervals } from '../muting/time-intervals/time-interval';
-import { location } from '../muting/time-intervals/time-interval.schema';
+import type { TimeIntervals } from '../time-intervals/time-interval';
+import { location } from '../time-intervals/time-interval.schema';
 import { instantOf, minuteText, parseLocalTime } from './local-time';
-import { type Schedule } from './schedule';
+import type { Schedule } from './schedule';
 
 /** A schedule as written in the file. Local times are as `localMsAt` returns them. */
 export interface ScheduleFields {

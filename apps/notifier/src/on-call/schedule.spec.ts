@@ -1,11 +1,11 @@
-import { decodeDocument } from '@tocsin/common/config/decode';
-import { parseYaml } from '@tocsin/common/config/parse-yaml';
 import { runAtOnce } from '@tocsin/common/time/slices';
+import { decodeDocument } from '@tocsin/config/decode';
+import { parseYaml } from '@tocsin/config/parse-yaml';
 import { describe, expect, it } from 'vitest';
+import type { TimeInterval } from '../time-intervals/time-interval';
 import { localText } from './local-time';
 import { onCallAt, type Schedule, shiftsBetween } from './schedule';
 import { compileSchedule, schedule } from './schedule.schema';
-import { type TimeInterval } from '../muting/time-intervals/time-interval';
 
 const ALWAYS = { times: null, weekdays: null, daysOfMonth: null, months: null, years: null, location: 'Europe/Berlin' };
 const intervals = new Map<string, readonly TimeInterval[]>([

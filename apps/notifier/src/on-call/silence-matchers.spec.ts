@@ -1,4 +1,4 @@
-import { matchersText } from '@tocsin/common/matchers/matcher';
+import { matchersText } from '@tocsin/labels/matchers/matcher';
 import { describe, expect, it } from 'vitest';
 import { silenceMatchers } from './silence-matchers';
 

@@ -1,6 +1,6 @@
-import { type Labels, sortedNames } from '@tocsin/common/labels/label-set';
 import { quoteMeta } from '@tocsin/go/text/quote';
-import { type SilenceMatcher } from '../muting/silences/silence';
+import { type Labels, sortedNames } from '@tocsin/labels/label-set';
+import type { SilenceMatcher } from '../silences/silence';
 
 interface Labelled {
   readonly labels: Labels;

@@ -1,5 +1,5 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
-import { parseJsonBody } from '@tocsin/common/http/server/json-body';
+import { parseJsonBody } from '@tocsin/http/server/json-body';
 import { z } from 'zod';
 import { slackText } from '../receivers/templates/field-rules';
 import { type ButtonApi, headerOf } from './chat-buttons';

@@ -1,5 +1,5 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { parseJsonBody } from '@tocsin/common/http/server/json-body';
+import { parseJsonBody } from '@tocsin/http/server/json-body';
 import { z } from 'zod';
 import { truncateRunes } from '../receivers/templates/truncate';
 import { type ButtonApi, headerOf } from './chat-buttons';

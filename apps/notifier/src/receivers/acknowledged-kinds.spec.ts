@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { type Notification } from '../notification/integration';
-import { aNotification, aNotifiedAlert } from '../notification/integration.contract';
-import { eventsV1, eventsV2, eventV1, eventV2 } from './pagerduty/pagerduty-message';
+import type { Notification } from '../notifications/integration';
+import { aNotification, aNotifiedAlert } from '../notifications/integration.contract';
 import { ntfyMessage } from './ntfy/ntfy-message';
 import { opsgenieRequests } from './opsgenie/opsgenie-message';
+import { eventsV1, eventsV2, eventV1, eventV2 } from './pagerduty/pagerduty-message';
 import { slackMessage } from './slack/slack-message';
-import { configOf, rendered } from './testing/built-integration';
 import { NotificationFacts } from './templates/notification-facts';
 import { acknowledgedMessage } from './templates/own-news';
 import { renderBuiltIn, type Rendering } from './templates/rendering';
 import { fakeTemplates } from './templates/testing/fake-templates';
+import { configOf, rendered } from './testing/built-integration';
 import { victoropsMessage, victoropsMessages } from './victorops/victorops-message';
 import { webhookMessage } from './webhook/webhook-message';
 

@@ -1,9 +1,10 @@
-import { type Secret } from '@tocsin/common/config/secret';
-import { excerpt } from '@tocsin/common/http/client/message-text';
-import { redact } from '@tocsin/common/http/client/redact';
-import { type DeliveryLimits, type OnMuted } from '../notification/delivery-limits';
-import { type DeliveryOutcome } from '../notification/delivery-outcome';
-import { type Integration, integrationKey, type Notification } from '../notification/integration';
+import type { Secret } from '@tocsin/config/secret';
+import { excerpt } from '@tocsin/http/client/message-text';
+import { redact } from '@tocsin/http/client/redact';
+import type { DeliveryLimits } from '../notifications/delivery-limits';
+import type { DeliveryOutcome } from '../notifications/delivery-outcome';
+import { type Integration, integrationKey, type Notification } from '../notifications/integration';
+import type { OnMuted } from '../routing/route';
 import { ACKNOWLEDGED_AS } from './acknowledged-kinds';
 import {
   incidentTargetOf,
@@ -12,10 +13,10 @@ import {
   maxAlertsOf,
   type SenderFactories,
 } from './integration-kinds';
+import type { IntegrationContext } from './sending/integration-context';
 import { type HttpSettings, IntegrationHttpClient } from './sending/integration-http.client';
-import { type IntegrationContext } from './sending/integration-context';
-import { type Attempt, type Sender } from './sending/sender';
-import { type FallbackMessage } from './templates/fallback-message';
+import type { Attempt, Sender } from './sending/sender';
+import type { FallbackMessage } from './templates/fallback-message';
 import { NotificationFacts } from './templates/notification-facts';
 import { acknowledgedMessage, unknownMessage } from './templates/own-news';
 import { renderBuiltIn, type Rendering, renderMessage, type RenderResult } from './templates/rendering';

@@ -1,4 +1,4 @@
-import { type Integration } from '../notification/integration';
+import type { Integration } from '../notifications/integration';
 
 /** The integrations of a configuration. */
 export class IntegrationRegistry {

@@ -1,15 +1,15 @@
-import { type Answer, HttpPeer } from '@tocsin/common/http/testing/http-peer';
+import { type Answer, HttpPeer } from '@tocsin/http/testing/http-peer';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { type Integration, type Notification } from '../notification/integration';
-import { aNotification, aNotifiedAlert } from '../notification/integration.contract';
-import { type NotifiedAlert } from '../notification/notification-record';
+import type { Integration, Notification } from '../notifications/integration';
+import { aNotification, aNotifiedAlert } from '../notifications/integration.contract';
+import type { NotifiedAlert } from '../notifications/notification-record';
 import { emailTest } from './email/testing/email-test';
 import { integrationKinds, type Kind } from './integration-kinds';
 import { PushoverSender } from './pushover/pushover.integration';
 import { GoTemplates } from './templates/go-templates';
 import { HbsTemplates } from './templates/handlebars/hbs-templates';
 import { NotificationFacts } from './templates/notification-facts';
-import { type Templates } from './templates/templates';
+import type { Templates } from './templates/templates';
 import { builtIntegration, builtWithSender } from './testing/built-integration';
 
 const END_MS = Date.UTC(2026, 0, 1, 2);

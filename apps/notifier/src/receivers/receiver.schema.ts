@@ -1,11 +1,11 @@
-import { type Decoder, map, object, shapeOf, string, withDefault } from '@tocsin/common/config/decode';
-import { type ConfigView } from '@tocsin/common/http/client/http-config-view';
+import { type Decoder, map, object, shapeOf, string, withDefault } from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
-import { labelValue } from '@tocsin/common/labels/label-set';
+import type { ConfigView } from '@tocsin/http/client/http-config-view';
+import { labelValue } from '@tocsin/labels/label-set';
 import { integrationKinds, type Kind, settings, type Written } from './integration-kinds';
-import { type GlobalConfig } from './settings/global.schema';
+import type { GlobalConfig } from './settings/global.schema';
 import { templateLanguage } from './templates/template-language.schema';
-import { type TemplateLanguage } from './templates/templates';
+import type { TemplateLanguage } from './templates/templates';
 
 /** A receiver as written in the file. */
 export interface ReceiverFields {

@@ -1,4 +1,4 @@
-import { compareMatchers, createMatcher, type Matcher, type MatchOp } from '@tocsin/common/matchers/matcher';
+import { compareMatchers, createMatcher, type Matcher, type MatchOp } from '@tocsin/labels/matchers/matcher';
 
 /** Matchers as a route or an inhibition rule has them in the configuration file. */
 export interface WrittenMatchers {

@@ -1,6 +1,6 @@
-import { type Labels } from '@tocsin/common/labels/label-set';
-import { MatcherLookup } from '@tocsin/common/matchers/matcher-lookup';
-import { type Route } from './route';
+import type { Labels } from '@tocsin/labels/label-set';
+import { MatcherLookup } from '@tocsin/labels/matchers/matcher-lookup';
+import type { Route } from './route';
 
 /** With fewer children, testing all of them is as fast. */
 const MIN_INDEXED = 16;

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { type Labels, labelSetText, sortedNames } from '@tocsin/common/labels/label-set';
-import { type Route } from './route';
+import { type Labels, labelSetText, sortedNames } from '@tocsin/labels/label-set';
+import type { Route } from './route';
 
 /** Identity of a group: a hash of the route's id and the group labels, 24 hex digits. */
 export function groupId(route: Pick<Route, 'id'>, groupLabels: Labels): string {

@@ -1,8 +1,8 @@
-import { createMatcher, type Matcher } from '@tocsin/common/matchers/matcher';
+import { createMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
 import { describe, expect, it } from 'vitest';
 import { aRoute } from '../testing/a-config';
 import { keepRouteIds } from './keep-route-ids';
-import { type RouteTree } from './route';
+import type { RouteTree } from './route';
 import { buildRouteTree, type RouteSpec } from './route-tree';
 
 function matching(value: string, options: Partial<RouteSpec> = {}): RouteSpec {

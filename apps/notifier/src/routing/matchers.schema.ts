@@ -1,10 +1,10 @@
-import { custom, type Decoder, list, map, optional, string, withDefault, shapeOf } from '@tocsin/common/config/decode';
-import { type YamlPath } from '@tocsin/common/config/yaml-document';
+import { custom, type Decoder, list, map, optional, shapeOf, string, withDefault } from '@tocsin/config/decode';
+import type { YamlPath } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
-import { isValidLabelName, type LabelNameMode } from '@tocsin/common/labels/label-set';
-import { compileLabelRegex } from '@tocsin/common/matchers/label-regex';
-import { compareMatchers, type Matcher, matcherText } from '@tocsin/common/matchers/matcher';
-import { type MatcherMode, type MatcherWarning, parseMatchers } from '@tocsin/common/matchers/parse-matchers';
+import { isValidLabelName, type LabelNameMode } from '@tocsin/labels/label-set';
+import { compileLabelRegex } from '@tocsin/labels/matchers/label-regex';
+import { compareMatchers, type Matcher, matcherText } from '@tocsin/labels/matchers/matcher';
+import { type MatcherMode, type MatcherWarning, parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 
 /** How label names and matchers are parsed. */
 export interface MatcherOptions {

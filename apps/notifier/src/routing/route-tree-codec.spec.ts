@@ -1,7 +1,7 @@
-import { createMatcher, type Matcher, matcherText } from '@tocsin/common/matchers/matcher';
+import { createMatcher, type Matcher, matcherText } from '@tocsin/labels/matchers/matcher';
 import { describe, expect, it } from 'vitest';
 import { aRoute } from '../testing/a-config';
-import { type Route } from './route';
+import type { Route } from './route';
 import { buildRouteTree, matchRoutes } from './route-tree';
 import { decodeRoutes, encodeRoutes } from './route-tree-codec';
 

@@ -1,5 +1,5 @@
-import { createMatcher, type Matcher } from '@tocsin/common/matchers/matcher';
-import { type Route, type RouteTree } from './route';
+import { createMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
+import type { Route, RouteTree } from './route';
 import { buildRouteTree, type RouteSpec } from './route-tree';
 
 export function encodeRoutes({ root }: RouteTree): string {

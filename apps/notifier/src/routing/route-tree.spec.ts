@@ -1,11 +1,11 @@
+import { randomRuns } from '@tocsin/common/testing/random-runs';
+import { compareMatchers, type Matcher } from '@tocsin/labels/matchers/matcher';
+import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { randomRuns } from '@tocsin/common/testing/random-runs';
-import { parseMatchers } from '@tocsin/common/matchers/parse-matchers';
-import { compareMatchers, type Matcher } from '@tocsin/common/matchers/matcher';
-import { type Route, type RouteTree } from './route';
-import { buildRouteTree, matchRoutes, type RouteSpec } from './route-tree';
 import { aRoute } from '../testing/a-config';
+import type { Route, RouteTree } from './route';
+import { buildRouteTree, matchRoutes, type RouteSpec } from './route-tree';
 
 describe('matchRoutes', () => {
   const tree = buildRouteTree(

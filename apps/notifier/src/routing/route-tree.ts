@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
-import { type Labels } from '@tocsin/common/labels/label-set';
 import { compareBytes } from '@tocsin/go/text/strings';
-import { matchersText, matchesLabels } from '@tocsin/common/matchers/matcher';
+import type { Labels } from '@tocsin/labels/label-set';
+import { matchersText, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { childrenToTest } from './children-to-test';
-import { type Route, type RouteTree } from './route';
+import type { Route, RouteTree } from './route';
 
 /** A route with inherited settings filled in, but without id and key. */
 export interface RouteSpec extends Omit<Route, 'id' | 'key' | 'children'> {

@@ -10,12 +10,12 @@ import {
   optional,
   string,
   withDefault,
-} from '@tocsin/common/config/decode';
+} from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
-import { isValidLabelName, type LabelNameMode } from '@tocsin/common/labels/label-set';
-import { type WrittenMatchers } from './all-matchers';
+import { isValidLabelName, type LabelNameMode } from '@tocsin/labels/label-set';
+import type { WrittenMatchers } from './all-matchers';
 import { equalities, labelNameMode, matcherList, type MatcherOptions, regexes } from './matchers.schema';
-import { type OnMuted } from '../notification/delivery-limits';
+import type { OnMuted } from './route';
 
 /** A route as in the configuration file. Null, or '' for the receiver, means inherited. */
 export interface RouteFields extends WrittenMatchers {

@@ -1,5 +1,4 @@
-import { type Matcher } from '@tocsin/common/matchers/matcher';
-import { type OnMuted } from '../notification/delivery-limits';
+import type { Matcher } from '@tocsin/labels/matchers/matcher';
 
 /** One node of the routing tree. Inherited settings are filled in. */
 export interface Route {
@@ -70,3 +69,7 @@ export function longestGroupDelayMs({ byId }: Pick<RouteTree, 'byId'>): number {
   }
   return longestMs;
 }
+
+/** What happens when all open alerts of a group become suppressed: nothing, as in Alertmanager, or a resolved
+ *  notification. Source: `on_muted` of a route or integration (ours). Default `ignore`. */
+export type OnMuted = 'ignore' | 'close';

@@ -1,6 +1,6 @@
-import { type NotifierConfig } from '../config/notifier-config';
-import { DEFAULT_LIMITS } from '../notification/delivery-limits';
-import { type Integration, integrationKey } from '../notification/integration';
+import type { NotifierConfig } from '../config/notifier-config';
+import { DEFAULT_LIMITS } from '../notifications/delivery-limits';
+import { type Integration, integrationKey } from '../notifications/integration';
 import { fakeTemplates } from '../receivers/templates/testing/fake-templates';
 import { buildRouteTree, type RouteSpec } from '../routing/route-tree';
 

@@ -1,4 +1,4 @@
-import { type Suppression } from '../muting/suppression';
+import type { Suppression } from '../notifications/suppression';
 
 export const NO_SUPPRESSION: Suppression = {
   inhibitedBy: () => null,

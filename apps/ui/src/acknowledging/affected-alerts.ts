@@ -1,5 +1,5 @@
 import type { Alert } from '@tocsin/api/live-events';
-import { matcherText } from '@tocsin/common/matchers/matcher';
+import { matcherText } from '@tocsin/labels/matchers/matcher';
 import type { Snapshot } from '../live/snapshot';
 
 /** Firing alerts in any of the groups. */

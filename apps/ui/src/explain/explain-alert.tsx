@@ -2,7 +2,7 @@ import { useQuery, useQueryClient } from '@tanstack/react-query';
 import type { ExplainedGroup, Explanation } from '@tocsin/api/explanation';
 import { integrationName } from '@tocsin/api/integration-name';
 import type { Alert } from '@tocsin/api/live-events';
-import type { Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 import { useEffect } from 'react';
 import { request } from '../api/request.client';
 import { formatAddress } from '../browser/address';

@@ -1,4 +1,4 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 import { isLabel, labelsOf, type Term } from '../filter/term';
 
 /** The labels of the alert that the user asks about. Text is its alertname, as in `tocsin explain DiskFull`. */

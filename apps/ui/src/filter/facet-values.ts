@@ -1,4 +1,4 @@
-import { createMatcher } from '@tocsin/common/matchers/matcher';
+import { createMatcher } from '@tocsin/labels/matchers/matcher';
 import { alternativesRegex, parseAlternatives } from './alternatives';
 import type { Term } from './term';
 

@@ -1,4 +1,4 @@
-import { createMatcher, matchersText } from '@tocsin/common/matchers/matcher';
+import { createMatcher, matchersText } from '@tocsin/labels/matchers/matcher';
 import { param, type Params, withParams } from '../browser/address';
 import { equalTerm, parseTerms, type Term, termText } from './term';
 

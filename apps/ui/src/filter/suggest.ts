@@ -1,4 +1,4 @@
-import { matcherText } from '@tocsin/common/matchers/matcher';
+import { matcherText } from '@tocsin/labels/matchers/matcher';
 import type { LabelIndex } from './label-index';
 import { alertFields } from './term';
 

@@ -1,7 +1,7 @@
 import type { Alert, Group } from '@tocsin/api/live-events';
-import { createMatcher, type Matcher, matcherText } from '@tocsin/common/matchers/matcher';
-import { parseMatchers } from '@tocsin/common/matchers/parse-matchers';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { createMatcher, type Matcher, matcherText } from '@tocsin/labels/matchers/matcher';
+import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import {
   acknowledgementOf,
   doubtOf,

@@ -1,5 +1,5 @@
 import type { EndedAlert, TimelinePage } from '@tocsin/api/timeline';
-import { parseMatchers } from '@tocsin/common/matchers/parse-matchers';
+import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { describe, expect, it } from 'vitest';
 import { type GroupEntry, historyEntries, joinRepeated } from './history-entries';
 

@@ -7,8 +7,8 @@ import {
   type TimelineEvent,
   type TimelinePage,
 } from '@tocsin/api/timeline';
-import type { Labels } from '@tocsin/common/labels/label-set';
-import { type Matcher, matchesLabels } from '@tocsin/common/matchers/matcher';
+import type { Labels } from '@tocsin/labels/label-set';
+import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 
 /** What the history lists. */
 export type HistoryEntry = GroupEntry | PastAlert;

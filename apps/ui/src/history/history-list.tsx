@@ -1,6 +1,6 @@
 import { Button } from '@mantine/core';
 import { unknownEndText } from '@tocsin/api/timeline';
-import { type Matcher, matchersText } from '@tocsin/common/matchers/matcher';
+import { type Matcher, matchersText } from '@tocsin/labels/matchers/matcher';
 import { useEffect, useState } from 'react';
 import { formatAddress } from '../browser/address';
 import { LabelList } from '../components/label-list';
@@ -12,8 +12,8 @@ import { ClockTime } from '../time/times';
 import { Repetitions } from '../timeline/timeline';
 import { useTimeline } from '../timeline/use-timeline';
 import {
-  historyEntries,
   type GroupEntry,
+  historyEntries,
   type HistoryEntry,
   type JoinedEntry,
   joinRepeated,

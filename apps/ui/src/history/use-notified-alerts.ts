@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import type { TimelinePage } from '@tocsin/api/timeline';
-import { type Matcher, matchersText } from '@tocsin/common/matchers/matcher';
+import { type Matcher, matchersText } from '@tocsin/labels/matchers/matcher';
 import { request } from '../api/request.client';
 
 /** The most that the server returns at once. */

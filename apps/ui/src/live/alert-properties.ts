@@ -1,7 +1,7 @@
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert, Group } from '@tocsin/api/live-events';
-import { NO_DATA } from '@tocsin/common/alerts/alert';
-import { type Labels, labelValue } from '@tocsin/common/labels/label-set';
+import { NO_DATA } from '@tocsin/labels/alert';
+import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { Snapshot } from './snapshot';
 
 /** Whether time intervals mute all groups of the alert. */

@@ -1,6 +1,6 @@
 import { Button, Modal, TextInput } from '@mantine/core';
-import type { PlainMatcher } from '@tocsin/common/matchers/api-matcher';
-import { createMatcher, matchersText, matchesLabels, matcherText } from '@tocsin/common/matchers/matcher';
+import type { PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
+import { createMatcher, matchersText, matcherText, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { useMemo, useState } from 'react';
 import { formatAddress } from '../browser/address';
 import { useReturnedFocus } from '../browser/use-returned-focus';

@@ -1,4 +1,4 @@
-import { matcherText } from '@tocsin/common/matchers/matcher';
+import { matcherText } from '@tocsin/labels/matchers/matcher';
 import { describe, expect, it } from 'vitest';
 import { parseTerms } from '../filter/term';
 import { proposalForAlert, proposalForFilter, proposalForGroup, type SilenceProposal } from './silence-proposal';

@@ -1,5 +1,5 @@
 import type { Labels } from '@tocsin/api/labels';
-import type { PlainMatcher } from '@tocsin/common/matchers/api-matcher';
+import type { PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
 import { isOnLabel, type Term, termText } from '../filter/term';
 import { identifyingLabels } from './identifying-labels';
 

@@ -5,7 +5,7 @@ import {
   type Silence,
   UNTIL_RESOLVED,
 } from '@tocsin/api/silences';
-import { matcherToApi, type PlainMatcher } from '@tocsin/common/matchers/api-matcher';
+import { matcherToApi, type PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
 import { requestChange } from '../api/request.client';
 import { rememberUserName, userName } from '../browser/user-name.client';
 

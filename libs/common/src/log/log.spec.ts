@@ -1,5 +1,5 @@
+import { Secret } from '@tocsin/config/secret';
 import { describe, expect, it, vi } from 'vitest';
-import { Secret } from '../config/secret';
 import { nullLog, onReasonChange, reasonOf } from './log';
 import { createLogger, type LoggerOptions } from './logger';
 

@@ -1,6 +1,6 @@
-import { decodeDocument } from '@tocsin/common/config/decode';
-import { parseYaml } from '@tocsin/common/config/parse-yaml';
-import { relabelConfigs } from '@tocsin/common/relabel/relabel.schema';
+import { decodeDocument } from '@tocsin/config/decode';
+import { parseYaml } from '@tocsin/config/parse-yaml';
+import { relabelConfigs } from '@tocsin/labels/relabel/relabel.schema';
 import { describe, expect, it } from 'vitest';
 import { alertsPathBelow, endpointsOf } from './discovered-endpoints';
 import type { TargetGroup } from './target-group';

@@ -1,8 +1,8 @@
-import { whyNoAddress } from '@tocsin/common/http/client/plain-reason';
-import { type Labels, labelValue } from '@tocsin/common/labels/label-set';
-import { relabel, type RelabelConfig } from '@tocsin/common/relabel/relabel';
-import { quote } from '@tocsin/go/text/quote';
 import { posix } from 'node:path';
+import { quote } from '@tocsin/go/text/quote';
+import { whyNoAddress } from '@tocsin/http/client/plain-reason';
+import { type Labels, labelValue } from '@tocsin/labels/label-set';
+import { relabel, type RelabelConfig } from '@tocsin/labels/relabel/relabel';
 import { ADDRESS, type TargetGroup } from './target-group';
 
 /** The endpoints of an entry of `alerting.alertmanagers`. */

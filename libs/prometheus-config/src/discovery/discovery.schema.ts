@@ -9,10 +9,10 @@ import {
   object,
   string,
   withDefault,
-} from '@tocsin/common/config/decode';
-import { checkHttpUrl } from '@tocsin/common/http/client/url.schema';
-import { isValidLabelName, labelsOf } from '@tocsin/common/labels/label-set';
+} from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
+import { checkHttpUrl } from '@tocsin/http/client/url.schema';
+import { isValidLabelName, labelsOf } from '@tocsin/labels/label-set';
 import { withInlineHttp } from '../inline-http';
 import { withRevision } from '../with-revision';
 import {

@@ -1,7 +1,7 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
-import { type Log, onReasonChange, type RepeatedFailure } from '@tocsin/common/log/log';
 import { Resolver } from 'node:dns/promises';
 import { readFile } from 'node:fs/promises';
+import { type Log, onReasonChange, type RepeatedFailure } from '@tocsin/common/log/log';
+import type { Labels } from '@tocsin/labels/label-set';
 import { ADDRESS, type DnsDiscovery, type TargetGroup, type TargetSource } from './target-group';
 
 /** The methods of Node's resolver that are used. */

@@ -1,6 +1,6 @@
-import type { HttpClientOptions } from '@tocsin/common/http/client/http-client.client';
 import type { Log } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
+import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import type { DiscoveryMetrics, DiscoveryUse } from './discovery.metrics';
 import { DnsTargets } from './dns-targets.client';
 import { FileTargets } from './file-targets.loader';

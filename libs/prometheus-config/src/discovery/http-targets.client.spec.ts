@@ -1,7 +1,7 @@
-import { HttpPeer } from '@tocsin/common/http/testing/http-peer';
-import { DEFAULT_HTTP_CONFIG } from '@tocsin/common/http/client/http-config';
 import { type Log, nullLog } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
+import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
+import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { HttpTargets } from './http-targets.client';
 

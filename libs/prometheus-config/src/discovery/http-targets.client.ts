@@ -1,10 +1,10 @@
-import { hideUrlSecrets } from '@tocsin/common/config/secret';
-import { HttpClient, type HttpClientOptions } from '@tocsin/common/http/client/http-client.client';
-import { headerOf, statusText } from '@tocsin/common/http/client/http-result';
 import { type Log, onReasonChange, type RepeatedFailure } from '@tocsin/common/log/log';
+import { hideUrlSecrets } from '@tocsin/config/secret';
 import { quote } from '@tocsin/go/text/quote';
-import { targetGroupsIn } from './target-list.schema';
+import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import { headerOf, statusText } from '@tocsin/http/client/http-result';
 import type { HttpDiscovery, TargetGroup, TargetSource } from './target-group';
+import { targetGroupsIn } from './target-list.schema';
 
 const MAX_BODY_BYTES = 64 * 1024 * 1024;
 

@@ -1,6 +1,6 @@
 import { inputErrorLines, inputErrors } from '@tocsin/common/errors/input-errors';
-import type { Labels } from '@tocsin/common/labels/label-set';
 import { reasonOf } from '@tocsin/common/log/log';
+import type { Labels } from '@tocsin/labels/label-set';
 import { z } from 'zod';
 import { ADDRESS, type TargetGroup } from './target-group';
 

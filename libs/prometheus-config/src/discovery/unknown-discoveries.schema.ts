@@ -1,5 +1,5 @@
-import type { Decoder } from '@tocsin/common/config/decode';
-import type { YamlFinding } from '@tocsin/common/config/yaml-document';
+import type { Decoder } from '@tocsin/config/decode';
+import type { YamlFinding } from '@tocsin/config/yaml-document';
 
 /** Mechanisms of Prometheus that are not supported. */
 const UNKNOWN = [

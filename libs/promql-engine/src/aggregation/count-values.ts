@@ -1,7 +1,7 @@
-import { isValidLabelName } from '@tocsin/common/labels/label-set';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { quote } from '@tocsin/go/text/quote';
+import { isValidLabelName } from '@tocsin/labels/label-set';
 import type { Aggregation } from '@tocsin/promql/ast';
 import { LABELS_COST } from '../budget';
 import { EvaluationError } from '../evaluation-error';

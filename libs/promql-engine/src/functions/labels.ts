@@ -1,6 +1,6 @@
-import { isValidLabelName } from '@tocsin/common/labels/label-set';
-import { compileRelabelRegex } from '@tocsin/common/relabel/relabel-regex';
 import type { Sliced } from '@tocsin/common/time/slices';
+import { isValidLabelName } from '@tocsin/labels/label-set';
+import { compileRelabelRegex } from '@tocsin/labels/relabel/relabel-regex';
 import { EvaluationError } from '../evaluation-error';
 import type { StepVector } from '../vectors/step-vector';
 import { mergeDuplicates } from '../vectors/vector-builder';

@@ -1,4 +1,4 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 import { ALL_FEATURES } from '@tocsin/promql/features';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { parseSeries } from '@tocsin/promql/parse-series';

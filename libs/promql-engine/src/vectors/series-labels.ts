@@ -1,11 +1,5 @@
-import {
-  compareSeriesLabels,
-  isValidLabelName,
-  type Labels,
-  labelValue,
-  sortedNames,
-} from '@tocsin/common/labels/label-set';
 import { quote } from '@tocsin/go/text/quote';
+import { compareSeriesLabels, isValidLabelName, type Labels, labelValue, sortedNames } from '@tocsin/labels/label-set';
 import { EvaluationError } from '../evaluation-error';
 import type { SeriesSource } from '../series-source';
 

@@ -1,6 +1,6 @@
-import { type Labels, compareLabelTexts, labelTexts } from '@tocsin/common/labels/label-set';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { sortedInSlices } from '@tocsin/common/time/sorted-in-slices';
+import { compareLabelTexts, type Labels, labelTexts } from '@tocsin/labels/label-set';
 
 /** Series between two pauses. */
 const SERIES = 500;

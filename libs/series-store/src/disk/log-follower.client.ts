@@ -1,9 +1,9 @@
 import { closeSync, openSync, readSync } from 'node:fs';
-import { type Labels, labelsOf } from '@tocsin/common/labels/label-set';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
+import { type Labels, labelsOf } from '@tocsin/labels/label-set';
 import type { SampleBatch } from '../sample-batch';
 import { LogReader } from './log-reader';
-import { type FilePart, RECORD_OF, readRecord } from './records';
+import { type FilePart, readRecord, RECORD_OF } from './records';
 import type { StoredParts } from './stored-parts.store';
 
 /** A place in the log, which stays valid when the process ends. */

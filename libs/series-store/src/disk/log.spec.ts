@@ -1,10 +1,10 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { OUTCOME } from '../series-sink';
 import { LogReader } from './log-reader';
 import { LogWriter } from './log-writer';
-import { RECORD_OF, readRecord } from './records';
+import { readRecord, RECORD_OF } from './records';
 import { LabelList } from './testing/label-list';
 import { batchOf, randomBatches, type Sample, samplesIn } from './testing/random-batches';
 

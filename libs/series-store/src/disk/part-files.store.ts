@@ -1,7 +1,7 @@
-import { AppendedFile } from '@tocsin/common/embedded/appended-file.store';
 import { closeSync, fsyncSync, openSync, readdirSync, renameSync, rmSync, statfsSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { AppendedFile } from '@tocsin/state/disk/appended-file.store';
 
 export type PartKind = 'log' | 'chunks';
 

@@ -1,5 +1,5 @@
-import type { AppendedFile } from '@tocsin/common/embedded/appended-file.store';
 import { runInSlices } from '@tocsin/common/time/slices';
+import type { AppendedFile } from '@tocsin/state/disk/appended-file.store';
 import { packLog } from './pack-log';
 import type { PartFiles, PartKind } from './part-files.store';
 

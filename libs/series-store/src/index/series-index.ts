@@ -1,5 +1,5 @@
-import { type Labels, labelsOf, sortedNames } from '@tocsin/common/labels/label-set';
 import type { Sliced } from '@tocsin/common/time/slices';
+import { type Labels, labelsOf, sortedNames } from '@tocsin/labels/label-set';
 import { withLength } from '../columns';
 import { IdentityTable } from './identity-table';
 import { copyText, type LabelName, LabelPairs } from './label-pairs';

@@ -1,4 +1,4 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import type { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import type { SampleBatch } from '../sample-batch';

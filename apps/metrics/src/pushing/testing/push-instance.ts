@@ -1,17 +1,17 @@
-import { MemoryStore } from '@tocsin/common/embedded/memory.store';
-import { type Labels, labelSetText } from '@tocsin/common/labels/label-set';
 import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import type { Clock } from '@tocsin/common/time/clock';
-import type { ApiRequest, ApiResponse } from '@tocsin/common/http/server/api-handler';
+import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
+import { type Labels, labelSetText } from '@tocsin/labels/label-set';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
-import { EmbeddedPushedGroupStore } from '../embedded-pushed-group.store';
+import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { DiskPushedGroupStore } from '../disk-pushed-group.store';
 import { PushHandler } from '../push.handler';
-import { PushedGroupsService } from '../pushed-groups.service';
 import type { PushedGroupStore } from '../pushed-group.store';
+import { PushedGroupsService } from '../pushed-groups.service';
 import { PushingMetrics } from '../pushing.metrics';
 
 export const INTERVAL_MS = 15_000;
@@ -32,7 +32,7 @@ export class PushInstance {
   readonly handler: PushHandler;
 
   constructor({
-    store = new EmbeddedPushedGroupStore(new MemoryStore()),
+    store = new DiskPushedGroupStore(new MemoryStore()),
     sink = new MemorySink(),
     clock = new FakeClock(0),
     isWipeAllowed = true,

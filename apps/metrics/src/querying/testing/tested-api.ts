@@ -1,9 +1,9 @@
-import { SimulatedClock } from '@tocsin/common/time/simulated-clock';
-import { NO_FEATURES } from '@tocsin/promql/features';
-import type { MemorySeries } from '@tocsin/promql-engine/memory-series';
-import type { ApiRequest } from '@tocsin/common/http/server/api-handler';
-import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { gunzipSync } from 'node:zlib';
+import { SimulatedClock } from '@tocsin/common/time/simulated-clock';
+import type { ApiRequest } from '@tocsin/http/server/api-handler';
+import type { MemorySeries } from '@tocsin/promql-engine/memory-series';
+import { NO_FEATURES } from '@tocsin/promql/features';
+import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { QueryApiHandler } from '../query-api.handler';
 import type { QueriedSeries, QueryContext, ScrapedTargets } from '../query-context';
 import { type QueryLimits, QueryRunner } from '../query-runner.service';

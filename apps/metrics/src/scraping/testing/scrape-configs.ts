@@ -1,5 +1,5 @@
-import { decodeDocument } from '@tocsin/common/config/decode';
-import { parseYaml } from '@tocsin/common/config/parse-yaml';
+import { decodeDocument } from '@tocsin/config/decode';
+import { parseYaml } from '@tocsin/config/parse-yaml';
 import { prometheusConfig } from '@tocsin/prometheus-config/prometheus-config.schema';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 

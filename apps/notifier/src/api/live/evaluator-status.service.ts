@@ -1,10 +1,10 @@
 import { ALL_EVALUATED, type EvaluatorStatus } from '@tocsin/api/live-events';
-import { type EvaluationStatus } from '@tocsin/api/rules';
-import { INSTANCE_TTL_MS } from '@tocsin/common/instance/instance-registry';
-import { type Clock } from '@tocsin/common/time/clock';
+import type { EvaluationStatus } from '@tocsin/api/rules';
+import type { Clock } from '@tocsin/common/time/clock';
 import { Repeated } from '@tocsin/common/time/repeated';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { INSTANCE_TTL_MS } from '@tocsin/state/instance/instance-registry';
 import { type Evaluator, EVALUATOR_TIMEOUT_MS, readData } from '../../explain/rule-lookup';
 
 export interface EvaluatorStatusParts {

@@ -1,9 +1,9 @@
 import { pipeline, Readable } from 'node:stream';
 import { constants, createGzip } from 'node:zlib';
 import { Controller, Get, Inject, Query, Req, Res } from '@nestjs/common';
-import { ProblemError } from '@tocsin/common/http/server/http.errors';
-import { acceptsGzip } from '@tocsin/common/http/server/negotiation';
-import { RouteFlags } from '@tocsin/common/http/server/route-flags.controller';
+import { ProblemError } from '@tocsin/http/server/http.errors';
+import { acceptsGzip } from '@tocsin/http/server/negotiation';
+import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { LiveFeedService } from './live-feed.service';
 

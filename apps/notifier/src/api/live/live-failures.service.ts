@@ -1,16 +1,16 @@
-import { type DueQueue } from '@tocsin/common/due-queue/due-queue';
-import { type Clock } from '@tocsin/common/time/clock';
+import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
-import { type ActiveConfig } from '../../dispatch/active-config';
-import { type DeliverDueService } from '../../dispatch/delivery/deliver-due.service';
-import { type FailedNotificationIndex } from '../../dispatch/delivery/failed-notification-index';
-import { type NotificationLog } from '../../dispatch/notification-log';
+import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
+import type { FailedNotificationIndex } from '../../notifications/failed-notification-index';
+import type { NotificationLog } from '../../notifications/notification-log';
 import {
   type FailedNotification,
   INCIDENT,
-  openFingerprints,
   type NotificationRecord,
-} from '../../notification/notification-record';
+  openFingerprints,
+} from '../../notifications/notification-record';
+import type { ActiveConfig } from '../../pipeline/active-config';
+import type { DeliverDueService } from '../../pipeline/delivery/deliver-due.service';
 
 /** The failed notifications that web pages show. */
 export interface LiveFailures {

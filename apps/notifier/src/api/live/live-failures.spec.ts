@@ -1,7 +1,7 @@
 import { AdjustableClock } from '@tocsin/common/testing/adjustable-clock';
 import { settle } from '@tocsin/common/testing/fake-clock';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { BUSY, DELIVERED, DeliveryFixture } from '../../dispatch/delivery/testing/delivery-fixture';
+import { BUSY, DELIVERED, DeliveryFixture } from '../../pipeline/delivery/testing/delivery-fixture';
 import { LiveFailuresService } from './live-failures.service';
 
 const REJECTED = { ...BUSY, kind: 'rejected' } as const;

@@ -1,9 +1,9 @@
-import { escapeHtml } from '@tocsin/go/text/escape';
-import { labelValue } from '@tocsin/common/labels/label-set';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import { type StoredAlert } from '../../alerts/alert-store';
-import { type LinkedAction } from '../../on-call/action-links';
-import { type LinkState } from '../../on-call/linked-actions.service';
+import { escapeHtml } from '@tocsin/go/text/escape';
+import { labelValue } from '@tocsin/labels/label-set';
+import type { StoredAlert } from '../../alerts/alert-store';
+import type { LinkedAction } from '../../on-call/action-links';
+import type { LinkState } from '../../on-call/linked-actions.service';
 import { alertTarget } from '../../receivers/templates/alert-target';
 import { minuteText } from '../../receivers/templates/suppression-text';
 

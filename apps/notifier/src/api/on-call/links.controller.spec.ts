@@ -1,9 +1,9 @@
-import { HttpServer } from '@tocsin/common/http/server/http-server.service';
 import { nullLog } from '@tocsin/common/log/log';
+import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type StoredAlert } from '../../alerts/alert-store';
+import type { StoredAlert } from '../../alerts/alert-store';
+import type { AcknowledgedAlerts } from '../../on-call/acknowledgements.service';
 import { receiverHash, signLink } from '../../on-call/action-links';
-import { type AcknowledgedAlerts } from '../../on-call/acknowledgements.service';
 import { LinkedActionsService } from '../../on-call/linked-actions.service';
 import { LINKS_PARTS, LinksController, type LinksParts } from './links.controller';
 

@@ -1,8 +1,8 @@
-import { EmbeddedInstanceRegistry } from '@tocsin/common/instance/instance-registry';
+import { DiskInstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import { describe, expect, it } from 'vitest';
 import { clusterJson } from './cluster-json';
 
-const registry = new EmbeddedInstanceRegistry({ name: 'a', address: 'a:9093', details: { config: '1' } });
+const registry = new DiskInstanceRegistry({ name: 'a', address: 'a:9093', details: { config: '1' } });
 const instances = [{ name: 'a', address: 'a:9093', config: '1' }];
 
 describe('clusterJson', () => {

@@ -1,7 +1,7 @@
 import type * as api from '@tocsin/api/cluster';
-import { type InstanceRegistry } from '@tocsin/common/instance/instance-registry';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { type StateStatus } from '../../state/outage/state-status';
+import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import type { StateStatus } from '../../state/state-status';
 
 /** `registry`: null while the notifier starts. `state`: null without Redis. */
 export function clusterJson(registry: InstanceRegistry | null, state: StateStatus | null): api.Cluster {

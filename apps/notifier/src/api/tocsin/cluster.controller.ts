@@ -1,8 +1,8 @@
 import { Controller, Get, Inject, Res } from '@nestjs/common';
-import { sendJson } from '@tocsin/common/http/server/error.filter';
-import { type InstanceRegistry } from '@tocsin/common/instance/instance-registry';
+import { sendJson } from '@tocsin/http/server/error.filter';
+import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import type { FastifyReply } from 'fastify';
-import { type StateStatus } from '../../state/outage/state-status';
+import type { StateStatus } from '../../state/state-status';
 import { clusterJson } from './cluster-json';
 
 export interface ClusterParts {

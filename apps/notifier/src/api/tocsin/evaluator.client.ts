@@ -1,6 +1,6 @@
-import { HttpClient, type HttpClientOptions } from '@tocsin/common/http/client/http-client.client';
-import { DEFAULT_HTTP_CONFIG } from '@tocsin/common/http/client/http-config';
-import { type EvaluatorResponse } from '../../explain/rule-lookup';
+import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
+import type { EvaluatorResponse } from '../../explain/rule-lookup';
 
 /** The base URL of an evaluator, or the evaluator of this process, which is called directly. Null: none is configured. With
  *  several evaluators any of them will do: each knows the state of all rules. */

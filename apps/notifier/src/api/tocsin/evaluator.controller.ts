@@ -1,7 +1,7 @@
 import { Controller, Get, Inject, Param, Req, Res } from '@nestjs/common';
-import { pathOf, sendJson } from '@tocsin/common/http/server/error.filter';
-import { ProblemError } from '@tocsin/common/http/server/http.errors';
-import { pathPart } from '@tocsin/common/http/server/path-part';
+import { pathOf, sendJson } from '@tocsin/http/server/error.filter';
+import { ProblemError } from '@tocsin/http/server/http.errors';
+import { pathPart } from '@tocsin/http/server/path-part';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { DatasourceClient } from '../../explain/datasource.client';
 import { EvaluatorClient } from './evaluator.client';

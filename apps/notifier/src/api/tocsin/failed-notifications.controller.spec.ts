@@ -1,9 +1,9 @@
 import { Module } from '@nestjs/common';
-import { HttpServer } from '@tocsin/common/http/server/http-server.service';
 import { nullLog } from '@tocsin/common/log/log';
+import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { FailedNotificationsService } from '../../dispatch/delivery/failed-notifications.service';
-import { type FailedNotificationPage } from '../../dispatch/delivery/failed-notification-index';
+import type { FailedNotificationPage } from '../../notifications/failed-notification-index';
+import { FailedNotificationsService } from '../../pipeline/delivery/failed-notifications.service';
 import { FailedNotificationsController } from './failed-notifications.controller';
 
 const page: FailedNotificationPage = {

@@ -1,11 +1,11 @@
 import { Controller, Delete, Get, Inject, Param, Post, Query, Res } from '@nestjs/common';
 import type * as api from '@tocsin/api/failed-notifications';
-import { sendJson } from '@tocsin/common/http/server/error.filter';
-import { badRequest, ProblemError } from '@tocsin/common/http/server/http.errors';
+import { sendJson } from '@tocsin/http/server/error.filter';
+import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import { quote } from '@tocsin/go/text/quote';
 import type { FastifyReply } from 'fastify';
 import { z } from 'zod';
-import { FailedNotificationsService } from '../../dispatch/delivery/failed-notifications.service';
+import { FailedNotificationsService } from '../../pipeline/delivery/failed-notifications.service';
 import { failedNotificationsJson } from './failed-notifications-json';
 import { limitParameter, parseQuery, textParameter } from './query-parameters.schema';
 

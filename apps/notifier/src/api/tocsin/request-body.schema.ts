@@ -1,6 +1,6 @@
 import { inputErrorLines, inputErrors } from '@tocsin/common/errors/input-errors';
-import { type JsonBody } from '@tocsin/common/http/server/json-body';
-import { type z } from 'zod';
+import type { JsonBody } from '@tocsin/http/server/json-body';
+import type { z } from 'zod';
 
 /** `error`: one line for each error. */
 export type Parsed<Value> = { ok: true; value: Value } | { ok: false; error: string };

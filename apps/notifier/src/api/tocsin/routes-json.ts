@@ -1,14 +1,14 @@
 import type * as api from '@tocsin/api/routes';
-import { matcherText } from '@tocsin/common/matchers/matcher';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { type NotifierConfig } from '../../config/notifier-config';
-import { type GroupIndex } from '../../dispatch/groups';
-import { type Route } from '../../routing/route';
-import { intervalsContaining, timeMute } from '../../muting/time-intervals/contains-time';
-import { spansOf } from '../../muting/time-intervals/interval-spans';
-import { intervalView } from '../../muting/time-intervals/interval-view';
-import { type TimeIntervals } from '../../muting/time-intervals/time-interval';
+import { matcherText } from '@tocsin/labels/matchers/matcher';
+import type { NotifierConfig } from '../../config/notifier-config';
+import type { GroupIndex } from '../../pipeline/groups';
+import type { Route } from '../../routing/route';
+import { intervalsContaining, timeMute } from '../../time-intervals/contains-time';
+import { spansOf } from '../../time-intervals/interval-spans';
+import { intervalView } from '../../time-intervals/interval-view';
+import type { TimeIntervals } from '../../time-intervals/time-interval';
 
 const DAY_MS = 24 * 3_600_000;
 const HOUR_MS = 3_600_000;

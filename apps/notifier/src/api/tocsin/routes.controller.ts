@@ -1,5 +1,5 @@
 import { Controller, Get, Inject, Res } from '@nestjs/common';
-import { sendJson } from '@tocsin/common/http/server/error.filter';
+import { sendJson } from '@tocsin/http/server/error.filter';
 import type { FastifyReply } from 'fastify';
 import { API_PARTS, type ApiParts } from '../v2/api-parts';
 import { routesJson } from './routes-json';

@@ -1,6 +1,6 @@
 import { Controller, Get, Inject, Res } from '@nestjs/common';
 import type * as api from '@tocsin/api/schedules';
-import { sendJson } from '@tocsin/common/http/server/error.filter';
+import { sendJson } from '@tocsin/http/server/error.filter';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { FastifyReply } from 'fastify';

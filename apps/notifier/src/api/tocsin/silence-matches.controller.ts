@@ -1,9 +1,9 @@
 import { Controller, Get, Inject, Res } from '@nestjs/common';
 import type * as api from '@tocsin/api/silences';
-import { sendJson } from '@tocsin/common/http/server/error.filter';
+import { sendJson } from '@tocsin/http/server/error.filter';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { FastifyReply } from 'fastify';
-import { LastMatchesService } from '../../muting/silences/last-matches.service';
+import { LastMatchesService } from '../../silences/last-matches.service';
 
 /** `GET /api/tocsin/v1/silence-matches`: when each silence last matched an alert. */
 @Controller('api/tocsin/v1/silence-matches')

@@ -1,11 +1,11 @@
-import { type TimelineKind } from '@tocsin/api/timeline';
-import { parseMatchers } from '@tocsin/common/matchers/parse-matchers';
+import type { TimelineKind } from '@tocsin/api/timeline';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
+import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { z } from 'zod';
-import { type TimelineQuestion } from '../../history/timeline-queries.service';
-import { isBatchId, parseCursor } from '../../history/timeline-query';
+import type { TimelineQuestion } from '../../timeline/timeline-queries.service';
+import { isBatchId, parseCursor } from '../../timeline/timeline-query';
 import { limitParameter, parameter, parseQuery, textParameter } from './query-parameters.schema';
-import { type Parsed } from './request-body.schema';
+import type { Parsed } from './request-body.schema';
 
 const KINDS: Readonly<Record<TimelineKind, true>> = {
   received: true,

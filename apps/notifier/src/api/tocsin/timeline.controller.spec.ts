@@ -1,12 +1,12 @@
 import { Module } from '@nestjs/common';
-import { HttpServer } from '@tocsin/common/http/server/http-server.service';
 import { nullLog } from '@tocsin/common/log/log';
+import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import {
   type TimelineAnswer,
   TimelineQueriesService,
   type TimelineQuestion,
-} from '../../history/timeline-queries.service';
+} from '../../timeline/timeline-queries.service';
 import { API_PARTS } from '../v2/api-parts';
 import { TimelineController } from './timeline.controller';
 

@@ -1,12 +1,12 @@
 import { Controller, Get, Inject, Query as QueryOf, Res } from '@nestjs/common';
-import { sendJsonPieces } from '@tocsin/common/http/server/json-slices.sender';
+import { sendJsonPieces } from '@tocsin/http/server/json-slices.sender';
+import type { Labels } from '@tocsin/labels/label-set';
 import type { FastifyReply } from 'fastify';
-import { type Labels } from '@tocsin/common/labels/label-set';
-import { type GroupWithAlerts, queryGroups } from './alert-queries';
-import { groupMembers } from '../../dispatch/steps/flush-context';
+import { groupMembers } from '../../pipeline/steps/flush-context';
 import { haveTemplates } from '../../receivers/templates/render-route-labels';
-import { accepted, parseAlertFilter, type Query } from './alert-query.schema';
 import { groupsJson } from './alert-json';
+import { type GroupWithAlerts, queryGroups } from './alert-queries';
+import { accepted, parseAlertFilter, type Query } from './alert-query.schema';
 import { API_PARTS, type ApiParts, querySource } from './api-parts';
 
 /** `GET /api/v2/alerts/groups`. */

@@ -1,10 +1,10 @@
+import { createMatcher } from '@tocsin/labels/matchers/matcher';
 import { describe, expect, it } from 'vitest';
-import { createMatcher } from '@tocsin/common/matchers/matcher';
-import { GroupIndex } from '../../dispatch/groups';
-import { NO_SUPPRESSION } from '../../testing/no-suppression';
+import { GroupIndex } from '../../pipeline/groups';
 import { buildRouteTree } from '../../routing/route-tree';
 import { aRoute } from '../../testing/a-config';
 import { aStoredAlert } from '../../testing/an-alert';
+import { NO_SUPPRESSION } from '../../testing/no-suppression';
 import { type AlertFilter, type AlertQuerySource, queryAlerts, queryGroups } from './alert-queries';
 
 const alerts = new Map(

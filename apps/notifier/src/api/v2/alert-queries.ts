@@ -1,13 +1,13 @@
-import { compareLabelSets, labelValue, type Labels } from '@tocsin/common/labels/label-set';
-import { compareBytes } from '@tocsin/go/text/strings';
-import { type LabelRegex } from '@tocsin/common/matchers/label-regex';
-import { type Matcher } from '@tocsin/common/matchers/matcher';
 import { sortedInSlices } from '@tocsin/common/time/sorted-in-slices';
-import { type AlertView, type StoredAlert } from '../../alerts/alert-store';
-import { type Receiver } from '../../config/notifier-config';
-import { flushOrder } from '../../dispatch/steps/flush-order';
-import { type GroupIndex, type GroupRef } from '../../dispatch/groups';
-import { type Suppression } from '../../muting/suppression';
+import { compareBytes } from '@tocsin/go/text/strings';
+import { compareLabelSets, type Labels, labelValue } from '@tocsin/labels/label-set';
+import type { LabelRegex } from '@tocsin/labels/matchers/label-regex';
+import type { Matcher } from '@tocsin/labels/matchers/matcher';
+import type { AlertView, StoredAlert } from '../../alerts/alert-store';
+import type { Receiver } from '../../config/notifier-config';
+import type { Suppression } from '../../notifications/suppression';
+import type { GroupIndex, GroupRef } from '../../pipeline/groups';
+import { flushOrder } from '../../pipeline/steps/flush-order';
 
 /** The current state, which is all in memory. */
 export interface AlertQuerySource {

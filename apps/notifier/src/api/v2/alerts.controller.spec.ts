@@ -1,5 +1,5 @@
-import { type Alert } from '@tocsin/common/alerts/alert';
-import { type Labels } from '@tocsin/common/labels/label-set';
+import type { Alert } from '@tocsin/labels/alert';
+import type { Labels } from '@tocsin/labels/label-set';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { anAlertWith } from '../../testing/an-alert';
 import { ApiFixture } from '../testing/api-fixture';

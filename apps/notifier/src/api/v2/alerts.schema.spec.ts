@@ -1,6 +1,6 @@
-import { parseJsonBody } from '@tocsin/common/http/server/json-body';
-import { type Problem } from '@tocsin/common/http/server/http.errors';
 import { runAtOnce } from '@tocsin/common/time/slices';
+import type { Problem } from '@tocsin/http/server/http.errors';
+import { parseJsonBody } from '@tocsin/http/server/json-body';
 import { describe, expect, it } from 'vitest';
 import { parsePostedAlerts, type PostDefaults } from './alerts.schema';
 

@@ -1,17 +1,17 @@
-import { type InstanceRegistry } from '@tocsin/common/instance/instance-registry';
-import { type Log } from '@tocsin/common/log/log';
-import { type MatcherMode } from '@tocsin/common/matchers/parse-matchers';
-import { type BuildInfo } from '@tocsin/common/metrics/build-info';
-import { type Clock } from '@tocsin/common/time/clock';
-import { type AlertView } from '../../alerts/alert-store';
-import { type IngestAlertsService } from '../../dispatch/ingest/ingest-alerts.service';
-import { type ActiveConfig } from '../../dispatch/active-config';
-import { type RouteLabelsOf } from '../../dispatch/groups';
-import { type AlertQuerySource } from './alert-queries';
-import { type CurrentSuppression } from '../../dispatch/flush/current-suppression';
-import { type StateStatus } from '../../state/outage/state-status';
-import { type SilencesService } from '../../muting/silences/silences.service';
-import { type NotifierMetrics } from '../../dispatch/notifier.metrics';
+import type { Log } from '@tocsin/common/log/log';
+import type { BuildInfo } from '@tocsin/common/metrics/build-info';
+import type { Clock } from '@tocsin/common/time/clock';
+import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
+import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import type { AlertView } from '../../alerts/alert-store';
+import type { ActiveConfig } from '../../pipeline/active-config';
+import type { CurrentSuppression } from '../../pipeline/flush/current-suppression';
+import type { RouteLabelsOf } from '../../pipeline/groups';
+import type { IngestAlertsService } from '../../pipeline/ingest/ingest-alerts.service';
+import type { NotifierMetrics } from '../../pipeline/notifier.metrics';
+import type { SilencesService } from '../../silences/silences.service';
+import type { StateStatus } from '../../state/state-status';
+import type { AlertQuerySource } from './alert-queries';
 
 /** Dependencies of the controllers. */
 export interface ApiParts {

@@ -1,5 +1,5 @@
 import { Controller, Get, Inject, Req, Res } from '@nestjs/common';
-import { pathOf, sendJson } from '@tocsin/common/http/server/error.filter';
+import { pathOf, sendJson } from '@tocsin/http/server/error.filter';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { API_PARTS, type ApiParts } from './api-parts';
 import document from './openapi.json';

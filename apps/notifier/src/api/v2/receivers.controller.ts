@@ -1,9 +1,9 @@
 import { Controller, Get, Inject, Query as QueryOf, Res } from '@nestjs/common';
-import { sendJsonPieces } from '@tocsin/common/http/server/json-slices.sender';
+import { sendJsonPieces } from '@tocsin/http/server/json-slices.sender';
 import type { FastifyReply } from 'fastify';
+import { receiversJson } from './alert-json';
 import { queryReceivers } from './alert-queries';
 import { accepted, parseReceiverMatchers, type Query } from './alert-query.schema';
-import { receiversJson } from './alert-json';
 import { API_PARTS, type ApiParts } from './api-parts';
 
 /** `GET /api/v2/receivers`: all receivers of the configuration, also those that no route uses. */

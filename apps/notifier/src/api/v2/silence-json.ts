@@ -1,5 +1,5 @@
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { type Silence, type SilenceMatcher, silenceState } from '../../muting/silences/silence';
+import { type Silence, type SilenceMatcher, silenceState } from '../../silences/silence';
 import { escapeForHtml, labelsJson } from './alert-json';
 
 /** `gettableSilence` of Alertmanager's API, which has only one set of matchers. */

@@ -1,9 +1,9 @@
-import { labelValue } from '@tocsin/common/labels/label-set';
-import { createMatcher } from '@tocsin/common/matchers/matcher';
-import { type Ineffective, type LabelsInUse, whyNoneMatches } from '@tocsin/common/matchers/why-none-matches';
-import { type AlertView } from '../../alerts/alert-store';
-import { type NotifierConfig } from '../../config/notifier-config';
-import { type Silence } from '../../muting/silences/silence';
+import { labelValue } from '@tocsin/labels/label-set';
+import { createMatcher } from '@tocsin/labels/matchers/matcher';
+import { type Ineffective, type LabelsInUse, whyNoneMatches } from '@tocsin/labels/matchers/why-none-matches';
+import type { AlertView } from '../../alerts/alert-store';
+import type { NotifierConfig } from '../../config/notifier-config';
+import type { Silence } from '../../silences/silence';
 
 /** Why a valid silence has no effect. Empty: it can match alerts, or there are no alerts to compare it with. */
 export function silenceWarnings(

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type Silence } from '../../muting/silences/silence';
-import { aMatcher, aSilence } from '../../muting/silences/testing/a-silence';
+import type { Silence } from '../../silences/silence';
+import { aMatcher, aSilence } from '../../silences/testing/a-silence';
 import { ApiFixture } from '../testing/api-fixture';
 
 let api: ApiFixture;

@@ -1,11 +1,11 @@
-import { type JsonBody } from '@tocsin/common/http/server/json-body';
-import { type Problem } from '@tocsin/common/http/server/http.errors';
-import { type Labels, labelsOf, NO_LABELS } from '@tocsin/common/labels/label-set';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
-import { type SilenceDraft } from '../../muting/silences/change-silence';
-import { type SilenceMatcher, type SilenceState } from '../../muting/silences/silence';
-import { type SilenceFilter } from '../../muting/silences/query-silences';
-import { type MatcherMode } from '@tocsin/common/matchers/parse-matchers';
+import type { Problem } from '@tocsin/http/server/http.errors';
+import type { JsonBody } from '@tocsin/http/server/json-body';
+import { type Labels, labelsOf, NO_LABELS } from '@tocsin/labels/label-set';
+import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
+import type { SilenceDraft } from '../../silences/change-silence';
+import type { SilenceFilter } from '../../silences/query-silences';
+import type { SilenceMatcher, SilenceState } from '../../silences/silence';
 import { parseBoolean, type Parsed, parseMatcherList, type Query } from './alert-query.schema';
 
 /** Parses the parameters of `GET /silences`. */

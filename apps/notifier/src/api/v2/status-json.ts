@@ -1,9 +1,9 @@
 import type * as api from '@tocsin/api/status';
-import { type InstanceRegistry } from '@tocsin/common/instance/instance-registry';
+import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { compareBytes } from '@tocsin/go/text/strings';
-import { type BuildInfo } from '@tocsin/common/metrics/build-info';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { alertmanagerVersion } from '../../dispatch/alertmanager-version';
+import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import { alertmanagerVersion } from '../../pipeline/alertmanager-version';
 
 /** Fields are sorted by name, as Alertmanager sends them. */
 export function statusJson(status: {

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { Module } from '@nestjs/common';
-import { HttpServer } from '@tocsin/common/http/server/http-server.service';
 import { nullLog } from '@tocsin/common/log/log';
+import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { PAGE_HOME, PageController } from './page.controller';
 import { PageFiles } from './page-files.loader';
+import { PAGE_HOME, PageController } from './page.controller';
 
 let folder: string;
 let server: HttpServer;

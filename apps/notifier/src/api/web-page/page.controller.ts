@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { Controller, Get, Inject, Param, Req, Res } from '@nestjs/common';
-import { pathOf } from '@tocsin/common/http/server/error.filter';
-import { type Home, homePage } from '@tocsin/common/http/server/home.controller';
-import { ProblemError } from '@tocsin/common/http/server/http.errors';
-import { acceptedEncodings } from '@tocsin/common/http/server/negotiation';
-import { RouteFlags } from '@tocsin/common/http/server/route-flags.controller';
+import { pathOf } from '@tocsin/http/server/error.filter';
+import { type Home, homePage } from '@tocsin/http/server/home.controller';
+import { ProblemError } from '@tocsin/http/server/http.errors';
+import { acceptedEncodings } from '@tocsin/http/server/negotiation';
+import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { PageFiles } from './page-files.loader';
 import { pageHeaders, wantsPage } from './page-headers';

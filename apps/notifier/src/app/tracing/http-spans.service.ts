@@ -1,6 +1,6 @@
-import { type ClientSpans, type ServerSpans } from '@tocsin/common/http/client/http-spans';
+import type { ClientSpans, ServerSpans } from '@tocsin/http/client/http-spans';
+import type { Tracer } from '../../pipeline/tracer';
 import { formatTraceparent, parseTraceparent } from './traceparent';
-import { type Tracer } from '../../telemetry/tracer';
 
 /** Spans of requests to paths below `below` (`/prefix/api/`). They continue the trace of the client. */
 export function serverSpans(tracer: Tracer, below: string): ServerSpans {

@@ -1,4 +1,4 @@
-import { type HttpResult } from '@tocsin/common/http/client/http-result';
+import type { HttpResult } from '@tocsin/http/client/http-result';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { clientSpans, serverSpans } from './http-spans.service';
 import { aRef, FakeTracer } from './testing/fake-tracer';

@@ -1,16 +1,16 @@
-import { checkAddress, lookupWithin } from '@tocsin/common/http/client/egress.client';
-import { type HttpClientOptions } from '@tocsin/common/http/client/http-client.client';
-import { DEFAULT_HTTP_CONFIG } from '@tocsin/common/http/client/http-config';
-import { requestCredentials } from '@tocsin/common/http/client/http-credentials.client';
-import { redact } from '@tocsin/common/http/client/redact';
-import { type TlsConnect, TlsOptions } from '@tocsin/common/http/client/tls-options.client';
-import { reasonOf } from '@tocsin/common/log/log';
-import { lookupName } from '@tocsin/common/network/name-lookup.client';
 import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from 'node:http2';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
+import { reasonOf } from '@tocsin/common/log/log';
+import { lookupName } from '@tocsin/common/network/name-lookup.client';
+import { checkAddress, lookupWithin } from '@tocsin/http/client/egress.client';
+import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
+import { requestCredentials } from '@tocsin/http/client/http-credentials.client';
+import { redact } from '@tocsin/http/client/redact';
+import { type TlsConnect, TlsOptions } from '@tocsin/http/client/tls-options.client';
+import type { TracingConfig } from '../../config/tracing-config';
 import { DEFAULT_TIMEOUT_MS, type ExportOutcome, type OtlpTransport, RETRYABLE_GRPC_CODES } from './otlp-transport';
-import { type TracingConfig } from '../../config/tracing-config';
 
 const zip = promisify(gzip);
 

@@ -1,12 +1,12 @@
-import { settle } from '@tocsin/common/testing/fake-clock';
-import { NO_TLS_CONFIG } from '@tocsin/common/http/client/http-config';
-import { TestAuthority } from '@tocsin/common/http/testing/certificates';
-import { machineClock } from '@tocsin/common/time/clock';
 import { utimesSync } from 'node:fs';
+import { settle } from '@tocsin/common/testing/fake-clock';
+import { machineClock } from '@tocsin/common/time/clock';
+import { NO_TLS_CONFIG } from '@tocsin/http/client/http-config';
+import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import type { TracingConfig } from '../../config/tracing-config';
 import { OtlpGrpcTransport } from './otlp-grpc.client';
 import { OtlpSink } from './testing/otlp-sink';
-import { type TracingConfig } from '../../config/tracing-config';
 
 let sink: OtlpSink;
 let transport: OtlpGrpcTransport;

@@ -1,7 +1,8 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import {
-  type Span as SdkSpan,
   type Context,
   ROOT_CONTEXT,
+  type Span as SdkSpan,
   type SpanContext,
   SpanKind,
   SpanStatusCode,
@@ -16,16 +17,15 @@ import {
   TraceIdRatioBasedSampler,
   TracerProvider,
 } from '@opentelemetry/sdk-trace';
-import { type HttpClientOptions } from '@tocsin/common/http/client/http-client.client';
-import { type Log } from '@tocsin/common/log/log';
+import type { Log } from '@tocsin/common/log/log';
 import { sleep } from '@tocsin/common/time/clock';
-import { AsyncLocalStorage } from 'node:async_hooks';
+import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import type { TracingConfig } from '../../config/tracing-config';
+import type { Span, SpanAttributes, SpanRef, SpanStart } from '../../pipeline/tracer';
 import { OtlpExporter } from './otlp-exporter.client';
 import { OtlpGrpcTransport } from './otlp-grpc.client';
 import { OtlpHttpTransport } from './otlp-http.client';
-import { type Span, type SpanAttributes, type SpanRef, type SpanStart } from '../../telemetry/tracer';
-import { type TracingConfig } from '../../config/tracing-config';
-import { type OpenTracer } from './tracing.service';
+import type { OpenTracer } from './tracing.service';
 
 export interface OtlpTracerContext extends Pick<HttpClientOptions, 'userAgent' | 'clock' | 'environment' | 'egress'> {
   readonly version: string;

@@ -1,16 +1,16 @@
-import { Secret } from '@tocsin/common/config/secret';
-import { NO_TLS_CONFIG } from '@tocsin/common/http/client/http-config';
-import { TestAuthority } from '@tocsin/common/http/testing/certificates';
-import { type Log, type LogFields, nullLog } from '@tocsin/common/log/log';
-import { machineClock } from '@tocsin/common/time/clock';
-import { FakeClock, settle } from '@tocsin/common/testing/fake-clock';
 import { writeFileSync } from 'node:fs';
+import { type Log, type LogFields, nullLog } from '@tocsin/common/log/log';
+import { FakeClock, settle } from '@tocsin/common/testing/fake-clock';
+import { machineClock } from '@tocsin/common/time/clock';
+import { Secret } from '@tocsin/config/secret';
+import { NO_TLS_CONFIG } from '@tocsin/http/client/http-config';
+import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import type { TracingConfig } from '../../config/tracing-config';
 import { openOtlpTracer } from './otlp-tracer.client';
 import { OtlpSink } from './testing/otlp-sink';
 import { formatTraceparent } from './traceparent';
-import { type TracingConfig } from '../../config/tracing-config';
-import { type OpenTracer } from './tracing.service';
+import type { OpenTracer } from './tracing.service';
 
 let sink: OtlpSink;
 let lines: { message: string; fields: LogFields }[];

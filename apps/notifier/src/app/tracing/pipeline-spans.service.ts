@@ -1,9 +1,9 @@
-import { type Clock } from '@tocsin/common/time/clock';
-import { type AroundAttempt } from '../../dispatch/delivery/deliver-due.service';
-import { type FlushReportService, type GroupFlush } from '../../dispatch/flush/flush-report.service';
-import { type SuppressedBy } from '../../muting/suppression';
-import { type TraceCauses } from './trace-causes';
-import { type SpanAttributes, type Tracer } from '../../telemetry/tracer';
+import type { Clock } from '@tocsin/common/time/clock';
+import type { SuppressedBy } from '../../notifications/suppression';
+import type { AroundAttempt } from '../../pipeline/delivery/deliver-due.service';
+import type { FlushReportService, GroupFlush } from '../../pipeline/flush/flush-report.service';
+import type { SpanAttributes, Tracer } from '../../pipeline/tracer';
+import type { TraceCauses } from './trace-causes';
 
 /** Reports flushes and creates a span for each, with its decisions and links to the requests that caused it. */
 export class TracedFlushReport implements Pick<FlushReportService, 'started' | 'flushed'> {

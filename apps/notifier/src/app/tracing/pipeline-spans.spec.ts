@@ -1,11 +1,11 @@
-import { type Alert } from '@tocsin/common/alerts/alert';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import type { Alert } from '@tocsin/labels/alert';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { type AlertStore } from '../../alerts/alert-store';
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
-import { type Delivery } from '../../dispatch/delivery/delivery-report.service';
-import { type GroupFlush } from '../../dispatch/flush/flush-report.service';
-import { type Notification } from '../../notification/integration';
+import type { AlertStore } from '../../alerts/alert-store';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { Notification } from '../../notifications/integration';
+import type { Delivery } from '../../pipeline/delivery/delivery-report.service';
+import type { GroupFlush } from '../../pipeline/flush/flush-report.service';
 import { anIntegration } from '../../testing/a-config';
 import { attemptSpans, TracedFlushReport } from './pipeline-spans.service';
 import { aRef, FakeTracer } from './testing/fake-tracer';

@@ -1,4 +1,4 @@
-import { type SpanRef } from '../../telemetry/tracer';
+import type { SpanRef } from '../../pipeline/tracer';
 
 /** Maximum number of groups. The oldest ones are removed. */
 const MAX_GROUPS = 10_000;

@@ -1,6 +1,6 @@
 import { reasonOf } from '@tocsin/common/log/log';
-import { type ConfigSource } from '../../dispatch/reload/config-reload.service';
-import { type PreparedTracing, type TracingService } from './tracing.service';
+import type { ConfigSource } from '../../pipeline/reload/config-reload.service';
+import type { PreparedTracing, TracingService } from './tracing.service';
 
 /** Applies the `tracing` section of a loaded configuration once its integrations were built successfully. */
 export function tracedConfigSource(

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { type ConfigSource } from '../../dispatch/reload/config-reload.service';
+import type { ConfigSource } from '../../pipeline/reload/config-reload.service';
 import { IntegrationRegistry } from '../../receivers/integration-registry';
 import { aNotifierConfig } from '../../testing/a-config';
 import { tracedConfigSource } from './traced-config-source.service';

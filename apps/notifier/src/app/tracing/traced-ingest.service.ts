@@ -1,8 +1,8 @@
-import { type Alert } from '@tocsin/common/alerts/alert';
-import { type AlertStore } from '../../alerts/alert-store';
-import { type IngestAlertsService } from '../../dispatch/ingest/ingest-alerts.service';
-import { type TraceCauses } from './trace-causes';
-import { type Tracer } from '../../telemetry/tracer';
+import type { Alert } from '@tocsin/labels/alert';
+import type { AlertStore } from '../../alerts/alert-store';
+import type { IngestAlertsService } from '../../pipeline/ingest/ingest-alerts.service';
+import type { Tracer } from '../../pipeline/tracer';
+import type { TraceCauses } from './trace-causes';
 
 /** Creates a span for the alerts of a request. */
 export class TracedIngest implements Pick<IngestAlertsService, 'ingest'> {

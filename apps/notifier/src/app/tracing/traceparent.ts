@@ -1,4 +1,4 @@
-import { type SpanRef } from '../../telemetry/tracer';
+import type { SpanRef } from '../../pipeline/tracer';
 
 const FORMAT = /^([0-9a-f]{2})-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})(-.*)?$/;
 const SAMPLED = 1;

@@ -1,8 +1,8 @@
-import { Secret } from '@tocsin/common/config/secret';
 import { nullLog } from '@tocsin/common/log/log';
+import { Secret } from '@tocsin/config/secret';
 import { beforeEach, describe, expect, it } from 'vitest';
+import type { TracingConfig } from '../../config/tracing-config';
 import { FakeTracer } from './testing/fake-tracer';
-import { type TracingConfig } from '../../config/tracing-config';
 import { type OpenTracer, TracingService } from './tracing.service';
 
 const config: TracingConfig = {

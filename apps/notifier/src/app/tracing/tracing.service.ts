@@ -1,7 +1,7 @@
-import { Secret } from '@tocsin/common/config/secret';
-import { type Log } from '@tocsin/common/log/log';
-import { NO_TRACER, type Span, type SpanRef, type SpanStart, type Tracer } from '../../telemetry/tracer';
-import { type TracingConfig } from '../../config/tracing-config';
+import type { Log } from '@tocsin/common/log/log';
+import { Secret } from '@tocsin/config/secret';
+import type { TracingConfig } from '../../config/tracing-config';
+import { NO_TRACER, type Span, type SpanRef, type SpanStart, type Tracer } from '../../pipeline/tracer';
 
 /** A tracer that sends spans in batches. */
 export interface OpenTracer extends Tracer {

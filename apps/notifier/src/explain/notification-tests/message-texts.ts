@@ -1,6 +1,6 @@
 import { templatesOf } from '../../config/lint-templates';
-import { type NotifierConfig } from '../../config/notifier-config';
-import { integrationKey } from '../../notification/integration';
+import type { NotifierConfig } from '../../config/notifier-config';
+import { integrationKey } from '../../notifications/integration';
 import { NotificationFacts } from '../../receivers/templates/notification-facts';
 import { SIMULATED_URL, type SimulatedNotification } from '../simulation/simulation';
 

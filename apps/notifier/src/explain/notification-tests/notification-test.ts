@@ -1,5 +1,5 @@
-import { type Labels } from '@tocsin/common/labels/label-set';
 import { matchString } from '@tocsin/go/text/regex';
+import type { Labels } from '@tocsin/labels/label-set';
 import { compare, matchesAlerts } from '../route-tests/route-test';
 
 /** Which notification a receiver is sent at a time. Without alerts: that it is sent none. */

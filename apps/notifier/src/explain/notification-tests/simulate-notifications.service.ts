@@ -1,10 +1,10 @@
-import { type NotifierConfig } from '../../config/notifier-config';
-import { type NotifierMetrics } from '../../dispatch/notifier.metrics';
+import type { NotifierConfig } from '../../config/notifier-config';
+import { isNotifiedAsFiring } from '../../notifications/notification-record';
+import type { NotifierMetrics } from '../../pipeline/notifier.metrics';
 import { SimulatedNotifier } from '../simulation/simulated-notifier.service';
-import { type Scenario } from '../simulation/simulation';
+import type { Scenario } from '../simulation/simulation';
 import { messageTexts } from './message-texts';
-import { type ActualNotification } from './notification-test';
-import { isNotifiedAsFiring } from '../../notification/notification-record';
+import type { ActualNotification } from './notification-test';
 
 /** The notifications that a notifier would send, with their texts. */
 export async function simulateNotifications(

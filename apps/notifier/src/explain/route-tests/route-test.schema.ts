@@ -1,10 +1,10 @@
 import { type InputError, inputErrors } from '@tocsin/common/errors/input-errors';
-import { type Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 import { z } from 'zod';
 import { timestamp } from '../request-fields.schema';
 import { buildScenario, scenarioFields, scenarioTime, toEpochMs } from '../simulation/scenario.schema';
 import { DEFAULT_SCENARIO_LIMITS } from '../simulation/simulation';
-import { type RouteTest } from './route-test';
+import type { RouteTest } from './route-test';
 
 /** Default start of a test: a Monday at noon, so that the result does not depend on the current day. */
 const DEFAULT_START_MS = Date.UTC(2026, 0, 5, 12);

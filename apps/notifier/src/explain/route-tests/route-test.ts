@@ -1,6 +1,6 @@
-import { type Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 import { hasLabels } from '../rule-lookup';
-import { type Scenario } from '../simulation/simulation';
+import type { Scenario } from '../simulation/simulation';
 
 /** A test in a file for `tocsin test routes`. */
 export interface RouteTest {

@@ -1,9 +1,9 @@
-import { type NotifierConfig } from '../../config/notifier-config';
-import { GroupIndex, type GroupRef } from '../../dispatch/groups';
-import { type NotifierMetrics } from '../../dispatch/notifier.metrics';
+import type { NotifierConfig } from '../../config/notifier-config';
+import { GroupIndex, type GroupRef } from '../../pipeline/groups';
+import type { NotifierMetrics } from '../../pipeline/notifier.metrics';
 import { SimulatedNotifier } from '../simulation/simulated-notifier.service';
-import { type Scenario, type SimulatedNotification } from '../simulation/simulation';
-import { type ActualGroup, type ActualNotification, type RouteTest, type RouteTestOutcome } from './route-test';
+import type { Scenario, SimulatedNotification } from '../simulation/simulation';
+import type { ActualGroup, ActualNotification, RouteTest, RouteTestOutcome } from './route-test';
 
 export async function runRouteTest(
   config: NotifierConfig,

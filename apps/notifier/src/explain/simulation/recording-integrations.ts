@@ -1,5 +1,5 @@
-import { type NotifierConfig } from '../../config/notifier-config';
-import { type Integration, integrationKey, type Notification } from '../../notification/integration';
+import type { NotifierConfig } from '../../config/notifier-config';
+import { type Integration, integrationKey, type Notification } from '../../notifications/integration';
 import { maxAlertsOf } from '../../receivers/integration-kinds';
 import { IntegrationRegistry } from '../../receivers/integration-registry';
 

@@ -1,10 +1,10 @@
 import { type InputError, inputErrors } from '@tocsin/common/errors/input-errors';
-import { fingerprint } from '@tocsin/common/labels/fingerprint';
-import { parseMatcher } from '@tocsin/common/matchers/parse-matchers';
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
+import { fingerprint } from '@tocsin/labels/fingerprint';
+import { parseMatcher } from '@tocsin/labels/matchers/parse-matchers';
 import { z } from 'zod';
-import { type SilenceMatcher, type StoredSilence } from '../../muting/silences/silence';
+import type { SilenceMatcher, StoredSilence } from '../../silences/silence';
 import { labelSet, timestamp } from '../request-fields.schema';
 import {
   DEFAULT_SCENARIO_LIMITS,

@@ -1,15 +1,15 @@
-import { findingText } from '@tocsin/common/config/yaml-document';
 import { firstLines } from '@tocsin/common/errors/input-errors';
-import { type MatcherMode } from '@tocsin/common/matchers/parse-matchers';
-import { type BuildInfo } from '@tocsin/common/metrics/build-info';
+import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { runInSlices } from '@tocsin/common/time/slices';
+import { findingText } from '@tocsin/config/yaml-document';
+import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { decodeConfig } from '../../config/check-config';
 import { compileConfig } from '../../config/compile-config';
-import { type NotifierConfig } from '../../config/notifier-config';
-import { NotifierMetrics } from '../../dispatch/notifier.metrics';
+import type { NotifierConfig } from '../../config/notifier-config';
+import { NotifierMetrics } from '../../pipeline/notifier.metrics';
 import { SimulatedNotifier } from './simulated-notifier.service';
-import { type Scenario, type Simulation, type SimulationResult } from './simulation';
+import type { Scenario, Simulation, SimulationResult } from './simulation';
 
 /** `error`: one line for each error. */
 export type SimulatedConfig = { ok: true; config: NotifierConfig } | { ok: false; error: string };

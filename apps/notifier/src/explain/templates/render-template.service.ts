@@ -1,10 +1,10 @@
-import { type Clock } from '@tocsin/common/time/clock';
-import { type ActiveConfig } from '../../dispatch/active-config';
-import { type Notification } from '../../notification/integration';
+import type { Clock } from '@tocsin/common/time/clock';
+import type { Notification } from '../../notifications/integration';
+import type { ActiveConfig } from '../../pipeline/active-config';
 import { type ExampleGroup, exampleNotification } from '../../receivers/templates/example-notification';
 import { NotificationFacts } from '../../receivers/templates/notification-facts';
 import { withHandlebars } from '../../receivers/templates/open-templates.loader';
-import { type Rendered, type TemplateLanguage, type TemplateLibrary } from '../../receivers/templates/templates';
+import type { Rendered, TemplateLanguage, TemplateLibrary } from '../../receivers/templates/templates';
 import { typicalGroups } from '../../receivers/templates/typical-groups';
 
 export interface TemplateRequest {

@@ -1,7 +1,7 @@
-import { fingerprint } from '@tocsin/common/labels/fingerprint';
-import { type Labels, labelSetText, labelsOf, labelValue } from '@tocsin/common/labels/label-set';
-import { type ReceiverData } from '../../notification/notification-record';
-import { type Notification } from '../../notification/integration';
+import { fingerprint } from '@tocsin/labels/fingerprint';
+import { type Labels, labelSetText, labelsOf, labelValue } from '@tocsin/labels/label-set';
+import type { Notification } from '../../notifications/integration';
+import type { ReceiverData } from '../../notifications/notification-record';
 
 /** What to send to test a receiver. */
 export interface TestRequest {

@@ -1,11 +1,11 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { type Integration, type Notification } from '../../notification/integration';
+import type { Integration, Notification } from '../../notifications/integration';
 import { IntegrationRegistry } from '../../receivers/integration-registry';
-import { aNotifierConfig, anIntegration } from '../../testing/a-config';
-import { type TimelineEvent } from '../../telemetry/timeline-event';
-import { type TestRequest } from './test-notification';
+import { anIntegration, aNotifierConfig } from '../../testing/a-config';
+import type { TimelineEvent } from '../../timeline/timeline-event';
+import type { TestRequest } from './test-notification';
 import { TestNotificationsService } from './test-notifications.service';
 
 const request: TestRequest = { labels: {}, annotations: {}, status: 'firing', integration: null, resolve: null };

@@ -1,13 +1,13 @@
 import { integrationText } from '@tocsin/api/integration-name';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
-import { type Clock } from '@tocsin/common/time/clock';
+import type { Clock } from '@tocsin/common/time/clock';
 import { nextTokenMs, refill, type TokenBucket, wholeTokens } from '@tocsin/common/time/token-bucket';
-import { type ActiveConfig } from '../../dispatch/active-config';
-import { Attempts } from '../../dispatch/delivery/attempts.service';
-import { type Receiver } from '../../config/notifier-config';
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
-import { type Integration, type Notification } from '../../notification/integration';
-import { type Timeline } from '../../telemetry/timeline-event';
+import type { Receiver } from '../../config/notifier-config';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { Integration, Notification } from '../../notifications/integration';
+import type { ActiveConfig } from '../../pipeline/active-config';
+import { Attempts } from '../../pipeline/delivery/attempts.service';
+import type { Timeline } from '../../timeline/timeline-event';
 import {
   buildResolvedNotification,
   buildTestNotification,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { aNotifiedAlert } from '../../notifications/integration.contract';
 import { fakeTemplates } from '../templates/testing/fake-templates';
-import { aNotifiedAlert } from '../../notification/integration.contract';
 import { configOf, rendered } from '../testing/built-integration';
 import { discordMessage } from './discord-message';
 

@@ -1,10 +1,10 @@
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { RETRY_429 } from '../sending/http-outcome';
 import { sendJson } from '../sending/json.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
 import { discordMessage } from './discord-message';
-import { type DiscordConfig } from './discord.schema';
+import type { DiscordConfig } from './discord.schema';
 
 /** Posts to a Discord webhook. */
 export class DiscordSender implements Sender<HttpAttempt> {

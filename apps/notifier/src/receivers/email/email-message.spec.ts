@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { manyAlerts } from '../../notifications/integration.contract';
 import { BROKEN, fakeTemplates } from '../templates/testing/fake-templates';
-import { manyAlerts } from '../../notification/integration.contract';
 import { configOf, rendered } from '../testing/built-integration';
 import { emailMessage } from './email-message';
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
-import { TestAuthority } from '@tocsin/common/http/testing/certificates';
+import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { emailTest, SECRET, notify } from './testing/email-test';
+import { emailTest, notify, SECRET } from './testing/email-test';
 
 const { peerWith, integrationTo } = emailTest();
 

@@ -1,9 +1,9 @@
-import { type Socket } from 'node:net';
-import { egressPolicy } from '@tocsin/common/http/client/egress.client';
+import type { Socket } from 'node:net';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { egressPolicy } from '@tocsin/http/client/egress.client';
 import { describe, expect, it } from 'vitest';
+import { aNotification, manyAlerts } from '../../notifications/integration.contract';
 import { BROKEN, fakeTemplates } from '../templates/testing/fake-templates';
-import { aNotification, manyAlerts } from '../../notification/integration.contract';
 import { emailTest, notify } from './testing/email-test';
 
 const { peerWith, integrationTo, rawServer } = emailTest();

@@ -1,20 +1,20 @@
 import { hostname } from 'node:os';
-import { type Secret } from '@tocsin/common/config/secret';
-import { EgressRefused } from '@tocsin/common/http/client/egress.client';
-import { redact } from '@tocsin/common/http/client/redact';
-import { type TlsConnect, TlsOptions } from '@tocsin/common/http/client/tls-options.client';
-import { type Clock } from '@tocsin/common/time/clock';
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
+import type { Clock } from '@tocsin/common/time/clock';
+import type { Secret } from '@tocsin/config/secret';
+import { EgressRefused } from '@tocsin/http/client/egress.client';
+import { redact } from '@tocsin/http/client/redact';
+import { type TlsConnect, TlsOptions } from '@tocsin/http/client/tls-options.client';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { readSetting } from '../sending/secret-file.loader';
 import { abortedOutcome, type Attempt, rejected, type Sender } from '../sending/sender';
 import { emailMessage, type Mail } from './email-message';
-import { type EmailConfig } from './email.schema';
+import type { EmailConfig } from './email.schema';
 import { RejectedRecipients } from './rejected-recipients';
-import { type Credential, secretsOf, smtpReason, type SmtpCredentials } from './smtp-auth';
+import { type Credential, secretsOf, type SmtpCredentials, smtpReason } from './smtp-auth';
 import { smtpServer } from './smtp-server';
 import { SmtpFailure } from './smtp-session.client';
 import { SmtpSessions } from './smtp-sessions.client';
-import { type Reach } from './smtp-socket.client';
+import type { Reach } from './smtp-socket.client';
 
 /** Sends mails by SMTP. */
 export class EmailSender implements Sender<Attempt> {

@@ -1,6 +1,7 @@
-import { NO_TLS_CONFIG } from '@tocsin/common/http/client/http-config';
-import { quote } from '@tocsin/go/text/quote';
 import { canonicalHeaderName } from '@tocsin/go/encoding/mime-encoding';
+import { quote } from '@tocsin/go/text/quote';
+import { NO_TLS_CONFIG } from '@tocsin/http/client/http-config';
+import { type Checks, firstSet, isSet } from '../settings/checks';
 import {
   file,
   flag,
@@ -13,7 +14,6 @@ import {
   tls,
 } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
-import { type Checks, firstSet, isSet } from '../settings/checks';
 
 /** Source: Alertmanager configuration, `email_config`. */
 export const email = integrationSettings({

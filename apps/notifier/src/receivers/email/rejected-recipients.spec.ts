@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { aNotification, aNotifiedAlert } from '../../notifications/integration.contract';
 import { NotificationFacts } from '../templates/notification-facts';
-import { aNotification, aNotifiedAlert } from '../../notification/integration.contract';
 import { RejectedRecipients } from './rejected-recipients';
 
 const factsOf = (overrides: Parameters<typeof aNotification>[0] = {}): NotificationFacts =>

@@ -1,12 +1,12 @@
 import { Readable } from 'node:stream';
-import { EgressRefused } from '@tocsin/common/http/client/egress.client';
-import { plainReason } from '@tocsin/common/http/client/plain-reason';
-import { type TlsConnect } from '@tocsin/common/http/client/tls-options.client';
 import { quote } from '@tocsin/go/text/quote';
+import { EgressRefused } from '@tocsin/http/client/egress.client';
+import { plainReason } from '@tocsin/http/client/plain-reason';
+import type { TlsConnect } from '@tocsin/http/client/tls-options.client';
 import type SMTPConnection from 'nodemailer/lib/smtp-connection';
-import { type Mail } from './email-message';
-import { type SmtpServer } from './smtp-server';
+import type { Mail } from './email-message';
 import { chooseLogin, isLocalhost, offeredMechanisms, plainResponse, type SmtpCredentials } from './smtp-auth';
+import type { SmtpServer } from './smtp-server';
 import { type Reach, smtpSocket, tlsFor } from './smtp-socket.client';
 
 export class SmtpFailure extends Error {

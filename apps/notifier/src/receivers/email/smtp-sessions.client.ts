@@ -1,9 +1,9 @@
-import { type TlsConnect } from '@tocsin/common/http/client/tls-options.client';
-import { type Clock, type Timer } from '@tocsin/common/time/clock';
-import { type SmtpCredentials } from './smtp-auth';
-import { type SmtpServer } from './smtp-server';
+import type { Clock, Timer } from '@tocsin/common/time/clock';
+import type { TlsConnect } from '@tocsin/http/client/tls-options.client';
+import type { SmtpCredentials } from './smtp-auth';
+import type { SmtpServer } from './smtp-server';
 import { SmtpSession } from './smtp-session.client';
-import { type Reach } from './smtp-socket.client';
+import type { Reach } from './smtp-socket.client';
 
 /** How long an idle connection is kept, ms. Servers close idle connections after a few minutes. */
 const IDLE_MS = 30_000;

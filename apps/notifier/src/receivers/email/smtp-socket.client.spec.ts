@@ -1,9 +1,9 @@
-import { type LookupFunction } from 'node:net';
-import { EgressRefused, egressPolicy } from '@tocsin/common/http/client/egress.client';
-import { TestAuthority } from '@tocsin/common/http/testing/certificates';
-import { type SMTPServerOptions } from 'smtp-server';
+import type { LookupFunction } from 'node:net';
+import { egressPolicy, EgressRefused } from '@tocsin/http/client/egress.client';
+import { TestAuthority } from '@tocsin/http/testing/certificates';
+import type { SMTPServerOptions } from 'smtp-server';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type SmtpServer } from './smtp-server';
+import type { SmtpServer } from './smtp-server';
 import { SmtpSession } from './smtp-session.client';
 import { emailTest } from './testing/email-test';
 

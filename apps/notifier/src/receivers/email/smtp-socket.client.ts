@@ -1,9 +1,9 @@
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { checkAddress, lookupWithin, type EgressPolicy } from '@tocsin/common/http/client/egress.client';
-import { type TlsConnect } from '@tocsin/common/http/client/tls-options.client';
 import { lookupName } from '@tocsin/common/network/name-lookup.client';
-import { type SmtpServer } from './smtp-server';
+import { checkAddress, type EgressPolicy, lookupWithin } from '@tocsin/http/client/egress.client';
+import type { TlsConnect } from '@tocsin/http/client/tls-options.client';
+import type { SmtpServer } from './smtp-server';
 
 export interface Reach {
   /** Hosts that mail servers may have. Default: all. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { aNotification, aNotifiedAlert, manyAlerts } from '../../notification/integration.contract';
+import { aNotification, aNotifiedAlert, manyAlerts } from '../../notifications/integration.contract';
 import { rendered } from '../testing/built-integration';
 import { incidentioMessage } from './incidentio-message';
 

@@ -1,11 +1,11 @@
-import { type Labels, labelsOf } from '@tocsin/common/labels/label-set';
-import { isNotifiedAsUnknown } from '../../notification/notification-record';
+import { type Labels, labelsOf } from '@tocsin/labels/label-set';
+import { isNotifiedAsUnknown } from '../../notifications/notification-record';
 import { renderField } from '../templates/field-rules';
-import { type NotificationFacts } from '../templates/notification-facts';
-import { type Rendering } from '../templates/rendering';
+import type { NotificationFacts } from '../templates/notification-facts';
+import type { Rendering } from '../templates/rendering';
 import { truncateRunes } from '../templates/truncate';
 import { alertsMessage } from '../webhook/webhook-message';
-import { type IncidentioConfig } from './incidentio.schema';
+import type { IncidentioConfig } from './incidentio.schema';
 
 /** Bytes. Source: limit of incident.io. */
 const MAX_BYTES = 512 * 1024;

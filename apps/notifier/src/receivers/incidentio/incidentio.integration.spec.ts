@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
-import { peerForTests } from '@tocsin/common/http/testing/peer-for-tests';
 import { testFolder } from '@tocsin/common/testing/test-folder';
-import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../../notification/integration.contract';
+import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
+import { describe, expect, it } from 'vitest';
+import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../../notifications/integration.contract';
 import { builtIntegration } from '../testing/built-integration';
 
 httpIntegrationContract({

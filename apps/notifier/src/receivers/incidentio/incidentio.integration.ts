@@ -1,12 +1,12 @@
-import { type HttpResponse } from '@tocsin/common/http/client/http-result';
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
+import type { HttpResponse } from '@tocsin/http/client/http-result';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { RETRY_429 } from '../sending/http-outcome';
-import { parseJsonObject, stringMember, stringList } from '../sending/response-json';
 import { sendJson } from '../sending/json.sender';
+import { parseJsonObject, stringList, stringMember } from '../sending/response-json';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
 import { incidentioMessage } from './incidentio-message';
-import { type IncidentioConfig } from './incidentio.schema';
+import type { IncidentioConfig } from './incidentio.schema';
 
 /** Sends to an alert source of incident.io. */
 export class IncidentioSender implements Sender<HttpAttempt> {

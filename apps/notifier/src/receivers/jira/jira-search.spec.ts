@@ -1,6 +1,6 @@
-import { describe, expect, it } from 'vitest';
 import { encodeJson } from '@tocsin/go/encoding/json';
-import { aNotifiedAlert } from '../../notification/integration.contract';
+import { describe, expect, it } from 'vitest';
+import { aNotifiedAlert } from '../../notifications/integration.contract';
 import { configOf, rendered } from '../testing/built-integration';
 import { jiraUrl, searchRequest, searchUrl } from './jira-search';
 

@@ -1,8 +1,8 @@
-import { type Answer } from '@tocsin/common/http/testing/http-peer';
-import { peerForTests } from '@tocsin/common/http/testing/peer-for-tests';
+import type { Answer } from '@tocsin/http/testing/http-peer';
+import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
-import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../../notification/integration.contract';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../../notifications/integration.contract';
 import { builtIntegration } from '../testing/built-integration';
 
 /** Responses by request: `POST search`, `GET issue/OPS-1/transitions`, … */

@@ -1,12 +1,12 @@
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
-import { httpOutcome, RETRY_429 } from '../sending/http-outcome';
 import { encodeJson } from '@tocsin/go/encoding/json';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import { httpOutcome, RETRY_429 } from '../sending/http-outcome';
 import { JSON_HEADERS } from '../sending/json.sender';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { fieldErrors, nextTransition, foundIssue, type FoundIssue, transitionId } from './jira-response';
 import { type JiraFields, jiraIssue, withoutFields } from './jira-issue';
+import { fieldErrors, foundIssue, type FoundIssue, nextTransition, transitionId } from './jira-response';
 import { jiraUrl, searchRequest, searchUrl } from './jira-search';
-import { type JiraConfig } from './jira.schema';
+import type { JiraConfig } from './jira.schema';
 
 /** Lists of transitions contain many other data. */
 const MAX_RESPONSE_BYTES = 1024 * 1024;

@@ -1,5 +1,6 @@
-import { type Decoder, string, withDefault } from '@tocsin/common/config/decode';
+import { type Decoder, string, withDefault } from '@tocsin/config/decode';
 import { isScalar } from 'yaml';
+import { firstSet, isSet } from '../settings/checks';
 import {
   anyMap,
   durationMs,
@@ -13,7 +14,6 @@ import {
   url,
 } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
-import { firstSet, isSet } from '../settings/checks';
 
 export interface JiraField {
   readonly template: string;

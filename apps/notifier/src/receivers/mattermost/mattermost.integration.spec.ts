@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { HttpPeer } from '@tocsin/common/http/testing/http-peer';
+import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { describe, expect, it } from 'vitest';
-import { aNotification, httpIntegrationContract } from '../../notification/integration.contract';
+import { aNotification, httpIntegrationContract } from '../../notifications/integration.contract';
 import { builtIntegration } from '../testing/built-integration';
 
 httpIntegrationContract({

@@ -1,10 +1,10 @@
 import { quote } from '@tocsin/go/text/quote';
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { sendJson } from '../sending/json.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
 import { mattermostMessage } from './mattermost-message';
-import { type MattermostConfig } from './mattermost.schema';
+import type { MattermostConfig } from './mattermost.schema';
 
 /** Posts messages to an incoming webhook of Mattermost. */
 export class MattermostSender implements Sender<HttpAttempt> {

@@ -1,5 +1,5 @@
-import { type Answer } from '@tocsin/common/http/testing/http-peer';
-import { httpIntegrationContract } from '../../notification/integration.contract';
+import type { Answer } from '@tocsin/http/testing/http-peer';
+import { httpIntegrationContract } from '../../notifications/integration.contract';
 import { builtIntegration } from '../testing/built-integration';
 
 const teamsError =

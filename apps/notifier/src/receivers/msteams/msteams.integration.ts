@@ -1,10 +1,10 @@
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { sendJson } from '../sending/json.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { msteamsResponseOutcome } from './msteams-response';
 import { msteamsMessage } from './msteams-message';
-import { type MsteamsConfig } from './msteams.schema';
+import { msteamsResponseOutcome } from './msteams-response';
+import type { MsteamsConfig } from './msteams.schema';
 
 /** Posts messages to a connector of Microsoft Teams. */
 export class MsteamsSender implements Sender<HttpAttempt> {

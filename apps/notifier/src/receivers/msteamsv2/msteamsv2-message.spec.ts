@@ -1,7 +1,7 @@
-import { describe, expect, it } from 'vitest';
-import { fakeTemplates } from '../templates/testing/fake-templates';
 import { encodeJson } from '@tocsin/go/encoding/json';
-import { aNotifiedAlert } from '../../notification/integration.contract';
+import { describe, expect, it } from 'vitest';
+import { aNotifiedAlert } from '../../notifications/integration.contract';
+import { fakeTemplates } from '../templates/testing/fake-templates';
 import { configOf, rendered } from '../testing/built-integration';
 import { msteamsv2Message } from './msteamsv2-message';
 

@@ -1,4 +1,4 @@
-import { httpIntegrationContract } from '../../notification/integration.contract';
+import { httpIntegrationContract } from '../../notifications/integration.contract';
 import { builtIntegration } from '../testing/built-integration';
 
 httpIntegrationContract({

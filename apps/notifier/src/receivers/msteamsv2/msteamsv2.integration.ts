@@ -1,9 +1,9 @@
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { sendJson } from '../sending/json.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
 import { msteamsv2Message } from './msteamsv2-message';
-import { type Msteamsv2Config } from './msteamsv2.schema';
+import type { Msteamsv2Config } from './msteamsv2.schema';
 
 /** Posts messages to a workflow of Microsoft Teams. */
 export class Msteamsv2Sender implements Sender<HttpAttempt> {

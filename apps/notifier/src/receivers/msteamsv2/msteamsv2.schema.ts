@@ -1,7 +1,7 @@
-import { type HttpConfig } from '@tocsin/common/http/client/http-config';
+import type { HttpConfig } from '@tocsin/http/client/http-config';
+import { atLeastOne, atMostOne, isSet } from '../settings/checks';
 import { file, httpConfigField, secretUrl, text } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
-import { isSet, atMostOne, atLeastOne } from '../settings/checks';
 
 /** Source: Alertmanager configuration, `msteamsv2_config`. */
 export const msteamsv2 = integrationSettings({

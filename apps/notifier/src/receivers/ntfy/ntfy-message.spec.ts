@@ -1,10 +1,10 @@
 import { encodeJson } from '@tocsin/go/encoding/json';
 import { describe, expect, it } from 'vitest';
-import { type Notification } from '../../notification/integration';
-import { aNotifiedAlert, manyAlerts } from '../../notification/integration.contract';
+import type { Notification } from '../../notifications/integration';
+import { aNotifiedAlert, manyAlerts } from '../../notifications/integration.contract';
 import { GoTemplates } from '../templates/go-templates';
 import { HbsTemplates } from '../templates/handlebars/hbs-templates';
-import { type Templates } from '../templates/templates';
+import type { Templates } from '../templates/templates';
 import { fakeTemplates } from '../templates/testing/fake-templates';
 import { configOf, rendered } from '../testing/built-integration';
 import { type NtfyMessage, ntfyMessage } from './ntfy-message';

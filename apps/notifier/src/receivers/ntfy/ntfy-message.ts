@@ -1,7 +1,7 @@
 import { encodeJson, omitEmpty } from '@tocsin/go/encoding/json';
-import { type ActionUrls } from '../../notification/integration';
+import type { ActionUrls } from '../../notifications/integration';
 import { type FieldRules, oneLine, renderField } from '../templates/field-rules';
-import { type Rendering } from '../templates/rendering';
+import type { Rendering } from '../templates/rendering';
 import { truncateBytes, truncateJson, truncateLink } from '../templates/truncate';
 import { MAX_ACTIONS, type NtfyConfig } from './ntfy.schema';
 

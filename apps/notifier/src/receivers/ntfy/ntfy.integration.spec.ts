@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { testFolder } from '@tocsin/common/testing/test-folder';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { aNotification, httpIntegrationContract } from '../../notification/integration.contract';
+import { aNotification, httpIntegrationContract } from '../../notifications/integration.contract';
 import { builtIntegration } from '../testing/built-integration';
 import { NtfyPeer, type NtfyUser } from './testing/ntfy-peer';
 import { publish } from './testing/ntfy-publish';

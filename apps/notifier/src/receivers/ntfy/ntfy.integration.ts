@@ -1,5 +1,5 @@
-import { type HttpResponse } from '@tocsin/common/http/client/http-result';
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
+import type { HttpResponse } from '@tocsin/http/client/http-result';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { RETRY_429 } from '../sending/http-outcome';
 import { sendJson } from '../sending/json.sender';
 import { refusalIn } from '../sending/refusal';
@@ -7,7 +7,7 @@ import { parseJsonObject, stringMember } from '../sending/response-json';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
 import { truncateRunes } from '../templates/truncate';
 import { ntfyMessage } from './ntfy-message';
-import { type NtfyConfig } from './ntfy.schema';
+import type { NtfyConfig } from './ntfy.schema';
 
 /** Publishes messages to a topic of ntfy. */
 export class NtfySender implements Sender<HttpAttempt> {

@@ -1,6 +1,6 @@
-import { map, secret, withDefault } from '@tocsin/common/config/decode';
-import { type Secret } from '@tocsin/common/config/secret';
-import { type HttpConfig } from '@tocsin/common/http/client/http-config';
+import { map, secret, withDefault } from '@tocsin/config/decode';
+import type { Secret } from '@tocsin/config/secret';
+import type { HttpConfig } from '@tocsin/http/client/http-config';
 import { atMostOne, firstSet, isSet } from '../settings/checks';
 import {
   type Field,

@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
-import { type Answer } from '@tocsin/common/http/testing/http-peer';
-import { peerForTests } from '@tocsin/common/http/testing/peer-for-tests';
 import { testFolder } from '@tocsin/common/testing/test-folder';
+import type { Answer } from '@tocsin/http/testing/http-peer';
+import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
+import { describe, expect, it } from 'vitest';
+import { aNotification, httpIntegrationContract } from '../../notifications/integration.contract';
 import { BROKEN_SECRET, fakeTemplates } from '../templates/testing/fake-templates';
-import { aNotification, httpIntegrationContract } from '../../notification/integration.contract';
 import { builtIntegration } from '../testing/built-integration';
 
 const accepted: Answer = (_, response) => response.writeHead(202).end('{"result":"Request will be processed"}');

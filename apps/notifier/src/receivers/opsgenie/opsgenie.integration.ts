@@ -1,12 +1,12 @@
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
-import { type Rendering } from '../templates/rendering';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { RETRY_429 } from '../sending/http-outcome';
 import { sendInOrder, sendJson } from '../sending/json.sender';
-import { isSet } from '../settings/checks';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { opsgenieRequests, type OpsgenieRequest } from './opsgenie-message';
-import { type OpsgenieConfig } from './opsgenie.schema';
+import { isSet } from '../settings/checks';
+import type { Rendering } from '../templates/rendering';
+import { type OpsgenieRequest, opsgenieRequests } from './opsgenie-message';
+import type { OpsgenieConfig } from './opsgenie.schema';
 
 /** Creates, updates and closes alerts in Opsgenie. */
 export class OpsgenieSender implements Sender<HttpAttempt> {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import type { Notification } from '../../notifications/integration';
+import { aNotifiedAlert } from '../../notifications/integration.contract';
 import { fakeTemplates } from '../templates/testing/fake-templates';
-import { type Notification } from '../../notification/integration';
-import { aNotifiedAlert } from '../../notification/integration.contract';
 import { configOf, rendered } from '../testing/built-integration';
 import { eventV1, eventV2 } from './pagerduty-message';
 

@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
-import { type Answer, type ReceivedRequest } from '@tocsin/common/http/testing/http-peer';
-import { peerForTests } from '@tocsin/common/http/testing/peer-for-tests';
 import { testFolder } from '@tocsin/common/testing/test-folder';
+import type { Answer, ReceivedRequest } from '@tocsin/http/testing/http-peer';
+import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
+import { describe, expect, it } from 'vitest';
+import type { Integration } from '../../notifications/integration';
+import { aNotification, httpIntegrationContract } from '../../notifications/integration.contract';
+import type { Templates } from '../templates/templates';
 import { BROKEN_SECRET, fakeTemplates } from '../templates/testing/fake-templates';
-import { type Templates } from '../templates/templates';
-import { type Integration } from '../../notification/integration';
-import { aNotification, httpIntegrationContract } from '../../notification/integration.contract';
 import { builtIntegration, builtWithSender } from '../testing/built-integration';
 import { PagerdutySender } from './pagerduty.integration';
 

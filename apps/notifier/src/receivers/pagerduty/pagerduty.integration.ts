@@ -1,14 +1,14 @@
-import { type HttpResponse } from '@tocsin/common/http/client/http-result';
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
-import { type Rendering } from '../templates/rendering';
-import { parseJsonObject, stringMember, stringList } from '../sending/response-json';
+import type { HttpResponse } from '@tocsin/http/client/http-result';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { RETRY_429 } from '../sending/http-outcome';
 import { sendInOrder, sendJson } from '../sending/json.sender';
-import { isSet } from '../settings/checks';
+import { parseJsonObject, stringList, stringMember } from '../sending/response-json';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
+import { isSet } from '../settings/checks';
+import type { Rendering } from '../templates/rendering';
 import { eventsV1, eventsV2 } from './pagerduty-message';
-import { type PagerdutyConfig } from './pagerduty.schema';
+import type { PagerdutyConfig } from './pagerduty.schema';
 
 /** The Events API v1 has no other URL. */
 const V1_URL = 'https://events.pagerduty.com/generic/2010-04-15/create_event.json';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { type Templates } from '../templates/templates';
+import type { Notification } from '../../notifications/integration';
+import { aNotifiedAlert } from '../../notifications/integration.contract';
+import type { Templates } from '../templates/templates';
 import { fakeTemplates } from '../templates/testing/fake-templates';
-import { type Notification } from '../../notification/integration';
-import { aNotifiedAlert } from '../../notification/integration.contract';
 import { configOf, rendered } from '../testing/built-integration';
 import { pushoverParameters } from './pushover-message';
 

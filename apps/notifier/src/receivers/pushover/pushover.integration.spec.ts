@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
-import { peerForTests } from '@tocsin/common/http/testing/peer-for-tests';
 import { testFolder } from '@tocsin/common/testing/test-folder';
+import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
+import { describe, expect, it } from 'vitest';
+import type { Integration } from '../../notifications/integration';
+import { aNotification, httpIntegrationContract } from '../../notifications/integration.contract';
+import type { Templates } from '../templates/templates';
 import { BROKEN_SECRET, fakeTemplates } from '../templates/testing/fake-templates';
-import { type Templates } from '../templates/templates';
-import { type Integration } from '../../notification/integration';
-import { aNotification, httpIntegrationContract } from '../../notification/integration.contract';
 import { builtWithSender } from '../testing/built-integration';
 import { PushoverSender } from './pushover.integration';
 

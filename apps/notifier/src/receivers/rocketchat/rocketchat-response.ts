@@ -1,5 +1,5 @@
-import { type HttpResponse } from '@tocsin/common/http/client/http-result';
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
+import type { HttpResponse } from '@tocsin/http/client/http-result';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { refusalIn } from '../sending/refusal';
 import { parseJsonObject } from '../sending/response-json';
 

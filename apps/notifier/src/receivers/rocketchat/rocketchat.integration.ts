@@ -1,13 +1,13 @@
-import { quote } from '@tocsin/go/text/quote';
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
 import { joinUrl } from '@tocsin/go/net/url';
+import { quote } from '@tocsin/go/text/quote';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { sendJson } from '../sending/json.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
 import { withTrailingSlash } from '../settings/url.schema';
-import { rocketchatResponseOutcome } from './rocketchat-response';
 import { rocketchatMessage } from './rocketchat-message';
-import { type RocketchatConfig } from './rocketchat.schema';
+import { rocketchatResponseOutcome } from './rocketchat-response';
+import type { RocketchatConfig } from './rocketchat.schema';
 
 /** Responses contain the message. */
 const MAX_RESPONSE_BYTES = 1024 * 1024;

@@ -1,5 +1,5 @@
+import type { HttpResponse } from '@tocsin/http/client/http-result';
 import { describe, expect, it } from 'vitest';
-import { type HttpResponse } from '@tocsin/common/http/client/http-result';
 import { httpOutcome } from './http-outcome';
 
 const nowMs = Date.UTC(2026, 0, 1);

@@ -1,7 +1,7 @@
-import { type EgressPolicy } from '@tocsin/common/http/client/egress.client';
-import { type ClientSpans } from '@tocsin/common/http/client/http-spans';
-import { type Clock } from '@tocsin/common/time/clock';
-import { type Templates } from '../templates/templates';
+import type { Clock } from '@tocsin/common/time/clock';
+import type { EgressPolicy } from '@tocsin/http/client/egress.client';
+import type { ClientSpans } from '@tocsin/http/client/http-spans';
+import type { Templates } from '../templates/templates';
 
 /** What integrations need besides their own configuration. */
 export interface IntegrationContext extends OutgoingContext {

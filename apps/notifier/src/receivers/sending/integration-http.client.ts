@@ -1,10 +1,10 @@
-import { failure } from '@tocsin/common/http/client/exchange.client';
-import { HttpClient } from '@tocsin/common/http/client/http-client.client';
-import { type HttpConfig } from '@tocsin/common/http/client/http-config';
-import { readSecretFile } from '@tocsin/common/http/client/http-credentials.client';
-import { type HttpResult } from '@tocsin/common/http/client/http-result';
-import { type Signing } from '../settings/signing.schema';
-import { type IntegrationContext } from './integration-context';
+import { failure } from '@tocsin/http/client/exchange.client';
+import { HttpClient } from '@tocsin/http/client/http-client.client';
+import type { HttpConfig } from '@tocsin/http/client/http-config';
+import { readSecretFile } from '@tocsin/http/client/http-credentials.client';
+import type { HttpResult } from '@tocsin/http/client/http-result';
+import type { Signing } from '../settings/signing.schema';
+import type { IntegrationContext } from './integration-context';
 import { requestSignature, SIGNATURE_HEADER } from './request-signature';
 import { type Attempt, type HttpAttempt, idempotencyKey, type ReceiverRequest } from './sender';
 

@@ -3,14 +3,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { egressPolicy } from '@tocsin/http/client/egress.client';
+import { HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { egressPolicy } from '@tocsin/common/http/client/egress.client';
-import { HttpPeer, type ReceivedRequest } from '@tocsin/common/http/testing/http-peer';
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
-import { type IntegrationContext } from './integration-context';
-import { rejected } from './sender';
-import { aNotification } from '../../notification/integration.contract';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import { aNotification } from '../../notifications/integration.contract';
 import { builtIntegration, builtWithSender, configOf } from '../testing/built-integration';
+import type { IntegrationContext } from './integration-context';
+import { rejected } from './sender';
 
 describe('IntegrationHttpClient', () => {
   const { signal } = new AbortController();

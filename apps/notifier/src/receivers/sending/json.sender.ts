@@ -1,8 +1,8 @@
-import { type HttpResponse } from '@tocsin/common/http/client/http-result';
 import { encodeJson } from '@tocsin/go/encoding/json';
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
+import type { HttpResponse } from '@tocsin/http/client/http-result';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { type DescribeError, httpOutcome, statusOutcome } from './http-outcome';
-import { type HttpAttempt, type ReceiverRequest } from './sender';
+import type { HttpAttempt, ReceiverRequest } from './sender';
 
 export interface JsonRequestOptions extends Omit<ReceiverRequest, 'body'> {
   /** Default `POST`. */

@@ -1,7 +1,7 @@
-import { readTextFile } from '@tocsin/common/config/text-file.loader';
-import { type Secret } from '@tocsin/common/config/secret';
 import { fileReason } from '@tocsin/common/errors/file-reason';
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
+import type { Secret } from '@tocsin/config/secret';
+import { readTextFile } from '@tocsin/config/text-file.loader';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 
 type Setting =
   | { readonly ok: true; readonly text: string }

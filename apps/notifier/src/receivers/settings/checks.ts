@@ -1,4 +1,4 @@
-import { Secret } from '@tocsin/common/config/secret';
+import { Secret } from '@tocsin/config/secret';
 
 /** Checks of a section, in the order in which their messages are reported. */
 export type Checks = readonly (readonly [isViolated: boolean, message: string])[];

@@ -1,3 +1,4 @@
+import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import {
   any,
   bool,
@@ -10,21 +11,20 @@ import {
   named,
   nullAs,
   object,
+  secret,
   string,
   uint,
   withDefault,
-  secret,
-} from '@tocsin/common/config/decode';
-import { type Secret } from '@tocsin/common/config/secret';
-import { type HttpConfig, type TlsConfig } from '@tocsin/common/http/client/http-config';
-import { type ConfigView, httpConfigView, tlsConfigView } from '@tocsin/common/http/client/http-config-view';
-import { httpConfig } from '@tocsin/common/http/client/http-config.schema';
-import { tlsConfig } from '@tocsin/common/http/client/tls-config.schema';
+} from '@tocsin/config/decode';
+import type { Secret } from '@tocsin/config/secret';
 import { compareBytes } from '@tocsin/go/text/strings';
-import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatDurationMs, parseDurationMs } from '@tocsin/go/time/duration';
-import { hostPort as hostPortDecoder, secretUrl as secretUrlDecoder, urlOr } from './url.schema';
+import type { HttpConfig, TlsConfig } from '@tocsin/http/client/http-config';
+import { type ConfigView, httpConfigView, tlsConfigView } from '@tocsin/http/client/http-config-view';
+import { httpConfig } from '@tocsin/http/client/http-config.schema';
+import { tlsConfig } from '@tocsin/http/client/tls-config.schema';
 import { type Checks, violations } from './checks';
+import { hostPort as hostPortDecoder, secretUrl as secretUrlDecoder, urlOr } from './url.schema';
 
 /** A field of the configuration file. */
 export interface Field<T> {

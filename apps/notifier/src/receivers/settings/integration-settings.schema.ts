@@ -1,20 +1,16 @@
-import { bool, decodeDocument, type Decoder, list, withDefault } from '@tocsin/common/config/decode';
-import { type Secret } from '@tocsin/common/config/secret';
-import { parseYaml } from '@tocsin/common/config/parse-yaml';
-import { type HttpConfig, resolveHttpFiles } from '@tocsin/common/http/client/http-config';
-import { type ConfigView } from '@tocsin/common/http/client/http-config-view';
-import {
-  type DeliveryLimits,
-  type DeliverySettings,
-  mergeLimits,
-  type OnMuted,
-} from '../../notification/delivery-limits';
+import { bool, decodeDocument, type Decoder, list, withDefault } from '@tocsin/config/decode';
+import { parseYaml } from '@tocsin/config/parse-yaml';
+import type { Secret } from '@tocsin/config/secret';
+import { type HttpConfig, resolveHttpFiles } from '@tocsin/http/client/http-config';
+import type { ConfigView } from '@tocsin/http/client/http-config-view';
+import { type DeliveryLimits, type DeliverySettings, mergeLimits } from '../../notifications/delivery-limits';
+import type { OnMuted } from '../../routing/route';
 import { onMuted } from '../../routing/route.schema';
-import { type TemplateLanguage } from '../templates/templates';
+import type { TemplateLanguage } from '../templates/templates';
 import { type Checks, violations } from './checks';
 import { deliveryField } from './delivery-limits.schema';
 import { type Field, type FieldTable, orNull, section, sectionView, type ValuesOf } from './field.schema';
-import { type GlobalConfig } from './global.schema';
+import type { GlobalConfig } from './global.schema';
 import { type Signing, signingField } from './signing.schema';
 
 /** Reads, completes and shows the entries of `NAME_configs` in a receiver. `Written` is an entry as written in the file,

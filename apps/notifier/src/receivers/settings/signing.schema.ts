@@ -1,7 +1,7 @@
-import { custom, type Decoder, list, object, string, withDefault, secret } from '@tocsin/common/config/decode';
-import { type Secret } from '@tocsin/common/config/secret';
-import { type Field, orNull } from './field.schema';
+import { custom, type Decoder, list, object, secret, string, withDefault } from '@tocsin/config/decode';
+import type { Secret } from '@tocsin/config/secret';
 import { isSet } from './checks';
+import { type Field, orNull } from './field.schema';
 
 /** Secrets for request signatures. Two allow to replace a secret without rejected requests. */
 export interface Signing {

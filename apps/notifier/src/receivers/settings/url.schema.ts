@@ -1,7 +1,7 @@
-import { custom, type Decoder, nullAs, string, withDefault } from '@tocsin/common/config/decode';
-import { Secret } from '@tocsin/common/config/secret';
-import { checkHttpUrl, httpUrl } from '@tocsin/common/http/client/url.schema';
+import { custom, type Decoder, nullAs, string, withDefault } from '@tocsin/config/decode';
+import { Secret } from '@tocsin/config/secret';
 import { quote } from '@tocsin/go/text/quote';
+import { checkHttpUrl, httpUrl } from '@tocsin/http/client/url.schema';
 
 /** Shown instead of a secret. Fields for secret URLs accept it, so the shown configuration is valid. */
 export const HIDDEN = '<secret>';

@@ -1,8 +1,8 @@
-import { describe, expect, it } from 'vitest';
-import { fakeTemplates } from '../templates/testing/fake-templates';
 import { encodeJson } from '@tocsin/go/encoding/json';
-import { type Notification } from '../../notification/integration';
-import { aNotification, aNotifiedAlert } from '../../notification/integration.contract';
+import { describe, expect, it } from 'vitest';
+import type { Notification } from '../../notifications/integration';
+import { aNotification, aNotifiedAlert } from '../../notifications/integration.contract';
+import { fakeTemplates } from '../templates/testing/fake-templates';
 import { configOf, rendered } from '../testing/built-integration';
 import { previousMessages, slackMessage } from './slack-message';
 

@@ -1,8 +1,8 @@
-import { type FallbackPart, type Rendering } from '../templates/rendering';
 import { omitEmpty } from '@tocsin/go/encoding/json';
-import { type Notification } from '../../notification/integration';
+import type { Notification } from '../../notifications/integration';
 import { type FieldRules, LINK, renderField, slackText } from '../templates/field-rules';
-import { type SlackConfig } from './slack.schema';
+import type { FallbackPart, Rendering } from '../templates/rendering';
+import type { SlackConfig } from './slack.schema';
 
 /** Source: Slack, `chat.postMessage` and attachments. The title is as long as in Alertmanager. */
 const RULES = {

@@ -1,9 +1,9 @@
-import { type HttpResponse } from '@tocsin/common/http/client/http-result';
-import { retryAfter } from '@tocsin/common/http/client/retry-after';
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
+import type { HttpResponse } from '@tocsin/http/client/http-result';
+import { retryAfter } from '@tocsin/http/client/retry-after';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { refusalIn } from '../sending/refusal';
 import { parseJsonObject, stringMember } from '../sending/response-json';
-import { type PostedMessage } from './slack-message';
+import type { PostedMessage } from './slack-message';
 
 export interface SlackResponse {
   readonly outcome: DeliveryOutcome;

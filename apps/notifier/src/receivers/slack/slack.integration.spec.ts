@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
-import { Secret } from '@tocsin/common/config/secret';
-import { type Answer } from '@tocsin/common/http/testing/http-peer';
-import { peerForTests } from '@tocsin/common/http/testing/peer-for-tests';
 import { testFolder } from '@tocsin/common/testing/test-folder';
-import { aNotification, httpIntegrationContract } from '../../notification/integration.contract';
+import { Secret } from '@tocsin/config/secret';
+import type { Answer } from '@tocsin/http/testing/http-peer';
+import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
+import { describe, expect, it } from 'vitest';
+import { aNotification, httpIntegrationContract } from '../../notifications/integration.contract';
 import { builtIntegration, builtWithSender } from '../testing/built-integration';
 import { SlackSender } from './slack.integration';
 

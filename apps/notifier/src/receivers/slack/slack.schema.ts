@@ -1,6 +1,5 @@
-import { Secret } from '@tocsin/common/config/secret';
-import { HIDDEN } from '../settings/url.schema';
-import { NEWER_DEFAULTS } from '../settings/global.schema';
+import { Secret } from '@tocsin/config/secret';
+import { atMostOne, firstSet, isSet, valueOrFile } from '../settings/checks';
 import {
   file,
   flag,
@@ -16,8 +15,9 @@ import {
   timeoutMs,
   url,
 } from '../settings/field.schema';
+import { NEWER_DEFAULTS } from '../settings/global.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
-import { isSet, atMostOne, firstSet, valueOrFile } from '../settings/checks';
+import { HIDDEN } from '../settings/url.schema';
 
 /** Messages can be updated only if they were posted here. */
 export const POST_MESSAGE = 'https://slack.com/api/chat.postMessage';

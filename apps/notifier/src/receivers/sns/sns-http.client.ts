@@ -1,5 +1,5 @@
-import { type HttpClient } from '@tocsin/common/http/client/http-client.client';
-import { type HttpFailure } from '@tocsin/common/http/client/http-result';
+import type { HttpClient } from '@tocsin/http/client/http-client.client';
+import type { HttpFailure } from '@tocsin/http/client/http-result';
 
 /** For requests without a signal, such as those for credentials. */
 const TIMEOUT_MS = 30_000;

@@ -1,13 +1,13 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Answer, HttpPeer, type ReceivedRequest } from '@tocsin/common/http/testing/http-peer';
-import { TestAuthority } from '@tocsin/common/http/testing/certificates';
+import { TestAuthority } from '@tocsin/http/testing/certificates';
+import { type Answer, HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { Integration } from '../../notifications/integration';
+import { aNotification, manyAlerts } from '../../notifications/integration.contract';
 import { BROKEN, fakeTemplates } from '../templates/testing/fake-templates';
-import { type Integration } from '../../notification/integration';
-import { aNotification, manyAlerts } from '../../notification/integration.contract';
 import { builtIntegration } from '../testing/built-integration';
 
 const SECRET = 'canary-0123456789';

@@ -1,16 +1,16 @@
-import { HttpClient } from '@tocsin/common/http/client/http-client.client';
-import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/common/http/client/http-config';
-import { redact } from '@tocsin/common/http/client/redact';
 import { reasonOf } from '@tocsin/common/log/log';
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
+import { HttpClient } from '@tocsin/http/client/http-client.client';
+import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
+import { redact } from '@tocsin/http/client/redact';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { httpOutcome } from '../sending/http-outcome';
-import { type IntegrationContext } from '../sending/integration-context';
+import type { IntegrationContext } from '../sending/integration-context';
 import { abortedOutcome, type Attempt, idempotencyKey, rejected, type Sender } from '../sending/sender';
 import { type SnsError, snsErrorOutcome } from './sns-failure';
 import { SnsHttp, SnsTransportError } from './sns-http.client';
 import { snsMessage } from './sns-message';
 import { SnsPublisher } from './sns-publisher.client';
-import { type SnsConfig } from './sns.schema';
+import type { SnsConfig } from './sns.schema';
 
 /** Publishes messages with AWS SNS. */
 export class SnsSender implements Sender<Attempt> {

@@ -1,8 +1,8 @@
-import { type Notification } from '../../notification/integration';
+import type { Notification } from '../../notifications/integration';
 import { fallbackMessage, type FallbackMessage, subjectOf } from '../templates/fallback-message';
-import { type Rendering } from '../templates/rendering';
+import type { Rendering } from '../templates/rendering';
 import { truncateRunes } from '../templates/truncate';
-import { type TelegramConfig } from './telegram.schema';
+import type { TelegramConfig } from './telegram.schema';
 
 /** Visible characters. Source: limit of Telegram, as in Alertmanager. */
 const MAX_LENGTH = 4096;

@@ -1,11 +1,11 @@
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
 import { encodeJson } from '@tocsin/go/encoding/json';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { JSON_HEADERS } from '../sending/json.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { markupError, telegramOutcome } from './telegram-response';
 import { chatIdOf, telegramMessage } from './telegram-message';
-import { type TelegramConfig } from './telegram.schema';
+import { markupError, telegramOutcome } from './telegram-response';
+import type { TelegramConfig } from './telegram.schema';
 
 /** Responses contain the message. */
 const MAX_RESPONSE_BYTES = 1024 * 1024;

@@ -1,7 +1,7 @@
-import { int, int64 } from '@tocsin/common/config/decode';
+import { int, int64 } from '@tocsin/config/decode';
+import { atLeastOne, atMostOne, firstSet, isSet, valueOrFile } from '../settings/checks';
 import { file, flag, httpConfigField, integer, secretText, text, timeoutMs, url } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
-import { isSet, atMostOne, atLeastOne, firstSet, valueOrFile } from '../settings/checks';
 
 /** Source: Alertmanager configuration, `telegram_config`. */
 export const telegram = integrationSettings({

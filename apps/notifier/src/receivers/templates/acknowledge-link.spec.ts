@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { aNotification } from '../../notification/integration.contract';
+import { aNotification } from '../../notifications/integration.contract';
 import { builtInTemplates } from './built-in-templates';
 import { HbsTemplates } from './handlebars/hbs-templates';
 import { NotificationFacts } from './notification-facts';

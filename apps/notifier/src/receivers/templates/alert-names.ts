@@ -1,5 +1,5 @@
-import { labelValue } from '@tocsin/common/labels/label-set';
-import { type NotifiedAlert } from '../../notification/notification-record';
+import { labelValue } from '@tocsin/labels/label-set';
+import type { NotifiedAlert } from '../../notifications/notification-record';
 import { alertTarget } from './alert-target';
 
 type Named = Pick<NotifiedAlert, 'labels' | 'annotations'>;

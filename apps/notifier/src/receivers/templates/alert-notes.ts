@@ -1,7 +1,7 @@
 import { unknownEndText } from '@tocsin/api/timeline';
-import { NO_DATA } from '@tocsin/common/alerts/alert';
-import { labelValue } from '@tocsin/common/labels/label-set';
-import { isNotifiedAsUnknown, type NotifiedAlert } from '../../notification/notification-record';
+import { NO_DATA } from '@tocsin/labels/alert';
+import { labelValue } from '@tocsin/labels/label-set';
+import { isNotifiedAsUnknown, type NotifiedAlert } from '../../notifications/notification-record';
 import { namesOf } from './alert-names';
 
 /** Any sender can write the annotation, so it is cut to fit one line of a message. */

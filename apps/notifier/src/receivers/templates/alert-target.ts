@@ -1,4 +1,4 @@
-import { type Labels, labelValue } from '@tocsin/common/labels/label-set';
+import { type Labels, labelValue } from '@tocsin/labels/label-set';
 
 /** Kubernetes objects, the most specific first. */
 const OBJECTS = [

@@ -1,7 +1,7 @@
-import { type Labels } from '@tocsin/common/labels/label-set';
 import { instantOfMs } from '@tocsin/go/time/instant';
 import { LOCAL } from '@tocsin/go/time/zone';
-import { type TemplateAlert, type TemplateData } from './template-data';
+import type { Labels } from '@tocsin/labels/label-set';
+import type { TemplateAlert, TemplateData } from './template-data';
 
 const commonLabels = numbered('commonlabel');
 const commonAnnotations = numbered('commonannotation');

@@ -1,4 +1,4 @@
-import { NO_DATA } from '@tocsin/common/alerts/alert';
+import { NO_DATA } from '@tocsin/labels/alert';
 
 /** Removes the annotation `no_data` from a list, because `.Note` already shows it. */
 export const WITHOUT_NO_DATA = `Remove (stringSlice "${NO_DATA}")`;

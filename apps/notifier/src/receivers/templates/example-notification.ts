@@ -1,13 +1,13 @@
-import { fingerprint } from '@tocsin/common/labels/fingerprint';
-import { type Labels } from '@tocsin/common/labels/label-set';
+import { fingerprint } from '@tocsin/labels/fingerprint';
+import type { Labels } from '@tocsin/labels/label-set';
+import type { Notification } from '../../notifications/integration';
 import {
   isNotifiedAsFiring,
   isNotifiedAsUnknown,
   type NotifiedAlert,
   type NotifyReason,
-} from '../../notification/notification-record';
+} from '../../notifications/notification-record';
 import { commonPairs } from './notification-facts';
-import { type Notification } from '../../notification/integration';
 
 export interface ExampleAlert {
   readonly labels: Labels;

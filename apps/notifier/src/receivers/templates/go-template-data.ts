@@ -1,16 +1,16 @@
-import { type Labels } from '@tocsin/common/labels/label-set';
-import { labelMatchersText } from '@tocsin/common/matchers/matcher';
 import { listType, method, signature, STRING, structType } from '@tocsin/go-template/basic-types';
 import { TIME, timeValue } from '@tocsin/go-template/functions/time-type';
+import { GoList, GoStruct, type ListType, type Value } from '@tocsin/go-template/value';
+import { quoteMeta } from '@tocsin/go/text/quote';
 import { type Instant, instantOfMs, ZERO_TIME } from '@tocsin/go/time/instant';
 import { fixedZone, UTC, type Zone } from '@tocsin/go/time/zone';
-import { GoList, GoStruct, type ListType, type Value } from '@tocsin/go-template/value';
-import { isNotifiedAsFiring, type NotifiedAlert } from '../../notification/notification-record';
+import type { Labels } from '@tocsin/labels/label-set';
+import { labelMatchersText } from '@tocsin/labels/matchers/matcher';
+import { isNotifiedAsFiring, type NotifiedAlert } from '../../notifications/notification-record';
 import { noteOf, notesOf } from './alert-notes';
-import { type TemplateAlert, type TemplateData } from './template-data';
 import { KV, kvValue } from './kv-value';
-import { type NotificationFacts } from './notification-facts';
-import { quoteMeta } from '@tocsin/go/text/quote';
+import type { NotificationFacts } from './notification-facts';
+import type { TemplateAlert, TemplateData } from './template-data';
 
 /** Source: Alertmanager, `template.Alert`. */
 const ALERT = structType<TemplateAlert>(

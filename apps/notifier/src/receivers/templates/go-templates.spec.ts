@@ -1,10 +1,10 @@
-import { describe, expect, it } from 'vitest';
 import { processorMs } from '@tocsin/common/testing/processor-time';
-import { aNotification, aNotifiedAlert } from '../../notification/integration.contract';
-import { type Notification } from '../../notification/integration';
+import { describe, expect, it } from 'vitest';
+import type { Notification } from '../../notifications/integration';
+import { aNotification, aNotifiedAlert } from '../../notifications/integration.contract';
 import { GoTemplates } from './go-templates';
 import { NotificationFacts } from './notification-facts';
-import { type Rendered } from './templates';
+import type { Rendered } from './templates';
 
 const START = Date.UTC(2026, 0, 1);
 const NOW = START + 3_600_000;

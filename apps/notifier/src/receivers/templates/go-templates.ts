@@ -1,16 +1,16 @@
-import { type Labels, labelValue } from '@tocsin/common/labels/label-set';
-import { alertmanagerFunctions } from '@tocsin/go-template/functions/alertmanager-functions';
-import { instantOfMs } from '@tocsin/go/time/instant';
-import { LOCAL } from '@tocsin/go/time/zone';
-import { htmlEscaper } from '@tocsin/go-template/html/html-escaper';
 import { Budget, type Limits } from '@tocsin/go-template/budget';
+import { alertmanagerFunctions } from '@tocsin/go-template/functions/alertmanager-functions';
+import { htmlEscaper } from '@tocsin/go-template/html/html-escaper';
 import { type Compiled, DEFAULT_LIMITS, TemplateSet, type TemplateSetOptions } from '@tocsin/go-template/template-set';
 import { Failure, type Value } from '@tocsin/go-template/value';
+import { instantOfMs } from '@tocsin/go/time/instant';
+import { LOCAL } from '@tocsin/go/time/zone';
+import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { DEFAULT_TEMPLATES } from './default-templates';
-import { type TemplateData } from './template-data';
-import { NotificationFacts } from './notification-facts';
 import { dataValue, notificationData } from './go-template-data';
-import { type Rendered, type RouteLabelOf, type TemplateRun, type Templates } from './templates';
+import { NotificationFacts } from './notification-facts';
+import type { TemplateData } from './template-data';
+import type { Rendered, RouteLabelOf, TemplateRun, Templates } from './templates';
 
 /** More than in any configuration, but URLs in files can change. */
 const MAX_COMPILED = 5_000;

@@ -1,5 +1,3 @@
-import { type Labels, labelsOf } from '@tocsin/common/labels/label-set';
-import { compareBytes } from '@tocsin/go/text/strings';
 import {
   listType,
   mapType,
@@ -20,6 +18,8 @@ import {
   textOf,
   type Value,
 } from '@tocsin/go-template/value';
+import { compareBytes } from '@tocsin/go/text/strings';
+import { type Labels, labelsOf } from '@tocsin/labels/label-set';
 
 interface NamedValue {
   readonly name: string;

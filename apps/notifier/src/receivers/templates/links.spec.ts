@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { aNotification } from '../../notification/integration.contract';
+import { aNotification } from '../../notifications/integration.contract';
 import { groupLinks, httpUrl, urlPart, withoutMarkup } from './links';
 import { NotificationFacts } from './notification-facts';
 

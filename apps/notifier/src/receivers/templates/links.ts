@@ -1,6 +1,6 @@
-import { labelMatchersText } from '@tocsin/common/matchers/matcher';
 import { quoteMeta } from '@tocsin/go/text/quote';
-import { type NotificationFacts } from './notification-facts';
+import { labelMatchersText } from '@tocsin/labels/matchers/matcher';
+import type { NotificationFacts } from './notification-facts';
 
 /** Links to the web page. */
 export interface GroupLinks {

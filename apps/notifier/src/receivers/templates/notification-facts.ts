@@ -1,11 +1,11 @@
-import { labelsOf, labelValue, type Labels, NO_LABELS } from '@tocsin/common/labels/label-set';
-import { type Notification } from '../../notification/integration';
+import { type Labels, labelsOf, labelValue, NO_LABELS } from '@tocsin/labels/label-set';
+import type { Notification } from '../../notifications/integration';
 import {
   isNotifiedAsFiring,
   isNotifiedAsUnknown,
   type NotifiedAlert,
   type SuppressionNote,
-} from '../../notification/notification-record';
+} from '../../notifications/notification-record';
 import { groupKeyHash } from '../../routing/group-key';
 import { namesOf } from './alert-names';
 import { suppressionText } from './suppression-text';

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readConfig } from '../../config/config.loader';
-import { aNotification } from '../../notification/integration.contract';
+import { aNotification } from '../../notifications/integration.contract';
 import { NotificationFacts } from './notification-facts';
 import { withHandlebars } from './open-templates.loader';
-import { type Rendered } from './templates';
+import type { Rendered } from './templates';
 
 let folder: string;
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'tocsin-templates-'))));

@@ -1,11 +1,11 @@
 import { NOBODY_KNOWS } from '@tocsin/api/timeline';
-import { NO_LABELS } from '@tocsin/common/labels/label-set';
-import { isNotifiedAsUnknown } from '../../notification/notification-record';
+import { NO_LABELS } from '@tocsin/labels/label-set';
+import { isNotifiedAsUnknown } from '../../notifications/notification-record';
 import { firstNames, namesOf } from './alert-names';
 import { notesOf, paragraph } from './alert-notes';
 import { type FallbackMessage, groupTitle, subjectOf } from './fallback-message';
 import { groupLinks, withoutMarkup } from './links';
-import { type NotificationFacts } from './notification-facts';
+import type { NotificationFacts } from './notification-facts';
 
 // Templates are written for "firing" and "resolved". With them, an acknowledgement would look like a new alert, and an end without data
 // like good news. So these two use built-in messages instead.

@@ -1,6 +1,6 @@
-import { type Labels, labelsOf, labelValue } from '@tocsin/common/labels/label-set';
-import { type NotificationFacts } from './notification-facts';
-import { type Rendered, type Templates } from './templates';
+import { type Labels, labelsOf, labelValue } from '@tocsin/labels/label-set';
+import type { NotificationFacts } from './notification-facts';
+import type { Rendered, Templates } from './templates';
 
 export interface RenderedLabels {
   /** Without labels that failed. */

@@ -1,8 +1,8 @@
 import { describe, expect, it, vi } from 'vitest';
-import { aNotification, aNotifiedAlert } from '../../notification/integration.contract';
+import { aNotification, aNotifiedAlert } from '../../notifications/integration.contract';
 import { NotificationFacts } from './notification-facts';
 import { type Rendering, renderMessage, type RenderResult } from './rendering';
-import { type Templates } from './templates';
+import type { Templates } from './templates';
 import { BROKEN, fakeTemplates } from './testing/fake-templates';
 
 function render<T>(

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { aNotification, aNotifiedAlert } from '../../notification/integration.contract';
+import { aNotification, aNotifiedAlert } from '../../notifications/integration.contract';
 import { GoTemplates } from './go-templates';
 import { HbsTemplates } from './handlebars/hbs-templates';
 import { NotificationFacts } from './notification-facts';

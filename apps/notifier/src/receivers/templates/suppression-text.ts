@@ -1,4 +1,4 @@
-import { type SuppressionNote } from '../../notification/notification-record';
+import type { SuppressionNote } from '../../notifications/notification-record';
 
 /** `2026-02-03 14:30 UTC` */
 export function minuteText(ms: number): string {

@@ -1,6 +1,6 @@
-import { type Labels } from '@tocsin/common/labels/label-set';
 import { epochNsOf, type Instant, isZeroTime } from '@tocsin/go/time/instant';
-import { isNotifiedAsFiring, type NotifiedAlert } from '../../notification/notification-record';
+import type { Labels } from '@tocsin/labels/label-set';
+import { isNotifiedAsFiring, type NotifiedAlert } from '../../notifications/notification-record';
 import { NotificationFacts } from './notification-facts';
 
 /** Source: Alertmanager, `template.Alert`. */

@@ -1,8 +1,8 @@
-import { readTextFile } from '@tocsin/common/config/text-file.loader';
 import { basename } from 'node:path';
-import { isBadPattern } from '@tocsin/common/config/file-pattern';
-import { filesMatching } from '@tocsin/common/config/file-pattern.loader';
 import { fileReason } from '@tocsin/common/errors/file-reason';
+import { isBadPattern } from '@tocsin/config/file-pattern';
+import { filesMatching } from '@tocsin/config/file-pattern.loader';
+import { readTextFile } from '@tocsin/config/text-file.loader';
 
 export interface TemplateFile {
   readonly path: string;

@@ -1,4 +1,4 @@
-import { custom, type Decoder, string } from '@tocsin/common/config/decode';
+import { custom, type Decoder, string } from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
 import { TEMPLATE_LANGUAGES, type TemplateLanguage } from './templates';
 

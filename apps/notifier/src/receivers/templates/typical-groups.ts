@@ -1,6 +1,6 @@
-import { type Labels } from '@tocsin/common/labels/label-set';
-import { isNotifiedAsFiring, type NotifiedAlert } from '../../notification/notification-record';
-import { type Notification } from '../../notification/integration';
+import type { Labels } from '@tocsin/labels/label-set';
+import type { Notification } from '../../notifications/integration';
+import { isNotifiedAsFiring, type NotifiedAlert } from '../../notifications/notification-record';
 import { NotificationFacts } from './notification-facts';
 
 /** Notifications to test the templates of a configuration with. */

@@ -1,17 +1,17 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
 import { machineClock } from '@tocsin/common/time/clock';
+import { runAtOnce } from '@tocsin/common/time/slices';
 import { onTestFinished } from 'vitest';
 import { checkConfig } from '../../config/check-config';
 import { compileConfig } from '../../config/compile-config';
-import { type Integration, type Notification } from '../../notification/integration';
-import { aNotification } from '../../notification/integration.contract';
+import type { Integration, Notification } from '../../notifications/integration';
+import { aNotification } from '../../notifications/integration.contract';
 import { buildIntegration } from '../configured.integration';
 import { type Configs, importSenders, type IntegrationConfig, integrationKinds, type Kind } from '../integration-kinds';
-import { type IntegrationContext } from '../sending/integration-context';
-import { type HttpAttempt, type Sender } from '../sending/sender';
+import type { IntegrationContext } from '../sending/integration-context';
+import type { HttpAttempt, Sender } from '../sending/sender';
 import { NotificationFacts } from '../templates/notification-facts';
 import { type Rendering, renderMessage } from '../templates/rendering';
-import { type Templates } from '../templates/templates';
+import type { Templates } from '../templates/templates';
 import { fakeTemplates } from '../templates/testing/fake-templates';
 
 const senders = await importSenders(integrationKinds);

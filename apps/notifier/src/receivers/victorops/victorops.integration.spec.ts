@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
-import { peerForTests } from '@tocsin/common/http/testing/peer-for-tests';
 import { testFolder } from '@tocsin/common/testing/test-folder';
+import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
+import { describe, expect, it } from 'vitest';
+import { aNotification, httpIntegrationContract } from '../../notifications/integration.contract';
 import { BROKEN, fakeTemplates } from '../templates/testing/fake-templates';
-import { aNotification, httpIntegrationContract } from '../../notification/integration.contract';
 import { builtIntegration } from '../testing/built-integration';
 
 httpIntegrationContract({

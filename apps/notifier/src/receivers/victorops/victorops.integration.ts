@@ -1,11 +1,11 @@
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
-import { type Rendering } from '../templates/rendering';
 import { joinUrl } from '@tocsin/go/net/url';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { sendInOrder, sendJson } from '../sending/json.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
+import type { Rendering } from '../templates/rendering';
 import { victoropsMessages } from './victorops-message';
-import { type VictoropsConfig } from './victorops.schema';
+import type { VictoropsConfig } from './victorops.schema';
 
 /** Posts messages to VictorOps. Keys are in the URL. */
 export class VictoropsSender implements Sender<HttpAttempt> {

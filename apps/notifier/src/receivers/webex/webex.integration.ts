@@ -1,9 +1,9 @@
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { RETRY_429 } from '../sending/http-outcome';
 import { sendJson } from '../sending/json.sender';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
 import { webexMessage } from './webex-message';
-import { type WebexConfig } from './webex.schema';
+import type { WebexConfig } from './webex.schema';
 
 /** Posts messages to a room of Webex. `http_config` contains the token. */
 export class WebexSender implements Sender<HttpAttempt> {

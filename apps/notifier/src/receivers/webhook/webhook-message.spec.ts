@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { type NotifiedAlert } from '../../notification/notification-record';
+import type { Notification } from '../../notifications/integration';
+import { aNotification, aNotifiedAlert } from '../../notifications/integration.contract';
+import type { NotifiedAlert } from '../../notifications/notification-record';
 import { NotificationFacts } from '../templates/notification-facts';
 import { fakeTemplates } from '../templates/testing/fake-templates';
-import { type Notification } from '../../notification/integration';
-import { aNotification, aNotifiedAlert } from '../../notification/integration.contract';
 import { rendered } from '../testing/built-integration';
 import { alertsMessage, webhookMessage } from './webhook-message';
 

@@ -1,15 +1,15 @@
-import { type Labels } from '@tocsin/common/labels/label-set';
-import { formatRfc3339Nano } from '@tocsin/go/time/rfc3339';
-import {
-  type NotifiedAcknowledgement,
-  isNotifiedAsFiring,
-  type NotifiedAlert,
-} from '../../notification/notification-record';
-import { type NotificationFacts } from '../templates/notification-facts';
+import { encodeJson, escapeJson, stringMapJson } from '@tocsin/go/encoding/json';
 import { quoteMeta } from '@tocsin/go/text/quote';
-import { type Rendering } from '../templates/rendering';
-import { escapeJson, encodeJson, stringMapJson } from '@tocsin/go/encoding/json';
-import { type WebhookConfig } from './webhook.schema';
+import { formatRfc3339Nano } from '@tocsin/go/time/rfc3339';
+import type { Labels } from '@tocsin/labels/label-set';
+import {
+  isNotifiedAsFiring,
+  type NotifiedAcknowledgement,
+  type NotifiedAlert,
+} from '../../notifications/notification-record';
+import type { NotificationFacts } from '../templates/notification-facts';
+import type { Rendering } from '../templates/rendering';
+import type { WebhookConfig } from './webhook.schema';
 
 /** The request body: `payload`, or version 4 of the data format. `truncated`: number of omitted alerts. */
 export function webhookMessage(

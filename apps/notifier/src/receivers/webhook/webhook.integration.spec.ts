@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
-import { HttpPeer } from '@tocsin/common/http/testing/http-peer';
-import { peerForTests } from '@tocsin/common/http/testing/peer-for-tests';
 import { testFolder } from '@tocsin/common/testing/test-folder';
-import { type Templates } from '../templates/templates';
+import { HttpPeer } from '@tocsin/http/testing/http-peer';
+import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
+import { describe, expect, it } from 'vitest';
+import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../../notifications/integration.contract';
+import type { Templates } from '../templates/templates';
 import { BROKEN, BROKEN_SECRET, fakeTemplates } from '../templates/testing/fake-templates';
-import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../../notification/integration.contract';
 import { builtIntegration } from '../testing/built-integration';
 
 httpIntegrationContract({

@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Answer } from '@tocsin/common/http/testing/http-peer';
-import { peerForTests } from '@tocsin/common/http/testing/peer-for-tests';
-import { testFolder } from '@tocsin/common/testing/test-folder';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { testFolder } from '@tocsin/common/testing/test-folder';
+import type { Answer } from '@tocsin/http/testing/http-peer';
+import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
+import { aNotification, httpIntegrationContract } from '../../notifications/integration.contract';
 import { fakeTemplates } from '../templates/testing/fake-templates';
-import { aNotification, httpIntegrationContract } from '../../notification/integration.contract';
 import { builtIntegration } from '../testing/built-integration';
 
 /** Responds with `token` to token requests, and with `message` to messages. */

@@ -1,14 +1,14 @@
-import { redact } from '@tocsin/common/http/client/redact';
-import { type DeliveryOutcome } from '../../notification/delivery-outcome';
-import { type Rendering } from '../templates/rendering';
 import { joinUrl } from '@tocsin/go/net/url';
+import { redact } from '@tocsin/http/client/redact';
+import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { sendJson } from '../sending/json.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { WECHAT_RETRY_CODES, parseMessageResponse, type TokenResult, parseTokenResponse } from './wechat-response';
+import type { Rendering } from '../templates/rendering';
 import { wechatMessage } from './wechat-message';
-import { type WechatConfig } from './wechat.schema';
+import { parseMessageResponse, parseTokenResponse, type TokenResult, WECHAT_RETRY_CODES } from './wechat-response';
 import { type WechatClient, WechatTokens } from './wechat-tokens';
+import type { WechatConfig } from './wechat.schema';
 
 /** Sends messages with the API of WeChat Work. */
 export class WechatSender implements Sender<HttpAttempt> {

@@ -1,7 +1,7 @@
 import { happenedAtMs, type ReceivedDetail, type SilenceDetail, type TimelineEvent } from '@tocsin/api/timeline';
-import type { Labels } from '@tocsin/common/labels/label-set';
-import { matchesLabels } from '@tocsin/common/matchers/matcher';
-import { parseMatchers } from '@tocsin/common/matchers/parse-matchers';
+import type { Labels } from '@tocsin/labels/label-set';
+import { matchesLabels } from '@tocsin/labels/matchers/matcher';
+import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 
 /** A timeline event with `kind=received`. */
 export type ReceivedEvent = Pick<TimelineEvent, 'at'> & { readonly detail: ReceivedDetail };

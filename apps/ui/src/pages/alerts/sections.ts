@@ -1,6 +1,6 @@
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert, Group } from '@tocsin/api/live-events';
-import type { Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 import { compareTexts } from '../../components/compare-texts';
 import {
   type AlertClass,

@@ -1,5 +1,5 @@
 import type { Explanation } from '@tocsin/api/explanation';
-import type { Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/labels/label-set';
 import { useMemo } from 'react';
 import { formatAddress } from '../../browser/address';
 import { navigate, useAddress } from '../../browser/use-address';

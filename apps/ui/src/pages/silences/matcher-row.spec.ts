@@ -1,7 +1,7 @@
-import { matcherFromApi } from '@tocsin/common/matchers/api-matcher';
 import type { Silence } from '@tocsin/api/silences';
-import { matcherText, type MatchOp } from '@tocsin/common/matchers/matcher';
-import { parseMatcher } from '@tocsin/common/matchers/parse-matchers';
+import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
+import { matcherText, type MatchOp } from '@tocsin/labels/matchers/matcher';
+import { parseMatcher } from '@tocsin/labels/matchers/parse-matchers';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkRows, matcherFromRow, rowFromMatcher, withCondition } from './matcher-row';

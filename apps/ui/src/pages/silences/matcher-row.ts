@@ -1,5 +1,5 @@
-import type { PlainMatcher } from '@tocsin/common/matchers/api-matcher';
-import { createMatcher, type Matcher, type MatchOp } from '@tocsin/common/matchers/matcher';
+import type { PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
+import { createMatcher, type Matcher, type MatchOp } from '@tocsin/labels/matchers/matcher';
 import { alternativesRegex, parseAlternatives } from '../../filter/alternatives';
 
 /** How the form offers matchers. `one of` and `none of` are regexes of literal alternatives: `a|b`. */

@@ -1,5 +1,5 @@
 import type { Alert, Group } from '@tocsin/api/live-events';
-import { createMatcher, type MatchOp } from '@tocsin/common/matchers/matcher';
+import { createMatcher, type MatchOp } from '@tocsin/labels/matchers/matcher';
 import { describe, expect, it } from 'vitest';
 import { previewOf, warningsOf } from './preview';
 

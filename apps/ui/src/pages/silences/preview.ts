@@ -1,7 +1,7 @@
 import type { Alert, Group } from '@tocsin/api/live-events';
-import { labelValue } from '@tocsin/common/labels/label-set';
-import { type Matcher, matchesLabels } from '@tocsin/common/matchers/matcher';
-import { type Ineffective, type LabelsInUse, whyNoneMatches } from '@tocsin/common/matchers/why-none-matches';
+import { labelValue } from '@tocsin/labels/label-set';
+import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
+import { type Ineffective, type LabelsInUse, whyNoneMatches } from '@tocsin/labels/matchers/why-none-matches';
 import { suppressionOf } from '../../live/alert-properties';
 
 /** What a silence would do to the alerts that are firing. */

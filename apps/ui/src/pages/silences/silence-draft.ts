@@ -1,9 +1,9 @@
 import { isUntilResolved, type PostableSilence, type Silence, UNTIL_RESOLVED } from '@tocsin/api/silences';
-import type { Labels } from '@tocsin/common/labels/label-set';
-import { matcherFromApi, matcherToApi } from '@tocsin/common/matchers/api-matcher';
-import { matchersText, matcherText } from '@tocsin/common/matchers/matcher';
-import { parseMatchers } from '@tocsin/common/matchers/parse-matchers';
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import type { Labels } from '@tocsin/labels/label-set';
+import { matcherFromApi, matcherToApi } from '@tocsin/labels/matchers/api-matcher';
+import { matchersText, matcherText } from '@tocsin/labels/matchers/matcher';
+import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { param, type Params, timeParam } from '../../browser/address';
 import { EMPTY_ROW, matcherFromRow, type MatcherRow, rowFromMatcher } from './matcher-row';
 

@@ -1,8 +1,8 @@
 import { Button, Checkbox } from '@mantine/core';
 import { useQueryClient } from '@tanstack/react-query';
 import { isUntilResolved, type Silence } from '@tocsin/api/silences';
-import { matcherFromApi } from '@tocsin/common/matchers/api-matcher';
-import { matcherText } from '@tocsin/common/matchers/matcher';
+import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
+import { matcherText } from '@tocsin/labels/matchers/matcher';
 import { memo, useState } from 'react';
 import { formatAddress } from '../../browser/address';
 import { LinkedText } from '../../components/linked-text';

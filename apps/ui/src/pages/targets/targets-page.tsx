@@ -3,7 +3,7 @@ import { useQuery } from '@tanstack/react-query';
 import { isLate, lastPushedText, type LatePush } from '@tocsin/api/pushes';
 import type { PrometheusResponse } from '@tocsin/api/rules';
 import type { ActiveTarget, Targets } from '@tocsin/api/targets';
-import { labelSetText } from '@tocsin/common/labels/label-set';
+import { labelSetText } from '@tocsin/labels/label-set';
 import { request } from '../../api/request.client';
 import { formatAddress, param, withParams } from '../../browser/address';
 import { navigate, useAddress } from '../../browser/use-address';

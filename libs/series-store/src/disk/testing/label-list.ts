@@ -1,4 +1,4 @@
-import { type Labels, sortedNames } from '@tocsin/common/labels/label-set';
+import { type Labels, sortedNames } from '@tocsin/labels/label-set';
 import type { LabelPairs } from '../series-table';
 
 /** Series with labels and nothing else. They are numbered from 0. */

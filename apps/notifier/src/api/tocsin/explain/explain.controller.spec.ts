@@ -1,12 +1,12 @@
 import { Module } from '@nestjs/common';
-import { HttpServer } from '@tocsin/common/http/server/http-server.service';
-import { type Labels } from '@tocsin/common/labels/label-set';
 import { nullLog } from '@tocsin/common/log/log';
+import { HttpServer } from '@tocsin/http/server/http-server.service';
+import type { Labels } from '@tocsin/labels/label-set';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { type Explanation } from '../../../explain/explain-alert';
+import type { Explanation } from '../../../explain/explain-alert';
 import { ExplainService } from '../../../explain/explain.service';
-import { DEFAULT_LIMITS } from '../../../notification/delivery-limits';
-import { NO_RECORD } from '../../../notification/notification-record';
+import { DEFAULT_LIMITS } from '../../../notifications/delivery-limits';
+import { NO_RECORD } from '../../../notifications/notification-record';
 import { buildRouteTree } from '../../../routing/route-tree';
 import { aRoute } from '../../../testing/a-config';
 import { ExplainController } from './explain.controller';

@@ -1,21 +1,21 @@
 // The API calls the last notification `told`.
 import type * as api from '@tocsin/api/explanation';
-import { NO_DATA } from '@tocsin/common/alerts/alert';
-import { fingerprint } from '@tocsin/common/labels/fingerprint';
-import { labelValue } from '@tocsin/common/labels/label-set';
-import { matchersText } from '@tocsin/common/matchers/matcher';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { type StoredAlert } from '../../../alerts/alert-store';
+import { NO_DATA } from '@tocsin/labels/alert';
+import { fingerprint } from '@tocsin/labels/fingerprint';
+import { labelValue } from '@tocsin/labels/label-set';
+import { matchersText } from '@tocsin/labels/matchers/matcher';
+import type { StoredAlert } from '../../../alerts/alert-store';
 import { resolvedText, whyResolved } from '../../../alerts/why-resolved';
-import { ENDED_HINTS } from '../../../dispatch/ingest/ended-on-arrival';
 import { answerFor, answerWithoutIntegrations } from '../../../explain/answer';
-import { type Explanation } from '../../../explain/explain-alert';
+import type { Explanation } from '../../../explain/explain-alert';
 import { firingSentence } from '../../../explain/firing-sentence';
-import { type RouteTrace } from '../../../explain/route-trace';
+import type { RouteTrace } from '../../../explain/route-trace';
 import { type Sentence, type SentencePart, sentenceText } from '../../../explain/sentence';
-import { type Answer } from '../../../explain/subject';
-import { type GroupTrace, type IntegrationTrace } from '../../../explain/trace-group';
-import { type Silence } from '../../../muting/silences/silence';
+import type { Answer } from '../../../explain/subject';
+import type { GroupTrace, IntegrationTrace } from '../../../explain/trace-group';
+import { ENDED_HINTS } from '../../../pipeline/ingest/ended-on-arrival';
+import type { Silence } from '../../../silences/silence';
 
 /** More alerts than anybody reads. */
 const MAX_MATCHING = 100;

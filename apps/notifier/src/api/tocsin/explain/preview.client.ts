@@ -1,12 +1,12 @@
-import { ProblemError, badRequest } from '@tocsin/common/http/server/http.errors';
-import { type MatcherMode } from '@tocsin/common/matchers/parse-matchers';
-import { type BuildInfo } from '@tocsin/common/metrics/build-info';
+import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { type TaskResult, WorkerThread } from '@tocsin/common/worker/worker-thread.client';
-import { type ActiveConfig } from '../../../dispatch/active-config';
-import { type Scenario } from '../../../explain/simulation/simulation';
-import { type TemplatePreview } from '../../../explain/templates/render-template.service';
-import { type Rendered } from '../../../receivers/templates/templates';
-import type { SimulationAnswer, PreviewTasks } from './preview.processor';
+import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
+import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
+import type { Scenario } from '../../../explain/simulation/simulation';
+import type { TemplatePreview } from '../../../explain/templates/render-template.service';
+import type { ActiveConfig } from '../../../pipeline/active-config';
+import type { Rendered } from '../../../receivers/templates/templates';
+import type { PreviewTasks, SimulationAnswer } from './preview.processor';
 
 /** More than any simulation or template within its own limits needs, even on a busy machine, ms. */
 const DEADLINE_MS = 20_000;

@@ -1,13 +1,13 @@
-import { type MatcherMode } from '@tocsin/common/matchers/parse-matchers';
-import { type BuildInfo } from '@tocsin/common/metrics/build-info';
-import { serveTasks } from '@tocsin/common/worker/serve-tasks.processor';
 import { isDeepStrictEqual } from 'node:util';
+import type { BuildInfo } from '@tocsin/common/metrics/build-info';
+import { serveTasks } from '@tocsin/common/worker/serve-tasks.processor';
+import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { SimulateService } from '../../../explain/simulation/simulate.service';
 import { DEFAULT_SCENARIO_LIMITS, type Scenario } from '../../../explain/simulation/simulation';
 import { renderPreview, type TemplatePreview } from '../../../explain/templates/render-template.service';
 import { buildTemplates } from '../../../receivers/templates/open-templates.loader';
-import { type TemplateFile } from '../../../receivers/templates/template-files.loader';
-import { type Rendered, type TemplateLibrary } from '../../../receivers/templates/templates';
+import type { TemplateFile } from '../../../receivers/templates/template-files.loader';
+import type { Rendered, TemplateLibrary } from '../../../receivers/templates/templates';
 import { simulationJson } from './simulation-json';
 
 export interface SimulationTask {

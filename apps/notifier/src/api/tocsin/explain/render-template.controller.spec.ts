@@ -1,13 +1,13 @@
 import { Module } from '@nestjs/common';
-import { HttpServer } from '@tocsin/common/http/server/http-server.service';
 import { nullLog } from '@tocsin/common/log/log';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
+import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RenderTemplateService } from '../../../explain/templates/render-template.service';
-import { BODY_LIMITS } from '../../body-limits';
 import { aNotifierConfig } from '../../../testing/a-config';
-import { RenderTemplateController } from './render-template.controller';
+import { BODY_LIMITS } from '../../body-limits';
 import { PreviewClient } from './preview.client';
+import { RenderTemplateController } from './render-template.controller';
 
 const nowMs = Date.UTC(2026, 0, 5, 12);
 const own = { path: 'own.tmpl', name: 'own.tmpl', text: '{{ define "own" }}own {{ .Receiver }}{{ end }}', at: 0 };

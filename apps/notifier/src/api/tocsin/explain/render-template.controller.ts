@@ -1,8 +1,8 @@
 import { Body, Controller, HttpCode, Inject, Post, Res } from '@nestjs/common';
 import type * as api from '@tocsin/api/templates';
-import { sendJson } from '@tocsin/common/http/server/error.filter';
-import { badRequest, ProblemError } from '@tocsin/common/http/server/http.errors';
-import { type JsonBody } from '@tocsin/common/http/server/json-body';
+import { sendJson } from '@tocsin/http/server/error.filter';
+import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
+import { type JsonBody } from '@tocsin/http/server/json-body';
 import { quote } from '@tocsin/go/text/quote';
 import type { FastifyReply } from 'fastify';
 import { RenderTemplateService } from '../../../explain/templates/render-template.service';

@@ -1,11 +1,11 @@
-import { type JsonBody } from '@tocsin/common/http/server/json-body';
-import { type Problem } from '@tocsin/common/http/server/http.errors';
-import { type Labels, labelsOf } from '@tocsin/common/labels/label-set';
+import type { Problem } from '@tocsin/http/server/http.errors';
+import type { JsonBody } from '@tocsin/http/server/json-body';
+import { type Labels, labelsOf } from '@tocsin/labels/label-set';
 import { z } from 'zod';
 import { labelSet, timestamp } from '../../../explain/request-fields.schema';
-import { type TemplateRequest } from '../../../explain/templates/render-template.service';
-import { type NotifyReason } from '../../../notification/notification-record';
-import { type ExampleAlert } from '../../../receivers/templates/example-notification';
+import type { TemplateRequest } from '../../../explain/templates/render-template.service';
+import type { NotifyReason } from '../../../notifications/notification-record';
+import type { ExampleAlert } from '../../../receivers/templates/example-notification';
 import { TEMPLATE_LANGUAGES } from '../../../receivers/templates/templates';
 import { parseBody } from '../request-body.schema';
 

@@ -1,12 +1,12 @@
 import { Module } from '@nestjs/common';
-import { HttpServer } from '@tocsin/common/http/server/http-server.service';
 import { nullLog } from '@tocsin/common/log/log';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
+import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { BODY_LIMITS } from '../../body-limits';
 import { aNotifierConfig } from '../../../testing/a-config';
-import { SIMULATE_PARTS, SimulateController } from './simulate.controller';
+import { BODY_LIMITS } from '../../body-limits';
 import { PreviewClient } from './preview.client';
+import { SIMULATE_PARTS, SimulateController } from './simulate.controller';
 
 const startMs = Date.UTC(2026, 0, 5, 12);
 const running = 'route: {receiver: r, group_wait: 10s}\nreceivers: [{name: r, webhook_configs: [{url: <secret>}]}]\n';

@@ -1,11 +1,11 @@
 import { Body, Controller, HttpCode, Inject, Post, Res } from '@nestjs/common';
-import { sendJsonText } from '@tocsin/common/http/server/error.filter';
-import { badRequest } from '@tocsin/common/http/server/http.errors';
-import { type JsonBody } from '@tocsin/common/http/server/json-body';
-import { type Clock } from '@tocsin/common/time/clock';
+import type { Clock } from '@tocsin/common/time/clock';
+import { sendJsonText } from '@tocsin/http/server/error.filter';
+import { badRequest } from '@tocsin/http/server/http.errors';
+import type { JsonBody } from '@tocsin/http/server/json-body';
 import type { FastifyReply } from 'fastify';
-import { parseSimulateRequest } from './simulate.schema';
 import { PreviewClient } from './preview.client';
+import { parseSimulateRequest } from './simulate.schema';
 
 export interface SimulateParts {
   readonly clock: Pick<Clock, 'nowMs'>;

@@ -1,5 +1,5 @@
 import { inputErrorLines } from '@tocsin/common/errors/input-errors';
-import { type JsonBody } from '@tocsin/common/http/server/json-body';
+import type { JsonBody } from '@tocsin/http/server/json-body';
 import { z } from 'zod';
 import { buildScenario, scenarioFields } from '../../../explain/simulation/scenario.schema';
 import { DEFAULT_SCENARIO_LIMITS, type Scenario } from '../../../explain/simulation/simulation';

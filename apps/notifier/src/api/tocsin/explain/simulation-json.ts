@@ -1,7 +1,7 @@
 import type * as api from '@tocsin/api/simulation';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { type SimulatedNotification, type Simulation } from '../../../explain/simulation/simulation';
-import { type NotifiedAlert } from '../../../notification/notification-record';
+import type { SimulatedNotification, Simulation } from '../../../explain/simulation/simulation';
+import type { NotifiedAlert } from '../../../notifications/notification-record';
 import { eventJson } from '../timeline-json';
 
 export function simulationJson({ startMs, endMs, notifications, events }: Simulation): api.Simulation {

@@ -1,7 +1,7 @@
-import { type JsonBody } from '@tocsin/common/http/server/json-body';
+import type { JsonBody } from '@tocsin/http/server/json-body';
 import { z } from 'zod';
 import { labelSet } from '../../../explain/request-fields.schema';
-import { type TestRequest } from '../../../explain/test-notifications/test-notification';
+import type { TestRequest } from '../../../explain/test-notifications/test-notification';
 import { type Parsed, parseOptionalBody } from '../request-body.schema';
 
 const body = z.strictObject({

@@ -1,10 +1,10 @@
 import type * as api from '@tocsin/api/receivers';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { type GateState } from '../../../dispatch/delivery/delivery-gate';
-import { type IntegrationHealth, type ReceiverHealth } from '../../../dispatch/delivery/receiver-health.service';
-import { type IntegrationTestResult } from '../../../explain/test-notifications/test-notifications.service';
-import { type EscalationStep } from '../../../on-call/escalation';
+import type { IntegrationTestResult } from '../../../explain/test-notifications/test-notifications.service';
+import type { EscalationStep } from '../../../on-call/escalation';
+import type { GateState } from '../../../pipeline/delivery/delivery-gate';
+import type { IntegrationHealth, ReceiverHealth } from '../../../pipeline/delivery/receiver-health.service';
 
 export function receiverHealthJson(receivers: readonly ReceiverHealth[]): api.Receivers {
   return {

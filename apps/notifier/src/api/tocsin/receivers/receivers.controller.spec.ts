@@ -1,12 +1,12 @@
 import { Module } from '@nestjs/common';
-import { HttpServer } from '@tocsin/common/http/server/http-server.service';
 import { nullLog } from '@tocsin/common/log/log';
+import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { ReceiverHealthService } from '../../../dispatch/delivery/receiver-health.service';
 import {
   type ReceiverTestResult,
   TestNotificationsService,
 } from '../../../explain/test-notifications/test-notifications.service';
+import { ReceiverHealthService } from '../../../pipeline/delivery/receiver-health.service';
 import { ReceiversController } from './receivers.controller';
 
 let requests: unknown[] = [];

@@ -1,11 +1,11 @@
 import { Body, Controller, Get, HttpCode, Inject, Param, Post, Res } from '@nestjs/common';
-import { sendJson } from '@tocsin/common/http/server/error.filter';
-import { badRequest, ProblemError } from '@tocsin/common/http/server/http.errors';
-import { type JsonBody } from '@tocsin/common/http/server/json-body';
 import { quote } from '@tocsin/go/text/quote';
+import { sendJson } from '@tocsin/http/server/error.filter';
+import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
+import type { JsonBody } from '@tocsin/http/server/json-body';
 import type { FastifyReply } from 'fastify';
-import { ReceiverHealthService } from '../../../dispatch/delivery/receiver-health.service';
 import { TestNotificationsService } from '../../../explain/test-notifications/test-notifications.service';
+import { ReceiverHealthService } from '../../../pipeline/delivery/receiver-health.service';
 import { parseReceiverTest } from './receiver-test.schema';
 import { receiverHealthJson, receiverTestJson } from './receivers-json';
 

@@ -1,4 +1,4 @@
-import { type Span, type SpanAttributes, type SpanRef, type SpanStart, type Tracer } from '../../../telemetry/tracer';
+import type { Span, SpanAttributes, SpanRef, SpanStart, Tracer } from '../../../pipeline/tracer';
 
 export interface FakeSpan {
   readonly start: SpanStart;

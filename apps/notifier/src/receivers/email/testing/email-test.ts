@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import { type SMTPServerOptions } from 'smtp-server';
+import type { SMTPServerOptions } from 'smtp-server';
 import { afterEach, expect } from 'vitest';
-import { type DeliveryOutcome } from '../../../notification/delivery-outcome';
-import { type Integration } from '../../../notification/integration';
-import { aNotification } from '../../../notification/integration.contract';
+import type { DeliveryOutcome } from '../../../notifications/delivery-outcome';
+import type { Integration } from '../../../notifications/integration';
+import { aNotification } from '../../../notifications/integration.contract';
 import { builtIntegration } from '../../testing/built-integration';
 import { SmtpPeer } from './smtp-peer';
 

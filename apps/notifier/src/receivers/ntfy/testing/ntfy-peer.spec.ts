@@ -1,4 +1,4 @@
-import { peerForTests } from '@tocsin/common/http/testing/peer-for-tests';
+import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { NtfyPeer, type NtfyUser } from './ntfy-peer';
 import { NTFY_ERRORS } from './ntfy-publish';

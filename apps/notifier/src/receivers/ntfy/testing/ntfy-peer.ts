@@ -1,6 +1,6 @@
-import { type ServerResponse } from 'node:http';
+import type { ServerResponse } from 'node:http';
 import { omitEmpty } from '@tocsin/go/encoding/json';
-import { HttpPeer, type ReceivedRequest } from '@tocsin/common/http/testing/http-peer';
+import { HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { NTFY_ERRORS, type NtfyError, publish, type PublishedMessage } from './ntfy-publish';
 
 /** Who may write to which topics. */

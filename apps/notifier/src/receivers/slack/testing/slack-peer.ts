@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto';
-import { type ServerResponse } from 'node:http';
-import { HttpPeer, type ReceivedRequest } from '@tocsin/common/http/testing/http-peer';
+import type { ServerResponse } from 'node:http';
+import { HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { z } from 'zod';
 
 export interface SlackUser {

@@ -1,9 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
-import { aNotification, aNotifiedAlert } from '../../../notification/integration.contract';
-import { type Notification } from '../../../notification/integration';
+import type { Notification } from '../../../notifications/integration';
+import { aNotification, aNotifiedAlert } from '../../../notifications/integration.contract';
 import { NotificationFacts } from '../notification-facts';
-import { type Rendered } from '../templates';
-import { type HbsPartial } from './hbs-defaults';
+import type { Rendered } from '../templates';
+import type { HbsPartial } from './hbs-defaults';
 import { HbsTemplates } from './hbs-templates';
 
 const START = Date.UTC(2026, 0, 1);

@@ -1,7 +1,7 @@
+import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { formatRfc3339Nano } from '@tocsin/go/time/rfc3339';
-import { type Labels } from '@tocsin/common/labels/label-set';
-import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import type { Labels } from '@tocsin/labels/label-set';
 import { formatInZone } from './zoned-time';
 
 export const DATE_FORMAT = 'YYYY-MM-DD HH:mm:ss ZZ';

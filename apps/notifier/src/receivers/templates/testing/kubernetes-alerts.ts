@@ -1,12 +1,12 @@
 // cspell:ignore bcdfghjklmnp kubepodcrashlooping nodefilesystemalmostoutofspace targetdown
-import { labelHash } from '@tocsin/common/labels/label-hash';
-import { type Labels } from '@tocsin/common/labels/label-set';
-import { type Notification } from '../../../notification/integration';
+import { labelHash } from '@tocsin/labels/label-hash';
+import type { Labels } from '@tocsin/labels/label-set';
+import type { Notification } from '../../../notifications/integration';
 import {
   isNotifiedAsFiring,
   type NotifiedAlert,
   type SuppressionNote,
-} from '../../../notification/notification-record';
+} from '../../../notifications/notification-record';
 import { commonPairs, NotificationFacts } from '../notification-facts';
 
 export const NOW_MS = Date.UTC(2026, 11, 20, 8, 30);

@@ -1,0 +1,66 @@
+import { reasonOf } from '@tocsin/common/log/log';
+import { readRow, type TableStore, type TextTable } from '@tocsin/state/disk/disk-table';
+import { COPY_LATER_MS } from '@tocsin/state/disk/table-copies.client';
+import {
+  type GroupWriteResult,
+  type PushedGroupRow,
+  type PushedGroupRows,
+  type PushedGroupStore,
+  storedGroup,
+} from './pushed-group.store';
+
+/** Pushed groups in LMDB. Only their revisions are in memory. */
+export class DiskPushedGroupStore implements PushedGroupStore {
+  readonly isShared = false;
+  private readonly table: TextTable;
+  private readonly revisions = new Map<string, number>();
+  private lastRevision = 0;
+  private unreadable = 0;
+
+  /** `check` throws if a text is not a group. */
+  constructor(
+    private readonly store: Pick<TableStore, 'textTable' | 'committed'>,
+    check: (text: string) => void = () => {},
+  ) {
+    this.table = store.textTable('pushed-groups', COPY_LATER_MS);
+    for (const { key, value } of this.table.entries()) {
+      const revision = readRow(this.table, key, value, (row) => {
+        const { revision, text } = storedGroup(key, row);
+        check(text ?? '');
+        return revision;
+      });
+      if (revision === undefined) {
+        this.unreadable++;
+        continue;
+      }
+      this.revisions.set(key, revision);
+      this.lastRevision = Math.max(this.lastRevision, revision);
+    }
+  }
+
+  async read(position: number | null): Promise<PushedGroupRows> {
+    if (position !== null) return { kind: 'changed', groups: [], position };
+    const groups = Array.from(this.revisions.keys(), (id) => this.stored(id)).filter((group) => group !== null);
+    const { lastRevision, unreadable } = this;
+    return { kind: 'all', groups, position: lastRevision, ...(unreadable > 0 && { unreadable }) };
+  }
+
+  async write(id: string, revision: number, text: string | null): Promise<GroupWriteResult> {
+    if ((this.revisions.get(id) ?? 0) !== revision) return { kind: 'outdated', stored: this.stored(id) };
+    const next = ++this.lastRevision;
+    if (text === null) {
+      this.revisions.delete(id);
+      this.table.remove(id);
+    } else {
+      this.revisions.set(id, next);
+      this.table.put(id, `${next} ${text}`);
+    }
+    const problem = await this.store.committed().then(() => null, reasonOf);
+    return { kind: 'written', revision: next, problem };
+  }
+
+  private stored(id: string): PushedGroupRow | null {
+    const row = this.revisions.has(id) ? this.table.get(id) : undefined;
+    return row === undefined ? null : storedGroup(id, row);
+  }
+}

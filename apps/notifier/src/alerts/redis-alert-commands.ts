@@ -1,0 +1,187 @@
+import type { Arm } from '@tocsin/state/due-queue/due-queue';
+import { armArgs } from '@tocsin/state/due-queue/redis-due-queue';
+import { luaCommand, type RedisClient, runLua } from '@tocsin/state/redis/lua-command.loader';
+import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
+import { changeSnippets, type RedisSource } from '../shared-rows/redis-stream';
+import { decodeAlert, decodeMeta, decodeSettled, encodeBody, encodeMeta, metaText } from './alert-codec';
+import type { AlertState } from './alert-replica';
+import type { AlertWrite, StoredAlert } from './alert-store';
+import commitAlertsLua from './commands/commitAlerts-N.lua';
+import readAlertsLua from './commands/readAlerts-4.lua';
+import readHeadLua from './commands/readHead-1.lua';
+import scanAlertsLua from './commands/scanAlerts-4.lua';
+
+const commitAlerts = luaCommand('commitAlerts-N', commitAlertsLua, changeSnippets);
+const readAlerts = luaCommand('readAlerts-4', readAlertsLua);
+const readPosition = luaCommand('readHead-1', readHeadLua);
+const scanAlerts = luaCommand('scanAlerts-4', scanAlertsLua);
+
+/** Due queue of group flushes. */
+const GROUPS_QUEUE = 'groups';
+
+/** Approximate number of alerts in one part of a snapshot. */
+const SCAN_COUNT = 1_000;
+
+/** Maximum number of fingerprints in one read. */
+const READ_COUNT = 500;
+
+export interface CommitResult {
+  /** Position of this commit's entry in the change stream, or of the last entry if nothing was written. */
+  position: number;
+  written: boolean;
+  /** Writes that were refused, with the stored alerts as of `position`. */
+  refused: readonly RefusedAlert[];
+}
+
+export interface RefusedAlert {
+  fingerprint: string;
+  texts: StoredTexts;
+}
+
+interface StoredTexts {
+  /** Empty: there is no such alert. */
+  meta: string;
+  /** Null: it is still that of the expected version. */
+  body: string | null;
+  settled: string | null;
+}
+
+export async function runCommit(
+  redis: RedisClient,
+  keys: RedisKeys,
+  commit: { writes: readonly AlertWrite[]; arms: readonly Arm[]; nowMs: number; writer: string; keepMs: number },
+): Promise<CommitResult> {
+  const { writes, arms, nowMs, writer, keepMs } = commit;
+  const { lists, bodies } = encodeWrites(writes);
+  const arming = armArgs(keys, GROUPS_QUEUE, arms);
+  const reply = await runLua(
+    redis,
+    commitAlerts,
+    [...alertKeys(keys), keys.alertChanges(), keys.alertChangeMarks(), ...arming.keys],
+    [nowMs, writer, keepMs, JSON.stringify({ ...lists, arms: arming.args }), ...bodies],
+  );
+  const [position, written, ...rest] = reply as [number, number, ...(string | null)[]];
+  return { position, written: written === 1, refused: readAlertTexts(rest) };
+}
+
+/** The lists that `commitAlerts-N.lua` describes. Bodies are JSON already, so they are not encoded again. */
+function encodeWrites(writes: readonly AlertWrite[]) {
+  const bodies: string[] = [];
+  const stores = { fingerprints: [] as string[], expected: [] as string[], times: [] as string[] };
+  const touches = { fingerprints: [] as string[], expected: [] as string[], metas: [] as string[] };
+  const settles = { fingerprints: [] as string[], expected: [] as string[], groupIds: [] as string[] };
+  const forgets = { fingerprints: [] as string[], expected: [] as string[] };
+  for (const write of writes) {
+    switch (write.kind) {
+      case 'store':
+        stores.fingerprints.push(write.alert.fingerprint);
+        stores.expected.push(encodeMeta(write.expected));
+        stores.times.push(`${write.alert.endsAtMs} ${write.alert.updatedAtMs}`);
+        bodies.push(encodeBody(write.alert));
+        break;
+      case 'touch': {
+        const { fingerprint, expected, endsAtMs, updatedAtMs } = write;
+        const isSettled = expected !== null && expected.settledIn.length > 0;
+        touches.fingerprints.push(fingerprint);
+        touches.expected.push(encodeMeta(expected) + (isSettled ? ' settled' : ''));
+        touches.metas.push(metaText(expected?.version ?? 0, endsAtMs, updatedAtMs));
+        break;
+      }
+      case 'settle':
+        settles.fingerprints.push(write.fingerprint);
+        settles.expected.push(`${write.version} ${write.endsAtMs}`);
+        settles.groupIds.push(write.groupId);
+        break;
+      case 'forget':
+        forgets.fingerprints.push(write.fingerprint);
+        forgets.expected.push(encodeMeta(write.expected));
+        break;
+    }
+  }
+  return { lists: { stores, touches, settles, forgets }, bodies };
+}
+
+/** Current alerts, with the position of the change stream at that moment. */
+export async function readStates(
+  source: RedisSource,
+  fingerprints: readonly string[],
+): Promise<{ position: number; states: AlertState[] }[]> {
+  const parts = [];
+  for (let start = 0; start < fingerprints.length; start += READ_COUNT) {
+    const part = fingerprints.slice(start, start + READ_COUNT);
+    const reply = await runLua(source.redis, readAlerts, alertKeys(source.keys), part);
+    const [position, ...rest] = reply as [number, ...(string | null)[]];
+    parts.push({ position, states: readAlertTexts(rest).map((alert) => stateOf(source, alert)) });
+  }
+  return parts;
+}
+
+/** Position of the last entry in the change stream. */
+export async function readHead(redis: RedisClient, keys: RedisKeys): Promise<number> {
+  return (await runLua(redis, readPosition, [keys.alertPosition()], [])) as number;
+}
+
+/** Passes all alerts to `take`, in parts. The next part is requested before `take` is called. */
+export async function scanStates(
+  source: RedisSource,
+  take: (position: number, states: AlertState[]) => void,
+): Promise<void> {
+  const scan = async (cursor: string): Promise<ScanReply> =>
+    (await runLua(source.redis, scanAlerts, alertKeys(source.keys), [cursor, SCAN_COUNT])) as ScanReply;
+  for (let request: Promise<ScanReply> | null = scan('0'); request !== null;) {
+    const reply: ScanReply = await request;
+    const [next, position, ...rest] = reply;
+    request = next === '0' ? null : scan(next);
+    // If `take` throws, nothing awaits this request.
+    request?.catch(() => undefined);
+    take(
+      position,
+      readAlertTexts(rest).map((alert) => stateOf(source, alert)),
+    );
+  }
+}
+
+type ScanReply = [next: string, position: number, ...texts: (string | null)[]];
+
+/** The stored state of a refused alert. Null: its body is that of the expected version, but the replica already has a newer
+ *  one. */
+export function refusedState(source: RedisSource, refused: RefusedAlert, known?: StoredAlert): AlertState | null {
+  const { fingerprint, texts } = refused;
+  const meta = decodeMeta(texts.meta);
+  if (meta === null || texts.body !== null) {
+    const state = stateOf(source, refused);
+    // Otherwise the sender's alert would be refused again.
+    if (texts.meta !== '' && state.alert === null) removeAlert(source, fingerprint);
+    return state;
+  }
+  if (known?.version !== meta.version) return null;
+  return { fingerprint, alert: { ...known, ...meta, settledIn: decodeSettled(texts.settled, meta.version) } };
+}
+
+/** An alert that cannot be read counts as missing: its sender repeats it. */
+function stateOf({ unreadable }: RedisSource, { fingerprint, texts }: RefusedAlert): AlertState {
+  const { meta, body, settled } = texts;
+  const read = () => decodeAlert(fingerprint, { meta, body: body ?? '', settled });
+  return { fingerprint, alert: meta === '' ? null : unreadable.read('alerts', fingerprint, read) };
+}
+
+/** The next command on this connection finds the alert removed. */
+function removeAlert({ redis, keys }: RedisSource, fingerprint: string): void {
+  for (const key of [keys.alerts(), keys.alertMeta(), keys.alertSettled()]) {
+    redis.hdel(key, fingerprint).catch(() => undefined);
+  }
+}
+
+/** Reads fingerprint, meta, body, settled, next fingerprint, … */
+function readAlertTexts(reply: readonly (string | null)[]): RefusedAlert[] {
+  const alerts: RefusedAlert[] = [];
+  for (let at = 0; at < reply.length; at += 4) {
+    const texts = { meta: reply[at + 1] ?? '', body: reply[at + 2] ?? null, settled: reply[at + 3] ?? null };
+    alerts.push({ fingerprint: reply[at] ?? '', texts });
+  }
+  return alerts;
+}
+
+function alertKeys(keys: RedisKeys): string[] {
+  return [keys.alertPosition(), keys.alerts(), keys.alertMeta(), keys.alertSettled()];
+}

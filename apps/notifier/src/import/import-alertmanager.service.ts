@@ -1,0 +1,150 @@
+import { type Log, reasonOf } from '@tocsin/common/log/log';
+import type { Clock } from '@tocsin/common/time/clock';
+import type { NotificationLog } from '../notifications/notification-log';
+import type { RouteTree } from '../routing/route';
+import type { Silence } from '../silences/silence';
+import type { SilenceStore } from '../silences/silence-store';
+import type { Timeline } from '../timeline/timeline-event';
+import type { ImportProgressStore } from './import-progress';
+import { readNflogSnapshot } from './nflog-snapshot';
+import { planRecords, unexpiredSilences } from './plan-import';
+import { readSilenceSnapshot } from './silence-snapshot';
+import { loadSnapshotFiles, type SnapshotFiles } from './snapshot-files.loader';
+
+export interface ImportOptions {
+  /** Folder that may contain the files of an Alertmanager. Source: `--storage.path`. */
+  readonly folder: string;
+  readonly progress: ImportProgressStore;
+  /** Whether the installation has no alerts and silences yet. */
+  readonly isUnused: () => boolean;
+  readonly silences: SilenceStore;
+  readonly records: NotificationLog;
+  readonly routes: RouteTree;
+  readonly isIntegration: (key: string) => boolean;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly timeline: Timeline;
+}
+
+interface ImportReport {
+  silences: number;
+  notifications: number;
+  /** Already written by another instance or an interrupted import. */
+  known: number;
+  /** Alertmanager would have deleted them by now. */
+  expired: number;
+  /** Notifications whose group or integration does not exist in the configuration. */
+  unmapped: number;
+  readonly faults: string[];
+}
+
+/** Maximum number of silences in one write. */
+const MAX_WRITES = 64;
+
+/** Maximum number of log lines for faults, and for unmapped notifications. */
+const MAX_LINES = 10;
+
+/**
+ * Imports silences and the notification log of the Alertmanager that used this folder before, once.
+ *
+ * It must run after the state was restored and before the first flush, so that notifications that Alertmanager has sent
+ * are not repeated. Entries that cannot be read are logged and skipped.
+ */
+export class ImportAlertmanagerService {
+  constructor(private readonly options: ImportOptions) {}
+
+  /** Never throws: the notifier also works without the imported state. */
+  async run(): Promise<void> {
+    const { progress, folder, log } = this.options;
+    try {
+      const before = await progress.read();
+      if (before === 'done') return;
+      const files = await loadSnapshotFiles(folder);
+      if (files.silences === null && files.nflog === null && files.faults.length === 0) return;
+      if (before === 'no' && !this.options.isUnused()) {
+        log.warn('Alertmanager files not imported: there are alerts or silences already', { folder });
+      } else {
+        await progress.write('begun');
+        this.report(await this.importFiles(files));
+      }
+      // Files that could not be opened are tried again at the next start.
+      if (files.faults.length === 0) await progress.write('done');
+    } catch (error) {
+      log.warn('Import from Alertmanager failed; retrying at the next start', { folder, err: reasonOf(error) });
+    }
+  }
+
+  private async importFiles(files: SnapshotFiles): Promise<ImportReport> {
+    const faults = [...files.faults];
+    const report = { silences: 0, notifications: 0, known: 0, expired: 0, unmapped: 0, faults };
+    if (files.silences !== null) await this.importSilences(files.silences, report);
+    if (files.nflog !== null) await this.importRecords(files.nflog, report);
+    return report;
+  }
+
+  private async importSilences(file: Uint8Array, report: ImportReport): Promise<void> {
+    const { items, faults } = readSilenceSnapshot(file);
+    const unexpired = unexpiredSilences(items, this.options.clock.nowMs());
+    const missing = unexpired.filter(({ id }) => this.options.silences.get(id) === undefined);
+    for (let start = 0; start < missing.length; start += MAX_WRITES) {
+      report.silences += await this.writeSilences(missing.slice(start, start + MAX_WRITES));
+    }
+    report.expired += items.length - unexpired.length;
+    report.known += unexpired.length - report.silences;
+    report.faults.push(...faults.map((fault) => `silences: ${fault}`));
+  }
+
+  /** Without a limit, as Alertmanager loads its silences. Returns the number of written silences. Those that another instance
+   *  has written in the meantime are skipped. */
+  private async writeSilences(silences: readonly Silence[]): Promise<number> {
+    const writes = silences.map((silence) => ({ kind: 'store', expectedVersion: 0, row: silence }) as const);
+    if ((await this.options.silences.write(writes)) === 'written') return silences.length;
+    let written = 0;
+    for (const write of writes) {
+      if ((await this.options.silences.write([write])) === 'written') written++;
+    }
+    return written;
+  }
+
+  private async importRecords(file: Uint8Array, report: ImportReport): Promise<void> {
+    const { routes, isIntegration, records, clock, log } = this.options;
+    const { items, faults } = readNflogSnapshot(file);
+    const { groups, expired, unmapped } = planRecords(items, routes, isIntegration, clock.nowMs());
+    const results = await records.write(
+      groups.map(({ groupId, changes }) => ({ groupId, fence: null, changes, arms: [] })),
+    );
+    const written = groups.filter((_, index) => results[index] === 'written');
+    await records.expire(written.map(({ groupId, expiresAtMs }) => ({ groupId, expiresAtMs })));
+    for (const { groupKey, integration } of unmapped.slice(0, MAX_LINES)) {
+      log.info('Notification log entry of Alertmanager has no matching group', { groupKey, integration });
+    }
+    report.notifications = countChanges(written);
+    report.known += countChanges(groups) - report.notifications;
+    report.expired += expired;
+    report.unmapped = unmapped.length;
+    report.faults.push(...faults.map((fault) => `nflog: ${fault}`));
+  }
+
+  private report({ faults, ...counts }: ImportReport): void {
+    const { log, timeline, clock, folder } = this.options;
+    for (const fault of faults.slice(0, MAX_LINES)) log.warn('Cannot read Alertmanager data', { folder, fault });
+    log.info('Imported from Alertmanager', { folder, ...counts, unreadable: faults.length });
+    timeline.record({
+      atMs: clock.nowMs(),
+      kind: 'system',
+      message:
+        `Imported from Alertmanager: ${countOf(counts.silences, 'silence', 'silences')}, ` +
+        `${countOf(counts.notifications, 'notification log entry', 'notification log entries')}; ` +
+        `${faults.length} unreadable, ${counts.unmapped} without a matching group`,
+      detail: { ...counts, faults: faults.slice(0, MAX_LINES) },
+    });
+  }
+}
+
+function countOf(count: number, one: string, many: string): string {
+  return `${count} ${count === 1 ? one : many}`;
+}
+
+function countChanges(groups: readonly { readonly changes: readonly unknown[] }[]): number {
+  return groups.reduce((sum, { changes }) => sum + changes.length, 0);
+}

@@ -1,0 +1,44 @@
+import { custom, type Decoder, list, named, object, string, withDefault } from '@tocsin/config/decode';
+import { quote } from '@tocsin/go/text/quote';
+import { isValidLabelName } from '@tocsin/labels/label-set';
+import type { WrittenMatchers } from '../routing/all-matchers';
+import { equalities, labelNameMode, matcherList, type MatcherOptions, regexes } from '../routing/matchers.schema';
+
+/** An inhibition rule as written in the file. */
+export interface InhibitRuleFields {
+  readonly name: string;
+  readonly source: WrittenMatchers;
+  readonly target: WrittenMatchers;
+  readonly equal: readonly string[];
+}
+
+/** Source: Alertmanager configuration, `inhibit_rule`. */
+export function inhibitRuleDecoder(options: MatcherOptions): Decoder<InhibitRuleFields> {
+  const nameMode = labelNameMode(options);
+  const labelNames = custom(list(string), (names, report) => {
+    names.forEach((name, at) => {
+      if (!isValidLabelName(name, nameMode)) report(`invalid label name ${quote(name)} in equal list`, [at]);
+    });
+    return names;
+  });
+  const fields = object(
+    {
+      name: withDefault(string, ''),
+      source_match: equalities,
+      source_match_re: regexes,
+      source_matchers: matcherList(options),
+      target_match: equalities,
+      target_match_re: regexes,
+      target_matchers: matcherList(options),
+      equal: withDefault(labelNames, []),
+    },
+    'common.plain',
+  );
+  const rule = custom(fields, (raw) => ({
+    name: raw.name,
+    source: { match: raw.source_match, matchRe: raw.source_match_re, matchers: raw.source_matchers },
+    target: { match: raw.target_match, matchRe: raw.target_match_re, matchers: raw.target_matchers },
+    equal: raw.equal,
+  }));
+  return named(rule, 'common.InhibitRule');
+}

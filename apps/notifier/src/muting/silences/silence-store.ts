@@ -1,8 +1,0 @@
-import { type RowChange, type RowStore, type RowView, type RowWrite } from '../../shared-rows/row-store';
-import { type Silence } from './silence';
-
-/** All silences, including expired ones until the end of their retention. */
-export type SilenceStore = RowStore<Silence>;
-export type SilenceView = RowView<Silence>;
-export type SilenceChange = RowChange<Silence>;
-export type SilenceWrite = RowWrite<Silence>;

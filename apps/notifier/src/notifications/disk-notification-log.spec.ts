@@ -1,0 +1,124 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { nullLog } from '@tocsin/common/log/log';
+import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
+import { describe, expect, it } from 'vitest';
+import { DiskNotificationLog } from './disk-notification-log.store';
+import { describeNotificationLog, RETENTION_MS } from './notification-log.contract';
+import { NO_RECORD } from './notification-record';
+import { encodeRecord } from './record-codec';
+
+async function openLog(path: string, clock: FakeClock, position: () => number) {
+  const store = await DiskStore.open(path);
+  const flushQueue = new DiskDueQueue({ queue: 'groups', store, clock });
+  const deliveryQueue = new DiskDueQueue({ queue: 'deliveries', store, clock });
+  return {
+    store,
+    flushQueue,
+    deliveryQueue,
+    log: new DiskNotificationLog({
+      ...{ store, clock, flushQueue, deliveryQueue, position },
+      retentionMs: RETENTION_MS,
+    }),
+  };
+}
+
+describeNotificationLog('embedded', async () => {
+  const path = await mkdtemp(join(tmpdir(), 'tocsin-log-'));
+  const clock = new FakeClock();
+  let position = 3;
+  let opened = await openLog(path, clock, () => position);
+  return {
+    a: opened.log,
+    b: opened.log,
+    flushQueue: opened.flushQueue,
+    deliveryQueue: opened.deliveryQueue,
+    clock,
+    appendChange: async () => ++position,
+    elapse: (ms) => clock.advance(ms),
+    async reopen() {
+      await opened.store.close();
+      opened = await openLog(path, clock, () => position);
+      return opened.log;
+    },
+    async close() {
+      await opened.store.close();
+      await rm(path, { recursive: true });
+    },
+  };
+});
+
+describe('DiskNotificationLog', () => {
+  it('continues in memory when the disk is full, so that flushes are not repeated', async () => {
+    const path = await mkdtemp(join(tmpdir(), 'tocsin-log-'));
+    const clock = new FakeClock();
+    const store = await DiskStore.open(path, nullLog, () => 0);
+    const flushQueue = new DiskDueQueue({ queue: 'groups', store, clock });
+    const deliveryQueue = new DiskDueQueue({ queue: 'deliveries', store, clock });
+    const log = new DiskNotificationLog({ store, clock, flushQueue, deliveryQueue, position: () => 0 });
+    flushQueue.armNow([{ partition: 'l', id: 'g', dueMs: clock.nowMs(), mode: 'keep' }]);
+    await expect(store.committed()).rejects.toThrow();
+    const [claim] = (await flushQueue.claim([{ partition: 'l', max: 1 }], 4_000)).claims;
+    if (!claim) throw new Error('expected a claim');
+    const change = { integration: 'i', expectedRevision: 0, record: { ...NO_RECORD, sequence: 7 } };
+    const next = { unchanged: clock.nowMs() + 60_000, changed: 0 };
+    const fence = { queue: 'groups' as const, claim, next };
+    expect(await log.write([{ groupId: 'g', fence, changes: [change], arms: [] }])).toEqual(['written']);
+    expect(await flushQueue.dueTimes('l', ['g'])).toEqual([next.unchanged]);
+    expect((await log.load(['g'])).records.get('g')?.get('i')?.sequence).toBe(7);
+    await store.close();
+    await rm(path, { recursive: true });
+  });
+
+  it('resolves a write without a claim, such as deleting a failed notification, when it is on disk', async () => {
+    const path = await mkdtemp(join(tmpdir(), 'tocsin-log-'));
+    const { store, log } = await openLog(path, new FakeClock(), () => 0);
+    const changes = [{ integration: 'x', expectedRevision: 0, record: NO_RECORD }];
+    await log.write([{ groupId: 'g', fence: null, changes, arms: [] }]);
+    expect([...store.textTable('notification-log').entries()]).toHaveLength(1);
+    await store.close();
+    await rm(path, { recursive: true });
+  });
+
+  it('removes expired records from the disk, even if they are never loaded', async () => {
+    const path = await mkdtemp(join(tmpdir(), 'tocsin-log-'));
+    const clock = new FakeClock();
+    const { store, log } = await openLog(path, clock, () => 0);
+    const write = (groupId: string) =>
+      log.write([
+        { groupId, fence: null, changes: [{ integration: 'x', expectedRevision: 0, record: NO_RECORD }], arms: [] },
+      ]);
+    const ids = Array.from({ length: 20 }, (_, index) => `g${index}`);
+    for (const id of ids) await write(id);
+    await log.expire(ids.map((groupId) => ({ groupId, expiresAtMs: clock.nowMs() + 1_000 })));
+    await clock.advance(1_000);
+    for (const id of ['later1', 'later2', 'later3']) await write(id);
+    await store.committed();
+    const lines = [...store.textTable('notification-log').entries()].flatMap(({ value }) => value.split('\n'));
+    expect(lines.map((line) => line.split(' ')[0])).toEqual(['6:later1x', '6:later2x', '6:later3x']);
+    expect([...store.textTable('notification-expiry').entries()]).toHaveLength(0);
+    await store.close();
+    await rm(path, { recursive: true });
+  });
+
+  it('migrates the records of an earlier version once', async () => {
+    const path = await mkdtemp(join(tmpdir(), 'tocsin-log-'));
+    const clock = new FakeClock();
+    const earlier = await DiskStore.open(path);
+    earlier.textTable('notification-records').put('1:gteam/webhook/0', encodeRecord({ ...NO_RECORD, revision: 3 }));
+    await earlier.close();
+    for (let start = 0; start < 2; start++) {
+      const { store, log } = await openLog(path, clock, () => 0);
+      const { records } = await log.load(['g']);
+      expect(records.get('g')?.get('team/webhook/0')).toMatchObject({ revision: 3 });
+      await store.close();
+      const after = await DiskStore.open(path);
+      expect([...after.textTable('notification-records').entries()]).toEqual([]);
+      await after.close();
+    }
+    await rm(path, { recursive: true });
+  });
+});

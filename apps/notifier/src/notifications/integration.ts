@@ -1,0 +1,101 @@
+import { Secret } from '@tocsin/config/secret';
+import type { Labels } from '@tocsin/labels/label-set';
+import type { OnMuted } from '../routing/route';
+import type { DeliveryLimits } from './delivery-limits';
+import type { DeliveryOutcome } from './delivery-outcome';
+import type {
+  DeliveredNotification,
+  Loudness,
+  NotifiedAcknowledgement,
+  NotifiedAlert,
+  NotifyReason,
+  ReceiverData,
+  SuppressionNote,
+} from './notification-record';
+
+/** One entry of a receiver's `<kind>_configs`. */
+export interface Integration {
+  /** `webhook`, `email`, …: the label `integration` of Alertmanager's metrics. */
+  readonly kind: string;
+  readonly receiver: string;
+  /** Position in its `<kind>_configs`. */
+  readonly index: number;
+  /** `receiver/kind/index`: its identity in notification records, due queue and timeline. */
+  readonly key: string;
+  readonly sendResolved: boolean;
+  /** Null: the route's setting applies. */
+  readonly onMuted: OnMuted | null;
+  readonly limits: DeliveryLimits;
+  /** Its messages list only so many alerts. 0: all. */
+  readonly maxAlerts: number;
+  /** Where incidents are opened, such as the service key or URL. Two integrations with the same target update the same incident for a group
+   *  key. Absent: this kind has no incidents. */
+  readonly incidentTarget?: readonly (string | Secret)[];
+  /** Sends one notification. Errors of receiver and network are outcomes, not exceptions. Ends when `signal` aborts. */
+  notify(notification: Notification, signal: AbortSignal): Promise<DeliveryOutcome>;
+  /** Closes connections, after the notifications that are being sent. */
+  close(): Promise<void>;
+}
+
+/** See `Integration.key`. */
+export function integrationKey(receiver: string, kind: string, index: number): string {
+  return `${receiver}/${kind}/${index}`;
+}
+
+/** Whether notifications of both may be about the same incident, if their groups have the same key. */
+export function mayUseSameIncident(a: Integration, b: Integration): boolean {
+  if (a.key === b.key) return true;
+  if (a.kind !== b.kind || a.incidentTarget === undefined) return false;
+  return a.incidentTarget.every((setting, at) => mayBeEqual(textOf(setting), textOf(b.incidentTarget?.[at] ?? '')));
+}
+
+function textOf(setting: string | Secret): string {
+  return setting instanceof Secret ? setting.reveal() : setting;
+}
+
+/** The values of templates and of settings in files are only known when a notification is sent. */
+function mayBeEqual(a: string, b: string): boolean {
+  return a === b || [a, b].some((text) => text === '' || text.includes('{{'));
+}
+
+/** One notification to one integration. */
+export interface Notification {
+  readonly reason: NotifyReason;
+  /** Grows with each notification of this group and integration. Retries have the same number: it makes the idempotency
+   *  key. */
+  readonly sequence: number;
+  readonly groupKey: string;
+  /** The receiver of the group's route. Absent: that of the integration, which is another one for steps of an escalation policy. */
+  readonly groupReceiver?: string;
+  readonly groupLabels: Labels;
+  readonly routeLabels: Labels;
+  /** In flush order. Without resolved alerts if the integration has `send_resolved: false`. */
+  readonly alerts: readonly NotifiedAlert[];
+  /** What the integration returned with the previous notification. Empty for a first notification. */
+  readonly receiverData: ReceiverData;
+  readonly previous: DeliveredNotification | null;
+  /** Present if alerts are sent as resolved because they are suppressed. */
+  readonly suppression?: SuppressionNote;
+  /** Present if the receiver is notified only of this acknowledgement. */
+  readonly acknowledgement?: NotifiedAcknowledgement;
+  /** See `PendingNotification`. */
+  readonly loudness?: Loudness;
+  /** See `PendingNotification`. */
+  readonly why?: string;
+  /** Absent if nothing fires, somebody has acknowledged, nobody could open them, or the message has buttons instead. */
+  readonly links?: ActionUrls;
+  /** Present if the chat reports who presses a button of the message. */
+  readonly buttons?: ActionTokens;
+  /** Send the fallback message, without rendering templates: they may be why earlier attempts never finished. */
+  readonly useFallback?: true;
+}
+
+/** Links that act on the alerts of a notification with one tap. `GET` shows a page with a button, `POST` acts. */
+export interface ActionUrls {
+  readonly acknowledge: string;
+  /** For an hour. */
+  readonly silence: string;
+}
+
+/** What the chat sends back when somebody presses a button: the last part of the URLs above. At most 64 characters. */
+export type ActionTokens = ActionUrls;

@@ -1,0 +1,216 @@
+import { afterEach, describe, expect, it } from 'vitest';
+import type { DeliveryLimits } from '../../notifications/delivery-limits';
+import type { Integration } from '../../notifications/integration';
+import { NO_RECORD, type PendingNotification } from '../../notifications/notification-record';
+import type { RouteSpec } from '../../routing/route-tree';
+import { deliveryDueMs } from './record-transitions';
+import { BUSY, DELIVERED, DeliveryFixture } from './testing/delivery-fixture';
+
+const KEY = 'team/webhook/0';
+
+let fixture: DeliveryFixture;
+
+function begin(limits: Partial<DeliveryLimits> = {}, route: Partial<RouteSpec> = {}, own: Partial<Integration> = {}) {
+  fixture = new DeliveryFixture(limits, route, own);
+  fixture.start();
+  return fixture;
+}
+afterEach(() => fixture.stop());
+
+/** Stores a first notification as a flush does. */
+async function storePending(groupId: string): Promise<void> {
+  const nowMs = fixture.clock.nowMs();
+  const [{ notification } = {}] = fixture.attempts;
+  if (notification === undefined) throw new Error('expected an example');
+  const pending: PendingNotification = {
+    sequence: nowMs,
+    reason: 'first notification',
+    decidedAtMs: nowMs,
+    deadlineMs: nowMs + 60_000,
+    attempts: 0,
+    lastError: null,
+    alerts: notification.alerts,
+    group: {
+      receiver: 'team',
+      groupKey: groupId,
+      groupLabels: {},
+      routeLabels: {},
+      repeatIntervalMs: 60_000,
+      partition: '',
+      revision: 0,
+    },
+  };
+  const record = { ...NO_RECORD, sequence: nowMs, pending };
+  const arms = [{ partition: KEY, id: groupId, dueMs: deliveryDueMs(record, nowMs), mode: 'earlier' as const }];
+  await fixture.records.write([
+    { groupId, fence: null, changes: [{ integration: KEY, expectedRevision: 0, record }], arms },
+  ]);
+}
+
+describe('DeliverDueService, limits', () => {
+  it('limits concurrent attempts', async () => {
+    begin({ maxInFlight: 2 });
+    fixture.answer = (_, signal) => fixture.after(1_000, DELIVERED, signal);
+    await fixture.fire('a', 'b', 'c', 'd', 'e');
+    await fixture.clock.advance(10_000);
+    expect(fixture.times()).toEqual([1_000, 1_000, 2_000, 2_000, 3_000]);
+  });
+
+  it('does not count notifications as failed that wait for the rate limit longer than group_interval', async () => {
+    begin({ rate: { perSecond: 0.05, burst: 1 } }, { groupIntervalMs: 10_000 });
+    await fixture.fire('a', 'b', 'c', 'd');
+    await fixture.clock.advance(90_000);
+    expect(fixture.times()).toEqual([1_000, 21_000, 41_000, 61_000]);
+    expect(await fixture.metric('tocsin_dead_letters_total{integration="webhook"}')).toBe(0);
+  });
+
+  it('does not count them as failed either if an earlier notification has', async () => {
+    begin({ rate: { perSecond: 0.05, burst: 1 } }, { groupIntervalMs: 10_000 });
+    fixture.answer = async () => ({ kind: 'rejected', reason: 'clientError', message: 'no' });
+    await fixture.fire('a', 'b');
+    await fixture.clock.advance(25_000);
+    fixture.answer = async () => DELIVERED;
+    await fixture.clock.advance(60_000);
+    expect(fixture.times()).toEqual([1_000, 21_000, 41_000, 61_000]);
+    expect(await fixture.metric('tocsin_dead_letters_total{integration="webhook"}')).toBe(2);
+  });
+
+  it('limits the rate of attempts', async () => {
+    begin({ rate: { perSecond: 4, burst: 2 } });
+    await fixture.fire('a', 'b', 'c', 'd', 'e');
+    await fixture.clock.advance(10_000);
+    expect(fixture.times()).toEqual([1_000, 1_000, 1_250, 1_500, 1_750]);
+    expect(await fixture.metric('tocsin_delivery_rate_limited_total{integration="webhook"}')).toBeGreaterThan(0);
+  });
+
+  it('sends a first notification before all retries', async () => {
+    begin({ rate: { perSecond: 1, burst: 1 }, circuit: null, retryForMs: 3_600_000 }, { groupIntervalMs: 3_600_000 });
+    fixture.answer = async ({ groupKey }) => (groupKey === 'critical' ? DELIVERED : BUSY);
+    await fixture.fire(...Array.from({ length: 60 }, (_, index) => `noise-${index}`));
+    await fixture.clock.advance(300_000);
+    await storePending('critical');
+    await fixture.clock.advance(1_000);
+    expect(fixture.attempts.at(-1)?.notification.groupKey).toBe('critical');
+  });
+
+  it('does not count deliveries without attempt', async () => {
+    begin({ rate: { perSecond: 0.01, burst: 1 } }, { groupIntervalMs: 10_000 });
+    await fixture.fire('first', 'second');
+    await fixture.clock.advance(2_000);
+    expect(fixture.attempts).toHaveLength(1);
+    const [first] = fixture.summaries();
+    const other = first === 'firing first' ? 'second' : 'first';
+    await fixture.resolve(other);
+    await fixture.clock.advance(200_000);
+    // It resolved before the first notification.
+    expect(fixture.summaries()).toEqual([first]);
+    expect([...fixture.active.groups.groups()]).toHaveLength(1);
+  });
+});
+
+describe('DeliverDueService, circuit breaker', () => {
+  const circuit = { failures: 3, pauseMs: 15_000 };
+
+  it('pauses all attempts, then makes one, and continues when that succeeds', async () => {
+    begin({ circuit });
+    fixture.answer = async () => BUSY;
+    await fixture.fire('a', 'b', 'c', 'd');
+    await fixture.clock.advance(1_000);
+    expect(fixture.attempts).toHaveLength(4);
+    expect(fixture.deliverer.openCircuits().map(({ key }) => key)).toEqual([KEY]);
+    await fixture.clock.advance(14_999);
+    expect(fixture.attempts).toHaveLength(4);
+    await fixture.clock.advance(1);
+    expect(fixture.attempts).toHaveLength(5);
+    await fixture.clock.advance(14_999);
+    expect(fixture.attempts).toHaveLength(5);
+
+    fixture.answer = async () => DELIVERED;
+    await fixture.clock.advance(1);
+    expect(new Set(fixture.summaries().slice(5))).toEqual(new Set(['firing a', 'firing b', 'firing c', 'firing d']));
+    expect(fixture.deliverer.openCircuits()).toEqual([]);
+    expect(fixture.events.filter(({ kind }) => kind === 'system').map(({ message }) => message)).toEqual([
+      'notifications to team by webhook paused: circuit breaker open',
+      'notifications to team by webhook resumed: circuit breaker closed',
+    ]);
+  });
+
+  it('makes no other attempt until that one has ended', async () => {
+    begin({ circuit, attemptTimeoutMs: 20_000 });
+    fixture.answer = async () => BUSY;
+    await fixture.fire('a', 'b', 'c');
+    await fixture.clock.advance(1_000);
+    fixture.answer = (_, signal) => fixture.after(1e9, DELIVERED, signal);
+    await fixture.clock.advance(15_000 + 19_999);
+    expect(fixture.attempts).toHaveLength(4);
+    fixture.answer = async () => DELIVERED;
+    await fixture.clock.advance(1 + 15_000);
+    expect(fixture.attempts).toHaveLength(7);
+  });
+
+  it('fails notifications at their deadline, also without any attempt', async () => {
+    begin({ circuit: { failures: 3, pauseMs: 3_600_000 } }, { groupIntervalMs: 60_000 });
+    fixture.answer = async () => BUSY;
+    await fixture.fire('a', 'b', 'c');
+    await fixture.clock.advance(2_000);
+    await fixture.fire('never tried');
+    await fixture.clock.advance(130_000);
+    expect(fixture.summaries()).not.toContain('firing never tried');
+    const { entries } = await fixture.failedNotifications.list(10, '');
+    const [untried] = entries.filter(({ failed }) => failed.groupLabels['alertname'] === 'never tried');
+    expect(untried).toMatchObject({
+      failed: { attempts: 0, receiver: 'team', error: 'no attempt succeeded before the deadline' },
+    });
+    expect(entries).toHaveLength(4);
+  });
+
+  it('does not affect other integrations', async () => {
+    begin({ circuit });
+    const received = fixture.addSibling();
+    fixture.answer = async () => BUSY;
+    await fixture.fire('a', 'b', 'c', 'd', 'e');
+    await fixture.clock.advance(1_000);
+    expect(received).toHaveLength(5);
+    await fixture.fire('f');
+    await fixture.clock.advance(1_000);
+    expect(received).toHaveLength(6);
+  });
+});
+
+describe('DeliverDueService', () => {
+  it('needs constant memory and attempts if a receiver is unavailable for three days', async () => {
+    fixture = new DeliveryFixture({}, { groupIntervalMs: 300_000, repeatIntervalMs: 3_600_000 });
+    const { clock, store, flushQueue, deliveryQueue, active, records } = fixture;
+    fixture.answer = async () => BUSY;
+    const tables = ['due-log-groups', 'due-log-deliveries', 'notification-log', 'notification-expiry'];
+    const rows = () => tables.reduce((sum, name) => sum + [...store.textTable(name).entries()].length, 0);
+    const sizes: number[][] = [];
+    const HOUR_MS = 3_600_000;
+    for (let hour = 0; hour < 3 * 24; hour++) {
+      for (let step = 0; step < 60; step += 5) {
+        if (step % 10 === 0) await fixture.fire(`churn-${hour}-${step}`);
+        // Each alert resolves after half an hour.
+        const started = hour * 60 + step - 30;
+        if (started >= 0 && started % 10 === 0)
+          await fixture.resolve(`churn-${Math.floor(started / 60)}-${started % 60}`);
+        clock.set(fixture.startMs + hour * HOUR_MS + step * 60_000);
+        await fixture.work();
+      }
+      const { partition } = active.config.routes;
+      sizes.push([
+        rows(),
+        [...active.groups.groups()].length,
+        (await flushQueue.size([partition])) + (await deliveryQueue.size([KEY])),
+        await records.failedCount(),
+      ]);
+    }
+    const maxima = (from: number, to: number) =>
+      [0, 1, 2, 3].map((at) => Math.max(...sizes.slice(from, to).map((s) => s[at] ?? 0)));
+    const [early, late] = [maxima(24, 48), maxima(48, 72)];
+    late.forEach((size, at) =>
+      expect(size, JSON.stringify({ early, late })).toBeLessThanOrEqual((early[at] ?? 0) * 1.1 + 2),
+    );
+    // One probe a pause of 15 s at most, here one a step of five minutes.
+    expect(fixture.attempts.length).toBeLessThan(7 * 24 * 12 * 1.2);
+  });
+});

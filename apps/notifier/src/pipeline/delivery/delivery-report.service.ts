@@ -1,0 +1,154 @@
+import { integrationText } from '@tocsin/api/integration-name';
+import { notificationMessageStart } from '@tocsin/api/timeline';
+import type { Log } from '@tocsin/common/log/log';
+import { asksToWait, type DeliveryOutcome, type FailureReason } from '../../notifications/delivery-outcome';
+import type { Integration } from '../../notifications/integration';
+import {
+  type DeliveredNotification,
+  isNotifiedAsFiring,
+  isNotifiedAsUnknown,
+  type NotifiedAlert,
+  type PendingNotification,
+} from '../../notifications/notification-record';
+import { reasonText } from '../../notifications/reason-text';
+import { countsText } from '../../timeline/event-of-alert';
+import type { Timeline, TimelineEvent } from '../../timeline/timeline-event';
+import type { NotifierMetrics } from '../notifier.metrics';
+import { addedAlerts } from '../steps/notify-of-changes';
+
+export interface Delivery {
+  readonly integration: Pick<Integration, 'key' | 'kind' | 'receiver'>;
+  readonly groupId: string;
+  readonly pending: PendingNotification;
+  /** The notification that the receiver accepted before. */
+  readonly previous: DeliveredNotification | null;
+}
+
+/** Reports deliveries to metrics, timeline and log. The log has one line when an integration starts to fail, when
+ *  the reason changes, and when it works again, not one for each notification. */
+export class DeliveryReportService {
+  /** By integration: the last reason that was logged, until a notification is delivered. */
+  private readonly attemptFailures = new Map<string, string>();
+  private readonly permanentFailures = new Map<string, string>();
+  private readonly templateErrors = new Map<string, string>();
+
+  constructor(
+    readonly metrics: NotifierMetrics,
+    private readonly timeline: Timeline,
+    private readonly log: Log,
+  ) {}
+
+  /** `alerts`: those that were sent. `degraded`: why the fallback message was sent; null: it was not. */
+  delivered(delivery: Delivery, alerts: readonly NotifiedAlert[], degraded: string | null, nowMs: number): void {
+    const { integration, pending, previous } = delivery;
+    const attempts = pending.attempts + 1;
+    const firing = alerts.filter(isNotifiedAsFiring);
+    const resolved = alerts.flatMap((alert) => (isNotifiedAsFiring(alert) ? [] : [alert.fingerprint]));
+    const noData = alerts.filter(isNotifiedAsUnknown).map(({ fingerprint }) => fingerprint);
+    const wasFailing = this.attemptFailures.delete(integration.key);
+    this.permanentFailures.delete(integration.key);
+    this.log[wasFailing ? 'info' : 'debug']('Notify success', fieldsOf(delivery, attempts));
+    const reason = reasonText(pending.reason, addedAlerts(previous, firing), alerts);
+    const message = `${notificationMessageStart('delivered', integration.key)}(${reason}): ${countsText(firing.length, resolved.length, noData.length)}`;
+    const sent = { ...delivery, pending: { ...pending, alerts } };
+    const detail = { attempts, ...(resolved.length > 0 && { resolved }), ...(noData.length > 0 && { noData }) };
+    if (degraded === null) {
+      this.templateErrors.delete(integration.key);
+      this.record(sent, nowMs, 'delivered', message, detail);
+      return;
+    }
+    this.metrics.deliveredDegraded(integration);
+    if (isNew(this.templateErrors, integration, degraded)) {
+      this.log.error('Template failed, fallback message sent', { ...fieldsOf(delivery, attempts), err: degraded });
+    }
+    this.record(sent, nowMs, 'delivered', `${message}, fallback message sent: ${degraded}`, { ...detail, degraded });
+  }
+
+  attemptFailed(delivery: Delivery, outcome: Exclude<DeliveryOutcome, { kind: 'delivered' }>, nowMs: number): void {
+    const { integration, pending } = delivery;
+    if (asksToWait(outcome)) return this.askedToWait(delivery, outcome.message, nowMs);
+    const attempts = pending.attempts + 1;
+    if (outcome.reason === 'contextCanceled')
+      return this.log.debug('Notify attempt interrupted', fieldsOf(delivery, pending.attempts));
+    this.log[isNew(this.attemptFailures, integration, `${outcome.kind} ${outcome.reason}`) ? 'warn' : 'debug'](
+      outcome.kind === 'rejected' ? 'Notify attempt failed, will not retry' : 'Notify attempt failed, will retry later',
+      { ...fieldsOf(delivery, attempts), err: outcome.message },
+    );
+    if (pending.lastError === outcome.message) return;
+    const message = `attempt to notify ${integrationText(integration.key)} failed: ${outcome.message}`;
+    this.record(delivery, nowMs, 'attempt', message, { attempts, failure: outcome.reason });
+  }
+
+  /** The receiver asks to wait, because it gets too many notifications. This is no failure. */
+  private askedToWait(delivery: Delivery, message: string, nowMs: number): void {
+    const { integration, pending } = delivery;
+    this.metrics.rateLimited(integration);
+    const level = isNew(this.attemptFailures, integration, 'wait') ? 'warn' : 'debug';
+    this.log[level]('Receiver limits the rate of messages', { ...fieldsOf(delivery, pending.attempts), err: message });
+    if (pending.lastError === message) return;
+    const text = `notification to ${integrationText(integration.key)} waits for the receiver's rate limit: ${message}`;
+    this.record(delivery, nowMs, 'system', text, {});
+  }
+
+  /** A notifier stopped or crashed before the outcome was known. `decided again`: see `isInterrupted`. */
+  interrupted(delivery: Delivery, next: 'sent again' | 'decided again', nowMs: number): void {
+    const { integration, pending } = delivery;
+    this.log.info('Notification was interrupted by a stop of the notifier', fieldsOf(delivery, pending.attempts));
+    const message =
+      `notification to ${integrationText(integration.key)} interrupted (${pending.reason}): the notifier stopped before its outcome was known. ` +
+      `It is sent again${next === 'sent again' ? '' : ' if it is still due'}`;
+    this.record(delivery, nowMs, 'attempt', message, { interrupted: true });
+  }
+
+  /** The notification will not be retried. Its last attempt is already in `delivery.pending`. */
+  failedPermanently(delivery: Delivery, reason: FailureReason, nowMs: number): void {
+    const { integration, pending } = delivery;
+    const { attempts } = pending;
+    const error = pending.lastError ?? reason;
+    this.metrics.failedPermanently(integration, reason);
+    const level = isNew(this.permanentFailures, integration, reason) ? 'error' : 'debug';
+    this.log[level]('Notify for alerts failed', { ...fieldsOf(delivery, attempts), err: error });
+    const message = `${notificationMessageStart('dead-letter', integration.key)}(${pending.reason}): ${error}`;
+    this.record(delivery, nowMs, 'dead-letter', message, { attempts, failure: reason });
+  }
+
+  circuit({ key, receiver, limits }: Integration, change: 'opened' | 'closed', nowMs: number): void {
+    if (change === 'closed') this.log.info('Circuit breaker closed', { integration: key });
+    else this.log.warn('Circuit breaker open', { integration: key, pauseMs: limits.circuit?.pauseMs ?? 0 });
+    const text = `notifications to ${integrationText(key)}`;
+    const message =
+      change === 'opened' ? `${text} paused: circuit breaker open` : `${text} resumed: circuit breaker closed`;
+    this.timeline.record({ atMs: nowMs, kind: 'system', receiver, integration: key, message });
+  }
+
+  private record(
+    { integration, groupId, pending }: Delivery,
+    atMs: number,
+    kind: TimelineEvent['kind'],
+    message: string,
+    detail: Readonly<Record<string, unknown>>,
+  ): void {
+    this.timeline.record({
+      atMs,
+      kind,
+      fingerprints: pending.alerts.map(({ fingerprint }) => fingerprint),
+      group: groupId,
+      groupKey: pending.group.groupKey,
+      receiver: integration.receiver,
+      integration: integration.key,
+      message,
+      detail: { reason: pending.reason, sequence: pending.sequence, groupLabels: pending.group.groupLabels, ...detail },
+    });
+  }
+}
+
+/** Whether the reason differs from the last one of this integration, which it replaces. */
+function isNew(reasons: Map<string, string>, { key }: Pick<Integration, 'key'>, reason: string): boolean {
+  const isKnown = reasons.get(key) === reason;
+  reasons.set(key, reason);
+  return !isKnown;
+}
+
+function fieldsOf({ integration, pending }: Delivery, attempts: number): Readonly<Record<string, unknown>> {
+  return { integration: integration.key, groupKey: pending.group.groupKey, attempts };
+}

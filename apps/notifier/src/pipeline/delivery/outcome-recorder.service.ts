@@ -1,0 +1,143 @@
+import { type Clock, sleep } from '@tocsin/common/time/clock';
+import { type Claim, LEASE_MS, type NextDue } from '@tocsin/state/due-queue/due-queue';
+import type { AlertStore } from '../../alerts/alert-store';
+import { reopenAlerts } from '../../alerts/reopen-alerts';
+import type {
+  LoadedRecords,
+  NotificationLog,
+  RecordWrite,
+  RecordWriteResult,
+} from '../../notifications/notification-log';
+import {
+  isNotifiedAsFiring,
+  NO_RECORD,
+  type NotificationRecord,
+  type PendingNotification,
+} from '../../notifications/notification-record';
+import { MicroBatch } from './micro-batch';
+
+const MAX_BATCH = 128;
+
+/** How long recording an outcome is retried if the state is unavailable. With the default settings, the notifier works
+ *  alone by then, on a state in its memory. */
+const RETRY_FOR_MS = 60_000;
+const RETRY_INTERVAL_MS = 100;
+
+/** Changes a notification record after an attempt. */
+type RecordUpdate = (current: NotificationRecord) => NotificationRecord;
+
+/** Stores the outcome of attempts in notification records, and completes the claims of the deliveries. */
+export class OutcomeRecorder {
+  private readonly writes: MicroBatch<RecordWrite, RecordWriteResult>;
+  private isStopping = false;
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly alertStore: Pick<AlertStore, 'alerts' | 'commit' | 'reached'>,
+    private readonly records: NotificationLog,
+  ) {
+    this.writes = new MicroBatch((items) => records.write(items), MAX_BATCH);
+  }
+
+  /** For shutdown: outcomes that cannot be stored at once are lost. */
+  stopRetrying(): void {
+    this.isStopping = true;
+  }
+
+  /** Stores `next` and completes the claim. Refused if the record has changed, or if another instance has the claim.
+   *  `due` null: writes without the claim. */
+  tryWrite(
+    claim: Claim,
+    current: NotificationRecord,
+    next: NotificationRecord,
+    due: NextDue | null,
+  ): Promise<RecordWriteResult> {
+    const fence: RecordWrite['fence'] = due && { queue: 'deliveries', claim, next: due };
+    const change = { integration: claim.partition, expectedRevision: current.revision, record: next };
+    return this.writes.add({
+      groupId: claim.id,
+      fence,
+      changes: next === current ? [] : [change],
+      arms: [],
+      keepsExpiry: true,
+    });
+  }
+
+  /** Like `tryWrite`, but retries while the state is unavailable. */
+  writeWithRetries(
+    claim: Claim,
+    current: NotificationRecord,
+    next: NotificationRecord,
+    due: NextDue,
+  ): Promise<RecordWriteResult> {
+    return this.retry(() => this.tryWrite(claim, current, next, due));
+  }
+
+  /** Records that the receiver has accepted a notification, or may have. This is never refused: `update` is applied
+   *  to the current record. Returns `lost` if another instance has the claim, and so may have sent the same
+   *  notification. */
+  recordAccepted(
+    claim: Claim,
+    record: NotificationRecord,
+    sent: PendingNotification,
+    update: RecordUpdate,
+  ): Promise<'held' | 'lost'> {
+    return this.retry(() => this.updateRecord(claim, record, sent, update));
+  }
+
+  /** An outcome that is not recorded means a repeated or a missing notification. */
+  private async retry<Result>(write: () => Promise<Result>): Promise<Result> {
+    const untilMs = this.clock.nowMs() + RETRY_FOR_MS;
+    for (;;) {
+      try {
+        return await write();
+      } catch (error) {
+        if (this.isStopping || this.clock.nowMs() >= untilMs) throw error;
+        await sleep(this.clock, RETRY_INTERVAL_MS);
+      }
+    }
+  }
+
+  private async updateRecord(
+    claim: Claim,
+    record: NotificationRecord,
+    sent: PendingNotification,
+    update: RecordUpdate,
+  ): Promise<'held' | 'lost'> {
+    let isHeld = true;
+    let current = record;
+    for (;;) {
+      const next = update(current);
+      const nowMs = this.clock.nowMs();
+      const due = { unchanged: next.pending === null ? null : nowMs, changed: nowMs };
+      const result = await this.tryWrite(claim, current, next, isHeld ? due : null);
+      if (result === 'written') {
+        if (isHeld) return 'held';
+        // Again, because this notifier may have switched between Redis and its own state since the first time.
+        await this.unsettle(claim.id, sent);
+        return 'lost';
+      }
+      if (result === 'lost') isHeld = false;
+      let loaded: LoadedRecords;
+      do loaded = await this.records.load([claim.id]);
+      while (!isHeld && !(await this.alertStore.reached(loaded.position, LEASE_MS)));
+      current = loaded.records.get(claim.id)?.get(claim.partition) ?? NO_RECORD;
+      if (!isHeld) await this.unsettle(claim.id, sent);
+    }
+  }
+
+  /**
+   * Puts alerts that were sent as firing, and have resolved since, back into their group, so that the next flush sends
+   * them as resolved.
+   *
+   * While this instance did not have the claim, another one may have settled them, not knowing that the receiver was
+   * notified. This is done before the record is written, because a crash after the write would otherwise leave them
+   * settled.
+   */
+  private async unsettle(groupId: string, { alerts, group }: PendingNotification): Promise<void> {
+    const nowMs = this.clock.nowMs();
+    const firing = alerts.filter(isNotifiedAsFiring).map(({ fingerprint }) => fingerprint);
+    const arm = { partition: group.partition, id: groupId, dueMs: nowMs, mode: 'earlier' as const };
+    await reopenAlerts(this.alertStore, firing, nowMs, [arm]);
+  }
+}

@@ -1,0 +1,106 @@
+import { isUntilResolved } from '@tocsin/api/silences';
+import { labelValue } from '@tocsin/labels/label-set';
+import type { AlertView } from '../../alerts/alert-store';
+import type { SuppressionNote } from '../../notifications/notification-record';
+import type { LabelledAlert, SuppressedBy, Suppression } from '../../notifications/suppression';
+import type { Route } from '../../routing/route';
+import { isAcknowledgingSilence, longestSilence, type StoredSilence } from '../../silences/silence';
+import { UntilResolved } from '../../silences/until-resolved';
+import { timeMute } from '../../time-intervals/contains-time';
+import { MAX_MUTE_MS, muteEndMs } from '../../time-intervals/interval-spans';
+import type { ActiveConfig } from '../active-config';
+
+interface SilenceLookup {
+  silencedBy(alert: LabelledAlert, nowMs: number): readonly string[];
+  get(id: string): StoredSilence | undefined;
+}
+
+type MutedRoute = Pick<Route, 'muteTimeIntervals' | 'activeTimeIntervals'>;
+
+/** Inhibition rules and time intervals of the running configuration, and all silences. */
+export class CurrentSuppression {
+  readonly untilResolved: UntilResolved;
+
+  constructor(
+    private readonly active: Pick<ActiveConfig, 'config' | 'inhibition'>,
+    private readonly silences: SilenceLookup,
+    /** For the names of source alerts, and for silences until resolved. */
+    private readonly alerts: Pick<AlertView, 'get' | 'values'>,
+  ) {
+    this.untilResolved = new UntilResolved(alerts);
+  }
+
+  at(nowMs: number): Suppression {
+    const { config, inhibition } = this.active;
+    const endOfMute = this.muteEnds(nowMs);
+    const hasEnded = this.endedSilences(nowMs);
+    return {
+      inhibitedBy: (alert) => inhibition.inhibitedBy(alert, nowMs),
+      timeMute: (route) => timeMute(route, config.timeIntervals, nowMs),
+      silencedBy: (alert) => {
+        const ids = this.silences.silencedBy(alert, nowMs);
+        return ids.some(hasEnded) ? ids.filter((id) => !hasEnded(id)) : ids;
+      },
+      endMs: (by, route, untilMs) => {
+        if (by.kind === 'inhibition') return inhibition.sourceEndMs(by.fingerprint);
+        if (by.kind === 'silence') return this.longest(by)?.endsAtMs ?? -Infinity;
+        return endOfMute(route, untilMs);
+      },
+      describe: (by, route) => this.describe(by, () => endOfMute(route, nowMs + MAX_MUTE_MS)),
+      isAcknowledgement: (by) => this.isAcknowledgement(by),
+    };
+  }
+
+  /** A silence until resolved has no effect once its alerts have resolved, even before that is stored. So receivers get the
+   *  resolved notification of alerts that they were notified of before. To find that out, all alerts are looked at: once for
+   *  each silence, not for each alert. */
+  private endedSilences(nowMs: number): (id: string) => boolean {
+    const known = new Map<string, boolean>();
+    return (id) => {
+      const silence = this.silences.get(id);
+      const hasEnded = known.get(id) ?? (silence !== undefined && this.untilResolved.hasEnded(silence, nowMs));
+      known.set(id, hasEnded);
+      return hasEnded;
+    };
+  }
+
+  /** Many groups share a route, and finding the end of its mute takes a while. */
+  private muteEnds(nowMs: number): (route: MutedRoute, untilMs: number) => number {
+    const known = new Map<string, number>();
+    return (route, untilMs) => {
+      const key = JSON.stringify([route.activeTimeIntervals, route.muteTimeIntervals, untilMs]);
+      const endMs = known.get(key) ?? muteEndMs(route, this.active.config.timeIntervals, nowMs, untilMs);
+      known.set(key, endMs);
+      return endMs;
+    };
+  }
+
+  private describe(by: SuppressedBy, muteEnd: () => number): SuppressionNote {
+    if (by.kind === 'silence') {
+      const silence = this.longest(by);
+      const { createdBy = '', comment = '' } = silence ?? {};
+      const hasKnownEnd = silence !== undefined && !isUntilResolved(silence);
+      return { kind: 'silenced', by: createdBy, comment, untilMs: hasKnownEnd ? silence.endsAtMs : null };
+    }
+    if (by.kind === 'inhibition') {
+      const source = this.alerts.get(by.fingerprint);
+      const name = (source && labelValue(source.labels, 'alertname')) ?? `rule ${by.ruleName}`;
+      return { kind: 'inhibited', by: name, comment: '', untilMs: null };
+    }
+    const endMs = muteEnd();
+    const names = [...new Set(by.names)].join(', ');
+    const text =
+      by.kind === 'mute_time_interval' ? `time interval ${names}` : `being outside of time interval ${names}`;
+    return { kind: 'muted', by: text, comment: '', untilMs: endMs === Infinity ? null : endMs };
+  }
+
+  private isAcknowledgement(by: SuppressedBy): boolean {
+    const prefix = this.active.config.acknowledgementPrefix;
+    if (by.kind !== 'silence') return false;
+    return by.ids.some((id) => isAcknowledgingSilence(this.silences.get(id) ?? { comment: '' }, prefix));
+  }
+
+  private longest({ ids }: Extract<SuppressedBy, { kind: 'silence' }>): StoredSilence | undefined {
+    return longestSilence(ids.flatMap((id) => this.silences.get(id) ?? []));
+  }
+}

@@ -1,0 +1,136 @@
+import { isResolved } from '@tocsin/labels/alert';
+import type { StoredAlert } from '../../alerts/alert-store';
+import { NO_RECORD, type NotificationRecord } from '../../notifications/notification-record';
+import { findSuppressed, type SuppressedBy, type Suppression } from '../../notifications/suppression';
+import type { Route } from '../../routing/route';
+import { onCallFlush, type PlannedFlush } from '../flush-id';
+import type { GroupRef } from '../groups';
+import type { FlushContext } from '../steps/flush-context';
+import { decideNotification } from '../steps/notify-of-changes';
+
+/** No early flush this shortly before a regular one, ms: receivers would get two notifications in a row. */
+const MIN_LEAD_MS = 10_000;
+
+/** Maximum wait after the end of an inhibition, ms. */
+const MAX_WAIT_MS = 30_000;
+
+/** Wait between the end of a suppression and the early flush, ms. Targets of an inhibition often resolve shortly after
+ *  their source, so they wait as long as new alerts do. */
+export function earlyFlushWaitMs({ kind }: Pick<SuppressedBy, 'kind'>, route: Pick<Route, 'groupWaitMs'>): number {
+  return kind === 'inhibition' ? Math.min(route.groupWaitMs, MAX_WAIT_MS) : 0;
+}
+
+/** Whether an early flush comes long enough before the regular one at `regularMs`. */
+export function isWorthwhile(dueMs: number, regularMs: number): boolean {
+  return dueMs + MIN_LEAD_MS < regularMs;
+}
+
+/** The early flushes that a group needs before its next regular one at `regularMs`, as far as known now. `nextOnCallMs`: see
+ *  `Flush`. */
+export function planEarlyFlushes(
+  group: Pick<GroupRef, 'id' | 'route'>,
+  context: Pick<FlushContext, 'members' | 'suppressed' | 'nowMs'>,
+  suppression: Pick<Suppression, 'endMs'>,
+  regularMs: number,
+  nextOnCallMs = Infinity,
+): readonly PlannedFlush[] {
+  const planned = [endOfFirstSuppression(group, context, suppression, regularMs), endOfLastAlert(group, context)];
+  const isNeeded = (plan: PlannedFlush | null): plan is PlannedFlush =>
+    plan !== null && plan.dueMs > context.nowMs && isWorthwhile(plan.dueMs, regularMs);
+  const needed = planned.filter(isNeeded);
+  // However near the regular flush is: people on call are notified on time.
+  if (nextOnCallMs >= regularMs) return needed;
+  return [...needed, onCallFlush(group.id, nextOnCallMs)];
+}
+
+/** For the first alert that will no longer be suppressed. That early flush plans the next one. */
+function endOfFirstSuppression(
+  { id: groupId, route }: Pick<GroupRef, 'id' | 'route'>,
+  { members, suppressed, nowMs }: Pick<FlushContext, 'members' | 'suppressed' | 'nowMs'>,
+  suppression: Pick<Suppression, 'endMs'>,
+  regularMs: number,
+): PlannedFlush | null {
+  let first: PlannedFlush | null = null;
+  for (const alert of suppressed.size === 0 ? [] : members) {
+    const by = suppressed.get(alert.fingerprint);
+    if (by === undefined || isResolved(alert, nowMs)) continue;
+    const reasonAtMs = suppression.endMs(by, route, regularMs);
+    const dueMs = reasonAtMs + earlyFlushWaitMs(by, route);
+    if (reasonAtMs > nowMs && dueMs < (first?.dueMs ?? Infinity)) first = { groupId, reasonAtMs, dueMs };
+  }
+  return first;
+}
+
+/** With `resolved_wait`: for the time when all alerts have timed out. Usually their senders repeat them before. */
+function endOfLastAlert(
+  { id: groupId, route: { resolvedWaitMs } }: Pick<GroupRef, 'id' | 'route'>,
+  { members }: Pick<FlushContext, 'members'>,
+): PlannedFlush | null {
+  if (resolvedWaitMs === null) return null;
+  const reasonAtMs = members.reduce((latestMs, { endsAtMs }) => Math.max(latestMs, endsAtMs), 0);
+  return { groupId, reasonAtMs, dueMs: reasonAtMs + resolvedWaitMs };
+}
+
+export interface DueEarlyFlush extends Pick<
+  FlushContext,
+  'members' | 'suppressed' | 'integrations' | 'records' | 'nowMs'
+> {
+  readonly route: Route;
+  readonly reasonAtMs: number;
+  /** At the last moment before `reasonAtMs`. */
+  readonly before: Suppression;
+  /** When the regular flush is due, or its lease ends if it is running. Null: never. */
+  readonly regularMs: number | null;
+  /** Whether it would notify people on call, or of an acknowledgement. */
+  readonly isOnCallDue: boolean;
+}
+
+export type EarlyFlushStep =
+  | { readonly kind: 'flush' }
+  /** Changes of alerts wait for the regular flush. */
+  | { readonly kind: 'flush on call' }
+  /** The regular flush is due now instead: the group will be empty, and only a regular flush removes its timer. */
+  | { readonly kind: 'flush regularly' }
+  /** `nextMs`: when it is due again; null: it is not needed. */
+  | { readonly kind: 'wait'; readonly nextMs: number | null };
+
+/** What to do with an early flush that is due. */
+export function earlyFlushStep(due: DueEarlyFlush): EarlyFlushStep {
+  const { nowMs, regularMs, isOnCallDue } = due;
+  if (haveAllResolved(due)) return { kind: 'flush regularly' };
+  const isMissing = isNotificationMissing(due);
+  if (isMissing && (regularMs === null || isWorthwhile(nowMs, regularMs))) return { kind: 'flush' };
+  if (isOnCallDue) return { kind: 'flush on call' };
+  return { kind: 'wait', nextMs: isMissing && regularMs !== null ? Math.max(regularMs, nowMs) + 1 : null };
+}
+
+/** Whether no alert has fired for `resolved_wait`. */
+function haveAllResolved({ route: { resolvedWaitMs }, members, nowMs }: DueEarlyFlush): boolean {
+  return resolvedWaitMs !== null && members.every(({ endsAtMs }) => endsAtMs + resolvedWaitMs <= nowMs);
+}
+
+/** Whether a receiver still has to be notified of an alert that is no longer suppressed. */
+function isNotificationMissing(due: DueEarlyFlush): boolean {
+  const { route, nowMs, reasonAtMs, integrations, records } = due;
+  const firing = noLongerSuppressed(due);
+  if (firing.length === 0) return false;
+  const { repeatIntervalMs } = route;
+  return integrations.some(({ key, sendResolved, onMuted }) => {
+    const record = records.get(key) ?? NO_RECORD;
+    if (decidedAtMs(record) >= reasonAtMs) return false;
+    const input = { firing, resolved: [], sendResolved, repeatIntervalMs, nowMs, onMuted };
+    return decideNotification(record.lastNotified, input) !== 'none';
+  });
+}
+
+/** When it was last decided to notify the integration. A sequence number is the time of the decision; that of the record
+ *  can be the time of a flush without one. */
+function decidedAtMs({ pending, lastNotified, lastFailed }: NotificationRecord): number {
+  return Math.max(...[pending, lastNotified, lastFailed].map((notification) => notification?.sequence ?? 0));
+}
+
+function noLongerSuppressed({ route, nowMs, members, suppressed, before }: DueEarlyFlush): readonly StoredAlert[] {
+  const free = members.filter((alert) => !suppressed.has(alert.fingerprint) && !isResolved(alert, nowMs));
+  const suppressedBefore = findSuppressed(free, route, before);
+  return free.filter(({ fingerprint }) => suppressedBefore.has(fingerprint));
+}

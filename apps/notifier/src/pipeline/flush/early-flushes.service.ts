@@ -1,0 +1,225 @@
+import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import type { Clock } from '@tocsin/common/time/clock';
+import { pause } from '@tocsin/common/time/slices';
+import { isResolved } from '@tocsin/labels/alert';
+import type { Arm, DueQueue } from '@tocsin/state/due-queue/due-queue';
+import type { AlertChange, AlertStore, StoredAlert } from '../../alerts/alert-store';
+import { findSuppressed, type SuppressedBy, type Suppression } from '../../notifications/suppression';
+import type { AcknowledgementView } from '../../on-call/acknowledgement-store';
+import type { SilenceLookup } from '../../silences/silence-lookup';
+import type { SilenceChange } from '../../silences/silence-store';
+import type { ActiveConfig } from '../active-config';
+import { earlyFlushArm, onCallFlush } from '../flush-id';
+import type { GroupRef } from '../groups';
+import { groupMembers } from '../steps/flush-context';
+import type { CurrentSuppression } from './current-suppression';
+import { earlyFlushWaitMs, isWorthwhile, planEarlyFlushes } from './early-flush';
+
+/** Number of groups in one command. Other work runs between two commands. */
+const MAX_BATCH = 1_000;
+
+/** Outdated groups are removed from memory when there are this many, and then each time that their number has doubled. */
+const PRUNE_FROM = 10_000;
+
+/** A silence or source alert that ends earlier than planned. */
+interface EarlyEnd {
+  readonly kind: SuppressedBy['kind'];
+  readonly groupIds: ReadonlySet<string>;
+  readonly endedAtMs: number;
+}
+
+export interface EarlyFlushesParts {
+  readonly active: Pick<ActiveConfig, 'config' | 'groups'>;
+  readonly alertStore: Pick<AlertStore, 'alerts'>;
+  readonly flushQueue: Pick<DueQueue, 'arm'>;
+  readonly suppression: Pick<CurrentSuppression, 'at'>;
+  readonly silences: Pick<SilenceLookup, 'get'>;
+  readonly acknowledgements: Pick<AcknowledgementView, 'get'>;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/**
+ * Arms early flushes for ends that flushes cannot foresee: a user expires or replaces a silence, a source alert
+ * resolves, or the last alert of a group with `resolved_wait` does.
+ *
+ * For this, it remembers which silences and source alerts suppress the groups that this notifier has flushed. After a
+ * restart it looks at all groups once.
+ */
+export class EarlyFlushesService {
+  /** The suppressed alerts of each group at its last flush, by fingerprint. */
+  private readonly suppressedIn = new Map<string, ReadonlyMap<string, SuppressedBy>>();
+  /** The ids of the groups that it has suppressed, by id of the silence or fingerprint of the source alert. */
+  private readonly groupsBy = new Map<string, Set<string>>();
+  /** Of all in `groupsBy` together. */
+  private groupCount = 0;
+  private pruneAt = PRUNE_FROM;
+  private readonly failure;
+
+  constructor(private readonly parts: EarlyFlushesParts) {
+    this.failure = onReasonChange(parts.log);
+  }
+
+  /** Call it with the result of each flush. */
+  remember(groupId: string, suppressed: ReadonlyMap<string, SuppressedBy>): void {
+    if (suppressed.size === 0) this.suppressedIn.delete(groupId);
+    else this.suppressedIn.set(groupId, suppressed);
+    for (const by of suppressed.values()) {
+      if (by.kind === 'inhibition') this.add(by.fingerprint, groupId);
+      else if (by.kind === 'silence') for (const id of by.ids) this.add(id, groupId);
+    }
+  }
+
+  /** Looks at all groups and arms their early flushes, after a start or a reload. Does not throw. */
+  async rememberAll(): Promise<void> {
+    const { active, suppression, clock } = this.parts;
+    const groups = [...active.groups.groups()];
+    for (let start = 0; start < groups.length; start += MAX_BATCH) {
+      if (start > 0) await pause();
+      const nowMs = clock.nowMs();
+      const current = suppression.at(nowMs);
+      const batch = groups.slice(start, start + MAX_BATCH);
+      await this.arm(batch.flatMap((group) => this.rememberGroup(group, current, nowMs)));
+    }
+    for (const id of this.suppressedIn.keys()) if (active.groups.group(id) === undefined) this.suppressedIn.delete(id);
+  }
+
+  private rememberGroup(group: GroupRef, suppression: Suppression, nowMs: number): readonly Arm[] {
+    const { groups, config } = this.parts.active;
+    const { partition } = config.routes;
+    const { id, route } = group;
+    const members = groupMembers(groups, this.parts.alertStore.alerts, id);
+    const suppressed = findSuppressed(members, route, suppression);
+    const before = this.suppressedIn.get(id);
+    this.remember(id, suppressed);
+    const isFree = (alert: StoredAlert): boolean =>
+      before?.has(alert.fingerprint) === true && !suppressed.has(alert.fingerprint) && !isResolved(alert, nowMs);
+    // The reload ended a suppression. Source: after a reload, Alertmanager notifies after `group_wait`.
+    if (members.some(isFree)) return [{ partition, id, dueMs: nowMs + route.groupWaitMs, mode: 'earlier' }];
+    const planned = planEarlyFlushes(group, { members, suppressed, nowMs }, suppression, nowMs + route.groupIntervalMs);
+    // That early flush knows the notification records, and plans the next step of the escalation, or the end of the acknowledgement.
+    const isOnCall = config.escalationPolicies.has(route.receiver) || this.parts.acknowledgements.get(id) !== undefined;
+    const onCall = isOnCall ? [onCallFlush(id, nowMs)] : [];
+    return [...planned, ...onCall].map((early) => earlyFlushArm(partition, early));
+  }
+
+  silencesChanged(changes: readonly SilenceChange[]): void {
+    const ended = changes.flatMap(({ id, before, after }) => this.endOf(id, 'silence', before, after));
+    if (ended.length > 0) void this.armAll(ended);
+  }
+
+  alertsChanged(changes: readonly AlertChange[]): void {
+    for (const { before, after } of changes) if (before !== null && after === null) this.forgetGroupsOf(before);
+    const ended = changes.flatMap(({ fingerprint, before, after }) =>
+      this.endOf(fingerprint, 'inhibition', before, after),
+    );
+    if (ended.length > 0) void this.armAll(ended);
+    const resolved = this.resolvedGroups(changes);
+    if (resolved.length > 0) void this.arm(resolved);
+  }
+
+  /** A deleted alert was the last one of some of its groups. */
+  private forgetGroupsOf({ settledIn }: StoredAlert): void {
+    for (const id of settledIn) if (this.parts.active.groups.group(id) === undefined) this.suppressedIn.delete(id);
+  }
+
+  /** Early flushes for groups with `resolved_wait` whose last firing alert has resolved. */
+  private resolvedGroups(changes: readonly AlertChange[]): Arm[] {
+    const { active, clock } = this.parts;
+    const ended = new Map<GroupRef, number>();
+    for (const { before, after } of changes) {
+      if (before === null || after === null || after.endsAtMs >= before.endsAtMs) continue;
+      for (const group of active.groups.groupsOf(after)) {
+        if (group.route.resolvedWaitMs !== null) ended.set(group, Math.max(after.endsAtMs, ended.get(group) ?? 0));
+      }
+    }
+    const nowMs = clock.nowMs();
+    return [...ended].flatMap(([{ id: groupId, route }, endedAtMs]): Arm[] => {
+      const dueMs = endedAtMs + (route.resolvedWaitMs ?? 0);
+      if (!isWorthwhile(dueMs, nowMs + route.groupIntervalMs) || this.isFiring(groupId, nowMs)) return [];
+      return [earlyFlushArm(active.config.routes.partition, { groupId, reasonAtMs: endedAtMs, dueMs })];
+    });
+  }
+
+  private isFiring(groupId: string, nowMs: number): boolean {
+    const { active, alertStore } = this.parts;
+    for (const fingerprint of active.groups.members(groupId)) {
+      const alert = alertStore.alerts.get(fingerprint);
+      if (alert !== undefined && !isResolved(alert, nowMs)) return true;
+    }
+    return false;
+  }
+
+  /** The end of a silence or source alert that suppresses groups, if it is earlier than before. */
+  private endOf(
+    suppressor: string,
+    kind: SuppressedBy['kind'],
+    before: { readonly endsAtMs: number } | null,
+    after: { readonly endsAtMs: number } | null,
+  ): EarlyEnd[] {
+    const groupIds = this.groupsBy.get(suppressor);
+    if (groupIds === undefined) return [];
+    if (after === null) this.remove(suppressor, groupIds);
+    if (before === null || after === null || after.endsAtMs >= before.endsAtMs) return [];
+    return [{ kind, groupIds, endedAtMs: after.endsAtMs }];
+  }
+
+  private async armAll(ended: readonly EarlyEnd[]): Promise<void> {
+    const { config, groups } = this.parts.active;
+    const nowMs = this.parts.clock.nowMs();
+    const arms: Arm[] = [];
+    for (const { kind, groupIds, endedAtMs } of ended) {
+      for (const groupId of groupIds) {
+        const group = groups.group(groupId);
+        if (group === undefined) continue;
+        const dueMs = endedAtMs + earlyFlushWaitMs({ kind }, group.route);
+        // Otherwise the next regular flush comes first, and plans again.
+        if (!isWorthwhile(dueMs, nowMs + group.route.groupIntervalMs)) continue;
+        arms.push(earlyFlushArm(config.routes.partition, { groupId, reasonAtMs: endedAtMs, dueMs }));
+      }
+    }
+    for (let start = 0; start < arms.length; start += MAX_BATCH) await this.arm(arms.slice(start, start + MAX_BATCH));
+  }
+
+  /** Does not throw: without an early flush, the next regular one notifies. */
+  private async arm(arms: readonly Arm[]): Promise<void> {
+    if (arms.length === 0) return;
+    try {
+      await this.parts.flushQueue.arm(arms);
+      this.failure.recovered('Early flushes can be armed again');
+    } catch (error) {
+      this.failure.failed('Early flushes could not be armed', error);
+    }
+  }
+
+  private add(suppressor: string, groupId: string): void {
+    const groupIds = this.groupsBy.get(suppressor);
+    if (groupIds?.has(groupId) === true) return;
+    if (groupIds === undefined) this.groupsBy.set(suppressor, new Set([groupId]));
+    else groupIds.add(groupId);
+    if (++this.groupCount >= this.pruneAt) this.prune();
+  }
+
+  private remove(suppressor: string, groupIds: ReadonlySet<string>): void {
+    this.groupsBy.delete(suppressor);
+    this.groupCount -= groupIds.size;
+  }
+
+  /** Removes silences that have ended, which are kept for days, and groups that no longer exist. */
+  private prune(): void {
+    const { active, silences, clock } = this.parts;
+    const nowMs = clock.nowMs();
+    for (const [suppressor, groupIds] of this.groupsBy) {
+      const { endsAtMs = Infinity } = silences.get(suppressor) ?? {};
+      if (endsAtMs < nowMs) {
+        this.remove(suppressor, groupIds);
+        continue;
+      }
+      for (const id of groupIds) {
+        if (active.groups.group(id) === undefined && groupIds.delete(id)) this.groupCount--;
+      }
+      if (groupIds.size === 0) this.groupsBy.delete(suppressor);
+    }
+    this.pruneAt = Math.max(PRUNE_FROM, 2 * this.groupCount);
+  }
+}

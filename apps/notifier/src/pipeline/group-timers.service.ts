@@ -1,0 +1,106 @@
+import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import type { Clock } from '@tocsin/common/time/clock';
+import { Repeated } from '@tocsin/common/time/repeated';
+import { type Arm, type DueQueue, POISON_INTERVAL_MS } from '@tocsin/state/due-queue/due-queue';
+import type { AlertStore } from '../alerts/alert-store';
+import { firstFlushMs, type RouteTree } from '../routing/route';
+import type { ActiveConfig } from './active-config';
+import type { GroupRef } from './groups';
+
+/** Groups in one command. */
+const MAX_BATCH = 1_000;
+const INTERVAL_MS = 30_000;
+
+/**
+ * Gives groups without due time one, and corrects those that have to wait for longer than their route says: after a start, after a
+ * reload, and every 30 s. The last is necessary because of instances with another configuration: they may set the due times of other
+ * groups when they receive an alert, and flush groups with a longer `group_interval`.
+ */
+export class GroupTimersService {
+  private readonly rounds: Repeated;
+  private readonly failure;
+
+  constructor(
+    private readonly queue: DueQueue,
+    private readonly active: Pick<ActiveConfig, 'config' | 'groups'>,
+    private readonly alertStore: Pick<AlertStore, 'alerts'>,
+    private readonly clock: Clock,
+    log: Log,
+  ) {
+    this.failure = onReasonChange(log);
+    this.rounds = new Repeated({ clock, delayMs: () => INTERVAL_MS, round: () => this.setMissing() });
+  }
+
+  async start(): Promise<void> {
+    await this.setMissing();
+    this.rounds.start();
+  }
+
+  /** Resolves when the current round has finished. */
+  stop(): Promise<void> {
+    return this.rounds.stop();
+  }
+
+  /** Does not throw: the next round tries again. */
+  setMissing(): Promise<void> {
+    return this.arm([...this.active.groups.groups()], (groups, nowMs) => this.missing(groups, nowMs));
+  }
+
+  /** Restarts the timers of all groups, as if their alerts had just been received. Groups that are being flushed
+   *  keep theirs. Does not throw. Source: Alertmanager's reload. */
+  restart(): Promise<void> {
+    return this.arm([...this.active.groups.groups()], (groups, nowMs) => this.restarted(groups, nowMs, 'set'));
+  }
+
+  /** Groups that still wait for the `group_wait` of the previous configuration wait for the shorter one instead. For groups that do not
+   *  wait any more, this is a flush between the regular ones. Does not throw. */
+  shortenWaits({ byId }: RouteTree): Promise<void> {
+    const groups = [...this.active.groups.groups()].filter(
+      ({ route }) => route.groupWaitMs < (byId.get(route.id)?.groupWaitMs ?? 0),
+    );
+    return this.arm(groups, (some, nowMs) => this.restarted(some, nowMs, 'earlier'));
+  }
+
+  private async arm(
+    groups: readonly GroupRef[],
+    armsOf: (groups: readonly GroupRef[], nowMs: number) => readonly Arm[] | Promise<readonly Arm[]>,
+  ): Promise<void> {
+    try {
+      const nowMs = this.clock.nowMs();
+      for (let start = 0; start < groups.length; start += MAX_BATCH) {
+        const arms = await armsOf(groups.slice(start, start + MAX_BATCH), nowMs);
+        if (arms.length > 0) await this.queue.arm(arms);
+      }
+      this.failure.recovered('Group timers can be set again');
+    } catch (error) {
+      this.failure.failed('Group timers could not be set', error);
+    }
+  }
+
+  private restarted(groups: readonly GroupRef[], nowMs: number, mode: Arm['mode']): readonly Arm[] {
+    const { partition } = this.active.config.routes;
+    return groups.map((group) => ({ partition, id: group.id, dueMs: this.dueOf(group, nowMs), mode }));
+  }
+
+  private async missing(groups: readonly GroupRef[], nowMs: number): Promise<readonly Arm[]> {
+    const { partition } = this.active.config.routes;
+    const ids = groups.map(({ id }) => id);
+    const dueTimes = await this.queue.dueTimes(partition, ids);
+    const unset = groups.filter((_, index) => dueTimes[index] === null);
+    const late = groups.flatMap(({ id, route }, index): Arm[] => {
+      const delayMs = Math.max(route.groupWaitMs, route.groupIntervalMs);
+      const latestMs = nowMs + Math.max(delayMs, POISON_INTERVAL_MS);
+      return (dueTimes[index] ?? 0) <= latestMs ? [] : [{ partition, id, dueMs: nowMs + delayMs, mode: 'earlier' }];
+    });
+    return [...this.restarted(unset, nowMs, 'keep'), ...late];
+  }
+
+  private dueOf(group: GroupRef, nowMs: number): number {
+    let dueMs = nowMs + group.route.groupWaitMs;
+    for (const fingerprint of this.active.groups.members(group.id)) {
+      const alert = this.alertStore.alerts.get(fingerprint);
+      if (alert !== undefined) dueMs = Math.min(dueMs, firstFlushMs(alert, group.route, nowMs));
+    }
+    return dueMs;
+  }
+}

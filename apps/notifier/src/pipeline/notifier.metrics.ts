@@ -1,0 +1,261 @@
+import { type BuildInfo, buildInfoLabels } from '@tocsin/common/metrics/build-info';
+import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
+import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import type { NotifierConfig } from '../config/notifier-config';
+import { asksToWait, type DeliveryOutcome, type FailureReason } from '../notifications/delivery-outcome';
+import type { Integration } from '../notifications/integration';
+import type { NotifyVerdict } from '../notifications/notification-record';
+import type { SuppressedBy } from '../notifications/suppression';
+import { integrationKinds } from '../receivers/integration-kinds';
+import type { AlertCounts } from './alert-counts';
+import { alertmanagerVersion } from './alertmanager-version';
+import { AttemptSeries } from './attempt-series.metrics';
+import { notifierMetrics } from './notifier-metric-definitions';
+
+const ALERT_STATES = ['active', 'suppressed', 'unprocessed'] as const;
+
+const SUPPRESSION_REASONS = ['silence', 'inhibition', 'mute_time_interval', 'active_time_interval'] as const;
+
+/** Read at each scrape. */
+export interface ObservedState {
+  /** Firing alerts. */
+  alerts(): AlertCounts;
+  alertsByGroup(): Iterable<AlertCounts & { readonly groupKey: string }>;
+  groups(): number;
+  replicaPosition(): number;
+  /** Null if this notifier does not share its state. */
+  instances(): InstanceRegistry | null;
+}
+
+/** Where alerts come from: value of Alertmanager's label `version`. */
+export type AlertSource = 'v2' | 'queue';
+
+type WithKind = Pick<Integration, 'kind'>;
+type WithReceiver = Pick<Integration, 'kind' | 'receiver'>;
+
+/** Optional labels. Source: Alertmanager, `--enable-feature`. */
+export interface MetricFeatures {
+  readonly receiverNameInMetrics: boolean;
+  readonly alertNamesInMetrics: boolean;
+  readonly groupKeyInMetrics: boolean;
+}
+
+const NO_FEATURES: MetricFeatures = {
+  receiverNameInMetrics: false,
+  alertNamesInMetrics: false,
+  groupKeyInMetrics: false,
+};
+
+export class NotifierMetrics {
+  private readonly metrics;
+  private readonly attemptSeries: AttemptSeries;
+
+  constructor(
+    private readonly registry: MetricsRegistry,
+    build: BuildInfo,
+    private readonly features: MetricFeatures = NO_FEATURES,
+  ) {
+    this.metrics = registerMetrics(registry, notifierMetrics);
+    this.metrics.buildInfo.set({ ...buildInfoLabels(build), version: alertmanagerVersion(build.version) }, 1);
+    this.attemptSeries = new AttemptSeries(this.metrics);
+    this.createSeries();
+  }
+
+  /** Updates the gauges of alerts, groups and cluster at each scrape. */
+  observeState(state: ObservedState): void {
+    const { metrics } = this;
+    this.registry.beforeScrape(() => {
+      this.setAlerts(state);
+      metrics.groups.set(state.groups());
+      metrics.replicaPosition.set(state.replicaPosition());
+      const instances = state.instances();
+      if (instances === null) return;
+      const names = instances.live().map(({ name }) => name);
+      const config = instances.self.details?.['config'];
+      metrics.configDivergent.set(instances.live().filter(({ details }) => details?.['config'] !== config).length);
+      metrics.peerInfo.set({ peer: instances.self.name }, 1);
+      metrics.aliveMessages.inc({ peer: instances.self.name }, 0);
+      metrics.clusterEnabled.set(1);
+      metrics.clusterMembers.set(names.length);
+      metrics.peerPosition.set(names.filter((name) => name < instances.self.name).length);
+    });
+  }
+
+  /** An alert was dropped because of `--alerts.per-alertname-limit`. */
+  alertLimited(alertname: string): void {
+    this.metrics.limited.inc(this.features.alertNamesInMetrics ? { alertname } : {});
+  }
+
+  perAlertLimit(limit: number): void {
+    this.metrics.perAlertLimit.set(limit);
+  }
+
+  /** Also counts invalid alerts. */
+  alertsReceived(source: AlertSource, received: { firing: number; resolved: number }): void {
+    if (received.firing > 0) this.metrics.received.inc({ status: 'firing', version: source }, received.firing);
+    if (received.resolved > 0) this.metrics.received.inc({ status: 'resolved', version: source }, received.resolved);
+  }
+
+  alertsInvalid(source: AlertSource, count: number): void {
+    if (count > 0) this.metrics.invalid.inc({ version: source }, count);
+  }
+
+  /** Alerts that had already ended when they arrived. */
+  alertsEnded(count: number): void {
+    this.metrics.ended.inc(count);
+  }
+
+  flushStarted(lateMs: number): void {
+    this.metrics.flushLateness.observe(Math.max(0, lateMs) / 1000);
+  }
+
+  decided(integration: WithReceiver, verdict: NotifyVerdict): void {
+    if (verdict !== 'none' && verdict !== 'muted') this.metrics.notifications.inc(this.labelsOf(integration));
+  }
+
+  suppressed(reason: SuppressedBy['kind'], alerts: number): void {
+    this.metrics.suppressed.inc({ reason }, alerts);
+  }
+
+  deliveryStarted({ kind }: WithKind): void {
+    this.metrics.inFlight.inc({ integration: kind });
+  }
+
+  deliveryEnded({ kind }: WithKind): void {
+    this.metrics.inFlight.dec({ integration: kind });
+  }
+
+  attempted(integration: WithReceiver, outcome: DeliveryOutcome, durationMs: number): void {
+    const labels = this.labelsOf(integration);
+    this.metrics.requests.inc(labels);
+    this.metrics.latency.observe(labels, durationMs / 1000);
+    if (asksToWait(outcome)) return;
+    if (outcome.kind !== 'delivered') this.metrics.requestsFailed.inc(labels);
+    if (outcome.kind === 'retryable') this.metrics.retries.inc({ integration: integration.kind });
+  }
+
+  deliveredDegraded({ kind }: WithKind): void {
+    this.metrics.degraded.inc({ integration: kind });
+  }
+
+  unrecorded({ kind }: WithKind): void {
+    this.metrics.unrecorded.inc({ integration: kind });
+  }
+
+  rateLimited({ kind }: WithKind): void {
+    this.metrics.rateLimited.inc({ integration: kind });
+  }
+
+  /** `integrations`: all with an open circuit breaker. */
+  openCircuits(integrations: readonly WithKind[]): void {
+    this.metrics.circuitOpen.reset();
+    for (const integration of integrationKinds) this.metrics.circuitOpen.set({ integration }, 0);
+    for (const { kind } of integrations) this.metrics.circuitOpen.inc({ integration: kind });
+  }
+
+  failedNotifications(count: number): void {
+    this.metrics.failedStored.set(count);
+  }
+
+  unfinishedRetried(queue: string): void {
+    this.metrics.unfinishedRetries.inc({ queue });
+  }
+
+  dueTimesCorrected(queue: string, count: number): void {
+    this.metrics.dueTimesCorrected.inc({ queue }, count);
+  }
+
+  failedPermanently(integration: WithReceiver, reason: FailureReason): void {
+    this.metrics.notificationsFailed.inc({ ...this.labelsOf(integration), reason });
+    this.metrics.failedPermanently.inc({ integration: integration.kind });
+  }
+
+  configLoaded(config: NotifierConfig, nowMs: number): void {
+    const { metrics } = this;
+    const used = new Set([...config.routes.byId.values()].map(({ receiver }) => receiver));
+    const receivers = config.receivers.filter(({ name }) => used.has(name));
+    metrics.receivers.set(receivers.length);
+    metrics.integrations.set(receivers.reduce((count, { integrations }) => count + integrations.length, 0));
+    metrics.inhibitionRules.set(config.inhibitRules.length);
+    // The receivers are known only now.
+    if (this.features.receiverNameInMetrics) {
+      for (const { name, integrations } of receivers)
+        for (const { kind } of integrations) this.attemptSeries.create(this.labelsOf({ kind, receiver: name }));
+    }
+    metrics.configHash.set(config.hash);
+    metrics.reloadOk.set(1);
+    metrics.reloadedAt.set(nowMs / 1000);
+  }
+
+  configReloadFailed(): void {
+    this.metrics.reloadOk.set(0);
+  }
+
+  timelineRecorded(events: number): void {
+    this.metrics.timelineEvents.inc(events);
+  }
+
+  timelineDropped(events: number): void {
+    this.metrics.timelineDropped.inc(events);
+  }
+
+  dueQueueDepth(queue: string, members: number): void {
+    this.metrics.queueDepth.set({ queue }, members);
+  }
+
+  clockSkew(aheadMs: number): void {
+    this.metrics.clockSkew.set(aheadMs / 1000);
+  }
+
+  private setAlerts(state: ObservedState): void {
+    const { alerts } = this.metrics;
+    const { active, suppressed } = state.alerts();
+    if (!this.features.groupKeyInMetrics) {
+      alerts.set({ state: 'active' }, active);
+      alerts.set({ state: 'suppressed' }, suppressed);
+      return;
+    }
+    alerts.reset();
+    for (const { groupKey, ...counts } of state.alertsByGroup()) {
+      alerts.set({ state: 'active', group_key: groupKey }, counts.active);
+      alerts.set({ state: 'suppressed', group_key: groupKey }, counts.suppressed);
+      alerts.set({ state: 'unprocessed', group_key: groupKey }, 0);
+    }
+  }
+
+  private labelsOf({ kind, receiver }: WithReceiver): { integration: string; receiver_name?: string } {
+    return this.features.receiverNameInMetrics ? { integration: kind, receiver_name: receiver } : { integration: kind };
+  }
+
+  /** Creates all series with value 0, see `AttemptSeries`. */
+  private createSeries(): void {
+    const { metrics } = this;
+    if (!this.features.alertNamesInMetrics) metrics.limited.inc(0);
+    metrics.ended.inc(0);
+    for (const state of ALERT_STATES) metrics.alerts.set({ state }, 0);
+    for (const version of ['v2', 'queue'] satisfies AlertSource[]) {
+      for (const status of ['firing', 'resolved']) metrics.received.inc({ status, version }, 0);
+      metrics.invalid.inc({ version }, 0);
+    }
+    for (const reason of SUPPRESSION_REASONS) metrics.suppressed.inc({ reason }, 0);
+    for (const queue of ['groups', 'deliveries']) {
+      metrics.queueDepth.set({ queue }, 0);
+      metrics.unfinishedRetries.inc({ queue }, 0);
+      metrics.dueTimesCorrected.inc({ queue }, 0);
+    }
+    this.openCircuits([]);
+    for (const integration of integrationKinds) {
+      const ownCounters = [
+        metrics.failedPermanently,
+        metrics.degraded,
+        metrics.unrecorded,
+        metrics.retries,
+        metrics.rateLimited,
+      ];
+      for (const each of ownCounters) each.inc({ integration }, 0);
+      metrics.inFlight.set({ integration }, 0);
+      if (!this.features.receiverNameInMetrics) this.attemptSeries.create({ integration });
+    }
+    metrics.clusterMembers.set(1);
+  }
+}

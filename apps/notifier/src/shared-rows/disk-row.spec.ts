@@ -1,0 +1,83 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { JournalProcess } from '@tocsin/state/testing/journal-process';
+import { describe, expect, it } from 'vitest';
+import { ACKNOWLEDGEMENTS } from '../on-call/acknowledgement-store';
+import { SILENCES } from '../silences/silence-codec';
+import { aSilence } from '../silences/testing/a-silence';
+import { DiskRowStore } from './disk-row.store';
+import { describeSharedTables } from './row-store.contract';
+
+describeSharedTables('embedded', async () => {
+  const path = await mkdtemp(join(tmpdir(), 'tocsin-rows-'));
+  let store = await DiskStore.open(path);
+  const tables = () => ({
+    silences: new DiskRowStore(SILENCES, store),
+    acknowledgements: new DiskRowStore(ACKNOWLEDGEMENTS, store),
+  });
+  const instance = tables();
+  return {
+    a: instance,
+    b: instance,
+    synced: async () => {},
+    async reopen() {
+      await store.close();
+      store = await DiskStore.open(path);
+      return tables();
+    },
+    async damage(table, id, text) {
+      store.textTable(table).put(id, text);
+      await store.committed();
+    },
+    async close() {
+      await store.close();
+      await rm(path, { recursive: true });
+    },
+  };
+});
+
+describeSharedTables('embedded with a journal, after a kill', async () => {
+  let processes = {
+    silences: new JournalProcess('silences'),
+    acknowledgements: new JournalProcess('acknowledgements'),
+  };
+  const tables = () => ({
+    silences: new DiskRowStore(SILENCES, processes.silences.journal),
+    acknowledgements: new DiskRowStore(ACKNOWLEDGEMENTS, processes.acknowledgements.journal),
+  });
+  const instance = tables();
+  return {
+    a: instance,
+    b: instance,
+    synced: async () => {},
+    async reopen() {
+      const { silences, acknowledgements } = processes;
+      processes = { silences: await silences.kill(), acknowledgements: await acknowledgements.kill() };
+      return tables();
+    },
+    async damage(table, id, text) {
+      const { journal } = processes[table];
+      journal.textTable(table).put(id, text);
+      await journal.committed();
+    },
+    async close() {
+      await processes.silences.close();
+      await processes.acknowledgements.close();
+    },
+  };
+});
+
+describe('DiskRowStore', () => {
+  it('fails if a row cannot be written to disk, but still deletes rows', async () => {
+    const store = new MemoryStore();
+    store.committed = () => Promise.reject(new Error('the disk is full'));
+    const silences = new DiskRowStore(SILENCES, store);
+    await expect(silences.write([{ kind: 'store', expectedVersion: 0, row: aSilence({ id: 'x' }) }])).rejects.toThrow(
+      'the disk is full',
+    );
+    expect(await silences.write([{ kind: 'delete', id: 'x' }])).toBe('written');
+  });
+});

@@ -1,0 +1,30 @@
+import type { RedisClient } from '@tocsin/state/redis/lua-command.loader';
+import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
+import type { LastMatches, MatchTimes } from './last-matches.service';
+
+/** Last matches of an installation: the latest time that any notifier has reported. */
+export class RedisLastMatches implements LastMatches {
+  private readonly key: string;
+
+  constructor(
+    private readonly redis: RedisClient,
+    keys: RedisKeys,
+  ) {
+    this.key = keys.silenceMatches();
+  }
+
+  async all(): Promise<MatchTimes> {
+    const reply = await this.redis.zrange(this.key, '0', '-1', 'WITHSCORES');
+    const times = new Map<string, number>();
+    for (let at = 0; at < reply.length; at += 2) times.set(reply[at] ?? '', Number(reply[at + 1]));
+    return times;
+  }
+
+  async keep(times: MatchTimes): Promise<void> {
+    if (times.size > 0) await this.redis.zadd(this.key, 'GT', ...[...times].flatMap(([id, ms]) => [ms, id]));
+  }
+
+  async forget(ids: readonly string[]): Promise<void> {
+    if (ids.length > 0) await this.redis.zrem(this.key, ...ids);
+  }
+}

@@ -1,0 +1,151 @@
+import type { Labels } from '@tocsin/labels/label-set';
+import type { LabelledAlert } from '../notifications/suppression';
+import { hasSameMatchers, silenceState, type StoredSilence } from './silence';
+import { type IndexedSet, isMatch, SilenceIndex } from './silence-index';
+import type { SilenceChange } from './silence-store';
+
+/** If at most this many silences were added since an alert's last look-up, only those are tested. */
+const MAX_BEHIND = 64;
+
+/** How long a silence stays in `current` after its end: early flushes ask what it suppressed just before. */
+const RECENT_MS = 600_000;
+
+const NONE: readonly string[] = Object.freeze([]);
+
+interface IndexedSilence {
+  silence: StoredSilence;
+  /** `current` or `ended`. */
+  readonly index: SilenceIndex<IndexedSilence>;
+  readonly sets: readonly IndexedSet<IndexedSilence>[];
+  isRemoved: boolean;
+}
+
+/** Silences of `current` that match an alert, active or not. */
+interface CachedMatches {
+  readonly matches: readonly IndexedSilence[];
+  /** Value of `added` at the time of the look-up. */
+  readonly upTo: number;
+}
+
+/**
+ * Finds the silences that match an alert.
+ *
+ * Matches depend on the labels only, so they are cached with the label set: an alert is looked up in the index once, later it is
+ * tested only against new silences. Whether a silence is active is checked each time.
+ *
+ * Silences are kept for days after their end, and scripts may create thousands for the same alerts. So those that have ended are set
+ * aside, and only searched for questions about the past.
+ */
+export class SilenceLookup {
+  private readonly byId = new Map<string, IndexedSilence>();
+  private readonly current = new SilenceIndex<IndexedSilence>();
+  private readonly ended = new SilenceIndex<IndexedSilence>();
+  /** All silences in `ended` end before this time. */
+  private endedBeforeMs: number;
+  /** Label sets are immutable and are garbage-collected with their alert. */
+  private readonly cache = new WeakMap<Labels, CachedMatches>();
+  /** Number of silences added to `current` so far. */
+  private added = 0;
+  /** Value of `added` when silences were last set aside. */
+  private addedBefore = 0;
+  /** The last `MAX_BEHIND` silences added to `current`. */
+  private readonly newest: IndexedSilence[] = [];
+
+  /** `nowMs`: default before the end of all silences. */
+  constructor(silences: Iterable<StoredSilence>, nowMs = -Infinity) {
+    this.endedBeforeMs = nowMs - RECENT_MS;
+    for (const silence of silences) this.add(silence);
+  }
+
+  apply(changes: readonly SilenceChange[], nowMs: number): void {
+    for (const { id, after } of changes) {
+      const known = this.byId.get(id);
+      if (known !== undefined && after !== null && this.isInPlace(known, after)) {
+        known.silence = after;
+        continue;
+      }
+      if (known !== undefined) this.remove(known);
+      if (after !== null) this.add(after);
+    }
+    if (this.added - this.addedBefore >= MAX_BEHIND) this.setEndedAside(nowMs);
+  }
+
+  get(id: string): StoredSilence | undefined {
+    return this.byId.get(id)?.silence;
+  }
+
+  /** Ids of active silences, earliest start first. Nothing is cached for an alert without fingerprint. */
+  silencedBy(alert: LabelledAlert, nowMs: number): readonly string[] {
+    if (this.byId.size === 0) return NONE;
+    const { fingerprint, labels } = alert;
+    const current = fingerprint === '' ? [...this.current.owners(labels)] : this.cachedMatches(labels);
+    const matches = nowMs < this.endedBeforeMs ? [...current, ...this.ended.owners(labels)] : current;
+    if (matches.length === 0) return NONE;
+    const active = matches.filter(({ silence, isRemoved }) => !isRemoved && silenceState(silence, nowMs) === 'active');
+    return active.length === 0
+      ? NONE
+      : active
+          .map(({ silence }) => silence)
+          .sort(byStart)
+          .map(({ id }) => id);
+  }
+
+  private cachedMatches(labels: Labels): readonly IndexedSilence[] {
+    const cached = this.cache.get(labels);
+    if (cached?.upTo === this.added) return cached.matches;
+    const behind = cached === undefined ? Infinity : this.added - cached.upTo;
+    const matches =
+      behind <= this.newest.length ? this.updated(cached!.matches, behind, labels) : [...this.current.owners(labels)];
+    this.cache.set(labels, { matches, upTo: this.added });
+    return matches;
+  }
+
+  /** Cached matches, updated by the last `behind` silences added. */
+  private updated(cached: readonly IndexedSilence[], behind: number, labels: Labels): readonly IndexedSilence[] {
+    const added = this.newest.slice(this.newest.length - behind);
+    const matching = added.filter(({ isRemoved, sets }) => !isRemoved && sets.some((set) => isMatch(set, labels)));
+    return [...cached.filter(({ isRemoved }) => !isRemoved), ...matching];
+  }
+
+  /** If the clock was ahead the last time, silences also return from `ended`. */
+  private setEndedAside(nowMs: number): void {
+    this.endedBeforeMs = nowMs - RECENT_MS;
+    for (const indexed of [...this.byId.values()]) {
+      if (indexed.index === this.indexFor(indexed.silence)) continue;
+      this.remove(indexed);
+      this.add(indexed.silence);
+    }
+    this.addedBefore = this.added;
+  }
+
+  private indexFor({ endsAtMs }: StoredSilence): SilenceIndex<IndexedSilence> {
+    return endsAtMs < this.endedBeforeMs ? this.ended : this.current;
+  }
+
+  /** Whether a silence can stay in its index after this change. */
+  private isInPlace({ silence, index }: IndexedSilence, after: StoredSilence): boolean {
+    return index === this.indexFor(after) && hasSameMatchers(silence.matcherSets, after.matcherSets);
+  }
+
+  private add(silence: StoredSilence): void {
+    const index = this.indexFor(silence);
+    const sets: IndexedSet<IndexedSilence>[] = [];
+    const indexed: IndexedSilence = { silence, index, sets, isRemoved: false };
+    for (const matchers of silence.matcherSets) sets.push(index.add(indexed, matchers));
+    this.byId.set(silence.id, indexed);
+    if (index === this.ended) return;
+    this.added++;
+    this.newest.push(indexed);
+    if (this.newest.length > MAX_BEHIND) this.newest.shift();
+  }
+
+  private remove(indexed: IndexedSilence): void {
+    indexed.isRemoved = true;
+    for (const set of indexed.sets) indexed.index.remove(set);
+    this.byId.delete(indexed.silence.id);
+  }
+}
+
+function byStart(a: StoredSilence, b: StoredSilence): number {
+  return a.startsAtMs - b.startsAtMs || (a.id < b.id ? -1 : 1);
+}

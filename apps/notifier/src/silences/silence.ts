@@ -1,0 +1,62 @@
+import type { Matcher } from '@tocsin/labels/matchers/matcher';
+
+/** A matcher as the user wrote it. */
+export interface SilenceMatcher {
+  readonly name: string;
+  readonly op: Matcher['op'];
+  readonly value: string;
+}
+
+/** Source: Alertmanager `silencepb.Silence`. */
+export interface Silence {
+  /** UUID. */
+  readonly id: string;
+  /** An alert is silenced if all matchers of one set match. API v2 has exactly one set. */
+  readonly matcherSets: readonly (readonly SilenceMatcher[])[];
+  readonly startsAtMs: number;
+  readonly endsAtMs: number;
+  readonly updatedAtMs: number;
+  readonly createdBy: string;
+  readonly comment: string;
+  readonly annotations: Readonly<Record<string, string>>;
+  /** Who changed or expired it last. Absent: nobody, or the client did not say. */
+  readonly changedBy?: string | undefined;
+}
+
+export interface StoredSilence extends Silence {
+  /** Increases with every write. A write names the version that it replaces. */
+  readonly version: number;
+}
+
+/** Whether somebody works on the alerts: karma acknowledges with short silences whose comments have a prefix. `prefix`: '' for none. */
+export function isAcknowledgingSilence({ comment }: Pick<Silence, 'comment'>, prefix: string): boolean {
+  return prefix !== '' && comment.startsWith(prefix);
+}
+
+/** The silence that ends last. */
+export function longestSilence<S extends Silence>(silences: readonly S[]): S | undefined {
+  return [...silences].sort((a, b) => b.endsAtMs - a.endsAtMs)[0];
+}
+
+export type SilenceState = 'pending' | 'active' | 'expired';
+
+/** Expired from `endsAt` on. Source: Alertmanager, `silence.StateAt`. */
+export function silenceState(
+  { startsAtMs, endsAtMs }: Pick<Silence, 'startsAtMs' | 'endsAtMs'>,
+  nowMs: number,
+): SilenceState {
+  if (nowMs < startsAtMs) return 'pending';
+  return nowMs < endsAtMs ? 'active' : 'expired';
+}
+
+/** Compares the sets and their matchers in order. */
+export function hasSameMatchers(a: Silence['matcherSets'], b: Silence['matcherSets']): boolean {
+  return a === b || (a.length === b.length && a.every((set, at) => sameMatchers(set, b[at] ?? [])));
+}
+
+function sameMatchers(a: readonly SilenceMatcher[], b: readonly SilenceMatcher[]): boolean {
+  return (
+    a.length === b.length &&
+    a.every(({ name, op, value }, at) => name === b[at]?.name && op === b[at].op && value === b[at].value)
+  );
+}

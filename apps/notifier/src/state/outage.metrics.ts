@@ -1,0 +1,44 @@
+import { counter, gauge } from '@tocsin/common/metrics/metric-definition';
+import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
+import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import type { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
+import { unreadableRowsGauge } from '@tocsin/state/stored/unreadable-rows.metrics';
+import type { StateStatus } from './state-status';
+
+export const outageMetrics = {
+  available: gauge('tocsin_state_available', 'Whether the state was available and writable at the last check.'),
+  unreadableRows: unreadableRowsGauge,
+  outageMode: gauge('tocsin_outage_mode', 'Whether this notifier works alone because Redis is unavailable.'),
+  notifications: counter(
+    'tocsin_outage_notifications_total',
+    'Notifications sent while this notifier worked alone; other notifiers may have sent the same ones.',
+  ),
+} as const;
+
+export class OutageMetrics {
+  private readonly metrics;
+
+  constructor(private readonly registry: MetricsRegistry) {
+    this.metrics = registerMetrics(registry, outageMetrics);
+  }
+
+  /** Embedded state is unavailable while it cannot be written, as on a full disk. */
+  observeDisk(store: Pick<DiskStore, 'problem'> & { readonly unreadable: Pick<UnreadableRows, 'count'> }): void {
+    this.registry.beforeScrape(() => this.metrics.available.set(store.problem === null ? 1 : 0));
+    this.observeRows(store.unreadable);
+  }
+
+  observeRows(unreadable: Pick<UnreadableRows, 'count'>): void {
+    this.registry.beforeScrape(() => this.metrics.unreadableRows.set(unreadable.count));
+  }
+
+  stateChanged({ phase, isAvailable }: StateStatus): void {
+    this.metrics.available.set(isAvailable ? 1 : 0);
+    this.metrics.outageMode.set(phase === 'alone' ? 1 : 0);
+  }
+
+  /** Counts notifications that were sent while this notifier worked alone. */
+  notified(count: number): void {
+    this.metrics.notifications.inc(count);
+  }
+}

@@ -1,0 +1,90 @@
+import type { FailedNotificationIndex, FailedNotificationPage } from '../notifications/failed-notification-index';
+import type { LoadedRecords, NotificationLog, RecordWrite, RecordWriteResult } from '../notifications/notification-log';
+import { isUnreadable, NO_RECORD, type NotificationRecord } from '../notifications/notification-record';
+import type { NotificationReplica, ReplicatedRecord } from './notification-replica';
+
+/** A notification log that copies all records it reads and writes into a replica. */
+export class ReplicatedNotificationLog implements NotificationLog, FailedNotificationIndex {
+  /** Records with a new notification whose write is not known to have succeeded. It may have been executed without an
+   *  answer. Then this notifier reads the notification from the log, although it was not published. */
+  private readonly unanswered = new Set<string>();
+
+  constructor(
+    private readonly inner: NotificationLog & FailedNotificationIndex,
+    private readonly replica: NotificationReplica,
+    /** Called after writes, with all records whose last notification others may not know. `sent` is the number of notifications that
+     *  receivers accepted; the other changes needed no message. */
+    private readonly onNotified: (records: readonly ReplicatedRecord[], sent: number) => void,
+  ) {}
+
+  async load(groupIds: readonly string[]): Promise<LoadedRecords> {
+    const { position, records: loaded } = await this.inner.load(groupIds);
+    const records = new Map<string, ReadonlyMap<string, NotificationRecord>>();
+    for (const [groupId, ofGroup] of loaded) {
+      records.set(groupId, this.repaired(groupId, ofGroup));
+      for (const [integration, record] of ofGroup) this.replica.put({ groupId, integration, record });
+    }
+    return { position, records };
+  }
+
+  /** Replaces unreadable records by the last notifications that this notifier knows. Otherwise the receiver would be notified again,
+   *  or never that an alert has resolved. A pending one is lost, but an attempt to send it may be under way. */
+  private repaired(groupId: string, records: ReadonlyMap<string, NotificationRecord>) {
+    const unreadable = [...records].filter(([, record]) => isUnreadable(record));
+    if (unreadable.length === 0) return records;
+    const repaired = new Map(records);
+    for (const [integration, { revision }] of unreadable) {
+      const known = this.replica.groups().get(groupId)?.get(integration);
+      repaired.set(integration, { ...(known ?? NO_RECORD), revision, isCancelled: true });
+    }
+    return repaired;
+  }
+
+  async write(writes: readonly RecordWrite[]): Promise<readonly RecordWriteResult[]> {
+    const changed = writes.map(({ groupId, changes }) =>
+      changes.map(({ integration, record }) => ({ groupId, integration, record })),
+    );
+    // Before the write, because a load may read the new records before the write is answered.
+    const unknown = new Set(
+      changed.flat().filter((record) => this.replica.isNew(record) || this.unanswered.has(keyOf(record))),
+    );
+    for (const record of unknown) this.unanswered.add(keyOf(record));
+    // Receivers have accepted these notifications, even if the write fails or its answer takes long.
+    writes.forEach(({ fence }, index) => {
+      if (fence?.queue !== 'groups') for (const sent of changed[index] ?? []) this.replica.put(sent);
+    });
+    const results = await this.inner.write(writes);
+    const notified: ReplicatedRecord[] = [];
+    let sent = 0;
+    writes.forEach(({ fence }, index) => {
+      if (results[index] !== 'written') return;
+      for (const written of changed[index] ?? []) {
+        this.replica.put(written);
+        this.unanswered.delete(keyOf(written));
+        const isNew = unknown.has(written);
+        // Writes without a claim also merge notifications that only this notifier knows, because it sent them alone.
+        const isMerged = fence === null && written.record.lastNotified !== null;
+        if (isNew || isMerged) notified.push(written);
+        if (isNew && fence?.queue !== 'groups') sent++;
+      }
+    });
+    if (notified.length > 0) this.onNotified(notified, sent);
+    return results;
+  }
+
+  expire(groups: readonly { groupId: string; expiresAtMs: number }[]): Promise<void> {
+    return this.inner.expire(groups);
+  }
+
+  failedNotifications(limit: number, cursor: string): Promise<FailedNotificationPage> {
+    return this.inner.failedNotifications(limit, cursor);
+  }
+
+  failedCount(): Promise<number> {
+    return this.inner.failedCount();
+  }
+}
+
+function keyOf({ groupId, integration }: ReplicatedRecord): string {
+  return `${groupId} ${integration}`;
+}

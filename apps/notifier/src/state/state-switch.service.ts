@@ -1,0 +1,119 @@
+import { redisProblem } from '@tocsin/common/errors/redis-unreachable';
+import { type Clock, sleep, type Timer } from '@tocsin/common/time/clock';
+import { wasSetAhead } from '@tocsin/common/time/set-back';
+import { isRefusedByGuard } from '@tocsin/state/redis/lua-command.loader';
+import { StateUnavailableError } from './outage.errors';
+import type { StatePorts } from './state-ports';
+
+/** Longest wait until the switch resumes, ms. */
+const WAIT_LIMIT_MS = 10_000;
+
+/** Attempts, and their interval, for commands that Redis refused because it has lost its data. By then the local state may be in
+ *  use. */
+const MAX_ATTEMPTS = 20;
+const RETRY_MS = 100;
+
+/**
+ * Selects the state in use: the shared or the local one.
+ *
+ * While data is merged from one into the other, the switch is paused: calls wait and nothing can be claimed, so the data cannot
+ * change.
+ */
+export class StateSwitch {
+  private isPaused = true;
+  private claimsFromMs = 0;
+  private switches = 0;
+  private readonly waiting = new Set<(error: Error | null) => void>();
+  private readonly listeners: ((before: StatePorts, after: StatePorts) => void)[] = [];
+
+  /** The switch is paused until `resume` is called. */
+  constructor(
+    private ports: StatePorts,
+    private readonly clock: Clock,
+  ) {}
+
+  /** The state in use, for reads from memory. They never wait. */
+  get current(): StatePorts {
+    return this.ports;
+  }
+
+  mayClaim(): boolean {
+    const nowMs = this.clock.nowMs();
+    return !this.isPaused && (nowMs >= this.claimsFromMs || wasSetAhead(this.claimsFromMs, nowMs));
+  }
+
+  /** Prevents claims until this time, epoch ms. At most some seconds from now. */
+  pauseClaims(untilMs: number): void {
+    this.claimsFromMs = untilMs;
+  }
+
+  /** Runs work on the state in use. Waits while the switch is paused, and throws if that takes too long. */
+  async run<T>(work: (ports: StatePorts) => Promise<T>): Promise<T> {
+    for (let attempt = 1; ; attempt++) {
+      if (this.isPaused) await this.wait();
+      try {
+        return await work(this.ports);
+      } catch (error) {
+        const problem = redisProblem(error);
+        if (problem !== null) throw new StateUnavailableError(problem, { cause: error });
+        if (!isRefusedByGuard(error) || attempt === MAX_ATTEMPTS) throw error;
+        await sleep(this.clock, RETRY_MS);
+      }
+    }
+  }
+
+  /** Runs work whose result must not be lost. It is repeated if the state was switched before the answer came, because the
+   *  new state may not contain the result. `isRepeated`: the work may have been done already. */
+  async runDurably<T>(work: (ports: StatePorts, isRepeated: boolean) => Promise<T>): Promise<T> {
+    for (let isRepeated = false; ; isRepeated = true) {
+      const { switches } = this;
+      const result = await this.run((ports) => work(ports, isRepeated));
+      if (this.switches === switches) return result;
+    }
+  }
+
+  pause(): void {
+    this.isPaused = true;
+  }
+
+  resume(): void {
+    this.isPaused = false;
+    this.endWaiting(null);
+  }
+
+  /** Refuses all waiting calls. */
+  stop(): void {
+    this.endWaiting(new StateUnavailableError('the notifier is shutting down'));
+  }
+
+  switchTo(ports: StatePorts): void {
+    const before = this.ports;
+    if (before === ports) return;
+    this.ports = ports;
+    this.switches++;
+    for (const listener of this.listeners) listener(before, ports);
+  }
+
+  onSwitch(listener: (before: StatePorts, after: StatePorts) => void): void {
+    this.listeners.push(listener);
+  }
+
+  private wait(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const timer: Timer = this.clock.setTimer(WAIT_LIMIT_MS, () =>
+        end(new StateUnavailableError('the state is being restored')),
+      );
+      const end = (error: Error | null): void => {
+        timer.cancel();
+        this.waiting.delete(end);
+        if (error === null) resolve();
+        else reject(error);
+      };
+      this.waiting.add(end);
+    });
+  }
+
+  private endWaiting(error: Error | null): void {
+    for (const end of [...this.waiting]) end(error);
+  }
+}

@@ -1,0 +1,71 @@
+import type { Route } from '../routing/route';
+import { containsTime, timeMute } from './contains-time';
+import type { TimeInterval, TimeIntervals } from './time-interval';
+
+/** A continuous period within a named interval, epoch ms; excludes the end. */
+export interface Span {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+const MINUTE_MS = 60_000;
+const HOUR_MINUTES = 60;
+/** The UTC offsets of all time zones are multiples of this. */
+const OFFSET_MINUTES = 15;
+
+/** The periods between two times that one of the elements contains. */
+export function spansOf(elements: readonly TimeInterval[], fromMs: number, toMs: number): Span[] {
+  const spans: Span[] = [];
+  let sinceMs: number | null = null;
+  const check = (atMs: number): void => {
+    const isIn = elements.some((element) => containsTime(element, atMs));
+    if (isIn && sinceMs === null) sinceMs = atMs;
+    if (isIn || sinceMs === null) return;
+    spans.push({ fromMs: sinceMs, toMs: atMs });
+    sinceMs = null;
+  };
+  check(fromMs);
+  for (const atMs of possibleChanges(elements, fromMs, toMs)) check(atMs);
+  if (sinceMs !== null) spans.push({ fromMs: sinceMs, toMs });
+  return spans;
+}
+
+/** How far ahead to look for the end of a mute, ms: longer than any weekly interval. */
+export const MAX_MUTE_MS = 8 * 24 * 3_600_000;
+
+/** When a route that is muted now is not muted any more, epoch ms. Infinity: not before `untilMs`. */
+export function muteEndMs(
+  route: Pick<Route, 'activeTimeIntervals' | 'muteTimeIntervals'>,
+  intervals: TimeIntervals,
+  nowMs: number,
+  untilMs: number,
+): number {
+  const names = [...route.activeTimeIntervals, ...route.muteTimeIntervals];
+  const elements = names.flatMap((name) => intervals.get(name) ?? []);
+  for (const atMs of possibleChanges(elements, nowMs, untilMs)) {
+    if (timeMute(route, intervals, atMs) === null) return atMs;
+  }
+  return Infinity;
+}
+
+/** The times between two others at which a period of these elements can start or end. */
+export function* possibleChanges(elements: readonly TimeInterval[], fromMs: number, toMs: number): Generator<number> {
+  const minutes = changingMinutes(elements);
+  const hourMs = HOUR_MINUTES * MINUTE_MS;
+  for (let startMs = Math.floor(fromMs / hourMs) * hourMs; startMs < toMs; startMs += hourMs) {
+    for (const minute of minutes) {
+      const atMs = startMs + minute * MINUTE_MS;
+      if (atMs > fromMs && atMs < toMs) yield atMs;
+    }
+  }
+}
+
+/** The minutes of an hour at which a period can start or end in some time zone: at midnight, or at a limit of `times`. */
+function changingMinutes(elements: readonly TimeInterval[]): number[] {
+  const limits = elements.flatMap(({ times }) => times?.flatMap(({ begin, end }) => [begin, end]) ?? []);
+  const minutes = new Set<number>();
+  for (const limit of [0, ...limits]) {
+    for (let offset = 0; offset < HOUR_MINUTES; offset += OFFSET_MINUTES) minutes.add((limit + offset) % HOUR_MINUTES);
+  }
+  return [...minutes].sort((a, b) => a - b);
+}

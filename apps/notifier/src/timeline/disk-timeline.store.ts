@@ -1,0 +1,113 @@
+import type { Clock } from '@tocsin/common/time/clock';
+import { committedIfPossible, readRow, type TableStore, type TextTable } from '@tocsin/state/disk/disk-table';
+import { time } from '@tocsin/state/stored/shape';
+import { EventStates } from './event-states';
+import type { TimelineEvent } from './timeline-event';
+import { encodeEvent, statesIn } from './timeline-line';
+import { entriesOf, type TimelineBatch, type TimelineLimits, type TimelineStore } from './timeline-store';
+
+export interface DiskTimelineOptions {
+  store: TableStore;
+  clock: Clock;
+  limits: TimelineLimits;
+}
+
+interface BatchSize {
+  readonly keptAtMs: number;
+  readonly entries: number;
+}
+
+const KEY_DIGITS = 12;
+
+/** Batches in one page. */
+const PAGE = 64;
+
+/** The timeline of a single process, with one row for each batch of events. Only the times and sizes of the batches are
+ *  kept in memory. */
+export class DiskTimeline implements TimelineStore {
+  private readonly table: TextTable;
+  /** By row key, oldest first. */
+  private readonly stored = new Map<string, BatchSize>();
+  /** Rows that cannot be read from the table yet. */
+  private readonly uncommitted = new Map<string, string>();
+  private readonly states = new EventStates();
+  private entries = 0;
+  private lastKey = 0;
+  private lastMs = 0;
+
+  /** Loads the stored timeline. */
+  constructor(private readonly options: DiskTimelineOptions) {
+    this.table = options.store.textTable('timeline');
+    for (const { key, value } of this.table.entries()) {
+      readRow(this.table, key, value, (batch) => {
+        const { keptAtMs, text } = decode(batch);
+        const states = statesIn(text);
+        this.add(key, keptAtMs, entriesIn(text.split('\n')));
+        for (const state of states) this.states.update(state, key);
+      });
+    }
+  }
+
+  async append(events: readonly TimelineEvent[]): Promise<void> {
+    const { store, clock } = this.options;
+    const batch = String(this.lastKey + 1).padStart(KEY_DIGITS, '0');
+    const texts = events.filter(({ state }) => this.states.update(state, batch)).map(encodeEvent);
+    if (texts.length === 0) return;
+    const keptAtMs = Math.max(this.lastMs, clock.nowMs());
+    const value = `${keptAtMs}\n${texts.join('\n')}`;
+    this.add(batch, keptAtMs, entriesIn(texts));
+    this.table.put(batch, value);
+    this.uncommitted.set(batch, value);
+    this.trim(keptAtMs);
+    const committed = store.committed().then(() => void this.uncommitted.delete(batch));
+    await committedIfPossible({ committed: () => committed });
+  }
+
+  async *batches(upTo: string | null, after: string | null = null): AsyncGenerator<readonly TimelineBatch[]> {
+    const all = [...this.stored.keys()];
+    const later = after === null ? all : all.slice(all.indexOf(after) + 1);
+    const keys = later.filter((key) => upTo === null || key <= upTo).reverse();
+    for (let start = 0; start < keys.length; start += PAGE) {
+      yield keys.slice(start, start + PAGE).flatMap((id) => {
+        const value = this.uncommitted.get(id) ?? this.table.get(id);
+        return value === undefined ? [] : [{ id, ...decode(value) }];
+      });
+    }
+  }
+
+  private add(key: string, keptAtMs: number, entries: number): void {
+    this.stored.set(key, { keptAtMs, entries });
+    this.entries += entries;
+    this.lastKey = Number(key);
+    this.lastMs = keptAtMs;
+  }
+
+  private trim(nowMs: number): void {
+    const { retentionMs, maxEntries } = this.options.limits;
+    for (const [key, { keptAtMs, entries }] of this.stored) {
+      const isOld = keptAtMs < nowMs - retentionMs;
+      if (!isOld && this.entries - entries < maxEntries) return;
+      this.forgetStates(key);
+      this.stored.delete(key);
+      this.uncommitted.delete(key);
+      this.table.remove(key);
+      this.entries -= entries;
+    }
+  }
+
+  private forgetStates(batch: string): void {
+    const value = this.uncommitted.get(batch) ?? this.table.get(batch);
+    for (const state of value === undefined ? [] : statesIn(value)) this.states.forget(state, batch);
+  }
+}
+
+function decode(value: string): { keptAtMs: number; text: string } {
+  const end = value.indexOf('\n');
+  const keptAtMs = Number(value.slice(0, end));
+  if (end < 1 || time(keptAtMs) !== null) throw new Error('it is not a batch of timeline events');
+  return { keptAtMs, text: value.slice(end + 1) };
+}
+
+function entriesIn(texts: readonly string[]): number {
+  return texts.reduce((sum, text) => sum + entriesOf(text), 0);
+}

@@ -1,0 +1,74 @@
+import type { Clock } from '@tocsin/common/time/clock';
+import { luaCommand, type RedisClient, runLua } from '@tocsin/state/redis/lua-command.loader';
+import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
+import appendTimelineLua from './commands/appendTimeline-3.lua';
+import type { TimelineEvent } from './timeline-event';
+import { encodeEvent } from './timeline-line';
+import { entriesOf, type TimelineBatch, type TimelineLimits, type TimelineStore } from './timeline-store';
+
+const appendTimeline = luaCommand('appendTimeline-3', appendTimelineLua);
+
+/** Batches in one page. */
+const PAGE = 32;
+
+export interface RedisTimelineOptions {
+  redis: RedisClient;
+  keys: RedisKeys;
+  clock: Clock;
+  limits: TimelineLimits;
+}
+
+/** The timeline in Redis: a stream with one entry for each batch of events. The last states of keys are stored in one
+ *  hash for each period as long as the retention, so that old ones expire without a search. */
+export class RedisTimeline implements TimelineStore {
+  constructor(private readonly options: RedisTimelineOptions) {}
+
+  async append(events: readonly TimelineEvent[]): Promise<void> {
+    const { redis, keys, clock, limits } = this.options;
+    const nowMs = clock.nowMs();
+    const period = Math.floor(nowMs / limits.retentionMs);
+    const stateHashes = [keys.timelineStates(String(period)), keys.timelineStates(String(period - 1))] as const;
+    const relevant = await this.withoutUnknownResets(events, stateHashes);
+    if (relevant.length === 0) return;
+    const args = relevant.flatMap((event) => {
+      const text = encodeEvent(event);
+      return [text, entriesOf(text), event.state?.key ?? '', event.state?.value ?? ''];
+    });
+    const { retentionMs, maxEntries } = limits;
+    await runLua(
+      redis,
+      appendTimeline,
+      [keys.timeline(), ...stateHashes],
+      [nowMs, retentionMs, maxEntries, 2 * retentionMs, ...args],
+    );
+  }
+
+  /** Removes events that reset the state of a key without a state. Every flush creates some of them, and looking up
+   *  their keys is much cheaper than sending the events. */
+  private async withoutUnknownResets(
+    events: readonly TimelineEvent[],
+    [current, before]: readonly [string, string],
+  ): Promise<readonly TimelineEvent[]> {
+    const reset = new Set(events.flatMap(({ state }) => (state?.value === '' ? state.key : [])));
+    // A key may get its state in this batch.
+    for (const { state } of events) if (state !== undefined && state.value !== '') reset.delete(state.key);
+    if (reset.size === 0) return events;
+    const { redis } = this.options;
+    const keys = [...reset];
+    const values = await Promise.all([redis.hmget(current, ...keys), redis.hmget(before, ...keys)]);
+    const isKnown = new Set(keys.filter((_, index) => values.some((states) => typeof states[index] === 'string')));
+    return events.filter(({ state }) => state === undefined || !reset.has(state.key) || isKnown.has(state.key));
+  }
+
+  async *batches(upTo: string | null, after: string | null = null): AsyncGenerator<readonly TimelineBatch[]> {
+    const { redis, keys } = this.options;
+    const end = after === null ? '-' : `(${after}`;
+    let from = upTo ?? '+';
+    for (;;) {
+      const entries = await redis.xrevrange(keys.timeline(), from, end, 'COUNT', PAGE);
+      if (entries.length === 0) return;
+      yield entries.map(([id, fields]) => ({ id, keptAtMs: Number.parseInt(id, 10), text: fields[1] ?? '' }));
+      from = `(${entries.at(-1)?.[0] ?? ''}`;
+    }
+  }
+}

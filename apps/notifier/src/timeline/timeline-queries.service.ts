@@ -1,0 +1,115 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { EndedAlert, ReceivedDetail } from '@tocsin/api/timeline';
+import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
+import { eventOfAlert } from './event-of-alert';
+import { type CountedNotifications, HOUR_MS, NotificationCounts, startOfHour } from './notification-counts';
+import { type FoundEvent, type TimelineCursor, type TimelineFilter, TimelineSearch } from './timeline-query';
+import type { TimelineBatch, TimelineStore } from './timeline-store';
+import type { TimelineService } from './timeline.service';
+
+/** Characters that are searched in one turn of the event loop. */
+const SEARCHED_PER_TURN = 512 * 1024;
+
+const ANY_EVENT: TimelineFilter = {
+  fingerprint: null,
+  group: null,
+  receiver: null,
+  integration: null,
+  kinds: null,
+  fromMs: null,
+  toMs: null,
+};
+
+export interface TimelineQuestion extends TimelineFilter {
+  /** Only events about alerts that all of these match. */
+  readonly matchers: readonly Matcher[];
+  readonly limit: number;
+  /** Only events before this one; null: from the newest. */
+  readonly before: TimelineCursor | null;
+  /** `latest` of an earlier answer: only what was stored since. Null: everything. */
+  readonly after: string | null;
+}
+
+export interface TimelineAnswer {
+  /** Newest first. */
+  readonly events: readonly FoundEvent[];
+  /** `before` for the next page; null: this is the last one. */
+  readonly next: TimelineCursor | null;
+  /** ID of the first batch that was read, with matching events or not. Null: there is none. */
+  readonly latest: string | null;
+}
+
+export class TimelineQueriesService {
+  constructor(
+    private readonly store: TimelineStore,
+    private readonly timeline: Pick<TimelineService, 'flush'>,
+    /** The current alerts. */
+    private readonly alerts: { values(): Iterable<Pick<EndedAlert, 'fingerprint' | 'labels'>> },
+  ) {}
+
+  /** Includes events that this instance has not stored yet. */
+  async query(question: TimelineQuestion): Promise<TimelineAnswer> {
+    const { before, after, limit, fingerprint, matchers } = question;
+    await this.timeline.flush();
+    const alerts = matchers.length === 0 ? null : await this.findAlerts(matchers, question.fromMs);
+    const search = new TimelineSearch(question, alerts);
+    const events: FoundEvent[] = [];
+    let latest: string | null = null;
+    for await (const { id, keptAtMs, text } of this.batches(before?.batch ?? null, after)) {
+      latest ??= id;
+      if (search.isPast(keptAtMs)) break;
+      for (const { cursor, event } of search.find(id, text, id === before?.batch ? before.line : Infinity)) {
+        const shown = fingerprint === null ? event : eventOfAlert(event, fingerprint);
+        if (events.push({ cursor, event: shown }) === limit) return { events, next: cursor, latest };
+      }
+    }
+    return { events, next: null, latest: latest ?? after };
+  }
+
+  /** Counts the notifications of the last 24 hours. */
+  async countNotifications(nowMs: number): Promise<CountedNotifications> {
+    await this.timeline.flush();
+    const fromMs = startOfHour(nowMs) - 23 * HOUR_MS;
+    const search = new TimelineSearch({ ...ANY_EVENT, kinds: ['delivered', 'dead-letter'], fromMs });
+    const counts = new NotificationCounts();
+    let oldestMs = fromMs;
+    for await (const { id, keptAtMs, text } of this.batches(null)) {
+      if (search.isPast(keptAtMs)) return { fromMs, integrations: counts.all() };
+      for (const { event } of search.find(id, text)) counts.add(event);
+      oldestMs = keptAtMs;
+    }
+    return { fromMs: oldestMs, integrations: counts.all() };
+  }
+
+  /** Fingerprints of the current and past alerts that match. The event about an alert's end has its labels. */
+  private async findAlerts(matchers: readonly Matcher[], fromMs: number | null): Promise<ReadonlySet<string>> {
+    const found = new Set<string>();
+    const add = ({ fingerprint, labels }: Pick<EndedAlert, 'fingerprint' | 'labels'>): void => {
+      if (matchesLabels(matchers, labels)) found.add(fingerprint);
+    };
+    for (const alert of this.alerts.values()) add(alert);
+    const search = new TimelineSearch({ ...ANY_EVENT, kinds: ['received'], fromMs });
+    for await (const { id, keptAtMs, text } of this.batches(null)) {
+      if (search.isPast(keptAtMs)) break;
+      for (const { event } of search.find(id, text)) {
+        const { alerts = [] } = (event.detail ?? {}) as Partial<ReceivedDetail>;
+        alerts.forEach(add);
+      }
+    }
+    return found;
+  }
+
+  /** Newest first. Lets other work run in between. */
+  private async *batches(upTo: string | null, after: string | null = null): AsyncGenerator<TimelineBatch> {
+    let searched = 0;
+    for await (const page of this.store.batches(upTo, after)) {
+      for (const batch of page) {
+        yield batch;
+        searched += batch.text.length;
+        if (searched < SEARCHED_PER_TURN) continue;
+        searched = 0;
+        await nextTurn();
+      }
+    }
+  }
+}

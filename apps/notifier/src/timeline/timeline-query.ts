@@ -1,0 +1,100 @@
+import type { TimelineKind } from '@tocsin/api/timeline';
+import type { TimelineEvent } from './timeline-event';
+import { decodeEvent } from './timeline-line';
+
+/** Null: any value. */
+export interface TimelineFilter {
+  readonly fingerprint: string | null;
+  readonly group: string | null;
+  readonly receiver: string | null;
+  readonly integration: string | null;
+  /** Any of these. */
+  readonly kinds: readonly TimelineKind[] | null;
+  /** Inclusive, as `toMs`. */
+  readonly fromMs: number | null;
+  readonly toMs: number | null;
+}
+
+/** Position of an event. */
+export interface TimelineCursor {
+  readonly batch: string;
+  /** Index in the batch. */
+  readonly line: number;
+}
+
+export interface FoundEvent {
+  readonly cursor: TimelineCursor;
+  readonly event: TimelineEvent;
+}
+
+export function formatCursor({ batch, line }: TimelineCursor): string {
+  return `${batch}.${line}`;
+}
+
+/** Null: not a cursor. */
+export function parseCursor(text: string): TimelineCursor | null {
+  const [, batch = '', line] = /^(.*)\.(\d{1,9})$/.exec(text) ?? [];
+  return isBatchId(batch) ? { batch, line: Number(line) } : null;
+}
+
+export function isBatchId(text: string): boolean {
+  return /^\d{1,20}(-\d{1,20})?$/.test(text);
+}
+
+/** Finds events in lines of JSON. To be fast, it only parses lines that contain all texts that a match must have. */
+export class TimelineSearch {
+  private readonly needles: readonly string[];
+  /** One of them must be in a match. Null: any kind. */
+  private readonly kinds: readonly string[] | null;
+
+  /** `alerts`: fingerprints; only events about one of them are found. Null: all. */
+  constructor(
+    private readonly filter: TimelineFilter,
+    private readonly alerts: ReadonlySet<string> | null = null,
+  ) {
+    const { fingerprint, kinds, group, receiver, integration } = filter;
+    this.kinds = kinds && kinds.map((kind) => `"kind":${JSON.stringify(kind)}`);
+    this.needles = [
+      ...(fingerprint === null ? [] : [JSON.stringify(fingerprint)]),
+      ...Object.entries({ group, receiver, integration }).flatMap(([name, value]) =>
+        value === null ? [] : [`"${name}":${JSON.stringify(value)}`],
+      ),
+    ];
+  }
+
+  /** Whether all events that were stored at this time or before are too old. */
+  isPast(keptAtMs: number): boolean {
+    return this.filter.fromMs !== null && keptAtMs < this.filter.fromMs;
+  }
+
+  /** Matching events in the first `lines` lines of a batch, newest first. */
+  *find(batch: string, text: string, lines = Infinity): Generator<FoundEvent> {
+    if (!this.mayMatch(text)) return;
+    const all = text.split('\n');
+    for (let line = Math.min(all.length, lines) - 1; line >= 0; line--) {
+      const candidate = all[line] as string;
+      if (!this.mayMatch(candidate)) continue;
+      const event = decodeEvent(candidate);
+      if (event !== null && this.matches(event)) yield { cursor: { batch, line }, event };
+    }
+  }
+
+  private mayMatch(text: string): boolean {
+    const contains = (needle: string): boolean => text.includes(needle);
+    return this.needles.every(contains) && (this.kinds === null || this.kinds.some(contains));
+  }
+
+  private matches(event: TimelineEvent): boolean {
+    const { fingerprint, group, receiver, integration, kinds, fromMs, toMs } = this.filter;
+    return (
+      (fromMs === null || event.atMs >= fromMs) &&
+      (toMs === null || event.atMs <= toMs) &&
+      (kinds === null || kinds.includes(event.kind)) &&
+      (group === null || event.group === group) &&
+      (receiver === null || event.receiver === receiver) &&
+      (integration === null || event.integration === integration) &&
+      (fingerprint === null || (event.fingerprints?.includes(fingerprint) ?? false)) &&
+      (this.alerts === null || (event.fingerprints?.some((each) => this.alerts?.has(each)) ?? false))
+    );
+  }
+}

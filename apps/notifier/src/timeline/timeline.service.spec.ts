@@ -1,0 +1,227 @@
+import { type Log, nullLog } from '@tocsin/common/log/log';
+import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import type { Labels } from '@tocsin/labels/label-set';
+import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { HOUR_MS } from './notification-counts';
+import type { TimelineEvent } from './timeline-event';
+import { encodeEvent } from './timeline-line';
+import { TimelineQueriesService, type TimelineQuestion } from './timeline-queries.service';
+import type { TimelineBatch, TimelineStore } from './timeline-store';
+import { TimelineService } from './timeline.service';
+
+/** Fails while `failure` is set. */
+class FakeStore implements TimelineStore {
+  readonly kept: TimelineBatch[] = [];
+  failure: Error | null = null;
+  attempts = 0;
+
+  async append(events: readonly TimelineEvent[]): Promise<void> {
+    this.attempts++;
+    if (this.failure) throw this.failure;
+    const text = events.map(encodeEvent).join('\n');
+    this.kept.push({ id: String(this.kept.length + 1), keptAtMs: this.kept.length, text });
+  }
+
+  async *batches(upTo: string | null, after: string | null = null): AsyncGenerator<readonly TimelineBatch[]> {
+    for (const batch of [...this.kept].reverse()) {
+      const id = Number(batch.id);
+      if ((upTo === null || id <= Number(upTo)) && id > Number(after)) yield [batch];
+    }
+  }
+}
+
+let store: FakeStore;
+let clock: FakeClock;
+let counted: { kept: number; dropped: number };
+let logged: string[];
+let timeline: TimelineService;
+
+beforeEach(() => {
+  store = new FakeStore();
+  clock = new FakeClock();
+  counted = { kept: 0, dropped: 0 };
+  logged = [];
+  const log: Log = {
+    ...nullLog,
+    error: (message, fields) => void logged.push(`${message}: ${String(fields?.['err'])}`),
+    info: (message) => void logged.push(message),
+  };
+  const metrics = {
+    timelineRecorded: (events: number) => void (counted.kept += events),
+    timelineDropped: (events: number) => void (counted.dropped += events),
+  };
+  timeline = new TimelineService(store, clock, metrics, log);
+});
+
+function record(...messages: (string | number)[]): void {
+  for (const message of messages) timeline.record({ atMs: 0, kind: 'system', message: String(message) });
+}
+
+const messages = () =>
+  store.kept.map(({ text }) => text.split('\n').map((line) => (JSON.parse(line) as TimelineEvent).message));
+const upTo = (count: number) => Array.from({ length: count }, (_, index) => index);
+
+describe('TimelineService', () => {
+  it('stores events of 200 ms as one batch', async () => {
+    record(1);
+    await clock.advance(150);
+    record(2);
+    expect(store.attempts).toBe(0);
+    await clock.advance(50);
+    record(3);
+    await clock.advance(200);
+    expect(messages()).toEqual([['1', '2'], ['3']]);
+    expect(clock.pendingTimers).toBe(0);
+  });
+
+  it('stores full batches at once', async () => {
+    record(...upTo(600));
+    await clock.advance(0);
+    expect(messages().map(({ length }) => length)).toEqual([256, 256, 88]);
+    expect(counted).toEqual({ kept: 600, dropped: 0 });
+  });
+
+  it('retries after a failure without losing events, and logs the failure once', async () => {
+    store.failure = new Error('unavailable');
+    record(1);
+    await clock.advance(200);
+    record(2);
+    await clock.advance(10_000);
+    expect(store.attempts).toBeLessThan(8);
+    store.failure = null;
+    await clock.advance(2_000);
+    expect(messages()).toEqual([['1', '2']]);
+    expect(logged).toEqual(['Cannot write the timeline: unavailable', 'The timeline can be written again']);
+  });
+
+  it('drops and counts events if too many wait', async () => {
+    store.failure = new Error('unavailable');
+    record(...upTo(9_000));
+    await clock.advance(200);
+    expect(counted.dropped).toBe(9_000 - 8_192);
+    store.failure = null;
+    await clock.advance(2_000);
+    expect(messages().flat()).toEqual(upTo(8_192).map(String));
+  });
+
+  it('stores waiting events when it stops, and no later ones', async () => {
+    record(1);
+    await timeline.stop();
+    record(2);
+    expect(messages()).toEqual([['1']]);
+    expect(counted.dropped).toBe(1);
+    expect(clock.pendingTimers).toBe(0);
+  });
+
+  it('stops although the store fails', async () => {
+    store.failure = new Error('unavailable');
+    record(1);
+    await timeline.stop();
+    expect(counted.dropped).toBe(1);
+    expect(clock.pendingTimers).toBe(0);
+  });
+});
+
+describe('TimelineQueriesService', () => {
+  const anything: TimelineQuestion = {
+    fingerprint: null,
+    group: null,
+    receiver: null,
+    integration: null,
+    kinds: null,
+    matchers: [],
+    fromMs: null,
+    toMs: null,
+    limit: 100,
+    before: null,
+    after: null,
+  };
+  const firing = new Map<string, { fingerprint: string; labels: Labels }>();
+  const query = (question: Partial<TimelineQuestion> = {}) =>
+    new TimelineQueriesService(store, timeline, firing).query({ ...anything, ...question });
+
+  it('returns events that were just recorded', async () => {
+    record(1, 2);
+    const { events, next } = await query();
+    expect(events.map(({ event }) => event.message)).toEqual(['2', '1']);
+    expect(next).toBeNull();
+  });
+
+  it('finds events about firing and past alerts by their labels', async () => {
+    const [disk, load] = [{ alertname: 'DiskFull' }, { alertname: 'HighLoad' }];
+    firing.set('a', { fingerprint: 'a', labels: disk });
+    const ended = [
+      { fingerprint: 'b', labels: disk },
+      { fingerprint: 'c', labels: load },
+    ];
+    for (const name of ['a', 'b', 'c']) {
+      timeline.record({ atMs: 0, kind: 'delivered', fingerprints: [name], message: name });
+    }
+    timeline.record({ atMs: 0, kind: 'received', fingerprints: ['b', 'c'], message: 'end', detail: { alerts: ended } });
+    const parsed = parseMatchers('alertname="DiskFull"', 'utf8');
+    const { events } = await query({ matchers: parsed.ok ? parsed.matchers : [], kinds: ['delivered'] });
+    expect(events.map(({ event }) => event.message)).toEqual(['b', 'a']);
+  });
+
+  it('continues on the next page, across batches', async () => {
+    for (const batch of [[1, 2], [3], [4, 5, 6]]) {
+      record(...batch);
+      await timeline.flush();
+    }
+    const pages: string[][] = [];
+    let before: TimelineQuestion['before'] = null;
+    do {
+      const { events, next } = await query({ limit: 2, before });
+      pages.push(events.map(({ event }) => event.message));
+      before = next;
+    } while (before !== null);
+    expect(pages).toEqual([['6', '5'], ['4', '3'], ['2', '1'], []]);
+  });
+
+  it('returns only events since an earlier answer, which can have been empty', async () => {
+    record(1);
+    const { events, latest } = await query({ group: 'g' });
+    expect(events).toEqual([]);
+    const unchanged = await query({ after: latest });
+    expect(unchanged).toEqual({ events: [], next: null, latest });
+    record(2);
+    const later = await query({ after: unchanged.latest });
+    expect(later.events.map(({ event }) => event.message)).toEqual(['2']);
+    expect((await query({ after: later.latest })).events).toEqual([]);
+  });
+
+  it('does not read batches from before the start time', async () => {
+    for (const message of [1, 2, 3]) {
+      record(message);
+      await timeline.flush();
+    }
+    let read = 0;
+    const { batches } = store;
+    store.batches = async function* (upTo) {
+      for await (const page of batches.call(store, upTo)) {
+        read++;
+        yield page;
+      }
+    };
+    // The fake store keeps batch n at the time n - 1.
+    expect((await query({ fromMs: 2 })).events).toEqual([]);
+    expect(read).toBe(2);
+  });
+
+  it('counts the notifications of the last 24 hours, or since the timeline begins', async () => {
+    for (const hour of [10, 11, 30]) {
+      const atMs = hour * HOUR_MS;
+      const detail = { reason: 'first notification' };
+      const text = encodeEvent({ atMs, kind: 'delivered', integration: 'team/webhook/0', message: '', detail });
+      store.kept.push({ id: String(hour), keptAtMs: atMs, text });
+    }
+    const countAt = async (hour: number) => {
+      const queries = new TimelineQueriesService(store, timeline, firing);
+      const { fromMs, integrations } = await queries.countNotifications((hour + 0.5) * HOUR_MS);
+      return { from: fromMs / HOUR_MS, hours: integrations[0]?.hours.map((counts) => counts.fromMs / HOUR_MS) };
+    };
+    expect(await countAt(30)).toEqual({ from: 10, hours: [10, 11, 30] });
+    expect(await countAt(34)).toEqual({ from: 11, hours: [11, 30] });
+  });
+});

@@ -1,0 +1,81 @@
+import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import type { Clock, Timer } from '@tocsin/common/time/clock';
+import type { Timeline, TimelineEvent } from './timeline-event';
+import type { TimelineStore } from './timeline-store';
+
+/** Maximum number of events that wait to be stored. */
+const MAX_WAITING = 8_192;
+
+/** A batch is stored when it has this many events, or after the delay. */
+const MAX_BATCH = 256;
+const FLUSH_DELAY_MS = 200;
+const RETRY_DELAY_MS = 2_000;
+
+export interface TimelineMetrics {
+  /** Counts stored events. */
+  timelineRecorded(events: number): void;
+  timelineDropped(events: number): void;
+}
+
+/** Stores events in batches, in the background. While the store fails, events wait; if too many do, the newest are dropped. */
+export class TimelineService implements Timeline {
+  private waiting: TimelineEvent[] = [];
+  private timer: Timer | null = null;
+  private flushing: Promise<void> | null = null;
+  private isFailing = false;
+  private isStopped = false;
+  private readonly failure;
+
+  constructor(
+    private readonly store: TimelineStore,
+    private readonly clock: Clock,
+    private readonly metrics: TimelineMetrics,
+    log: Log,
+  ) {
+    this.failure = onReasonChange(log);
+  }
+
+  record(event: TimelineEvent): void {
+    if (this.isStopped || this.waiting.length >= MAX_WAITING) return this.metrics.timelineDropped(1);
+    this.waiting.push(event);
+    if (this.waiting.length >= MAX_BATCH && !this.isFailing) void this.flush();
+    else this.timer ??= this.clock.setTimer(this.isFailing ? RETRY_DELAY_MS : FLUSH_DELAY_MS, () => void this.flush());
+  }
+
+  /** Stores the waiting events. Also resolves if that fails. */
+  flush(): Promise<void> {
+    this.timer?.cancel();
+    this.timer = null;
+    this.flushing ??= this.flushAll().finally(() => (this.flushing = null));
+    return this.flushing;
+  }
+
+  /** Makes a last attempt to store the waiting events. Later ones are dropped. */
+  async stop(): Promise<void> {
+    this.isStopped = true;
+    await this.flush();
+    this.timer?.cancel();
+    if (this.waiting.length > 0) this.metrics.timelineDropped(this.waiting.length);
+    this.waiting = [];
+  }
+
+  private async flushAll(): Promise<void> {
+    // `record` must return before the store does any work.
+    await Promise.resolve();
+    while (this.waiting.length > 0) {
+      const batch = this.waiting.slice(0, MAX_BATCH);
+      try {
+        await this.store.append(batch);
+      } catch (error) {
+        this.isFailing = true;
+        this.failure.failed('Cannot write the timeline', error);
+        this.timer ??= this.clock.setTimer(RETRY_DELAY_MS, () => void this.flush());
+        return;
+      }
+      this.isFailing = false;
+      this.failure.recovered('The timeline can be written again');
+      this.waiting = this.waiting.slice(batch.length);
+      this.metrics.timelineRecorded(batch.length);
+    }
+  }
+}

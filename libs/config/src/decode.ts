@@ -1,0 +1,448 @@
+import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import type { Sliced } from '@tocsin/common/time/slices';
+import { quote } from '@tocsin/go/text/quote';
+import { parseDurationMs } from '@tocsin/go/time/duration';
+import { isMap, isScalar, isSeq } from 'yaml';
+import { Secret } from './secret';
+import { unknownField, wrongValue } from './type-mistakes';
+import {
+  byPosition,
+  sourceText,
+  type YamlDocument,
+  type YamlEntry,
+  type YamlFinding,
+  type YamlNode,
+  type YamlPath,
+  type YamlPlace,
+} from './yaml-document';
+
+/** Reads a value from YAML. Returns undefined after reporting an error to the context. */
+export interface Decoder<T> {
+  /** Name of the type in Alertmanager. Messages derive from it what to write. */
+  readonly typeName: string;
+  /** The value is secret: messages do not contain it. */
+  readonly hides?: true;
+  /** For JSON schemas. Default: any value. */
+  readonly shape?: Shape;
+  /** Null is read as the zero value (0, '', an empty list), as in Go, and not as the default. */
+  decode(place: YamlPlace, context: DecodeContext): T | undefined;
+  /** The value of a missing field. Without this function the field is required. */
+  absent?(place: YamlPlace, context: DecodeContext): T | undefined;
+}
+
+/** The form of a value, for JSON schemas. */
+export type Shape =
+  | { readonly kind: 'text' | 'yes or no' | 'number' | 'whole number' | 'duration' }
+  | { readonly kind: 'list' | 'map'; readonly of: Decoder<unknown> }
+  | { readonly kind: 'object'; readonly fields: Fields }
+  | { readonly kind: 'one of'; readonly of: readonly Decoder<unknown>[] }
+  /** For recursive types. */
+  | { readonly kind: 'later'; readonly of: () => Decoder<unknown> };
+
+/** The shape of another decoder, to be spread into a new one. */
+export function shapeOf(of: Decoder<unknown>): { readonly shape?: Shape } {
+  return of.shape ? { shape: of.shape } : {};
+}
+
+export type Decoded<D> = D extends Decoder<infer T> ? T : never;
+
+export type DecodeResult<T> = { ok: true; value: T } | { ok: false; findings: readonly YamlFinding[] };
+
+interface DecodedList {
+  readonly of: Decoder<unknown>;
+  readonly path: YamlPath;
+  readonly values: readonly unknown[];
+  /** See `DecodeContext.count`. */
+  readonly errors: number;
+}
+
+/** Collects the errors of a document. */
+export class DecodeContext {
+  private readonly found: { readonly offset: number; readonly path: YamlPath; readonly message: string }[] = [];
+  private unknownValues = 0;
+
+  constructor(
+    readonly document: YamlDocument,
+    /** Lists that were decoded in advance: see `decodeInSlices`. */
+    private readonly lists = new Map<YamlNode, DecodedList>(),
+  ) {}
+
+  /** A context without errors that knows the same lists. */
+  again(): DecodeContext {
+    return new DecodeContext(this.document, this.lists);
+  }
+
+  keepList(list: YamlNode, decoded: DecodedList): void {
+    this.lists.set(list, decoded);
+  }
+
+  /** The values of a list if it was decoded in advance. */
+  listAt({ node, path }: YamlPlace, of: Decoder<unknown>): readonly unknown[] | undefined {
+    const decoded = node === null ? undefined : this.lists.get(node);
+    // With aliases, a list can be at several paths.
+    if (decoded?.of !== of || JSON.stringify(decoded.path) !== JSON.stringify(path)) return undefined;
+    this.unknownValues += decoded.errors;
+    return decoded.values;
+  }
+
+  /** Number of errors that made a value undefined. */
+  get count(): number {
+    return this.unknownValues;
+  }
+
+  /** Reports an invalid value. */
+  report(offset: number, path: YamlPath, message: string): undefined {
+    this.unknownValues++;
+    this.found.push({ offset, path, message });
+  }
+
+  /** Reports an unknown or repeated key. The value that contains it can be read nevertheless. */
+  reportKey(offset: number, path: YamlPath, message: string): undefined {
+    this.found.push({ offset, path, message });
+  }
+
+  /** In the order of the file. An error in an anchor is reported once, however often the anchor is used. */
+  findings(): YamlFinding[] {
+    const once = new Map(this.found.map((one) => [`${one.offset} ${one.message}`, one]));
+    const findings = [...once.values()].map(({ offset, path, message }) => ({
+      ...this.document.position(offset),
+      path,
+      message,
+    }));
+    return findings.sort(byPosition);
+  }
+}
+
+/** The typed value of a document, or all its errors. */
+export function decodeDocument<T>(document: YamlDocument, decoder: Decoder<T>): DecodeResult<T> {
+  const context = new DecodeContext(document);
+  const value = decoder.decode(document.root, context);
+  const findings = context.findings();
+  return findings.length > 0 ? { ok: false, findings } : { ok: true, value: value as T };
+}
+
+/** Shorter parts of a document are decoded at once, characters. */
+const SHORT = 4_000;
+
+/** Decodes the root of a document in slices: the lists in it first, the innermost before the others. */
+export function* decodeInSlices<T>(decoder: Decoder<T>, context: DecodeContext): Sliced<T | undefined> {
+  yield* decodeLists(decoder, context.document.root, context);
+  return decoder.decode(context.document.root, context);
+}
+
+function* decodeLists(decoder: Decoder<unknown>, place: YamlPlace, context: DecodeContext): Sliced<void> {
+  const { node, offset, path } = place;
+  const [start = 0, end = 0] = node?.range ?? [];
+  // A value behind an alias is decoded in advance for its anchor only.
+  if (end - start < SHORT || start !== offset) return;
+  const shape = decoder.shape?.kind === 'later' ? decoder.shape.of().shape : decoder.shape;
+  if (shape?.kind === 'object' && isMap(node)) {
+    const entries = context.document.entries(node, path);
+    for (const [key, field] of Object.entries(shape.fields)) {
+      const entry = entries.find((one) => one.key === key);
+      if (entry !== undefined) yield* decodeLists(field, entry.value, context);
+    }
+  }
+  if (shape?.kind !== 'list' || !isSeq(node)) return;
+  const { of } = shape;
+  const before = context.count;
+  const values: unknown[] = [];
+  for (const item of context.document.items(node, path)) {
+    yield* decodeLists(of, item, context);
+    values.push(of.decode(item, context));
+    yield;
+  }
+  context.keepList(node, { of, path, values, errors: context.count - before });
+}
+
+/** Any scalar as its source text. */
+export const string: Decoder<string> = {
+  typeName: 'string',
+  shape: { kind: 'text' },
+  decode: (place, context) => {
+    if (place.node === null) return '';
+    return isScalar(place.node) ? sourceText(place.node) : wrongType(place, context, 'string');
+  },
+};
+
+export const bool: Decoder<boolean> = {
+  typeName: 'bool',
+  shape: { kind: 'yes or no' },
+  decode: (place, context) => {
+    if (place.node === null) return false;
+    const value = scalarValue(place);
+    return typeof value === 'boolean' ? value : wrongType(place, context, 'bool');
+  },
+};
+
+/** An integer. Fractions are removed, as in Go. */
+export const int: Decoder<number> = wholeNumber('int', Number.MIN_SAFE_INTEGER);
+
+/** An integer whose type in Alertmanager is `int64`. */
+export const int64: Decoder<number> = wholeNumber('int64', Number.MIN_SAFE_INTEGER);
+
+/** An integer from 0. */
+export const uint: Decoder<number> = wholeNumber('uint64', 0);
+
+/** The same for our own settings: a fraction is an error. */
+export const count: Decoder<number> = {
+  typeName: uint.typeName,
+  shape: { kind: 'whole number' },
+  decode: (place, context) => {
+    const value = scalarValue(place);
+    const isFraction = typeof value === 'number' && !Number.isInteger(value);
+    return isFraction ? wrongType(place, context, uint.typeName) : uint.decode(place, context);
+  },
+};
+
+function wholeNumber(typeName: string, least: number): Decoder<number> {
+  return {
+    typeName,
+    shape: { kind: 'number' },
+    decode: (place, context) => {
+      if (place.node === null) return 0;
+      const value = scalarValue(place);
+      const whole = typeof value === 'number' ? Math.trunc(value) : Number.NaN;
+      return Number.isSafeInteger(whole) && whole >= least ? whole : wrongType(place, context, typeName);
+    },
+  };
+}
+
+/** A number, infinity or NaN. */
+export const float: Decoder<number> = {
+  typeName: 'float64',
+  shape: { kind: 'number' },
+  decode: (place, context) => {
+    if (place.node === null) return 0;
+    const value = scalarValue(place);
+    return typeof value === 'number' ? value : wrongType(place, context, 'float64');
+  },
+};
+
+/** A Prometheus duration (`1h30m`), ms. */
+export const duration: Decoder<number> = {
+  typeName: 'string',
+  shape: { kind: 'duration' },
+  decode: (place, context) => {
+    if (place.node === null) return 0;
+    if (!isScalar(place.node)) return wrongType(place, context, 'string');
+    const text = sourceText(place.node);
+    const parsed = parsePrometheusDuration(text);
+    if (parsed.ok) return parsed.ms;
+    const advice = /^\d+$/.test(text) ? `, write ${text}s for seconds` : '';
+    return context.report(place.offset, place.path, parsed.error + advice);
+  },
+};
+
+/** A Go duration (`1.5s`, or a number of ns), ms. Fractions of a ms are rounded up. */
+export const goDuration: Decoder<number> = {
+  typeName: 'time.Duration',
+  shape: { kind: 'text' },
+  decode: (place, context) => {
+    if (place.node === null) return 0;
+    const value = scalarValue(place);
+    const parsed = parseDurationMs(typeof value === 'number' ? `${Math.trunc(value)}ns` : String(value));
+    return parsed.ok ? parsed.ms : wrongType(place, context, 'time.Duration');
+  },
+};
+
+/** Any value, as plain JavaScript values. */
+export const any: Decoder<unknown> = {
+  typeName: 'interface {}',
+  decode: (place, context) => {
+    const { node } = place;
+    if (isScalar(node)) return node.value;
+    if (isSeq(node)) return context.document.items(node, place.path).map((item) => any.decode(item, context));
+    if (isMap(node)) return mapOfAny.decode(place, context);
+    return null;
+  },
+};
+
+/** A list. */
+export function list<T>(of: Decoder<T>): Decoder<T[]> {
+  const typeName = `[]${of.typeName}`;
+  const { hides } = of;
+  return {
+    typeName,
+    ...(hides && { hides }),
+    shape: { kind: 'list', of },
+    decode: (place, context) => {
+      if (place.node === null) return [];
+      if (!isSeq(place.node)) return wrongType(place, context, typeName, hides);
+      const known = context.listAt(place, of) as readonly T[] | undefined;
+      if (known !== undefined) return [...known];
+      return context.document.items(place.node, place.path).map((item) => of.decode(item, context) as T);
+    },
+  };
+}
+
+/** A map with any keys. */
+export function map<T>(of: Decoder<T>): Decoder<Record<string, T>> {
+  const typeName = `map[string]${of.typeName}`;
+  const { hides } = of;
+  return {
+    typeName,
+    ...(hides && { hides }),
+    shape: { kind: 'map', of },
+    decode: (place, context) => {
+      const entries = uniqueEntries(place, context, typeName, hides);
+      if (entries === undefined) return undefined;
+      const pairs = [...entries].map(([key, entry]) => [key, of.decode(entry.value, context) as T] as const);
+      return Object.fromEntries(pairs);
+    },
+  };
+}
+
+const mapOfAny = map(any);
+
+type Fields = Readonly<Record<string, Decoder<unknown>>>;
+
+/** A map with these keys. `typeName`: for messages. */
+export function object<F extends Fields>(fields: F, typeName: string): Decoder<{ [K in keyof F]: Decoded<F[K]> }> {
+  const known = new Map(Object.entries(fields));
+  return {
+    typeName,
+    shape: { kind: 'object', fields },
+    decode: (place, context) => {
+      const entries = uniqueEntries(place, context, typeName);
+      if (entries === undefined) return undefined;
+      for (const [key, { keyOffset, value }] of entries) {
+        if (known.has(key)) continue;
+        context.reportKey(keyOffset, value.path, unknownField(key, [...known.keys()], fieldsWith(key, fields)));
+      }
+      const values: Record<string, unknown> = {};
+      for (const [key, decoder] of known) {
+        const written = entries.get(key);
+        if (written !== undefined) values[key] = decoder.decode(written.value, context);
+        else if (decoder.absent) values[key] = decoder.absent(new MissingPlace(place, key), context);
+        else context.report(place.offset, [...place.path, key], `missing field ${quote(key)}`);
+      }
+      return values as { [K in keyof F]: Decoded<F[K]> };
+    },
+  };
+}
+
+/** Fields whose value, or a list of such values, has a field with this name. */
+function fieldsWith(name: string, fields: Fields): string[] {
+  return Object.keys(fields).filter((key) => {
+    const shape = fields[key]?.shape;
+    const inner = shape?.kind === 'list' ? shape.of.shape : shape;
+    return inner?.kind === 'object' && Object.hasOwn(inner.fields, name);
+  });
+}
+
+/** Most fields are missing, and few of their decoders need the path. */
+class MissingPlace implements YamlPlace {
+  readonly node = null;
+  readonly offset: number;
+
+  constructor(
+    private readonly parent: YamlPlace,
+    private readonly key: string,
+  ) {
+    this.offset = parent.offset;
+  }
+
+  get path(): YamlPath {
+    return [...this.parent.path, this.key];
+  }
+}
+
+/** The same decoder with another type name, such as Go's for the element of a list. */
+export function named<T>(of: Decoder<T>, typeName: string): Decoder<T> {
+  return { ...of, typeName };
+}
+
+/** Reads null as this value. */
+export function nullAs<T, U>(value: U, of: Decoder<T>): Decoder<T | U> {
+  return {
+    typeName: of.typeName,
+    ...shapeOf(of),
+    decode: (place, context) => (place.node === null ? value : of.decode(place, context)),
+  };
+}
+
+/** A field that can be missing or null; its value is undefined then. */
+export function optional<T>(of: Decoder<T>): Decoder<T | undefined> {
+  return withDefault(nullAs(undefined, of), undefined);
+}
+
+/** A field with a default value. */
+export function withDefault<T, U>(of: Decoder<T>, value: U): Decoder<T | U> {
+  return { ...of, absent: () => value };
+}
+
+/** A field that can be missing and is then read as an empty object, with the defaults of its fields. */
+export function orEmpty<T>(of: Decoder<T>): Decoder<T> {
+  return { ...of, absent: (place, context) => of.decode(place, context) };
+}
+
+/** Reports an error in the value, or in a part of it. */
+export type Report = (message: string, subPath?: YamlPath) => undefined;
+
+/** Converts and checks a value that was parsed without errors. */
+export function custom<T, U>(of: Decoder<T>, convert: (value: T, report: Report) => U | undefined): Decoder<U> {
+  const read = (from: Decoder<T>['decode']): Decoder<U>['decode'] => {
+    return (place, context) => {
+      const before = context.count;
+      const value = from(place, context);
+      if (context.count > before) return undefined;
+      return convert(value as T, (message, subPath) => {
+        if (subPath === undefined) return context.report(place.offset, place.path, message);
+        const path = [...place.path, ...subPath];
+        return context.report(context.document.offsetOf(path), path, message);
+      });
+    };
+  };
+  const { absent } = of;
+  return {
+    typeName: of.typeName,
+    ...shapeOf(of),
+    decode: read((place, context) => of.decode(place, context)),
+    ...(absent && { absent: read((place, context) => absent.call(of, place, context)) }),
+  };
+}
+
+/** Entries by key. Reports repeated keys, of which the first one is used, and keys that are not strings. */
+function uniqueEntries(
+  place: YamlPlace,
+  context: DecodeContext,
+  typeName: string,
+  hides?: true,
+): Map<string, YamlEntry> | undefined {
+  if (place.node === null) return new Map();
+  if (!isMap(place.node)) return wrongType(place, context, typeName, hides);
+  const entries = new Map<string, YamlEntry>();
+  for (const entry of context.document.entries(place.node, place.path)) {
+    const { key, keyNode, keyOffset, value } = entry;
+    if (key === null) wrongType({ node: keyNode, offset: keyOffset, path: place.path }, context, 'string');
+    else if (!entries.has(key)) entries.set(key, entry);
+    else {
+      const { line } = context.document.position(entries.get(key)!.keyOffset);
+      context.reportKey(keyOffset, value.path, `${quote(key)} is already set in line ${line}`);
+    }
+  }
+  return entries;
+}
+
+function scalarValue({ node }: YamlPlace): unknown {
+  return isScalar(node) ? node.value : undefined;
+}
+
+function wrongType(place: YamlPlace, context: DecodeContext, typeName: string, hides?: true): undefined {
+  return context.report(place.offset, place.path, wrongValue(place, typeName, context.document, hides === true));
+}
+
+/** A string that is never shown. Default: empty. */
+export const secret: Decoder<Secret> = {
+  ...withDefault(
+    custom(string, (value) => new Secret(value)),
+    new Secret(''),
+  ),
+  hides: true,
+};
+
+/** The error for a valid setting of Alertmanager or Prometheus that Tocsin does not support. */
+export function notSupportedYet(what: string): string {
+  return `${what} is not supported yet by this version of Tocsin`;
+}

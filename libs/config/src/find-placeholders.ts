@@ -1,0 +1,95 @@
+import type { Sliced } from '@tocsin/common/time/slices';
+import { quote } from '@tocsin/go/text/quote';
+import { isMap, isScalar, isSeq } from 'yaml';
+import type { Decoder } from './decode';
+import { VARIABLE_NOT_REPLACED } from './variables';
+import { sourceText, type YamlDocument, type YamlFinding, type YamlNode, type YamlPlace } from './yaml-document';
+
+/** Where references such as `${NAME}` are mistakes, because nothing replaces them. Those without braces are never replaced. */
+type Unreplaced = 'in secrets' | 'everywhere' | 'nowhere';
+
+/** Finds secret settings that still have the placeholder of an example, such as `<your-token>` or `changeme`, and texts that are
+ *  read as comments. The messages do not contain values of secrets. */
+export function* findPlaceholders(
+  decoder: Decoder<unknown>,
+  document: YamlDocument,
+  variables: Unreplaced,
+): Sliced<YamlFinding[]> {
+  // With aliases, a value can be at several places.
+  const found = new Map<YamlNode | number, YamlFinding>();
+  for (const { place, isSecret } of textsIn(decoder, document.root, document)) {
+    yield;
+    const { node, offset, path } = place;
+    const message = isScalar(node)
+      ? mistakeIn(sourceText(node), isSecret, variables)
+      : IS_COMMENT.test(document.lineFrom(offset))
+        ? 'is empty, because # begins a comment: put the text in quotes'
+        : null;
+    if (message === null || found.has(node ?? offset)) continue;
+    const key = path.findLast((step) => typeof step === 'string') ?? '';
+    found.set(node ?? offset, { ...document.position(offset), path, message: `${quote(String(key))} ${message}` });
+  }
+  return [...found.values()];
+}
+
+/** As in `channel: #alerts`. A comment usually has a space after `#`. */
+const IS_COMMENT = /^[^\s:#]+:[ \t]+#[^\s#]/;
+
+function mistakeIn(text: string, isSecret: boolean, variables: Unreplaced): string | null {
+  const isMistake = variables === 'everywhere' || (variables === 'in secrets' && isSecret);
+  const [reference] =
+    (isMistake ? /\$\{[A-Za-z_]\w*\}/.exec(text) : null) ?? (isSecret ? /^\$[A-Z][A-Z\d_]+$/.exec(text) : null) ?? [];
+  if (reference !== undefined) return `contains ${reference}: ${VARIABLE_NOT_REPLACED}`;
+  return isSecret && isPlaceholder(text) ? 'is a placeholder: write the real value' : null;
+}
+
+interface Text {
+  readonly place: YamlPlace;
+  readonly isSecret: boolean;
+}
+
+/** The texts that a decoder would read. */
+function* textsIn(
+  { shape, hides }: Decoder<unknown>,
+  place: YamlPlace,
+  document: YamlDocument,
+  isSecret = false,
+): Generator<Text> {
+  const { node, path } = place;
+  const isHidden = isSecret || hides === true;
+  switch (shape?.kind) {
+    case 'text':
+      if (isScalar(node) || node === null) yield { place, isSecret: isHidden };
+      return;
+    case 'later':
+      return yield* textsIn(shape.of(), place, document, isHidden);
+    case 'one of':
+      for (const one of shape.of) yield* textsIn(one, place, document, isHidden);
+      return;
+    case 'list':
+      if (!isSeq(node)) return;
+      for (const item of document.items(node, path)) yield* textsIn(shape.of, item, document, isHidden);
+      return;
+    case 'map':
+      if (!isMap(node)) return;
+      for (const { value } of document.entries(node, path)) yield* textsIn(shape.of, value, document, isHidden);
+      return;
+    case 'object':
+      if (!isMap(node)) return;
+      for (const { key, value } of document.entries(node, path)) {
+        const field = key === null ? undefined : shape.fields[key];
+        if (field !== undefined) yield* textsIn(field, value, document, isHidden);
+      }
+  }
+}
+
+/** What examples have instead of a secret. */
+const PLACEHOLDER =
+  /^(?:<[^<>]+>|x{3,}|\*{3,}|\.{3}|(?:change|replace)[-_ ]?(?:me|this|it)|(?:replace|insert|enter)[-_ ].+|todo|fixme|.+[-_ ]to[-_ ]replace|your?|your[-_ ].+|your(?:password|pass|token|key|secret))$/i;
+
+function isPlaceholder(text: string): boolean {
+  // As in xoxb-1234-xxxxxxxx and T00000000/B00000000/XXXXXXXX.
+  if (/x{6}/i.test(text)) return true;
+  const [, path] = /^https?:\/\/[^/]+\/(.*)$/i.exec(text) ?? [];
+  return path === undefined ? PLACEHOLDER.test(text) : path.split(/[/?&=]/).some((part) => PLACEHOLDER.test(part));
+}

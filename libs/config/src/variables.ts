@@ -1,0 +1,68 @@
+import { didYouMean } from '@tocsin/common/errors/similar-name';
+import { quote } from '@tocsin/go/text/quote';
+import { isScalar, parse, type Scalar, visit } from 'yaml';
+import { YAML_OPTIONS } from './parse-yaml';
+import { sourceText, type YamlDocument, type YamlFinding } from './yaml-document';
+
+/** Values of environment variables by name. */
+export type Variables = Readonly<Record<string, string | undefined>>;
+
+/** Ends messages about a variable in a file without them. */
+export const VARIABLE_NOT_REPLACED = 'variables are not replaced in this file';
+
+/** `${NAME}` and `%{NAME}`. After a second `$` or `%` they are text. */
+const REFERENCE = /([$%])(\1?)\{([^{}\n]*)\}/g;
+
+/** What stands for the special characters of a reference while YAML is parsed. So `${NAME}` needs no quotes, and values
+ *  can contain anything. These characters are for private use. */
+const MASKS: Readonly<Record<string, string>> = { $: '\ue000', '%': '\ue001', '{': '\ue002', '}': '\ue003' };
+
+/** Prepares a text for `replaceVariables`. All positions stay the same. */
+export function maskReferences(text: string): string {
+  return text.replace(REFERENCE, (reference) => reference.replace(/[$%{}]/g, (character) => MASKS[character]!));
+}
+
+/** Restores a text, such as a message about the document. */
+export function unmaskReferences(text: string): string {
+  return text.replace(/[\ue000-\ue003]/g, (mask) => '$%{}'[mask.charCodeAt(0) - 0xe000]!);
+}
+
+/** Replaces the references in all values of a document. Returns errors for variables that are not set. */
+export function replaceVariables(document: YamlDocument, variables: Variables): YamlFinding[] {
+  const findings: YamlFinding[] = [];
+  const replaceIn = (scalar: Scalar): void => {
+    const masked = sourceText(scalar);
+    if (!masked.includes(MASKS['{']!)) return;
+    const text = withValues(unmaskReferences(masked), variables, (name, reference) => {
+      const message = missingMessage(name, reference, variables);
+      findings.push({ ...document.position(scalar.range?.[0] ?? 0), path: [], message });
+    });
+    scalar.source = text;
+    scalar.value = scalar.type === 'PLAIN' && /^[\w.+-]+$/.test(text) ? parse(text, YAML_OPTIONS) : text;
+  };
+  const { node } = document.root;
+  if (isScalar(node)) replaceIn(node);
+  else if (node !== null) visit(node, { Scalar: (_, scalar) => replaceIn(scalar) });
+  return findings;
+}
+
+function missingMessage(name: string, reference: string, variables: Variables): string {
+  const asText = `${reference.slice(0, 1)}${reference} for the text itself`;
+  if (!/^\w+$/.test(name)) return `${quote(name)} is not the name of a variable: write \${NAME}, or ${asText}`;
+  const suggestion = didYouMean(name, Object.keys(variables));
+  return `environment variable ${name} is not set${suggestion || `: set it, or write ${asText}`}`;
+}
+
+/** A text with the values of all variables that are set. */
+export function withValues(
+  text: string,
+  variables: Variables,
+  onMissing: (name: string, reference: string) => void = () => undefined,
+): string {
+  return text.replace(REFERENCE, (reference, _sign: string, escape: string, name: string) => {
+    if (escape !== '') return reference.slice(1);
+    const value = Object.hasOwn(variables, name) ? variables[name] : undefined;
+    if (value === undefined) onMissing(name, reference);
+    return value ?? reference;
+  });
+}

@@ -1,0 +1,107 @@
+import { lookupName } from '@tocsin/common/network/name-lookup.client';
+import type { Dispatcher } from 'undici';
+import type { ProxyConfig } from './http-config';
+import { basicCredentialsIn } from './http-credentials.client';
+import { MAX_HEAD_BYTES } from './response-head';
+import { isSocks5, throughSocks5 } from './socks5-tunnel.client';
+import type { TlsConnect } from './tls-options.client';
+import { buildConnector, Pool, ProxyAgent } from './undici.client';
+
+/** How long idle connections stay open, and the limit of a TLS handshake. Source: prometheus/common. */
+const IDLE_MS = 300_000;
+const CONNECT_MS = 10_000;
+
+/** Hosts from templates or files can be many. The least recently used pool is closed first. */
+const maxPools = (): number => 32;
+
+/**
+ * Connections by origin and proxy, all with the same TLS options.
+ *
+ * Only HTTP/1.1, also with `enable_http2`: when a server closes an HTTP/2 session gracefully, undici fails the running requests,
+ * although the server still answers them. Each of these would be a duplicate notification.
+ */
+export class ConnectionPools {
+  private readonly pools = new Map<string, Dispatcher>();
+
+  constructor(
+    private readonly proxy: ProxyConfig,
+    readonly tls: TlsConnect,
+    /** Not used for proxies from environment variables. */
+    private readonly lookup = lookupName,
+    private readonly maxHosts = maxPools,
+  ) {}
+
+  /** The pool for a request. `socketPath`: a Unix socket, or ''. */
+  route(url: URL, proxy: URL | null, socketPath: string): Dispatcher {
+    const key = `${url.origin} ${proxy?.href ?? ''} ${socketPath}`;
+    const known = this.pools.get(key);
+    // With a single host, there is no order to keep.
+    if (known !== undefined && this.pools.size === 1) return known;
+    const pool = known ?? this.open(url, proxy, socketPath);
+    // Keeps the map in order of last use.
+    this.pools.delete(key);
+    this.pools.set(key, pool);
+    if (this.pools.size > this.maxHosts()) this.closeOldest();
+    return pool;
+  }
+
+  /** Closes idle connections, and the others after their requests. */
+  async close(): Promise<void> {
+    const pools = [...this.pools.values()];
+    this.pools.clear();
+    await Promise.all(pools.map((pool) => pool.close()));
+  }
+
+  private open(url: URL, proxy: URL | null, socketPath: string): Dispatcher {
+    const lookup = proxy !== null && this.proxy.fromEnvironment ? lookupName : this.lookup;
+    const connect = { ...this.tls, timeout: CONNECT_MS, lookup, ...(socketPath !== '' && { socketPath }) };
+    const options = {
+      // The caller limits the duration of requests.
+      headersTimeout: 0,
+      bodyTimeout: 0,
+      keepAliveTimeout: IDLE_MS,
+      keepAliveMaxTimeout: IDLE_MS,
+      maxHeaderSize: MAX_HEAD_BYTES,
+    };
+    if (proxy === null) return new Pool(url.origin, { ...options, connect });
+    if (isSocks5(proxy)) {
+      return new Pool(url.origin, { ...options, connect: throughSocks5(proxy, buildConnector(connect), CONNECT_MS) });
+    }
+    if (isForwarded(url, proxy)) return new Pool(proxy.origin, { ...options, connect });
+    return new ProxyAgent({
+      ...options,
+      uri: proxy.origin,
+      headers: connectHeaders(this.proxy),
+      ...(proxyAuthorization(proxy) !== null && { token: proxyAuthorization(proxy) ?? '' }),
+      requestTls: connect,
+      proxyTls: connect,
+    });
+  }
+
+  private closeOldest(): void {
+    for (const [key, pool] of this.pools) {
+      this.pools.delete(key);
+      void pool.close();
+      return;
+    }
+  }
+}
+
+/** Whether the proxy gets the request itself, with the full URL, instead of opening a tunnel to the target. */
+export function isForwarded(url: URL, proxy: URL): boolean {
+  return url.protocol === 'http:' && !isSocks5(proxy);
+}
+
+/** The `Proxy-Authorization` header for the user in the URL of a proxy; null if there is none. */
+export function proxyAuthorization(proxy: URL): string | null {
+  const basic = basicCredentialsIn(proxy);
+  return basic === null ? null : `Basic ${basic}`;
+}
+
+function connectHeaders(proxy: ProxyConfig): Record<string, string[]> {
+  const headers = Object.entries(proxy.connectHeader).map(([name, values]) => [
+    name,
+    values.map((value) => value.reveal()),
+  ]);
+  return Object.fromEntries(headers) as Record<string, string[]>;
+}

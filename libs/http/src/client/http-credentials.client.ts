@@ -1,0 +1,102 @@
+import type { Secret } from '@tocsin/config/secret';
+import { readTextFile } from '@tocsin/config/text-file.loader';
+import type { HttpConfig } from './http-config';
+import { percentDecoded } from './redact';
+
+export type Headers = Record<string, string | string[]>;
+
+/** The headers that an `http_config` and the URL add to a request. */
+export interface RequestCredentials {
+  /** Sent to any host. */
+  readonly plain: Headers;
+  /** Sent only to the configured host, not after a redirect to another one. */
+  readonly secret: Headers;
+  /** Must not appear in messages. */
+  readonly secrets: readonly string[];
+}
+
+/** A credential is not available. The message contains no secret. */
+export class CredentialError extends Error {}
+
+/** Collects the credentials for a request to `url`; null: it has none. Files are read each time, so that changed secrets are used
+ *  immediately. */
+export async function requestCredentials(
+  config: HttpConfig,
+  url: URL | null,
+  oauth2Token: (() => Promise<string>) | null,
+): Promise<RequestCredentials> {
+  const plain: Headers = {};
+  const secret: Headers = {};
+  const secrets: string[] = [];
+  for (const [name, header] of Object.entries(config.headers)) {
+    const hidden = header.secrets.map((value) => value.reveal());
+    for (const file of header.files) hidden.push(await readSecretFile(file, `header ${name}`));
+    secrets.push(...hidden);
+    if (hidden.length > 0) secret[name] = [...header.values, ...hidden];
+    else plain[name] = [...header.values];
+  }
+  const authorization = await authorizationOf(config, url, oauth2Token, secrets);
+  if (authorization !== null) secret['authorization'] = authorization;
+  return { plain, secret, secrets };
+}
+
+/** A user in the URL has precedence over `basic_auth` and `authorization`, which are often inherited, but not over `oauth2`. Source:
+ *  Go's HTTP client, and the round trippers of prometheus/common. */
+async function authorizationOf(
+  { basicAuth, authorization, oauth2 }: HttpConfig,
+  url: URL | null,
+  oauth2Token: (() => Promise<string>) | null,
+  secrets: string[],
+): Promise<string | null> {
+  if (oauth2 && oauth2Token) {
+    const token = await oauth2Token();
+    secrets.push(token);
+    return `Bearer ${token}`;
+  }
+  const inUrl = url && basicCredentialsIn(url);
+  if (inUrl !== null) return `Basic ${inUrl}`;
+  if (basicAuth) {
+    const username = await secretOrFile(basicAuth.username, basicAuth.usernameFile, 'basic auth username');
+    const password = await secretOrFile(basicAuth.password, basicAuth.passwordFile, 'basic auth password');
+    const encoded = basicCredentials(username, password);
+    secrets.push(password, encoded);
+    return `Basic ${encoded}`;
+  }
+  if (authorization) {
+    const credentials = await secretOrFile(
+      authorization.credentials,
+      authorization.credentialsFile,
+      'authorization credentials',
+    );
+    secrets.push(credentials);
+    return `${authorization.type} ${credentials}`;
+  }
+  return null;
+}
+
+/** The value, or the current content of the file. */
+export async function secretOrFile(value: string | Secret, file: string, what: string): Promise<string> {
+  if (file !== '') return readSecretFile(file, what);
+  return typeof value === 'string' ? value : value.reveal();
+}
+
+/** The trimmed content of a file. Throws if it is empty, which can happen while the file is being written. */
+export async function readSecretFile(file: string, what: string): Promise<string> {
+  const text = await readTextFile(file).catch((error: unknown) => {
+    throw new CredentialError(`unable to read ${what}: ${(error as Error).message}`, { cause: error });
+  });
+  const secret = text.trim();
+  if (secret === '') throw new CredentialError(`unable to read ${what}: ${file} is empty`);
+  return secret;
+}
+
+/** The value after `Basic` in an `Authorization` header. */
+export function basicCredentials(username: string, password: string): string {
+  return Buffer.from(`${username}:${password}`).toString('base64');
+}
+
+/** The same for the user in a URL; null if there is none. */
+export function basicCredentialsIn({ username, password }: URL): string | null {
+  if (username === '' && password === '') return null;
+  return basicCredentials(percentDecoded(username), percentDecoded(password));
+}

@@ -1,0 +1,132 @@
+import type { Clock } from '@tocsin/common/time/clock';
+import { type OAuth2, SIGNED_GRANT, type SignedGrant } from './http-config';
+import { basicCredentials, CredentialError, secretOrFile } from './http-credentials.client';
+import type { HttpResult } from './http-result';
+import { excerpt } from './message-text';
+import { redact } from './redact';
+import { signedToken } from './signed-grant.client';
+
+/** Posts a form to the token endpoint. */
+export type PostForm = (url: string, headers: Record<string, string>, body: string) => Promise<HttpResult>;
+
+/** Tokens are renewed this long before they expire, ms. Source: Go `oauth2`. */
+const EXPIRY_MARGIN_MS = 10_000;
+
+interface Token {
+  readonly text: string;
+  /** With which it was fetched. */
+  readonly secret: string;
+  readonly expiresAtMs: number;
+}
+
+interface TokenRequest {
+  readonly form: Readonly<Record<string, string>>;
+  readonly headers?: Readonly<Record<string, string>>;
+  /** Must not appear in messages. */
+  readonly secrets: readonly string[];
+}
+
+/** A way to ask for a token. `secret`: the client secret, or the key of a signed grant. */
+type Way = (config: OAuth2, secret: string, nowMs: number) => TokenRequest;
+
+/** Fetches access tokens and caches them until shortly before they expire. */
+export class OAuth2Token {
+  private token: Token | null = null;
+  private fetching: Promise<Token> | null = null;
+  /** Those that the server may accept. Only one after a request has succeeded. */
+  private ways: readonly Way[];
+
+  constructor(
+    private readonly config: OAuth2,
+    private readonly post: PostForm,
+    private readonly clock: Clock,
+  ) {
+    this.ways = config.signedGrant === null ? [secretInHeader, secretInForm] : [signed(config.signedGrant)];
+  }
+
+  /** A valid token. Throws a `CredentialError` if there is none. */
+  async get(): Promise<string> {
+    const { clientSecret, clientSecretFile, signedGrant } = this.config;
+    const secret = await (signedGrant === null
+      ? secretOrFile(clientSecret, clientSecretFile, 'oauth2 client secret')
+      : secretOrFile(signedGrant.key, signedGrant.keyFile, 'oauth2 client certificate key'));
+    const { token } = this;
+    if (token?.secret === secret && this.clock.nowMs() < token.expiresAtMs) return token.text;
+    this.fetching ??= this.fetch(secret).finally(() => {
+      this.fetching = null;
+    });
+    this.token = await this.fetching;
+    return this.token.text;
+  }
+
+  /** Removes a token that was refused. */
+  invalidate(): void {
+    this.token = null;
+  }
+
+  private async fetch(secret: string): Promise<Token> {
+    let refusal = '';
+    for (const way of this.ways) {
+      const request = way(this.config, secret, this.clock.nowMs());
+      const answer = await this.ask(request);
+      const token = tokenIn(answer, secret, this.clock.nowMs());
+      if (token !== null) {
+        this.ways = [way];
+        return token;
+      }
+      refusal = redact(refusalText(answer), request.secrets);
+    }
+    throw new CredentialError(`oauth2: cannot fetch token: ${refusal}`);
+  }
+
+  private ask({ form, headers }: TokenRequest): Promise<HttpResult> {
+    const { scopes, endpointParams, tokenUrl } = this.config;
+    const scope = scopes.join(' ');
+    const body = new URLSearchParams({ ...form, ...(scope !== '' && { scope }), ...endpointParams });
+    return this.post(tokenUrl, { 'content-type': 'application/x-www-form-urlencoded', ...headers }, body.toString());
+  }
+}
+
+const CLIENT_CREDENTIALS = { grant_type: 'client_credentials' };
+
+const secretInHeader: Way = ({ clientId }, secret) => {
+  const basic = basicCredentials(encodeURIComponent(clientId), encodeURIComponent(secret));
+  return { form: CLIENT_CREDENTIALS, headers: { authorization: `Basic ${basic}` }, secrets: [secret, basic] };
+};
+
+const secretInForm: Way = ({ clientId }, secret) => ({
+  form: { ...CLIENT_CREDENTIALS, client_id: clientId, ...(secret !== '' && { client_secret: secret }) },
+  secrets: [secret],
+});
+
+function signed(grant: SignedGrant): Way {
+  return (config, key, nowMs) => {
+    const assertion = signedToken(config, grant, key, nowMs);
+    return { form: { grant_type: SIGNED_GRANT, assertion }, secrets: [assertion] };
+  };
+}
+
+function tokenIn(answer: HttpResult, secret: string, nowMs: number): Token | null {
+  if (answer.kind === 'error' || answer.status < 200 || answer.status > 299) return null;
+  const fields = jsonFields(answer.body);
+  const text = fields?.['access_token'];
+  if (typeof text !== 'string' || text === '') return null;
+  const lifetimeS = Number(fields?.['expires_in'] ?? 0);
+  const expiresAtMs = lifetimeS > 0 ? nowMs + lifetimeS * 1000 - EXPIRY_MARGIN_MS : Number.POSITIVE_INFINITY;
+  return { text, secret, expiresAtMs };
+}
+
+function refusalText(answer: HttpResult): string {
+  if (answer.kind === 'error') return answer.message;
+  if (answer.status >= 200 && answer.status <= 299) return 'server response missing access_token';
+  return `status ${answer.status}: ${excerpt(answer.body)}`;
+}
+
+function jsonFields(text: string): Record<string, unknown> | null {
+  try {
+    const value: unknown = JSON.parse(text);
+    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : null;
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,75 @@
+import { createServer, type Server, type Socket } from 'node:net';
+import { machineClock } from '@tocsin/common/time/clock';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { TestAuthority } from '../testing/certificates';
+import { HttpPeer } from '../testing/http-peer';
+import { HttpClient } from './http-client.client';
+import { DEFAULT_HTTP_CONFIG, NO_TLS_CONFIG } from './http-config';
+import { plainReason } from './plain-reason';
+
+/** The messages are those of the installed versions, so that an update that changes them is noticed. */
+describe('plainReason', () => {
+  const authority = new TestAuthority();
+  const servers: Server[] = [];
+  let tls: HttpPeer;
+  let plain: HttpPeer;
+
+  beforeAll(async () => {
+    const { cert, key } = authority.issue('other', 'DNS:other.test');
+    tls = await HttpPeer.start(undefined, { cert, key });
+    plain = await HttpPeer.start();
+  });
+  afterAll(async () => {
+    for (const server of servers) server.close();
+    await Promise.all([tls.stop(), plain.stop()]);
+    authority.remove();
+  });
+
+  async function serverThat(answer: (socket: Socket) => void): Promise<string> {
+    const server = createServer(
+      (socket) => void socket.on('error', () => undefined).once('data', () => answer(socket)),
+    );
+    servers.push(server);
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const address = server.address();
+    return `http://127.0.0.1:${address !== null && typeof address === 'object' ? address.port : 0}`;
+  }
+
+  it.each<[string, () => string | Promise<string>]>([
+    ['connection refused', () => 'http://127.0.0.1:1'],
+    ['the server closed the connection', () => serverThat((socket) => socket.end())],
+    ['the server closed the connection', () => serverThat((socket) => socket.resetAndDestroy())],
+    ['the answer is not HTTP', () => serverThat((socket) => socket.end('SSH-2.0\r\n'))],
+    ['timed out after 1 s', () => serverThat(() => undefined)],
+    ['the certificate is signed by an unknown authority', () => tls.origin()],
+    ['the server does not use TLS on this port', () => plain.origin().replace('http:', 'https:')],
+    ['the scheme must be http or https', () => 'ftp://127.0.0.1'],
+    ['not a valid address', () => 'http://a b'],
+    [
+      'app.web.1 is not an IP address, and the last part of a name must not be a number: use an alias',
+      () => 'http://app.web.1:9100/metrics',
+    ],
+  ])('says: %s', async (reason, url) => expect(await reasonFor(await url())).toBe(reason));
+
+  it('says that a certificate is for another name', async () => {
+    expect(await reasonFor(tls.origin(), authority.caFile)).toBe('the certificate is for another name');
+  });
+
+  it.each([
+    ['getaddrinfo ENOTFOUND a.test', 'no such host: a.test'],
+    ['getaddrinfo EAI_AGAIN a.test', 'DNS does not answer: looking up a.test failed'],
+    ['connect EHOSTUNREACH 10.0.0.1:80', 'no route to host'],
+    ['connect ETIMEDOUT 10.0.0.1:80', 'connecting timed out'],
+    ['certificate has expired', 'the certificate has expired'],
+    ['timed out after 1500 ms', 'timed out after 1500 ms'],
+    ['something else', 'something else'],
+  ])('says for %s: %s', (message, reason) => expect(plainReason(message)).toBe(reason));
+
+  async function reasonFor(url: string, caFile = ''): Promise<string> {
+    const config = { ...DEFAULT_HTTP_CONFIG, tls: { ...NO_TLS_CONFIG, caFile } };
+    const client = new HttpClient(config, { clock: machineClock, userAgent: 'test', environment: {} });
+    const result = await client.request('GET', url, { timeoutMs: 1_000 });
+    void client.close();
+    return result.kind === 'error' ? result.message : `status ${result.status}`;
+  }
+});

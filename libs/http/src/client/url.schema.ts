@@ -1,0 +1,47 @@
+import { custom, type Decoder, string } from '@tocsin/config/decode';
+import { VARIABLE_NOT_REPLACED } from '@tocsin/config/variables';
+import { quote } from '@tocsin/go/text/quote';
+import { whyNoAddress } from './plain-reason';
+
+export type CheckedUrl = { ok: true; url: string } | { ok: false; error: string };
+
+/** Checks an absolute http or https URL. Source: Alertmanager configuration, type `url`. */
+export function checkHttpUrl(text: string): CheckedUrl {
+  const [, scheme = '', authority = ''] = /^(?:([a-zA-Z][a-zA-Z0-9+.-]*):)?(?:\/\/([^/?#]*))?/.exec(text) ?? [];
+  if (scheme.toLowerCase() !== 'http' && scheme.toLowerCase() !== 'https') {
+    return { ok: false, error: `unsupported scheme ${quote(scheme.toLowerCase())} for URL${hintFor(text)}` };
+  }
+  if (authority.replace(/^.*@/, '') === '') return { ok: false, error: 'missing host for URL' };
+  const escape = badEscape(text, authority);
+  if (escape !== null) return { ok: false, error: `invalid URL escape ${quote(escape)}` };
+  if (URL.canParse(text)) return { ok: true, url: text };
+  // The message does not contain the URL, because it may contain credentials.
+  return { ok: false, error: `cannot parse URL: ${whyNoAddress(text) ?? 'invalid host or port'}` };
+}
+
+function hintFor(text: string): string {
+  if (text.startsWith('{{')) return ': this setting cannot be a template';
+  if (/^(?:[$%]?\{|\$\w)/.test(text)) return `: ${VARIABLE_NOT_REPLACED}`;
+  return text.startsWith('<') ? ': replace the placeholder' : '';
+}
+
+/** The first invalid escape; null if there is none. In the host, only bytes beyond ASCII can be escaped. Queries are not checked.
+ *  Source: Go `url.Parse`. */
+function badEscape(text: string, authority: string): string | null {
+  const at = authority.lastIndexOf('@');
+  const inHost = /%(?![89a-fA-F][0-9a-fA-F]|25).{0,2}/.exec(authority.slice(at + 1));
+  if (inHost !== null) return inHost[0];
+  const [address = '', ...fragment] = text.split('#');
+  const [path = ''] = address.slice(address.indexOf('//') + 2 + authority.length).split('?');
+  for (const part of [authority.slice(0, Math.max(at, 0)), path, fragment.join('#')]) {
+    const found = /%(?![0-9a-fA-F]{2}).{0,2}/.exec(part);
+    if (found !== null) return found[0];
+  }
+  return null;
+}
+
+/** An absolute http or https URL, unchanged. */
+export const httpUrl: Decoder<string> = custom(string, (text, report) => {
+  const checked = checkHttpUrl(text);
+  return checked.ok ? checked.url : report(checked.error);
+});

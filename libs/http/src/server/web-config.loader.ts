@@ -1,0 +1,189 @@
+import { X509Certificate } from 'node:crypto';
+import { readFileSync, statSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { createSecureContext, DEFAULT_CIPHERS, type SecureContextOptions } from 'node:tls';
+import { AppError } from '@tocsin/common/errors/app-error';
+import { fileReason } from '@tocsin/common/errors/file-reason';
+import type { Log } from '@tocsin/common/log/log';
+import { decodeDocument } from '@tocsin/config/decode';
+import { parseYaml } from '@tocsin/config/parse-yaml';
+import { readTextFileSync } from '@tocsin/config/text-file.loader';
+import { findingLines, type YamlDocument, type YamlFinding } from '@tocsin/config/yaml-document';
+import { secureVersions } from '../client/tls-options.client';
+import { WEB_CONFIG_INVALID } from './http.errors';
+import type { ClientAuth, PemSource, ServerTlsConfig, WebConfig } from './web-config';
+import { webConfig } from './web-config.schema';
+
+/** TLS settings with loaded certificates. */
+export interface ServerTls {
+  readonly context: SecureContextOptions;
+  readonly clientAuth: ClientAuth;
+  readonly clientAllowedSans: readonly string[] | null;
+  readonly http2: boolean;
+}
+
+type Result<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: string };
+
+/** The current content of a `--web.config.file`. Errors in certificates do not affect existing connections, so they are separate. */
+export interface LoadedWebConfig {
+  readonly config: Result<WebConfig>;
+  /** Null: plain HTTP. */
+  readonly tls: Result<ServerTls | null>;
+}
+
+/** A `--web.config.file` that is loaded again when it or one of its certificates changes. */
+export class WebConfigFile {
+  private loaded: LoadedWebConfig;
+  private files: readonly string[] = [];
+  private state = '';
+
+  /** Throws with all errors and their positions if the file is invalid. */
+  constructor(
+    private readonly path: string,
+    private readonly log: Log,
+  ) {
+    this.loaded = this.read();
+    const { config, tls } = this.loaded;
+    if (!config.ok) throw new AppError(WEB_CONFIG_INVALID, config.error);
+    if (!tls.ok) throw new AppError(WEB_CONFIG_INVALID, tls.error);
+  }
+
+  /** The same object unless something has changed. */
+  current(): LoadedWebConfig {
+    if (stateOf([this.path, ...this.files]) === this.state) return this.loaded;
+    this.loaded = this.read();
+    const { config, tls } = this.loaded;
+    for (const part of [config, tls].filter((one) => !one.ok).slice(0, 1)) {
+      this.log.error('Unable to parse configuration', { err: part.error });
+    }
+    return this.loaded;
+  }
+
+  private read(): LoadedWebConfig {
+    // Determined before reading, so that a change in between is noticed the next time.
+    const before = stateOf([this.path, ...this.files]);
+    const named = this.files.join();
+    const loaded = this.readFiles();
+    this.state = this.files.join() === named ? before : stateOf([this.path, ...this.files]);
+    return loaded;
+  }
+
+  private readFiles(): LoadedWebConfig {
+    const failed = (...findings: readonly YamlFinding[]): Result<never> => ({
+      ok: false,
+      error: findingLines(this.path, findings),
+    });
+    let text: string;
+    try {
+      text = readTextFileSync(this.path);
+    } catch (error) {
+      const refused: Result<never> = { ok: false, error: `${this.path}: ${fileReason(error)}` };
+      return { config: refused, tls: refused };
+    }
+    const parsed = parseYaml(text);
+    const decoded = parsed.ok ? decodeDocument(parsed.document, webConfig) : parsed;
+    if (!parsed.ok || !decoded.ok) {
+      const refused = failed(...(decoded.ok ? [] : decoded.findings));
+      return { config: refused, tls: refused };
+    }
+    const config = decoded.value;
+    if (config.tls === null) {
+      this.files = [];
+      return { config: { ok: true, value: config }, tls: { ok: true, value: null } };
+    }
+    const reader = new CertificateReader(dirname(this.path), parsed.document);
+    const context = reader.read(config.tls);
+    this.files = reader.files;
+    const { clientAuth, clientAllowedSans } = config.tls;
+    return {
+      config: { ok: true, value: config },
+      tls:
+        context === null
+          ? failed(...reader.findings)
+          : { ok: true, value: { context, clientAuth, clientAllowedSans, http2: config.http2 } },
+    };
+  }
+}
+
+/** Reads the certificates of a `tls_server_config`. */
+class CertificateReader {
+  readonly files: string[] = [];
+  readonly findings: YamlFinding[] = [];
+
+  constructor(
+    private readonly folder: string,
+    private readonly document: YamlDocument,
+  ) {}
+
+  /** Null if there are errors, which are added to `findings`. */
+  read(tls: ServerTlsConfig): SecureContextOptions | null {
+    const cert = this.pem(tls.cert, 'cert_file');
+    const key = this.pem(tls.key, 'key_file');
+    const ca = tls.clientCa === null ? '' : this.pem(tls.clientCa, 'client_ca_file');
+    if (cert === null || key === null || ca === null) return null;
+    const options: SecureContextOptions = {
+      cert,
+      key,
+      minVersion: secureVersions[tls.minVersion],
+      maxVersion: secureVersions[tls.maxVersion],
+      honorCipherOrder: tls.preferServerCiphers,
+      ciphers: ciphersOf(tls),
+      ...(ca !== '' && { ca }),
+      ...(tls.curves !== null && { ecdhCurve: tls.curves }),
+    };
+    // Node ignores texts that are not certificates, and would refuse all clients.
+    if (ca !== '' && !isUsable(() => new X509Certificate(ca))) {
+      return this.refuse('client_ca_file', 'client CA: no certificate found');
+    }
+    try {
+      createSecureContext(options);
+      return options;
+    } catch (error) {
+      return this.refuse('cert_file', `failed to load X509KeyPair: ${messageOf(error)}`);
+    }
+  }
+
+  private pem(source: PemSource, key: string): string | null {
+    if ('text' in source) return source.text;
+    const file = resolve(this.folder, source.file);
+    this.files.push(file);
+    try {
+      return readFileSync(file, 'utf8');
+    } catch (error) {
+      return this.refuse(key, `failed to read ${key} (${file}): ${fileReason(error)}`);
+    }
+  }
+
+  private refuse(key: string, message: string): null {
+    this.findings.push(this.document.finding(['tls_server_config', key], message));
+    return null;
+  }
+}
+
+/** OpenSSL only allows the signatures of TLS before 1.2 at security level 0. */
+function ciphersOf({ ciphers, minVersion }: ServerTlsConfig): string {
+  const names = ciphers ?? DEFAULT_CIPHERS;
+  return minVersion < 'TLS12' ? `${names}:@SECLEVEL=0` : names;
+}
+
+function isUsable(read: () => unknown): boolean {
+  try {
+    read();
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function stateOf(files: readonly string[]): string {
+  return files
+    .map((file) => {
+      const stats = statSync(file, { throwIfNoEntry: false });
+      return `${stats?.mtimeMs} ${stats?.size} ${stats?.ino}`;
+    })
+    .join();
+}
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

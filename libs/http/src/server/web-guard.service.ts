@@ -1,0 +1,94 @@
+import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
+import type { Log } from '@tocsin/common/log/log';
+import type { Clock } from '@tocsin/common/time/clock';
+import { type RateLimit, takeToken, type TokenBucket } from '@tocsin/common/time/token-bucket';
+import type { Secret } from '@tocsin/config/secret';
+import { BasicAuth } from './basic-auth.client';
+import { type LoadedWebConfig, WebConfigFile } from './web-config.loader';
+
+/** Which credentials a request needs if there are users. `password`: without the user name is enough. */
+type Needed = 'user' | 'password' | 'nothing';
+
+/** Applies a `--web.config.file` to connections and requests: TLS, passwords, headers, rate limit. */
+export class WebGuard {
+  private readonly auth = new BasicAuth();
+  private limit: RateLimit | null = null;
+  private bucket: TokenBucket | null = null;
+  /** Whether connections use TLS. Does not change, so that no change of the file can turn off encryption. */
+  readonly isSecure: boolean;
+
+  constructor(
+    private readonly file: WebConfigFile,
+    private readonly clock: Pick<Clock, 'nowMs'>,
+  ) {
+    const { tls } = file.current();
+    this.isSecure = tls.ok && tls.value !== null;
+  }
+
+  /** TLS settings for new connections. */
+  tls(): LoadedWebConfig['tls'] {
+    return this.file.current().tls;
+  }
+
+  /** Whether clients need a password or a certificate. */
+  get authenticates(): boolean {
+    const { config, tls } = this.file.current();
+    if (!config.ok || !tls.ok || config.value.users.size > 0) return true;
+    const { clientAuth = 'none', clientAllowedSans = null } = tls.value ?? {};
+    return clientAuth.startsWith('require') || clientAllowedSans !== null;
+  }
+
+  /** Refuses a request or calls `proceed`. */
+  admit(request: IncomingMessage, response: ServerResponse, proceed: RequestListener, needs: Needed = 'user'): void {
+    const { config } = this.file.current();
+    if (!config.ok) return refuse(response, 500, 'Internal Server Error');
+    const { rateLimit, headers, users } = config.value;
+    if (rateLimit !== null && !this.hasToken(rateLimit)) return refuse(response, 429, 'Too Many Requests');
+    for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
+    if (users.size === 0 || needs === 'nothing') return void proceed(request, response);
+    const client = request.socket.remoteAddress ?? '';
+    void this.knows(request.headers.authorization, users, client, needs === 'password').then((isAdmitted) => {
+      if (response.destroyed) return;
+      if (isAdmitted) return void proceed(request, response);
+      response.setHeader('WWW-Authenticate', 'Basic');
+      refuse(response, 401, 'Unauthorized');
+    });
+  }
+
+  private async knows(
+    header: string | undefined,
+    users: ReadonlyMap<string, Secret>,
+    client: string,
+    takesTokens: boolean,
+  ): Promise<boolean> {
+    if (await this.auth.admits(header, users, client)) return true;
+    return takesTokens && this.auth.admitsToken(header, users, client);
+  }
+
+  async close(): Promise<void> {
+    await this.auth.close();
+  }
+
+  /** After a change of the limit, all tokens are available. */
+  private hasToken(limit: RateLimit): boolean {
+    const nowMs = this.clock.nowMs();
+    const isSame = this.limit?.burst === limit.burst && this.limit.perSecond === limit.perSecond;
+    const { allowed, next } = takeToken(isSame ? this.bucket : null, limit, nowMs);
+    this.limit = limit;
+    this.bucket = next;
+    return allowed;
+  }
+}
+
+/** The guard for a `--web.config.file`; null if there is none. Throws with all errors and their positions if the file is invalid. */
+export function openWebGuard(path: string | null, clock: Pick<Clock, 'nowMs'>, log: Log): WebGuard | null {
+  return path === null ? null : new WebGuard(new WebConfigFile(path, log), clock);
+}
+
+/** Responds like Go's `http.Error`. */
+function refuse(response: ServerResponse, status: number, text: string): void {
+  response.statusCode = status;
+  response.setHeader('Content-Type', 'text/plain; charset=utf-8');
+  response.setHeader('X-Content-Type-Options', 'nosniff');
+  response.end(`${text}\n`);
+}

@@ -1,0 +1,209 @@
+import { randomRuns } from '@tocsin/common/testing/random-runs';
+import fc from 'fast-check';
+import { RE2JS } from 're2js';
+import { describe, expect, it } from 'vitest';
+import {
+  checkPattern,
+  compileLabelRegex,
+  type LabelRegex,
+  type PatternSource,
+  regexShape,
+  whyTooLarge,
+} from './label-regex';
+
+function compiled(pattern: string, source?: PatternSource): LabelRegex {
+  const result = compileLabelRegex(pattern, source);
+  if (!result.ok) throw new Error(result.error);
+  return result.regex;
+}
+
+const pieces = [
+  'a',
+  'b',
+  'ab',
+  '.',
+  '.*',
+  '.+',
+  '|',
+  '(',
+  ')',
+  '(?:',
+  '\\.',
+  '\\|',
+  '\\\\',
+  '\\-',
+  '\n',
+  '😀',
+  '?',
+  '[ab]',
+  '[^a-b]',
+  '*',
+  '+',
+  '^',
+  '$',
+  '{2}',
+  '\\d',
+  '\\x61',
+  '[[:alpha:]]',
+  '[]a]',
+  '[\\]a]',
+  '[(',
+  ']',
+  '(?i)',
+];
+
+describe('compileRegex', () => {
+  it('matches the same values as RE2 for all kinds of patterns, and knows their start and end', () => {
+    const pattern = fc.string({ unit: fc.constantFrom(...pieces), maxLength: 6 });
+    const value = fc.string({
+      unit: fc.constantFrom('a', 'b', '.', '|', '\\', '-', '\n', '😀', '\r', ']'),
+      maxLength: 6,
+    });
+    fc.assert(
+      fc.property(pattern, fc.array(value, { minLength: 8, maxLength: 8 }), (source, values) => {
+        const ours = compileLabelRegex(source);
+        fc.pre(ours.ok);
+        const { test, prefix, suffix } = compiled(source);
+        const re2 = RE2JS.compile(`^(?:${source})$`);
+        for (const text of [...values, '', 'a', 'ab', 'a\n', '\n']) {
+          const isMatch = re2.test(text);
+          expect(test(text), JSON.stringify({ source, text })).toBe(isMatch);
+          if (isMatch)
+            expect(text.startsWith(prefix) && text.endsWith(suffix), JSON.stringify({ source, text })).toBe(true);
+        }
+      }),
+      { numRuns: randomRuns(3_000) },
+    );
+  });
+
+  it.each([
+    ['api', ['api']],
+    ['api|web', ['api', 'web']],
+    ['(api|web|)', ['api', 'web', '']],
+    ['(?:a\\.b|c)', ['a.b', 'c']],
+    ['', ['']],
+    ['(?i)api', null],
+    ['a\\|b', ['a|b']],
+    ['a\\|b|c', ['a|b', 'c']],
+    ['^api$', ['api']],
+    ['^(api|web)$', ['api', 'web']],
+    ['api-(a|b)', null],
+    ['api.*', null],
+  ])('finds the literals of %j', (pattern, literals) => {
+    const known = compiled(pattern).literals;
+    expect(known && [...known]).toEqual(literals);
+  });
+
+  it.each([
+    ['node-.*', 'node-'],
+    ['^node\\..+', 'node.'],
+    ['node-[0-9]+', 'node-'],
+    ['nodes?', 'node'],
+    ['node-(a|b)', 'node-'],
+    ['a.|b', ''],
+    ['.*node', ''],
+  ])('finds the prefix of %j', (pattern, prefix) => expect(regexShape(pattern)).toMatchObject({ prefix }));
+
+  it.each([
+    ['.*node', 'node'],
+    ['.+-node\\.example', '-node.example'],
+    ['node', ''],
+    ['node.*', ''],
+    ['.*node.*', ''],
+    ['.*(node|pod)', ''],
+    ['[a-c]+-node\\.x$', '-node.x'],
+    ['(a|b)-node', '-node'],
+    ['pod-.-nodes?', ''],
+  ])('finds the suffix of %j', (pattern, suffix) => expect(regexShape(pattern)).toMatchObject({ suffix }));
+
+  it.each([
+    ['a*', { ok: true, findsEmpty: true }],
+    ['b|$', { ok: true, findsEmpty: true }],
+    ['a', { ok: true, findsEmpty: false }],
+    ['a.b|', { ok: true, findsEmpty: true }],
+    ['(a.b|c)', { ok: true, findsEmpty: false }],
+    ['[', { ok: false, error: 'error parsing regexp: missing closing ]: `[`' }],
+    ['a\\', { ok: false, error: 'error parsing regexp: trailing backslash at end of expression: ``' }],
+    ['a)(?:b', { ok: false, error: 'error parsing regexp: unexpected ): `a)(?:b`' }],
+  ])('checks %j without anchors', (pattern, result) => expect(checkPattern(pattern)).toEqual(result));
+
+  it.each([
+    ['.*', 'a\nb', false],
+    ['.*', '', true],
+    ['.+', '', false],
+    ['.+', '\u2028', true],
+    ['a.*', 'a\n', false],
+    ['.+a.+', 'aaa', true],
+    ['.+a.+', 'baa', true],
+    ['.+a.+', 'aa', false],
+    ['.+.+', '😀', false],
+    ['(?s).*', 'a\nb', true],
+    ['a$', 'a\n', false],
+    ['a-[^b]', 'a-\n', true],
+    ['a.[0-9]', 'a\r1', true],
+    ['a.b', 'a😀b', true],
+    ['[a-c]?x', 'x', true],
+    ['(?P<n>a|b)(?<n>c|d)', 'bd', true],
+    ['\\(?P<n>(?P<m>a|b)(?P<m>c|d)', 'P<n>ac', true],
+    ['a.b|c.d', 'c-d', true],
+    ['a.b|c.d', 'c\nd', false],
+    ['a.b|c.d', 'a.d', false],
+    ['(a.b|\\.c\\|)', '.c|', true],
+    ['(a.b|\\.c\\|)', 'xc|', false],
+    ['a.b|', '', true],
+  ])('%j on %j gives %j', (pattern, value, matches) => expect(compiled(pattern).test(value)).toBe(matches));
+
+  // As Go's regexp.Compile("^(?:" + pattern + ")$") says.
+  it.each([
+    ['a(', 'missing closing ): `^(?:a()$`'],
+    ['a)', 'unexpected ): `^(?:a))$`'],
+    ['[a', 'missing closing ]: `[a)$`'],
+    ['*a', 'missing argument to repetition operator: `*`'],
+    ['a**', 'invalid nested repetition operator: `**`'],
+    ['a{1001}', 'invalid repeat count: `{1001}`'],
+    ['[z-a]', 'invalid character class range: `z-a`'],
+    ['\\q', 'invalid escape sequence: `\\q`'],
+    ['(?=a)', 'invalid or unsupported Perl syntax: `(?=`'],
+    ['(?<=a)', 'invalid named capture: `(?<=a))$`'],
+    ['\\p{Foo}', 'invalid character class range: `\\p{Foo}`'],
+    ['(a{1000}){1000}', 'invalid repeat count: `{1000}`'],
+    ['(?P<a b>x)', 'invalid named capture: `(?P<a b>`'],
+  ])('refuses %s', (pattern, problem) => {
+    expect(compileLabelRegex(pattern)).toEqual({ ok: false, error: `error parsing regexp: ${problem}` });
+  });
+
+  it('needs linear time where backtracking is exponential', () => {
+    expect(compiled('(a+)+b').test('a'.repeat(5000))).toBe(false);
+    expect(compiled('a*a*a*a*b').test('a'.repeat(5000))).toBe(false);
+    expect(compiled('.*.*ab').test('a'.repeat(50_000))).toBe(false);
+  });
+
+  it('gives up patterns of silences and queries that need ever more states, but not those of files', () => {
+    const pattern = '[ab]*a[ab]{100}';
+    let bits = 1;
+    const next = (): string => ((bits = (bits * 16_807) % 2_147_483_647) % 2 === 0 ? 'a' : 'b');
+    const value = `${Array.from({ length: 50_000 }, next).join('')}a${'b'.repeat(100)}`;
+    expect(compiled(pattern, 'silence').test(value)).toBe(false);
+    expect(compiled(pattern, 'silence').test(value, true)).toBe(true);
+    expect(compiled(pattern, 'file').test(value)).toBe(true);
+  });
+});
+
+describe('whyTooLarge', () => {
+  it.each([
+    ['(?i)node-[a-f0-9]{8}(-[a-f0-9]{4}){3}', false],
+    [`${'a|'.repeat(50_000)}`, false],
+    [`(${'a|'.repeat(5_000)}):.*`, false],
+    [`(${'a|'.repeat(10_000)}):.*`, true],
+    ['(a|b?){999}'.repeat(10), true],
+    ['((a{10}b){10}c){10}'.repeat(5), true],
+    ['\\pL'.repeat(20), true],
+    ['(?i)[B-𞥂]'.repeat(20), true],
+  ])('%.40s: %j', (pattern, isTooLarge) => expect(whyTooLarge(pattern) !== null).toBe(isTooLarge));
+
+  it('concerns queries, but not files', () => {
+    const pattern = `(${'a|'.repeat(10_000)}):.*`;
+    expect(compileLabelRegex(pattern, 'query')).toEqual({ ok: false, error: whyTooLarge(pattern) });
+    expect(compiled(pattern).test('a:9100')).toBe(true);
+  });
+});

@@ -1,0 +1,80 @@
+import { quote } from '@tocsin/go/text/quote';
+import { compareBytes } from '@tocsin/go/text/strings';
+import { type Labels, labelValue, sortedNames } from '../label-set';
+import { compileLabelRegex, type LabelRegex, type PatternSource } from './label-regex';
+
+export type MatchOp = '=' | '!=' | '=~' | '!~';
+
+/** A condition on one label. */
+export interface Matcher {
+  readonly name: string;
+  readonly op: MatchOp;
+  readonly value: string;
+  /** Null for `=` and `!=`. */
+  readonly regex: LabelRegex | null;
+  /** `value`: '' for a missing label. */
+  matches(value: string): boolean;
+}
+
+export type CreatedMatcher = { ok: true; matcher: Matcher } | { ok: false; error: string };
+
+export function createMatcher(name: string, op: MatchOp, value: string, source?: PatternSource): CreatedMatcher {
+  switch (op) {
+    case '=':
+      return { ok: true, matcher: { name, op, value, regex: null, matches: (actual) => actual === value } };
+    case '!=':
+      return { ok: true, matcher: { name, op, value, regex: null, matches: (actual) => actual !== value } };
+    case '=~':
+    case '!~': {
+      const compiled = compileLabelRegex(value, source);
+      if (!compiled.ok) return compiled;
+      const { regex } = compiled;
+      const wanted = op === '=~';
+      return {
+        ok: true,
+        matcher: { name, op, value, regex, matches: (actual) => regex.test(actual, !wanted) === wanted },
+      };
+    }
+  }
+}
+
+/** Whether labels satisfy all matchers. */
+export function matchesLabels(matchers: readonly Matcher[], labels: Labels): boolean {
+  for (const matcher of matchers) {
+    if (!matcher.matches(labelValue(labels, matcher.name) ?? '')) return false;
+  }
+  return true;
+}
+
+/** `name="value"`. If the name needs quotes, both sides are quoted as in Go. */
+export function matcherText(matcher: Pick<Matcher, 'name' | 'op' | 'value'>): string {
+  const { name, op, value } = matcher;
+  if (reservedChar.test(name)) return `${quote(name)}${op}${quote(value)}`;
+  return `${name}${op}"${value.replace(/[\\\n"]/g, (char) => (char === '\n' ? '\\n' : `\\${char}`))}"`;
+}
+
+/** `{matcher,matcher}` in this order. */
+export function matchersText(matchers: readonly Pick<Matcher, 'name' | 'op' | 'value'>[]): string {
+  return `{${matchers.map(matcherText).join(',')}}`;
+}
+
+/** Matchers for alerts with these labels: `{alertname="DiskFull",team="storage"}`. Empty without labels. */
+export function labelMatchersText(labels: Labels): string {
+  const matchers = sortedNames(labels).map((name) => ({ name, op: '=' as const, value: labels[name] ?? '' }));
+  return matchers.length === 0 ? '' : matchersText(matchers);
+}
+
+/** Orders the matchers of a route or rule by name, value and operator. */
+export function compareMatchers(a: Matcher, b: Matcher): number {
+  return compareBytes(a.name, b.name) || compareBytes(a.value, b.value) || opOrder[a.op] - opOrder[b.op];
+}
+
+const opOrder: Readonly<Record<MatchOp, number>> = { '=': 0, '!=': 1, '=~': 2, '!~': 3 };
+
+const spaces = '\\t-\\r \\u0085\\u00a0\\u1680\\u2000-\\u200a\\u2028\\u2029\\u202f\\u205f\\u3000';
+
+/** White space. Source: Go `unicode.IsSpace`. */
+export const goSpace = new RegExp(`[${spaces}]`);
+
+/** Characters that need quotes in names and values of the UTF-8 grammar. */
+export const reservedChar = new RegExp(`[${spaces}{}!=~,\\\\"'\`]`);

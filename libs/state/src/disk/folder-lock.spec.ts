@@ -1,0 +1,118 @@
+import { lstatSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { STORAGE_IN_USE } from '@tocsin/common/errors/disk.errors';
+import { type ChildProgram, useProgram } from '@tocsin/common/testing/child-program';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { lockFolder, makeFolder } from './folder-lock.client';
+
+const start = useProgram(`
+  import { lockFolder } from './folder-lock.client';
+  lockFolder(process.argv[2]).then(
+    () => { console.log('held'); setInterval(() => {}, 1000); },
+    (error) => console.log(error.message),
+  );
+`);
+let folder: string;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'tocsin-lock-'));
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+async function startHolder(path = folder): Promise<ChildProgram> {
+  const program = start([path]);
+  expect(await program.firstLine()).toBe('held');
+  return program;
+}
+
+describe('lockFolder', () => {
+  it('refuses a path that another process holds, naming path and pid', async () => {
+    const holder = await startHolder();
+    await expect(lockFolder(folder)).rejects.toMatchObject({
+      code: STORAGE_IN_USE,
+      message: `storage path ${folder} is in use by another Tocsin process (pid ${holder.pid})`,
+    });
+  });
+
+  it('refuses a path that this process holds', async () => {
+    const lock = await lockFolder(folder);
+    await expect(lockFolder(folder)).rejects.toThrow('in use by this process already');
+    await lock.release();
+  });
+
+  it('takes over immediately from a holder that was killed', async () => {
+    const holder = await startHolder();
+    await holder.kill();
+    const startedMs = Date.now();
+    const lock = await lockFolder(folder);
+    expect(Date.now() - startedMs).toBeLessThan(5_000);
+    await lock.release();
+    expect(readdirSync(join(folder, 'lock')).filter((name) => name.endsWith('.sock'))).toEqual([]);
+  });
+
+  it('keeps refusing a path whose holder is stopped', async () => {
+    const holder = await startHolder();
+    holder.child.kill('SIGSTOP');
+    for (let attempt = 0; attempt < 20; attempt++)
+      await expect(lockFolder(folder)).rejects.toThrow(`pid ${holder.pid}`);
+  });
+
+  it('works on a full disk', async () => {
+    for (let time = 0; time < 2; time++) await (await lockFolder(folder)).release();
+    const entries = readdirSync(join(folder, 'lock')).map((name) => lstatSync(join(folder, 'lock', name)));
+    expect(entries.filter((entry) => !entry.isSymbolicLink())).toEqual([]);
+    expect(entries).toHaveLength(1);
+  });
+
+  it('gives a released path to the next', async () => {
+    await (await lockFolder(folder)).release();
+    await startHolder();
+  });
+
+  it('gives the path of a dead holder to exactly one of several starters', async () => {
+    const holder = await startHolder();
+    await holder.kill();
+    const said = await Promise.all(Array.from({ length: 4 }, () => start([folder]).firstLine()));
+    expect(said.filter((line) => line === 'held')).toHaveLength(1);
+  });
+
+  it.each(['a free path', 'the path of a dead holder'])(
+    'gives %s to exactly one of several callers at once',
+    async (path) => {
+      if (path !== 'a free path') await (await startHolder()).kill();
+      const results = await Promise.allSettled(Array.from({ length: 5 }, () => lockFolder(folder)));
+      const held = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+      expect(held).toHaveLength(1);
+      await held[0]?.release();
+    },
+  );
+
+  it('locks a path that is too long for a socket', async () => {
+    const long = join(folder, 'x'.repeat(120));
+    const holder = await startHolder(long);
+    await expect(lockFolder(long)).rejects.toThrow(`pid ${holder.pid}`);
+    await holder.kill();
+    await (await lockFolder(long)).release();
+  });
+});
+
+describe('makeFolder', () => {
+  it('creates a folder and its parents, and accepts an existing one', () => {
+    const path = join(folder, 'a/b/c');
+    makeFolder(path);
+    makeFolder(path);
+    expect(statSync(path).isDirectory()).toBe(true);
+  });
+
+  it.runIf(process.platform === 'linux').each(['/proc/x', '/proc/x/y'])('refuses %s immediately', (path) => {
+    expect(() => makeFolder(path)).toThrow('cannot create a folder in /proc');
+  });
+
+  it('refuses a file, and a path below one', () => {
+    const file = join(folder, 'file');
+    writeFileSync(file, '');
+    expect(() => makeFolder(file)).toThrow(`${file} is not a folder`);
+    expect(() => makeFolder(join(file, 'x'))).toThrow(`${file} is not a folder`);
+  });
+});

@@ -1,0 +1,80 @@
+import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { describe, expect, it, vi } from 'vitest';
+import { useRedis } from '../testing/redis-fixture';
+import { dueQueueContract } from './due-queue.contract';
+import { RedisDueQueue } from './redis-due-queue';
+
+const redis = useRedis();
+
+dueQueueContract('RedisDueQueue', async () => ({
+  open: async (clock) => {
+    const queue = new RedisDueQueue({ queue: 'q', redis: redis.connect(), keys: redis.keys, clock });
+    await queue.start();
+    return queue;
+  },
+  close: async () => undefined,
+}));
+
+describe('RedisDueQueue', () => {
+  it('uses greater numbers after Redis lost its data', async () => {
+    const clock = new FakeClock();
+    const queue = new RedisDueQueue({ queue: 'q', redis: redis.connect(), keys: redis.keys, clock });
+    const revisionOf = async (): Promise<number> => {
+      await queue.arm([{ partition: 'a', id: 'x', dueMs: clock.nowMs(), mode: 'keep' }]);
+      const { claims } = await queue.claim([{ partition: 'a', max: 1 }], 4_000);
+      return claims[0]?.revision ?? 0;
+    };
+    const before = await revisionOf();
+    await redis.admin.del(redis.keys.dueCounter('q'), redis.keys.due('q', 'a'), redis.keys.dueMeta('q', 'a'));
+    await clock.advance(1);
+    expect(await revisionOf()).toBeGreaterThan(before);
+  });
+
+  it('asks for few of thousands of partitions if nothing is due, and finds new work of others at once', async () => {
+    const clock = new FakeClock();
+    const connection = redis.connect();
+    const queue = new RedisDueQueue({ queue: 'q', redis: connection, keys: redis.keys, clock });
+    const other = new RedisDueQueue({ queue: 'q', redis: redis.connect(), keys: redis.keys, clock });
+    await queue.start();
+    const capacities = Array.from({ length: 3_000 }, (_, index) => ({ partition: `p${index}`, max: 1 }));
+    const sent = vi.spyOn(connection.commands, 'sendCommand');
+    /** Of the last Lua command: hash, number of keys, keys. */
+    const keyCount = () => Number(sent.mock.lastCall?.[0].args[1]);
+    expect((await queue.claim(capacities, 4_000)).claims).toEqual([]);
+    expect(keyCount()).toBeGreaterThan(3_000);
+    const armed = new Promise((resolve) => queue.onArmed(resolve));
+    await other.arm([{ partition: 'p2999', id: 'x', dueMs: clock.nowMs(), mode: 'keep' }]);
+    await armed;
+    expect((await queue.claim(capacities, 4_000)).claims).toMatchObject([{ partition: 'p2999', id: 'x' }]);
+    expect(keyCount()).toBeLessThan(600);
+    await queue.stop();
+  });
+
+  it('claims a member without metadata', async () => {
+    const clock = new FakeClock();
+    const queue = new RedisDueQueue({ queue: 'q', redis: redis.connect(), keys: redis.keys, clock });
+    await redis.admin.zadd(redis.keys.due('q', 'a'), clock.nowMs() - 1, 'x');
+    const { claims } = await queue.claim([{ partition: 'a', max: 1 }], 4_000);
+    expect(claims).toMatchObject([{ id: 'x', unfinished: 0, dueMs: clock.nowMs() - 1 }]);
+  });
+
+  it('arms and claims members with damaged metadata', async () => {
+    const clock = new FakeClock();
+    const queue = new RedisDueQueue({ queue: 'q', redis: redis.connect(), keys: redis.keys, clock });
+    const arm = (id: string) => queue.arm([{ partition: 'a', id, dueMs: clock.nowMs(), mode: 'keep' }]);
+    for (const id of ['x', 'y']) await arm(id);
+    await redis.admin.hset(redis.keys.dueMeta('q', 'a'), { x: '', y: 'damaged' });
+    await arm('y');
+    const { claims } = await queue.claim([{ partition: 'a', max: 9 }], 4_000);
+    expect(claims.map(({ id }) => id).sort()).toEqual(['x', 'y']);
+  });
+
+  it('leaves only its counter when all members are removed', async () => {
+    const clock = new FakeClock();
+    const queue = new RedisDueQueue({ queue: 'q', redis: redis.connect(), keys: redis.keys, clock });
+    await queue.arm([{ partition: 'a', id: 'x', dueMs: clock.nowMs(), mode: 'keep' }]);
+    const { claims } = await queue.claim([{ partition: 'a', max: 1 }], 4_000);
+    await queue.complete(claims.map((claim) => ({ claim, unchanged: null, changed: 0 })));
+    expect(await redis.admin.keys(`{${redis.prefix}}:*`)).toEqual([redis.keys.dueCounter('q')]);
+  });
+});

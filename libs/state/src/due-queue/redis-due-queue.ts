@@ -1,0 +1,292 @@
+import type { Clock } from '@tocsin/common/time/clock';
+import { type LuaCommand, luaCommand, runLua } from '../redis/lua-command.loader';
+import type { RedisConnection } from '../redis/redis-connection.client';
+import type { RedisKeys } from '../redis/redis-keys';
+import arm from './commands/arm.lua';
+import armDueText from './commands/armDue-N.lua';
+import bringForwardText from './commands/bringForward-N.lua';
+import claim from './commands/claim.lua';
+import claimDueText from './commands/claimDue-N.lua';
+import claimMembersText from './commands/claimMembers-3.lua';
+import complete from './commands/complete.lua';
+import completeClaimsText from './commands/completeClaims-N.lua';
+import copyDueText from './commands/copyDue-N.lua';
+import extendClaimsText from './commands/extendClaims-N.lua';
+import members from './commands/members.lua';
+import numbers from './commands/numbers.lua';
+import removeUnchangedText from './commands/removeUnchanged-N.lua';
+import {
+  type Arm,
+  type Claim,
+  type ClaimResult,
+  type Completion,
+  type CompletionResult,
+  type DueQueue,
+  type LatestTimes,
+  LEASE_MS,
+  type MemberClaim,
+  type MemberRevision,
+  type NextDue,
+  type PartitionCapacity,
+} from './due-queue';
+import { FirstDueTimes } from './first-due-times';
+
+/** Snippets for commands that add work or complete a claim in the same step in which they store data: `--@include numbers`,
+ *  `--@include members`, then `--@include arm` or `--@include complete`. */
+export const dueSnippets = { numbers, members, arm, complete };
+
+const snippets = { ...dueSnippets, claim };
+const armDue = luaCommand('armDue-N', armDueText, snippets);
+const claimDue = luaCommand('claimDue-N', claimDueText, snippets);
+const claimMembers = luaCommand('claimMembers-3', claimMembersText, snippets);
+const extendClaims = luaCommand('extendClaims-N', extendClaimsText, snippets);
+const completeClaims = luaCommand('completeClaims-N', completeClaimsText, snippets);
+const bringForward = luaCommand('bringForward-N', bringForwardText, snippets);
+const removeUnchanged = luaCommand('removeUnchanged-N', removeUnchangedText, snippets);
+const copyDue = luaCommand('copyDue-N', copyDueText, snippets);
+
+const ARM_MODES: Readonly<Record<Arm['mode'], string>> = { keep: '0', earlier: '1', set: '2' };
+
+/** Keys and arguments of the snippet `arm`. They are the last ones of a command. */
+export function armArgs(keys: RedisKeys, queue: string, arms: readonly Arm[]): { keys: string[]; args: string[] } {
+  const partitions = new PartitionNumbers();
+  const members = arms.flatMap(({ partition, id, dueMs, mode }) => [
+    String(partitions.of(partition)),
+    id,
+    String(dueMs),
+    ARM_MODES[mode],
+  ]);
+  return {
+    keys: [keys.dueCounter(queue), ...partitions.keys(keys, queue)],
+    args: [keys.dueWake(queue), String(partitions.names.length), ...partitions.names, ...members],
+  };
+}
+
+/** The last three arguments of the snippet `complete`. */
+export function nextDueArgs({ revision }: Claim, { unchanged, changed }: NextDue): (string | number)[] {
+  return [revision, unchanged ?? '', changed];
+}
+
+/** Number of partitions in one command that reads all. Other commands run between two of them. */
+const MAX_PARTITIONS = 256;
+
+export interface RedisDueQueueOptions {
+  queue: string;
+  redis: RedisConnection;
+  keys: RedisKeys;
+  clock: Clock;
+}
+
+/** A due queue shared by all processes of an installation. */
+export class RedisDueQueue implements DueQueue {
+  private readonly listeners: ((partition: string, dueMs: number) => void)[] = [];
+  private readonly firstDue = new FirstDueTimes();
+
+  constructor(private readonly options: RedisDueQueueOptions) {}
+
+  /** Subscribes to work added by other processes. */
+  async start(): Promise<void> {
+    await this.options.redis.subscribe(this.wakeChannel, this.onWake);
+  }
+
+  async stop(): Promise<void> {
+    this.options.redis.unsubscribe(this.wakeChannel, this.onWake);
+  }
+
+  onArmed(listener: (partition: string, dueMs: number) => void): void {
+    this.listeners.push(listener);
+  }
+
+  async arm(arms: readonly Arm[]): Promise<void> {
+    if (arms.length === 0) return;
+    const { keys, args } = armArgs(this.options.keys, this.options.queue, arms);
+    await this.run(armDue, keys, [this.now(), ...args]);
+  }
+
+  async claim(capacities: readonly PartitionCapacity[], leaseMs: number): Promise<ClaimResult> {
+    if (capacities.length === 0) return { claims: [], nextDueMs: null };
+    const { asked, othersDueMs } = this.firstDue.select(capacities, this.now());
+    const partitions = new PartitionNumbers(asked.map(({ partition }) => partition));
+    const keys = [this.counterKey, ...this.partitionKeys(partitions)];
+    const reply = await this.run(claimDue, keys, [this.now(), leaseMs, ...asked.map(({ max }) => max)]).catch(
+      (error) => {
+        this.firstDue.forget();
+        throw error;
+      },
+    );
+    let nextDueMs = othersDueMs;
+    const claims = (reply as string[][]).flatMap(([next = '', ...found], at) => {
+      const { partition } = asked[at]!;
+      if (next !== '') {
+        nextDueMs = Math.min(nextDueMs, Number(next));
+        this.firstDue.add(partition, Number(next));
+      }
+      return readClaims(partition, found);
+    });
+    claims.sort((a, b) => a.dueMs - b.dueMs);
+    return { claims, nextDueMs: nextDueMs === Infinity ? null : nextDueMs };
+  }
+
+  async claimMembers(partition: string, ids: readonly string[], leaseMs: number): Promise<readonly MemberClaim[]> {
+    if (ids.length === 0) return [];
+    const { keys, queue } = this.options;
+    const reply = await this.run(
+      claimMembers,
+      [this.counterKey, keys.due(queue, partition), keys.dueMeta(queue, partition)],
+      [this.now(), leaseMs, ...ids],
+    );
+    return (reply as string[][]).map((found, at) => {
+      const [claim] = found.length > 1 ? readClaims(partition, found) : [];
+      if (claim) return { kind: 'claimed', claim };
+      return { kind: 'not-due', id: ids[at] ?? '', dueMs: found[0] === undefined ? null : Number(found[0]) };
+    });
+  }
+
+  async extend(claims: readonly Claim[], leaseMs: number): Promise<readonly Claim[]> {
+    if (claims.length === 0) return [];
+    const partitions = new PartitionNumbers();
+    const each = claims.flatMap(({ partition, id, token }) => [partitions.of(partition), id, token]);
+    const lost = await this.run(extendClaims, this.partitionKeys(partitions), [this.now() + leaseMs, ...each]);
+    return (lost as number[]).flatMap((number) => claims[number - 1] ?? []);
+  }
+
+  async complete(completions: readonly Completion[]): Promise<readonly CompletionResult[]> {
+    if (completions.length === 0) return [];
+    const partitions = new PartitionNumbers();
+    const each = completions.flatMap((completion) => {
+      const { partition, id, token } = completion.claim;
+      return [partitions.of(partition), id, token, ...nextDueArgs(completion.claim, completion)];
+    });
+    const reply = (await this.run(completeClaims, this.partitionKeys(partitions), each)) as (number | string)[];
+    return completions.map(({ claim }, at) => {
+      this.completed(claim, reply[2 * at + 1]);
+      return completionResult(reply[2 * at] as number);
+    });
+  }
+
+  /** To be called after a command has completed a claim. `due`: second result of the snippet `complete`. */
+  completed(claim: Claim, due: unknown): void {
+    if (due !== '') this.notify(claim.partition, Number(due));
+  }
+
+  async bringForward(partitions: readonly string[], latest: LatestTimes, ids?: readonly string[]): Promise<number> {
+    if (ids?.length === 0) return 0;
+    const nowMs = this.now();
+    const args = [nowMs, latest.dueMs, latest.leaseMs, LEASE_MS, ...(ids ?? [])];
+    const commands: Promise<readonly number[]>[] = [];
+    for (let start = 0; start < partitions.length; start += MAX_PARTITIONS) {
+      const keys = this.partitionKeys(new PartitionNumbers(partitions.slice(start, start + MAX_PARTITIONS)));
+      commands.push(this.run(bringForward, keys, args) as Promise<number[]>);
+    }
+    const corrected = (await Promise.all(commands)).flat();
+    for (const [at, count] of corrected.entries()) if (count > 0) this.notify(partitions[at]!, nowMs);
+    return corrected.reduce((total, count) => total + count, 0);
+  }
+
+  async removeUnchanged(members: readonly MemberRevision[]): Promise<void> {
+    if (members.length === 0) return;
+    const partitions = new PartitionNumbers();
+    const each = members.flatMap(({ partition, id, revision }) => [partitions.of(partition), id, revision]);
+    await this.run(removeUnchanged, this.partitionKeys(partitions), each);
+  }
+
+  async removePartition(partition: string): Promise<void> {
+    const { keys, queue, redis } = this.options;
+    await redis.commands.unlink(keys.due(queue, partition), keys.dueMeta(queue, partition));
+  }
+
+  async copyPartition(from: string, to: string, ids: readonly string[]): Promise<void> {
+    if (ids.length === 0) return;
+    const { keys, queue } = this.options;
+    const target = [this.counterKey, keys.due(queue, to), keys.dueMeta(queue, to)];
+    await this.run(copyDue, [keys.due(queue, from), ...target], [this.now(), this.wakeChannel, to, ...ids]);
+  }
+
+  async dueTimes(partition: string, ids: readonly string[]): Promise<readonly (number | null)[]> {
+    if (ids.length === 0) return [];
+    const { keys, queue, redis } = this.options;
+    const scores = await redis.commands.zmscore(keys.due(queue, partition), ...ids);
+    return scores.map((score) => (score === null ? null : Number(score)));
+  }
+
+  async members(partition: string): Promise<readonly string[]> {
+    const { keys, queue, redis } = this.options;
+    return redis.commands.zrange(keys.due(queue, partition), 0, '-1');
+  }
+
+  async size(partitions: readonly string[]): Promise<number> {
+    const { keys, queue, redis } = this.options;
+    const sizes = await Promise.all(partitions.map((partition) => redis.commands.zcard(keys.due(queue, partition))));
+    return sizes.reduce((total, size) => total + size, 0);
+  }
+
+  private readonly onWake = (message: string): void => {
+    const space = message.indexOf(' ');
+    this.notify(message.slice(space + 1), Number(message.slice(0, space)));
+  };
+
+  private notify(partition: string, dueMs: number): void {
+    this.firstDue.add(partition, dueMs);
+    for (const listener of this.listeners) listener(partition, dueMs);
+  }
+
+  private run(command: LuaCommand, keys: readonly string[], args: readonly (string | number)[]): Promise<unknown> {
+    return runLua(this.options.redis.commands, command, keys, args);
+  }
+
+  private now(): number {
+    return this.options.clock.nowMs();
+  }
+
+  private partitionKeys(partitions: PartitionNumbers): string[] {
+    return partitions.keys(this.options.keys, this.options.queue);
+  }
+
+  private get counterKey(): string {
+    return this.options.keys.dueCounter(this.options.queue);
+  }
+
+  private get wakeChannel(): string {
+    return this.options.keys.dueWake(this.options.queue);
+  }
+}
+
+/** The partitions of a command, numbered from 1 in order of their first use. */
+class PartitionNumbers {
+  private readonly numbers = new Map<string, number>();
+
+  constructor(names: readonly string[] = []) {
+    for (const name of names) this.of(name);
+  }
+
+  of(partition: string): number {
+    let number = this.numbers.get(partition);
+    if (number === undefined) this.numbers.set(partition, (number = this.numbers.size + 1));
+    return number;
+  }
+
+  get names(): readonly string[] {
+    return [...this.numbers.keys()];
+  }
+
+  keys(keys: RedisKeys, queue: string): string[] {
+    return this.names.flatMap((partition) => [keys.due(queue, partition), keys.dueMeta(queue, partition)]);
+  }
+}
+
+/** `flat`: member, its metadata (see the snippet `members`), next member, … */
+function readClaims(partition: string, flat: readonly string[]): Claim[] {
+  const claims: Claim[] = [];
+  for (let at = 0; at + 1 < flat.length; at += 2) {
+    const [token = 0, revision = 0, unfinished = 0, dueMs = 0] = flat[at + 1]!.split(' ').map(Number);
+    // The metadata counts this claim, too.
+    claims.push({ partition, id: flat[at]!, token, revision, unfinished: unfinished - 1, dueMs });
+  }
+  return claims;
+}
+
+/** `code`: first result of the snippet `complete`. */
+function completionResult(code: number): CompletionResult {
+  if (code < 0) return 'lost';
+  return code === 0 ? 'done' : 'changed';
+}

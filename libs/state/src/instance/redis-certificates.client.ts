@@ -1,0 +1,16 @@
+import { AppError } from '@tocsin/common/errors/app-error';
+import { reasonOf } from '@tocsin/common/log/log';
+import { NO_TLS_CONFIG, type TlsFiles } from '@tocsin/http/client/http-config';
+import { TlsOptions } from '@tocsin/http/client/tls-options.client';
+
+/** The certificates for `rediss`, read again when their files change. Throws if they cannot be used. */
+export function redisCertificates(files: TlsFiles | undefined): TlsOptions {
+  try {
+    return new TlsOptions({ ...NO_TLS_CONFIG, ...files });
+  } catch (error) {
+    const reason = reasonOf(error instanceof Error ? (error.cause ?? error) : error);
+    throw new AppError('ERR_REDIS_TLS', `cannot use the certificates for Redis (--redis.tls-…): ${reason}`, {
+      cause: error,
+    });
+  }
+}

@@ -1,0 +1,117 @@
+import type { Log } from '@tocsin/common/log/log';
+import type { Clock } from '@tocsin/common/time/clock';
+import { Repeated } from '@tocsin/common/time/repeated';
+import type { RedisConnection } from '../redis/redis-connection.client';
+import type { RedisKeys } from '../redis/redis-keys';
+import { type Instance, INSTANCE_TTL_MS, type InstanceRegistry } from './instance-registry';
+
+const HEARTBEAT_MS = 1_000;
+/** An application that has not run for a week is no longer part of the installation. */
+const KEEP_LAST_HEARTBEAT_MS = 7 * 86_400_000;
+
+export interface RedisInstanceRegistryOptions {
+  /** Name of the application: only its own instances are listed. */
+  readonly app: string;
+  readonly self: Instance;
+  /** Read with every heartbeat. Default: none. */
+  readonly details?: () => Readonly<Record<string, string>>;
+  readonly redis: RedisConnection;
+  readonly keys: RedisKeys;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** Keeps the time of each instance's last heartbeat in a Redis sorted set. */
+export class RedisInstanceRegistry implements InstanceRegistry {
+  private others: readonly Instance[] = [];
+  private readonly heartbeats: Repeated;
+
+  constructor(private readonly options: RedisInstanceRegistryOptions) {
+    const { clock, log } = options;
+    const report = { log, failed: 'Heartbeat failed', recovered: 'Heartbeats succeed again' };
+    this.heartbeats = new Repeated({ clock, delayMs: () => HEARTBEAT_MS, round: () => this.sendHeartbeat(), report });
+  }
+
+  get self(): Instance {
+    const { self, details } = this.options;
+    return details === undefined ? self : { ...self, details: details() };
+  }
+
+  live(): readonly Instance[] {
+    return [this.self, ...this.others].sort((a, b) => (a.name < b.name ? -1 : 1));
+  }
+
+  /** Resolves after the first heartbeat. */
+  async start(): Promise<void> {
+    // A failure is logged if the next one fails, too.
+    await this.sendHeartbeat().catch(() => undefined);
+    this.heartbeats.start();
+  }
+
+  /** Removes this instance. The others see it at their next heartbeat. */
+  async stop(): Promise<void> {
+    // Not awaited, because Redis may hang. It executes a running heartbeat before these commands.
+    void this.heartbeats.stop();
+    // If Redis is unavailable, the entry expires.
+    await this.options.redis.commands
+      .pipeline()
+      .zrem(this.key, this.member)
+      .hdel(this.detailsKey, this.self.name)
+      .exec()
+      .catch(() => undefined);
+  }
+
+  private async sendHeartbeat(): Promise<void> {
+    const { app, redis, keys, clock } = this.options;
+    const nowMs = clock.nowMs();
+    const replies = await redis.commands
+      .pipeline()
+      .zadd(this.key, String(nowMs), this.member)
+      .zremrangebyscore(this.key, '-inf', `(${nowMs - INSTANCE_TTL_MS}`)
+      // From before the clock was set back.
+      .zremrangebyscore(this.key, `(${nowMs + INSTANCE_TTL_MS}`, '+inf')
+      .zrange(this.key, '0', '-1')
+      .hset(this.detailsKey, this.self.name, JSON.stringify(this.self.details ?? {}))
+      .hgetall(this.detailsKey)
+      .set(keys.lastHeartbeat(app), nowMs, 'PX', KEEP_LAST_HEARTBEAT_MS)
+      .exec();
+    for (const [error] of replies ?? []) if (error) throw error;
+    const members = (replies?.[3]?.[1] ?? []) as string[];
+    const details = (replies?.[5]?.[1] ?? {}) as Record<string, string>;
+    this.others = members
+      .filter((member) => member !== this.member)
+      .map(readInstance)
+      .map((instance) => withDetails(instance, details[instance.name]));
+    await this.removeDetails(Object.keys(details));
+  }
+
+  /** Removes the details of instances that ended without `stop`. */
+  private async removeDetails(names: readonly string[]): Promise<void> {
+    const live = new Set(this.live().map(({ name }) => name));
+    const dead = names.filter((name) => !live.has(name));
+    if (dead.length > 0) await this.options.redis.commands.hdel(this.detailsKey, ...dead);
+  }
+
+  private get detailsKey(): string {
+    return this.options.keys.instanceDetails(this.options.app);
+  }
+
+  private get key(): string {
+    return this.options.keys.instances(this.options.app);
+  }
+
+  private get member(): string {
+    return `${this.self.name} ${this.self.address}`;
+  }
+}
+
+function readInstance(member: string): Instance {
+  const at = member.indexOf(' ');
+  return { name: member.slice(0, at), address: member.slice(at + 1) };
+}
+
+function withDetails(instance: Instance, json: string | undefined): Instance {
+  return json === undefined || json === '{}'
+    ? instance
+    : { ...instance, details: JSON.parse(json) as Record<string, string> };
+}

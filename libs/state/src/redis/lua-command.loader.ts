@@ -1,0 +1,141 @@
+import { AppError } from '@tocsin/common/errors/app-error';
+import type { Cluster, Redis } from 'ioredis';
+import guardText from './commands/guard.lua';
+
+export type RedisClient = Redis | Cluster;
+
+/** A Lua file as a command. The file name contains the number of keys: `claimMembers-3.lua`, or `armDue-N.lua` for any number. */
+export interface LuaCommand {
+  readonly name: string;
+  /** Null: any number. */
+  readonly keyCount: number | null;
+  readonly source: string;
+}
+
+const INCLUDE = /^--@include (\w+)$/gm;
+
+/** Creates a command. `file`: name without `.lua`. `snippets`: texts for lines such as `--@include NAME`. */
+export function luaCommand(file: string, text: string, snippets: Readonly<Record<string, string>> = {}): LuaCommand {
+  const [, name, keys] = /^(\w+)-(\d+|N)$/.exec(file) ?? [];
+  if (!name || !keys)
+    throw new AppError('lua_command_name', `a Lua file is named <command>-<number of keys or N>, not "${file}"`);
+  const source = text.replace(INCLUDE, (_, wanted: string) => {
+    const snippet = snippets[wanted];
+    if (snippet === undefined)
+      throw new AppError('lua_include_unknown', `${file}.lua includes "${wanted}", which it was not given`);
+    return snippet;
+  });
+  return { name, keyCount: keys === 'N' ? null : Number(keys), source };
+}
+
+/** A condition that Redis checks in the same step as a command, which is refused if it is false. */
+export interface LuaGuard {
+  readonly epochKey: string;
+  readonly positionKey: string;
+  /** Required epoch. */
+  readonly epoch: string;
+  /** Minimum position. */
+  readonly position: number;
+  /** Called for each refused command. */
+  readonly onRefused: () => void;
+}
+
+const guards = new WeakMap<RedisClient, () => LuaGuard>();
+
+/** Adds a condition to all Lua commands of a client. `guard` is called for each command. */
+export function guardLua(redis: RedisClient, guard: () => LuaGuard): void {
+  guards.set(redis, guard);
+}
+
+const problems = new WeakMap<RedisClient, () => string | null>();
+
+/** Makes all Lua commands of a client fail while there is a problem. `problem` is called for each command. */
+export function stopLuaDuring(redis: RedisClient, problem: () => string | null): void {
+  problems.set(redis, problem);
+}
+
+/** Start of the error of a refused command. */
+const REFUSED = 'UNKNOWNEPOCH';
+
+export function isRefusedByGuard(error: unknown): boolean {
+  return error instanceof Error && error.message.startsWith(REFUSED);
+}
+
+/** Runs a Lua command by its hash, and sends its source only if the server does not know it. */
+export function runLua(
+  redis: RedisClient,
+  command: LuaCommand,
+  keys: readonly string[],
+  args: readonly (string | number)[],
+): Promise<unknown> {
+  const guard = guards.get(redis)?.();
+  if (guard === undefined) return runLuaUnguarded(redis, command, keys, args);
+  checkKeyCount(command, keys);
+  const { epochKey, positionKey, epoch, position, onRefused } = guard;
+  const all = [...keys, epochKey, positionKey, ...args, epoch, position];
+  return execute(redis, guarded(command), keys.length + 2, all).catch((error: unknown) => {
+    if (isRefusedByGuard(error)) onRefused();
+    throw error;
+  });
+}
+
+/** Runs a Lua command without the guard of the client. */
+export function runLuaUnguarded(
+  redis: RedisClient,
+  command: LuaCommand,
+  keys: readonly string[],
+  args: readonly (string | number)[],
+): Promise<unknown> {
+  checkKeyCount(command, keys);
+  return execute(redis, command, keys.length, [...keys, ...args]);
+}
+
+async function execute(
+  redis: RedisClient,
+  command: LuaCommand,
+  keyCount: number,
+  keysAndArgs: readonly (string | number)[],
+): Promise<unknown> {
+  const problem = problems.get(redis)?.() ?? null;
+  if (problem !== null) throw new Error(problem);
+  return defined(redis, command)(keyCount, ...keysAndArgs);
+}
+
+function checkKeyCount({ name, keyCount }: LuaCommand, keys: readonly string[]): void {
+  if (keyCount !== null && keyCount !== keys.length)
+    throw new AppError('lua_key_count', `${name} takes ${keyCount} keys, not ${keys.length}`);
+}
+
+const guardedCommands = new WeakMap<LuaCommand, LuaCommand>();
+
+/** The command preceded by the guard, which uses the last two keys and arguments. */
+function guarded(command: LuaCommand): LuaCommand {
+  let made = guardedCommands.get(command);
+  if (made === undefined) {
+    made = { name: `${command.name}Guarded`, keyCount: null, source: `${guardText}\n${command.source}` };
+    guardedCommands.set(command, made);
+  }
+  return made;
+}
+
+type Run = (keyCount: number, ...keysAndArgs: readonly (string | number)[]) => Promise<unknown>;
+
+const definedOn = new WeakMap<RedisClient, Map<LuaCommand, Run>>();
+
+/** Defines the command on the client when it is first used. */
+function defined(redis: RedisClient, command: LuaCommand): Run {
+  let commands = definedOn.get(redis);
+  if (!commands) definedOn.set(redis, (commands = new Map()));
+  let run = commands.get(command);
+  if (!run) {
+    redis.defineCommand(command.name, { lua: command.source });
+    run = methodOf(redis, command.name).bind(redis);
+    commands.set(command, run);
+  }
+  return run;
+}
+
+/** `defineCommand` adds a method without types. */
+function methodOf(redis: RedisClient, name: string): Run {
+  return (redis as unknown as Record<string, Run>)[name] as Run;
+}

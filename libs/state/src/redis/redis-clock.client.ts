@@ -1,0 +1,137 @@
+import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import { type Clock, FollowingTime, type Timer } from '@tocsin/common/time/clock';
+import type { RedisConnection } from './redis-connection.client';
+
+/** Interval between measurements, ms. */
+const MEASURE_MS = 10_000;
+const ROUND_TRIPS = 3;
+
+/** Delay between attempts at the start, ms. */
+const RETRY_MS = 1_000;
+
+/** A jump of the machine's clock relative to monotonic time that causes a new measurement, ms. The clock was set, or the machine was
+ *  suspended: monotonic time stops then. */
+const JUMP_MS = 500;
+
+/** Interval between two checks for such a jump, ms. They take most of the time of `nowMs`. */
+const JUMP_CHECK_MS = 10;
+
+export interface RedisClockOptions {
+  readonly redis: Pick<RedisConnection, 'commands'>;
+  /** The clock of this machine, also used for timers. */
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Default: `performance.now`. */
+  readonly monotonicMs?: () => number;
+}
+
+interface RoundTrip {
+  readonly tookMs: number;
+  /** Minimum difference between the time of Redis and monotonic time. The maximum is `tookMs` more. */
+  readonly minOffsetMs: number;
+}
+
+/**
+ * A clock shared by all instances: the time of Redis, measured regularly and continued with monotonic time. If it is slightly ahead of
+ * Redis, it runs at half speed until Redis has caught up. Until the first response of Redis it shows the time of this machine.
+ */
+export class RedisClock implements Clock {
+  private readonly monotonicMs: () => number;
+  private readonly failure;
+  /** Difference between the time of Redis and monotonic time, ms. */
+  private offsetMs = 0;
+  /** Difference between the time of this machine and monotonic time at the last measurement, ms. */
+  private machineOffsetMs = 0;
+  /** Monotonic time of the last check for a jump, ms. */
+  private checkedAtMs = -Infinity;
+  private time = new FollowingTime();
+  /** Whether the time of Redis is known. */
+  isMeasured = false;
+  private isMeasuring = false;
+  private isStopped = false;
+  private timer: Timer | null = null;
+
+  constructor(private readonly options: RedisClockOptions) {
+    this.monotonicMs = options.monotonicMs ?? (() => performance.now());
+    this.failure = onReasonChange(options.log);
+    this.offsetMs = this.machineOffsetMs = this.machineAheadMs();
+  }
+
+  /** How far the clock of this machine is ahead of Redis, ms; 0 if that is unknown. */
+  get skewMs(): number {
+    return Math.round(this.machineOffsetMs - this.offsetMs);
+  }
+
+  /** Resolves after the first measurement, or when stopped. */
+  async start(): Promise<void> {
+    while (!this.isMeasured && !this.isStopped) {
+      await this.measure();
+      if (!this.isMeasured) await new Promise<void>((done) => this.options.clock.setTimer(RETRY_MS, done));
+    }
+    this.scheduleNext();
+  }
+
+  stop(): void {
+    this.isStopped = true;
+    this.timer?.cancel();
+  }
+
+  nowMs(): number {
+    const monotonicMs = this.monotonicMs();
+    if (monotonicMs >= this.checkedAtMs + JUMP_CHECK_MS) {
+      this.checkedAtMs = monotonicMs;
+      if (Math.abs(this.machineAheadMs() - this.machineOffsetMs) > JUMP_MS && !this.isStopped) void this.measure();
+    }
+    return this.time.follow(monotonicMs + this.offsetMs, monotonicMs);
+  }
+
+  setTimer(delayMs: number, run: () => void): Timer {
+    return this.options.clock.setTimer(delayMs, run);
+  }
+
+  private scheduleNext(): void {
+    if (this.isStopped) return;
+    this.timer = this.options.clock.setTimer(MEASURE_MS, () => void this.measure().then(() => this.scheduleNext()));
+  }
+
+  private machineAheadMs(): number {
+    return this.options.clock.nowMs() - this.monotonicMs();
+  }
+
+  private async measure(): Promise<void> {
+    if (this.isMeasuring) return;
+    this.isMeasuring = true;
+    this.machineOffsetMs = this.machineAheadMs();
+    try {
+      const trips: RoundTrip[] = [];
+      while (trips.length < ROUND_TRIPS) {
+        const trip = await this.roundTrip();
+        if (!this.isMeasured) this.begin(trip);
+        trips.push(trip);
+      }
+      const best = trips.reduce((least, trip) => (trip.tookMs < least.tookMs ? trip : least));
+      // Redis read its clock at some time during the round trip. An offset within these limits does not change.
+      const fits = this.offsetMs >= best.minOffsetMs && this.offsetMs <= best.minOffsetMs + best.tookMs;
+      if (!fits) this.offsetMs = best.minOffsetMs + best.tookMs / 2;
+      this.failure.recovered('Time of Redis available again');
+    } catch (error) {
+      this.failure.failed('Could not read the time of Redis', error);
+    }
+    this.isMeasuring = false;
+  }
+
+  /** Forgets the time of this machine, which may have been hours ahead. */
+  private begin({ minOffsetMs, tookMs }: RoundTrip): void {
+    this.offsetMs = minOffsetMs + tookMs / 2;
+    this.time = new FollowingTime();
+    this.isMeasured = true;
+  }
+
+  private async roundTrip(): Promise<RoundTrip> {
+    const sentMs = this.monotonicMs();
+    const [seconds, micros] = await this.options.redis.commands.time();
+    const receivedMs = this.monotonicMs();
+    const redisMs = Number(seconds) * 1_000 + Number(micros) / 1_000;
+    return { tookMs: receivedMs - sentMs, minOffsetMs: redisMs - receivedMs };
+  }
+}

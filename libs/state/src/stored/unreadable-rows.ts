@@ -1,0 +1,44 @@
+import { type Log, reasonOf } from '@tocsin/common/log/log';
+
+/** Number of rows that are logged one by one. Further ones are only counted. */
+const LOGGED_ROWS = 10;
+
+/** Maximum number of rows that are remembered, so that reading them again is not reported again. */
+const REMEMBERED_ROWS = 10_000;
+
+/** Counts and logs rows of the state that cannot be read. */
+export class UnreadableRows {
+  /** Since the start. */
+  count = 0;
+  private readonly known = new Set<string>();
+
+  constructor(private readonly log: Log) {}
+
+  /** `fields`: further fields of the log message, such as where the row was kept. */
+  add(table: string, key: string, error: unknown, fields: { readonly [name: string]: string } = {}): void {
+    const row = `${table}\0${key}`;
+    if (this.known.has(row)) return;
+    if (this.known.size < REMEMBERED_ROWS) this.known.add(row);
+    this.count++;
+    if (this.count <= LOGGED_ROWS) {
+      this.log.error('Skipped an unreadable row of the state', { table, key, err: reasonOf(error), ...fields });
+    } else if (this.count === LOGGED_ROWS + 1) {
+      this.log.error('More rows of the state are unreadable', { metric: 'tocsin_state_unreadable_rows', ...fields });
+    }
+  }
+
+  /** Reads a row; null if that fails. */
+  read<T>(table: string, key: string, read: () => T): T | null {
+    try {
+      return read();
+    } catch (error) {
+      this.add(table, key, error);
+      return null;
+    }
+  }
+
+  /** Counts lost rows whose keys are unknown. */
+  addLost(count: number): void {
+    this.count += count;
+  }
+}
