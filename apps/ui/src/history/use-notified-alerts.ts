@@ -1,6 +1,7 @@
+import { useQuery } from '@tanstack/react-query';
 import type { TimelinePage } from '@tocsin/api/timeline';
-import { type Matcher, matchersText } from '@tocsin/common/matchers/matcher';
-import { useApi } from '../api/request.client';
+import { type Matcher, matchersText } from '@tocsin/labels/matchers/matcher';
+import { request, useApi } from '../api/request.client';
 
 /** The most that the server returns at once. */
 const MAX_NOTIFICATIONS = '1000';

@@ -2,7 +2,7 @@ import { Button, SegmentedControl } from '@mantine/core';
 import { useQuery, useQueryClient, type UseQueryResult } from '@tanstack/react-query';
 import { lastPushedText, latePushOf } from '@tocsin/api/pushes';
 import type { InstantQueryData } from '@tocsin/api/queries';
-import { labelSetText } from '@tocsin/common/labels/label-set';
+import { labelSetText } from '@tocsin/labels/label-set';
 import { type ReactNode, useMemo } from 'react';
 import { formatAddress, param, withParams } from '../../browser/address';
 import { navigate, useAddress } from '../../browser/use-address';
