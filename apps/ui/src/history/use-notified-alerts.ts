@@ -1,7 +1,6 @@
-import { useQuery } from '@tanstack/react-query';
 import type { TimelinePage } from '@tocsin/api/timeline';
 import { type Matcher, matchersText } from '@tocsin/labels/matchers/matcher';
-import { request, useApi } from '../api/request.client';
+import { useApi } from '../api/request.client';
 
 /** The most that the server returns at once. */
 const MAX_NOTIFICATIONS = '1000';

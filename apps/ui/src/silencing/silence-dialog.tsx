@@ -1,14 +1,12 @@
-import { Button, Modal, TextInput } from '@mantine/core';
+import { Button, TextInput } from '@mantine/core';
 import type { PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
 import { createMatcher, matchersText, matcherText, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { useMemo, useState } from 'react';
 import { formatAddress } from '../browser/address';
-import { useReturnedFocus } from '../browser/use-returned-focus';
 import { userName } from '../browser/user-name.client';
 import { Dialog, NAME_MISSING, UserNameField, useSending } from '../components/dialog';
-import classes, { default as dialog } from '../components/dialog.module.css';
-import { showFailure, showNote, UndoNote } from '../components/note';
-import { useIsShown } from '../components/use-is-shown';
+import classes from '../components/dialog.module.css';
+import { showNote, UndoNote } from '../components/note';
 import { plural } from '../components/wording';
 import { useLive } from '../live/use-live';
 import { useNow } from '../time/times';

@@ -1,12 +1,9 @@
-import { SegmentedControl } from '@mantine/core';
-import { useQuery } from '@tanstack/react-query';
 import { isLate, lastPushedText, type LatePush } from '@tocsin/api/pushes';
-import type { PrometheusResponse } from '@tocsin/api/rules';
 import type { ActiveTarget, Targets } from '@tocsin/api/targets';
 import { labelSetText } from '@tocsin/labels/label-set';
-import { request, useApi } from '../../api/request.client';
-import { choiceParam, formatAddress, param, withParams } from '../../browser/address';
-import { changeParams, navigate, useAddress } from '../../browser/use-address';
+import { useApi } from '../../api/request.client';
+import { choiceParam, formatAddress, param } from '../../browser/address';
+import { changeParams, useAddress } from '../../browser/use-address';
 import { ExpandableRow } from '../../components/expandable-row';
 import { LabelList } from '../../components/label-list';
 import { ListPage, LongList, SearchInput, StateTabs } from '../../components/long-list';
@@ -15,7 +12,7 @@ import { EmptyState, NoEvaluator, NotLoaded, StaleNote } from '../../components/
 import { useLastPushes } from '../../graph/last-pushes';
 import { ClockTime, TimeFromNow, useNow } from '../../time/times';
 import { secondsText } from '../rules/rules';
-import { filterTargets, type HealthFilter, healthFilters } from './targets';
+import { filterTargets, healthFilters } from './targets';
 import classes from './targets.module.css';
 
 const REFRESH_MS = 5_000;
