@@ -1,11 +1,10 @@
-import { type Acknowledgement } from '@tocsin/api/acknowledgements';
-import { type FiringGroups } from '@tocsin/api/groups';
-import { type TimelinePage } from '@tocsin/api/timeline';
+import type { Acknowledgement, FiringGroups } from '@tocsin/api/acknowledgements';
+import type { TimelinePage } from '@tocsin/api/timeline';
 import { afterEach, describe, expect, it } from 'vitest';
 import { metric, postAlerts } from '../support/alertmanager-api';
 import { anAlert } from '../support/alerts';
 import { Started } from '../support/started';
-import { type InProcessNotifier } from './support/in-process-notifier';
+import type { InProcessNotifier } from './support/in-process-notifier';
 import { NOON_MS, NotifierRun } from './support/notifier-run';
 import { SimulatedCluster } from './support/simulated-cluster';
 

@@ -1,4 +1,4 @@
-import type { FiringGroups } from '@tocsin/api/groups';
+import type { FiringGroups } from '@tocsin/api/acknowledgements';
 import type { AlertMessage } from '@tocsin/state/queue/alerts.queue';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../support/started';

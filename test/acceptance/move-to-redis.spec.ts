@@ -1,4 +1,4 @@
-import type { FiringGroups } from '@tocsin/api/groups';
+import type { FiringGroups } from '@tocsin/api/acknowledgements';
 import type { PostableSilence, Silence } from '@tocsin/api/silences';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { afterEach, describe, expect, it } from 'vitest';

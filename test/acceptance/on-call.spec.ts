@@ -1,6 +1,5 @@
-import type { FiringGroups } from '@tocsin/api/groups';
-import type { Receivers } from '@tocsin/api/receivers';
-import type { Schedules } from '@tocsin/api/schedules';
+import type { FiringGroups } from '@tocsin/api/acknowledgements';
+import type { Receivers, Schedules } from '@tocsin/api/receivers';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { afterEach, describe, expect, it } from 'vitest';
 import { postAlerts } from '../support/alertmanager-api';

@@ -1,5 +1,5 @@
-import { type FiringGroups } from '@tocsin/api/groups';
-import { type Browser, type Page } from 'playwright-core';
+import type { FiringGroups } from '@tocsin/api/acknowledgements';
+import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { postAlerts } from '../support/alertmanager-api';
 import { anAlert } from '../support/alerts';

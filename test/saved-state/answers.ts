@@ -1,4 +1,4 @@
-import { type FiringGroups } from '@tocsin/api/groups';
+import type { FiringGroups } from '@tocsin/api/acknowledgements';
 
 /** What the APIs of a running Tocsin say about its state, without what changes by itself. */
 export interface Answers {

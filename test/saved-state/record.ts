@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { type FiringGroups } from '@tocsin/api/groups';
+import type { FiringGroups } from '@tocsin/api/acknowledgements';
 import { freePort } from '@tocsin/common/testing/free-port';
 import { Redis } from 'ioredis';
 import { postAlerts } from '../support/alertmanager-api';

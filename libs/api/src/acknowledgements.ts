@@ -1,3 +1,5 @@
+import type { Labels } from './labels';
+
 /** Somebody works on firing alerts of a group. Alerts that fire later are not acknowledged. */
 export interface Acknowledgement {
   readonly by: string;
@@ -34,4 +36,26 @@ export interface NewAcknowledgement {
 export interface WithdrawnAcknowledgement {
   /** Fingerprints. Default: all alerts of the group. */
   readonly alerts?: readonly string[];
+}
+
+/** Answer of `GET /api/tocsin/v1/groups`: the groups with firing alerts that match the parameters `filter`, sorted by labels
+ *  and receiver. */
+export interface FiringGroups {
+  readonly groups: readonly FiringGroup[];
+}
+
+/** Of some alerts of a group. */
+export interface GroupAcknowledgement extends Acknowledgement {
+  /** Number of these alerts. */
+  readonly alerts: number;
+}
+
+export interface FiringGroup {
+  readonly id: string;
+  readonly receiver: string;
+  readonly labels: Labels;
+  /** Fingerprints of the firing alerts that match. */
+  readonly alerts: readonly string[];
+  /** Absent: nobody has acknowledged any of these alerts. */
+  readonly acknowledgements?: readonly GroupAcknowledgement[];
 }

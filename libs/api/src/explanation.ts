@@ -1,7 +1,7 @@
 // The API keeps the names of version 0.1.0: `told` is the last notification that was delivered, `deadLetter` the last one
 // that failed, and `not asked` means that a route was not evaluated.
 import type { Labels } from './labels';
-import type { ResolvedBecause } from './timeline';
+import type { ResolvedBecause, TimelineEvent } from './timeline';
 
 /** Answer of `POST /api/tocsin/v1/explain`: why an alert is or is not notified. Times are RFC 3339. */
 export interface Explanation {
@@ -152,4 +152,42 @@ export interface ExplainedIntegration {
   readonly deadLetter: { readonly reason: string; readonly at: string; readonly error: string } | null;
   /** When the last notification is repeated if nothing changes. Null: there is nothing to repeat. */
   readonly nextRepeat: string | null;
+}
+
+/** Answer of `POST /api/tocsin/v1/simulate`. Times are RFC 3339. */
+export interface Simulation {
+  readonly start: string;
+  readonly end: string;
+  /** Oldest first. */
+  readonly notifications: readonly SimulatedNotification[];
+  /** Oldest first. */
+  readonly events: readonly TimelineEvent[];
+}
+
+/** A notification that an integration would send. */
+export interface SimulatedNotification {
+  readonly at: string;
+  readonly receiver: string;
+  /** `receiver/kind/index`. */
+  readonly integration: string;
+  /** `firing` if any of its alerts is. */
+  readonly status: 'firing' | 'resolved';
+  /** Why it is sent, such as `new alerts added`. */
+  readonly reason: string;
+  /** Whether people on call are woken. Absent: it is no notification of an escalation policy. */
+  readonly loudness?: 'call' | 'quiet';
+  /** Alertmanager's group key. */
+  readonly groupKey: string;
+  readonly groupLabels: Labels;
+  readonly alerts: readonly SimulatedAlert[];
+}
+
+export interface SimulatedAlert {
+  readonly status: 'firing' | 'resolved';
+  readonly fingerprint: string;
+  readonly labels: Labels;
+  readonly annotations: Labels;
+  readonly startsAt: string;
+  /** Only if it is resolved. */
+  readonly endsAt?: string;
 }

@@ -1,4 +1,4 @@
-import type { FiringGroups } from '@tocsin/api/groups';
+import type { FiringGroups } from '@tocsin/api/acknowledgements';
 import type { Silence } from '@tocsin/api/silences';
 import { AdjustableClock } from '@tocsin/common/testing/adjustable-clock';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';

@@ -1,4 +1,4 @@
-import { type FiringGroups } from '@tocsin/api/groups';
+import type { FiringGroups } from '@tocsin/api/acknowledgements';
 import { fires, isSilenced, passes, resolves, type Step } from './situation';
 
 /** A situation of two people on call, and the answers for them. */

@@ -1,4 +1,4 @@
-import type { FailedNotification, FailedNotifications, RetryResult } from '@tocsin/api/failed-notifications';
+import type { FailedNotification, FailedNotifications, RetryResult } from '@tocsin/api/receivers';
 import { labelSetText } from '@tocsin/labels/label-set';
 import { type ApiCall, callNotifier } from '../client/call-api';
 import { forEachId } from '../command-line/arguments';

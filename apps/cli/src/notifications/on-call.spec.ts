@@ -1,4 +1,4 @@
-import { type Schedules } from '@tocsin/api/schedules';
+import type { Schedules } from '@tocsin/api/receivers';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { FakeServer } from '../testing/fake-server';
 

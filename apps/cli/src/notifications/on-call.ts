@@ -1,4 +1,4 @@
-import { type Schedule, type Schedules, type Shift } from '@tocsin/api/schedules';
+import type { Schedule, Schedules, Shift } from '@tocsin/api/receivers';
 import { didYouMean } from '@tocsin/common/errors/similar-name';
 import { callNotifier } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';

@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path';
-import type { SimulatedNotification, Simulation } from '@tocsin/api/simulation';
+import type { SimulatedNotification, Simulation } from '@tocsin/api/explanation';
 import { machineClock } from '@tocsin/common/time/clock';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { labelSetText } from '@tocsin/labels/label-set';

@@ -2,11 +2,12 @@ import { Button, TextInput } from '@mantine/core';
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import { useState } from 'react';
 import { NoAnswerError } from '../api/request.client';
-import { userName } from '../browser/user-name.client';
+import { userName } from '../browser/local-storage.client';
 import { Dialog, NAME_MISSING, UserNameField, useSending } from '../components/dialog';
 import classes from '../components/dialog.module.css';
-import { plural } from '../components/wording';
-import { AcknowledgedText } from './acknowledged-text';
+import { LinkedText } from '../components/links';
+import { plural } from '../components/texts';
+import { ClockTime, TimeFromNow } from '../time/times';
 import { acknowledgeAlerts, type Acknowledged, type AcknowledgeTarget, withdraw } from './acknowledgements.client';
 
 /** Values of `until`. Without one, the acknowledgement ends with its alerts or after `acknowledge_timeout`. */
@@ -117,5 +118,31 @@ export function AcknowledgeDialog({ target, name: alertsName, current, replaces,
         </div>
       </form>
     </Dialog>
+  );
+}
+
+interface AcknowledgedTextProps {
+  readonly acknowledgement: Acknowledgement;
+  /** Nobody has acknowledged the alert for others. Default: for all. */
+  readonly receiver?: string;
+}
+
+/** `Acknowledged by bob, 12m ago, until 14:30: looking at it`. */
+export function AcknowledgedText({ acknowledgement: { by, at, until, note }, receiver }: AcknowledgedTextProps) {
+  return (
+    <>
+      Acknowledged by {by}
+      {receiver !== undefined && ` for ${receiver} only`}, <TimeFromNow ms={at} /> ago
+      {until !== undefined && (
+        <>
+          , until <ClockTime ms={until} />
+        </>
+      )}
+      {note !== undefined && (
+        <>
+          : <LinkedText>{note}</LinkedText>
+        </>
+      )}
+    </>
   );
 }

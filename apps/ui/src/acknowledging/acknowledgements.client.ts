@@ -1,8 +1,9 @@
 import type { AcknowledgedGroup, NewAcknowledgement, WithdrawnAcknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert } from '@tocsin/api/live-events';
-import { requestChange, RequestError } from '../api/request.client';
-import { rememberUserName, userName } from '../browser/user-name.client';
-import { inTurn } from '../api/request.client';
+import { matcherText } from '@tocsin/labels/matchers/matcher';
+import { inTurn, requestChange, RequestError } from '../api/request.client';
+import { rememberUserName, userName } from '../browser/local-storage.client';
+import type { Snapshot } from '../live/snapshot';
 
 /** Alerts, and the IDs of the notification groups in which they are acknowledged. */
 export interface AcknowledgeTarget {
@@ -79,4 +80,22 @@ async function unlessGone<Answer>(answer: Promise<Answer>): Promise<Answer | nul
 
 function pathOf(groupId: string): string {
   return `tocsin/v1/groups/${encodeURIComponent(groupId)}/acknowledgement`;
+}
+
+/** Firing alerts in any of the groups. */
+function alertsIn(ids: readonly string[], { alerts }: Pick<Snapshot, 'alerts'>): readonly Alert[] {
+  return alerts.filter(({ groups }) => groups.some((id) => ids.includes(id)));
+}
+
+/** `DiskFull cluster="eu1"`: the name and the `group_by` labels that all alerts of these groups have. '' if they have none in common. */
+export function nameOf(ids: readonly string[], { alerts, groups }: Pick<Snapshot, 'alerts' | 'groups'>): string {
+  const [first, ...others] = alertsIn(ids, { alerts });
+  const names = new Set(['alertname', ...ids.flatMap((id) => Object.keys(groups.get(id)?.labels ?? {}))]);
+  const common = [...names].flatMap((name) => {
+    const value = first?.labels[name] ?? '';
+    return value !== '' && others.every(({ labels }) => labels[name] === value)
+      ? [{ name, op: '=' as const, value }]
+      : [];
+  });
+  return common.map((matcher) => (matcher.name === 'alertname' ? matcher.value : matcherText(matcher))).join(' ');
 }

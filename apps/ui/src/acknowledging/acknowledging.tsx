@@ -1,18 +1,22 @@
 import { Button } from '@mantine/core';
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert } from '@tocsin/api/live-events';
-import { NoAnswerError } from '../api/request.client';
+import { errorText, NoAnswerError } from '../api/request.client';
+import { userName } from '../browser/local-storage.client';
 import { SharedValue } from '../browser/shared-value';
-import { userName } from '../browser/user-name.client';
 import { Note, showFailure, showNote, UndoNote } from '../components/note';
-import { plural } from '../components/wording';
+import { plural } from '../components/texts';
 import { acknowledgementOf, isActive, latestOf } from '../live/alert-properties';
 import type { LiveState } from '../live/live.store';
 import { live, useLive } from '../live/use-live';
 import { AcknowledgeDialog } from './acknowledge-dialog';
-import { type Acknowledged, acknowledgeAlerts, type AcknowledgeTarget, withdrawOwn } from './acknowledgements.client';
-import { nameOf } from './affected-alerts';
-import { errorText } from '../api/request.client';
+import {
+  acknowledgeAlerts,
+  type Acknowledged,
+  type AcknowledgeTarget,
+  nameOf,
+  withdrawOwn,
+} from './acknowledgements.client';
 
 /** Acknowledged rows move down. A second tap at the same place would acknowledge the next one. */
 const DOUBLE_TAP_MS = 500;

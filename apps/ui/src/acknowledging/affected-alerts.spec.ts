@@ -1,7 +1,7 @@
-import type { Alert, Group } from '@tocsin/api/live-events';
 import type { Labels } from '@tocsin/api/labels';
+import type { Alert, Group } from '@tocsin/api/live-events';
 import { describe, expect, it } from 'vitest';
-import { nameOf } from './affected-alerts';
+import { nameOf } from './acknowledgements.client';
 
 const alert = (labels: Labels, ...groups: string[]): Alert => ({
   fingerprint: JSON.stringify(labels),

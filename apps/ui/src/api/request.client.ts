@@ -1,4 +1,4 @@
-import { useQuery, type UseQueryOptions } from '@tanstack/react-query';
+import { type Query, type QueryCache, type QueryState, useQuery, type UseQueryOptions } from '@tanstack/react-query';
 
 /** `path` is below `api/`. The URL is relative to the page, so it is right behind any proxy and route prefix. */
 export function apiUrl(path: string): URL {
@@ -127,4 +127,24 @@ function messageOf(text: string): string {
     // Plain text.
   }
   return text.trim();
+}
+
+type Failure = Pick<QueryState, 'error' | 'errorUpdatedAt'>;
+
+/** TanStack Query forgets the error of a query without data whenever it tries again, so the page would alternate between the error and
+ *  "Loading …". With this, the error stays until the next success, and `errorUpdatedAt` is the time of the first failure since the last. */
+export function keepErrors(cache: QueryCache): void {
+  const failures = new WeakMap<Query, Failure>();
+  cache.subscribe((event) => {
+    if (event.type !== 'updated') return;
+    const { query, action } = event;
+    const known = failures.get(query);
+    if (action.type === 'success') failures.delete(query);
+    else if (action.type === 'error') {
+      const { error, errorUpdatedAt } = query.state;
+      const failure = { error, errorUpdatedAt: known?.errorUpdatedAt ?? errorUpdatedAt };
+      failures.set(query, failure);
+      if (known !== undefined) query.setState(failure);
+    } else if (action.type === 'fetch' && known !== undefined) query.setState({ ...known, status: 'error' });
+  });
 }

@@ -1,19 +1,26 @@
-import { type ComponentType, lazy, type LazyExoticComponent, Suspense, useEffect, useState } from 'react';
+import {
+  Component,
+  type ComponentType,
+  lazy,
+  type LazyExoticComponent,
+  type ReactNode,
+  Suspense,
+  useEffect,
+  useMemo,
+  useState,
+} from 'react';
 import { Acknowledging } from '../acknowledging/acknowledging';
-import { useNamedTitle } from '../browser/page-title';
-import { useSettings } from '../browser/settings.client';
+import { useSettings } from '../browser/local-storage.client';
 import { navigate, useAddress } from '../browser/use-address';
 import { useKeys } from '../browser/use-keys';
 import { Notes } from '../components/note';
+import { useNamedTitle } from '../components/page-layout';
 import { EmptyState, LoadError, Loading } from '../components/states';
+import { activeCount } from '../live/alert-properties';
+import { useLive } from '../live/use-live';
 import { type PageEntry, pages } from '../pages/pages';
 import { Banners, ConnectionBanner, UndeliveredBanner } from './banners';
-import { ErrorBoundary } from './error-boundary';
-import { FaviconBadge } from './favicon-badge';
-import { KeyboardHelp } from './keyboard-help';
-import { PageCount } from './page-count';
-import { LiveButton, PageMenu } from './page-menu';
-import { SettingsMenu } from './settings-menu';
+import { KeyboardHelp, LiveButton, PageCount, PageMenu, SettingsMenu } from './menus';
 import classes from './shell.module.css';
 
 const lazyPages = new Map<PageEntry, LazyExoticComponent<ComponentType>>(pages.map((page) => [page, lazy(page.load)]));
@@ -93,4 +100,58 @@ function PageNotFound() {
 function skipToContent(event: { preventDefault(): void }): void {
   event.preventDefault();
   document.getElementById('content')?.focus();
+}
+
+interface Props {
+  readonly children: ReactNode;
+  /** `retryText`: what `retry` does, for its button. */
+  readonly fallback: (error: Error, retry: () => void, retryText: string) => ReactNode;
+}
+
+/** Keeps the rest of the page working when `children` fail to load or render. */
+class ErrorBoundary extends Component<Props, { error: Error | null }> {
+  override state: { error: Error | null } = { error: null };
+
+  static getDerivedStateFromError(error: unknown): { error: Error } {
+    return { error: error instanceof Error ? error : new Error(String(error)) };
+  }
+
+  override render(): ReactNode {
+    const { error } = this.state;
+    if (error === null) return this.props.children;
+    if (isFailedImport(error)) {
+      // React never repeats a failed import, and an upgrade replaces the files it asks for. Both need a reload.
+      const reason = new Error('The server cannot be reached, or was upgraded.');
+      return this.props.fallback(reason, () => location.reload(), 'Reload page');
+    }
+    return this.props.fallback(error, () => this.setState({ error: null }), 'Retry');
+  }
+}
+
+/** Chrome, Firefox, Safari and Vite each have their own message. */
+function isFailedImport({ message }: Error): boolean {
+  return /dynamically imported module|importing a module|unable to preload/i.test(message);
+}
+
+/** Shows the number of active alerts on the browser tab's icon. */
+function FaviconBadge() {
+  const { alerts, groups, connection } = useLive();
+  const count = useMemo(() => activeCount(alerts, groups), [alerts, groups]);
+  const text = connection.phase === 'disconnected' ? '!' : count === 0 ? '' : count > 99 ? '99+' : String(count);
+  useEffect(() => {
+    const link = document.querySelector<HTMLLinkElement>('link[rel="icon"]');
+    if (link === null) return;
+    link.dataset['plain'] ??= link.href;
+    link.href = text === '' ? link.dataset['plain'] : `data:image/svg+xml,${encodeURIComponent(icon(text))}`;
+  }, [text]);
+  return null;
+}
+
+function icon(text: string): string {
+  const size = text.length > 2 ? 15 : 20;
+  return (
+    '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32"><rect width="32" height="32" rx="7" fill="#c5221f"/>' +
+    `<text x="16" y="${16 + size * 0.36}" text-anchor="middle" font-family="sans-serif" font-weight="700" ` +
+    `font-size="${size}" fill="#fff">${text}</text></svg>`
+  );
 }

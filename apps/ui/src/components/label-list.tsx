@@ -1,4 +1,4 @@
-import type { Labels } from '@tocsin/labels/label-set';
+import type { Labels } from '@tocsin/api/labels';
 import classes from './label-list.module.css';
 
 interface Props {
@@ -38,6 +38,21 @@ export function LabelList({ labels, without = [], onPress }: Props) {
           </button>
         );
       })}
+    </span>
+  );
+}
+
+const METRIC_NAME = '__name__';
+
+/** The name of a metric and its labels. `without`: names of labels to leave out. */
+export function SeriesLabels({ labels, without = [] }: { labels: Labels; without?: readonly string[] }) {
+  const name = without.includes(METRIC_NAME) ? undefined : labels[METRIC_NAME];
+  const hasLabels = Object.keys(labels).some((one) => !without.includes(one));
+  return (
+    <span className={classes.series}>
+      {name !== undefined && <strong>{name}</strong>}
+      <LabelList labels={labels} without={[METRIC_NAME, ...without]} />
+      {!hasLabels && <span className={classes.none}>no labels</span>}
     </span>
   );
 }

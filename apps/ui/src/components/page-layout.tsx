@@ -1,5 +1,6 @@
 import { VisuallyHidden } from '@mantine/core';
-import type { ReactNode } from 'react';
+import { type ReactNode, useEffect } from 'react';
+import { SharedValue } from '../browser/shared-value';
 import classes from './page-layout.module.css';
 
 /** A heading for screen readers only, on pages without a visible one. */
@@ -45,4 +46,19 @@ export function Fact({ name, children }: { name: string; children: ReactNode }) 
       <dd>{children}</dd>
     </div>
   );
+}
+
+const namedTitle = new SharedValue('');
+
+/** Names what a page shows, such as an alert, in the title of the browser tab. '': only the page is named. */
+export function usePageTitle(title: string): void {
+  useEffect(() => {
+    namedTitle.set(title);
+    return () => namedTitle.set('');
+  }, [title]);
+}
+
+/** What the page has named with `usePageTitle`. */
+export function useNamedTitle(): string {
+  return namedTitle.use();
 }

@@ -1,6 +1,6 @@
 import type { ExplainedRoute } from '@tocsin/api/explanation';
 import type { Route } from '@tocsin/api/routes';
-import { plural } from '../components/wording';
+import { plural } from '../components/texts';
 
 /** A route of the tree, and how it was evaluated for an alert. An `ExplainedRoute` is one. */
 export interface EvaluatedRoute extends Pick<ExplainedRoute, 'id' | 'receiver' | 'matchers' | 'notifies'> {

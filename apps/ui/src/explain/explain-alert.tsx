@@ -1,19 +1,18 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query';
-import type { ExplainedGroup, Explanation } from '@tocsin/api/explanation';
+import type { ExplainedGroup, Explanation, SentencePart } from '@tocsin/api/explanation';
 import { integrationName } from '@tocsin/api/integration-name';
 import type { Alert } from '@tocsin/api/live-events';
 import type { Labels } from '@tocsin/labels/label-set';
 import { useEffect } from 'react';
 import { request } from '../api/request.client';
-import { formatAddress } from '../browser/address';
+import { alertAddress, formatAddress } from '../browser/address';
 import { LabelList } from '../components/label-list';
-import { LinkedText } from '../components/linked-text';
+import { LinkedText } from '../components/links';
 import { NotLoaded } from '../components/states';
-import { plural } from '../components/wording';
+import { plural } from '../components/texts';
 import { ClockTime } from '../time/times';
 import classes from './explain-alert.module.css';
 import { RouteTree } from './route-tree';
-import { Sentence } from './sentence';
 
 const REFRESH_MS = 5_000;
 
@@ -132,4 +131,18 @@ function Silences({ silences }: { silences: Explanation['silencedBy'] }) {
       </ul>
     </section>
   );
+}
+
+/** A sentence of the notifier, with its times in the chosen time zone and links to the silences and alerts it names. */
+function Sentence({ parts }: { parts: readonly SentencePart[] }) {
+  return parts.map((part, index) => {
+    if (typeof part === 'string') return <LinkedText key={index}>{part}</LinkedText>;
+    if ('time' in part) return <ClockTime key={index} ms={Date.parse(part.time)} seconds />;
+    const address = 'silence' in part ? formatAddress(['silences', part.silence]) : alertAddress(part.alert);
+    return (
+      <a key={index} href={address}>
+        {part.text}
+      </a>
+    );
+  });
 }

@@ -1,12 +1,14 @@
 import { Combobox, Pill, PillsInput, useCombobox } from '@mantine/core';
 import { type KeyboardEvent, type RefObject, useMemo, useState } from 'react';
 import { readStored, writeStored } from '../browser/local-storage.client';
+import type { LiveState } from '../live/live.store';
 import { useShown } from '../live/use-live';
+import { useNow } from '../time/times';
+import { indexLabels, type LabelIndex } from './facets';
 import classes from './filter-bar.module.css';
 import { isRegexEngineLoading, loadRegexEngine } from './regex-engine.client';
 import { suggest, type Suggestion } from './suggest';
 import { parseTerms, type Term, termText } from './term';
-import { useLabelIndex } from './use-label-index';
 
 const HISTORY_KEY = 'tocsin.filters';
 const MAX_HISTORY = 30;
@@ -149,4 +151,13 @@ function useSuggestions(typed: string, isOpen: boolean): Suggestion[] {
 function addToHistory(text: string): void {
   const others = (readStored<string[]>(HISTORY_KEY) ?? []).filter((filter) => filter !== text);
   writeStored(HISTORY_KEY, [text, ...others].slice(0, MAX_HISTORY));
+}
+
+const EMPTY: LabelIndex = new Map();
+
+/** Labels to suggest. Counted every 30 s only, since that takes 100 ms with 20 000 alerts. */
+export function useLabelIndex({ alerts, groups }: Pick<LiveState, 'alerts' | 'groups'>, isNeeded = true): LabelIndex {
+  const nowMs = useNow(30_000);
+  const hasAlerts = alerts.length > 0;
+  return useMemo(() => (isNeeded && hasAlerts ? indexLabels(alerts, groups) : EMPTY), [isNeeded, hasAlerts, nowMs]);
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { facetsOf, indexLabels } from './label-index';
+import { facetsOf, indexLabels } from './facets';
 import { suggest } from './suggest';
 
 const alerts = ['critical', 'critical', 'warning'].map((severity, at) => ({

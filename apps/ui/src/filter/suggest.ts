@@ -1,5 +1,5 @@
 import { matcherText } from '@tocsin/labels/matchers/matcher';
-import type { LabelIndex } from './label-index';
+import type { LabelIndex } from './facets';
 import { alertFields } from './term';
 
 export interface Suggestion {

@@ -1,6 +1,6 @@
 import type { Alert, Group } from '@tocsin/api/live-events';
 import { describe, expect, it } from 'vitest';
-import { alertFilter, parseTerms, termText } from './term';
+import { alertFilter, isSearch, parseTerms, questionLabels, termText } from './term';
 
 const nowMs = 10_000_000;
 const groups = new Map<string, Group>([
@@ -104,4 +104,23 @@ describe('parseTerms', () => {
   ])('rejects "%s"', (text, error) =>
     expect(parseTerms(text)).toEqual({ ok: false, error: expect.stringMatching(error) as string }),
   );
+});
+
+const termsOf = (texts: readonly string[]) =>
+  texts.flatMap((text) => {
+    const parsed = parseTerms(text);
+    return parsed.ok ? parsed.terms : [];
+  });
+
+describe('questionLabels', () => {
+  it.each([
+    [['{alertname="Gone",node="a"}'], { alertname: 'Gone', node: 'a' }, false],
+    [['Gone'], { alertname: 'Gone' }, true],
+    [['Gone', 'node=a'], { alertname: 'Gone', node: 'a' }, true],
+    [['disk', 'alertname=Full'], { alertname: 'Full' }, true],
+    [['node=~"a|b"', '@state=active', '@age>1h'], {}, true],
+  ])('reads %j as %j', (texts, labels, search) => {
+    expect(questionLabels(termsOf(texts))).toEqual(labels);
+    expect(isSearch(termsOf(texts))).toBe(search);
+  });
 });

@@ -1,5 +1,6 @@
 import type { Alert, Group } from '@tocsin/api/live-events';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import type { Labels } from '@tocsin/labels/label-set';
 import { createMatcher, type Matcher, matcherText } from '@tocsin/labels/matchers/matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import {
@@ -190,4 +191,15 @@ function statesOf(alert: Alert, groups: Groups): readonly string[] {
   if (alert.inhibitedBy !== undefined) states.push('inhibited');
   if (isMuted(alert, groups)) states.push('muted');
   return states;
+}
+
+/** The labels of the alert that the user asks about. Text is its alertname, as in `tocsin explain DiskFull`. */
+export function questionLabels(terms: readonly Term[]): Labels {
+  const text = terms.find(({ kind }) => kind === 'text');
+  return { ...(text?.kind === 'text' && { alertname: text.text }), ...labelsOf(terms) };
+}
+
+/** Whether the terms can find alerts that the labels do not. */
+export function isSearch(terms: readonly Term[]): boolean {
+  return terms.some((term) => !isLabel(term));
 }

@@ -5,12 +5,11 @@ import { formatAddress, type Params } from '../browser/address';
 import { navigate } from '../browser/use-address';
 import { Loading } from '../components/states';
 import { currentMs, useNow } from '../time/times';
-import { shortNumber } from './chart-data';
+import { type Period, rangeAround, shortNumber } from './chart-data';
 import { type Condition, conditionOf, onlySeries, seriesOfAlert } from './condition';
 import classes from './graph.module.css';
 import { LazyGraph } from './lazy-graph';
 import { queryAt, queryRange } from './metrics.client';
-import { type Period, rangeAround } from './time-range';
 
 const REFRESH_MS = 30_000;
 const HEIGHT = 170;

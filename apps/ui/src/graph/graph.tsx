@@ -1,11 +1,15 @@
+import { useComputedColorScheme } from '@mantine/core';
+import { useElementSize, useMergedRef } from '@mantine/hooks';
 import type { MatrixSeries } from '@tocsin/api/queries';
-import { useMemo, useState } from 'react';
+import { useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
+import uPlot from 'uplot';
+import { useSettings } from '../browser/local-storage.client';
+import { axisTime, type Zone } from '../time/format-time';
+import { SeriesLabels } from '../components/label-list';
 import { ClockTime } from '../time/times';
-import { chartData, commonLabels, shortNumber } from './chart-data';
-import { colourOf, type Marks, NO_MARKS, Plot, type Pointed } from './plot';
+import { type ChartData, chartData, commonLabels, type Period, shortNumber, type TimeRange } from './chart-data';
 import classes from './graph.module.css';
-import { SeriesLabels } from './series-labels';
-import type { TimeRange } from './time-range';
+import 'uplot/dist/uPlot.min.css';
 
 /** More lines look alike. */
 const MAX_LINES = 100;
@@ -81,7 +85,7 @@ function lastValue(column: readonly (number | null)[] = []): string {
 interface PointedValueProps {
   readonly pointed: Pointed;
   readonly series: readonly MatrixSeries[];
-  readonly data: ReturnType<typeof chartData>;
+  readonly data: ChartData;
   readonly without: readonly string[];
 }
 
@@ -97,4 +101,129 @@ function PointedValue({ pointed: { series: at, at: step, left, top }, series, da
       <SeriesLabels labels={series[at]?.metric ?? {}} without={without} />
     </div>
   );
+}
+
+/** Readable on light and dark ground. Repeats after the last one. */
+const COLOURS = ['#4a82d4', '#c97718', '#2f9e62', '#d3504a', '#8f6bc9', '#1f93a6', '#a88522', '#c4599a'];
+
+export function colourOf(series: number): string {
+  return COLOURS[series % COLOURS.length]!;
+}
+
+/** The value next to the mouse pointer. */
+export interface Pointed {
+  readonly series: number;
+  /** Index in the times of the chart. */
+  readonly at: number;
+  /** Place in the chart, px. */
+  readonly left: number;
+  readonly top: number;
+}
+
+/** What to mark besides the series. */
+export interface Marks {
+  /** Values with a horizontal line. */
+  readonly thresholds: readonly number[];
+  /** Periods with a coloured ground. */
+  readonly firing: readonly Period[];
+}
+
+export const NO_MARKS: Marks = { thresholds: [], firing: [] };
+
+interface PlotProps {
+  readonly data: ChartData;
+  readonly marks: Marks;
+  /** px. */
+  readonly height: number;
+  /** The only series to draw; null: all. */
+  readonly only: number | null;
+  /** The reader selected a time range, unix seconds. */
+  readonly onZoom: (start: number, end: number) => void;
+  readonly onPoint: (pointed: Pointed | null) => void;
+}
+
+/** Lines over time, drawn by uPlot. */
+export function Plot({ data, marks, height, only, onZoom, onPoint }: PlotProps) {
+  const place = useRef<HTMLDivElement>(null);
+  const size = useElementSize();
+  const ref = useMergedRef(place, size.ref);
+  const width = Math.floor(size.width);
+  const { zone } = useSettings();
+  const scheme = useComputedColorScheme();
+  const handleZoom = useEffectEvent(onZoom);
+  const handlePoint = useEffectEvent(onPoint);
+  useEffect(() => {
+    if (width === 0) return undefined;
+    // 0: no line is close to the pointer.
+    let nearest = 0;
+    const style = getComputedStyle(place.current!);
+    const colourNamed = (name: string): string => style.getPropertyValue(name);
+    const plot = new uPlot(
+      {
+        width,
+        height,
+        // Room for half of the last time.
+        padding: [null, 32, null, null],
+        legend: { show: false },
+        focus: { alpha: 0.25 },
+        cursor: { focus: { prox: 30 }, drag: { x: true, y: false, setScale: false } },
+        axes: axesOf(colourNamed, zone),
+        series: [
+          {},
+          ...data.columns.map((_, at) => lineOf(at, only === null || only === at)),
+          ...marks.thresholds.map(() => ({ stroke: colourNamed('--critical'), width: 1.5, dash: [6, 4] })),
+        ],
+        hooks: {
+          drawClear: [(self) => drawPeriods(self, marks.firing, colourNamed('--critical-soft'))],
+          setSelect: [(self) => zoom(self, handleZoom)],
+          setSeries: [(_, at, changed) => void (nearest = 'focus' in changed ? (at ?? 0) : nearest)],
+          setCursor: [(self) => handlePoint(pointedIn(self, nearest))],
+        },
+      },
+      [
+        [...data.times],
+        ...data.columns.map((column) => [...column]),
+        ...marks.thresholds.map((value) => data.times.map(() => value)),
+      ],
+      place.current!,
+    );
+    return () => plot.destroy();
+    // The colours of the axes depend on the scheme.
+  }, [data, marks, height, only, width, zone, scheme]);
+  return <div ref={ref} style={{ minHeight: height }} />;
+}
+
+function lineOf(series: number, show: boolean): uPlot.Series {
+  return { stroke: colourOf(series), width: 1.5, show };
+}
+
+function drawPeriods(plot: uPlot, periods: readonly Period[], colour: string): void {
+  const { ctx, bbox } = plot;
+  const placeOf = (ms: number): number =>
+    Math.min(Math.max(plot.valToPos(ms / 1_000, 'x', true), bbox.left), bbox.left + bbox.width);
+  ctx.fillStyle = colour;
+  for (const { startMs, endMs } of periods) {
+    const left = placeOf(startMs);
+    ctx.fillRect(left, bbox.top, placeOf(endMs) - left, bbox.height);
+  }
+}
+
+function axesOf(colourNamed: (name: string) => string, zone: Zone): uPlot.Axis[] {
+  const [stroke, line] = [colourNamed('--ink-2'), colourNamed('--line')];
+  const shared = { stroke, grid: { stroke: line, width: 1 }, ticks: { stroke: line, width: 1 } };
+  return [
+    { ...shared, size: 34, values: (_, times, __, ___, step) => times.map((time) => axisTime(time, step, zone)) },
+    { ...shared, size: 62, values: (_, values) => values.map(shortNumber) },
+  ];
+}
+
+function zoom(plot: uPlot, onZoom: PlotProps['onZoom']): void {
+  const { left, width } = plot.select;
+  if (width > 0) onZoom(plot.posToVal(left, 'x'), plot.posToVal(left + width, 'x'));
+}
+
+function pointedIn({ cursor, over }: uPlot, nearest: number): Pointed | null {
+  const { idx, left = -1, top = -1 } = cursor;
+  if (typeof idx !== 'number' || left < 0 || nearest === 0) return null;
+  return { series: nearest - 1, at: idx, left: left + over.offsetLeft, top: top + over.offsetTop };
 }

@@ -1,8 +1,8 @@
 import { type ComponentProps, lazy, Suspense } from 'react';
 import type Graph from './graph';
 
-// uPlot loads only when a graph is shown. Everything else must import `plot.tsx` only through
-// `graph.tsx`, or the bundler puts uPlot into the file that every page loads.
+// uPlot loads only when a graph is shown. Nothing else must import `graph.tsx`, or the bundler
+// puts uPlot into the file that every page loads.
 const LoadedGraph = lazy(() => import('./graph'));
 
 export function LazyGraph(props: ComponentProps<typeof Graph>) {

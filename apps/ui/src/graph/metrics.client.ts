@@ -1,7 +1,11 @@
+import type { Labels } from '@tocsin/api/labels';
+import { type LastPush, lastPushedText, latePushOf } from '@tocsin/api/pushes';
 import type { InstantQueryData, RangeQueryData } from '@tocsin/api/queries';
 import type { PrometheusResponse } from '@tocsin/api/rules';
-import { request } from '../api/request.client';
-import type { TimeRange } from './time-range';
+import { useMemo } from 'react';
+import { request, useApi } from '../api/request.client';
+import { useNow } from '../time/times';
+import type { TimeRange } from './chart-data';
 
 /** The result of a query with remarks on it. Null: no evaluator is configured. */
 export type QueryAnswer<Data> = {
@@ -28,4 +32,21 @@ async function query<Data>(name: string, params: Record<string, string>, signal:
   const path = `tocsin/v1/metrics/${name}?${new URLSearchParams(params).toString()}`;
   const answer = await request<Success<Data> | null>(path, { signal });
   return answer && { data: answer.data, notes: [...(answer.warnings ?? []), ...(answer.infos ?? [])] };
+}
+
+const PUSHES_REFRESH_MS = 30_000;
+const NONE: readonly LastPush[] = [];
+
+/** The pushed groups of jobs with a group whose last push is older than usual. */
+export function useLastPushes(isEnabled = true): readonly LastPush[] {
+  const options = { enabled: isEnabled, refetchInterval: PUSHES_REFRESH_MS, staleTime: PUSHES_REFRESH_MS };
+  return useApi<readonly LastPush[]>('tocsin/v1/pushes', options).data ?? NONE;
+}
+
+/** "last pushed 3 days ago" for an alert. Null: its series are not pushed, or as often as usual. */
+export function useLastPushed(labels: Labels): string | null {
+  const pushes = useLastPushes(labels['job'] !== undefined);
+  const late = useMemo(() => latePushOf(labels, pushes), [labels, pushes]);
+  const nowMs = useNow(PUSHES_REFRESH_MS);
+  return late && lastPushedText(late, nowMs);
 }

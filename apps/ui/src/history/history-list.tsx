@@ -1,10 +1,11 @@
 import { Button } from '@mantine/core';
-import { unknownEndText } from '@tocsin/api/timeline';
+import { type TimelinePage, unknownEndText } from '@tocsin/api/timeline';
 import { type Matcher, matchersText } from '@tocsin/labels/matchers/matcher';
 import { useEffect, useState } from 'react';
-import { formatAddress } from '../browser/address';
+import { useApi } from '../api/request.client';
+import { alertAddress, formatAddress } from '../browser/address';
 import { LabelList } from '../components/label-list';
-import { LinkedText } from '../components/linked-text';
+import { LinkedText } from '../components/links';
 import { EmptyState, Loading, NotLoaded } from '../components/states';
 import { doubtOf } from '../live/alert-properties';
 import { durationText } from '../time/format-time';
@@ -20,7 +21,6 @@ import {
   type PastAlert,
 } from './history-entries';
 import classes from './history-list.module.css';
-import { alertAddress } from '../browser/address';
 
 const REFRESH_MS = 10_000;
 const PAGE_SIZE = 100;
@@ -136,4 +136,31 @@ function groupAddress({ fingerprints: [first, ...others], receiver, groupLabels 
       ['filter', matchersText([{ name: '@receiver', op: '=', value: receiver }])],
     ],
   );
+}
+
+/** The most that the server returns at once. */
+const MAX_NOTIFICATIONS = '1000';
+
+/** Fingerprints of the alerts in notifications to the receivers that match. `matchers`: of the alerts. */
+export function useNotifiedAlerts(
+  receivers: readonly Matcher[],
+  matchers: readonly Matcher[],
+): {
+  /** Undefined: not loaded yet. */
+  readonly notified: ReadonlySet<string> | undefined;
+  readonly error: Error | null;
+  readonly refetch: () => unknown;
+} {
+  const filter = matchers.length === 0 ? '' : matchersText(matchers);
+  const params = new URLSearchParams({
+    kind: 'delivered,dead-letter',
+    limit: MAX_NOTIFICATIONS,
+    ...(filter && { filter }),
+  });
+  const { data, error, refetch } = useApi<TimelinePage>(`tocsin/v1/timeline?${params}`, {
+    enabled: receivers.length > 0,
+  });
+  const sent = data?.events.filter(({ receiver = '' }) => receivers.every(({ matches }) => matches(receiver)));
+  const notified = sent && new Set(sent.flatMap(({ fingerprints = [] }) => fingerprints));
+  return { notified, error, refetch };
 }

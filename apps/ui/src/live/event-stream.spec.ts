@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { EventStreamParser } from './event-stream';
+import { EventStreamParser } from './live.store';
 
 const stream =
   ': keep-alive\n\nevent: hello\ndata: {"a":1}\n\nid: x-1\nevent: ready\ndata: {}\n\nid: x-2\nevent: changes\ndata: 1\ndata: 2\n\nevent: half';

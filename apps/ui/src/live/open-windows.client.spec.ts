@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { OpenWindows } from './open-windows.client';
+import { OpenWindows } from './live.store';
 
 let windows: OpenWindows[] = [];
 

@@ -1,8 +1,7 @@
 import { useSyncExternalStore } from 'react';
 import { apiUrl, onUnanswered } from '../api/request.client';
-import { type LiveState, LiveStore } from './live.store';
-import { OpenWindows } from './open-windows.client';
 import { SharedValue } from '../browser/shared-value';
+import { type LiveState, LiveStore, OpenWindows } from './live.store';
 
 const [page] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
 /** HTTP/2 and 3 send all streams over one connection. */

@@ -6,9 +6,8 @@ import {
   UNTIL_RESOLVED,
 } from '@tocsin/api/silences';
 import { matcherToApi, type PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
-import { requestChange } from '../api/request.client';
-import { rememberUserName, userName } from '../browser/user-name.client';
-import { errorText, inTurn } from '../api/request.client';
+import { errorText, inTurn, requestChange } from '../api/request.client';
+import { rememberUserName, userName } from '../browser/local-storage.client';
 
 /** Says who changes a silence, which need not be its creator. '' if this browser does not know. */
 function changedBy(): string {

@@ -1,8 +1,9 @@
-import { useSyncExternalStore } from 'react';
-import { useSettings } from '../browser/settings.client';
-import { live } from '../live/use-live';
-import { clockText, durationText, utcText } from './format-time';
+import { TextInput } from '@mantine/core';
+import { useState, useSyncExternalStore } from 'react';
+import { useSettings } from '../browser/local-storage.client';
 import { SharedValue } from '../browser/shared-value';
+import { live } from '../live/use-live';
+import { clockText, durationText, inputMs, inputText, utcText } from './format-time';
 
 const browserMs = new SharedValue(Date.now());
 setInterval(() => document.hidden || browserMs.set(Date.now()), 1_000);
@@ -46,5 +47,39 @@ export function TimeFromNow({ ms }: { ms: number }) {
     >
       {text}
     </time>
+  );
+}
+
+interface TimeInputProps {
+  readonly label: string;
+  /** A word inside of the input. The label is then only read aloud. Default: none. */
+  readonly prefix?: string;
+  /** Epoch ms; null: empty. */
+  readonly ms: number | null;
+  /** Null: the input is empty. Not called while it is incomplete. */
+  readonly onChange: (ms: number | null) => void;
+}
+
+/** Date and time, in the time zone of the settings. */
+export function TimeInput({ label, prefix, ms, onChange }: TimeInputProps) {
+  const { zone } = useSettings();
+  // Kept as typed until the focus leaves: browsers report an incomplete time as '', and setting it would undo the typing.
+  const [typed, setTyped] = useState<string | null>(null);
+  const text = zone === 'utc' ? `${label} (UTC)` : label;
+  return (
+    <TextInput
+      type="datetime-local"
+      {...(prefix === undefined
+        ? { label: text }
+        : { 'aria-label': text, title: text, leftSection: zone === 'utc' ? 'UTC' : prefix })}
+      value={typed ?? (ms === null ? '' : inputText(ms, zone))}
+      onChange={(event) => {
+        const { value, validity } = event.currentTarget;
+        setTyped(value);
+        // Without one of its parts, a time is not the same as no time.
+        if (!validity.badInput) onChange(inputMs(value, zone));
+      }}
+      onBlur={() => setTyped(null)}
+    />
   );
 }

@@ -1,9 +1,8 @@
 import { Button } from '@mantine/core';
-import { LinkedText } from '../components/linked-text';
+import { LinkedText } from '../components/links';
 import { NotLoaded } from '../components/states';
 import { ClockTime } from '../time/times';
-import { foldRepeated } from './fold-repeated';
-import { inOrder } from './in-order';
+import { foldRepeated, inOrder } from './events';
 import classes from './timeline.module.css';
 import { type TimelineQuery, useTimeline } from './use-timeline';
 

@@ -1,7 +1,7 @@
 import { type InfiniteData, infiniteQueryOptions, useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import type { TimelinePage } from '@tocsin/api/timeline';
 import { request } from '../api/request.client';
-import { withNewer } from './with-newer';
+import { withNewer } from './events';
 
 /** Parameters of `GET /api/tocsin/v1/timeline`, such as `fingerprint`. */
 export type TimelineQuery = Readonly<Record<string, string>>;

@@ -1,4 +1,4 @@
-import type * as api from '@tocsin/api/cluster';
+import type * as api from '@tocsin/api/status';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import type { StateStatus } from '../../state/state-status';

@@ -1,5 +1,5 @@
 import { Controller, Get, Inject, Res } from '@nestjs/common';
-import type * as api from '@tocsin/api/config';
+import type * as api from '@tocsin/api/status';
 import { sendJson } from '@tocsin/http/server/error.filter';
 import type { FastifyReply } from 'fastify';
 import { API_PARTS, type ApiParts } from '../v2/api-parts';

@@ -1,4 +1,4 @@
-import type * as api from '@tocsin/api/failed-notifications';
+import type * as api from '@tocsin/api/receivers';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import {
   type FailedNotificationEntry,

@@ -1,5 +1,5 @@
 import { Controller, Delete, Get, Inject, Param, Post, Query, Res } from '@nestjs/common';
-import type * as api from '@tocsin/api/failed-notifications';
+import type * as api from '@tocsin/api/receivers';
 import { sendJson } from '@tocsin/http/server/error.filter';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import { quote } from '@tocsin/go/text/quote';

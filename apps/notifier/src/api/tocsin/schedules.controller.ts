@@ -1,5 +1,5 @@
 import { Controller, Get, Inject, Res } from '@nestjs/common';
-import type * as api from '@tocsin/api/schedules';
+import type * as api from '@tocsin/api/receivers';
 import { sendJson } from '@tocsin/http/server/error.filter';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';

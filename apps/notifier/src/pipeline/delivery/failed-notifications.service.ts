@@ -1,5 +1,5 @@
-import type { RetryResult } from '@tocsin/api/failed-notifications';
 import { integrationText } from '@tocsin/api/integration-name';
+import type { RetryResult } from '@tocsin/api/receivers';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
 import {

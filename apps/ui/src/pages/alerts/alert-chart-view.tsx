@@ -1,18 +1,16 @@
 import type { Alert } from '@tocsin/api/live-events';
 import type { TimelineEvent, TimelineKind } from '@tocsin/api/timeline';
 import { useMemo } from 'react';
-import { useSettings } from '../../browser/settings.client';
+import { useSettings } from '../../browser/local-storage.client';
 import { useExplanation } from '../../explain/explain-alert';
-import { axisTime } from '../../graph/axis-time';
 import { useShown } from '../../live/use-live';
-import { clockText } from '../../time/format-time';
+import { axisTime, clockText } from '../../time/format-time';
 import { useNow } from '../../time/times';
 import { useNewestEvents, useTimeline } from '../../timeline/use-timeline';
 import { alertChart, axisTicks, type ChartRow, silencedSpans, type Span } from './alert-chart';
 import classes from './alert-chart.module.css';
 import { silencesDuring } from './firing-periods';
-import { useAlertingRule } from './use-alerting-rule';
-import { useAlertEnd, useEndReason, useFiringPeriods } from './use-ended-alert';
+import { useAlertEnd, useAlertingRule, useEndReason, useFiringPeriods } from './use-alert-history';
 
 const REFRESH_MS = 5_000;
 const MAX_TICKS = 5;

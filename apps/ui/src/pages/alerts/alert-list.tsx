@@ -1,14 +1,15 @@
 import { useMediaQuery } from '@mantine/hooks';
 import { useVirtualizer } from '@tanstack/react-virtual';
-import type { Alert } from '@tocsin/api/live-events';
-import { type KeyboardEvent, useEffect, useRef } from 'react';
-import { useSettings } from '../../browser/settings.client';
+import type { Alert, Group } from '@tocsin/api/live-events';
+import { type KeyboardEvent, useEffect, useMemo, useRef } from 'react';
+import { useSettings } from '../../browser/local-storage.client';
 import { useKeys } from '../../browser/use-keys';
+import { compareTexts } from '../../components/texts';
+import { activeCount, labelOf } from '../../live/alert-properties';
 import classes from './alert-list.module.css';
-import { AlertRow, HeaderRow } from './alert-rows';
-import type { Row } from './list-rows';
-import { type GroupActions, SectionActions } from './section-actions';
-import type { Section } from './sections';
+import { AlertRow, type GroupActions, HeaderRow, SectionActions } from './alert-rows';
+import type { Sorting } from './alerts-view';
+import { groupIntoSections, listRows, type Row, type Section } from './sections';
 
 interface Props {
   readonly label: string;
@@ -137,4 +138,82 @@ export function focusedRow(): { readonly section: string; readonly alert: string
 
 export function focusAlert(fingerprint: string): void {
   document.querySelector<HTMLElement>(`[data-alert="${CSS.escape(fingerprint)}"] [data-main]`)?.focus();
+}
+
+interface AlertColumnsProps {
+  readonly label: string;
+  readonly alerts: readonly Alert[];
+  readonly groups: ReadonlyMap<string, Group>;
+  readonly sorting: Sorting;
+  readonly onOpen: (alert: Alert) => void;
+  /** Fingerprint of the alert in the panel. */
+  readonly openAlert: string;
+}
+
+/** The last column has the alerts of all further values. */
+const MAX_COLUMNS = 24;
+
+/** A column of alerts for each value of a label. */
+export function AlertColumns({ label, alerts, ...shared }: AlertColumnsProps) {
+  const { groups } = shared;
+  const columns = useMemo(() => columnsOf(label, alerts, groups), [label, alerts, groups]);
+  return (
+    <div className={classes.columns}>
+      {columns.map(([value, members]) => (
+        <AlertColumn key={value} title={value} label={label} alerts={members} {...shared} />
+      ))}
+    </div>
+  );
+}
+
+function AlertColumn({
+  title,
+  label,
+  alerts,
+  groups,
+  sorting,
+  onOpen,
+  openAlert,
+}: AlertColumnsProps & { title: string }) {
+  const rows = useMemo(() => {
+    const sections = groupIntoSections(alerts, groups, { kind: 'labels', names: [label] }, sorting);
+    return listRows(sections, sorting, true);
+  }, [alerts, groups, sorting, label]);
+  return (
+    <section className={classes.column} aria-label={title}>
+      <h2>
+        {title} <span>{activeCount(alerts, groups)}</span>
+      </h2>
+      <AlertList
+        label={title}
+        rows={rows}
+        onOpen={onOpen}
+        openAlert={openAlert}
+        onToggle={() => undefined}
+        hasShortcuts={false}
+      />
+    </section>
+  );
+}
+
+/** By name, so that columns keep their place. If there are too many, those with the fewest active alerts share the last one. */
+function columnsOf(
+  label: string,
+  alerts: readonly Alert[],
+  groups: ReadonlyMap<string, Group>,
+): (readonly [string, readonly Alert[]])[] {
+  const byValue = new Map<string, Alert[]>();
+  for (const alert of alerts) {
+    const value = labelOf(alert.labels, label) || '(empty)';
+    const column = byValue.get(value);
+    if (column === undefined) byValue.set(value, [alert]);
+    else column.push(alert);
+  }
+  const active = new Map([...byValue].map(([value, members]) => [value, activeCount(members, groups)]));
+  const countOf = (value: string): number => active.get(value) ?? 0;
+  const byName = [...byValue].sort(([a], [b]) => compareTexts(a, b));
+  if (byName.length <= MAX_COLUMNS) return byName;
+  const largest = new Set(byName.toSorted(([a], [b]) => countOf(b) - countOf(a)).slice(0, MAX_COLUMNS - 1));
+  const others = byName.filter((column) => !largest.has(column)).flatMap(([, members]) => members);
+  return [...byName.filter((column) => largest.has(column)), ['Other', others]];
 }

@@ -1,23 +1,26 @@
 import { ActionIcon } from '@mantine/core';
 import type { Alert } from '@tocsin/api/live-events';
 import type { EndedAlert } from '@tocsin/api/timeline';
-import { useEffect, useRef, useState } from 'react';
+import { type ReactNode, useEffect, useRef, useState } from 'react';
 import type { AcknowledgeTarget } from '../../acknowledging/acknowledgements.client';
-import { usePageTitle } from '../../browser/page-title';
+import { formatAddress } from '../../browser/address';
 import { CloseIcon } from '../../components/icons';
+import { LinkedText } from '../../components/links';
+import { usePageTitle } from '../../components/page-layout';
 import { Loading } from '../../components/states';
-import { ExplainAlert, useCurrentExplanation } from '../../explain/explain-alert';
+import { ExplainAlert, useCurrentExplanation, useExplanation } from '../../explain/explain-alert';
+import { LazyConditionGraph, SourceLink } from '../../graph/lazy-condition-graph';
+import { HistoryList } from '../../history/history-list';
 import { labelOf } from '../../live/alert-properties';
-import { type SilenceProposal, proposalForAlert } from '../../silencing/silence-proposal';
+import { proposalForAlert, type SilenceProposal } from '../../silencing/silence-proposal';
+import { durationText } from '../../time/format-time';
+import { ClockTime } from '../../time/times';
 import { Timeline } from '../../timeline/timeline';
 import { AlertChart } from './alert-chart-view';
 import { AlertDetails } from './alert-details';
-import { AlertGraph } from './alert-graph';
 import classes from './alert-panel.module.css';
-import { PanelSection } from './panel-section';
-import { PreviouslyFiring } from './previously-firing';
-import { ResolvedNotifications } from './resolved-notifications';
-import { useEndedAlert } from './use-ended-alert';
+import { type FiringPeriod, silencesDuring } from './firing-periods';
+import { useAlertEnd, useAlertingRule, useEndedAlert, useFiringPeriods } from './use-alert-history';
 
 const NOTIFICATIONS = 'notifications';
 
@@ -100,4 +103,79 @@ function alertOf({ fingerprint, labels, annotations, startsAtMs, generatorURL }:
 
 function NotKnown({ isLoading }: { isLoading: boolean }) {
   return isLoading ? <Loading /> : <p>This alert is not firing, and there is no record of it.</p>;
+}
+
+interface PanelSectionProps {
+  readonly title: string;
+  readonly id?: string;
+  readonly children: ReactNode;
+}
+
+function PanelSection({ title, id, children }: PanelSectionProps) {
+  return (
+    <section className={classes.section} id={id}>
+      <h3>{title}</h3>
+      {children}
+    </section>
+  );
+}
+
+/** What receivers were notified of. While the notifier still has the alert, also what they will be notified of. */
+function ResolvedNotifications({ alert: { fingerprint, labels } }: { alert: Alert }) {
+  const { data, error } = useExplanation(labels);
+  if (data === undefined && !error) return <Loading />;
+  if (data?.alert) return <ExplainAlert labels={labels} />;
+  return <HistoryList query={{ kind: 'delivered,dead-letter', fingerprint }} />;
+}
+
+/** The series that the alert is about. Nothing if another Prometheus evaluates its rule, because our metrics may be different ones. */
+function AlertGraph({ alert, isResolved }: { alert: Alert; isResolved: boolean }) {
+  const { labels, startsAt, generatorURL = '' } = alert;
+  const endMs = useAlertEnd(alert, isResolved);
+  const rule = useAlertingRule(alert);
+  if (!rule) return null;
+  return (
+    <LazyConditionGraph expr={rule.query} alert={labels} firing={[{ startMs: startsAt, endMs }]}>
+      <SourceLink generatorURL={generatorURL} />
+    </LazyConditionGraph>
+  );
+}
+
+const MAX_PERIODS = 5;
+
+/** When the alert was firing before, and who silenced it then. Nothing if it never was. */
+function PreviouslyFiring({ alert, isResolved }: { alert: Alert; isResolved: boolean }) {
+  const { fingerprint, labels } = alert;
+  const { data } = useFiringPeriods(fingerprint, isResolved);
+  if (data === undefined) return null;
+  // The latest period is the one that the panel is about.
+  const periods = data.periods.slice(1);
+  if (periods.length === 0) return null;
+  return (
+    <PanelSection title={`Previously firing (${periods.length})`}>
+      <ul className={classes.periods}>
+        {periods.slice(0, MAX_PERIODS).map((period) => (
+          <li key={period.startMs ?? period.endMs}>
+            <PeriodText period={period} />
+            {silencesDuring(period, labels, data.silences).map(({ id, createdBy, comment }) => (
+              <span key={id}>
+                , <a href={formatAddress(['silences', id])}>silenced</a>{' '}
+                {createdBy === '' ? '(no author)' : `by ${createdBy}`}: <LinkedText>{comment}</LinkedText>
+              </span>
+            ))}
+          </li>
+        ))}
+      </ul>
+    </PanelSection>
+  );
+}
+
+function PeriodText({ period: { startMs, endMs } }: { period: FiringPeriod }) {
+  if (startMs === null) return <>until {endMs !== null && <ClockTime ms={endMs} />}</>;
+  return (
+    <>
+      <ClockTime ms={startMs} />
+      {endMs === null ? ', end unknown' : ` for ${durationText(endMs - startMs)}`}
+    </>
+  );
 }

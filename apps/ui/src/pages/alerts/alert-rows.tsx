@@ -1,15 +1,20 @@
+import { ActionIcon, VisuallyHidden } from '@mantine/core';
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert, Group } from '@tocsin/api/live-events';
 import { memo } from 'react';
+import type { AcknowledgeTarget } from '../../acknowledging/acknowledgements.client';
+import { alertAddress } from '../../browser/address';
+import { CopyLinkIcon } from '../../components/copy-text-button';
 import { AcknowledgeIcon, ChevronIcon, DoubtIcon, SuppressedIcon, WarningIcon } from '../../components/icons';
 import { LabelList } from '../../components/label-list';
-import { useLastPushed } from '../../graph/last-pushes';
-import { classOf, doubtOf, labelOf } from '../../live/alert-properties';
+import { addressWith } from '../../filter/filter-params';
+import type { Term } from '../../filter/term';
+import { useLastPushed } from '../../graph/metrics.client';
+import { type AlertClass, byUrgency, classOf, doubtOf, labelOf } from '../../live/alert-properties';
+import { proposalForAlert, proposalForGroup, type SilenceProposal } from '../../silencing/silence-proposal';
 import { TimeFromNow } from '../../time/times';
 import classes from './alert-rows.module.css';
-import type { Placement } from './list-rows';
-import { commonLabels, type Section, titleOf } from './sections';
-import { SeverityCounts } from './severity-counts';
+import { commonLabels, type Placement, type Section, titleOf } from './sections';
 
 interface HeaderRowProps {
   readonly section: Section;
@@ -181,3 +186,79 @@ export const AlertRow = memo(function AlertRow({ alert, section, placement, isOp
     </button>
   );
 });
+
+const words = {
+  critical: 'critical',
+  warning: 'warning',
+  none: 'other',
+  info: 'info',
+  acknowledged: 'acknowledged',
+  suppressed: 'suppressed',
+} as const satisfies Record<AlertClass, string>;
+
+/** Coloured numbers of alerts. Screen readers also get the severity. */
+function SeverityCounts({ counts }: { counts: Readonly<Record<AlertClass, number>> }) {
+  return (
+    <span className={classes.counts}>
+      {byUrgency
+        .filter((severity) => counts[severity] > 0)
+        .map((severity) => (
+          <span
+            key={severity}
+            className={classes.count}
+            data-severity={severity}
+            title={`${counts[severity]} ${words[severity]}`}
+          >
+            {counts[severity]}
+            <VisuallyHidden> {words[severity]}</VisuallyHidden>
+          </span>
+        ))}
+    </span>
+  );
+}
+
+export interface GroupActions {
+  readonly onSilence: (section: Section) => void;
+  readonly onAcknowledge: (shown: AcknowledgeTarget) => void;
+}
+
+/** Buttons at the end of a group's row. */
+export function SectionActions({ section, onSilence, onAcknowledge }: GroupActions & { readonly section: Section }) {
+  const { alerts, labels, acknowledgement } = section;
+  const groups = groupsOfSection(section);
+  const [only] = alerts.length === 1 ? alerts : [];
+  const name = titleOf(only ?? section) || 'this group';
+  const address = only === undefined ? addressWith('alerts', labels) : alertAddress(only.fingerprint);
+  return (
+    <span className={classes.actions}>
+      {groups.length > 0 && (
+        <ActionIcon
+          className={acknowledgement === null ? '' : (classes.taken ?? '')}
+          aria-label={acknowledgement === null ? `Acknowledge ${name}` : `Change acknowledgement of ${name}`}
+          title={acknowledgement === null ? 'Acknowledge' : 'Change acknowledgement'}
+          onClick={() => onAcknowledge({ groups, alerts })}
+        >
+          <AcknowledgeIcon />
+        </ActionIcon>
+      )}
+      <ActionIcon aria-label={`Silence ${name}`} title="Silence (s)" onClick={() => onSilence(section)}>
+        <SuppressedIcon />
+      </ActionIcon>
+      <CopyLinkIcon address={address} label={`Copy link to ${name}`} />
+    </span>
+  );
+}
+
+/** A group of one alert is silenced as that alert. `terms`: the filter that the section's alerts match. */
+export function proposalForSection(section: Section, terms: readonly Term[]): SilenceProposal {
+  const [only] = section.alerts.length === 1 ? section.alerts : [];
+  if (only !== undefined) return proposalForAlert(only.labels);
+  return proposalForGroup(section.labels, commonLabels(section), terms);
+}
+
+/** IDs of the notification groups that are acknowledged with the section. Alerts with a common label can be in many groups, with
+ *  other alerts, so only those of a single alert count then. */
+export function groupsOfSection({ groups, alerts }: Pick<Section, 'groups' | 'alerts'>): readonly string[] {
+  const [only] = alerts.length === 1 ? alerts : [];
+  return groups.length > 0 ? groups : (only?.groups ?? []);
+}

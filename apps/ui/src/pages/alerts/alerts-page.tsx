@@ -11,21 +11,17 @@ import { EmptyState, LoadError, Loading } from '../../components/states';
 import { FilterBar } from '../../filter/filter-bar';
 import { withTerms } from '../../filter/filter-params';
 import { equalTerm, isOnLabel, isOnReceiver, type Term, termText } from '../../filter/term';
-import { HistoryList } from '../../history/history-list';
-import { useNotifiedAlerts } from '../../history/use-notified-alerts';
-import { live, setPaused, useIsPaused, useShown, useLive } from '../../live/use-live';
-import { proposalForAlert, proposalForFilter, type SilenceProposal } from '../../silencing/silence-proposal';
+import { HistoryList, useNotifiedAlerts } from '../../history/history-list';
+import { live, setPaused, useIsPaused, useLive, useShown } from '../../live/use-live';
 import { SilenceDialog } from '../../silencing/silence-dialog';
-import { AlertColumns } from './alert-columns';
-import { AlertList, focusAlert, focusedRow } from './alert-list';
+import { proposalForAlert, proposalForFilter, type SilenceProposal } from '../../silencing/silence-proposal';
+import { AlertColumns, AlertList, focusAlert, focusedRow } from './alert-list';
 import { AlertPanel, scrollToNotifications } from './alert-panel';
+import { groupsOfSection, proposalForSection } from './alert-rows';
 import classes from './alerts-page.module.css';
 import { type AlertsView, parseView } from './alerts-view';
-import { Facets } from './facets';
-import { type Expansion, listRows, withNewSections, withToggled } from './list-rows';
-import { groupsOfSection, proposalForSection } from './section-actions';
-import { type Section, sortAlerts } from './sections';
-import { Toolbar } from './toolbar';
+import { type Expansion, listRows, type Section, sortAlerts, withNewSections, withToggled } from './sections';
+import { Facets, Toolbar } from './toolbar';
 import { useFilteredAlerts } from './use-filtered-alerts';
 
 /** `#/alerts`: all firing alerts, and a panel with one of them. */

@@ -1,8 +1,15 @@
 import type { Alert, Group } from '@tocsin/api/live-events';
 import { describe, expect, it } from 'vitest';
 import type { Grouping } from './alerts-view';
-import { type Expansion, listRows, withNewSections, withToggled } from './list-rows';
-import { commonLabels, groupIntoSections, sortAlerts } from './sections';
+import {
+  commonLabels,
+  type Expansion,
+  groupIntoSections,
+  listRows,
+  sortAlerts,
+  withNewSections,
+  withToggled,
+} from './sections';
 
 const byNotification: Grouping = { kind: 'notification group' };
 const groups = new Map<string, Group>([

@@ -1,7 +1,6 @@
 import type { Alert } from '@tocsin/api/live-events';
 import { startTransition, useDeferredValue, useEffect, useMemo, useState } from 'react';
-import { selectedValues, withoutValues } from '../../filter/facet-values';
-import { type Facet, facetsOf, indexLabels } from '../../filter/label-index';
+import { type Facet, facetsOf, indexLabels, selectedValues, withoutValues } from '../../filter/facets';
 import { alertFilter, hasAge, type Term } from '../../filter/term';
 import { acknowledgementOf, activeCount } from '../../live/alert-properties';
 import type { LiveState } from '../../live/live.store';

@@ -3,12 +3,12 @@ import type { Receivers } from '@tocsin/api/receivers';
 import { useApi } from '../../api/request.client';
 import { param, timeParam } from '../../browser/address';
 import { changeParams, navigate, useAddress } from '../../browser/use-address';
-import { ListPage } from '../../components/long-list';
-import { TimeInput } from '../../components/time-input';
+import { ListPage } from '../../components/list-page';
 import { FilterBar } from '../../filter/filter-bar';
 import { parseFilterParams, withTerms } from '../../filter/filter-params';
 import { isOnLabel, termText } from '../../filter/term';
 import { HistoryList } from '../../history/history-list';
+import { TimeInput } from '../../time/times';
 
 /** Keys are values of the address parameter `show`. */
 const contents = {

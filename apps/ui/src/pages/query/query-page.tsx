@@ -1,21 +1,21 @@
 import { Button, SegmentedControl } from '@mantine/core';
 import { useQuery, useQueryClient, type UseQueryResult } from '@tanstack/react-query';
+import type { Labels } from '@tocsin/api/labels';
 import { lastPushedText, latePushOf } from '@tocsin/api/pushes';
-import type { InstantQueryData } from '@tocsin/api/queries';
+import type { InstantQueryData, SampleText } from '@tocsin/api/queries';
 import { labelSetText } from '@tocsin/labels/label-set';
 import { type ReactNode, useMemo } from 'react';
 import { formatAddress, param, withParams } from '../../browser/address';
 import { navigate, useAddress } from '../../browser/use-address';
-import { ListPage } from '../../components/long-list';
+import { SeriesLabels } from '../../components/label-list';
+import { ListPage, LongList } from '../../components/list-page';
 import { EmptyState, NoEvaluator, NotLoaded, StaleNote } from '../../components/states';
-import { useLastPushes } from '../../graph/last-pushes';
+import { DEFAULT_RANGE, rangeMsOf, RANGES, timeRange } from '../../graph/chart-data';
 import { LazyGraph } from '../../graph/lazy-graph';
-import { type QueryAnswer, queryAt, queryRange } from '../../graph/metrics.client';
-import { DEFAULT_RANGE, rangeMsOf, RANGES, timeRange } from '../../graph/time-range';
+import { type QueryAnswer, queryAt, queryRange, useLastPushes } from '../../graph/metrics.client';
 import { ClockTime, currentMs, useNow } from '../../time/times';
 import { ExpressionEditor } from './expression-editor';
 import classes from './query.module.css';
-import { ResultTable } from './result-table';
 
 const REFRESH_MS = 15_000;
 
@@ -228,4 +228,43 @@ function LatePushes({ data }: { data: InstantQueryData }) {
       {late.length > MAX_LATE_GROUPS && <a href="#/targets">and {late.length - MAX_LATE_GROUPS} more</a>}
     </div>
   );
+}
+
+interface Row {
+  readonly labels: Labels;
+  /** One, or all of a range vector. */
+  readonly samples: readonly SampleText[];
+}
+
+const ROW_PX = 32;
+
+/** The result of an instant query. */
+export function ResultTable({ data }: { data: InstantQueryData }) {
+  const rows = rowsOf(data).map((row, at) => ({ ...row, key: String(at) }));
+  return (
+    <LongList items={rows} keyOf={({ key }) => key} rowPx={ROW_PX}>
+      {({ labels, samples }) => (
+        <div className={classes.row}>
+          <SeriesLabels labels={labels} />
+          <span className={classes.values}>
+            {samples.map(([time, value]) => (
+              <span key={time}>{samples.length === 1 ? value : `${value} @${time}`}</span>
+            ))}
+          </span>
+        </div>
+      )}
+    </LongList>
+  );
+}
+
+function rowsOf(data: InstantQueryData): Row[] {
+  switch (data.resultType) {
+    case 'vector':
+      return data.result.map(({ metric, value }) => ({ labels: metric, samples: value ? [value] : [] }));
+    case 'matrix':
+      return data.result.map(({ metric, values = [] }) => ({ labels: metric, samples: values }));
+    case 'scalar':
+    case 'string':
+      return [{ labels: {}, samples: [data.result] }];
+  }
 }

@@ -1,6 +1,7 @@
+import type { Integration } from '@tocsin/api/receivers';
 import type { NotificationHour } from '@tocsin/api/timeline';
 import { describe, expect, it } from 'vitest';
-import { countsText, hourBars } from './notification-history';
+import { countsText, hourBars, integrationHealth } from './notification-history';
 
 const hour = (from: string, sent: number, retried = 0, failed = 0): NotificationHour => ({
   from: `2026-01-0${from}:00:00.000Z`,
@@ -43,4 +44,28 @@ describe('countsText', () => {
     ['2 failed', [hour('2T14', 0, 0, 2)]],
     ['2 sent, 1 failed', [hour('2T13', 2), hour('2T14', 0, 0, 1)]],
   ])('is "%s"', (text, hours) => expect(countsText(hours)).toBe(text));
+});
+
+const integration: Integration = {
+  integration: 'ops/webhook/0',
+  kind: 'webhook',
+  sendResolved: true,
+  waiting: 0,
+  inFlight: 0,
+  circuit: 'closed',
+  pausedUntil: null,
+  lastAttempt: null,
+};
+const at = '2026-01-01T00:00:00Z';
+
+describe('integrationHealth', () => {
+  it.each([
+    ['idle', 'before the first attempt', {}],
+    ['good', 'after a delivered notification', { lastAttempt: { at, outcome: 'delivered' } }],
+    ['failing', 'after a failed attempt', { lastAttempt: { at, outcome: 'failed', error: 'no' } }],
+    ['paused', 'while rate limited', { pausedUntil: at, lastAttempt: { at, outcome: 'failed', error: '429' } }],
+    ['failing', 'while the circuit breaker is open', { circuit: 'open', pausedUntil: at }],
+  ] as const)('is "%s" %s', (health, _, changes) => {
+    expect(integrationHealth({ ...integration, ...changes })).toBe(health);
+  });
 });

@@ -1,3 +1,4 @@
+import type { Integration } from '@tocsin/api/receivers';
 import type { IntegrationHistory, NotificationHour } from '@tocsin/api/timeline';
 
 const HOUR_MS = 3_600_000;
@@ -62,4 +63,14 @@ export function countsText(hours: readonly NotificationHour[]): string {
 /** `2 fallback messages, because a template failed` */
 export function fallbackText({ sent }: NonNullable<IntegrationHistory['fallback']>): string {
   return `${sent === 1 ? 'One fallback message' : `${sent} fallback messages`}, because a template failed`;
+}
+
+/** `failing`: someone should look at it. `paused`: rate limited. `idle`: no notifications since the start. */
+type Health = 'failing' | 'paused' | 'good' | 'idle';
+
+export function integrationHealth({ circuit, pausedUntil, lastAttempt }: Integration): Health {
+  if (circuit === 'open') return 'failing';
+  if (pausedUntil !== null) return 'paused';
+  if (lastAttempt === null) return 'idle';
+  return lastAttempt.outcome === 'failed' ? 'failing' : 'good';
 }

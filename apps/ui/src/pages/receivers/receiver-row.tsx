@@ -4,12 +4,21 @@ import { integrationName } from '@tocsin/api/integration-name';
 import type { Integration, IntegrationTest, Receiver, ReceiverTest } from '@tocsin/api/receivers';
 import type { IntegrationHistory } from '@tocsin/api/timeline';
 import { useState } from 'react';
-import { ClockTime, TimeFromNow } from '../../time/times';
-import { Timeline } from '../../timeline/timeline';
-import { integrationHealth } from './integration-health';
-import { FallbackNote, NotificationChart } from './notification-chart';
-import classes from './receivers.module.css';
 import { request } from '../../api/request.client';
+import { formatAddress } from '../../browser/address';
+import { useSettings } from '../../browser/local-storage.client';
+import { clockText } from '../../time/format-time';
+import { ClockTime, TimeFromNow, useNow } from '../../time/times';
+import { Timeline } from '../../timeline/timeline';
+import {
+  CHART_HEIGHT,
+  CHART_HOURS,
+  countsText,
+  fallbackText,
+  hourBars,
+  integrationHealth,
+} from './notification-history';
+import classes from './receivers.module.css';
 
 interface Props {
   readonly receiver: Receiver;
@@ -136,4 +145,47 @@ function testResultText({ integration, outcome, degraded, error, durationMs }: I
   return degraded === undefined
     ? `Delivered (${details})`
     : `Delivered with the fallback message (${details}): ${degraded}`;
+}
+
+/** Width of an hour, px. */
+const HOUR_WIDTH = 5;
+
+interface NotificationChartProps {
+  readonly receiver: string;
+  readonly history: IntegrationHistory;
+}
+
+/** The notifications to one integration by hour, and their numbers. */
+function NotificationChart({ receiver, history: { hours } }: NotificationChartProps) {
+  const { zone } = useSettings();
+  const nowMs = useNow(60_000);
+  const params = [
+    ['to', receiver],
+    ['show', 'notifications'],
+  ] as const;
+  return (
+    <div className={classes.history}>
+      <svg className={classes.chart} width={CHART_HOURS * HOUR_WIDTH} height={CHART_HEIGHT + 1} aria-hidden>
+        {hourBars(hours, nowMs).map(({ index, atMs, text, parts }) => (
+          <g key={index}>
+            <title>{`${clockText(atMs, nowMs, zone)}: ${text}`}</title>
+            {parts.map(({ kind, y, height }) => (
+              <rect key={kind} data-kind={kind} x={index * HOUR_WIDTH} y={y} width={HOUR_WIDTH - 1} height={height} />
+            ))}
+          </g>
+        ))}
+        <line x2="100%" y1={CHART_HEIGHT + 0.5} y2={CHART_HEIGHT + 0.5} />
+      </svg>
+      <a href={formatAddress(['history'], params)}>{countsText(hours)}</a>
+    </div>
+  );
+}
+
+/** Why fallback messages were sent. */
+function FallbackNote({ fallback }: { fallback: NonNullable<IntegrationHistory['fallback']> }) {
+  return (
+    <p className={classes.fallback}>
+      {fallbackText(fallback)}, last at <ClockTime ms={Date.parse(fallback.at)} />: {fallback.error}
+    </p>
+  );
 }

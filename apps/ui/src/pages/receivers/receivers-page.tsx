@@ -1,15 +1,20 @@
 import { Button } from '@mantine/core';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import type { FailedNotification, FailedNotifications } from '@tocsin/api/failed-notifications';
-import type { Receivers } from '@tocsin/api/receivers';
-import type { Schedule, Schedules, Shift } from '@tocsin/api/schedules';
+import type {
+  FailedNotification,
+  FailedNotifications,
+  Receivers,
+  Schedule,
+  Schedules,
+  Shift,
+} from '@tocsin/api/receivers';
 import type { NotificationHistory } from '@tocsin/api/timeline';
 import { useState } from 'react';
 import { requestChange, useApi } from '../../api/request.client';
 import { LabelList } from '../../components/label-list';
 import { DocumentPage, PageSection } from '../../components/page-layout';
 import { NotLoaded, StaleNote } from '../../components/states';
-import { plural } from '../../components/wording';
+import { plural } from '../../components/texts';
 import { ClockTime } from '../../time/times';
 import { ReceiverRow } from './receiver-row';
 import classes from './receivers.module.css';

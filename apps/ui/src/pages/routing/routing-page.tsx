@@ -1,20 +1,22 @@
-import type { Routes } from '@tocsin/api/routes';
-import { useDeferredValue, useMemo } from 'react';
+import type { Route, Routes, TimeInterval } from '@tocsin/api/routes';
+import { type ReactNode, useDeferredValue, useMemo } from 'react';
 import { useApi } from '../../api/request.client';
 import { timeParam } from '../../browser/address';
-import { useAddress } from '../../browser/use-address';
+import { useSettings } from '../../browser/local-storage.client';
+import { changeParams, navigate, useAddress } from '../../browser/use-address';
 import { DocumentPage, PageSection } from '../../components/page-layout';
 import { NotLoaded, StaleNote } from '../../components/states';
+import { plural } from '../../components/texts';
 import { countRoutes, withEvaluation } from '../../explain/evaluated-route';
 import { Answers, useExplanation } from '../../explain/explain-alert';
 import { RouteTree } from '../../explain/route-tree';
-import { parseFilterParams } from '../../filter/filter-params';
-import { labelsOf } from '../../filter/term';
+import { FilterBar } from '../../filter/filter-bar';
+import { addressWith, parseFilterParams, withTerms } from '../../filter/filter-params';
+import { isLabel, labelsOf, termText } from '../../filter/term';
 import { useShown } from '../../live/use-live';
-import { AlertInput } from './alert-input';
-import { countByRoute } from './count-alerts';
-import { IntervalCalendar } from './interval-calendar';
-import { routeDetails } from './route-details';
+import { clockText, utcText } from '../../time/format-time';
+import { TimeInput, useNow } from '../../time/times';
+import { countByRoute, dayPosition, midnights, routeSettings } from './routing';
 import classes from './routing.module.css';
 
 const REFRESH_MS = 10_000;
@@ -68,5 +70,126 @@ function TestedRoutes({ route }: Pick<Routes, 'route'>) {
         </div>
       </PageSection>
     </>
+  );
+}
+
+/** Inputs for the labels of an alert, and the time to evaluate it at. The address keeps both. */
+export function AlertInput() {
+  const { params } = useAddress();
+  const { terms, errors } = useMemo(() => parseFilterParams(params), [params]);
+  const unused = terms.filter((term) => !isLabel(term)).map(termText);
+  return (
+    <div className={classes.alert}>
+      <FilterBar
+        terms={terms}
+        onChange={(next) => navigate(['routing'], withTerms(params, next), { replace: true })}
+        label="Labels of the alert"
+        placeholder={'alertname="DiskFull", severity="critical"'}
+        errors={[...errors, ...unused.map((text) => `${text} is not a label of an alert, such as team="storage"`)]}
+      />
+      <TimeInput
+        label="Evaluate at"
+        prefix="at"
+        ms={timeParam(params, 'at')}
+        onChange={(ms) => changeParams({ at: ms === null ? '' : new Date(ms).toISOString() })}
+      />
+    </div>
+  );
+}
+
+/** For each route of the tree, by its ID: the settings that it changes, and the number of its alerts. `counts`: by ID of the route. */
+export function routeDetails(root: Route, counts: ReadonlyMap<string, number>): (id: string) => ReactNode {
+  const details = new Map<string, ReactNode>();
+  const add = (route: Route, parent: Route | null): void => {
+    details.set(route.id, <Details route={route} parent={parent} alerts={counts.get(route.id) ?? 0} />);
+    for (const child of route.routes) add(child, route);
+  };
+  add(root, null);
+  return (id) => details.get(id);
+}
+
+interface DetailsProps {
+  readonly route: Route;
+  readonly parent: Route | null;
+  /** Number of its firing alerts. */
+  readonly alerts: number;
+}
+
+function Details({ route, parent, alerts }: DetailsProps) {
+  const { id, isMutedByTime } = route;
+  return (
+    <>
+      {isMutedByTime && <span className={classes.muted}>muted now</span>}
+      <span className={classes.settings}>{routeSettings(route, parent).join(' · ')}</span>
+      {alerts > 0 && (
+        <a className={classes.count} href={addressWith('alerts', { '@route': id })}>
+          {alerts} {plural(alerts, 'alert')}
+        </a>
+      )}
+    </>
+  );
+}
+
+const DAYS = 7;
+
+/** When each time interval is active, from today on, in the chosen time zone. */
+export function IntervalCalendar({ intervals }: { intervals: readonly TimeInterval[] }) {
+  const { zone } = useSettings();
+  const nowMs = useNow(60_000);
+  const days = midnights(nowMs, zone, DAYS);
+  const timeZone = zone === 'utc' ? { timeZone: 'UTC' } : {};
+  const weekday = new Intl.DateTimeFormat(undefined, { weekday: 'short', ...timeZone });
+  const dayOfMonth = new Intl.DateTimeFormat(undefined, { day: 'numeric', ...timeZone });
+  return (
+    <div className={classes.calendar}>
+      <div className={classes.days} aria-hidden>
+        {days.slice(0, DAYS).map((ms) => (
+          <span key={ms}>
+            {weekday.format(ms)} <span>{dayOfMonth.format(ms)}</span>
+          </span>
+        ))}
+      </div>
+      {intervals.map((interval) => (
+        <div key={interval.name} className={classes.interval}>
+          <span className={classes.name}>
+            {interval.name}
+            {interval.isActive && <span className={classes.active}>active</span>}
+          </span>
+          <Spans interval={interval} days={days} nowMs={nowMs} />
+        </div>
+      ))}
+    </div>
+  );
+}
+
+interface SpansProps {
+  readonly interval: TimeInterval;
+  /** Midnights. */
+  readonly days: readonly number[];
+  readonly nowMs: number;
+}
+
+function Spans({ interval: { name, isActive, spans }, days, nowMs }: SpansProps) {
+  const { zone } = useSettings();
+  /** Percent of the width. */
+  const position = (ms: number): number => (100 * dayPosition(days, ms)) / DAYS;
+  return (
+    <svg className={classes.spans} viewBox="0 0 100 10" preserveAspectRatio="none" role="img">
+      <title>{`${name}: ${isActive ? 'active' : 'inactive'}`}</title>
+      {days.slice(1, DAYS).map((ms) => (
+        <line key={ms} x1={position(ms)} x2={position(ms)} y1="0" y2="10" />
+      ))}
+      {spans.map(({ from, to }) => {
+        const [startMs, endMs] = [Date.parse(from), Date.parse(to)];
+        const [x, end] = [position(startMs), position(endMs)];
+        if (x === end) return null;
+        return (
+          <rect key={from} x={x} width={end - x} y="1.5" height="7">
+            <title>{`${clockText(startMs, nowMs, zone)} to ${clockText(endMs, nowMs, zone)} (${utcText(startMs)})`}</title>
+          </rect>
+        );
+      })}
+      <line className={classes.now} x1={position(nowMs)} x2={position(nowMs)} y1="0" y2="10" />
+    </svg>
   );
 }

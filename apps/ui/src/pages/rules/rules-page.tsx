@@ -3,7 +3,7 @@ import { useQuery } from '@tanstack/react-query';
 import { useDeferredValue, useMemo } from 'react';
 import { choiceParam, param } from '../../browser/address';
 import { changeParams, useAddress } from '../../browser/use-address';
-import { ListPage, LongList, SearchInput, StateTabs } from '../../components/long-list';
+import { ListPage, LongList, SearchInput, StateTabs } from '../../components/list-page';
 import { PageTitle } from '../../components/page-layout';
 import { EmptyState, NoEvaluator, NotLoaded, StaleNote } from '../../components/states';
 import { RuleRow } from './rule-row';

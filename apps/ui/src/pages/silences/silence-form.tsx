@@ -2,23 +2,21 @@ import { Button, Textarea, TextInput } from '@mantine/core';
 import { isUntilResolved } from '@tocsin/api/silences';
 import { type FormEvent, useDeferredValue, useMemo, useState } from 'react';
 import { formatAddress } from '../../browser/address';
-import { readStored, writeStored } from '../../browser/local-storage.client';
-import { usePageTitle } from '../../browser/page-title';
+import { readStored, rememberUserName, writeStored } from '../../browser/local-storage.client';
 import { navigate } from '../../browser/use-address';
-import { rememberUserName } from '../../browser/user-name.client';
 import { CopyTextButton } from '../../components/copy-text-button';
 import { useSending } from '../../components/dialog';
+import { LabelList } from '../../components/label-list';
+import { usePageTitle } from '../../components/page-layout';
+import { plural } from '../../components/texts';
 import { loadRegexEngine } from '../../filter/regex-engine.client';
 import { useLive } from '../../live/use-live';
 import { saveSilence } from '../../silencing/silences.client';
 import { ClockTime, useNow } from '../../time/times';
-import { DurationInput } from './duration-input';
-import { MatcherFields } from './matcher-fields';
-import { checkRows } from './matcher-row';
-import { previewOf, warningsOf } from './preview';
-import { PreviewPanel } from './preview-panel';
+import { type Preview, previewOf, warningsOf } from './preview';
 import {
   changedMeanwhile,
+  checkRows,
   type Draft,
   draftEndMs,
   draftLink,
@@ -26,6 +24,7 @@ import {
   silenceBody,
   type StoredDraft,
 } from './silence-draft';
+import { DurationInput, MatcherFields } from './silence-fields';
 import classes from './silence-form.module.css';
 
 // Regexes are checked while they are typed.
@@ -159,5 +158,73 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
       </div>
       <PreviewPanel preview={preview} warnings={warnings} isUntilResolved={isUntilResolved(draft)} />
     </form>
+  );
+}
+
+const MAX_ALERTS = 8;
+
+interface PreviewPanelProps {
+  /** Null while the matchers are incomplete. */
+  readonly preview: Preview | null;
+  readonly warnings: readonly string[];
+  readonly isUntilResolved: boolean;
+}
+
+function PreviewPanel({ preview, ...others }: PreviewPanelProps) {
+  return (
+    <section className={classes.preview} aria-label="Affected alerts">
+      {preview === null ? (
+        <>
+          <h2>Affected alerts</h2>
+          <p className={classes.note}>Enter matchers to see which alerts they affect.</p>
+        </>
+      ) : (
+        <PreviewContent preview={preview} {...others} />
+      )}
+    </section>
+  );
+}
+
+function PreviewContent({ preview, warnings, isUntilResolved }: PreviewPanelProps & { readonly preview: Preview }) {
+  const { alerts, silencedReceivers, affectedReceivers } = preview;
+  return (
+    <>
+      <h2 aria-live="polite">
+        {alerts.length === 0
+          ? 'No firing alerts affected'
+          : `Silences ${alerts.length} firing ${plural(alerts.length, 'alert')}`}
+      </h2>
+      {warnings.map((warning) => (
+        <p key={warning} className={classes.warning}>
+          {warning}
+        </p>
+      ))}
+      {alerts.length === 0 &&
+        (isUntilResolved ? (
+          <p className={classes.warning}>No firing alert matches, so this silence would expire at once.</p>
+        ) : (
+          <p className={classes.note}>New alerts that match will be silenced.</p>
+        ))}
+      {silencedReceivers.length > 0 && (
+        <p>
+          <strong>{silencedReceivers.join(', ')}</strong> {silencedReceivers.length === 1 ? 'gets' : 'get'} no
+          notifications for any currently firing alert.
+        </p>
+      )}
+      {affectedReceivers.length > 0 && (
+        <p className={classes.note}>
+          {affectedReceivers.join(', ')} still {affectedReceivers.length === 1 ? 'gets' : 'get'} notifications for other
+          alerts.
+        </p>
+      )}
+      <ul>
+        {alerts.slice(0, MAX_ALERTS).map(({ fingerprint, labels }) => (
+          <li key={fingerprint}>
+            <strong>{labels['alertname']}</strong> <LabelList labels={labels} without={['alertname']} />
+          </li>
+        ))}
+      </ul>
+      {alerts.length > MAX_ALERTS && <p className={classes.note}>and {alerts.length - MAX_ALERTS} more</p>}
+    </>
   );
 }

@@ -1,13 +1,17 @@
 import { Button } from '@mantine/core';
+import { useQueryClient } from '@tanstack/react-query';
+import type { Silence } from '@tocsin/api/silences';
 import { useDeferredValue, useMemo, useState } from 'react';
 import { choiceParam, formatAddress, param } from '../../browser/address';
 import { changeParams, useAddress } from '../../browser/use-address';
-import { ListPage, LongList, SearchInput, StateTabs } from '../../components/long-list';
+import { ListPage, LongList, SearchInput, StateTabs } from '../../components/list-page';
 import { EmptyState, Loading } from '../../components/states';
-import { toggled } from '../../components/toggled';
+import { plural } from '../../components/texts';
+import { expireSilence, extendSilence, type UpdateResult, updateSilences } from '../../silencing/silences.client';
 import { useNow } from '../../time/times';
-import { BulkActions } from './bulk-actions';
 import { filterSilences, silenceState, type SilenceState, sortSilences } from './filter-silences';
+import { silenceText } from './silence-draft';
+import classes from './silence-list.module.css';
 import { SilenceRow } from './silence-row';
 import { useSilence, useSilences } from './use-silences';
 
@@ -92,4 +96,107 @@ export function SilenceList({ openId }: { openId: string }) {
       )}
     </ListPage>
   );
+}
+
+const HOUR_MS = 3_600_000;
+const extensions = [
+  ['1h', HOUR_MS],
+  ['4h', 4 * HOUR_MS],
+  ['1d', 24 * HOUR_MS],
+] as const;
+
+interface BulkActionsProps {
+  readonly selected: readonly Silence[];
+  readonly all: readonly Silence[];
+  /** Of all listed silences. */
+  readonly state: SilenceState;
+  readonly onSelect: (silences: readonly Silence[]) => void;
+}
+
+/** Extends or expires the selected silences, and shows the result. */
+function BulkActions({ selected, all, state, onSelect }: BulkActionsProps) {
+  const [isConfirming, setConfirming] = useState(false);
+  const [isBusy, setBusy] = useState(false);
+  const [result, setResult] = useState<UpdateResult | null>(null);
+  const queryClient = useQueryClient();
+  const update = async (action: (silence: Silence) => Promise<void>): Promise<void> => {
+    setBusy(true);
+    setConfirming(false);
+    const next = await updateSilences(selected, action);
+    setBusy(false);
+    setResult(next);
+    // Silences that could not be updated stay selected for another attempt.
+    onSelect(next.failures.map(({ silence }) => silence));
+    await queryClient.invalidateQueries({ queryKey: ['silences'] });
+  };
+  if (selected.length === 0 && result === null) return null;
+  return (
+    <div className={classes.bulkActions} role="region" aria-label="Selected silences">
+      {result !== null && (
+        <p role="status">
+          {countText(result.updated)} updated.
+          {result.failures.map(({ silence, message }) => (
+            <span key={silence.id} className={classes.failure}>
+              {silenceText(silence)}: {message}
+            </span>
+          ))}
+        </p>
+      )}
+      {selected.length > 0 && (
+        <>
+          <strong>{selected.length} selected</strong>
+          {selected.length < all.length && (
+            <Button size="compact-xs" variant="subtle" onClick={() => onSelect(all)}>
+              Select all {all.length}
+            </Button>
+          )}
+          {state !== 'expired' &&
+            extensions.map(([text, ms]) => (
+              <Button
+                key={text}
+                size="compact-xs"
+                variant="default"
+                disabled={isBusy}
+                onClick={() => void update((silence) => extendSilence(silence, ms))}
+              >
+                Extend {text}
+              </Button>
+            ))}
+          {state !== 'expired' && !isConfirming && (
+            <Button size="compact-xs" variant="default" disabled={isBusy} onClick={() => setConfirming(true)}>
+              Expire …
+            </Button>
+          )}
+          {isConfirming && (
+            <Button size="compact-xs" color="red" autoFocus onClick={() => void update(expireSilence)}>
+              Expire {countText(selected.length)}
+            </Button>
+          )}
+        </>
+      )}
+      <Button
+        size="compact-xs"
+        variant="subtle"
+        color="gray"
+        onClick={() => {
+          onSelect([]);
+          setResult(null);
+          setConfirming(false);
+        }}
+      >
+        Close
+      </Button>
+    </div>
+  );
+}
+
+function countText(count: number): string {
+  return `${count} ${plural(count, 'silence')}`;
+}
+
+/** A copy of the set without the value if it was in it, else with it. */
+function toggled(set: ReadonlySet<string>, value: string): ReadonlySet<string> {
+  const copy = new Set(set);
+  if (!copy.delete(value)) copy.add(value);
+  return copy;
 }

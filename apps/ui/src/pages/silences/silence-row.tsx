@@ -6,13 +6,14 @@ import { matcherText } from '@tocsin/labels/matchers/matcher';
 import { memo, useState } from 'react';
 import { errorText } from '../../api/request.client';
 import { formatAddress } from '../../browser/address';
-import { LinkedText } from '../../components/linked-text';
-import { plural } from '../../components/wording';
+import { CopyTextButton } from '../../components/copy-text-button';
+import { LinkedText } from '../../components/links';
+import { Fact } from '../../components/page-layout';
+import { plural } from '../../components/texts';
 import { addressWith } from '../../filter/filter-params';
 import { expireSilence } from '../../silencing/silences.client';
 import { ClockTime, TimeFromNow, useNow } from '../../time/times';
 import type { SilenceState } from './filter-silences';
-import { SilenceDetails } from './silence-details';
 import { silenceText } from './silence-draft';
 import classes from './silence-list.module.css';
 
@@ -167,5 +168,45 @@ function ElapsedBar({ startMs, endMs }: { startMs: number; endMs: number }) {
     <span className={classes.elapsed} aria-hidden>
       <span style={{ width: `${elapsed * 100}%` }} />
     </span>
+  );
+}
+
+interface SilenceDetailsProps {
+  readonly silence: Silence;
+  /** RFC 3339; undefined: it never matched an alert. */
+  readonly lastMatch: string | undefined;
+}
+
+/** Shown when a silence in the list is opened. */
+function SilenceDetails({ silence, lastMatch }: SilenceDetailsProps) {
+  const { id, startsAt, endsAt, updatedAt, changedBy } = silence;
+  return (
+    <div className={classes.details}>
+      <dl>
+        <Fact name="Starts">
+          <ClockTime ms={Date.parse(startsAt)} />
+        </Fact>
+        <Fact name={isUntilResolved(silence) ? 'Expires when resolved, no later than' : 'Expires'}>
+          <ClockTime ms={Date.parse(endsAt)} />
+        </Fact>
+        <Fact name="Last matched">
+          {lastMatch === undefined ? (
+            'never'
+          ) : (
+            <>
+              <TimeFromNow ms={Date.parse(lastMatch)} /> ago
+            </>
+          )}
+        </Fact>
+        <Fact name="Updated">
+          <ClockTime ms={Date.parse(updatedAt)} />
+          {changedBy !== undefined && ` by ${changedBy}`}
+        </Fact>
+        <Fact name="ID">
+          <code>{id}</code>
+        </Fact>
+      </dl>
+      <CopyTextButton text={new URL(formatAddress(['silences', id]), location.href).href}>Copy link</CopyTextButton>
+    </div>
   );
 }

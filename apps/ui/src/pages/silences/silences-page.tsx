@@ -1,5 +1,5 @@
+import { userName } from '../../browser/local-storage.client';
 import { useAddress } from '../../browser/use-address';
-import { userName } from '../../browser/user-name.client';
 import { LoadError, Loading } from '../../components/states';
 import { draftFromLink, draftFromSilence } from './silence-draft';
 import { SilenceForm } from './silence-form';

@@ -1,8 +1,6 @@
 import { Code } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
-import type { Cluster } from '@tocsin/api/cluster';
-import type { ConfigLint, LintFinding } from '@tocsin/api/config';
-import type { Status } from '@tocsin/api/status';
+import type { Cluster, ConfigLint, LintFinding, Status } from '@tocsin/api/status';
 import { request, useApi } from '../../api/request.client';
 import { CopyTextButton } from '../../components/copy-text-button';
 import { DocumentPage, Fact, PageSection } from '../../components/page-layout';

@@ -1,5 +1,5 @@
 import { Body, Controller, HttpCode, Inject, Post, Res } from '@nestjs/common';
-import type * as api from '@tocsin/api/templates';
+import type * as api from '@tocsin/api/receivers';
 import { sendJson } from '@tocsin/http/server/error.filter';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import { type JsonBody } from '@tocsin/http/server/json-body';

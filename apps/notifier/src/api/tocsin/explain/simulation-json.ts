@@ -1,4 +1,4 @@
-import type * as api from '@tocsin/api/simulation';
+import type * as api from '@tocsin/api/explanation';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { SimulatedNotification, Simulation } from '../../../explain/simulation/simulation';
 import type { NotifiedAlert } from '../../../notifications/notification-record';

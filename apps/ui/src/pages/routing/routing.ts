@@ -1,0 +1,49 @@
+import type { Route } from '@tocsin/api/routes';
+import { routesOf } from '../../live/alert-properties';
+import type { Snapshot } from '../../live/snapshot';
+import type { Zone } from '../../time/format-time';
+
+/** The settings in which a route differs from its parent; all settings of the root. */
+export function routeSettings(route: Route, parent: Route | null): string[] {
+  const settings: string[] = [];
+  if (parent === null || route.groupBy.join() !== parent.groupBy.join()) settings.push(groupByText(route.groupBy));
+  if (route.groupWait !== parent?.groupWait) settings.push(`group_wait ${route.groupWait}`);
+  if (route.groupInterval !== parent?.groupInterval) settings.push(`group_interval ${route.groupInterval}`);
+  if (route.repeatInterval !== parent?.repeatInterval) settings.push(`repeat_interval ${route.repeatInterval}`);
+  if (route.muteTimeIntervals.length > 0) settings.push(`muted: ${route.muteTimeIntervals.join(', ')}`);
+  if (route.activeTimeIntervals.length > 0) settings.push(`active: ${route.activeTimeIntervals.join(', ')}`);
+  if (route.continue) settings.push('continue');
+  return settings;
+}
+
+function groupByText(groupBy: readonly string[]): string {
+  if (groupBy.length === 0) return 'group_by: []';
+  return groupBy[0] === '...' ? "group_by: ['...']" : `group_by: ${groupBy.join(', ')}`;
+}
+
+/** Number of firing alerts by ID of their route: those that the filter `@route` finds. */
+export function countByRoute({ alerts, groups }: Pick<Snapshot, 'alerts' | 'groups'>): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>();
+  for (const alert of alerts) {
+    for (const route of routesOf(alert, groups)) counts.set(route, (counts.get(route) ?? 0) + 1);
+  }
+  return counts;
+}
+
+/** The midnights around `days` days, starting with the day of `ms`. A day with a clock change has 23 or 25 hours. */
+export function midnights(ms: number, zone: Zone, days: number): number[] {
+  const date = new Date(ms);
+  return Array.from({ length: days + 1 }, (_, day) =>
+    zone === 'utc'
+      ? Date.UTC(date.getUTCFullYear(), date.getUTCMonth(), date.getUTCDate() + day)
+      : new Date(date.getFullYear(), date.getMonth(), date.getDate() + day).getTime(),
+  );
+}
+
+/** Position in days from the first midnight: 1.5 is noon of the second day. Clamped to the first and last midnight. */
+export function dayPosition(midnightsMs: readonly number[], ms: number): number {
+  const day = midnightsMs.findLastIndex((startMs) => startMs <= ms);
+  const [startMs, endMs] = [midnightsMs[day], midnightsMs[day + 1]];
+  if (startMs === undefined) return 0;
+  return endMs === undefined ? midnightsMs.length - 1 : day + (ms - startMs) / (endMs - startMs);
+}

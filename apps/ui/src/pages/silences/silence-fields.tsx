@@ -1,0 +1,192 @@
+import { ActionIcon, Autocomplete, Button, NativeSelect, TagsInput, TextInput } from '@mantine/core';
+import { isUntilResolved, MAX_UNTIL_RESOLVED_MS, UNTIL_RESOLVED } from '@tocsin/api/silences';
+import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { useMemo } from 'react';
+import { CloseIcon } from '../../components/icons';
+import type { LabelIndex } from '../../filter/facets';
+import { useLabelIndex } from '../../filter/filter-bar';
+import { useLive } from '../../live/use-live';
+import { durationText } from '../../time/format-time';
+import { TimeInput } from '../../time/times';
+import {
+  type Condition,
+  conditions,
+  type Draft,
+  draftEndMs,
+  EMPTY_ROW,
+  hasValueList,
+  type MatcherRow,
+  withCondition,
+  withoutUntilResolved,
+} from './silence-draft';
+import classes from './silence-form.module.css';
+
+interface MatcherFieldsProps {
+  readonly rows: readonly MatcherRow[];
+  /** By row; null: no error. */
+  readonly errors: readonly (string | null)[];
+  readonly onChange: (rows: readonly MatcherRow[]) => void;
+}
+
+const MAX_OPTIONS = 50;
+
+/** The matchers of a silence. Names and values are suggested from firing alerts. */
+export function MatcherFields({ rows, errors, onChange }: MatcherFieldsProps) {
+  const index = useLabelIndex(useLive());
+  const names = useMemo(() => [...index.keys()].filter((name) => !name.startsWith('@')).sort(), [index]);
+  return (
+    <fieldset className={classes.fieldset}>
+      <legend>Matchers</legend>
+      {rows.map((row, at) => (
+        <MatcherRowFields
+          key={at}
+          row={row}
+          names={names}
+          index={index}
+          error={errors[at] ?? null}
+          onChange={(next) => onChange(rows.map((other, otherAt) => (otherAt === at ? next : other)))}
+          onRemove={rows.length === 1 ? null : () => onChange(rows.filter((_, otherAt) => otherAt !== at))}
+        />
+      ))}
+      <Button variant="subtle" size="compact-sm" onClick={() => onChange([...rows, EMPTY_ROW])}>
+        Add matcher
+      </Button>
+    </fieldset>
+  );
+}
+
+interface RowProps {
+  readonly row: MatcherRow;
+  readonly names: string[];
+  readonly index: LabelIndex;
+  readonly error: string | null;
+  readonly onChange: (row: MatcherRow) => void;
+  /** Null: the only row cannot be removed. */
+  readonly onRemove: (() => void) | null;
+}
+
+function MatcherRowFields({ row, names, index, error, onChange, onRemove }: RowProps) {
+  const { name, condition, values } = row;
+  const suggestions = useMemo(() => {
+    const byFrequency = [...(index.get(name) ?? [])].sort((a, b) => b[1] - a[1]);
+    return byFrequency.map(([value]) => value).filter((value) => value !== '');
+  }, [index, name]);
+  return (
+    <div className={classes.matcher}>
+      <Autocomplete
+        aria-label="Label"
+        placeholder="label"
+        data={names}
+        limit={MAX_OPTIONS}
+        value={name}
+        error={error}
+        onChange={(text) => onChange({ ...row, name: text })}
+      />
+      <NativeSelect
+        aria-label="Operator"
+        value={condition}
+        data={(Object.keys(conditions) as Condition[]).map((value) => ({ value, label: conditions[value] }))}
+        onChange={(event) => onChange(withCondition(row, event.currentTarget.value as Condition))}
+      />
+      {hasValueList(condition) ? (
+        <TagsInput
+          aria-label="Values"
+          placeholder={values.length === 0 ? 'values' : ''}
+          data={suggestions}
+          limit={MAX_OPTIONS}
+          value={[...values]}
+          splitChars={[]}
+          acceptValueOnBlur
+          onChange={(next) => onChange({ ...row, values: next })}
+        />
+      ) : (
+        <Autocomplete
+          aria-label="Value"
+          placeholder="value"
+          data={condition.startsWith('matches') ? [] : suggestions}
+          limit={MAX_OPTIONS}
+          value={values[0] ?? ''}
+          onChange={(text) => onChange({ ...row, values: [text] })}
+        />
+      )}
+      {onRemove !== null && (
+        <ActionIcon size="lg" aria-label={name === '' ? 'Remove matcher' : `Remove matcher ${name}`} onClick={onRemove}>
+          <CloseIcon />
+        </ActionIcon>
+      )}
+    </div>
+  );
+}
+
+const presets = ['30m', '1h', '2h', '4h', '8h', '1d', '3d', '1w'];
+
+interface DurationInputProps {
+  readonly draft: Draft;
+  readonly nowMs: number;
+  readonly error: string | null;
+  readonly onChange: (changes: Partial<Draft>) => void;
+}
+
+/** Duration, start and end of a silence. Changing the duration updates the end, and the other way round. Until resolved, the end is
+ *  the latest possible one. */
+export function DurationInput({ draft, nowMs, error, onChange }: DurationInputProps) {
+  const { end, startsAt } = draft;
+  const isOpenEnded = isUntilResolved(draft);
+  const isChosen = (text: string): boolean => !isOpenEnded && end.kind === 'after' && end.text === text;
+  const choose = (text: string): void =>
+    onChange({ end: { kind: 'after', text }, annotations: withoutUntilResolved(draft.annotations) });
+  const endMs = draftEndMs(draft, nowMs);
+  const duration = endMs === null ? '' : durationText(endMs - Math.max(startsAt ?? nowMs, nowMs)).replace(' ', '');
+  return (
+    <fieldset className={classes.fieldset}>
+      <legend>Duration</legend>
+      <div className={classes.presets}>
+        {presets.map((text) => (
+          <Button
+            key={text}
+            size="compact-sm"
+            variant={isChosen(text) ? 'filled' : 'default'}
+            aria-pressed={isChosen(text)}
+            onClick={() => choose(text)}
+          >
+            {text}
+          </Button>
+        ))}
+        <Button
+          size="compact-sm"
+          variant={isOpenEnded ? 'filled' : 'default'}
+          aria-pressed={isOpenEnded}
+          onClick={() =>
+            onChange({
+              end: { kind: 'after', text: formatPrometheusDuration(MAX_UNTIL_RESOLVED_MS) },
+              annotations: { ...draft.annotations, ...UNTIL_RESOLVED },
+            })
+          }
+        >
+          until resolved
+        </Button>
+        <TextInput
+          className={classes.custom ?? ''}
+          size="xs"
+          aria-label="Duration"
+          value={end.kind === 'after' ? end.text : duration}
+          error={error !== null}
+          onChange={(event) => choose(event.currentTarget.value)}
+        />
+      </div>
+      <div className={classes.times}>
+        <TimeInput label="Start, or now" ms={startsAt} onChange={(ms) => onChange({ startsAt: ms })} />
+        <TimeInput
+          label={isOpenEnded ? 'Latest end' : 'End'}
+          ms={endMs}
+          onChange={(ms) => ms !== null && onChange({ end: { kind: 'at', ms } })}
+        />
+      </div>
+      {error !== null && (
+        <p className={classes.error} role="alert">
+          {error}
+        </p>
+      )}
+    </fieldset>
+  );
+}
