@@ -6,7 +6,6 @@ import {
   custom,
   DecodeContext,
   decodeDocument,
-  decodeInSlices,
   type Decoder,
   duration,
   float,
@@ -21,6 +20,7 @@ import {
   uint,
   withDefault,
 } from './decode';
+import { decodeInSlices } from './decode-in-slices';
 import { parseYaml } from './parse-yaml';
 import { findingText, type YamlFinding } from './yaml-document';
 

@@ -1,5 +1,4 @@
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import type { Sliced } from '@tocsin/common/time/slices';
 import { quote } from '@tocsin/go/text/quote';
 import { parseDurationMs } from '@tocsin/go/time/duration';
 import { isMap, isScalar, isSeq } from 'yaml';
@@ -121,40 +120,6 @@ export function decodeDocument<T>(document: YamlDocument, decoder: Decoder<T>): 
   return findings.length > 0 ? { ok: false, findings } : { ok: true, value: value as T };
 }
 
-/** Shorter parts of a document are decoded at once, characters. */
-const SHORT = 4_000;
-
-/** Decodes the root of a document in slices: the lists in it first, the innermost before the others. */
-export function* decodeInSlices<T>(decoder: Decoder<T>, context: DecodeContext): Sliced<T | undefined> {
-  yield* decodeLists(decoder, context.document.root, context);
-  return decoder.decode(context.document.root, context);
-}
-
-function* decodeLists(decoder: Decoder<unknown>, place: YamlPlace, context: DecodeContext): Sliced<void> {
-  const { node, offset, path } = place;
-  const [start = 0, end = 0] = node?.range ?? [];
-  // A value behind an alias is decoded in advance for its anchor only.
-  if (end - start < SHORT || start !== offset) return;
-  const shape = decoder.shape?.kind === 'later' ? decoder.shape.of().shape : decoder.shape;
-  if (shape?.kind === 'object' && isMap(node)) {
-    const entries = context.document.entries(node, path);
-    for (const [key, field] of Object.entries(shape.fields)) {
-      const entry = entries.find((one) => one.key === key);
-      if (entry !== undefined) yield* decodeLists(field, entry.value, context);
-    }
-  }
-  if (shape?.kind !== 'list' || !isSeq(node)) return;
-  const { of } = shape;
-  const before = context.count;
-  const values: unknown[] = [];
-  for (const item of context.document.items(node, path)) {
-    yield* decodeLists(of, item, context);
-    values.push(of.decode(item, context));
-    yield;
-  }
-  context.keepList(node, { of, path, values, errors: context.count - before });
-}
-
 /** Any scalar as its source text. */
 export const string: Decoder<string> = {
   typeName: 'string',
@@ -165,15 +130,19 @@ export const string: Decoder<string> = {
   },
 };
 
-export const bool: Decoder<boolean> = {
-  typeName: 'bool',
-  shape: { kind: 'yes or no' },
-  decode: (place, context) => {
-    if (place.node === null) return false;
-    const value = scalarValue(place);
-    return typeof value === 'boolean' ? value : wrongType(place, context, 'bool');
-  },
-};
+/** A decoder of scalars. `zero`: what null is read as. `read` returns undefined for a value of another type. */
+function scalar<T>(typeName: string, shape: Shape, zero: T, read: (value: unknown) => T | undefined): Decoder<T> {
+  return {
+    typeName,
+    shape,
+    decode: (place, context) =>
+      place.node === null ? zero : (read(scalarValue(place)) ?? wrongType(place, context, typeName)),
+  };
+}
+
+export const bool = scalar('bool', { kind: 'yes or no' }, false, (value) =>
+  typeof value === 'boolean' ? value : undefined,
+);
 
 /** An integer. Fractions are removed, as in Go. */
 export const int: Decoder<number> = wholeNumber('int', Number.MIN_SAFE_INTEGER);
@@ -196,28 +165,16 @@ export const count: Decoder<number> = {
 };
 
 function wholeNumber(typeName: string, least: number): Decoder<number> {
-  return {
-    typeName,
-    shape: { kind: 'number' },
-    decode: (place, context) => {
-      if (place.node === null) return 0;
-      const value = scalarValue(place);
-      const whole = typeof value === 'number' ? Math.trunc(value) : Number.NaN;
-      return Number.isSafeInteger(whole) && whole >= least ? whole : wrongType(place, context, typeName);
-    },
-  };
+  return scalar(typeName, { kind: 'number' }, 0, (value) => {
+    const whole = typeof value === 'number' ? Math.trunc(value) : Number.NaN;
+    return Number.isSafeInteger(whole) && whole >= least ? whole : undefined;
+  });
 }
 
 /** A number, infinity or NaN. */
-export const float: Decoder<number> = {
-  typeName: 'float64',
-  shape: { kind: 'number' },
-  decode: (place, context) => {
-    if (place.node === null) return 0;
-    const value = scalarValue(place);
-    return typeof value === 'number' ? value : wrongType(place, context, 'float64');
-  },
-};
+export const float = scalar('float64', { kind: 'number' }, 0, (value) =>
+  typeof value === 'number' ? value : undefined,
+);
 
 /** A Prometheus duration (`1h30m`), ms. */
 export const duration: Decoder<number> = {
@@ -235,16 +192,10 @@ export const duration: Decoder<number> = {
 };
 
 /** A Go duration (`1.5s`, or a number of ns), ms. Fractions of a ms are rounded up. */
-export const goDuration: Decoder<number> = {
-  typeName: 'time.Duration',
-  shape: { kind: 'text' },
-  decode: (place, context) => {
-    if (place.node === null) return 0;
-    const value = scalarValue(place);
-    const parsed = parseDurationMs(typeof value === 'number' ? `${Math.trunc(value)}ns` : String(value));
-    return parsed.ok ? parsed.ms : wrongType(place, context, 'time.Duration');
-  },
-};
+export const goDuration = scalar('time.Duration', { kind: 'text' }, 0, (value) => {
+  const parsed = parseDurationMs(typeof value === 'number' ? `${Math.trunc(value)}ns` : String(value));
+  return parsed.ok ? parsed.ms : undefined;
+});
 
 /** Any value, as plain JavaScript values. */
 export const any: Decoder<unknown> = {

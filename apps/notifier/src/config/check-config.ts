@@ -1,5 +1,6 @@
 import type { Sliced } from '@tocsin/common/time/slices';
-import { DecodeContext, decodeInSlices } from '@tocsin/config/decode';
+import { DecodeContext } from '@tocsin/config/decode';
+import { decodeInSlices } from '@tocsin/config/decode-in-slices';
 import { findPlaceholders } from '@tocsin/config/find-placeholders';
 import { type ParsedYaml, type ParseOptions, parseYamlDocuments } from '@tocsin/config/parse-yaml';
 import {

@@ -1,4 +1,4 @@
-import type { Readiness } from '@tocsin/http/server/health.controller';
+import type { Readiness } from '@tocsin/http/server/http-base.module';
 import { notReadyBecause, readyNote, type StateStatus } from './state-status';
 
 export interface StateReadinessOptions {

@@ -1,7 +1,7 @@
 import { lookupName } from '@tocsin/common/network/name-lookup.client';
 import type { Dispatcher } from 'undici';
 import type { ProxyConfig } from './http-config';
-import { basicCredentialsIn } from './http-credentials.client';
+import { isForwarded, proxyAuthorization } from './proxy-choice.client';
 import { MAX_HEAD_BYTES } from './response-head';
 import { isSocks5, throughSocks5 } from './socks5-tunnel.client';
 import type { TlsConnect } from './tls-options.client';
@@ -68,11 +68,12 @@ export class ConnectionPools {
       return new Pool(url.origin, { ...options, connect: throughSocks5(proxy, buildConnector(connect), CONNECT_MS) });
     }
     if (isForwarded(url, proxy)) return new Pool(proxy.origin, { ...options, connect });
+    const token = proxyAuthorization(proxy);
     return new ProxyAgent({
       ...options,
       uri: proxy.origin,
       headers: connectHeaders(this.proxy),
-      ...(proxyAuthorization(proxy) !== null && { token: proxyAuthorization(proxy) ?? '' }),
+      ...(token !== null && { token }),
       requestTls: connect,
       proxyTls: connect,
     });
@@ -85,17 +86,6 @@ export class ConnectionPools {
       return;
     }
   }
-}
-
-/** Whether the proxy gets the request itself, with the full URL, instead of opening a tunnel to the target. */
-export function isForwarded(url: URL, proxy: URL): boolean {
-  return url.protocol === 'http:' && !isSocks5(proxy);
-}
-
-/** The `Proxy-Authorization` header for the user in the URL of a proxy; null if there is none. */
-export function proxyAuthorization(proxy: URL): string | null {
-  const basic = basicCredentialsIn(proxy);
-  return basic === null ? null : `Basic ${basic}`;
 }
 
 function connectHeaders(proxy: ProxyConfig): Record<string, string[]> {

@@ -45,7 +45,7 @@ export function egressPolicy(rules: EgressRules): { ok: true; policy: EgressPoli
   for (const range of PRIVATE) addRange(forbidden, range);
   const isListed = rules.allowedHosts.length > 0;
   const refusal = (rawHost: string, rawAddress: string | null): string | null => {
-    const host = bare(rawHost);
+    const host = bareHost(rawHost);
     const address = rawAddress ?? (isIP(host) === 0 ? null : host);
     if (address !== null && has(allowed, address)) return null;
     if (isListed && !names.some((name) => matches(name, host))) return `${host} is not an allowed host`;
@@ -66,8 +66,9 @@ function matches(name: string, host: string): boolean {
   return name.startsWith('*.') ? host.endsWith(name.slice(1)) : host === name;
 }
 
-function addRange(list: BlockList, text: string): boolean {
-  const [network = '', bits, ...rest] = bare(text).split('/');
+/** False: the text is neither an address nor a range. */
+export function addRange(list: BlockList, text: string): boolean {
+  const [network = '', bits, ...rest] = bareHost(text).split('/');
   const version = isIP(network);
   const width = version === 6 ? 128 : 32;
   const prefix = bits === undefined ? width : Number(bits);
@@ -86,7 +87,7 @@ function has(list: BlockList, addressOrZoned: string): boolean {
 }
 
 /** Removes the brackets of an IPv6 address and the final dot of a name. */
-function bare(host: string): string {
+export function bareHost(host: string): string {
   return host
     .replace(/^\[|\](?=\/|$)/g, '')
     .replace(/\.$/, '')
@@ -121,7 +122,7 @@ export function lookupWithin(policy: EgressPolicy, lookup: LookupFunction = look
 
 /** Throws `EgressRefused` if `host` is an address that the policy refuses. Addresses are not looked up. */
 export function checkAddress(policy: EgressPolicy, host: string): void {
-  const refusal = isIP(bare(host)) === 0 ? null : policy.refusal(host, null);
+  const refusal = isIP(bareHost(host)) === 0 ? null : policy.refusal(host, null);
   if (refusal !== null) throw new EgressRefused(refusal);
 }
 

@@ -23,7 +23,7 @@ import {
   SIGNED_GRANT,
   type SignedGrant,
 } from './http-config';
-import { NO_SECRET_MANAGER, several, tlsConfig } from './tls-config.schema';
+import { NO_SECRET_MANAGER, type Rules, several, tlsConfig, violations } from './tls-config.schema';
 import { checkHttpUrl } from './url.schema';
 
 const text = withDefault(string, '');
@@ -129,13 +129,6 @@ export const httpConfig: Decoder<HttpConfig> = custom(fields, (raw, report) => {
   for (const problem of problems) report(problem);
   return problems.length > 0 ? undefined : toHttpConfig(raw);
 });
-
-/** Messages of rules, each with whether it is violated. */
-type Rules = readonly (readonly [isViolated: boolean, message: string])[];
-
-function violations(rules: Rules): string[] {
-  return rules.filter(([isViolated]) => isViolated).map(([, message]) => message);
-}
 
 function authProblems(raw: Fields): string[] {
   const token = raw.bearer_token.reveal();

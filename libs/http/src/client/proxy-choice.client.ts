@@ -1,5 +1,9 @@
 import { BlockList, isIP } from 'node:net';
+import { addRange, bareHost } from './egress.client';
 import { type ProxyConfig, proxyUrlProblem } from './http-config';
+import { basicCredentialsIn } from './http-credentials.client';
+import { secretsSentTo } from './sent-secrets.client';
+import { isSocks5 } from './socks5-tunnel.client';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -27,10 +31,7 @@ function variable(environment: Environment, name: string): string {
 /** Whether `no_proxy` contains the host. Entries are names (including subdomains), `.name` (only subdomains), addresses and ranges,
  *  each with an optional port, or `*`. This machine never needs an entry. */
 function isDirect(url: URL, noProxy: string): boolean {
-  const host = url.hostname
-    .toLowerCase()
-    .replace(/^\[|\]$/g, '')
-    .replace(/\.$/, '');
+  const host = bareHost(url.hostname);
   const port = url.port || (url.protocol === 'https:' ? '443' : '80');
   if (host === 'localhost' || (isIP(host) !== 0 && within(host, '127.0.0.0/8', '::1/128'))) return true;
   return noProxy
@@ -51,13 +52,40 @@ function matchesEntry(entry: string, host: string, port: string): boolean {
 }
 
 function within(address: string, ...ranges: readonly string[]): boolean {
-  const family = isIP(address) === 6 ? 'ipv6' : 'ipv4';
-  return ranges.some((range) => {
-    const [network = '', bits = ''] = range.split('/');
-    const width = isIP(network) === 6 ? 128 : 32;
-    if (isIP(network) === 0 || !/^\d+$/.test(bits) || Number(bits) > width) return false;
-    const list = new BlockList();
-    list.addSubnet(network, Number(bits), width === 128 ? 'ipv6' : 'ipv4');
-    return list.check(address, family);
-  });
+  const list = new BlockList();
+  for (const range of ranges) addRange(list, range);
+  return list.check(address, isIP(address) === 6 ? 'ipv6' : 'ipv4');
+}
+
+/** Whether the proxy gets the request itself, with the full URL, instead of opening a tunnel to the target. */
+export function isForwarded(url: URL, proxy: URL): boolean {
+  return url.protocol === 'http:' && !isSocks5(proxy);
+}
+
+/** The `Proxy-Authorization` header for the user in the URL of a proxy; null if there is none. */
+export function proxyAuthorization(proxy: URL): string | null {
+  const basic = basicCredentialsIn(proxy);
+  return basic === null ? null : `Basic ${basic}`;
+}
+
+/** Secrets sent to the proxy for a URL. Without a tunnel, the target may receive them, too. */
+export function secretsSentToProxy(config: ProxyConfig, url: URL, environment: Environment): string[] {
+  const proxy = proxyOrNone(config, url, environment);
+  if (proxy === null) return [];
+  const authorization = proxyAuthorization(proxy);
+  const headers = Object.values(config.connectHeader).flat();
+  return [
+    ...secretsSentTo(proxy),
+    ...(authorization === null ? [] : [authorization]),
+    ...headers.map((value) => value.reveal()),
+  ];
+}
+
+/** If the environment contains an invalid proxy, nothing was sent. */
+function proxyOrNone(...asked: Parameters<typeof proxyFor>): URL | null {
+  try {
+    return proxyFor(...asked);
+  } catch {
+    return null;
+  }
 }

@@ -35,16 +35,15 @@ export const tlsConfig: Decoder<TlsConfig> = withDefault(
     const key = raw.key.reveal();
     const hasCert = raw.cert !== '' || raw.cert_file !== '' || raw.cert_ref !== '';
     const hasKey = key !== '' || raw.key_file !== '' || raw.key_ref !== '';
-    const rules: readonly (readonly [isViolated: boolean, message: string])[] = [
+    const violated = violations([
       [several(raw.ca, raw.ca_file, raw.ca_ref), 'at most one of ca, ca_file & ca_ref must be configured'],
       [several(raw.cert, raw.cert_file, raw.cert_ref), 'at most one of cert, cert_file & cert_ref must be configured'],
       [several(key, raw.key_file, raw.key_ref), 'at most one of key and key_file must be configured'],
       [hasCert && !hasKey, 'exactly one of key or key_file must be configured when a client certificate is configured'],
       [hasKey && !hasCert, 'exactly one of cert or cert_file must be configured when a client key is configured'],
       [raw.ca_ref + raw.cert_ref + raw.key_ref !== '', NO_SECRET_MANAGER],
-    ];
-    const violated = rules.filter(([isViolated]) => isViolated);
-    for (const [, message] of violated) report(message);
+    ]);
+    for (const message of violated) report(message);
     if (violated.length > 0) return undefined;
     return {
       ca: raw.ca,
@@ -68,4 +67,11 @@ export const NO_SECRET_MANAGER = 'cannot use secret ref without manager';
 /** Whether more than one of these is set. */
 export function several(...values: readonly string[]): boolean {
   return values.filter((value) => value !== '').length > 1;
+}
+
+/** Messages of rules, each with whether it is violated. */
+export type Rules = readonly (readonly [isViolated: boolean, message: string])[];
+
+export function violations(rules: Rules): string[] {
+  return rules.filter(([isViolated]) => isViolated).map(([, message]) => message);
 }

@@ -139,13 +139,13 @@ function addLimited(cache: Set<string>, key: string): void {
   cache.add(key);
 }
 
-/** Source: Go `Request.BasicAuth`. */
 /** The user name in an `Authorization` header. It has been checked if the server has passwords, otherwise a proxy may have done
  *  that. */
 export function userOf(header: string | undefined): string | undefined {
   return credentialsOf(header)?.user;
 }
 
+/** Source: Go `Request.BasicAuth`. */
 function credentialsOf(header: string | undefined): { user: string; password: string } | null {
   const [, encoded] = /^basic (.*)$/i.exec(header ?? '') ?? [];
   if (encoded === undefined) return null;

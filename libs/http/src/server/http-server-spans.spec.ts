@@ -4,9 +4,8 @@ import { nullLog } from '@tocsin/common/log/log';
 import type { FastifyReply } from 'fastify';
 import { Registry } from 'prom-client';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { TracedRequest } from '../client/http-spans';
 import { HttpBaseModule } from './http-base.module';
-import { HttpServer } from './http-server.service';
+import { HttpServer, type TracedRequest } from './http-server.service';
 
 const underWay = new AsyncLocalStorage<string>();
 let seen: (string | undefined)[] = [];

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { acceptsGzip, acceptsJson, corsHeaders } from './negotiation';
+import { acceptsGzip, acceptsJson } from './negotiation';
+import { corsHeaders } from './other-origin';
 import { RouteTable } from './route-table';
 
 describe('content negotiation and CORS', () => {

@@ -15,6 +15,8 @@ interface RequestHeaders {
   readonly origin?: string | undefined;
   readonly host?: string | undefined;
   readonly 'content-type'?: string | undefined;
+  readonly 'access-control-request-method'?: string | undefined;
+  readonly 'access-control-request-headers'?: string | undefined;
   readonly [name: string]: string | readonly string[] | undefined;
 }
 
@@ -75,4 +77,35 @@ function canBeRebound({ protocol, hostname }: URL, hosts: readonly string[] | nu
 function needsPreflight(method: string, headers: RequestHeaders): boolean {
   const [type = ''] = (headers['content-type'] ?? '').split(';');
   return method !== 'POST' || !SIMPLE_TYPES.has(type.trim().toLowerCase());
+}
+
+const allowedMethods: ReadonlySet<string> = new Set(['GET', 'POST', 'HEAD', 'DELETE', 'PUT', 'OPTIONS']);
+
+/** Whether a page of another origin may use the API, and whether the browser may add its saved credentials. */
+export type PageAccess = 'none' | 'without credentials' | 'with credentials';
+
+/** Headers that allow a page of another origin to use the API. */
+export function corsHeaders(
+  method: string,
+  headers: RequestHeaders,
+  access: PageAccess,
+): { isPreflight: boolean; headers: Record<string, string> } {
+  const { origin = '', 'access-control-request-method': wanted = '' } = headers;
+  const isPreflight = method === 'OPTIONS' && wanted !== '';
+  const answer: Record<string, string> = {
+    Vary: isPreflight ? 'Origin, Access-Control-Request-Method, Access-Control-Request-Headers' : 'Origin',
+  };
+  if (access === 'none' || origin === '' || !allowedMethods.has(isPreflight ? wanted : method)) {
+    return { isPreflight, headers: answer };
+  }
+  answer['Access-Control-Allow-Origin'] = origin;
+  if (access === 'with credentials') answer['Access-Control-Allow-Credentials'] = 'true';
+  if (isPreflight) {
+    answer['Access-Control-Allow-Methods'] = wanted;
+    const names = headers['access-control-request-headers'] ?? '';
+    if (names !== '') answer['Access-Control-Allow-Headers'] = names;
+    // Otherwise browsers ask again after five seconds.
+    answer['Access-Control-Max-Age'] = '600';
+  }
+  return { isPreflight, headers: answer };
 }

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { createSecureContext, DEFAULT_CIPHERS, type SecureContextOptions } from 'node:tls';
 import { AppError } from '@tocsin/common/errors/app-error';
@@ -9,7 +9,7 @@ import { decodeDocument } from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { readTextFileSync } from '@tocsin/config/text-file.loader';
 import { findingLines, type YamlDocument, type YamlFinding } from '@tocsin/config/yaml-document';
-import { secureVersions } from '../client/tls-options.client';
+import { secureVersions, stateOfFiles } from '../client/tls-options.client';
 import { WEB_CONFIG_INVALID } from './http.errors';
 import type { ClientAuth, PemSource, ServerTlsConfig, WebConfig } from './web-config';
 import { webConfig } from './web-config.schema';
@@ -50,7 +50,7 @@ export class WebConfigFile {
 
   /** The same object unless something has changed. */
   current(): LoadedWebConfig {
-    if (stateOf([this.path, ...this.files]) === this.state) return this.loaded;
+    if (stateOfFiles([this.path, ...this.files]) === this.state) return this.loaded;
     this.loaded = this.read();
     const { config, tls } = this.loaded;
     for (const part of [config, tls].filter((one) => !one.ok).slice(0, 1)) {
@@ -61,10 +61,10 @@ export class WebConfigFile {
 
   private read(): LoadedWebConfig {
     // Determined before reading, so that a change in between is noticed the next time.
-    const before = stateOf([this.path, ...this.files]);
+    const before = stateOfFiles([this.path, ...this.files]);
     const named = this.files.join();
     const loaded = this.readFiles();
-    this.state = this.files.join() === named ? before : stateOf([this.path, ...this.files]);
+    this.state = this.files.join() === named ? before : stateOfFiles([this.path, ...this.files]);
     return loaded;
   }
 
@@ -139,7 +139,7 @@ class CertificateReader {
       createSecureContext(options);
       return options;
     } catch (error) {
-      return this.refuse('cert_file', `failed to load X509KeyPair: ${messageOf(error)}`);
+      return this.refuse('cert_file', `failed to load X509KeyPair: ${(error as Error).message}`);
     }
   }
 
@@ -173,17 +173,4 @@ function isUsable(read: () => unknown): boolean {
   } catch {
     return false;
   }
-}
-
-function stateOf(files: readonly string[]): string {
-  return files
-    .map((file) => {
-      const stats = statSync(file, { throwIfNoEntry: false });
-      return `${stats?.mtimeMs} ${stats?.size} ${stats?.ino}`;
-    })
-    .join();
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { Controller, Get, Inject, Param, Req, Res } from '@nestjs/common';
 import { pathOf } from '@tocsin/http/server/error.filter';
-import { type Home, homePage } from '@tocsin/http/server/home.controller';
+import { type Home, homePage } from '@tocsin/http/server/http-base.module';
 import { ProblemError } from '@tocsin/http/server/http.errors';
-import { acceptedEncodings } from '@tocsin/http/server/negotiation';
+import { acceptedValues } from '@tocsin/http/server/negotiation';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { PageFiles } from './page-files.loader';
@@ -40,7 +40,7 @@ export class PageController {
   @Get('assets/:name')
   @RouteFlags({ isUnlimited: true })
   async asset(@Param('name') name: string, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    const file = await this.files.asset(name, acceptedEncodings(request.headers['accept-encoding']));
+    const file = await this.files.asset(name, acceptedValues(request.headers['accept-encoding']));
     if (file === null) throw new ProblemError({ kind: 'not-found', message: '404 page not found' });
     void reply
       .headers({

@@ -1,4 +1,5 @@
-import type { ClientSpans, ServerSpans } from '@tocsin/http/client/http-spans';
+import type { ClientSpans } from '@tocsin/http/client/http-client.client';
+import type { ServerSpans } from '@tocsin/http/server/http-server.service';
 import type { Tracer } from '../../pipeline/tracer';
 import { formatTraceparent, parseTraceparent } from './traceparent';
 

@@ -1,6 +1,6 @@
 import type { Clock } from '@tocsin/common/time/clock';
 import type { EgressPolicy } from '@tocsin/http/client/egress.client';
-import type { ClientSpans } from '@tocsin/http/client/http-spans';
+import type { ClientSpans } from '@tocsin/http/client/http-client.client';
 import type { Templates } from '../templates/templates';
 
 /** What integrations need besides their own configuration. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { homePage } from './home.controller';
+import { homePage } from './http-base.module';
 
 describe('homePage', () => {
   it.each([
