@@ -3,7 +3,6 @@ import { quote } from '@tocsin/go/text/quote';
 import { parseDurationMs } from '@tocsin/go/time/duration';
 import { isMap, isScalar, isSeq } from 'yaml';
 import { Secret } from './secret';
-import { unknownField, wrongValue } from './type-mistakes';
 import {
   byPosition,
   sourceText,
@@ -14,6 +13,7 @@ import {
   type YamlPath,
   type YamlPlace,
 } from './yaml-document';
+import { unknownField, wrongValue } from './yaml-mistakes';
 
 /** Reads a value from YAML. Returns undefined after reporting an error to the context. */
 export interface Decoder<T> {

@@ -1,8 +1,7 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
 import { gzipSync } from 'node:zlib';
+import { runAtOnce } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
-import { filesInManifest, specOfManifest } from './manifest-texts';
-import { type Manifest, type TextInFile, textsInFile } from './manifests';
+import { filesInManifest, type Manifest, specOfManifest, type TextInFile, textsInFile } from './manifests';
 import { parseYaml } from './parse-yaml';
 import { findingText } from './yaml-document';
 

@@ -3,12 +3,11 @@ import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/commo
 import { runInSlices } from '@tocsin/common/time/slices';
 import type { Decoder } from '@tocsin/config/decode';
 import { alternatives, hasWildcard } from '@tocsin/config/file-pattern';
-import { filesMatchingDeep } from '@tocsin/config/file-pattern.loader';
+import { filesMatchingDeep, whyUnmatched } from '@tocsin/config/file-pattern.loader';
 import { findPlaceholders } from '@tocsin/config/find-placeholders';
-import { whyUnmatched } from '@tocsin/config/unmatched-pattern.loader';
 import { sourceText, type YamlDocument, type YamlFinding, type YamlPlace } from '@tocsin/config/yaml-document';
 import { resolveFile } from '@tocsin/http/client/http-config';
-import { whyNoAddress } from '@tocsin/http/client/plain-reason';
+import { whyNoAddress } from '@tocsin/http/client/http-result';
 import { isMap, isScalar, isSeq } from 'yaml';
 
 export interface LintOptions {

@@ -1,9 +1,7 @@
 import { compress } from '@tocsin/common/snappy/snappy';
 import type { Clock } from '@tocsin/common/time/clock';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
-import { type HttpResult, statusText } from '@tocsin/http/client/http-result';
-import { displayUrl, excerpt } from '@tocsin/http/client/message-text';
-import { retryAfter } from '@tocsin/http/client/retry-after';
+import { displayUrl, excerpt, type HttpResult, retryAfter, statusText } from '@tocsin/http/client/http-result';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 
 /** Client errors that may disappear without a change of the request. */

@@ -1,6 +1,6 @@
 import { counter, gauge, histogram } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
-import { displayUrl } from '@tocsin/http/client/message-text';
+import { displayUrl } from '@tocsin/http/client/http-result';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 
 const REMOTE = ['remote_name', 'url'] as const;

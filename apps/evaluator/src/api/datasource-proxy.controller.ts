@@ -1,7 +1,7 @@
 import { Controller, Get, Inject, Post, Req, Res } from '@nestjs/common';
 import { headerOf } from '@tocsin/http/client/http-result';
 import { pathOf } from '@tocsin/http/server/error.filter';
-import { pathPart } from '@tocsin/http/server/path-part';
+import { pathPart } from '@tocsin/http/server/http.errors';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { API_PARTS, type ApiParts } from './api-parts';

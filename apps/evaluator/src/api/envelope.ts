@@ -1,5 +1,5 @@
 import type { PrometheusErrorType, PrometheusResponse } from '@tocsin/api/rules';
-import { PROMETHEUS_STATUSES } from '@tocsin/http/server/prometheus-statuses';
+import { PROMETHEUS_STATUSES } from '@tocsin/http/server/api-handler';
 
 /** The response format of Prometheus' HTTP API. */
 export type Envelope = PrometheusResponse<unknown>;

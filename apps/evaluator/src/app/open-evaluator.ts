@@ -1,8 +1,7 @@
 import { AppError } from '@tocsin/common/errors/app-error';
 import { ShutdownService } from '@tocsin/common/lifecycle/shutdown.service';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { parseExternalUrl } from '@tocsin/http/server/external-url';
-import { hostPort } from '@tocsin/http/server/listen-address';
+import { hostPort, parseExternalUrl } from '@tocsin/http/server/listen-address';
 import { type Listener, listenOn } from '@tocsin/http/server/listener.client';
 import { remoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import { type OpenDatasource, openDatasource } from '../datasource/open-datasource.client';

@@ -1,6 +1,6 @@
-import { displayUrl } from '@tocsin/http/client/message-text';
+import { displayUrl } from '@tocsin/http/client/http-result';
 import { HttpServer, type HttpServerOptions } from '@tocsin/http/server/http-server.service';
-import { readOwnHosts } from '@tocsin/http/server/own-hosts.loader';
+import { readOwnHosts } from '@tocsin/http/server/web-guard.service';
 import { redactedConfig } from '@tocsin/prometheus-config/redacted-config';
 import { BODY_LIMITS } from '../api/body-limits';
 import { isMetricsInput } from '../api/metrics-paths';

@@ -1,5 +1,4 @@
-import { filesInManifest, specOfManifest } from '@tocsin/config/manifest-texts';
-import type { Manifest, TextInFile } from '@tocsin/config/manifests';
+import { filesInManifest, type Manifest, specOfManifest, type TextInFile } from '@tocsin/config/manifests';
 import { isSeq } from 'yaml';
 
 /** The rule files in a manifest for Kubernetes. */

@@ -1,6 +1,6 @@
 import type { PrometheusErrorType } from '@tocsin/api/rules';
 import type { Sliced } from '@tocsin/common/time/slices';
-import { PROMETHEUS_STATUSES } from '@tocsin/http/server/prometheus-statuses';
+import { PROMETHEUS_STATUSES } from '@tocsin/http/server/api-handler';
 import { jsonText } from './value-text';
 
 /** The answer of the query API. */

@@ -1,5 +1,5 @@
 import { AppError } from '@tocsin/common/errors/app-error';
-import { type ParsedExternalUrl, parseExternalUrl } from '@tocsin/http/server/external-url';
+import { type ParsedExternalUrl, parseExternalUrl } from '@tocsin/http/server/listen-address';
 import type { NotifierOptions } from './notifier-options';
 import { EXTERNAL_URL_INVALID } from './notifier.errors';
 

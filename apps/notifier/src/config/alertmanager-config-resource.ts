@@ -9,7 +9,6 @@ import {
   printPlaced,
   withEntries,
 } from '@tocsin/config/placed-value';
-import { unknownField } from '@tocsin/config/type-mistakes';
 import {
   type Position,
   sourceText,
@@ -17,6 +16,7 @@ import {
   type YamlFinding,
   type YamlPlace,
 } from '@tocsin/config/yaml-document';
+import { unknownField } from '@tocsin/config/yaml-mistakes';
 import { quote } from '@tocsin/go/text/quote';
 import { isMap, isScalar, isSeq } from 'yaml';
 import { POST_MESSAGE } from '../receivers/slack/slack.schema';

@@ -1,5 +1,4 @@
-import { filesInManifest } from '@tocsin/config/manifest-texts';
-import type { Manifest, TextInFile } from '@tocsin/config/manifests';
+import { filesInManifest, type Manifest, type TextInFile } from '@tocsin/config/manifests';
 import { configOfResource } from './alertmanager-config-resource';
 
 /** The configurations for Alertmanager in a manifest for Kubernetes. */

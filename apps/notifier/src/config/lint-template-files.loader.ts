@@ -1,4 +1,4 @@
-import { whyUnmatched } from '@tocsin/config/unmatched-pattern.loader';
+import { whyUnmatched } from '@tocsin/config/file-pattern.loader';
 import type { YamlDocument } from '@tocsin/config/yaml-document';
 import type { TemplateFile } from '../receivers/templates/template-files.loader';
 import type { LintFinding } from './lint-finding';

@@ -1,5 +1,5 @@
 import type { Secret } from '@tocsin/config/secret';
-import { excerpt } from '@tocsin/http/client/message-text';
+import { excerpt } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
 import type { DeliveryLimits } from '../notifications/delivery-limits';
 import type { DeliveryOutcome } from '../notifications/delivery-outcome';

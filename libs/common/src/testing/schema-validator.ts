@@ -1,5 +1,5 @@
 import type { JsonSchema } from '@tocsin/config/json-schema';
-import { isUnknownField } from '@tocsin/config/type-mistakes';
+import { isUnknownField } from '@tocsin/config/yaml-mistakes';
 import { Ajv } from 'ajv';
 import { parseAllDocuments } from 'yaml';
 

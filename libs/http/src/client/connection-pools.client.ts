@@ -1,9 +1,8 @@
 import { lookupName } from '@tocsin/common/network/name-lookup.client';
 import type { Dispatcher } from 'undici';
 import type { ProxyConfig } from './http-config';
-import { isForwarded, proxyAuthorization } from './proxy-choice.client';
+import { isForwarded, isSocks5, proxyAuthorization, throughSocks5 } from './proxy.client';
 import { MAX_HEAD_BYTES } from './response-head';
-import { isSocks5, throughSocks5 } from './socks5-tunnel.client';
 import type { TlsConnect } from './tls-options.client';
 import { buildConnector, Pool, ProxyAgent } from './undici.client';
 

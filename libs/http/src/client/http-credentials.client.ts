@@ -1,7 +1,7 @@
 import type { Secret } from '@tocsin/config/secret';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import type { HttpConfig } from './http-config';
-import { percentDecoded } from './redact';
+import { percentDecoded, secretsOfUrl } from './redact';
 
 export type Headers = Record<string, string | string[]>;
 
@@ -99,4 +99,15 @@ export function basicCredentials(username: string, password: string): string {
 export function basicCredentialsIn({ username, password }: URL): string | null {
   if (username === '' && password === '') return null;
   return basicCredentials(percentDecoded(username), percentDecoded(password));
+}
+
+/** Secrets in a URL, in the forms in which they are sent. */
+export function secretsSentTo(url: URL): string[] {
+  const basic = basicCredentialsIn(url);
+  return [...secretsOfUrl(url), ...(basic === null ? [] : [basic])];
+}
+
+/** What was sent of a URL, apart from its host. */
+export function partsSentTo(url: URL): string[] {
+  return [url.username, url.password, url.pathname, url.search, basicCredentialsIn(url) ?? ''];
 }

@@ -1,7 +1,7 @@
 import { custom, type Decoder, string } from '@tocsin/config/decode';
 import { VARIABLE_NOT_REPLACED } from '@tocsin/config/variables';
 import { quote } from '@tocsin/go/text/quote';
-import { whyNoAddress } from './plain-reason';
+import { whyNoAddress } from './http-result';
 
 export type CheckedUrl = { ok: true; url: string } | { ok: false; error: string };
 

@@ -1,3 +1,5 @@
+import type { PrometheusErrorType } from '@tocsin/api/rules';
+
 /** An HTTP request that a worker thread answers. */
 export interface ApiRequest {
   readonly method: string;
@@ -19,3 +21,15 @@ export interface ApiResponse {
 
 /** Never throws for what clients send. `signal`: aborted when the client has closed the connection. */
 export type ApiHandler = (request: ApiRequest, signal?: AbortSignal) => ApiResponse | Promise<ApiResponse>;
+
+/** HTTP statuses of errors. Source: Prometheus' HTTP API. */
+export const PROMETHEUS_STATUSES: Readonly<Record<PrometheusErrorType, number>> = {
+  bad_data: 400,
+  not_found: 404,
+  not_acceptable: 406,
+  execution: 422,
+  canceled: 499,
+  internal: 500,
+  timeout: 503,
+  unavailable: 503,
+};

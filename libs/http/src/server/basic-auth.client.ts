@@ -2,7 +2,7 @@ import { createHmac, randomBytes } from 'node:crypto';
 import { createRequire } from 'node:module';
 import { Worker } from 'node:worker_threads';
 import type { Secret } from '@tocsin/config/secret';
-import { decoyHash } from './bcrypt-hash';
+import { decoyHash } from './web-config';
 
 /** Number of cached results, separately for right and wrong passwords. */
 const MAX_CACHED = 1000;

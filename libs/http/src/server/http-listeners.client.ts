@@ -3,9 +3,9 @@ import { createServer as createHttp2Server, type Http2Server, type ServerHttp2Se
 import type { Socket } from 'node:net';
 import { createServer as createTlsServer, type Server as TlsServer, type TLSSocket } from 'node:tls';
 import type { Log } from '@tocsin/common/log/log';
-import { clientProblem } from './client-certificate';
 import { hostPort } from './listen-address';
 import type { Listener } from './listener.client';
+import { clientProblem } from './web-config';
 import type { LoadedWebConfig, ServerTls } from './web-config.loader';
 
 /** How long idle connections stay open, ms. Longer than in clients (Prometheus: 5 minutes), so that the server does not close a

@@ -2,9 +2,8 @@ import { Body, Controller, Delete, Get, Module, Post, Query, Res } from '@nestjs
 import { nullLog } from '@tocsin/common/log/log';
 import type { FastifyReply } from 'fastify';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { sendJson } from './error.filter';
+import { cleanPath, sendJson } from './error.filter';
 import { HttpServer } from './http-server.service';
-import { cleanPath } from './route-table';
 
 /** Tests of media types, queries and paths. */
 

@@ -19,8 +19,7 @@ import { Secret } from '@tocsin/config/secret';
 import { isGoCipher, isGoCurve, opensslCiphers, opensslCurves, sufficeForHttp2 } from '@tocsin/go/net/tls-names';
 import { quote } from '@tocsin/go/text/quote';
 import { tlsVersion } from '../client/tls-config.schema';
-import { bcryptHashProblem } from './bcrypt-hash';
-import type { ClientAuth, PemSource, ServerTlsConfig, WebConfig } from './web-config';
+import { bcryptHashProblem, type ClientAuth, type PemSource, type ServerTlsConfig, type WebConfig } from './web-config';
 
 const text = withDefault(string, '');
 

@@ -1,5 +1,6 @@
 import type { RateLimit } from '@tocsin/common/time/token-bucket';
 import type { Secret } from '@tocsin/config/secret';
+import { quote } from '@tocsin/go/text/quote';
 import type { TlsVersion } from '../client/http-config';
 
 /** A `--web.config.file`. Source: prometheus/exporter-toolkit. */
@@ -38,4 +39,81 @@ export interface ServerTlsConfig {
   readonly minVersion: TlsVersion;
   readonly maxVersion: TlsVersion;
   readonly preferServerCiphers: boolean;
+}
+
+interface ClientCertificate {
+  /** Whether a trusted authority has issued it. */
+  readonly isTrusted: boolean;
+  /** In Node's format: `DNS:a.example, IP Address:10.0.0.1, URI:"spiffe://a, b"`; '' for none. */
+  readonly altNames: string;
+}
+
+/** Why a client is refused; null if it is accepted. Source: Go `tls.ClientAuthType`, exporter-toolkit `VerifyPeerCertificate`. */
+export function clientProblem(
+  certificate: ClientCertificate | null,
+  rule: ClientAuth,
+  allowedSans: readonly string[] | null,
+): string | null {
+  if (rule === 'none') return null;
+  if (certificate === null) {
+    // A list of allowed names also excludes clients without a certificate.
+    const isRequired = rule === 'require-any' || rule === 'require-and-verify' || allowedSans !== null;
+    return isRequired ? "tls: client didn't provide a certificate" : null;
+  }
+  const mustBeTrusted = rule === 'verify-if-given' || rule === 'require-and-verify';
+  if (mustBeTrusted && !certificate.isTrusted) return 'tls: failed to verify certificate of the client';
+  if (allowedSans === null) return null;
+  const names = new Set(splitAltNames(certificate.altNames));
+  if (allowedSans.some((allowed) => names.has(canonicalName(allowed)))) return null;
+  return `could not find allowed SANs in client cert, found: [${allowedSans.join(' ')}]`;
+}
+
+/** The names without their types. */
+function splitAltNames(text: string): string[] {
+  // Node writes a value as a JSON string if it contains separators.
+  const parts = text.match(/(?<=^|, )[^:,]+:(?:"(?:[^"\\]|\\.)*"|[^,]*)/g) ?? [];
+  return parts.flatMap((part) => {
+    const at = part.indexOf(':');
+    const kind = part.slice(0, at);
+    const value = part.slice(at + 1);
+    if (!['DNS', 'email', 'IP Address', 'URI'].includes(kind)) return [];
+    return [canonicalName(value.startsWith('"') ? String(JSON.parse(value)) : value)];
+  });
+}
+
+/** Node and Go write IPv6 addresses differently. */
+function canonicalName(name: string): string {
+  return /^[0-9a-f:.]+$/i.test(name) && name.includes(':') && URL.canParse(`http://[${name}]`)
+    ? new URL(`http://[${name}]`).hostname.slice(1, -1)
+    : name;
+}
+
+const MIN_LENGTH = 59;
+const MIN_COST = 4;
+const MAX_COST = 31;
+
+/** Why a text is not a bcrypt hash; null if it is one. Source: Go `bcrypt.Cost`, with which Alertmanager checks users. */
+export function bcryptHashProblem(hash: string): string | null {
+  if (hash.length < MIN_LENGTH) return 'crypto/bcrypt: hashedSecret too short to be a bcrypted password';
+  const [first = '', version = ''] = hash;
+  if (first !== '$') {
+    return `crypto/bcrypt: bcrypt hashes must start with '$', but hashedSecret started with '${first}'`;
+  }
+  if (version > '2') {
+    return `crypto/bcrypt: bcrypt algorithm version '${version}' requested is newer than current version '2'`;
+  }
+  const [, digits] = /^\$2[a-z]?\$(..)/.exec(hash) ?? [];
+  if (digits === undefined || !/^\d\d$/.test(digits)) {
+    return `strconv.Atoi: parsing ${quote(digits ?? hash.slice(4, 6))}: invalid syntax`;
+  }
+  const cost = Number(digits);
+  if (cost >= MIN_COST && cost <= MAX_COST) return null;
+  return `crypto/bcrypt: cost ${cost} is outside allowed inclusive range ${MIN_COST}..${MAX_COST}`;
+}
+
+/** A hash that no password matches. Comparing takes as long as for the slowest of these hashes. */
+export function decoyHash(hashes: readonly string[]): string {
+  const costs = hashes.map((hash) => Number(/^\$2[a-z]?\$(\d\d)\$/.exec(hash)?.[1] ?? 0));
+  const cost = Math.max(MIN_COST, ...costs);
+  return `$2b$${String(cost).padStart(2, '0')}$${'.'.repeat(22)}${'/'.repeat(31)}`;
 }

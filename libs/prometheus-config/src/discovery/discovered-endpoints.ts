@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { quote } from '@tocsin/go/text/quote';
-import { whyNoAddress } from '@tocsin/http/client/plain-reason';
+import { whyNoAddress } from '@tocsin/http/client/http-result';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { relabel, type RelabelConfig } from '@tocsin/labels/relabel/relabel';
 import { ADDRESS, type TargetGroup } from './target-group';

@@ -1,7 +1,6 @@
 import { Controller, Get, Inject, Param, Req, Res } from '@nestjs/common';
 import { pathOf, sendJson } from '@tocsin/http/server/error.filter';
-import { ProblemError } from '@tocsin/http/server/http.errors';
-import { pathPart } from '@tocsin/http/server/path-part';
+import { pathPart, ProblemError } from '@tocsin/http/server/http.errors';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { DatasourceClient } from '../../explain/datasource.client';
 import { EvaluatorClient } from './evaluator.client';

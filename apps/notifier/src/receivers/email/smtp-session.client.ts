@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { quote } from '@tocsin/go/text/quote';
 import { EgressRefused } from '@tocsin/http/client/egress.client';
-import { plainReason } from '@tocsin/http/client/plain-reason';
+import { plainReason } from '@tocsin/http/client/http-result';
 import type { TlsConnect } from '@tocsin/http/client/tls-options.client';
 import type SMTPConnection from 'nodemailer/lib/smtp-connection';
 import type { Mail } from './email-message';

@@ -1,5 +1,10 @@
-import { type HttpResponse, type HttpResult, statusText } from '@tocsin/http/client/http-result';
-import { isRateLimited, retryAfter } from '@tocsin/http/client/retry-after';
+import {
+  type HttpResponse,
+  type HttpResult,
+  isRateLimited,
+  retryAfter,
+  statusText,
+} from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome, FailureReason } from '../../notifications/delivery-outcome';
 
 /** The outcome of a request. A status of 5xx or in `retryCodes` is retried, any other than 2xx is final. Source: Alertmanager.

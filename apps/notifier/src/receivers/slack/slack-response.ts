@@ -1,5 +1,4 @@
-import type { HttpResponse } from '@tocsin/http/client/http-result';
-import { retryAfter } from '@tocsin/http/client/retry-after';
+import { type HttpResponse, retryAfter } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { refusalIn } from '../sending/refusal';
 import { parseJsonObject, stringMember } from '../sending/response-json';

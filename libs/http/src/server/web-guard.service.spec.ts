@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { machineNames, readOwnHosts } from './own-hosts.loader';
+import { machineNames, readOwnHosts } from './web-guard.service';
 
 describe('machineNames', () => {
   it.each([

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { whyUnmatched } from './unmatched-pattern.loader';
+import { whyUnmatched } from './file-pattern.loader';
 
 let folder: string;
 beforeAll(() => {

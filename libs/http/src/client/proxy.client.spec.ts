@@ -1,7 +1,7 @@
 import { Secret } from '@tocsin/config/secret';
 import { describe, expect, it } from 'vitest';
 import { NO_PROXY_CONFIG } from './http-config';
-import { proxyFor } from './proxy-choice.client';
+import { proxyFor } from './proxy.client';
 
 const proxy = 'http://proxy.test:3128/';
 
