@@ -1,20 +1,25 @@
-import { Button } from '@mantine/core';
+import { Button, TextInput } from '@mantine/core';
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert } from '@tocsin/api/live-events';
+import { useState } from 'react';
 import { errorText, NoAnswerError } from '../api/request.client';
 import { userName } from '../browser/local-storage.client';
 import { SharedValue } from '../browser/shared-value';
+import { Dialog, NAME_MISSING, UserNameField, useSending } from '../components/dialog';
+import classes from '../components/dialog.module.css';
+import { LinkedText } from '../components/links';
 import { Note, showFailure, showNote, UndoNote } from '../components/note';
 import { plural } from '../components/texts';
 import { acknowledgementOf, isActive, latestOf } from '../live/alert-properties';
 import type { LiveState } from '../live/live.store';
 import { live, useLive } from '../live/use-live';
-import { AcknowledgeDialog } from './acknowledge-dialog';
+import { ClockTime, TimeFromNow } from '../time/times';
 import {
   acknowledgeAlerts,
   type Acknowledged,
   type AcknowledgeTarget,
   nameOf,
+  withdraw,
   withdrawOwn,
 } from './acknowledgements.client';
 
@@ -33,7 +38,11 @@ const sending = new Set<string>();
 let lastTapMs = -Infinity;
 
 // "Back" in the browser closes the dialog with its page.
-addEventListener('hashchange', () => dialog.set(null));
+addEventListener('hashchange', closeDialog);
+
+function closeDialog(): void {
+  dialog.set(null);
+}
 
 export function openAcknowledgeDialog(shown: AcknowledgeTarget): void {
   openDialog(withoutTaken(shown));
@@ -138,26 +147,144 @@ function withName(name: string): string {
 /** The dialog, while it is open. */
 export function Acknowledging() {
   const opened = dialog.use();
-  const current = useLive();
-  if (opened === null) return null;
-  const { groups, replaced } = opened;
-  // Without those that have resolved.
-  const alerts = opened.alerts.flatMap(({ fingerprint }) => current.alertById.get(fingerprint) ?? []);
-  const acknowledgement = currentOf(alerts, current);
   return (
-    <AcknowledgeDialog
-      key={opened.alerts.map(({ fingerprint }) => fingerprint).join(' ')}
-      target={{ groups, alerts }}
-      name={nameOfTarget({ groups, alerts })}
-      current={acknowledgement}
-      replaces={replaced !== null && (acknowledgement === null || acknowledgement.by === replaced)}
-      onClose={() => dialog.set(null)}
-      onAcknowledged={(acknowledged) => {
-        // After "back", the dialog of other alerts may be open.
-        if (dialog.get() === opened) dialog.set(null);
-        // Somebody who changes an acknowledgement sees that in its place.
-        if (acknowledgement === null) showAcknowledged(acknowledged);
-      }}
-    />
+    opened && <AcknowledgeDialog key={opened.alerts.map(({ fingerprint }) => fingerprint).join(' ')} opened={opened} />
+  );
+}
+
+/** Values of `until`. Without one, the acknowledgement ends with its alerts or after `acknowledge_timeout`. */
+const durations = [
+  ['For 1 h', '1h'],
+  ['For 4 h', '4h'],
+] as const;
+
+/** Acknowledges alerts with a name, a note and an end, or withdraws their acknowledgement. */
+function AcknowledgeDialog({ opened }: { opened: OpenDialog }) {
+  const state = useLive();
+  // Without those that have resolved.
+  const alerts = opened.alerts.flatMap(({ fingerprint }) => state.alertById.get(fingerprint) ?? []);
+  const target = { groups: opened.groups, alerts };
+  const alertsName = nameOfTarget(target);
+  const current = currentOf(alerts, state);
+  const { length: count } = alerts;
+  const groupCount = target.groups.filter((id) => alerts.some(({ groups }) => groups.includes(id))).length;
+  const [name, setName] = useState(userName);
+  const [note, setNote] = useState(current?.by === name ? (current.note ?? '') : '');
+  const { isSending, failure, setFailure, send: sendChange } = useSending();
+  /** The acknowledgement before a request without an answer. If it changes, the request has worked. Null: there was an answer. */
+  const [unanswered, setUnanswered] = useState<{ readonly before: Acknowledgement | null } | null>(null);
+  const hasWorked = unanswered !== null && unanswered.before?.at !== current?.at;
+
+  const send = (change: () => Promise<void>, failed: string): Promise<void> =>
+    sendChange(
+      () =>
+        change().catch((error: unknown) => {
+          setUnanswered(error instanceof NoAnswerError ? { before: current } : null);
+          throw error;
+        }),
+      (reason, isNote) => `${isNote && alertsName !== '' ? `${alertsName}: ` : ''}${failed}: ${reason}`,
+    );
+  const acknowledge = (until?: string): void => {
+    const by = name.trim();
+    setUnanswered(null);
+    if (by === '') return setFailure(NAME_MISSING);
+    const body = {
+      by,
+      replace: opened.replaced !== null && (current === null || current.by === opened.replaced),
+      ...(note.trim() !== '' && { note: note.trim() }),
+      ...(until !== undefined && { until }),
+    };
+    void send(async () => {
+      const acknowledged = await acknowledgeAlerts(target, body);
+      // After "back", the dialog of other alerts may be open.
+      if (dialog.get() === opened) closeDialog();
+      // Somebody who changes an acknowledgement sees that in its place.
+      if (current === null) showAcknowledged(acknowledged);
+    }, 'Not acknowledged');
+  };
+
+  return (
+    <Dialog
+      title={`Acknowledge ${count} ${plural(count, 'alert')}${groupCount > 1 ? ` in ${groupCount} groups` : ''}`}
+      isSending={isSending}
+      onClose={closeDialog}
+    >
+      {alertsName !== '' && <p className={classes.name}>{alertsName}</p>}
+      {current !== null && (
+        <p className={classes.acknowledged}>
+          <AcknowledgedText acknowledgement={current} />
+        </p>
+      )}
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          acknowledge();
+        }}
+      >
+        <UserNameField value={name} onChange={setName} />
+        <TextInput
+          label="Note (optional)"
+          value={note}
+          mt="xs"
+          data-autofocus={current !== null || undefined}
+          onChange={(event) => setNote(event.currentTarget.value)}
+        />
+        {failure !== '' && !hasWorked && (
+          <p className={classes.error} role="alert">
+            {failure}
+          </p>
+        )}
+        <div className={classes.buttons}>
+          <Button type="submit" size="sm" data-autofocus={current === null || undefined} disabled={isSending}>
+            Acknowledge
+          </Button>
+          {durations.map(([text, until]) => (
+            <Button key={until} size="sm" variant="default" disabled={isSending} onClick={() => acknowledge(until)}>
+              {text}
+            </Button>
+          ))}
+          {current !== null && (
+            <Button
+              size="sm"
+              px="xs"
+              variant="subtle"
+              color="gray"
+              disabled={isSending}
+              onClick={() =>
+                void send(() => withdraw(target, name.trim(), current.by).then(closeDialog), 'Still acknowledged')
+              }
+            >
+              Withdraw
+            </Button>
+          )}
+        </div>
+      </form>
+    </Dialog>
+  );
+}
+
+interface AcknowledgedTextProps {
+  readonly acknowledgement: Acknowledgement;
+  /** Nobody has acknowledged the alert for others. Default: for all. */
+  readonly receiver?: string;
+}
+
+/** `Acknowledged by bob, 12m ago, until 14:30: looking at it`. */
+export function AcknowledgedText({ acknowledgement: { by, at, until, note }, receiver }: AcknowledgedTextProps) {
+  return (
+    <>
+      Acknowledged by {by}
+      {receiver !== undefined && ` for ${receiver} only`}, <TimeFromNow ms={at} /> ago
+      {until !== undefined && (
+        <>
+          , until <ClockTime ms={until} />
+        </>
+      )}
+      {note !== undefined && (
+        <>
+          : <LinkedText>{note}</LinkedText>
+        </>
+      )}
+    </>
   );
 }

@@ -72,12 +72,7 @@ export function Shell() {
       <UndeliveredBanner />
       <FaviconBadge />
       <main className={classes.content} id="content" tabIndex={-1}>
-        <ErrorBoundary
-          key={name}
-          fallback={(error, retry, retryText) => (
-            <LoadError title="Could not load this page" error={error} retry={retry} retryText={retryText} />
-          )}
-        >
+        <ErrorBoundary key={name}>
           <Suspense fallback={<Loading />}>{Page ? <Page /> : <PageNotFound />}</Suspense>
         </ErrorBoundary>
       </main>
@@ -102,14 +97,8 @@ function skipToContent(event: { preventDefault(): void }): void {
   document.getElementById('content')?.focus();
 }
 
-interface Props {
-  readonly children: ReactNode;
-  /** `retryText`: what `retry` does, for its button. */
-  readonly fallback: (error: Error, retry: () => void, retryText: string) => ReactNode;
-}
-
 /** Keeps the rest of the page working when `children` fail to load or render. */
-class ErrorBoundary extends Component<Props, { error: Error | null }> {
+class ErrorBoundary extends Component<{ children: ReactNode }, { error: Error | null }> {
   override state: { error: Error | null } = { error: null };
 
   static getDerivedStateFromError(error: unknown): { error: Error } {
@@ -119,12 +108,13 @@ class ErrorBoundary extends Component<Props, { error: Error | null }> {
   override render(): ReactNode {
     const { error } = this.state;
     if (error === null) return this.props.children;
+    const title = 'Could not load this page';
     if (isFailedImport(error)) {
       // React never repeats a failed import, and an upgrade replaces the files it asks for. Both need a reload.
       const reason = new Error('The server cannot be reached, or was upgraded.');
-      return this.props.fallback(reason, () => location.reload(), 'Reload page');
+      return <LoadError title={title} error={reason} retry={() => location.reload()} retryText="Reload page" />;
     }
-    return this.props.fallback(error, () => this.setState({ error: null }), 'Retry');
+    return <LoadError title={title} error={error} retry={() => this.setState({ error: null })} />;
   }
 }
 

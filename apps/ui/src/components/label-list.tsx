@@ -52,7 +52,7 @@ export function SeriesLabels({ labels, without = [] }: { labels: Labels; without
     <span className={classes.series}>
       {name !== undefined && <strong>{name}</strong>}
       <LabelList labels={labels} without={[METRIC_NAME, ...without]} />
-      {!hasLabels && <span className={classes.none}>no labels</span>}
+      {!hasLabels && <span className="small-print">no labels</span>}
     </span>
   );
 }

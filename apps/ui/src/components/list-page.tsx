@@ -90,7 +90,7 @@ export function LongList<Item>({ items, keyOf, rowPx, linkedIndex = -1, children
   }, [hasLinked]);
   return (
     <div className="scrolling" ref={scroller}>
-      <div className={classes.items} style={{ height: virtualizer.getTotalSize() }} role="list">
+      <div style={{ position: 'relative', height: virtualizer.getTotalSize() }} role="list">
         {virtualizer.getVirtualItems().map(({ index, start, key }) => {
           const item = items[index];
           if (item === undefined) return null;
@@ -99,7 +99,7 @@ export function LongList<Item>({ items, keyOf, rowPx, linkedIndex = -1, children
               key={key}
               ref={virtualizer.measureElement}
               data-index={index}
-              className={classes.item}
+              className="virtual-row"
               role="listitem"
               style={{ transform: `translateY(${start}px)` }}
             >
@@ -141,7 +141,7 @@ export function ExpandableRow(props: ExpandableRowProps) {
         <span className={classes.title}>
           <strong>{title}</strong>
           {status !== '' && <span className={classes.status}>{status}</span>}
-          <span className={classes.note}>{note}</span>
+          <span className="small-print">{note}</span>
         </span>
         {!isOpen && <span className={classes.summary}>{summary}</span>}
       </button>

@@ -4,6 +4,7 @@ import { type ReactNode, useEffect, useState } from 'react';
 import { RequestError } from '../api/request.client';
 import { live } from '../live/use-live';
 import { ClockTime, TimeFromNow, useNow } from '../time/times';
+import { PageTitle } from './page-layout';
 import classes from './page-layout.module.css';
 
 /** Whether the component has been there for this long. */
@@ -38,12 +39,15 @@ export function EmptyState({ title, children }: { title: string; children?: Reac
   );
 }
 
-/** `purpose`: what the page does with one, such as `show rules`. */
-export function NoEvaluator({ purpose }: { purpose: string }) {
+/** `purpose`: what the page does with one, such as `show rules`. `title`: of the page, if this is all that it shows. */
+export function NoEvaluator({ title, purpose }: { title?: string; purpose: string }) {
   return (
-    <EmptyState title="No evaluator configured">
-      Set <code>--evaluator.url</code> on the notifier to {purpose}.
-    </EmptyState>
+    <>
+      {title !== undefined && <PageTitle>{title}</PageTitle>}
+      <EmptyState title="No evaluator configured">
+        Set <code>--evaluator.url</code> on the notifier to {purpose}.
+      </EmptyState>
+    </>
   );
 }
 

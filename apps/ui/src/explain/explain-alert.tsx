@@ -68,7 +68,7 @@ export function AnswersAndRoute({ explanation }: { explanation: Explanation }) {
 export function Answers({ explanation }: { explanation: Explanation }) {
   return (
     <div className={classes.explanation}>
-      <p className={classes.note}>
+      <p className="dimmed">
         <Sentence parts={explanation.firing.parts} />
       </p>
       {explanation.groups.map((group) => (
@@ -95,7 +95,7 @@ function Receiver({ explanation, group }: { explanation: Explanation; group: Exp
       <ul className={classes.answers}>
         {answers.map(({ integration, state, parts }) => (
           <li key={integration} data-state={state}>
-            <span className={classes.integration}>{integration && nameIn(receiver, integration)}</span>
+            <span className="dimmed">{integration && nameIn(receiver, integration)}</span>
             <span>
               <Sentence parts={parts} />
             </span>
@@ -121,7 +121,7 @@ function Silences({ silences }: { silences: Explanation['silencedBy'] }) {
       <ul className={classes.answers}>
         {silences.map(({ id, createdBy, comment, endsAt }) => (
           <li key={id} data-state="suppressed">
-            <span className={classes.integration}>{createdBy || '(no author)'}</span>
+            <span className="dimmed">{createdBy || '(no author)'}</span>
             <span>
               <a href={formatAddress(['silences', id])}>until</a> <ClockTime ms={Date.parse(endsAt)} />:{' '}
               <LinkedText>{comment}</LinkedText>

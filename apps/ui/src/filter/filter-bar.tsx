@@ -123,7 +123,7 @@ export function FilterBar({
           {options.map(({ text, count }, at) => (
             <Combobox.Option key={text} value={String(at)} className={classes.option ?? ''}>
               <span>{text}</span>
-              {count !== null && <span className={classes.count}>{count}</span>}
+              {count !== null && <span className="dimmed">{count}</span>}
             </Combobox.Option>
           ))}
         </Combobox.Options>

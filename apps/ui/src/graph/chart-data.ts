@@ -8,9 +8,7 @@ export interface Period {
 }
 
 /** The time range of a graph. Epoch ms, multiples of `stepMs`. */
-export interface TimeRange {
-  readonly startMs: number;
-  readonly endMs: number;
+export interface TimeRange extends Period {
   readonly stepMs: number;
 }
 

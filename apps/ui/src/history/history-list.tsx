@@ -3,10 +3,11 @@ import { type TimelinePage, unknownEndText } from '@tocsin/api/timeline';
 import { type Matcher, matchersText } from '@tocsin/labels/matchers/matcher';
 import { useEffect, useState } from 'react';
 import { useApi } from '../api/request.client';
-import { alertAddress, formatAddress } from '../browser/address';
+import { alertAddress } from '../browser/address';
 import { LabelList } from '../components/label-list';
 import { LinkedText } from '../components/links';
 import { EmptyState, Loading, NotLoaded } from '../components/states';
+import { addressWith } from '../filter/filter-params';
 import { doubtOf } from '../live/alert-properties';
 import { durationText } from '../time/format-time';
 import { ClockTime } from '../time/times';
@@ -105,7 +106,7 @@ function PastAlertText({ entry: { alert } }: { entry: PastAlert }) {
     <>
       <a href={alertAddress(fingerprint)}>{labels['alertname'] ?? 'Alert'}</a>
       <LabelList labels={labels} without={['alertname']} />
-      <span className={classes.text}>
+      <span className="dimmed">
         {why !== undefined && `${why}; `}was firing for {durationText(endsAtMs - startsAtMs)}
       </span>
     </>
@@ -118,7 +119,7 @@ function GroupEntryText({ entry }: { entry: GroupEntry }) {
     <>
       <a href={groupAddress(entry)}>{receiver}</a>
       <LabelList labels={groupLabels} />
-      <span className={classes.text}>
+      <span className="dimmed">
         <LinkedText>{text}</LinkedText>
       </span>
     </>
@@ -128,29 +129,15 @@ function GroupEntryText({ entry }: { entry: GroupEntry }) {
 /** The only alert that it is about, or its group. */
 function groupAddress({ fingerprints: [first, ...others], receiver, groupLabels }: GroupEntry): string {
   if (first !== undefined && others.length === 0) return alertAddress(first);
-  const matchers = Object.entries(groupLabels).map(([name, value]) => ({ name, op: '=' as const, value }));
-  return formatAddress(
-    ['alerts'],
-    [
-      ['filter', matchers.length === 0 ? '' : matchersText(matchers)],
-      ['filter', matchersText([{ name: '@receiver', op: '=', value: receiver }])],
-    ],
-  );
+  return addressWith('alerts', { ...groupLabels, '@receiver': receiver });
 }
 
 /** The most that the server returns at once. */
 const MAX_NOTIFICATIONS = '1000';
 
-/** Fingerprints of the alerts in notifications to the receivers that match. `matchers`: of the alerts. */
-export function useNotifiedAlerts(
-  receivers: readonly Matcher[],
-  matchers: readonly Matcher[],
-): {
-  /** Undefined: not loaded yet. */
-  readonly notified: ReadonlySet<string> | undefined;
-  readonly error: Error | null;
-  readonly refetch: () => unknown;
-} {
+/** Fingerprints of the alerts in notifications to the receivers that match. `matchers`: of the alerts. `notified` is undefined until
+ *  they are loaded. */
+export function useNotifiedAlerts(receivers: readonly Matcher[], matchers: readonly Matcher[]) {
   const filter = matchers.length === 0 ? '' : matchersText(matchers);
   const params = new URLSearchParams({
     kind: 'delivered,dead-letter',

@@ -39,7 +39,7 @@ export function Timeline({ query, limit }: { query: TimelineQuery; limit?: numbe
 export function Repetitions({ count, sinceMs }: { count: number; sinceMs: number }) {
   if (count === 1) return null;
   return (
-    <span className={classes.repeated}>
+    <span className="dimmed">
       {' '}
       ({count} times since <ClockTime ms={sinceMs} seconds />)
     </span>

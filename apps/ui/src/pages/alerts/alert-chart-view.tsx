@@ -3,11 +3,12 @@ import type { TimelineEvent, TimelineKind } from '@tocsin/api/timeline';
 import { useMemo } from 'react';
 import { useSettings } from '../../browser/local-storage.client';
 import { useExplanation } from '../../explain/explain-alert';
+import type { Period } from '../../graph/chart-data';
 import { useShown } from '../../live/use-live';
 import { axisTime, clockText } from '../../time/format-time';
 import { useNow } from '../../time/times';
 import { useNewestEvents, useTimeline } from '../../timeline/use-timeline';
-import { alertChart, axisTicks, type ChartRow, silencedSpans, type Span } from './alert-chart';
+import { alertChart, axisTicks, type ChartRow, silencedSpans } from './alert-chart';
 import classes from './alert-chart.module.css';
 import { silencesDuring } from './firing-periods';
 import { useAlertEnd, useAlertingRule, useEndReason, useFiringPeriods } from './use-alert-history';
@@ -93,7 +94,7 @@ function Row({ row: { name, spans, notifications }, placeOf }: { row: ChartRow; 
   );
 }
 
-function Axis({ chart, nowMs, placeOf }: { chart: Span; nowMs: number; placeOf: PlaceOf }) {
+function Axis({ chart, nowMs, placeOf }: { chart: Period; nowMs: number; placeOf: PlaceOf }) {
   const { zone } = useSettings();
   const offsetMs = zone === 'utc' ? 0 : new Date(nowMs).getTimezoneOffset() * -60_000;
   const { stepMs, times } = axisTicks(chart, MAX_TICKS, offsetMs);

@@ -9,6 +9,7 @@ import {
   type SuppressionKind,
   type TimelineEvent,
 } from '@tocsin/api/timeline';
+import type { Period } from '../../graph/chart-data';
 import type { FiringPeriod } from './firing-periods';
 
 /** What is known of an alert. Times are epoch ms. */
@@ -25,20 +26,15 @@ export interface AlertHistory {
   /** Timeline events as far as they are about this alert, newest first. */
   readonly events: readonly TimelineEvent[];
   /** When a silence matched it. */
-  readonly silenced: readonly Span[];
+  readonly silenced: readonly Period[];
   /** Undefined: not loaded yet. */
   readonly explanation: Explanation | undefined;
   readonly nowMs: number;
 }
 
-export interface Span {
-  readonly startMs: number;
-  readonly endMs: number;
-}
-
 export interface ChartRow {
   readonly name: string;
-  readonly spans: readonly (Span & { readonly state: SpanState })[];
+  readonly spans: readonly (Period & { readonly state: SpanState })[];
   readonly notifications: readonly ChartNotification[];
 }
 
@@ -49,7 +45,7 @@ export interface ChartNotification {
   readonly outcome: 'sent' | 'failed' | 'scheduled';
 }
 
-export interface AlertChart extends Span {
+export interface AlertChart extends Period {
   readonly rows: readonly ChartRow[];
 }
 
@@ -91,7 +87,7 @@ function lastEventMs({ events }: AlertHistory, endsAtMs: number): number {
   return Math.max(endsAtMs, ...events.slice(0, 1).map(({ at }) => Date.parse(at)));
 }
 
-function stateSpans(history: AlertHistory, shown: Span): ChartRow['spans'] {
+function stateSpans(history: AlertHistory, shown: Period): ChartRow['spans'] {
   const { startsAtMs, endsAtMs, pendingMs, earlier } = history;
   const after: SpanState = history.isEndUnknown ? 'no data' : 'resolved';
   const before = earlier.flatMap(({ startMs, endMs }) =>
@@ -109,15 +105,15 @@ function stateSpans(history: AlertHistory, shown: Span): ChartRow['spans'] {
 }
 
 /** Cuts off what is outside of a period. */
-function within<Part extends Span>(spans: readonly Part[], { startMs, endMs }: Span): Part[] {
+function within<Part extends Period>(spans: readonly Part[], { startMs, endMs }: Period): Part[] {
   return spans
     .map((span) => ({ ...span, startMs: Math.max(span.startMs, startMs), endMs: Math.min(span.endMs, endMs) }))
     .filter((span) => span.startMs < span.endMs);
 }
 
 /** Joins spans that overlap. */
-function joined(spans: readonly Span[]): Span[] {
-  const result: Span[] = [];
+function joined(spans: readonly Period[]): Period[] {
+  const result: Period[] = [];
   for (const span of spans.toSorted((a, b) => a.startMs - b.startMs)) {
     const last = result.at(-1);
     if (last === undefined || span.startMs > last.endMs) result.push(span);
@@ -131,8 +127,8 @@ export function silencedSpans(
   recorded: readonly SilenceDetail[],
   { silencedBy }: Pick<Explanation, 'silencedBy'>,
   current: ReadonlyMap<string, Pick<Silence, 'startsAt' | 'endsAt'>>,
-): Span[] {
-  const spans = new Map<string, Span>();
+): Period[] {
+  const spans = new Map<string, Period>();
   for (const { id, startsAtMs, endsAtMs } of recorded) spans.set(id, { startMs: startsAtMs, endMs: endsAtMs });
   for (const { id } of [...recorded, ...silencedBy]) {
     const silence = current.get(id) ?? silencedBy.find((other) => other.id === id);
@@ -142,9 +138,9 @@ export function silencedSpans(
 }
 
 /** From each acknowledgement to the next event of its group, its own end, or the end of the alert. */
-function acknowledgedSpans({ events, earlier, endsAtMs, nowMs }: AlertHistory): Span[] {
+function acknowledgedSpans({ events, earlier, endsAtMs, nowMs }: AlertHistory): Period[] {
   const alertEnds = [...earlier.flatMap(({ endMs }) => endMs ?? []), endsAtMs ?? nowMs];
-  const spans: Span[] = [];
+  const spans: Period[] = [];
   /** Start of the next event by group ID. */
   const nextMs = new Map<string, number>();
   for (const { at, kind, group = '', detail = {} } of events) {
@@ -159,9 +155,9 @@ function acknowledgedSpans({ events, earlier, endsAtMs, nowMs }: AlertHistory): 
 }
 
 /** From the events of the alert's groups, which say when the reasons changed. */
-function suppressedSpans(history: AlertHistory, kinds: readonly SuppressionKind[]): Span[] {
+function suppressedSpans(history: AlertHistory, kinds: readonly SuppressionKind[]): Period[] {
   const { events, startsAtMs, endsAtMs, nowMs } = history;
-  const spans: Span[] = [];
+  const spans: Period[] = [];
   /** Start by group ID. */
   const open = new Map<string, number>();
   for (const { at, kind, group = '', detail = {} } of events.toReversed()) {
@@ -187,7 +183,7 @@ function isSuppressedNow({ explanation }: AlertHistory, kinds: readonly Suppress
 }
 
 /** A row for each integration, in the order of the routes. */
-function notificationRows(history: AlertHistory, { startMs, endMs }: Span): ChartRow[] {
+function notificationRows(history: AlertHistory, { startMs, endMs }: Period): ChartRow[] {
   const scheduled = scheduledNotifications(history);
   const past = pastNotifications(history.events);
   const integrations = [...new Set([...scheduled.keys(), ...past.keys()])];
@@ -247,7 +243,7 @@ const TICK_STEPS_MS = [
 
 /** Round times on the axis, at most `max`, and none at its ends, where a label has no room. `offsetMs`: of the time zone from
  *  UTC. */
-export function axisTicks(axis: Span, max: number, offsetMs: number) {
+export function axisTicks(axis: Period, max: number, offsetMs: number) {
   const roomMs = (axis.endMs - axis.startMs) / 25;
   const [startMs, endMs] = [axis.startMs + roomMs, axis.endMs - roomMs];
   const stepMs = TICK_STEPS_MS.find((step) => (endMs - startMs) / step <= max) ?? (endMs - startMs) / max;

@@ -7,7 +7,7 @@ import { useKeys } from '../../browser/use-keys';
 import { compareTexts } from '../../components/texts';
 import { activeCount, labelOf } from '../../live/alert-properties';
 import classes from './alert-list.module.css';
-import { AlertRow, type GroupActions, HeaderRow, SectionActions } from './alert-rows';
+import { AlertRow, HeaderRow, SectionActions } from './alert-rows';
 import type { Sorting } from './alerts-view';
 import { groupIntoSections, listRows, type Row, type Section } from './sections';
 
@@ -16,8 +16,8 @@ interface Props {
   readonly rows: readonly Row[];
   readonly onToggle: (section: Section) => void;
   readonly onOpen: (alert: Alert) => void;
-  /** What the buttons of groups do. Absent: groups have no buttons. */
-  readonly actions?: GroupActions;
+  /** Absent: groups have no buttons. */
+  readonly onSilence?: (section: Section) => void;
   /** Fingerprint of the alert in the panel. */
   readonly openAlert: string;
   /** Whether `j`, `k`, `Home` and `End` move in this list. */
@@ -33,7 +33,7 @@ const heights = {
 };
 
 /** A scrolling list of headers and alerts that only renders the visible rows. */
-export function AlertList({ label, rows, onToggle, onOpen, actions, openAlert, hasShortcuts = true }: Props) {
+export function AlertList({ label, rows, onToggle, onOpen, onSilence, openAlert, hasShortcuts = true }: Props) {
   const { density } = useSettings();
   const isNarrow = useMediaQuery('(max-width: 40em)');
   const height = heights[isNarrow ? 'narrow' : density];
@@ -83,25 +83,25 @@ export function AlertList({ label, rows, onToggle, onOpen, actions, openAlert, h
     <div
       ref={scroller}
       className={classes.scroller}
-      data-has-buttons={actions !== undefined || undefined}
+      data-has-buttons={onSilence !== undefined || undefined}
       data-density={isNarrow ? 'normal' : density}
       role="region"
       aria-label={label}
       tabIndex={-1}
       onKeyDown={handleArrowKeys}
     >
-      <div className={classes.rows} style={{ height: virtualizer.getTotalSize() }}>
+      <div style={{ position: 'relative', height: virtualizer.getTotalSize() }}>
         {virtualizer.getVirtualItems().map(({ index, key, start, size }) => {
           const row = rows[index];
           if (row === undefined) return null;
           return (
             <div
               key={key}
-              className={classes.row}
+              className="virtual-row"
               data-row={index}
               data-section={row.section.key}
               data-alert={row.kind === 'alert' ? row.alert.fingerprint : undefined}
-              style={{ height: size, transform: `translateY(${start}px)` }}
+              style={{ display: 'flex', height: size, transform: `translateY(${start}px)` }}
               onFocus={() => {
                 focused.current = { key: row.key, index };
               }}
@@ -117,7 +117,9 @@ export function AlertList({ label, rows, onToggle, onOpen, actions, openAlert, h
                   onOpen={onOpen}
                 />
               )}
-              {actions !== undefined && isGroup(row) && <SectionActions section={row.section} {...actions} />}
+              {onSilence !== undefined && isGroup(row) && (
+                <SectionActions section={row.section} onSilence={onSilence} />
+              )}
             </div>
           );
         })}

@@ -2,7 +2,6 @@ import { ActionIcon } from '@mantine/core';
 import type { Alert } from '@tocsin/api/live-events';
 import type { EndedAlert } from '@tocsin/api/timeline';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
-import type { AcknowledgeTarget } from '../../acknowledging/acknowledgements.client';
 import { formatAddress } from '../../browser/address';
 import { CloseIcon } from '../../components/icons';
 import { LinkedText } from '../../components/links';
@@ -30,7 +29,6 @@ interface Props {
   readonly alert: Alert | undefined;
   readonly onClose: () => void;
   readonly onSilence: (request: SilenceProposal) => void;
-  readonly onAcknowledge: (shown: AcknowledgeTarget) => void;
   /** `isAlt`: the label was pressed with the Alt key. */
   readonly onPressLabel: (name: string, value: string, isAlt: boolean) => void;
   /** Whether to scroll to the notifications at first. */
@@ -38,7 +36,7 @@ interface Props {
 }
 
 /** Everything about one alert, beside the list. */
-export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, showNotifications, ...actions }: Props) {
+export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilence, showNotifications }: Props) {
   // An alert that resolves while the panel is open stays visible.
   const [lastKnown, setLastKnown] = useState(alert);
   if (alert !== undefined && alert !== lastKnown) setLastKnown(alert);
@@ -74,8 +72,7 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, showNoti
               isResolved={isResolved}
               onPressLabel={onPressLabel}
               onPressNotifications={() => scrollToNotifications()}
-              onSilence={() => actions.onSilence(proposalForAlert(shown.labels))}
-              onAcknowledge={() => actions.onAcknowledge({ groups: shown.groups, alerts: [shown] })}
+              onSilence={() => onSilence(proposalForAlert(shown.labels))}
             />
             <PanelSection title="Notifications" id={NOTIFICATIONS}>
               {isResolved ? <ResolvedNotifications alert={shown} /> : <ExplainAlert labels={shown.labels} />}

@@ -2,7 +2,7 @@ import { ActionIcon, VisuallyHidden } from '@mantine/core';
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert, Group } from '@tocsin/api/live-events';
 import { memo } from 'react';
-import type { AcknowledgeTarget } from '../../acknowledging/acknowledgements.client';
+import { acknowledge } from '../../acknowledging/acknowledging';
 import { alertAddress } from '../../browser/address';
 import { CopyLinkIcon } from '../../components/copy-text-button';
 import { AcknowledgeIcon, ChevronIcon, DoubtIcon, SuppressedIcon, WarningIcon } from '../../components/icons';
@@ -217,13 +217,8 @@ function SeverityCounts({ counts }: { counts: Readonly<Record<AlertClass, number
   );
 }
 
-export interface GroupActions {
-  readonly onSilence: (section: Section) => void;
-  readonly onAcknowledge: (shown: AcknowledgeTarget) => void;
-}
-
 /** Buttons at the end of a group's row. */
-export function SectionActions({ section, onSilence, onAcknowledge }: GroupActions & { readonly section: Section }) {
+export function SectionActions({ section, onSilence }: { section: Section; onSilence: (section: Section) => void }) {
   const { alerts, labels, acknowledgement } = section;
   const groups = groupsOfSection(section);
   const [only] = alerts.length === 1 ? alerts : [];
@@ -236,7 +231,7 @@ export function SectionActions({ section, onSilence, onAcknowledge }: GroupActio
           className={acknowledgement === null ? '' : (classes.taken ?? '')}
           aria-label={acknowledgement === null ? `Acknowledge ${name}` : `Change acknowledgement of ${name}`}
           title={acknowledgement === null ? 'Acknowledge' : 'Change acknowledgement'}
-          onClick={() => onAcknowledge({ groups, alerts })}
+          onClick={() => acknowledge({ groups, alerts })}
         >
           <AcknowledgeIcon />
         </ActionIcon>

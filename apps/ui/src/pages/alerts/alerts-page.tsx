@@ -1,7 +1,7 @@
 import { Button } from '@mantine/core';
 import type { Alert } from '@tocsin/api/live-events';
 import { useMemo, useRef, useState } from 'react';
-import { acknowledge, openAcknowledgeDialog } from '../../acknowledging/acknowledging';
+import { openAcknowledgeDialog } from '../../acknowledging/acknowledging';
 import { param, type Params, withParams } from '../../browser/address';
 import { closeOver, navigate, openOver, useAddress } from '../../browser/use-address';
 import { useKeys } from '../../browser/use-keys';
@@ -176,10 +176,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
             label="Alerts"
             rows={rows}
             openAlert={openAlert}
-            actions={{
-              onSilence: (section) => setSilencing(proposalForSection(section, terms)),
-              onAcknowledge: acknowledge,
-            }}
+            onSilence={(section) => setSilencing(proposalForSection(section, terms))}
             onOpen={({ fingerprint }) => (fingerprint === openAlert ? closePanel() : setOpenAlert(fingerprint))}
             onToggle={({ key }) => setExpansion((before) => withToggled(before, key))}
           />
@@ -192,7 +189,6 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
           alert={alertById.get(openAlert)}
           onClose={closePanel}
           onSilence={setSilencing}
-          onAcknowledge={acknowledge}
           onPressLabel={(name, value, isAlt) => filterBy(equalTerm(name, value, isAlt ? '!=' : '='))}
           showNotifications={param(params, 'why') !== ''}
         />

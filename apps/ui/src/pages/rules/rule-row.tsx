@@ -64,8 +64,8 @@ function RuleDetails({ entry: { rule, group, status } }: { entry: RuleEntry }) {
   return (
     <>
       <pre>{rule.query}</pre>
-      {rule.lastError && <p className={classes.error}>{rule.lastError}</p>}
-      {doubt !== '' && <p className={classes.doubt}>{doubt}</p>}
+      {rule.lastError && <p className="error">{rule.lastError}</p>}
+      {doubt !== '' && <p className="warning">{doubt}</p>}
       <p>
         {rule.type === 'alerting' && rule.duration > 0 ? `for: ${durationText(rule.duration * 1_000)} · ` : ''}interval:{' '}
         {durationText(group.interval * 1_000)}
@@ -109,8 +109,8 @@ function Evaluations({ groupId, ruleId }: { groupId: string; ruleId: string }) {
   const path = `tocsin/v1/rules/${encodeURIComponent(groupId)}/${encodeURIComponent(ruleId)}/evaluations`;
   const { data: answer, error } = useApi<{ data: RuleEvaluations }>(path, { refetchInterval: REFRESH_MS });
   const data = answer?.data.evaluations.toReversed();
-  if (data === undefined) return error ? <p className={classes.error}>{error.message}</p> : <Loading />;
-  if (data.length === 0) return <p className={classes.note}>Not evaluated yet.</p>;
+  if (data === undefined) return error ? <p className="error">{error.message}</p> : <Loading />;
+  if (data.length === 0) return <p className="small-print">Not evaluated yet.</p>;
   return (
     <div className={classes.charts}>
       <BarChart title="Result series" evaluations={data} valueOf={({ samples }) => samples} format={String} />
@@ -139,7 +139,7 @@ function BarChart({ title, evaluations, valueOf, format }: BarChartProps) {
     <figure>
       <figcaption>
         {title}: <strong>{last === undefined ? '' : format(valueOf(last))}</strong>
-        {evaluations.length > 1 && <span className={classes.note}> (max {format(max)})</span>}
+        {evaluations.length > 1 && <span className="small-print"> (max {format(max)})</span>}
       </figcaption>
       <svg
         width={evaluations.length * BAR_WIDTH}

@@ -4,7 +4,6 @@ import { useDeferredValue, useMemo } from 'react';
 import { choiceParam, param } from '../../browser/address';
 import { changeParams, useAddress } from '../../browser/use-address';
 import { ListPage, LongList, SearchInput, StateTabs } from '../../components/list-page';
-import { PageTitle } from '../../components/page-layout';
 import { EmptyState, NoEvaluator, NotLoaded, StaleNote } from '../../components/states';
 import { RuleRow } from './rule-row';
 import { filterRules, sortings, statusFilters } from './rules';
@@ -24,14 +23,7 @@ export default function RulesPage() {
   const entries = useMemo(() => filterRules(data ?? [], filter, text, sorting), [data, filter, text, sorting]);
 
   if (data === undefined) return <NotLoaded query={query} />;
-  if (data === null) {
-    return (
-      <>
-        <PageTitle>Rules</PageTitle>
-        <NoEvaluator purpose="show rules" />
-      </>
-    );
-  }
+  if (data === null) return <NoEvaluator title="Rules" purpose="show rules" />;
   const toolbar = (
     <>
       <StateTabs

@@ -58,6 +58,11 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
     setDraft(next);
     writeStored(key, { draft: next, atMs: Date.now() } satisfies StoredDraft);
   };
+  const startOver = (from: Draft): void => {
+    writeStored(key, null);
+    setInitial(from);
+    setDraft(from);
+  };
   const title = draft.id === null ? 'New silence' : 'Edit silence';
   usePageTitle(title);
 
@@ -86,16 +91,9 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
       <div className={classes.fields}>
         <h1>{title}</h1>
         {restored !== null && draft !== initial && (
-          <p className={classes.note}>
+          <p className="dimmed">
             Your unsaved changes were restored.{' '}
-            <Button
-              size="compact-xs"
-              variant="default"
-              onClick={() => {
-                writeStored(key, null);
-                setDraft(initial);
-              }}
-            >
+            <Button size="compact-xs" variant="default" onClick={() => startOver(initial)}>
               Discard
             </Button>
           </p>
@@ -127,18 +125,9 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
           </p>
         )}
         {changed !== null && (
-          <p className={classes.note} role="alert">
+          <p className="dimmed" role="alert">
             {changed.changedBy ?? 'Somebody'} changed this silence at <ClockTime ms={Date.parse(changed.updatedAt)} />.{' '}
-            <Button
-              size="compact-xs"
-              variant="default"
-              onClick={() => {
-                const current = createDraft();
-                writeStored(key, null);
-                setInitial(current);
-                setDraft(current);
-              }}
-            >
+            <Button size="compact-xs" variant="default" onClick={() => startOver(createDraft())}>
               Load the current one
             </Button>
           </p>
@@ -156,36 +145,31 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
           </CopyTextButton>
         </div>
       </div>
-      <PreviewPanel preview={preview} warnings={warnings} isUntilResolved={isUntilResolved(draft)} />
+      <section className={classes.preview} aria-label="Affected alerts">
+        <AffectedAlerts preview={preview} warnings={warnings} isUntilResolved={isUntilResolved(draft)} />
+      </section>
     </form>
   );
 }
 
 const MAX_ALERTS = 8;
 
-interface PreviewPanelProps {
+interface AffectedAlertsProps {
   /** Null while the matchers are incomplete. */
   readonly preview: Preview | null;
   readonly warnings: readonly string[];
   readonly isUntilResolved: boolean;
 }
 
-function PreviewPanel({ preview, ...others }: PreviewPanelProps) {
-  return (
-    <section className={classes.preview} aria-label="Affected alerts">
-      {preview === null ? (
-        <>
-          <h2>Affected alerts</h2>
-          <p className={classes.note}>Enter matchers to see which alerts they affect.</p>
-        </>
-      ) : (
-        <PreviewContent preview={preview} {...others} />
-      )}
-    </section>
-  );
-}
-
-function PreviewContent({ preview, warnings, isUntilResolved }: PreviewPanelProps & { readonly preview: Preview }) {
+function AffectedAlerts({ preview, warnings, isUntilResolved }: AffectedAlertsProps) {
+  if (preview === null) {
+    return (
+      <>
+        <h2>Affected alerts</h2>
+        <p className="dimmed">Enter matchers to see which alerts they affect.</p>
+      </>
+    );
+  }
   const { alerts, silencedReceivers, affectedReceivers } = preview;
   return (
     <>
@@ -203,7 +187,7 @@ function PreviewContent({ preview, warnings, isUntilResolved }: PreviewPanelProp
         (isUntilResolved ? (
           <p className={classes.warning}>No firing alert matches, so this silence would expire at once.</p>
         ) : (
-          <p className={classes.note}>New alerts that match will be silenced.</p>
+          <p className="dimmed">New alerts that match will be silenced.</p>
         ))}
       {silencedReceivers.length > 0 && (
         <p>
@@ -212,7 +196,7 @@ function PreviewContent({ preview, warnings, isUntilResolved }: PreviewPanelProp
         </p>
       )}
       {affectedReceivers.length > 0 && (
-        <p className={classes.note}>
+        <p className="dimmed">
           {affectedReceivers.join(', ')} still {affectedReceivers.length === 1 ? 'gets' : 'get'} notifications for other
           alerts.
         </p>
@@ -224,7 +208,7 @@ function PreviewContent({ preview, warnings, isUntilResolved }: PreviewPanelProp
           </li>
         ))}
       </ul>
-      {alerts.length > MAX_ALERTS && <p className={classes.note}>and {alerts.length - MAX_ALERTS} more</p>}
+      {alerts.length > MAX_ALERTS && <p className="dimmed">and {alerts.length - MAX_ALERTS} more</p>}
     </>
   );
 }

@@ -40,7 +40,7 @@ export default function StatusPage() {
       <StaleNote query={clusterQuery} />
       <dl className={classes.facts}>
         <Fact name="Version">
-          {version} <span className={classes.note}>{revision.slice(0, 12)}</span>
+          {version} <span className="small-print">{revision.slice(0, 12)}</span>
         </Fact>
         <Fact name="Runtime">{runtime.replace(/^node/, 'Node.js ')}</Fact>
         <Fact name="Uptime">
@@ -73,7 +73,7 @@ function StorageState({ cluster }: { cluster: Cluster }) {
   const { mode, stateAvailable, stateReachedAt, replicaLag } = cluster;
   if (!stateAvailable) {
     return (
-      <strong className={classes.bad}>
+      <strong className="error">
         Redis unavailable
         {stateReachedAt && (
           <>
@@ -93,9 +93,9 @@ function ClusterMembers({ cluster: { self, instances } }: { cluster: Cluster }) 
     <ul className={classes.members}>
       {instances.map(({ name, address, config }) => (
         <li key={name}>
-          <strong>{address}</strong> <span className={classes.note}>{name}</span>
+          <strong>{address}</strong> <span className="small-print">{name}</span>
           {name === self && ' this instance'}
-          {config !== ownConfig && <span className={classes.bad}> different configuration</span>}
+          {config !== ownConfig && <span className="error"> different configuration</span>}
         </li>
       ))}
     </ul>

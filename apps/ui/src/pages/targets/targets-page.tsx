@@ -6,7 +6,6 @@ import { choiceParam, formatAddress, param } from '../../browser/address';
 import { changeParams, useAddress } from '../../browser/use-address';
 import { LabelList } from '../../components/label-list';
 import { ExpandableRow, ListPage, LongList, SearchInput, StateTabs } from '../../components/list-page';
-import { PageTitle } from '../../components/page-layout';
 import { EmptyState, NoEvaluator, NotLoaded, StaleNote } from '../../components/states';
 import { useLastPushes } from '../../graph/metrics.client';
 import { ClockTime, TimeFromNow, useNow } from '../../time/times';
@@ -26,14 +25,7 @@ export default function TargetsPage() {
   const pushes = useLastPushes();
   const data = query.data && query.data.data.activeTargets;
   if (data === undefined) return <NotLoaded query={query} />;
-  if (data === null) {
-    return (
-      <>
-        <PageTitle>Targets</PageTitle>
-        <NoEvaluator purpose="show targets" />
-      </>
-    );
-  }
+  if (data === null) return <NoEvaluator title="Targets" purpose="show targets" />;
   const text = param(params, 'text');
   const filter = choiceParam(params, 'health', healthFilters) ?? 'all';
   const targets = filterTargets(data, filter, text);
@@ -141,7 +133,7 @@ function TargetDetails({ target }: { target: ActiveTarget }) {
   const instance = Object.entries(labels).map(([name, value]) => `${name}=${JSON.stringify(value)}`);
   return (
     <div className={classes.details}>
-      {lastError !== '' && <p className={classes.error}>{lastError}</p>}
+      {lastError !== '' && <p className="error">{lastError}</p>}
       <p>{scrapeUrl}</p>
       <p>
         every {scrapeInterval}, timeout {scrapeTimeout}
