@@ -15,7 +15,7 @@ const searchOptions = {
   // `group_wait` is two words for it.
   combineWith: 'AND',
   // What users look for comes before how it is built.
-  boostDocument: (id) => (/adr|architecture|CHANGELOG|CONTRIBUTING/.test(id) ? 0.2 : 1),
+  boostDocument: (id) => (/adr|architecture|mechanisms|CHANGELOG|CONTRIBUTING/.test(id) ? 0.2 : 1),
 };
 
 const icon = encodeURIComponent(readFileSync(`${root}apps/ui/src/app/bell.svg`, 'utf8'));

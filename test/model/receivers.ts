@@ -1,4 +1,4 @@
-import type { DeliveryOutcome } from '@tocsin/notifier/notifications/delivery-outcome';
+import type { DeliveryOutcome } from '@tocsin/notifier/notifications/delivery';
 import type { Notification } from '@tocsin/notifier/notifications/integration';
 import { LEASE_MS } from '@tocsin/state/due-queue/due-queue';
 import { ALERTS, type Behaviour } from './scenario';

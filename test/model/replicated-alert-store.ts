@@ -1,8 +1,7 @@
 import type { Clock } from '@tocsin/common/time/clock';
 import { AlertReplica, fingerprintOf } from '@tocsin/notifier/alerts/alert-replica';
 import type { AlertChange, AlertCommit, AlertStore, AlertView } from '@tocsin/notifier/alerts/alert-store';
-import { RowReplica, type RowState } from '@tocsin/notifier/shared-rows/row-replica';
-import type { RowWriteResult } from '@tocsin/notifier/shared-rows/row-store';
+import { RowReplica, type RowState, type RowWriteResult } from '@tocsin/notifier/shared-rows/row-store';
 import type { Silence } from '@tocsin/notifier/silences/silence';
 import type { SilenceStore, SilenceWrite } from '@tocsin/notifier/silences/silence-store';
 import type { SharedState, StreamEntry } from './shared-state';

@@ -3,7 +3,7 @@ import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { NotifiedAlert } from '@tocsin/notifier/notifications/notification-record';
-import { flushOrder } from '@tocsin/notifier/pipeline/steps/flush-order';
+import { flushOrder } from '@tocsin/notifier/pipeline/groups';
 import { NotificationFacts } from '@tocsin/notifier/receivers/templates/notification-facts';
 import { alertsMessage } from '@tocsin/notifier/receivers/webhook/webhook-message';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

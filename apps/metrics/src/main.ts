@@ -1,5 +1,5 @@
 import { AppError } from '@tocsin/common/errors/app-error';
-import { fileReason } from '@tocsin/common/errors/file-reason';
+import { fileReason } from '@tocsin/common/errors/input-errors';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
 import { MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import { type Clock, sleep } from '@tocsin/common/time/clock';

@@ -1,4 +1,4 @@
-import { didYouMean } from '@tocsin/common/errors/similar-name';
+import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { quote } from '@tocsin/go/text/quote';
 import { isMap, isScalar, isSeq, type Scalar } from 'yaml';
 import { quoteTemplate } from './unquoted-template';

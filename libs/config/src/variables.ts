@@ -1,4 +1,4 @@
-import { didYouMean } from '@tocsin/common/errors/similar-name';
+import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { quote } from '@tocsin/go/text/quote';
 import { isScalar, parse, type Scalar, visit } from 'yaml';
 import { YAML_OPTIONS } from './parse-yaml';

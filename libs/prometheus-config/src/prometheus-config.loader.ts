@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { fileReason } from '@tocsin/common/errors/file-reason';
+import { fileReason } from '@tocsin/common/errors/input-errors';
 import { decodeDocument, type Decoder } from '@tocsin/config/decode';
 import { filesMatching } from '@tocsin/config/file-pattern.loader';
 import { parseYaml } from '@tocsin/config/parse-yaml';

@@ -9,7 +9,7 @@ import type { Alert } from '@tocsin/labels/alert';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import { DiskAlertStore } from '@tocsin/notifier/alerts/disk-alert.store';
 import { InhibitionIndex } from '@tocsin/notifier/inhibition/inhibition-index';
-import type { DeliveryOutcome } from '@tocsin/notifier/notifications/delivery-outcome';
+import type { DeliveryOutcome } from '@tocsin/notifier/notifications/delivery';
 import { DiskNotificationLog } from '@tocsin/notifier/notifications/disk-notification-log.store';
 import type { Integration, Notification } from '@tocsin/notifier/notifications/integration';
 import { NO_ACKNOWLEDGEMENTS } from '@tocsin/notifier/on-call/testing/an-acknowledgement';
@@ -19,8 +19,7 @@ import { configuredRouteLabels, GroupIndex } from '@tocsin/notifier/pipeline/gro
 import { IngestAlertsService } from '@tocsin/notifier/pipeline/ingest/ingest-alerts.service';
 import { NotifierMetrics } from '@tocsin/notifier/pipeline/notifier.metrics';
 import { IntegrationRegistry } from '@tocsin/notifier/receivers/integration-registry';
-import type { RouteTree } from '@tocsin/notifier/routing/route';
-import { buildRouteTree, type RouteSpec } from '@tocsin/notifier/routing/route-tree';
+import { buildRouteTree, type RouteSpec, type RouteTree } from '@tocsin/notifier/routing/route';
 import { SilenceLookup } from '@tocsin/notifier/silences/silence-lookup';
 import { anIntegration, aNotifierConfig, aRoute } from '@tocsin/notifier/testing/a-config';
 import { NO_TIMELINE } from '@tocsin/notifier/timeline/timeline-event';

@@ -4,7 +4,7 @@ import type { SeriesSample, SeriesWriter } from '@tocsin/evaluator/recording/ser
 import { aRuleGroup } from '@tocsin/evaluator/testing/a-rule-group';
 import { type Alert, isResolved } from '@tocsin/labels/alert';
 import { labelSetText } from '@tocsin/labels/label-set';
-import { mergeAlert } from '@tocsin/notifier/alerts/merge-alert';
+import { mergeAlert } from '@tocsin/notifier/alerts/plan-writes';
 import { alertOf } from '@tocsin/notifier/pipeline/ingest/alerts.processor';
 import { type Random, randomFrom } from '../../support/random';
 import { settle, withoutTurns } from '../settle';

@@ -1,4 +1,4 @@
-import { fileReason } from '@tocsin/common/errors/file-reason';
+import { fileReason } from '@tocsin/common/errors/input-errors';
 import { readTextFileSync } from '@tocsin/config/text-file.loader';
 import { UsageError } from './command';
 

@@ -1,5 +1,5 @@
 import { access } from 'node:fs/promises';
-import { fileReason } from '@tocsin/common/errors/file-reason';
+import { fileReason } from '@tocsin/common/errors/input-errors';
 import { reasonOf } from '@tocsin/common/log/log';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { findingText, type YamlPlace } from '@tocsin/config/yaml-document';

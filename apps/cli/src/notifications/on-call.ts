@@ -1,5 +1,5 @@
-import { type Schedule, type Schedules, type Shift } from '@tocsin/api/schedules';
-import { didYouMean } from '@tocsin/common/errors/similar-name';
+import type { Schedule, Schedules, Shift } from '@tocsin/api/schedules';
+import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { callNotifier } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
 import { formatOutput, textTable } from '../command-line/text-output';

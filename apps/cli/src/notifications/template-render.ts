@@ -1,4 +1,4 @@
-import { fileReason } from '@tocsin/common/errors/file-reason';
+import { fileReason } from '@tocsin/common/errors/input-errors';
 import { machineClock } from '@tocsin/common/time/clock';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import type { TemplateData } from '@tocsin/notifier/receivers/templates/template-data';

@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path';
-import { didYouMean } from '@tocsin/common/errors/similar-name';
+import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { lastEvalTime, type RuleTest, type RuleTestFile } from '@tocsin/evaluator/rule-tests/rule-test';
 import { quote } from '@tocsin/go/text/quote';

@@ -1,5 +1,5 @@
-import { type Silence } from '@tocsin/api/silences';
-import { fileReason } from '@tocsin/common/errors/file-reason';
+import type { Silence } from '@tocsin/api/silences';
+import { fileReason } from '@tocsin/common/errors/input-errors';
 import { callNotifier } from '../client/call-api';
 import { forEachId } from '../command-line/arguments';
 import { type RunCommand, UsageError } from '../command-line/command';

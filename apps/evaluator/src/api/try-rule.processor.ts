@@ -1,8 +1,8 @@
 import type * as api from '@tocsin/api/rules';
 import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { machineClock } from '@tocsin/common/time/clock';
-import { serveTasks } from '@tocsin/common/worker/serve-tasks.processor';
-import type { CallMain } from '@tocsin/common/worker/tasks';
+import type { CallMain } from '@tocsin/common/worker/messages.client';
+import { serveTasks } from '@tocsin/common/worker/serve.processor';
 import type { Datasource, DatasourceResult } from '../datasource/datasource';
 import { TryRuleService } from '../evaluation/try-rule.service';
 import type { External } from '../rules/rule-template';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join } from 'node:path';
-import { fileReason } from '@tocsin/common/errors/file-reason';
+import { fileReason } from '@tocsin/common/errors/input-errors';
 import { isBadPattern } from '@tocsin/config/file-pattern';
 import { filesMatching } from '@tocsin/config/file-pattern.loader';
 import type { LoadedRules } from '../rules/parse-rule-files';

@@ -1,5 +1,5 @@
 import { basename, normalize } from 'node:path';
-import { fileReason } from '@tocsin/common/errors/file-reason';
+import { fileReason } from '@tocsin/common/errors/input-errors';
 import { filesMatchingDeep } from '@tocsin/config/file-pattern.loader';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import { NO_SHARED_TEMPLATES, sharedTemplates, type SharedTemplates } from './rule-template';

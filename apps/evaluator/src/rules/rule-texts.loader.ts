@@ -1,5 +1,5 @@
 import { stat } from 'node:fs/promises';
-import { fileReason } from '@tocsin/common/errors/file-reason';
+import { fileReason } from '@tocsin/common/errors/input-errors';
 import { reasonOf } from '@tocsin/common/log/log';
 import { alternatives, hasWildcard } from '@tocsin/config/file-pattern';
 import { filesMatchingDeep } from '@tocsin/config/file-pattern.loader';

@@ -1,5 +1,4 @@
-import { uncompressedLength } from '@tocsin/common/snappy/snappy-block';
-import { uncompress } from '@tocsin/common/snappy/snappy';
+import { uncompress, uncompressedLength } from '@tocsin/common/snappy/snappy';
 
 const COMPRESSED = 0x00;
 const UNCOMPRESSED = 0x01;

@@ -1,5 +1,4 @@
-import type { Sliced } from '@tocsin/common/time/slices';
-import { sortedInSlices } from '@tocsin/common/time/sorted-in-slices';
+import { type Sliced, sortedInSlices } from '@tocsin/common/time/slices';
 import { quote } from '@tocsin/go/text/quote';
 import { compareBytes } from '@tocsin/go/text/strings';
 import type { Labels } from '@tocsin/labels/label-set';

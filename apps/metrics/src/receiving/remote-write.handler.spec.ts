@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { documentedAs } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { compress } from '@tocsin/common/snappy/snappy';
-import { literalBlock } from '@tocsin/common/snappy/snappy-block';
+import { compress, literalBlock } from '@tocsin/common/snappy/snappy';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { labelSetText } from '@tocsin/labels/label-set';

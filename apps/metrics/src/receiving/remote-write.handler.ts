@@ -1,6 +1,5 @@
 import { WireError } from '@tocsin/common/protobuf/wire-message';
-import { uncompress } from '@tocsin/common/snappy/snappy';
-import { uncompressedLength } from '@tocsin/common/snappy/snappy-block';
+import { uncompress, uncompressedLength } from '@tocsin/common/snappy/snappy';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { ApiHandler } from '@tocsin/http/server/api-handler';
 import type { SeriesSink } from '@tocsin/series-store/series-sink';

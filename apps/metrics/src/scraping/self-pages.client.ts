@@ -1,5 +1,5 @@
 import { reasonOf } from '@tocsin/common/log/log';
-import type { CallMain } from '@tocsin/common/worker/tasks';
+import type { CallMain } from '@tocsin/common/worker/messages.client';
 import { scrapeError } from './scrape-error';
 import type { PageSource } from './scrape.client';
 

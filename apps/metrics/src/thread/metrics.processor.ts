@@ -1,4 +1,4 @@
-import { serveMethods } from '@tocsin/common/worker/serve-methods.processor';
+import { serveMethods } from '@tocsin/common/worker/serve.processor';
 import { startThread } from './start-thread.service';
 
 /** What the main thread can call. */

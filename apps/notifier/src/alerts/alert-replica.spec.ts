@@ -2,8 +2,15 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { anAlert } from '../testing/an-alert';
-import { type StoredAlert } from './alert-store';
-import { type AlertState, type StreamedChange, fingerprintOf, isExpected, AlertReplica } from './alert-replica';
+import {
+  AlertReplica,
+  type AlertState,
+  fingerprintOf,
+  isExpected,
+  type StreamedChange,
+  StringInterner,
+} from './alert-replica';
+import type { StoredAlert } from './alert-store';
 
 const replica = (): AlertReplica => new AlertReplica(new FakeClock());
 const stored = (fingerprint: string, version: number, changes: Partial<StoredAlert> = {}): StoredAlert => ({
@@ -371,3 +378,26 @@ class World {
     this.latest.set(fingerprint, position);
   }
 }
+
+describe('StringInterner', () => {
+  it('returns equal labels, also with names like `__proto__`', () => {
+    const labels = Object.fromEntries([
+      ['__proto__', 'a'],
+      ['constructor', 'b'],
+      ['job', 'x'.repeat(500)],
+    ]);
+    const interned = new StringInterner().labels(labels);
+    expect(Object.entries(interned)).toEqual(Object.entries(labels));
+    expect(interned).not.toBe(labels);
+  });
+
+  it('accepts frozen labels', () => {
+    expect(new StringInterner().labels(Object.freeze({ job: 'node' }))).toEqual({ job: 'node' });
+  });
+
+  it('starts over when it is full', () => {
+    const interner = new StringInterner();
+    for (let index = 0; index < 120_000; index++) interner.text(`text ${index}`, `label ${index % 400}`);
+    expect(interner.text('text 1')).toBe('text 1');
+  });
+});

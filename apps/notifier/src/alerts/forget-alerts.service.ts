@@ -4,7 +4,7 @@ import { Repeated } from '@tocsin/common/time/repeated';
 import { pause } from '@tocsin/common/time/slices';
 import { isResolved } from '@tocsin/labels/alert';
 import type { AlertStore, AlertWrite } from './alert-store';
-import { MAX_BATCH_WRITES } from './batch-writes';
+import { MAX_BATCH_WRITES } from './plan-writes';
 
 /** After this many alerts, other work of the event loop gets its turn. */
 const SLICE = 2_000;

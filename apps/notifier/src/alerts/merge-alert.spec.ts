@@ -1,6 +1,6 @@
 import type { Alert } from '@tocsin/labels/alert';
 import { describe, expect, it } from 'vitest';
-import { mergeAlert } from './merge-alert';
+import { mergeAlert } from './plan-writes';
 
 const nowMs = 1_000;
 

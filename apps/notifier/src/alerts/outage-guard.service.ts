@@ -3,10 +3,10 @@ import { type Clock, untilNextSecond } from '@tocsin/common/time/clock';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { Repeated } from '@tocsin/common/time/repeated';
 import { MAX_AHEAD_MS, type TimeAhead, wasSetAhead } from '@tocsin/common/time/set-back';
+import type { AlertStore, AlertWrite, StoredAlert } from './alert-store';
+import { type Liveness, OUTAGE_AFTER_MS } from './liveness.store';
+import { MAX_BATCH_WRITES } from './plan-writes';
 import { correctLifetime, type Extension, type Outage, restoreLifetime } from './restore-lifetime';
-import { type AlertStore, type AlertWrite, type StoredAlert } from './alert-store';
-import { MAX_BATCH_WRITES } from './batch-writes';
-import { type Liveness, OUTAGE_AFTER_MS } from './liveness';
 
 /** Lifetime of the lock if its owner stops. */
 const LOCK_TTL_MS = 10_000;

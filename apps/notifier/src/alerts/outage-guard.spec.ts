@@ -4,9 +4,8 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { MemoryStore } from '@tocsin/state/disk/memory.store';
 import { describe, expect, it, vi } from 'vitest';
 import { anAlert } from '../testing/an-alert';
-import { DiskLiveness } from './disk-liveness.store';
 import { FakeAlertStore } from './fake-alert-store';
-import { type Liveness, OUTAGE_AFTER_MS } from './liveness';
+import { DiskLiveness, type Liveness, OUTAGE_AFTER_MS } from './liveness.store';
 import { OutageGuardService } from './outage-guard.service';
 
 const MINUTE_MS = 60_000;

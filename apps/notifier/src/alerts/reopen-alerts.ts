@@ -1,7 +1,7 @@
 import { isResolved } from '@tocsin/labels/alert';
 import type { Arm } from '@tocsin/state/due-queue/due-queue';
 import type { AlertStore, AlertWrite } from './alert-store';
-import { batchWrites } from './batch-writes';
+import { batchWrites } from './plan-writes';
 
 /** Attempts to write alerts that other notifiers change at the same time. */
 const MAX_ATTEMPTS = 10;

@@ -24,11 +24,6 @@ export function whyResolved(alert: Ended, nowMs: number): WhyResolved | null {
 /** An end that is hardly later than its message was meant as "now", by a sender whose clock is fast. */
 const CLOCK_DIFFERENCE_MS = 10_000;
 
-/** Whether the alert resolved without a message: the last one had an end in the future, or none. */
-export function hasTimedOut({ endsAtMs, updatedAtMs, timeout }: Ended, nowMs: number): boolean {
-  return endsAtMs <= nowMs && (timeout || endsAtMs > updatedAtMs);
-}
-
 /** Why an alert has ended, such as "71, threshold 80" or "its series is gone". Null: it is firing. */
 export function resolvedText(alert: Ended, nowMs: number): string | null {
   const why = whyResolved(alert, nowMs);

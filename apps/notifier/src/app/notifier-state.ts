@@ -3,7 +3,7 @@ import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry'
 import type { ImportProgressStore } from '../import/import-progress';
 import type { LinkKeyStore } from '../on-call/link-key-store';
 import type { ActiveConfig } from '../pipeline/active-config';
-import type { UsedConfigs } from '../pipeline/reload/used-configs';
+import type { UsedConfigs } from '../pipeline/reload/used-configs.store';
 import type { LastMatches } from '../silences/last-matches.service';
 import type { OutageMetrics } from '../state/outage.metrics';
 import type { StatePorts } from '../state/state-ports';

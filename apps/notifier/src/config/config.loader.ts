@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { fileReason } from '@tocsin/common/errors/file-reason';
+import { fileReason } from '@tocsin/common/errors/input-errors';
 import { pause, runInSlices } from '@tocsin/common/time/slices';
 import { EncodingError } from '@tocsin/config/file-text';
 import { textsInFile } from '@tocsin/config/manifests';

@@ -1,4 +1,4 @@
-import { didYouMean } from '@tocsin/common/errors/similar-name';
+import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { sourceText, startOf, type YamlDocument, type YamlFinding, type YamlPlace } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { compareMatchers, type Matcher, matcherText } from '@tocsin/labels/matchers/matcher';
@@ -6,7 +6,7 @@ import { type MatcherMode, parseMatchers } from '@tocsin/labels/matchers/parse-m
 import { isMap, isScalar, isSeq, type Pair } from 'yaml';
 import { tocsinKinds } from '../receivers/integration-kinds';
 import { sectionOf } from '../receivers/receiver.schema';
-import { allMatchers } from '../routing/all-matchers';
+import { allMatchers } from '../routing/matchers.schema';
 
 const TOCSIN_SECTIONS: ReadonlySet<string> = new Set(tocsinKinds.map(sectionOf));
 

@@ -2,7 +2,7 @@ import { quote } from '@tocsin/go/text/quote';
 import type { Matcher } from '@tocsin/labels/matchers/matcher';
 import { ImpliedIndex, MatcherFacts } from '@tocsin/labels/matchers/matcher-facts';
 import type { InhibitRuleFields } from '../inhibition/inhibit-rule.schema';
-import { allMatchers } from '../routing/all-matchers';
+import { allMatchers } from '../routing/matchers.schema';
 import type { ReportLint } from './lint-finding';
 
 interface Rule {

@@ -2,7 +2,7 @@ import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duratio
 import type { YamlPath } from '@tocsin/config/yaml-document';
 import { type Matcher, matchersText } from '@tocsin/labels/matchers/matcher';
 import { ImpliedIndex, MatcherFacts } from '@tocsin/labels/matchers/matcher-facts';
-import { allMatchers } from '../routing/all-matchers';
+import { allMatchers } from '../routing/matchers.schema';
 import type { RouteFields } from '../routing/route.schema';
 import { ROOT_DEFAULTS } from './compile-config';
 import type { ReportLint } from './lint-finding';

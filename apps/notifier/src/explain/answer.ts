@@ -1,7 +1,7 @@
 import { endedWithoutData, NO_DATA } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../alerts/alert-store';
 import type { DeliveredNotification } from '../notifications/notification-record';
-import { ENDED_HINTS } from '../pipeline/ingest/ended-on-arrival';
+import { ENDED_HINTS } from '../pipeline/ingest/ended-on-arrival.service';
 import { failedAnswer, undeliveredAnswer } from './delivery-answer';
 import type { Explanation, LaterExplanation } from './explain-alert';
 import { acknowledgedText, knowingAnswer, stepText, waitingAnswer } from './on-call-answer';

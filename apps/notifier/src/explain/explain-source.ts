@@ -6,7 +6,7 @@ import type { Suppression } from '../notifications/suppression';
 import type { AcknowledgementView } from '../on-call/acknowledgement-store';
 import type { GateState } from '../pipeline/delivery/delivery-gate';
 import type { GroupIndex } from '../pipeline/groups';
-import type { EndedOnArrival } from '../pipeline/ingest/ended-on-arrival';
+import type { EndedOnArrival } from '../pipeline/ingest/ended-on-arrival.service';
 import type { IntegrationRegistry } from '../receivers/integration-registry';
 import type { RouteTree } from '../routing/route';
 import type { Silence } from '../silences/silence';

@@ -1,7 +1,6 @@
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { matcherText } from '@tocsin/labels/matchers/matcher';
-import type { Route, RouteTree } from '../routing/route';
-import { matchRoutes } from '../routing/route-tree';
+import { matchRoutes, type Route, type RouteTree } from '../routing/route';
 
 /** How a route was evaluated for an alert. */
 export interface RouteTrace {

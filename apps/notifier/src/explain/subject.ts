@@ -1,6 +1,6 @@
 import type { StoredAlert } from '../alerts/alert-store';
 import type { DeliveredNotification } from '../notifications/notification-record';
-import type { EndedOnArrival } from '../pipeline/ingest/ended-on-arrival';
+import type { EndedOnArrival } from '../pipeline/ingest/ended-on-arrival.service';
 import { openAlerts } from '../pipeline/steps/notify-of-changes';
 import type { Sentence } from './sentence';
 import type { GroupTrace, IntegrationTrace } from './trace-group';

@@ -1,5 +1,4 @@
-import { fileReason } from '@tocsin/common/errors/file-reason';
-import type { InputError } from '@tocsin/common/errors/input-errors';
+import { fileReason, type InputError } from '@tocsin/common/errors/input-errors';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import { byPosition, findingLines, type YamlFinding } from '@tocsin/config/yaml-document';

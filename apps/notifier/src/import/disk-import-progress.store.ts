@@ -1,6 +1,6 @@
+import { oneOf } from '@tocsin/common/shape';
 import type { DiskTable, TableStore } from '@tocsin/state/disk/disk-table';
 import { COPY_SOON_MS } from '@tocsin/state/disk/table-copies.client';
-import { oneOf } from '@tocsin/state/stored/shape';
 import type { ImportProgress, ImportProgressStore } from './import-progress';
 
 /** Import progress of a single process, on disk. */

@@ -2,9 +2,7 @@ import { type Labels, labelSetText } from '@tocsin/labels/label-set';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { groupId, groupKey } from '../routing/group-key';
-import type { Route } from '../routing/route';
-import { buildRouteTree, type RouteSpec } from '../routing/route-tree';
+import { buildRouteTree, groupId, groupKey, type Route, type RouteSpec } from '../routing/route';
 import { aRoute } from '../testing/a-config';
 import { GroupKeyLookup, parseLabelSet } from './group-key-lookup';
 

@@ -1,7 +1,6 @@
 import { unquote } from '@tocsin/go/text/quote';
 import { type Labels, labelsOf, NO_LABELS } from '@tocsin/labels/label-set';
-import { groupId } from '../routing/group-key';
-import { type Route, routesByKey, type RouteTree } from '../routing/route';
+import { groupId, type Route, routesByKey, type RouteTree } from '../routing/route';
 
 /** Finds groups by Alertmanager's group key, such as `{}/{severity="critical"}:{alertname="x", job="y"}`. */
 export class GroupKeyLookup {

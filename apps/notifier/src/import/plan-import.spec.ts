@@ -1,7 +1,6 @@
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { describe, expect, it } from 'vitest';
-import { groupId } from '../routing/group-key';
-import { buildRouteTree } from '../routing/route-tree';
+import { buildRouteTree, groupId } from '../routing/route';
 import { aRoute } from '../testing/a-config';
 import type { SavedNotification } from './nflog-snapshot';
 import { planRecords } from './plan-import';

@@ -1,8 +1,14 @@
 import { custom, type Decoder, list, named, object, string, withDefault } from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
 import { isValidLabelName } from '@tocsin/labels/label-set';
-import type { WrittenMatchers } from '../routing/all-matchers';
-import { equalities, labelNameMode, matcherList, type MatcherOptions, regexes } from '../routing/matchers.schema';
+import {
+  equalities,
+  labelNameMode,
+  matcherList,
+  type MatcherOptions,
+  regexes,
+  type WrittenMatchers,
+} from '../routing/matchers.schema';
 
 /** An inhibition rule as written in the file. */
 export interface InhibitRuleFields {

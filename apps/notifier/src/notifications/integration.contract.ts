@@ -2,7 +2,7 @@ import { type Answer, HttpPeer, type ReceivedRequest } from '@tocsin/http/testin
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Templates } from '../receivers/templates/templates';
 import { BROKEN, fakeTemplates } from '../receivers/templates/testing/fake-templates';
-import type { DeliveryOutcome } from './delivery-outcome';
+import type { DeliveryOutcome } from './delivery';
 import type { Integration, Notification } from './integration';
 import type { NotifiedAlert } from './notification-record';
 

@@ -1,8 +1,7 @@
 import { Secret } from '@tocsin/config/secret';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { OnMuted } from '../routing/route';
-import type { DeliveryLimits } from './delivery-limits';
-import type { DeliveryOutcome } from './delivery-outcome';
+import type { DeliveryLimits, DeliveryOutcome } from './delivery';
 import type {
   DeliveredNotification,
   Loudness,

@@ -1,4 +1,4 @@
-import { type Alert, NO_DATA } from '@tocsin/labels/alert';
+import { NO_DATA, type NotifiedFields } from '@tocsin/labels/alert';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { OnMuted } from '../routing/route';
 import type { Incident } from './incident';
@@ -162,10 +162,8 @@ export interface NotifiedGroup {
 }
 
 /** An alert as of the decision. */
-export interface NotifiedAlert extends Pick<
-  Alert,
-  'fingerprint' | 'labels' | 'annotations' | 'startsAtMs' | 'startsAtOffsetMin' | 'endsAtOffsetMin' | 'generatorURL'
-> {
+export interface NotifiedAlert extends NotifiedFields {
+  readonly fingerprint: string;
   /** 0 while it fires. */
   readonly endsAtMs: number;
   /** It still fires, and is sent as resolved because it is suppressed or its route was removed. */

@@ -1,4 +1,4 @@
-import { fields, listOf, mapOf, nullable, optional, parseStored, text, time } from '@tocsin/state/stored/shape';
+import { fields, listOf, mapOf, nullable, optional, parseStored, text, time } from '@tocsin/common/shape';
 import type { RowKind, RowStore, RowView } from '../shared-rows/row-store';
 import { type Acknowledgement, correctAcknowledgements, type GroupAcknowledgements } from './acknowledgement';
 

@@ -1,6 +1,6 @@
+import { text } from '@tocsin/common/shape';
 import type { DiskTable, TableStore } from '@tocsin/state/disk/disk-table';
 import { COPY_SOON_MS } from '@tocsin/state/disk/table-copies.client';
-import { text } from '@tocsin/state/stored/shape';
 import type { LinkKeyStore } from './link-key-store';
 
 const KEY = 'key';

@@ -4,7 +4,7 @@ import { MemoryStore } from '@tocsin/state/disk/memory.store';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
 import { describe, expect, it } from 'vitest';
 import type { StoredAlert } from '../alerts/alert-store';
-import { buildRouteTree, type RouteSpec } from '../routing/route-tree';
+import { buildRouteTree, type RouteSpec } from '../routing/route';
 import { aNotifierConfig, aRoute } from '../testing/a-config';
 import { GroupTimersService } from './group-timers.service';
 import { GroupIndex } from './groups';

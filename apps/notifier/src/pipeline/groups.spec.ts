@@ -4,12 +4,10 @@ import { createMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { AlertView, StoredAlert } from '../alerts/alert-store';
-import { buildRouteTree, type RouteSpec } from '../routing/route-tree';
+import { buildRouteTree, type RouteSpec } from '../routing/route';
 import { aRoute } from '../testing/a-config';
 import { aStoredAlert } from '../testing/an-alert';
-import { GroupIndex } from './groups';
-import { groupMembers } from './steps/flush-context';
-import { flushOrder } from './steps/flush-order';
+import { flushOrder, GroupIndex, groupMembers } from './groups';
 
 const tree = buildRouteTree(
   route({ groupBy: ['alertname', 'job'] }, [
@@ -183,3 +181,25 @@ function equals(name: string, value: string): Matcher {
 function route(options: Partial<RouteSpec>, children: RouteSpec[] = []): RouteSpec {
   return aRoute({ ...options, children });
 }
+
+describe('flushOrder', () => {
+  it.each([
+    ['alerts in the order of `job`', { job: 'a', instance: '9' }, { job: 'b', instance: '1' }],
+    [
+      'alerts with the same `job` in the order of `instance`',
+      { job: 'a', instance: '1', z: '9' },
+      { job: 'a', instance: '2' },
+    ],
+    ['alerts without `job` last', { job: 'z' }, { alertname: 'a' }],
+    ['alerts without `instance` last', { job: 'a', instance: 'z', x: '1' }, { job: 'a' }],
+    ['an empty `job` first', { job: '' }, { job: 'a' }],
+    ['alerts without `job` in the order of `instance`', { instance: 'a', x: '1' }, { instance: 'b' }],
+    ['alerts with fewer labels first', { job: 'a' }, { job: 'a', x: '1' }],
+    ['other alerts in the order of label values', { alertname: 'a' }, { alertname: 'b' }],
+    ['values in the order of bytes, not of UTF-16 units', { job: '\uffee' }, { job: '😀' }],
+  ])('puts %s', (_, first, second) => {
+    expect(flushOrder({ labels: first }, { labels: second })).toBeLessThan(0);
+    expect(flushOrder({ labels: second }, { labels: first })).toBeGreaterThan(0);
+    expect(flushOrder({ labels: first }, { labels: { ...first } })).toBe(0);
+  });
+});

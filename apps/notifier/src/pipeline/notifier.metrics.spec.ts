@@ -1,12 +1,12 @@
+import { readFileSync } from 'node:fs';
 import { documentedAs } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { documentedMetrics } from '@tocsin/common/testing/metrics-doc';
-import { readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { buildRouteTree } from '../routing/route-tree';
-import { NotifierMetrics } from './notifier.metrics';
-import { notifierMetrics } from './notifier-metric-definitions';
+import { buildRouteTree } from '../routing/route';
 import { aNotifierConfig, aRoute } from '../testing/a-config';
+import { notifierMetrics } from './notifier-metric-definitions';
+import { NotifierMetrics } from './notifier.metrics';
 
 const build = {
   version: '1.2.3',

@@ -5,7 +5,7 @@ import { haveTemplates, type RenderedLabels, renderRouteLabels } from '../receiv
 import type { Route } from '../routing/route';
 import type { ActiveConfig } from './active-config';
 import type { RouteLabelsOf } from './groups';
-import { notifiedAlert } from './notified-alert';
+import { notifiedAlert } from './steps/flush';
 
 /** Renders the labels of routes. A label whose template fails is left out; the log has one line for each new error. */
 export function routeLabelsFor(

@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { StoredAlert } from '../alerts/alert-store';
 import { GoTemplates } from '../receivers/templates/go-templates';
 import { fakeTemplates } from '../receivers/templates/testing/fake-templates';
-import { buildRouteTree } from '../routing/route-tree';
+import { buildRouteTree } from '../routing/route';
 import { aNotifierConfig, aRoute } from '../testing/a-config';
 import type { RouteLabelsOf } from './groups';
 import { routeLabelsFor } from './route-labels.service';

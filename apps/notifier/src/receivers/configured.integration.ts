@@ -1,8 +1,7 @@
 import type { Secret } from '@tocsin/config/secret';
 import { excerpt } from '@tocsin/http/client/message-text';
 import { redact } from '@tocsin/http/client/redact';
-import type { DeliveryLimits } from '../notifications/delivery-limits';
-import type { DeliveryOutcome } from '../notifications/delivery-outcome';
+import type { DeliveryLimits, DeliveryOutcome } from '../notifications/delivery';
 import { type Integration, integrationKey, type Notification } from '../notifications/integration';
 import type { OnMuted } from '../routing/route';
 import { ACKNOWLEDGED_AS } from './acknowledged-kinds';

@@ -3,7 +3,13 @@ import type { YamlPath } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { isValidLabelName, type LabelNameMode } from '@tocsin/labels/label-set';
 import { compileLabelRegex } from '@tocsin/labels/matchers/label-regex';
-import { compareMatchers, type Matcher, matcherText } from '@tocsin/labels/matchers/matcher';
+import {
+  compareMatchers,
+  createMatcher,
+  type Matcher,
+  matcherText,
+  type MatchOp,
+} from '@tocsin/labels/matchers/matcher';
 import { type MatcherMode, type MatcherWarning, parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 
 /** How label names and matchers are parsed. */
@@ -88,4 +94,29 @@ function warningText(matchers: string, warning: MatcherWarning): string {
   return warning.kind === 'classic-only'
     ? `${subject} are valid only in the classic grammar (${warning.reason}); ${fix}`
     : `${subject} have different meanings in the classic and the UTF-8 grammar, and the classic one is used; ${fix}`;
+}
+
+/** Matchers as a route or an inhibition rule has them in the configuration file. */
+export interface WrittenMatchers {
+  /** Deprecated syntax `match`: values by label name. */
+  readonly match: Readonly<Record<string, string>>;
+  /** Deprecated syntax `match_re`: regexes by label name. */
+  readonly matchRe: Readonly<Record<string, string>>;
+  readonly matchers: readonly Matcher[];
+}
+
+/** The matchers of all three fields, in Alertmanager's order. */
+export function allMatchers({ match, matchRe, matchers }: WrittenMatchers): readonly Matcher[] {
+  const equal = Object.entries(match).map(([name, value]) => matcher(name, '=', value));
+  const like = Object.entries(matchRe).map(([name, pattern]) => {
+    // Alertmanager's group keys contain the anchored regex.
+    return { ...matcher(name, '=~', pattern), value: `^(?:${pattern})$` };
+  });
+  return Object.freeze([...equal, ...like, ...matchers].sort(compareMatchers));
+}
+
+function matcher(name: string, op: MatchOp, value: string): Matcher {
+  const created = createMatcher(name, op, value);
+  if (!created.ok) throw new TypeError(`invalid regex in a validated configuration: ${created.error}`);
+  return created.matcher;
 }

@@ -13,8 +13,14 @@ import {
 } from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
 import { isValidLabelName, type LabelNameMode } from '@tocsin/labels/label-set';
-import type { WrittenMatchers } from './all-matchers';
-import { equalities, labelNameMode, matcherList, type MatcherOptions, regexes } from './matchers.schema';
+import {
+  equalities,
+  labelNameMode,
+  matcherList,
+  type MatcherOptions,
+  regexes,
+  type WrittenMatchers,
+} from './matchers.schema';
 import type { OnMuted } from './route';
 
 /** A route as in the configuration file. Null, or '' for the receiver, means inherited. */

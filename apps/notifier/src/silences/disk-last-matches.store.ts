@@ -1,5 +1,5 @@
+import { time } from '@tocsin/common/shape';
 import type { DiskTable, TableStore } from '@tocsin/state/disk/disk-table';
-import { time } from '@tocsin/state/stored/shape';
 import type { LastMatches, MatchTimes } from './last-matches.service';
 
 /** Last matches of a single process. Writes do not wait for the disk, because a crash loses only the last minute. */

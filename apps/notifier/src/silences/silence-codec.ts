@@ -1,4 +1,4 @@
-import { fields, labels, listOf, oneOf, optional, parseStored, text, time, tuple } from '@tocsin/state/stored/shape';
+import { fields, labels, listOf, oneOf, optional, parseStored, text, time, tuple } from '@tocsin/common/shape';
 import type { RowKind } from '../shared-rows/row-store';
 import { correctSilence } from './change-silence';
 import type { Silence, SilenceMatcher } from './silence';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { GroupIndex } from '../pipeline/groups';
-import { buildRouteTree } from '../routing/route-tree';
+import { buildRouteTree } from '../routing/route';
 import { aNotifierConfig, aRoute } from '../testing/a-config';
 import { knownGroups } from './known-groups';
 

@@ -1,5 +1,11 @@
-import type { FailedNotificationIndex, FailedNotificationPage } from '../notifications/failed-notification-index';
-import type { LoadedRecords, NotificationLog, RecordWrite, RecordWriteResult } from '../notifications/notification-log';
+import type {
+  FailedNotificationIndex,
+  FailedNotificationPage,
+  LoadedRecords,
+  NotificationLog,
+  RecordWrite,
+  RecordWriteResult,
+} from '../notifications/notification-log';
 import { isUnreadable, NO_RECORD, type NotificationRecord } from '../notifications/notification-record';
 import type { NotificationReplica, ReplicatedRecord } from './notification-replica';
 

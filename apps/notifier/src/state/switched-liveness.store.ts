@@ -1,4 +1,4 @@
-import type { Beat, Liveness, RestoreLockRequest, RestoreProgress } from '../alerts/liveness';
+import type { Beat, Liveness, RestoreLockRequest, RestoreProgress } from '../alerts/liveness.store';
 import type { StateSwitch } from './state-switch.service';
 
 /** The liveness of the state in use. */

@@ -1,6 +1,12 @@
 import type { Clock } from '@tocsin/common/time/clock';
-import type { FailedNotificationIndex, FailedNotificationPage } from '../notifications/failed-notification-index';
-import type { LoadedRecords, NotificationLog, RecordWrite, RecordWriteResult } from '../notifications/notification-log';
+import type {
+  FailedNotificationIndex,
+  FailedNotificationPage,
+  LoadedRecords,
+  NotificationLog,
+  RecordWrite,
+  RecordWriteResult,
+} from '../notifications/notification-log';
 import type { RememberedDueTimes } from './remembered-due-times';
 import type { StateSwitch } from './state-switch.service';
 

@@ -1,8 +1,8 @@
 import type { NotifierConfig } from '../config/notifier-config';
-import { DEFAULT_LIMITS } from '../notifications/delivery-limits';
+import { DEFAULT_LIMITS } from '../notifications/delivery';
 import { type Integration, integrationKey } from '../notifications/integration';
 import { fakeTemplates } from '../receivers/templates/testing/fake-templates';
-import { buildRouteTree, type RouteSpec } from '../routing/route-tree';
+import { buildRouteTree, type RouteSpec } from '../routing/route';
 
 /** A route with Alertmanager's defaults that matches everything. */
 export function aRoute(overrides: Partial<RouteSpec> = {}): RouteSpec {

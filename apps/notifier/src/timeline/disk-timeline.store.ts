@@ -1,10 +1,16 @@
+import { time } from '@tocsin/common/shape';
 import type { Clock } from '@tocsin/common/time/clock';
 import { committedIfPossible, readRow, type TableStore, type TextTable } from '@tocsin/state/disk/disk-table';
-import { time } from '@tocsin/state/stored/shape';
-import { EventStates } from './event-states';
 import type { TimelineEvent } from './timeline-event';
-import { encodeEvent, statesIn } from './timeline-line';
-import { entriesOf, type TimelineBatch, type TimelineLimits, type TimelineStore } from './timeline-store';
+import {
+  encodeEvent,
+  entriesOf,
+  EventStates,
+  statesIn,
+  type TimelineBatch,
+  type TimelineLimits,
+  type TimelineStore,
+} from './timeline-store';
 
 export interface DiskTimelineOptions {
   store: TableStore;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { HOUR_MS, NotificationCounts } from './notification-counts';
 import type { TimelineEvent } from './timeline-event';
+import { HOUR_MS, NotificationCounts } from './timeline-query';
 
 const event = (atMs: number, kind: 'delivered' | 'dead-letter', detail: object = {}): TimelineEvent => ({
   atMs,

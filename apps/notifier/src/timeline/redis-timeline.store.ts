@@ -3,8 +3,7 @@ import { luaCommand, type RedisClient, runLua } from '@tocsin/state/redis/lua-co
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import appendTimelineLua from './commands/appendTimeline-3.lua';
 import type { TimelineEvent } from './timeline-event';
-import { encodeEvent } from './timeline-line';
-import { entriesOf, type TimelineBatch, type TimelineLimits, type TimelineStore } from './timeline-store';
+import { encodeEvent, entriesOf, type TimelineBatch, type TimelineLimits, type TimelineStore } from './timeline-store';
 
 const appendTimeline = luaCommand('appendTimeline-3', appendTimelineLua);
 

@@ -1,9 +1,17 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { EndedAlert, ReceivedDetail } from '@tocsin/api/timeline';
 import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
-import { eventOfAlert } from './event-of-alert';
-import { type CountedNotifications, HOUR_MS, NotificationCounts, startOfHour } from './notification-counts';
-import { type FoundEvent, type TimelineCursor, type TimelineFilter, TimelineSearch } from './timeline-query';
+import { eventOfAlert } from './alert-events';
+import {
+  type CountedNotifications,
+  type FoundEvent,
+  HOUR_MS,
+  NotificationCounts,
+  startOfHour,
+  type TimelineCursor,
+  type TimelineFilter,
+  TimelineSearch,
+} from './timeline-query';
 import type { TimelineBatch, TimelineStore } from './timeline-store';
 import type { TimelineService } from './timeline.service';
 

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { TimelineEvent } from './timeline-event';
-import { encodeEvent } from './timeline-line';
 import { formatCursor, parseCursor, type TimelineFilter, TimelineSearch } from './timeline-query';
+import { encodeEvent } from './timeline-store';
 
 const anyEvent: TimelineFilter = {
   fingerprint: null,

@@ -1,8 +1,14 @@
 import type { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { TimelineEvent } from './timeline-event';
-import { decodeEvent, encodeEvent } from './timeline-line';
-import { ENTRY_LENGTH, type TimelineBatch, type TimelineLimits, type TimelineStore } from './timeline-store';
+import {
+  decodeEvent,
+  encodeEvent,
+  ENTRY_LENGTH,
+  type TimelineBatch,
+  type TimelineLimits,
+  type TimelineStore,
+} from './timeline-store';
 
 export interface TimelineHarness {
   /** Stores of two instances that share their state. `a` and `b` are the same if there can only be one. */

@@ -3,11 +3,10 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import type { Labels } from '@tocsin/labels/label-set';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { HOUR_MS } from './notification-counts';
 import type { TimelineEvent } from './timeline-event';
-import { encodeEvent } from './timeline-line';
 import { TimelineQueriesService, type TimelineQuestion } from './timeline-queries.service';
-import type { TimelineBatch, TimelineStore } from './timeline-store';
+import { HOUR_MS } from './timeline-query';
+import { encodeEvent, type TimelineBatch, type TimelineStore } from './timeline-store';
 import { TimelineService } from './timeline.service';
 
 /** Fails while `failure` is set. */

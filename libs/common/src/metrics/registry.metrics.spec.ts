@@ -2,7 +2,7 @@ import { Gauge } from 'prom-client';
 import { describe, expect, it } from 'vitest';
 import { documentedMetrics } from '../testing/metrics-doc';
 import { documentedAs } from './metric-definition';
-import { MetricsRegistry, scrapeMetrics } from './registry.metrics';
+import { joinMetrics, MetricsRegistry, scrapeMetrics } from './registry.metrics';
 
 describe('scrapeMetrics', () => {
   it('are all documented, and no others', () => {
@@ -36,5 +36,24 @@ describe('nodejs_eventloop_lag_*', () => {
     // Prometheus' client sets the time between two measurements, which are a second apart.
     (registry.getSingleMetric('nodejs_eventloop_lag_max_seconds') as Gauge).set({}, 1.25);
     expect(await registry.getSingleMetricAsString('nodejs_eventloop_lag_max_seconds')).toMatch(/ 0\.25$/);
+  });
+});
+
+const family = (name: string, ...samples: string[]) =>
+  `# HELP ${name} What it is.\n# TYPE ${name} counter\n${samples.map((sample) => `${name}${sample}\n`).join('')}`;
+
+describe('joinMetrics', () => {
+  it('puts samples of the same metric together', () => {
+    const [first, second] = [
+      `${family('a', '{x="1"} 1')}\n${family('b', ' 2')}`,
+      `${family('a', '{x="2"} 3')}\n${family('c', ' 4')}`,
+    ];
+    const joined = joinMetrics([first, second]).replace(/\n+/g, '\n');
+    expect(joined).toBe(family('a', '{x="1"} 1', '{x="2"} 3') + family('b', ' 2') + family('c', ' 4'));
+  });
+
+  it('leaves a single text as it is, also an empty one', () => {
+    expect(joinMetrics([`${family('a')}\n`])).toBe(`${family('a')}\n`);
+    expect(joinMetrics([''])).toBe('');
   });
 });

@@ -1,6 +1,5 @@
-import { counter, gauge, type MetricDefinition } from './metric-definition';
-import { joinMetrics } from './join-metrics';
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry, Summary } from 'prom-client';
+import { counter, gauge, type MetricDefinition } from './metric-definition';
 
 /** Interval of event loop measurements, ms. They would cause most of the CPU usage of an idle notifier if they were frequent. */
 const LAG_INTERVAL_MS = 1_000;
@@ -102,3 +101,14 @@ export const scrapeMetrics = {
   ]),
   inFlight: gauge('promhttp_metric_handler_requests_in_flight', 'Scrapes being answered, this one included.'),
 } as const;
+
+/** Joins texts with metrics. If several have a metric, its description appears once. */
+export function joinMetrics(texts: readonly string[]): string {
+  const families = new Map<string, string>();
+  for (const family of texts.flatMap((text) => text.split(/^(?=# HELP )/m))) {
+    const name = /^# HELP (\S+)/.exec(family)?.[1] ?? '';
+    const before = families.get(name);
+    families.set(name, before === undefined ? family : `${before.trimEnd()}\n${family.replace(/^#.*\n/gm, '')}`);
+  }
+  return [...families.values()].join('');
+}

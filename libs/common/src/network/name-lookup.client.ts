@@ -1,6 +1,5 @@
 import { lookup as dnsLookup } from 'node:dns';
-import type { LookupFunction } from 'node:net';
-import './address-attempts.client';
+import { type LookupFunction, setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net';
 
 type LookupCallback = Parameters<LookupFunction>[2];
 
@@ -57,3 +56,10 @@ export function limitLookups(lookup: LookupFunction): LookupFunction {
 
 /** Used for all connections of this thread. */
 export const lookupName: LookupFunction = limitLookups(dnsLookup);
+
+/**
+ * How long to wait for an address of a host before trying the next one, ms. With the default of Node.js, 250 ms, the only address that
+ * works is abandoned if a packet is lost, the server is on another continent, or this thread is busy. A lost packet is repeated after a
+ * second. Connecting to Redis takes at most three seconds, for all addresses together.
+ */
+setDefaultAutoSelectFamilyAttemptTimeout(2_000);

@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { compress, uncompress } from './snappy';
-import { decodeBlock, literalBlock, uncompressedLength } from './snappy-block';
+import { compress, decodeBlock, literalBlock, uncompress, uncompressedLength } from './snappy';
 
 /** Texts in which much is repeated, near and far. */
 const texts = fc

@@ -1,10 +1,8 @@
 import { Worker } from 'node:worker_threads';
 import { type Log, reasonOf } from '../log/log';
 import type { Clock, Timer } from '../time/clock';
-import type { FromService, Methods, ToService } from './methods';
-import { Outbox } from './outbox.client';
+import { type Calls, type FromService, type Methods, Outbox, type ToService } from './messages.client';
 import { workerFile } from './worker-file';
-import type { Calls } from './worker-thread.client';
 
 export type CallResult<Value> =
   | { readonly kind: 'done'; readonly value: Value }

@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads';
 import { reasonOf } from '../log/log';
-import type { FromWorker, Tasks, ToWorker } from './tasks';
+import type { Calls, FromService, Tasks, ToService } from './messages.client';
 import { workerFile } from './worker-file';
 
 export type TaskResult<Value> =
@@ -9,9 +9,6 @@ export type TaskResult<Value> =
   | { readonly kind: 'busy' }
   /** The task took too long or needed too much memory. */
   | { readonly kind: 'stopped'; readonly reason: string };
-
-/** What tasks can ask the main thread for. */
-export type Calls = Readonly<Record<string, (...args: never[]) => Promise<unknown>>>;
 
 export interface WorkerLimits {
   /** Time for a task without its calls to the main thread, ms. */
@@ -23,7 +20,7 @@ export interface WorkerLimits {
 }
 
 interface Run {
-  readonly message: ToWorker;
+  readonly message: ToService;
   readonly calls: Calls;
   readonly resolve: (result: TaskResult<unknown>) => void;
   readonly reject: (error: Error) => void;
@@ -37,6 +34,8 @@ interface Run {
  */
 export class WorkerThread<Served extends Tasks> {
   private worker: Worker | null = null;
+  /** Whether the worker has loaded its code. That does not count towards the deadline. */
+  private hasStarted = false;
   private readonly waiting: Run[] = [];
   private running: Run | null = null;
   private timer: NodeJS.Timeout | undefined;
@@ -57,7 +56,12 @@ export class WorkerThread<Served extends Tasks> {
     if (this.isClosed || this.waiting.length >= (this.limits.maxWaiting ?? 16))
       return Promise.resolve({ kind: 'busy' });
     const result = new Promise<TaskResult<unknown>>((resolve, reject) => {
-      this.waiting.push({ message: { kind: 'run', task, input }, calls, resolve, reject });
+      this.waiting.push({
+        message: { kind: 'call', call: 0, method: task, input, isCancelable: false },
+        calls,
+        resolve,
+        reject,
+      });
     });
     this.startNext();
     return result as Promise<TaskResult<Awaited<ReturnType<Served[Name]>>>>;
@@ -82,9 +86,10 @@ export class WorkerThread<Served extends Tasks> {
     }
   }
 
-  private post(message: ToWorker): void {
+  private post(message: ToService): void {
     this.worker ??= this.open();
-    this.worker.postMessage(message);
+    this.worker.postMessage([message]);
+    if (this.hasStarted) this.startTimer();
   }
 
   private open(): Worker {
@@ -95,7 +100,7 @@ export class WorkerThread<Served extends Tasks> {
       resourceLimits: { maxOldGenerationSizeMb: maxMemoryMib },
     });
     worker.unref();
-    worker.on('message', (message: FromWorker) => this.receive(message));
+    worker.on('message', (messages: readonly FromService[]) => messages.forEach((message) => this.receive(message)));
     worker.on('error', (error) => {
       const isMemory = 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY';
       if (isMemory) this.running?.resolve({ kind: 'stopped', reason: `needs more than ${maxMemoryMib} MiB of memory` });
@@ -103,16 +108,18 @@ export class WorkerThread<Served extends Tasks> {
     });
     worker.on('exit', () => {
       this.worker = null;
+      this.hasStarted = false;
       this.end({ kind: 'stopped', reason: 'the server shuts down' });
     });
     return worker;
   }
 
-  private receive(message: FromWorker): void {
+  private receive(message: FromService): void {
     switch (message.kind) {
       case 'started':
-        return this.startTimer();
-      case 'call':
+        this.hasStarted = true;
+        return this.running === null ? undefined : this.startTimer();
+      case 'ask':
         return void this.answer(message.call, message.name, message.args);
       case 'done':
         return this.end({ kind: 'done', value: message.value });
@@ -124,17 +131,15 @@ export class WorkerThread<Served extends Tasks> {
   private async answer(call: number, name: string, args: readonly unknown[]): Promise<void> {
     const { running, worker } = this;
     clearTimeout(this.timer);
-    const post = (message: ToWorker): void => {
+    const post = (message: ToService): void => {
       // The thread may have ended meanwhile.
-      if (worker !== this.worker) return;
-      this.startTimer();
-      this.post(message);
+      if (worker === this.worker) this.post(message);
     };
     try {
-      post({ kind: 'answer', call, value: await running?.calls[name]?.(...(args as never[])) });
+      post({ kind: 'done', call, value: await running?.calls[name]?.(...(args as never[])) });
     } catch (error) {
       // The call failed, or its result cannot be copied.
-      post({ kind: 'refused', call, reason: reasonOf(error) });
+      post({ kind: 'failed', call, reason: reasonOf(error) });
     }
   }
 

@@ -6,6 +6,7 @@ import {
   checkPattern,
   compileLabelRegex,
   type LabelRegex,
+  nativePattern,
   type PatternSource,
   regexShape,
   whyTooLarge,
@@ -206,4 +207,24 @@ describe('whyTooLarge', () => {
     expect(compileLabelRegex(pattern, 'query')).toEqual({ ok: false, error: whyTooLarge(pattern) });
     expect(compiled(pattern).test('a:9100')).toBe(true);
   });
+});
+
+describe('nativePattern', () => {
+  it.each([
+    ['node-[0-9]+\\.example', true],
+    ['eu-central-[1-4]', true],
+    ['pod-.', true],
+    ['a\\*😀?', true],
+    ['.*a.*', true],
+    ['a+b+c+', false],
+    ['a|b', false],
+    ['(a)b*', false],
+    ['a+?', false],
+    ['a{2}', false],
+    ['[b-a]', false],
+    ['[\\w]', false],
+    ['[[:alpha:]]', false],
+    ['\\d', false],
+    ['a]', false],
+  ])('%j is translated: %j', (pattern, isTranslated) => expect(nativePattern(pattern) !== null).toBe(isTranslated));
 });

@@ -1,6 +1,6 @@
 import { type FSWatcher, statSync, watch } from 'node:fs';
 import { dirname } from 'node:path';
-import { fileReason } from '@tocsin/common/errors/file-reason';
+import { fileReason } from '@tocsin/common/errors/input-errors';
 import { type Log, onReasonChange, reasonOf, type RepeatedFailure } from '@tocsin/common/log/log';
 import { decodeDocument } from '@tocsin/config/decode';
 import { filesMatching } from '@tocsin/config/file-pattern.loader';

@@ -1,5 +1,4 @@
-import type { Sliced } from '@tocsin/common/time/slices';
-import { sortedInSlices } from '@tocsin/common/time/sorted-in-slices';
+import { type Sliced, sortedInSlices } from '@tocsin/common/time/slices';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import type { Aggregation } from '@tocsin/promql/ast';
 import { EvaluationError } from '../evaluation-error';

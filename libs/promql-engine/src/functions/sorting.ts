@@ -1,5 +1,4 @@
-import type { Sliced } from '@tocsin/common/time/slices';
-import { sortedInSlices } from '@tocsin/common/time/sorted-in-slices';
+import { type Sliced, sortedInSlices } from '@tocsin/common/time/slices';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { compareNumbers } from '../numbers/arithmetic';
 import { compareSeries, type SeriesLabels } from '../vectors/series-labels';

@@ -1,5 +1,4 @@
-import type { Sliced } from '@tocsin/common/time/slices';
-import { sortedInSlices } from '@tocsin/common/time/sorted-in-slices';
+import { type Sliced, sortedInSlices } from '@tocsin/common/time/slices';
 import { compareLabelTexts, type Labels, labelTexts } from '@tocsin/labels/label-set';
 
 /** Series between two pauses. */

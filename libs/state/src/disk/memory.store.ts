@@ -1,4 +1,4 @@
-import type { Shape } from '../stored/shape';
+import type { Shape } from '@tocsin/common/shape';
 import { type DiskTable, type Journal, jsonTable, type TableStore, type TextTable } from './disk-table';
 
 /** A store in memory, for simulations and tests. Commits immediately. */

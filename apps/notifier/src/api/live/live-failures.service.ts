@@ -1,8 +1,7 @@
 import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
-import type { FailedNotificationIndex } from '../../notifications/failed-notification-index';
-import type { NotificationLog } from '../../notifications/notification-log';
+import type { FailedNotificationIndex, NotificationLog } from '../../notifications/notification-log';
 import {
   type FailedNotification,
   INCIDENT,

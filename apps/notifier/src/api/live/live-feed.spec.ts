@@ -11,7 +11,7 @@ import type { GroupAcknowledgements } from '../../on-call/acknowledgement';
 import { CurrentAcknowledgements } from '../../on-call/current-acknowledgements';
 import { type AcknowledgementFields, anAcknowledgement } from '../../on-call/testing/an-acknowledgement';
 import { GroupIndex, type GroupRef } from '../../pipeline/groups';
-import { buildRouteTree } from '../../routing/route-tree';
+import { buildRouteTree } from '../../routing/route';
 import type { Versioned } from '../../shared-rows/row-store';
 import type { StoredSilence } from '../../silences/silence';
 import { aRoute } from '../../testing/a-config';

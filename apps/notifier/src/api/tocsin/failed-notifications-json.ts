@@ -4,7 +4,7 @@ import {
   type FailedNotificationEntry,
   failedNotificationId,
   type FailedNotificationPage,
-} from '../../notifications/failed-notification-index';
+} from '../../notifications/notification-log';
 
 export function failedNotificationsJson({ entries, next }: FailedNotificationPage): api.FailedNotifications {
   return { deadLetters: entries.map(failedNotificationJson), next };

@@ -2,7 +2,7 @@ import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import type { FailedNotificationPage } from '../../notifications/failed-notification-index';
+import type { FailedNotificationPage } from '../../notifications/notification-log';
 import { FailedNotificationsService } from '../../pipeline/delivery/failed-notifications.service';
 import { FailedNotificationsController } from './failed-notifications.controller';
 

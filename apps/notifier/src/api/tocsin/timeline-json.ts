@@ -1,9 +1,8 @@
 import type * as api from '@tocsin/api/timeline';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import type { CountedNotifications } from '../../timeline/notification-counts';
 import type { TimelineEvent } from '../../timeline/timeline-event';
 import type { TimelineAnswer } from '../../timeline/timeline-queries.service';
-import { formatCursor } from '../../timeline/timeline-query';
+import { type CountedNotifications, formatCursor } from '../../timeline/timeline-query';
 
 export function timelineJson({ events, next, latest }: TimelineAnswer): api.TimelinePage {
   return {

@@ -2,7 +2,7 @@ import { Controller, Get, Inject, Query as QueryOf, Res } from '@nestjs/common';
 import { sendJsonPieces } from '@tocsin/http/server/json-slices.sender';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { FastifyReply } from 'fastify';
-import { groupMembers } from '../../pipeline/steps/flush-context';
+import { groupMembers } from '../../pipeline/groups';
 import { haveTemplates } from '../../receivers/templates/render-route-labels';
 import { groupsJson } from './alert-json';
 import { type GroupWithAlerts, queryGroups } from './alert-queries';

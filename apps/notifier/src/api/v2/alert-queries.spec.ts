@@ -1,7 +1,7 @@
 import { createMatcher } from '@tocsin/labels/matchers/matcher';
 import { describe, expect, it } from 'vitest';
 import { GroupIndex } from '../../pipeline/groups';
-import { buildRouteTree } from '../../routing/route-tree';
+import { buildRouteTree } from '../../routing/route';
 import { aRoute } from '../../testing/a-config';
 import { aStoredAlert } from '../../testing/an-alert';
 import { NO_SUPPRESSION } from '../../testing/no-suppression';

@@ -1,4 +1,4 @@
-import { sortedInSlices } from '@tocsin/common/time/sorted-in-slices';
+import { sortedInSlices } from '@tocsin/common/time/slices';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { compareLabelSets, type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { LabelRegex } from '@tocsin/labels/matchers/label-regex';
@@ -6,8 +6,7 @@ import type { Matcher } from '@tocsin/labels/matchers/matcher';
 import type { AlertView, StoredAlert } from '../../alerts/alert-store';
 import type { Receiver } from '../../config/notifier-config';
 import type { Suppression } from '../../notifications/suppression';
-import type { GroupIndex, GroupRef } from '../../pipeline/groups';
-import { flushOrder } from '../../pipeline/steps/flush-order';
+import { flushOrder, type GroupIndex, type GroupRef } from '../../pipeline/groups';
 
 /** The current state, which is all in memory. */
 export interface AlertQuerySource {

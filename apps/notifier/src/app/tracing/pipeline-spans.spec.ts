@@ -2,7 +2,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import type { Alert } from '@tocsin/labels/alert';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { AlertStore } from '../../alerts/alert-store';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import type { Notification } from '../../notifications/integration';
 import type { Delivery } from '../../pipeline/delivery/delivery-report.service';
 import type { GroupFlush } from '../../pipeline/flush/flush-report.service';

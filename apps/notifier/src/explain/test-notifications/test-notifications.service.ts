@@ -3,10 +3,10 @@ import { type Log, reasonOf } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { nextTokenMs, refill, type TokenBucket, wholeTokens } from '@tocsin/common/time/token-bucket';
 import type { Receiver } from '../../config/notifier-config';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import type { Integration, Notification } from '../../notifications/integration';
 import type { ActiveConfig } from '../../pipeline/active-config';
-import { Attempts } from '../../pipeline/delivery/attempts.service';
+import { Attempts } from '../../pipeline/delivery/deliver-due.service';
 import type { Timeline } from '../../timeline/timeline-event';
 import {
   buildResolvedNotification,

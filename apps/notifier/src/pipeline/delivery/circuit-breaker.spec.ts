@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
-import { afterAttempt, attemptsAllowed, type Circuit, CLOSED } from './circuit-breaker';
+import type { DeliveryOutcome } from '../../notifications/delivery';
+import { afterAttempt, attemptsAllowed, type Circuit, CLOSED } from './delivery-gate';
 
 const limits = { failures: 3, pauseMs: 15_000 };
 const failed = (failures: number): Circuit => ({ phase: 'closed', failures });

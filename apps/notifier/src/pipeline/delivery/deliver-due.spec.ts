@@ -1,11 +1,10 @@
 import { sleep } from '@tocsin/common/time/clock';
 import { LEASE_MS } from '@tocsin/state/due-queue/due-queue';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import type { DeliveryLimits } from '../../notifications/delivery-limits';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
-import { failedNotificationId } from '../../notifications/failed-notification-index';
+import type { DeliveryLimits, DeliveryOutcome } from '../../notifications/delivery';
 import type { Integration } from '../../notifications/integration';
-import type { RouteSpec } from '../../routing/route-tree';
+import { failedNotificationId } from '../../notifications/notification-log';
+import type { RouteSpec } from '../../routing/route';
 import { BUSY, DELIVERED, DeliveryFixture } from './testing/delivery-fixture';
 
 const KEY = 'team/webhook/0';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { DEFAULT_LIMITS, type DeliveryLimits } from '../../notifications/delivery-limits';
+import { DEFAULT_LIMITS, type DeliveryLimits } from '../../notifications/delivery';
 import { DeliveryGate } from './delivery-gate';
 import { BUSY, DELIVERED } from './testing/delivery-fixture';
 

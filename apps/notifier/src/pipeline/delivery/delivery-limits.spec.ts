@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import type { DeliveryLimits } from '../../notifications/delivery-limits';
+import type { DeliveryLimits } from '../../notifications/delivery';
 import type { Integration } from '../../notifications/integration';
 import { NO_RECORD, type PendingNotification } from '../../notifications/notification-record';
-import type { RouteSpec } from '../../routing/route-tree';
+import type { RouteSpec } from '../../routing/route';
 import { deliveryDueMs } from './record-transitions';
 import { BUSY, DELIVERED, DeliveryFixture } from './testing/delivery-fixture';
 

@@ -1,7 +1,7 @@
 import { integrationText } from '@tocsin/api/integration-name';
 import { notificationMessageStart } from '@tocsin/api/timeline';
 import type { Log } from '@tocsin/common/log/log';
-import { asksToWait, type DeliveryOutcome, type FailureReason } from '../../notifications/delivery-outcome';
+import { asksToWait, type DeliveryOutcome, type FailureReason } from '../../notifications/delivery';
 import type { Integration } from '../../notifications/integration';
 import {
   type DeliveredNotification,
@@ -10,8 +10,7 @@ import {
   type NotifiedAlert,
   type PendingNotification,
 } from '../../notifications/notification-record';
-import { reasonText } from '../../notifications/reason-text';
-import { countsText } from '../../timeline/event-of-alert';
+import { countsText, reasonText } from '../../timeline/alert-events';
 import type { Timeline, TimelineEvent } from '../../timeline/timeline-event';
 import type { NotifierMetrics } from '../notifier.metrics';
 import { addedAlerts } from '../steps/notify-of-changes';

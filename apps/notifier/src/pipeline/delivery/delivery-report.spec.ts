@@ -1,8 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import type { DeliveryLimits } from '../../notifications/delivery-limits';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryLimits, DeliveryOutcome } from '../../notifications/delivery';
 import type { Integration } from '../../notifications/integration';
-import type { RouteSpec } from '../../routing/route-tree';
+import type { RouteSpec } from '../../routing/route';
 import { BUSY, DELIVERED, DeliveryFixture } from './testing/delivery-fixture';
 
 const KEY = 'team/webhook/0';

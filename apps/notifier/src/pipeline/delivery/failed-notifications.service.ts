@@ -8,8 +8,9 @@ import {
   type FailedNotificationIndex,
   type FailedNotificationPage,
   groupOfFailedNotification,
-} from '../../notifications/failed-notification-index';
-import type { NotificationLog, RecordWrite } from '../../notifications/notification-log';
+  type NotificationLog,
+  type RecordWrite,
+} from '../../notifications/notification-log';
 import type { Timeline } from '../../timeline/timeline-event';
 import type { ActiveConfig } from '../active-config';
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { failedNotificationId } from '../../notifications/failed-notification-index';
+import { failedNotificationId } from '../../notifications/notification-log';
 import { BUSY, DELIVERED, DeliveryFixture } from './testing/delivery-fixture';
 
 const KEY = 'team/webhook/0';

@@ -1,7 +1,7 @@
 import { labelHash } from '@tocsin/labels/label-hash';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { AlertView, StoredAlert } from '../../alerts/alert-store';
-import { deliveryDeadlineMs } from '../../notifications/delivery-limits';
+import { deliveryDeadlineMs } from '../../notifications/delivery';
 import { type Integration, mayUseSameIncident } from '../../notifications/integration';
 import type { RecordChange } from '../../notifications/notification-log';
 import {
@@ -13,7 +13,7 @@ import {
 } from '../../notifications/notification-record';
 import type { IntegrationRegistry } from '../../receivers/integration-registry';
 import type { GroupRef, RouteLabelsOf } from '../groups';
-import { notifiedAsResolved } from '../notified-alert';
+import { notifiedAsResolved } from '../steps/flush';
 
 const REASON = 'route removed';
 

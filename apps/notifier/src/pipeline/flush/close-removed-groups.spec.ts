@@ -7,7 +7,7 @@ import type { StoredAlert } from '../../alerts/alert-store';
 import type { RecordWrite, RecordWriteResult } from '../../notifications/notification-log';
 import { NO_RECORD, type NotificationRecord } from '../../notifications/notification-record';
 import { IntegrationRegistry } from '../../receivers/integration-registry';
-import { buildRouteTree } from '../../routing/route-tree';
+import { buildRouteTree } from '../../routing/route';
 import { anIntegration, aNotifierConfig, aRoute } from '../../testing/a-config';
 import type { TimelineEvent } from '../../timeline/timeline-event';
 import { GroupIndex } from '../groups';

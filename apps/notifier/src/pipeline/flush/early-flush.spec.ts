@@ -2,11 +2,10 @@ import { describe, expect, it } from 'vitest';
 import type { StoredAlert } from '../../alerts/alert-store';
 import { NO_RECORD, type NotificationRecord } from '../../notifications/notification-record';
 import type { SuppressedBy, Suppression } from '../../notifications/suppression';
-import { buildRouteTree } from '../../routing/route-tree';
+import { buildRouteTree } from '../../routing/route';
 import { anIntegration, aRoute } from '../../testing/a-config';
 import { NO_SUPPRESSION } from '../../testing/no-suppression';
-import { earlyFlushArm, readFlushId } from '../flush-id';
-import { type DueEarlyFlush, earlyFlushStep, planEarlyFlushes } from './early-flush';
+import { type DueEarlyFlush, earlyFlushArm, earlyFlushStep, planEarlyFlushes, readFlushId } from './early-flush';
 
 const MINUTE = 60_000;
 const NOW = 1_000 * MINUTE;

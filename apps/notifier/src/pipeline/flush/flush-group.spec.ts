@@ -1,9 +1,9 @@
-import { NO_ACKNOWLEDGEMENTS } from '../../on-call/testing/an-acknowledgement';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { describe, expect, it } from 'vitest';
-import { NO_SUPPRESSION } from '../../testing/no-suppression';
-import { buildRouteTree } from '../../routing/route-tree';
+import { NO_ACKNOWLEDGEMENTS } from '../../on-call/testing/an-acknowledgement';
+import { buildRouteTree } from '../../routing/route';
 import { aNotifierConfig, aRoute } from '../../testing/a-config';
+import { NO_SUPPRESSION } from '../../testing/no-suppression';
 import { configuredRouteLabels } from '../groups';
 import { FlushGroupService } from './flush-group.service';
 

@@ -38,18 +38,13 @@ function isOutdated({ endsAtMs }: AlertMessage, slotMs: number, nowMs: number): 
 
 /** An alert of an evaluator that arrives at `nowMs`. */
 export function alertOf(message: AlertMessage, slotMs: number, nowMs: number): Alert {
-  const { labels, annotations, startsAtMs, generatorURL, resolution } = message;
   return {
-    fingerprint: fingerprint(labels),
-    labels,
-    annotations,
-    startsAtMs,
+    ...message,
+    fingerprint: fingerprint(message.labels),
     endsAtMs: endOnArrival(message.endsAtMs, slotMs, nowMs),
     updatedAtMs: slotMs,
-    generatorURL,
     timeout: false,
     startsAtOffsetMin: 0,
     endsAtOffsetMin: 0,
-    resolution,
   };
 }

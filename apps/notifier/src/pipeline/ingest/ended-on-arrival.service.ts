@@ -3,9 +3,8 @@ import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { type Alert, isResolved } from '@tocsin/labels/alert';
 import { labelValue } from '@tocsin/labels/label-set';
-import type { AlertView } from '../../alerts/alert-store';
+import type { AlertView, StoredAlert } from '../../alerts/alert-store';
 import type { NotifierMetrics } from '../notifier.metrics';
-import { ENDED_HINTS, type EndedOnArrival, endedOnArrival } from './ended-on-arrival';
 
 /** Maximum number of remembered alerts, and of remembered log messages. */
 const MAX_REMEMBERED = 10_000;
@@ -81,3 +80,39 @@ function removeOldest(remembered: Map<string, unknown> | Set<string>): void {
   const [oldest] = remembered.size > MAX_REMEMBERED ? remembered.keys() : [];
   if (oldest !== undefined) remembered.delete(oldest);
 }
+
+/** An alert that had ended when it arrived, and was not firing here before. Nobody is notified of it. */
+export interface EndedOnArrival {
+  readonly receivedAtMs: number;
+  /** Number of messages about it, each with a later end. */
+  readonly messages: number;
+  /** `unknown`: it may really have resolved, while no notifier knew it. */
+  readonly because: 'resolve_timeout' | 'clock' | 'unknown';
+}
+
+/** After this many messages, each with a later end, the alert still fires at its sender: the end of a resolved alert
+ *  does not change, apart from differences between two senders. */
+const MIN_MESSAGES = 3;
+
+/** `alert`: a resolved one. `before`: the result for the previous message about it. Null: it was firing, or the message is a
+ *  repetition. */
+function endedOnArrival(
+  known: StoredAlert | undefined,
+  alert: Alert,
+  before: EndedOnArrival | undefined,
+  nowMs: number,
+): EndedOnArrival | null {
+  if (known !== undefined && !isResolved(known, nowMs)) return null;
+  // The sender gave no end, so the alert fires there.
+  if (alert.timeout) return { receivedAtMs: nowMs, messages: 1, because: 'resolve_timeout' };
+  if (known === undefined) return { receivedAtMs: nowMs, messages: 1, because: 'unknown' };
+  if (before === undefined || alert.endsAtMs <= known.endsAtMs) return null;
+  const messages = before.messages + 1;
+  return { receivedAtMs: nowMs, messages, because: messages < MIN_MESSAGES ? 'unknown' : 'clock' };
+}
+
+export const ENDED_HINTS: Readonly<Record<EndedOnArrival['because'], string>> = {
+  resolve_timeout: 'its sender gives no end, and resolve_timeout is 0: set it to a few minutes',
+  clock: 'it still fires at its sender, whose clock is slow',
+  unknown: 'if it still fires, the clock of its sender is slow',
+};

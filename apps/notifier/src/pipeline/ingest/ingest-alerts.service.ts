@@ -4,13 +4,12 @@ import type { Alert } from '@tocsin/labels/alert';
 import type { Arm } from '@tocsin/state/due-queue/due-queue';
 import type { AlertStore, AlertWrite } from '../../alerts/alert-store';
 import type { AlertnameLimit } from '../../alerts/alertname-limit';
-import { batchWrites } from '../../alerts/batch-writes';
-import { planWrites } from '../../alerts/plan-writes';
+import { batchWrites, planWrites } from '../../alerts/plan-writes';
 import { firstFlushMs } from '../../routing/route';
+import { receivedEvents } from '../../timeline/alert-events';
 import { NO_TIMELINE, type Timeline } from '../../timeline/timeline-event';
 import type { ActiveConfig } from '../active-config';
 import type { EndedOnArrivalService } from './ended-on-arrival.service';
-import { receivedEvents } from './received-events';
 
 /** Alerts handled at once. In between, other work of the event loop gets its turn. */
 const SLICE = 1_024;

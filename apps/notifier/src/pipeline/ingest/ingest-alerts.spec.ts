@@ -7,7 +7,7 @@ import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
 import { describe, expect, it } from 'vitest';
 import { AlertnameLimit } from '../../alerts/alertname-limit';
 import { FakeAlertStore } from '../../alerts/fake-alert-store';
-import { buildRouteTree } from '../../routing/route-tree';
+import { buildRouteTree } from '../../routing/route';
 import { aNotifierConfig, aRoute } from '../../testing/a-config';
 import { anAlertWith } from '../../testing/an-alert';
 import type { TimelineEvent } from '../../timeline/timeline-event';

@@ -2,11 +2,15 @@ import { Reloads } from '@tocsin/common/lifecycle/reloads.service';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
+import { findingLines } from '@tocsin/config/yaml-document';
 import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
 import type { AlertStore, AlertView } from '../../alerts/alert-store';
+import { buildIntegrations } from '../../config/build-integrations.service';
+import { type ConfigOptions, loadConfig } from '../../config/config.loader';
 import type { NotifierConfig } from '../../config/notifier-config';
 import { InhibitionIndex } from '../../inhibition/inhibition-index';
 import type { IntegrationRegistry } from '../../receivers/integration-registry';
+import type { OutgoingContext } from '../../receivers/sending/integration-context';
 import type { RouteTree } from '../../routing/route';
 import type { Timeline } from '../../timeline/timeline-event';
 import type { ActiveConfig } from '../active-config';
@@ -215,5 +219,27 @@ export function removedByReload(
     groups: [...previous.groups.groups()].filter(({ id }) => active.groups.group(id) === undefined),
     areClosed,
     integrations: previous.integrations.filter((key) => active.integrations.byKey(key) === undefined),
+  };
+}
+
+export function configFileSource(
+  file: string,
+  options: ConfigOptions,
+  context: OutgoingContext,
+  log: Log,
+): ConfigSource {
+  return {
+    load: async () => {
+      const loaded = await loadConfig(file, options);
+      if (!loaded.ok) return { ok: false, error: findingLines(file, loaded.findings) };
+      for (const { file: own = file, line, column, message } of loaded.warnings) {
+        log.warn('Configuration has warnings', { file: own, line, column, finding: message });
+      }
+      for (const { file: own = file, line, column, code, message } of loaded.config.lint) {
+        log.warn('Configuration has lint warnings', { file: own, line, column, code, finding: message });
+      }
+      return loaded;
+    },
+    buildIntegrations: (config) => buildIntegrations(config, context),
   };
 }

@@ -3,7 +3,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { InhibitionIndex } from '../../inhibition/inhibition-index';
 import { IntegrationRegistry } from '../../receivers/integration-registry';
-import { buildRouteTree } from '../../routing/route-tree';
+import { buildRouteTree } from '../../routing/route';
 import { aNotifierConfig, aRoute } from '../../testing/a-config';
 import type { ActiveConfig } from '../active-config';
 import { GroupTimersService } from '../group-timers.service';

@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import { type Log, nullLog } from '@tocsin/common/log/log';
 import { describe, expect, it } from 'vitest';
-import { type OutgoingContext } from '../../receivers/sending/integration-context';
-import { configFileSource } from './config-source.loader';
+import type { OutgoingContext } from '../../receivers/sending/integration-context';
+import { configFileSource } from './config-reload.service';
 
 describe('configFileSource', () => {
   it('logs lint warnings when it loads the file', async () => {

@@ -2,16 +2,15 @@ import { type Log, reasonOf } from '@tocsin/common/log/log';
 import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
 import type { AlertStore } from '../../alerts/alert-store';
 import type { NotifierConfig } from '../../config/notifier-config';
-import { keepRouteIds } from '../../routing/keep-route-ids';
+import { decodeRoutes, encodeRoutes, keepRouteIds } from '../../routing/earlier-routes';
 import type { RouteTree } from '../../routing/route';
-import { decodeRoutes, encodeRoutes } from '../../routing/route-tree-codec';
 import type { ActiveConfig } from '../active-config';
 import type { CloseRemovedGroupsService, RemovedByReload } from '../flush/close-removed-groups.service';
 import type { EarlyFlushesService } from '../flush/early-flushes.service';
 import type { GroupTimersService } from '../group-timers.service';
 import { GroupIndex } from '../groups';
 import { activate, copyTimers, removedByReload } from './config-reload.service';
-import type { UsedConfig, UsedConfigs } from './used-configs';
+import type { UsedConfig, UsedConfigs } from './used-configs.store';
 
 export interface UsedConfigsParts {
   readonly store: UsedConfigs;

@@ -7,34 +7,23 @@ import type {
 } from '../../notifications/notification-record';
 import { summarize } from '../../on-call/acknowledgement';
 import { canAcknowledgeSome } from '../../receivers/acknowledged-kinds';
-import { type Draft, forEachDraft } from './flush';
-import type { FlushContext } from './flush-context';
+import { type Draft, forEachDraft, type SortedMembers } from './flush';
 import { addedAlerts, openAlerts } from './notify-of-changes';
-import type { SortedMembers } from './sort-members';
 
 /** Everybody who was notified of an alert learns once who works on it, and once if nobody does any more. */
-export const acknowledge = forEachDraft(
-  ({ acknowledgements, records }) => acknowledgements !== null || hasAcknowledged(records),
-  (draft, { members }) => {
-    const { integration, record, firing } = draft;
-    const { kind, isOwn } = integration;
-    const unreported = unreportedFor(kind, record.lastNotified, members);
-    // A PagerDuty incident would ring at once. If it belongs to an escalation step, it is called at that step.
-    const outdated = isOwn || canAcknowledgeSome(kind) ? outdatedFor(record, members) : [];
-    const verdict = decideAcknowledgement(draft.verdict, record.lastNotified, {
-      hasUnreported: unreported.length > 0,
-      isOutdated: outdated.length > 0,
-    });
-    if (verdict === 'acknowledged') return acknowledgementDraft(draft, unreported, members);
-    return { ...draft, verdict, acknowledged: learnedFrom(draft, firing, outdated, members) };
-  },
-);
-
-/** Whether any receiver believes that somebody works on an alert. */
-function hasAcknowledged(records: FlushContext['records']): boolean {
-  for (const { lastNotified } of records.values()) if (lastNotified?.acknowledged !== undefined) return true;
-  return false;
-}
+export const acknowledge = forEachDraft((draft, { members }) => {
+  const { integration, record, firing } = draft;
+  const { kind, isOwn } = integration;
+  const unreported = unreportedFor(kind, record.lastNotified, members);
+  // A PagerDuty incident would ring at once. If it belongs to an escalation step, it is called at that step.
+  const outdated = isOwn || canAcknowledgeSome(kind) ? outdatedFor(record, members) : [];
+  const verdict = decideAcknowledgement(draft.verdict, record.lastNotified, {
+    hasUnreported: unreported.length > 0,
+    isOutdated: outdated.length > 0,
+  });
+  if (verdict === 'acknowledged') return acknowledgementDraft(draft, unreported, members);
+  return { ...draft, verdict, acknowledged: learnedFrom(draft, firing, outdated, members) };
+});
 
 interface AcknowledgementNews {
   /** Whether somebody has acknowledged an alert that the receiver was notified of, and the receiver does not know that. */

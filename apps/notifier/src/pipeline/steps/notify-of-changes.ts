@@ -10,9 +10,8 @@ import type { OnMuted } from '../../routing/route';
 import { type Draft, type Flush, forEachDraft, isTooEarly } from './flush';
 
 /** An integration is notified of the first alerts, of new ones and of resolved ones. */
-export const notifyOfChanges = forEachDraft(
-  () => true,
-  (draft, flush) => (draft.verdict === 'none' && !isTooEarly(draft, flush) ? withChanges(draft, flush) : draft),
+export const notifyOfChanges = forEachDraft((draft, flush) =>
+  draft.verdict === 'none' && !isTooEarly(draft, flush) ? withChanges(draft, flush) : draft,
 );
 
 function withChanges(draft: Draft, { context: { nowMs, group, describe } }: Flush): Draft {
@@ -116,3 +115,14 @@ function isIn(list: readonly string[], lastNotified: DeliveredNotification | nul
 
 /** Longer lists are searched faster as a set. */
 const MAX_LIST_SEARCH = 8;
+
+/** The group's receiver is notified again after `repeat_interval`, unless somebody works on all alerts. For people, the steps of their
+ *  policy decide. */
+export const repeat = forEachDraft((draft, flush) => {
+  const { record, firing, verdict, integration } = draft;
+  const { unacknowledged } = flush.members;
+  if (verdict !== 'none' || !integration.isOwn || firing.length === 0 || unacknowledged.length === 0) return draft;
+  const { group, nowMs } = flush.context;
+  const isDue = !isTooEarly(draft, flush) && isRepeatDue(record.lastNotified, group.repeatIntervalMs, nowMs);
+  return isDue ? { ...draft, verdict: 'repeat interval elapsed' } : draft;
+});

@@ -4,7 +4,7 @@ import type { Secret } from '@tocsin/config/secret';
 import { EgressRefused } from '@tocsin/http/client/egress.client';
 import { redact } from '@tocsin/http/client/redact';
 import { type TlsConnect, TlsOptions } from '@tocsin/http/client/tls-options.client';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { readSetting } from '../sending/secret-file.loader';
 import { abortedOutcome, type Attempt, rejected, type Sender } from '../sending/sender';
 import { emailMessage, type Mail } from './email-message';

@@ -1,4 +1,4 @@
-import type { FailureReason } from '../../notifications/delivery-outcome';
+import type { FailureReason } from '../../notifications/delivery';
 
 /** A password or secret. */
 export type Credential = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly error: string };

@@ -1,5 +1,5 @@
 import type { HttpResponse } from '@tocsin/http/client/http-result';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { RETRY_429 } from '../sending/http-outcome';
 import { sendJson } from '../sending/json.sender';
 import { parseJsonObject, stringList, stringMember } from '../sending/response-json';

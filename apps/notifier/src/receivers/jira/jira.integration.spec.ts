@@ -1,7 +1,7 @@
 import type { Answer } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../../notifications/integration.contract';
 import { builtIntegration } from '../testing/built-integration';
 

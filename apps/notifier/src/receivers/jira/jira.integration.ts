@@ -1,5 +1,5 @@
 import { encodeJson } from '@tocsin/go/encoding/json';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { httpOutcome, RETRY_429 } from '../sending/http-outcome';
 import { JSON_HEADERS } from '../sending/json.sender';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';

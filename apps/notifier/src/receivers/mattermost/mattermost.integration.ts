@@ -1,5 +1,5 @@
 import { quote } from '@tocsin/go/text/quote';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { sendJson } from '../sending/json.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';

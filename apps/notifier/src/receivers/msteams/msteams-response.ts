@@ -1,5 +1,5 @@
 import type { HttpResponse } from '@tocsin/http/client/http-result';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { httpOutcome, RETRY_429 } from '../sending/http-outcome';
 
 /** The outcome of a response with status 2xx: connectors report errors of Teams only in the body.

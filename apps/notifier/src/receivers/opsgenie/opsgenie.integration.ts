@@ -1,4 +1,4 @@
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { RETRY_429 } from '../sending/http-outcome';
 import { sendInOrder, sendJson } from '../sending/json.sender';
 import { readSetting } from '../sending/secret-file.loader';

@@ -1,6 +1,6 @@
 import { type HttpResponse, type HttpResult, statusText } from '@tocsin/http/client/http-result';
 import { isRateLimited, retryAfter } from '@tocsin/http/client/retry-after';
-import type { DeliveryOutcome, FailureReason } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome, FailureReason } from '../../notifications/delivery';
 
 /** The outcome of a request. A status of 5xx or in `retryCodes` is retried, any other than 2xx is final. Source: Alertmanager.
  *  Tocsin only: a 429 or another temporary error that says when to try again is retried then. */

@@ -6,7 +6,7 @@ import { setImmediate } from 'node:timers/promises';
 import { egressPolicy } from '@tocsin/http/client/egress.client';
 import { HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { aNotification } from '../../notifications/integration.contract';
 import { builtIntegration, builtWithSender, configOf } from '../testing/built-integration';
 import type { IntegrationContext } from './integration-context';

@@ -1,6 +1,6 @@
 import { encodeJson } from '@tocsin/go/encoding/json';
 import type { HttpResponse } from '@tocsin/http/client/http-result';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { type DescribeError, httpOutcome, statusOutcome } from './http-outcome';
 import type { HttpAttempt, ReceiverRequest } from './sender';
 

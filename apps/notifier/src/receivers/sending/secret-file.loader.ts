@@ -1,7 +1,7 @@
-import { fileReason } from '@tocsin/common/errors/file-reason';
+import { fileReason } from '@tocsin/common/errors/input-errors';
 import type { Secret } from '@tocsin/config/secret';
 import { readTextFile } from '@tocsin/config/text-file.loader';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 
 type Setting =
   | { readonly ok: true; readonly text: string }

@@ -3,7 +3,7 @@ import { parseYaml } from '@tocsin/config/parse-yaml';
 import type { Secret } from '@tocsin/config/secret';
 import { type HttpConfig, resolveHttpFiles } from '@tocsin/http/client/http-config';
 import type { ConfigView } from '@tocsin/http/client/http-config-view';
-import { type DeliveryLimits, type DeliverySettings, mergeLimits } from '../../notifications/delivery-limits';
+import { type DeliveryLimits, type DeliverySettings, mergeLimits } from '../../notifications/delivery';
 import type { OnMuted } from '../../routing/route';
 import { onMuted } from '../../routing/route.schema';
 import type { TemplateLanguage } from '../templates/templates';

@@ -1,6 +1,6 @@
 import type { HttpResponse } from '@tocsin/http/client/http-result';
 import { retryAfter } from '@tocsin/http/client/retry-after';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { refusalIn } from '../sending/refusal';
 import { parseJsonObject, stringMember } from '../sending/response-json';
 import type { PostedMessage } from './slack-message';

@@ -1,5 +1,5 @@
 import type { HttpResponse } from '@tocsin/http/client/http-result';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { httpOutcome } from '../sending/http-outcome';
 
 /** An error response. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { type Answer, HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import type { Integration } from '../../notifications/integration';
 import { aNotification, manyAlerts } from '../../notifications/integration.contract';
 import { BROKEN, fakeTemplates } from '../templates/testing/fake-templates';

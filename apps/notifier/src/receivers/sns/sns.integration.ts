@@ -2,7 +2,7 @@ import { reasonOf } from '@tocsin/common/log/log';
 import { HttpClient } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
 import { redact } from '@tocsin/http/client/redact';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { httpOutcome } from '../sending/http-outcome';
 import type { IntegrationContext } from '../sending/integration-context';
 import { abortedOutcome, type Attempt, idempotencyKey, rejected, type Sender } from '../sending/sender';

@@ -1,5 +1,5 @@
 import type { HttpResult } from '@tocsin/http/client/http-result';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { httpOutcome } from '../sending/http-outcome';
 import { refusalIn } from '../sending/refusal';
 import { parseJsonObject, stringMember } from '../sending/response-json';

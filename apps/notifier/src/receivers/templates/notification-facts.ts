@@ -6,7 +6,7 @@ import {
   type NotifiedAlert,
   type SuppressionNote,
 } from '../../notifications/notification-record';
-import { groupKeyHash } from '../../routing/group-key';
+import { groupKeyHash } from '../../routing/route';
 import { namesOf } from './alert-names';
 import { suppressionText } from './suppression-text';
 

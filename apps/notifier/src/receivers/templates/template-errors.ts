@@ -1,9 +1,9 @@
-import { similarName } from '@tocsin/common/errors/similar-name';
+import { similarName } from '@tocsin/common/errors/input-errors';
+import { alertmanagerFunctions } from '@tocsin/go-template/functions/alertmanager-functions';
+import { TemplateSet } from '@tocsin/go-template/template-set';
 import { quote } from '@tocsin/go/text/quote';
 import { instantOfMs } from '@tocsin/go/time/instant';
 import { UTC } from '@tocsin/go/time/zone';
-import { alertmanagerFunctions } from '@tocsin/go-template/functions/alertmanager-functions';
-import { TemplateSet } from '@tocsin/go-template/template-set';
 
 const goFunctionsOnly = new TemplateSet();
 

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { fileReason } from '@tocsin/common/errors/file-reason';
+import { fileReason } from '@tocsin/common/errors/input-errors';
 import { isBadPattern } from '@tocsin/config/file-pattern';
 import { filesMatching } from '@tocsin/config/file-pattern.loader';
 import { readTextFile } from '@tocsin/config/text-file.loader';

@@ -1,5 +1,5 @@
 import { joinUrl } from '@tocsin/go/net/url';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { sendInOrder, sendJson } from '../sending/json.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';

@@ -1,5 +1,5 @@
 import type { HttpResponse, HttpResult } from '@tocsin/http/client/http-result';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { httpOutcome } from '../sending/http-outcome';
 import { parseJsonObject, stringMember } from '../sending/response-json';
 

@@ -1,6 +1,6 @@
 import { joinUrl } from '@tocsin/go/net/url';
 import { redact } from '@tocsin/http/client/redact';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { sendJson } from '../sending/json.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';

@@ -1,6 +1,6 @@
 import type { Log } from '../../log/log';
-import { serveMethods } from '../serve-methods.processor';
-import type { CallMain } from '../tasks';
+import type { CallMain } from '../messages.client';
+import { serveMethods } from '../serve.processor';
 
 interface SampleData {
   /** The thread does not start. */

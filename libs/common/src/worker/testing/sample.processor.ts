@@ -1,6 +1,6 @@
 import { threadId } from 'node:worker_threads';
-import { serveTasks } from '../serve-tasks.processor';
-import type { CallMain } from '../tasks';
+import type { CallMain } from '../messages.client';
+import { serveTasks } from '../serve.processor';
 
 const tasks = {
   double: (value: number) => value * 2,

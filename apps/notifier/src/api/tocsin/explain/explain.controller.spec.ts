@@ -5,9 +5,9 @@ import type { Labels } from '@tocsin/labels/label-set';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { Explanation } from '../../../explain/explain-alert';
 import { ExplainService } from '../../../explain/explain.service';
-import { DEFAULT_LIMITS } from '../../../notifications/delivery-limits';
+import { DEFAULT_LIMITS } from '../../../notifications/delivery';
 import { NO_RECORD } from '../../../notifications/notification-record';
-import { buildRouteTree } from '../../../routing/route-tree';
+import { buildRouteTree } from '../../../routing/route';
 import { aRoute } from '../../../testing/a-config';
 import { ExplainController } from './explain.controller';
 

@@ -14,7 +14,7 @@ import type { RouteTrace } from '../../../explain/route-trace';
 import { type Sentence, type SentencePart, sentenceText } from '../../../explain/sentence';
 import type { Answer } from '../../../explain/subject';
 import type { GroupTrace, IntegrationTrace } from '../../../explain/trace-group';
-import { ENDED_HINTS } from '../../../pipeline/ingest/ended-on-arrival';
+import { ENDED_HINTS } from '../../../pipeline/ingest/ended-on-arrival.service';
 import type { Silence } from '../../../silences/silence';
 
 /** More alerts than anybody reads. */

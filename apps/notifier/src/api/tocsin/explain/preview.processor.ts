@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { BuildInfo } from '@tocsin/common/metrics/build-info';
-import { serveTasks } from '@tocsin/common/worker/serve-tasks.processor';
+import { serveTasks } from '@tocsin/common/worker/serve.processor';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { SimulateService } from '../../../explain/simulation/simulate.service';
 import { DEFAULT_SCENARIO_LIMITS, type Scenario } from '../../../explain/simulation/simulation';

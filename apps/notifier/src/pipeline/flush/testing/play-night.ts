@@ -8,12 +8,12 @@ import {
 import { type GroupAcknowledgements, withAcknowledged, withWithdrawn } from '../../../on-call/acknowledgement';
 import { buildPolicy, type EscalationPolicy, namesIn } from '../../../on-call/escalation';
 import { peopleOf } from '../../../on-call/schedule';
-import { buildRouteTree } from '../../../routing/route-tree';
+import { buildRouteTree } from '../../../routing/route';
 import { anIntegration, aRoute } from '../../../testing/a-config';
 import { NO_SUPPRESSION } from '../../../testing/no-suppression';
 import { afterDelivery } from '../../delivery/record-transitions';
-import { flushContext } from '../../steps/flush-context';
-import { decideFlush } from '../decide-flush';
+import { flushContext } from '../../steps/flush';
+import { decideFlush } from '../../steps/who-is-notified';
 
 export const MINUTE_MS = 60_000;
 export const START_MS = Date.UTC(2026, 0, 5);

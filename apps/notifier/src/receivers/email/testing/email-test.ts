@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import type { SMTPServerOptions } from 'smtp-server';
 import { afterEach, expect } from 'vitest';
-import type { DeliveryOutcome } from '../../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../../notifications/delivery';
 import type { Integration } from '../../../notifications/integration';
 import { aNotification } from '../../../notifications/integration.contract';
 import { builtIntegration } from '../../testing/built-integration';

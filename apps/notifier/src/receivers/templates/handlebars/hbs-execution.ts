@@ -1,4 +1,4 @@
-import { similarName } from '@tocsin/common/errors/similar-name';
+import { similarName } from '@tocsin/common/errors/input-errors';
 import { HbsBudget } from './hbs-budget';
 import { hasName, textOf } from './hbs-values';
 

@@ -1,0 +1,126 @@
+import { fields, text, time } from '@tocsin/common/shape';
+import type { DiskTable, TableStore } from '@tocsin/state/disk/disk-table';
+import { luaCommand, type RedisClient, runLua } from '@tocsin/state/redis/lua-command.loader';
+import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
+import beatLivenessLua from './commands/beatLiveness-1.lua';
+import lockLivenessLua from './commands/lockLiveness-1.lua';
+import recoverLivenessLua from './commands/recoverLiveness-1.lua';
+
+/** Heartbeats of all notifiers of an installation. They show whether there was a time without any running notifier. */
+export interface Liveness {
+  /** Records that this notifier is running. If no notifier was for longer than `OUTAGE_AFTER_MS`, it returns that
+   *  outage instead, until `recovered` is called. The first start of an installation is no outage. */
+  beat(nowMs: number): Promise<Beat>;
+
+  /** The last heartbeat of any notifier, epoch ms. Null: there was none yet. */
+  lastBeatMs(): Promise<number | null>;
+
+  /** Acquires or renews the lock for restoring alerts after an outage. Null: another notifier holds it. */
+  acquireRestoreLock(request: RestoreLockRequest): Promise<RestoreProgress | null>;
+
+  /** Ends the outage, if `owner` still holds the lock. */
+  recovered(owner: string, nowMs: number): Promise<void>;
+}
+
+export type Beat = { kind: 'ok' } | { kind: 'outage'; sinceMs: number };
+
+export interface RestoreLockRequest extends RestoreProgress {
+  owner: string;
+  nowMs: number;
+  /** Lifetime of the lock. */
+  ttlMs: number;
+}
+
+export interface RestoreProgress {
+  /** Alerts are restored in the order of their fingerprints. This is the last one that is done, '' before the first,
+   *  so that another notifier can continue from there. */
+  doneTo: string;
+}
+
+export const OUTAGE_AFTER_MS = 15_000;
+
+const KEY = 'liveness';
+
+/** Interval in which heartbeats are written to disk, ms. After a crash, the outage seems to have begun earlier by up to this time. */
+const WRITE_INTERVAL_MS = 5_000;
+
+/** Heartbeats of a single process. Writes do not wait for the disk, because the next heartbeat replaces a lost one. */
+export class DiskLiveness implements Liveness {
+  private readonly table: DiskTable<{ aliveMs: number; doneTo: string }>;
+  private aliveMs: number | null;
+  /** The heartbeat on disk. */
+  private writtenMs = -Infinity;
+  private doneTo: string;
+
+  constructor(store: TableStore) {
+    this.table = store.table('liveness', fields({ aliveMs: time, doneTo: text }));
+    const stored = this.table.get(KEY);
+    this.aliveMs = stored?.aliveMs ?? null;
+    this.doneTo = stored?.doneTo ?? '';
+  }
+
+  async beat(nowMs: number): Promise<Beat> {
+    const aliveMs = this.aliveMs ?? nowMs;
+    if (nowMs - aliveMs > OUTAGE_AFTER_MS) return { kind: 'outage', sinceMs: aliveMs };
+    // A later heartbeat than this was stored before the clock was set back.
+    this.aliveMs = aliveMs - nowMs > OUTAGE_AFTER_MS ? nowMs : Math.max(aliveMs, nowMs);
+    if (Math.abs(this.aliveMs - this.writtenMs) >= WRITE_INTERVAL_MS) this.save(this.aliveMs, this.doneTo);
+    return { kind: 'ok' };
+  }
+
+  async lastBeatMs(): Promise<number | null> {
+    return this.aliveMs;
+  }
+
+  async acquireRestoreLock({ doneTo }: RestoreLockRequest): Promise<RestoreProgress> {
+    if (doneTo > this.doneTo) this.save(this.aliveMs, doneTo);
+    return { doneTo: this.doneTo };
+  }
+
+  async recovered(_owner: string, nowMs: number): Promise<void> {
+    this.save(nowMs, '');
+  }
+
+  private save(aliveMs: number | null, doneTo: string): void {
+    this.aliveMs = aliveMs;
+    this.doneTo = doneTo;
+    if (aliveMs === null) return;
+    this.writtenMs = aliveMs;
+    this.table.put(KEY, { aliveMs, doneTo });
+  }
+}
+
+const beatLiveness = luaCommand('beatLiveness-1', beatLivenessLua);
+const lockLiveness = luaCommand('lockLiveness-1', lockLivenessLua);
+const recoverLiveness = luaCommand('recoverLiveness-1', recoverLivenessLua);
+
+/** Heartbeats of an installation: the latest one of any notifier. */
+export class RedisLiveness implements Liveness {
+  private readonly key: string;
+
+  constructor(
+    private readonly redis: RedisClient,
+    keys: RedisKeys,
+  ) {
+    this.key = keys.liveness();
+  }
+
+  async beat(nowMs: number): Promise<Beat> {
+    const sinceMs = (await runLua(this.redis, beatLiveness, [this.key], [nowMs, OUTAGE_AFTER_MS])) as number | null;
+    return sinceMs === null ? { kind: 'ok' } : { kind: 'outage', sinceMs };
+  }
+
+  async lastBeatMs(): Promise<number | null> {
+    const aliveMs = await this.redis.hget(this.key, 'aliveMs');
+    return aliveMs === null ? null : Number(aliveMs);
+  }
+
+  async acquireRestoreLock({ owner, nowMs, ttlMs, doneTo }: RestoreLockRequest): Promise<RestoreProgress | null> {
+    const reply = await runLua(this.redis, lockLiveness, [this.key], [owner, nowMs, ttlMs, doneTo]);
+    return reply === null ? null : { doneTo: reply as string };
+  }
+
+  async recovered(owner: string, nowMs: number): Promise<void> {
+    await runLua(this.redis, recoverLiveness, [this.key], [owner, nowMs]);
+  }
+}

@@ -1,0 +1,89 @@
+import { fields, listOf, mapOf, number, optional, parseStored, text } from '@tocsin/common/shape';
+import { committedIfPossible, type DiskTable, type TableStore } from '@tocsin/state/disk/disk-table';
+import { COPY_SOON_MS } from '@tocsin/state/disk/table-copies.client';
+import type { RedisClient } from '@tocsin/state/redis/lua-command.loader';
+import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
+import type { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
+
+/** What a restart with another configuration needs to know of the previous one. Contains no secrets. */
+export interface UsedConfig {
+  readonly hash: number;
+  /** Routing tree, encoded by `encodeRoutes`. */
+  readonly routes: string;
+  /** `RouteTree.idByHash` without ids that are the hash. Absent: all are. */
+  readonly keptIds?: Readonly<Record<string, string>>;
+  /** Keys. */
+  readonly integrations: readonly string[];
+}
+
+export const usedConfig = fields<UsedConfig>({
+  hash: number,
+  routes: text,
+  keptIds: optional(mapOf(text)),
+  integrations: listOf(text),
+});
+
+/** Stores which configurations the notifiers of an installation have used. */
+export interface UsedConfigs {
+  all(): Promise<readonly UsedConfig[]>;
+  remember(config: UsedConfig): Promise<void>;
+  forget(hash: number): Promise<void>;
+}
+
+/** The configurations that a single process has used, on disk. */
+export class DiskUsedConfigs implements UsedConfigs {
+  private readonly table: DiskTable<UsedConfig>;
+  /** By key of the table. */
+  private readonly configs: Map<string, UsedConfig>;
+
+  constructor(private readonly store: TableStore) {
+    this.table = store.table('used-configs', usedConfig, COPY_SOON_MS);
+    this.configs = new Map(Array.from(this.table.entries(), ({ key, value }) => [key, value]));
+  }
+
+  async all(): Promise<readonly UsedConfig[]> {
+    return [...this.configs.values()];
+  }
+
+  async remember(config: UsedConfig): Promise<void> {
+    const key = String(config.hash);
+    this.configs.set(key, config);
+    this.table.put(key, config);
+    await committedIfPossible(this.store);
+  }
+
+  async forget(hash: number): Promise<void> {
+    const key = String(hash);
+    this.configs.delete(key);
+    this.table.remove(key);
+    await committedIfPossible(this.store);
+  }
+}
+
+/** The configurations that an installation has used, in Redis. */
+export class RedisUsedConfigs implements UsedConfigs {
+  private readonly key: string;
+
+  constructor(
+    private readonly redis: RedisClient,
+    keys: RedisKeys,
+    private readonly unreadable: UnreadableRows,
+  ) {
+    this.key = keys.usedConfigs();
+  }
+
+  async all(): Promise<readonly UsedConfig[]> {
+    const texts = Object.entries(await this.redis.hgetall(this.key));
+    return texts.flatMap(
+      ([hash, text]) => this.unreadable.read('used-configs', hash, () => parseStored(text, usedConfig)) ?? [],
+    );
+  }
+
+  async remember(config: UsedConfig): Promise<void> {
+    await this.redis.hset(this.key, String(config.hash), JSON.stringify(config));
+  }
+
+  async forget(hash: number): Promise<void> {
+    await this.redis.hdel(this.key, String(hash));
+  }
+}

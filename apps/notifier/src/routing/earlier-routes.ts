@@ -1,0 +1,97 @@
+import { compareBytes } from '@tocsin/go/text/strings';
+import { createMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
+import { buildRouteTree, digest, type Route, type RouteSpec, type RouteTree } from './route';
+
+/**
+ * Gives the routes the ids that they had in earlier configurations, so that their groups keep timers, notification records and
+ * acknowledgements.
+ *
+ * As in Alertmanager, a route is the same if it has the same matchers from the root on, and the same receiver. Of several such
+ * routes, the most similar one is taken.
+ */
+export function keepRouteIds(tree: RouteTree, earlier: readonly RouteTree[]): RouteTree {
+  const ids = new Map<string, string>();
+  const taken = new Set<string>();
+  for (const identityOf of IDENTITIES) {
+    const known = idsByIdentity(earlier, identityOf);
+    for (const [hash, route] of routesOf(tree)) {
+      const id = ids.has(hash) ? undefined : known.get(identityOf(hash, route))?.find((one) => !taken.has(one));
+      if (id === undefined) continue;
+      ids.set(hash, id);
+      taken.add(id);
+    }
+  }
+  for (const [hash, present] of tree.idByHash) {
+    if (ids.has(hash)) continue;
+    let id = present;
+    // Another route may have kept it.
+    while (taken.has(id)) id = digest(id);
+    ids.set(hash, id);
+    taken.add(id);
+  }
+  const isSame = [...tree.idByHash].every(([hash, id]) => ids.get(hash) === id);
+  return isSame ? tree : buildRouteTree(tree.root, ids);
+}
+
+type Identity = (hash: string, route: Route) => string;
+
+/** The most exact one first. */
+const IDENTITIES: readonly Identity[] = [
+  (hash) => hash,
+  (_, { key, receiver, groupBy }) =>
+    JSON.stringify([key, receiver, groupBy === 'all' ? 'all' : [...groupBy].sort(compareBytes)]),
+  (_, { key, receiver }) => JSON.stringify([key, receiver]),
+];
+
+function idsByIdentity(trees: readonly RouteTree[], identityOf: Identity): Map<string, string[]> {
+  const ids = new Map<string, string[]>();
+  for (const [hash, route] of trees.flatMap(routesOf)) {
+    const identity = identityOf(hash, route);
+    const same = ids.get(identity);
+    if (same === undefined) ids.set(identity, [route.id]);
+    else same.push(route.id);
+  }
+  return ids;
+}
+
+function routesOf({ idByHash, byId }: RouteTree): [hash: string, route: Route][] {
+  return Array.from(idByHash, ([hash, id]) => [hash, byId.get(id)!]);
+}
+
+export function encodeRoutes({ root }: RouteTree): string {
+  return JSON.stringify(encodeRoute(root));
+}
+
+function encodeRoute({ id: _id, key: _key, matchers, children, ...route }: Route): EncodedRoute {
+  return {
+    ...route,
+    matchers: matchers.map(({ name, op, value }) => [name, op, value]),
+    children: children.map(encodeRoute),
+  };
+}
+
+/** `keptIds`: see `buildRouteTree`. Null if the text has the format of another version. */
+export function decodeRoutes(text: string, keptIds?: RouteTree['idByHash']): RouteTree | null {
+  try {
+    return buildRouteTree(decodeRoute(JSON.parse(text) as EncodedRoute), keptIds);
+  } catch {
+    return null;
+  }
+}
+
+interface EncodedRoute extends Omit<Route, 'id' | 'key' | 'matchers' | 'children'> {
+  readonly matchers: readonly [string, Matcher['op'], string][];
+  readonly children: readonly EncodedRoute[];
+}
+
+function decodeRoute({ matchers, children, ...route }: EncodedRoute): RouteSpec {
+  return {
+    ...route,
+    matchers: matchers.map((matcher) => {
+      const created = createMatcher(...matcher);
+      if (!created.ok) throw new Error(created.error);
+      return created.matcher;
+    }),
+    children: children.map(decodeRoute),
+  };
+}

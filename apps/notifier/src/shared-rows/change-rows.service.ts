@@ -1,0 +1,32 @@
+import { AppError } from '@tocsin/common/errors/app-error';
+import { type TimeAhead, wasSetAhead } from '@tocsin/common/time/set-back';
+import type { RowKind, RowStore } from './row-store';
+
+const MAX_ATTEMPTS = 100;
+
+/** Reads, decides and writes again after each conflict: another notifier has changed the row. `row`: what it is, for the error. */
+export async function retryConflicts<Result>(
+  row: string,
+  attempt: () => Promise<Result | 'conflict'>,
+): Promise<Result> {
+  for (let count = 0; count < MAX_ATTEMPTS; count++) {
+    const result = await attempt();
+    if (result !== 'conflict') return result;
+  }
+  throw new AppError('rows.contention', `${row} was changed by other notifiers ${MAX_ATTEMPTS} times in a row`);
+}
+
+/** Corrects the rows that users changed while the clock was ahead. Otherwise a silence that was expired then would apply again, and a new
+ *  one not yet. */
+export async function correctRows<Row>(
+  kind: RowKind<Row>,
+  store: RowStore<Row>,
+  ahead: TimeAhead,
+  nowMs: number,
+): Promise<void> {
+  const rows = [...store.values()].filter((row) => wasSetAhead(kind.changedAtMs(row), nowMs));
+  // After a conflict, nothing is left to do: another notifier has corrected the row, or a user has changed it.
+  await Promise.all(
+    rows.map((row) => store.write([{ kind: 'store', expectedVersion: row.version, row: kind.corrected(row, ahead) }])),
+  );
+}

@@ -1,0 +1,214 @@
+import {
+  type EndedAlert,
+  type ReceivedDetail,
+  RESOLVED_TEXTS,
+  type ResolvedBecause,
+  type SuppressionDetail,
+  unknownEndText,
+} from '@tocsin/api/timeline';
+import { type Alert, isResolved, NO_DATA, shownAnnotations, whyUnknown } from '@tocsin/labels/alert';
+import { fingerprint as fingerprintOf } from '@tocsin/labels/fingerprint';
+import { type Labels, labelSetText, labelsOf, labelValue } from '@tocsin/labels/label-set';
+import type { AlertWrite } from '../alerts/alert-store';
+import { resolvedText, whyResolved } from '../alerts/why-resolved';
+import type { NotifyReason } from '../notifications/notification-record';
+import type { TimelineEvent } from './timeline-event';
+
+/** An event about several alerts, as far as it is about this one. */
+export function eventOfAlert(event: TimelineEvent, fingerprint: string): TimelineEvent {
+  if ((event.fingerprints?.length ?? 0) <= 1) return event;
+  const one = { ...event, fingerprints: [fingerprint] };
+  if (event.kind === 'received') return receivedOf(one, fingerprint);
+  if (event.kind === 'verdict') return suppressedOf(one, fingerprint);
+  return event.kind === 'delivered' ? deliveredOf(one, event.fingerprints?.length ?? 0, fingerprint) : one;
+}
+
+function receivedOf(event: TimelineEvent, fingerprint: string): TimelineEvent {
+  const { alerts, ...change } = (event.detail ?? {}) as unknown as ReceivedDetail;
+  const detail = { ...change, ...(alerts && { alerts: alerts.filter((alert) => alert.fingerprint === fingerprint) }) };
+  return { ...event, message: changeText(detail), detail };
+}
+
+function suppressedOf(event: TimelineEvent, fingerprint: string): TimelineEvent {
+  const { suppressed = [] } = (event.detail ?? {}) as Partial<SuppressionDetail>;
+  const own = suppressed.find(({ fingerprints }) => fingerprints.includes(fingerprint));
+  if (own === undefined) return event;
+  return { ...event, message: own.text, detail: own.kind === undefined ? {} : { suppressedBy: [own.kind] } };
+}
+
+/** Replaces the numbers of alerts by the state in which this one was sent. */
+function deliveredOf(event: TimelineEvent, count: number, fingerprint: string): TimelineEvent {
+  const resolved = (event.detail?.['resolved'] ?? []) as readonly string[];
+  const noData = (event.detail?.['noData'] ?? []) as readonly string[];
+  const isResolved = resolved.includes(fingerprint);
+  const message = event.message.replace(
+    `: ${countsText(count - resolved.length, resolved.length, noData.length)}`,
+    noData.includes(fingerprint) ? ': without data' : isResolved ? ': resolved' : ': firing',
+  );
+  return {
+    ...event,
+    message,
+    detail: { ...event.detail, ...(resolved.length > 0 && { resolved: isResolved ? [fingerprint] : [] }) },
+  };
+}
+
+const changeTexts: Readonly<Record<ReceivedDetail['change'], string>> = {
+  started: 'firing',
+  resolved: 'resolved',
+  'in-doubt': 'in doubt',
+  'data-back': 'no longer in doubt',
+  changed: 'updated',
+  ended: 'already ended when received',
+};
+
+/** Such as `resolved (its rule was removed)`. `names` lists the alerts; it is empty in the timeline of one alert. Newer versions may
+ *  know other changes. */
+export function changeText({ change, because, reason, alerts = [] }: ReceivedDetail, names = ''): string {
+  const own = alerts.length === 1 ? alerts[0]?.reason : undefined;
+  if (because === 'no-data') return `ended${names}. ${own ?? 'No data: nobody knows whether this goes on'}`;
+  const why = because === undefined ? reason : (own ?? RESOLVED_TEXTS[because] ?? because);
+  return `${changeTexts[change] ?? change}${names}${why === undefined ? '' : ` (${why})`}`;
+}
+
+/** `2 firing, 1 resolved`. `noData`: how many of those that were sent as resolved had no data. */
+export function countsText(firing: number, resolved: number, noData = 0): string {
+  const counts = [
+    firing > 0 && `${firing} firing`,
+    resolved > noData && `${resolved - noData} resolved`,
+    noData > 0 && `${noData} without data`,
+  ];
+  return counts.filter((text) => text !== false).join(', ');
+}
+
+/** The API returns these names in `detail`. */
+type Change = ReceivedDetail['change'];
+
+/** Alertnames in a message. */
+const MAX_NAMES = 3;
+
+/** Alerts in an event that describes them, so that its line does not become too long. */
+const MAX_DESCRIBED = 256;
+
+/** Timeline events for a batch of writes to the alert store, one for each kind of change and reason. Refreshes are not
+ *  recorded. `refused` are the fingerprints of refused writes. */
+export function receivedEvents(
+  writes: readonly AlertWrite[],
+  refused: readonly string[],
+  nowMs: number,
+): TimelineEvent[] {
+  const changed: Record<Change, Alert[]> = {
+    started: [],
+    resolved: [],
+    'in-doubt': [],
+    'data-back': [],
+    changed: [],
+    ended: [],
+  };
+  const isRefused = refused.length === 0 ? () => false : (fingerprint: string) => refused.includes(fingerprint);
+  for (const write of writes) {
+    if (write.kind !== 'store' || isRefused(write.alert.fingerprint)) continue;
+    changed[changeOf(write, nowMs)].push(write.alert);
+  }
+  const { started, resolved, changed: updated, ended } = changed;
+  const byDoubt = Map.groupBy(changed['in-doubt'], ({ annotations }) => annotations[NO_DATA]!);
+  return [
+    ...eventsOf({ change: 'started' }, started, nowMs),
+    ...resolvedEvents(resolved, nowMs),
+    ...Array.from(byDoubt).flatMap(([reason, some]) => eventsOf({ change: 'in-doubt', reason }, some, nowMs)),
+    ...eventsOf({ change: 'data-back' }, changed['data-back'], nowMs),
+    ...eventsOf({ change: 'changed' }, updated, nowMs),
+    ...eventsOf({ change: 'ended' }, ended, nowMs),
+  ];
+}
+
+/** Timeline events for alerts of a group that resolved without a message. Each flush repeats them, and the timeline stores them
+ *  once. */
+export function timedOutEvents(groupId: string, alerts: readonly Alert[], nowMs: number): TimelineEvent[] {
+  const byEnd = Map.groupBy(alerts, ({ endsAtMs }) => endsAtMs);
+  return Array.from(byEnd).flatMap(([endsAtMs, some]) =>
+    resolvedEvents(some, nowMs).map((event, index) => ({
+      ...event,
+      state: { key: `${groupId}|ended ${endsAtMs} ${index}`, value: 'resolved' },
+    })),
+  );
+}
+
+function resolvedEvents(alerts: readonly Alert[], nowMs: number): TimelineEvent[] {
+  const byReason = Map.groupBy(alerts, (alert): ResolvedBecause => whyResolved(alert, nowMs)?.because ?? 'sender');
+  return Array.from(byReason).flatMap(([because, some]) => eventsOf({ change: 'resolved', because }, some, nowMs));
+}
+
+function changeOf({ expected, alert }: Extract<AlertWrite, { kind: 'store' }>, nowMs: number): Change {
+  const wasFiring = expected !== null && !isResolved(expected, nowMs);
+  const isFiring = !isResolved(alert, nowMs);
+  if (expected === null && !isFiring) return 'ended';
+  if (isFiring) return wasFiring ? changeWhileFiring(expected.annotations ?? {}, alert.annotations) : 'started';
+  // It may have timed out a moment ago, before any flush has seen that.
+  return wasFiring || expected!.endsAtMs > expected!.updatedAtMs ? 'resolved' : 'changed';
+}
+
+function changeWhileFiring(before: Labels, after: Labels): Change {
+  const [was, is] = [labelValue(before, NO_DATA), labelValue(after, NO_DATA)];
+  if (was === is) return 'changed';
+  return is === undefined ? 'data-back' : 'in-doubt';
+}
+
+function eventsOf(change: Omit<ReceivedDetail, 'alerts'>, alerts: readonly Alert[], nowMs: number): TimelineEvent[] {
+  const isEnd = change.change === 'resolved' || change.change === 'ended';
+  const events: TimelineEvent[] = [];
+  for (let start = 0; start < alerts.length; start += MAX_DESCRIBED) {
+    const some = alerts.slice(start, start + MAX_DESCRIBED);
+    const detail = { ...change, ...(isEnd && { alerts: some.map((alert) => endedAlert(alert, nowMs)) }) };
+    events.push({
+      atMs: nowMs,
+      kind: 'received',
+      fingerprints: some.map(({ fingerprint }) => fingerprint),
+      message: messageOf(detail, some),
+      detail,
+    });
+  }
+  return events;
+}
+
+function messageOf(detail: ReceivedDetail, alerts: readonly Alert[]): string {
+  const names = alerts.slice(0, MAX_NAMES).map(({ labels }) => labels['alertname'] ?? '(no alertname)');
+  const more = alerts.length > MAX_NAMES ? ` and ${alerts.length - MAX_NAMES} more` : '';
+  return changeText(detail, `: ${names.join(', ')}${more}`);
+}
+
+/** The alert is deleted soon after its end. Then this is all that is known of it. */
+function endedAlert(alert: Alert, nowMs: number): EndedAlert {
+  const { fingerprint, labels, startsAtMs, endsAtMs, generatorURL, resolution } = alert;
+  const noData = whyUnknown(alert, nowMs);
+  const reason = noData === undefined ? resolvedText(alert, nowMs) : unknownEndText(noData);
+  const continuedBy = resolution?.continuedBy;
+  return {
+    fingerprint,
+    labels,
+    annotations: shownAnnotations(alert, nowMs),
+    startsAtMs,
+    endsAtMs,
+    ...(generatorURL !== '' && { generatorURL }),
+    ...(reason !== null && reason !== RESOLVED_TEXTS.sender && { reason }),
+    ...(continuedBy !== undefined && { continuedBy: fingerprintOf(continuedBy) }),
+  };
+}
+
+type Labelled = { readonly labels: Labels };
+
+/** Added alerts in a text. */
+const MAX_SHOWN = 3;
+
+/** The reason for a notification with the alerts `all`. Names the added ones by the labels in which the alerts differ, such as
+ *  `new alerts added: {host="b"}`. */
+export function reasonText(reason: NotifyReason, added: readonly Labelled[], all: readonly Labelled[]): string {
+  if (reason !== 'new alerts added' || added.length === 0) return reason;
+  const isShared = (name: string, value: string): boolean =>
+    all.every(({ labels }) => labelValue(labels, name) === value);
+  const shown = added.slice(0, MAX_SHOWN).map(({ labels }) => {
+    const own = Object.entries(labels).filter(([name, value]) => !isShared(name, value));
+    return labelSetText(own.length === 0 ? labels : labelsOf(own));
+  });
+  const more = added.length > MAX_SHOWN ? ` and ${added.length - MAX_SHOWN} more` : '';
+  return `${reason}: ${shown.join(', ')}${more}`;
+}
