@@ -27,7 +27,11 @@ async function measure(target: Target): Promise<Values> {
     const before = server.cpu();
     await sleep(MEASURED_MS);
     const cpu = cpuBetween(before, server.cpu());
-    return { 'CPU s': cpu.server + cpu.redis, 'of which Redis': cpu.redis };
+    return {
+      'CPU s': cpu.server + cpu.redis,
+      'of which Redis': cpu.redis,
+      'RSS MiB': server.memory().rssBytes / 1024 / 1024,
+    };
   } finally {
     await server.stop();
   }
