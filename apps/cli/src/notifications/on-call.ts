@@ -1,5 +1,5 @@
 import type { Schedule, Schedules, Shift } from '@tocsin/api/receivers';
-import { didYouMean } from '@tocsin/common/errors/similar-name';
+import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { callNotifier } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
 import { formatOutput, textTable } from '../command-line/text-output';

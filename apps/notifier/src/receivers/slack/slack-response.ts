@@ -1,5 +1,5 @@
 import { type HttpResponse, retryAfter } from '@tocsin/http/client/http-result';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { refusalIn } from '../sending/refusal';
 import { parseJsonObject, stringMember } from '../sending/response-json';
 import type { PostedMessage } from './slack-message';
