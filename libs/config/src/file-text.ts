@@ -1,3 +1,5 @@
+import { isUtf8 } from 'node:buffer';
+
 /** A file that is not text in UTF-8 or UTF-16. Line and column start at 1. */
 export class EncodingError extends Error {
   constructor(
@@ -26,17 +28,8 @@ function utf16Of([first, second]: Uint8Array): 'utf-16le' | 'utf-16be' | null {
 function firstError(bytes: Uint8Array): EncodingError {
   // The decoder writes this character for invalid bytes, and for the three bytes that are its own encoding.
   const lines = new TextDecoder().decode(bytes).split('\n');
-  const own = new TextDecoder('utf-8', { fatal: true });
-  let start = 0;
-  for (const [at, line] of lines.entries()) {
-    const end = bytes.indexOf(0x0a, start);
-    const part = bytes.subarray(start, end < 0 ? bytes.length : end);
-    try {
-      own.decode(part);
-    } catch {
-      return new EncodingError(at + 1, line.indexOf('\ufffd') + 1);
-    }
-    start = end + 1;
-  }
-  return new EncodingError(1, 1);
+  // Latin-1 has one character for each byte.
+  const written = Buffer.from(bytes).toString('latin1').split('\n');
+  const at = written.findIndex((line) => !isUtf8(Buffer.from(line, 'latin1')));
+  return new EncodingError(at + 1, (lines[at] ?? '').indexOf('\ufffd') + 1);
 }

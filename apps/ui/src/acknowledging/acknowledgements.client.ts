@@ -82,14 +82,9 @@ function pathOf(groupId: string): string {
   return `tocsin/v1/groups/${encodeURIComponent(groupId)}/acknowledgement`;
 }
 
-/** Firing alerts in any of the groups. */
-function alertsIn(ids: readonly string[], { alerts }: Pick<Snapshot, 'alerts'>): readonly Alert[] {
-  return alerts.filter(({ groups }) => groups.some((id) => ids.includes(id)));
-}
-
 /** `DiskFull cluster="eu1"`: the name and the `group_by` labels that all alerts of these groups have. '' if they have none in common. */
 export function nameOf(ids: readonly string[], { alerts, groups }: Pick<Snapshot, 'alerts' | 'groups'>): string {
-  const [first, ...others] = alertsIn(ids, { alerts });
+  const [first, ...others] = alerts.filter((alert) => alert.groups.some((id) => ids.includes(id)));
   const names = new Set(['alertname', ...ids.flatMap((id) => Object.keys(groups.get(id)?.labels ?? {}))]);
   const common = [...names].flatMap((name) => {
     const value = first?.labels[name] ?? '';

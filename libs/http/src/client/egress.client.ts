@@ -136,17 +136,12 @@ export function embeddedIpv4(ipv6: string): string | null {
 
 /** The eight groups of an IPv6 address. */
 function groupsOf(ipv6: string): number[] {
-  const text = ipv6
-    .replace(/%[^]*$/, '')
-    .replace(/(?<!\d)(\d+)\.(\d+)\.(\d+)\.(\d+)$/, (_, ...bytes: string[]) => `${pair(bytes, 0)}:${pair(bytes, 2)}`);
+  // URLs write all groups as hexadecimal numbers, also those of an IPv4 address at the end.
+  const text = bareHost(new URL(`http://[${ipv6.replace(/%[^]*$/, '')}]`).hostname);
   const [front = [], back = []] = text
     .split('::')
     .map((part) => (part === '' ? [] : part.split(':').map((group) => parseInt(group, 16))));
   return [...front, ...Array.from({ length: 8 - front.length - back.length }, () => 0), ...back];
-}
-
-function pair(bytes: readonly string[], at: number): string {
-  return (Number(bytes[at]) * 256 + Number(bytes[at + 1])).toString(16);
 }
 
 function dotted(high = 0, low = 0): string {
