@@ -1,6 +1,6 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { isMap, isSeq } from 'yaml';
-import { DecodeContext, type Decoder } from './decode';
+import type { DecodeContext, Decoder } from './decode';
 import type { YamlPlace } from './yaml-document';
 
 /** Shorter parts of a document are decoded at once, characters. */

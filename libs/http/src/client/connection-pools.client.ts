@@ -2,9 +2,8 @@ import { lookupName } from '@tocsin/common/network/name-lookup.client';
 import type { Dispatcher } from 'undici';
 import type { ProxyConfig } from './http-config';
 import { isForwarded, isSocks5, proxyAuthorization, throughSocks5 } from './proxy.client';
-import { MAX_HEAD_BYTES } from './response-head';
 import type { TlsConnect } from './tls-options.client';
-import { buildConnector, Pool, ProxyAgent } from './undici.client';
+import { buildConnector, MAX_HEAD_BYTES, Pool, ProxyAgent } from './undici.client';
 
 /** How long idle connections stay open, and the limit of a TLS handshake. Source: prometheus/common. */
 const IDLE_MS = 300_000;

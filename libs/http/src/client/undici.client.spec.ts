@@ -1,6 +1,6 @@
 import { processorMs } from '@tocsin/common/testing/processor-time';
 import { describe, expect, it } from 'vitest';
-import { ResponseHead } from './response-head';
+import { ResponseHead } from './undici.client';
 
 /** The response as the parser gets it, if it arrives in these parts. */
 function received(...parts: readonly string[]): string | undefined {
