@@ -1,7 +1,7 @@
 import { nullLog } from '@tocsin/common/log/log';
-import { useProgram } from '@tocsin/common/testing/child-program';
 import { startNotifier } from '@tocsin/notifier/main';
 import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { FaultyDisk } from '@tocsin/state/testing/faulty-disk';
 import { afterEach, describe, expect, it } from 'vitest';
 import { getAlerts, metric, postAlerts, postBody } from '../support/alertmanager-api';
 import { anAlert } from '../support/alerts';
@@ -21,19 +21,11 @@ const config = (url: string): string =>
 const FULL = 'the disk of --storage.path is full';
 
 describe('notifier with a disk that does not answer', () => {
-  const hold = useProgram(`
-    import { readSync, writeSync } from 'node:fs';
-    import { open } from 'lmdb';
-    open({ path: process.argv[2], noSubdir: false }).transactionSync(() => {
-      writeSync(1, 'held\\n');
-      readSync(0, Buffer.alloc(1));
-    });
-  `);
-
   it('continues to notify', async () => {
     const sink = await started.add(WebhookSink.start());
     const folder = await started.add(new TempFolder());
-    const store = await DiskStore.open(folder.file('data'));
+    const disk = new FaultyDisk();
+    const store = await DiskStore.open(folder.file('data'), nullLog, disk);
     folder.write('alertmanager.yml', config(sink.url));
     const { url, stop } = await startNotifier({
       ...DEFAULT_OPTIONS,
@@ -41,12 +33,10 @@ describe('notifier with a disk that does not answer', () => {
       instance: 'one',
       backend: { kind: 'embedded', clock: new MovableClock(), store, close: () => store.close() },
     });
-    // Until it ends, no other transaction can begin.
-    const holder = hold([folder.file('data/state')]);
-    await holder.firstLine();
+    const goOn = disk.hang();
     await started.add({
       stop: async () => {
-        await holder.kill();
+        goOn();
         await stop();
         await store.close();
       },
@@ -62,8 +52,8 @@ describe('notifier with a full disk', () => {
   it('keeps new alerts in memory, answers 503, and reports the problem', async () => {
     const sink = await started.add(WebhookSink.start());
     const folder = await started.add(new TempFolder());
-    let freeBytes = 1e9;
-    const store = await DiskStore.open(folder.file('data'), nullLog, () => freeBytes);
+    const disk = new FaultyDisk();
+    const store = await DiskStore.open(folder.file('data'), nullLog, disk);
     const clock = new MovableClock();
     folder.write('alertmanager.yml', config(sink.url));
     const { url, stop } = await startNotifier({
@@ -82,7 +72,7 @@ describe('notifier with a full disk', () => {
     expect(await ready()).toBe('200 OK');
     expect(await metric(url, 'tocsin_state_available')).toBe(1);
 
-    freeBytes = 1e6;
+    disk.isFull = true;
     const refused = await post('meanwhile');
     expect([refused.status, await refused.json()]).toEqual([
       503,
@@ -93,7 +83,7 @@ describe('notifier with a full disk', () => {
     expect(await ready()).toBe(`200 OK: ${FULL}; the notifier works, but keeps new state in memory only`);
     expect(await metric(url, 'tocsin_state_available')).toBe(0);
 
-    freeBytes = 1e9;
+    disk.isFull = false;
     await waitFor('free space', async () => (await post('meanwhile')).ok);
     expect(await ready()).toBe('200 OK');
     expect(await metric(url, 'tocsin_state_available')).toBe(1);
@@ -102,7 +92,7 @@ describe('notifier with a full disk', () => {
   it('notifies groups with a silenced alert, whose next flush is at the end of the silence', async () => {
     const sink = await started.add(WebhookSink.start());
     const folder = await started.add(new TempFolder());
-    const store = await DiskStore.open(folder.file('data'), nullLog, () => 1e6);
+    const store = await DiskStore.open(folder.file('data'), nullLog, new FaultyDisk({ isFull: true }));
     folder.write('alertmanager.yml', config(sink.url).replace('[alertname]', '[]'));
     const { url, stop } = await startNotifier({
       ...DEFAULT_OPTIONS,
@@ -127,8 +117,8 @@ describe('notifier with a full disk', () => {
 
   it('creates a silence once, although its request is repeated until it succeeds', async () => {
     const folder = await started.add(new TempFolder());
-    let freeBytes = 1e6;
-    const store = await DiskStore.open(folder.file('data'), nullLog, () => freeBytes);
+    const disk = new FaultyDisk({ isFull: true });
+    const store = await DiskStore.open(folder.file('data'), nullLog, disk);
     folder.write('alertmanager.yml', config('http://127.0.0.1:9'));
     const clock = new MovableClock();
     const { url, stop } = await startNotifier({
@@ -154,13 +144,12 @@ describe('notifier with a full disk', () => {
       const all = (await (await fetch(`${url}/api/v2/silences`)).json()) as { id: string; comment: string }[];
       return all.flatMap((silence) => (silence.comment === comment ? silence.id : []));
     };
-    // The first ones still fit into the file for new silences.
-    let comment = '';
-    await waitFor('an error', async () => (await add((comment += 'x'))).status === 503);
+    const comment = 'x';
+    expect((await add(comment)).status).toBe(503);
     expect((await add(comment)).status).toBe(503);
     const ids = await idsOf(comment);
     expect(ids).toHaveLength(1);
-    freeBytes = 1e9;
+    disk.isFull = false;
     let answer: unknown;
     await waitFor('free space', async () => {
       const response = await add(comment);
@@ -178,8 +167,8 @@ describe('notifier with a full disk', () => {
     const folder = await started.add(new TempFolder());
     folder.write('alertmanager.yml', config(sink.url));
     const clock = new MovableClock();
-    const start = async (freeBytes: number) => {
-      const store = await DiskStore.open(folder.file('data'), nullLog, () => freeBytes);
+    const start = async (isFull: boolean) => {
+      const store = await DiskStore.open(folder.file('data'), nullLog, new FaultyDisk({ isFull }));
       const notifier = await startNotifier({
         ...DEFAULT_OPTIONS,
         configFile: folder.file('alertmanager.yml'),
@@ -188,13 +177,13 @@ describe('notifier with a full disk', () => {
       });
       return { url: notifier.url, stop: () => notifier.stop().then(() => store.close()) };
     };
-    const before = await start(1e9);
+    const before = await start(false);
     await postAlerts(before.url, [anAlert({ alertname: 'before' })]);
     await waitFor('the first notification', () => sink.accepted.length === 1);
     await before.stop();
     clock.move(60_000);
 
-    const after = await started.add(start(1e6));
+    const after = await started.add(start(true));
     expect((await postBody(after.url, JSON.stringify([anAlert({ alertname: 'meanwhile' })]))).status).toBe(503);
     await waitFor('the notification', () => sink.accepted.length > 1);
     expect(sink.accepted.map((arrival) => gist(arrival))).toEqual(['firing before', 'firing meanwhile']);

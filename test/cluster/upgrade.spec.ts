@@ -130,7 +130,7 @@ describe.skipIf(LAST_RELEASE === null)(`with the last release, ${release}`, () =
     await expectNotifiedOnce([], ['rule']);
   });
 
-  it('one process is upgraded and rolled back on the same folder', async () => {
+  it('one process is upgraded on the same folder, and rolled back to the state of the upgrade', async () => {
     await startSink();
     const tocsin = await started.add(startStandalone({ config, program: released }));
     await fire('old', tocsin);
@@ -142,8 +142,8 @@ describe.skipIf(LAST_RELEASE === null)(`with the last release, ${release}`, () =
     await silence('silenced-by-new', tocsin);
 
     await tocsin.replaceBy(released);
-    await expectSilenced('silenced-by-new', tocsin);
-    await resolve('new', tocsin);
-    await expectNotifiedOnce(['old'], ['new']);
+    await expectSilenced('silenced-by-old', tocsin);
+    await resolve('old', tocsin);
+    await expectNotifiedOnce(['new'], ['old']);
   });
 });

@@ -80,8 +80,8 @@ class Recording {
     const answers = await this.answers();
     await running.stop(30_000);
     writeFileSync(
-      `${this.folder}/data.mdb.gz`,
-      gzipSync(readFileSync(this.temp.file('data/state/data.mdb')), { level: 9 }),
+      `${this.folder}/state.sqlite.gz`,
+      gzipSync(readFileSync(this.temp.file('data/state.sqlite')), { level: 9 }),
     );
     return { ...answers, recordedAtMs: Date.now() };
   }

@@ -1,12 +1,13 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { nullLog } from '@tocsin/common/log/log';
 import { startEvaluator } from '@tocsin/evaluator/main';
 import { aDatasource } from '@tocsin/evaluator/testing/a-datasource';
 import { type RunningNotifier, startNotifier } from '@tocsin/notifier/main';
+import { loadState } from '@tocsin/state/disk/load-state.service';
 import { type Backend, openBackend } from '@tocsin/state/instance/backend.client';
 import { Redis } from 'ioredis';
-import { open } from 'lmdb';
 import { DEFAULT_OPTIONS } from '../acceptance/support/in-process-notifier';
 import { MovableClock } from '../acceptance/support/movable-clock';
 import { startRedis } from '../support/redis';
@@ -85,7 +86,7 @@ export class SavedState {
     const temp = await started.add(new TempFolder());
     const place =
       mode === 'embedded'
-        ? restoreFolder(temp.file('data'), gunzipSync(saved('data.mdb.gz')))
+        ? restoreFolder(temp.file('data'), `${FOLDER}/${version}`)
         : await restoreRedis(started, addressed(saved('redis.jsonl').toString()));
     const fieldsBefore = fieldNamesIn(await place.values());
     const opened = await openBackend({ ...place, clock, log: nullLog });
@@ -167,16 +168,14 @@ interface Place {
   values(): Promise<string>;
 }
 
-function restoreFolder(storagePath: string, data: Buffer): Place {
-  const path = `${storagePath}/state`;
-  mkdirSync(path, { recursive: true });
-  writeFileSync(`${path}/data.mdb`, data);
+function restoreFolder(storagePath: string, recorded: string): Place {
+  const isLmdb = existsSync(`${recorded}/data.mdb.gz`);
+  const [packed, file] = isLmdb ? ['data.mdb.gz', 'state/data.mdb'] : ['state.sqlite.gz', 'state.sqlite'];
+  mkdirSync(dirname(`${storagePath}/${file}`), { recursive: true });
+  writeFileSync(`${storagePath}/${file}`, gunzipSync(readFileSync(`${recorded}/${packed}`)));
   const values = async () => {
-    const root = open<string, string>({ path, noSubdir: false, encoding: 'string', maxDbs: 64 });
-    const tables = [...root.getKeys()].map((name) => root.openDB<string, string>(name, { encoding: 'string' }));
-    const rows = tables.flatMap((table) => Array.from(table.getRange(), ({ value }) => value));
-    await root.close();
-    return rows.join('\n');
+    const { tables } = loadState(storagePath, false, nullLog);
+    return [...tables.values()].flatMap((rows) => [...rows.values()]).join('\n');
   };
   return { redisUrl: null, redisPrefix: '', storagePath, values };
 }

@@ -3,8 +3,10 @@ import { webhookConfig } from '../support/configs';
 import { crashRun } from '../support/crash-run';
 import { FakeQueryApi } from '../support/fake-query-api';
 import { expectForIsKept, expectResolvedIsSent, FOR_RULES } from '../support/for-across-crash';
+import { killUnderLoad } from '../support/kills-under-load';
 import { seededRandom } from '../support/random';
 import { Started } from '../support/started';
+import { TempFolder } from '../support/temp-folder';
 import { startStandalone } from '../support/tocsin';
 import { WebhookSink } from '../support/webhook-sink';
 
@@ -12,6 +14,7 @@ const started = new Started();
 afterAll(() => started.stopAll());
 
 const LONG = process.env['TOCSIN_LONG'] === '1';
+const KILLS = Number(process.env['TOCSIN_KILLS'] ?? (LONG ? 300 : 6));
 
 describe('kill -9 of a standalone process', () => {
   it.concurrent(
@@ -47,4 +50,16 @@ describe('kill -9 of a standalone process', () => {
     await expectForIsKept({ sink, datasource, random, crash });
     await expectResolvedIsSent({ sink, datasource, random, crash });
   });
+
+  it.concurrent(
+    'under load loses no accepted alert, silence or push, also just after the start and on a full disk',
+    { timeout: 120_000 + KILLS * 20_000 },
+    async () => {
+      const folder = await started.add(new TempFolder());
+      const { accepted, refused, lost, problems } = await killUnderLoad(folder, seededRandom('kills under load'), KILLS);
+      console.log(`${KILLS} kills: accepted ${JSON.stringify(accepted)}, refused ${refused}`);
+      expect({ lost, problems }).toEqual({ lost: [], problems: [] });
+      expect(Math.min(...Object.values(accepted))).toBeGreaterThan(0);
+    },
+  );
 });

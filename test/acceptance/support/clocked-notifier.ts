@@ -4,7 +4,7 @@ import type { Clock } from '@tocsin/common/time/clock';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { NotifierOptions } from '@tocsin/notifier/app/notifier-options';
 import { type RunningNotifier, startNotifier } from '@tocsin/notifier/main';
-import { textsIn } from '@tocsin/state/disk/disk-line-log';
+import { DiskLineLog } from '@tocsin/state/disk/disk-line-log';
 import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { MemoryStore } from '@tocsin/state/disk/memory.store';
 import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
@@ -188,7 +188,7 @@ export class ClockedNotifier {
     let isDue = false;
     let inProgress = 0;
     for (const table of ['due-log-groups', 'due-log-deliveries']) {
-      for (const text of textsIn(this.store.textTable(table).entries()).values()) {
+      for (const text of new DiskLineLog(this.store, table, () => null).load().values()) {
         const [dueMs = 0, , unfinished = 0] = text.split(' ').map(Number);
         if (unfinished > 0) inProgress++;
         else isDue ||= dueMs <= nowMs;

@@ -59,8 +59,8 @@ export class Pipeline {
 
   private constructor(
     readonly clock: FakeClock,
-    private readonly store: TableStore,
-    private readonly release: () => Promise<void>,
+    private store: TableStore,
+    private readonly folder: string | null,
     private readonly integrations: number,
     private readonly routes: RouteTree,
     private parts: Parts,
@@ -69,32 +69,29 @@ export class Pipeline {
   /** Notifications to the second and later integrations start with their index. */
   static async open(integrations = 1): Promise<Pipeline> {
     const folder = mkdtempSync(join(tmpdir(), 'tocsin-pipeline-'));
-    const store = await DiskStore.open(folder);
-    return Pipeline.on(store, integrations, {}, async () => {
-      await store.close();
-      rmSync(folder, { recursive: true, force: true });
-    });
+    return Pipeline.on(await DiskStore.open(folder), integrations, {}, folder);
   }
 
   /** One integration, and a store that writes nothing to disk: for many or long runs. */
   static inMemory(routeOverrides: Partial<RouteSpec> = {}): Pipeline {
-    return Pipeline.on(new MemoryStore(), 1, routeOverrides, async () => {});
+    return Pipeline.on(new MemoryStore(), 1, routeOverrides, null);
   }
 
   private static on(
     store: TableStore,
     integrations: number,
     routeOverrides: Partial<RouteSpec>,
-    release: () => Promise<void>,
+    folder: string | null,
   ): Pipeline {
     const routes = buildRouteTree({ ...route, ...routeOverrides });
-    const pipeline = new Pipeline(new FakeClock(), store, release, integrations, routes, undefined as never);
+    const pipeline = new Pipeline(new FakeClock(), store, folder, integrations, routes, undefined as never);
     pipeline.parts = pipeline.assemble();
     return pipeline;
   }
 
   close(): Promise<void> {
-    return this.release();
+    if (this.store instanceof DiskStore) await this.store.close();
+    if (this.folder !== null) rmSync(this.folder, { recursive: true, force: true });
   }
 
   /** Adds a notification to `received`. Tests call it if the receiver accepts a notification without confirming it. */
@@ -109,7 +106,8 @@ export class Pipeline {
 
   /** Continues with another process on the same state. Everything that was only in memory is lost. */
   async restart(): Promise<void> {
-    await this.store.committed();
+    if (this.store instanceof DiskStore) await this.store.close();
+    if (this.folder !== null) this.store = await DiskStore.open(this.folder);
     this.parts = this.assemble();
   }
 

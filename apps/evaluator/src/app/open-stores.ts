@@ -21,7 +21,7 @@ import { DiskRuleStateStore } from '../state/disk-rule-state.store';
 import { RedisRuleStateStore } from '../state/redis-rule-state.store';
 import { checkRule, decodeSummary } from '../state/rule-state-codec';
 
-/** The evaluator's state, in LMDB or Redis. */
+/** The evaluator's state, on disk or in Redis. */
 export interface EvaluatorStores extends GroupStores, SampleQueues {
   /** For samples during an outage of Redis. */
   readonly inMemory?: SampleQueues;

@@ -1,7 +1,7 @@
 import { committedIfPossible, type TableStore, type TextTable } from '@tocsin/state/disk/disk-table';
 import type { RuleTexts, ValidRulesStore } from './valid-rules.store';
 
-/** Valid rules in LMDB. */
+/** Valid rules on disk. */
 export class DiskValidRules implements ValidRulesStore {
   private readonly table: TextTable;
 

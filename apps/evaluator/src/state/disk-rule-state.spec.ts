@@ -1,4 +1,4 @@
-import { mkdtemp, rm, truncate } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
@@ -59,37 +59,6 @@ describe('DiskRuleStateStore', () => {
     expect(committed).toHaveBeenCalled();
   });
 
-  it('restores groups from their copy if the state file was emptied, or a row is damaged', async () => {
-    const path = await mkdtemp(join(tmpdir(), 'tocsin-rule-state-'));
-    const checks = {
-      summary: () => {},
-      rule: (text: string) => {
-        if (text !== 'A') throw new Error('it is damaged');
-      },
-    };
-    let disk = await DiskStore.open(path);
-    const open = () => new DiskRuleStateStore(disk, new FakeClock(0), checks);
-    const group = { evaluationTimeMs: 1, summary: 'S', rules: new Map([['a', 'A']]) };
-    await open().save('g', { ...group, written: group.rules, removed: [] });
-    for (const damage of [
-      () => truncate(join(path, 'state', 'data.mdb')),
-      async () => {
-        const damaged = await DiskStore.open(path);
-        damaged.textTable('rule-state').put('g/a', 'B');
-        await damaged.close();
-      },
-    ]) {
-      await disk.close();
-      await damage();
-      disk = await DiskStore.open(path);
-      const store = open();
-      await disk.committed();
-      expect(await store.load('g', null)).toEqual({ kind: 'newer', group });
-    }
-    await disk.close();
-    await rm(path, { recursive: true });
-  });
-
   it('ignores a group that cannot be read', async () => {
     const disk = memoryStore();
     const table = disk.textTable('rule-state');
@@ -99,6 +68,6 @@ describe('DiskRuleStateStore', () => {
     const store = new DiskRuleStateStore(disk, new FakeClock(0));
     expect(await store.load('bad', null)).toEqual({ kind: 'missing' });
     expect(await store.load('good', null)).toMatchObject({ kind: 'newer', group: { evaluationTimeMs: 5 } });
-    expect(disk.skipped).toEqual(['rule-state bad']);
+    expect(disk.unreadable.count).toBe(1);
   });
 });

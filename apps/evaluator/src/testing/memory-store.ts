@@ -10,7 +10,7 @@ class FailingStore extends MemoryStore {
   }
 }
 
-/** An in-memory replacement for LMDB. It can be reused, like a disk after a restart. */
-export function memoryStore(): DiskStore & Pick<FailingStore, 'failing' | 'skipped'> {
-  return new FailingStore() as unknown as DiskStore & Pick<FailingStore, 'failing' | 'skipped'>;
+/** An in-memory replacement for the disk. It can be reused, like a disk after a restart. */
+export function memoryStore(): DiskStore & Pick<FailingStore, 'failing'> {
+  return new FailingStore() as unknown as DiskStore & Pick<FailingStore, 'failing'>;
 }

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { MemoryStore } from '@tocsin/state/disk/memory.store';
-import { JournalProcess } from '@tocsin/state/testing/journal-process';
 import { describe, expect, it } from 'vitest';
 import { DiskPushedGroupStore } from './disk-pushed-group.store';
 import { pushedGroupStoreContract, revisionOf } from './pushed-group-store.contract';
@@ -25,18 +24,6 @@ pushedGroupStoreContract('DiskPushedGroupStore', async () => {
   };
 });
 
-pushedGroupStoreContract('DiskPushedGroupStore with a journal, after a kill', async () => {
-  let process = new JournalProcess('pushed-groups');
-  return {
-    store: new DiskPushedGroupStore(process.journal),
-    reopen: async () => {
-      process = await process.kill();
-      return new DiskPushedGroupStore(process.journal);
-    },
-    tearDown: () => process.close(),
-  };
-});
-
 describe('DiskPushedGroupStore', () => {
   it('skips and reports rows that cannot be read', async () => {
     const disk = new MemoryStore();
@@ -48,7 +35,7 @@ describe('DiskPushedGroupStore', () => {
     };
     const { groups, unreadable } = await new DiskPushedGroupStore(disk, check).read(null);
     expect([groups.map(({ id }) => id), unreadable]).toEqual([['good'], 1]);
-    expect(disk.skipped).toEqual(['pushed-groups bad']);
+    expect(disk.unreadable.count).toBe(1);
   });
 
   it('says if a group is in memory only', async () => {

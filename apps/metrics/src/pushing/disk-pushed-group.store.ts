@@ -1,6 +1,5 @@
 import { reasonOf } from '@tocsin/common/log/log';
 import { readRow, type TableStore, type TextTable } from '@tocsin/state/disk/disk-table';
-import { COPY_LATER_MS } from '@tocsin/state/disk/table-copies.client';
 import {
   type GroupWriteResult,
   type PushedGroupRow,
@@ -9,7 +8,7 @@ import {
   storedGroup,
 } from './pushed-group.store';
 
-/** Pushed groups in LMDB. Only their revisions are in memory. */
+/** The pushed groups of a single process. */
 export class DiskPushedGroupStore implements PushedGroupStore {
   readonly isShared = false;
   private readonly table: TextTable;
@@ -22,7 +21,7 @@ export class DiskPushedGroupStore implements PushedGroupStore {
     private readonly store: Pick<TableStore, 'textTable' | 'committed'>,
     check: (text: string) => void = () => {},
   ) {
-    this.table = store.textTable('pushed-groups', COPY_LATER_MS);
+    this.table = store.textTable('pushed-groups');
     for (const { key, value } of this.table.entries()) {
       const revision = readRow(this.table, key, value, (row) => {
         const { revision, text } = storedGroup(key, row);

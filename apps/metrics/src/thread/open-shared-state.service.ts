@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto';
 import type { Log } from '@tocsin/common/log/log';
 import { type Clock, resultWithin } from '@tocsin/common/time/clock';
 import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
-import { TableJournal } from '@tocsin/state/disk/table-journal.store';
 import { redisCertificates } from '@tocsin/state/instance/redis-certificates.client';
 import { redisKeys } from '@tocsin/state/redis/redis-keys';
 import { DiskPushedGroupStore } from '../pushing/disk-pushed-group.store';
@@ -12,9 +11,6 @@ import { RedisPushedGroupStore } from '../pushing/redis-pushed-group.store';
 import { RedisRuleSeriesStream } from '../recording/redis-rule-series.store';
 import type { RuleSeriesStream } from '../recording/rule-series-stream';
 import type { MetricsOptions } from './metrics-options';
-
-/** Longest time until a push is in the table, ms. */
-const MOVE_PUSHES_MS = 1_000;
 
 /** Longest wait for the time of Redis at the start, ms. */
 const REDIS_WAIT_MS = 2_000;
@@ -31,15 +27,14 @@ export interface SharedState {
 
 /** Opens what instances share: in Redis, if there is one. `clock`: that of this machine. */
 export async function openSharedState(
-  { redis, folder }: MetricsOptions,
+  { redis }: MetricsOptions,
   embedded: DiskStore,
   clock: Clock,
   log: Log,
 ): Promise<SharedState> {
   if (redis === null) {
-    const journal = new TableJournal({ folder, name: 'pushes', store: embedded, clock, moveMs: MOVE_PUSHES_MS });
-    const pushedGroups = new DiskPushedGroupStore(journal, decodePushedGroup);
-    return { clock, pushedGroups, ruleSeries: null, close: () => journal.close() };
+    const pushedGroups = new DiskPushedGroupStore(embedded, decodePushedGroup);
+    return { clock, pushedGroups, ruleSeries: null, close: async () => {} };
   }
   // Imported only if needed: loading the packages for Redis takes a tenth of the thread's start.
   const { RedisConnection } = await import('@tocsin/state/redis/redis-connection.client');

@@ -11,7 +11,7 @@ import type { StateStatus } from '../state/state-status';
 import type { Timeline } from '../timeline/timeline-event';
 import type { TimelineLimits, TimelineStore } from '../timeline/timeline-store';
 
-/** All state of a notifier, in LMDB or Redis. */
+/** All state of a notifier, on disk or in Redis. */
 export interface NotifierStores extends StatePorts {
   readonly lastMatches: LastMatches;
   readonly importProgress: ImportProgressStore;

@@ -1,5 +1,4 @@
 import type { DiskTable, TableStore } from '@tocsin/state/disk/disk-table';
-import { COPY_SOON_MS } from '@tocsin/state/disk/table-copies.client';
 import { oneOf } from '@tocsin/state/stored/shape';
 import type { ImportProgress, ImportProgressStore } from './import-progress';
 
@@ -12,7 +11,7 @@ export class DiskImportProgress implements ImportProgressStore {
     private readonly store: TableStore,
     private readonly key: 'state' | 'to-redis' = 'state',
   ) {
-    this.table = store.table('moved-in', oneOf('no', 'begun', 'done'), COPY_SOON_MS);
+    this.table = store.table('moved-in', oneOf('no', 'begun', 'done'));
   }
 
   async read(): Promise<ImportProgress> {

@@ -5,11 +5,11 @@ import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
+import { FaultyDisk } from '@tocsin/state/testing/faulty-disk';
 import { describe, expect, it } from 'vitest';
 import { DiskNotificationLog } from './disk-notification-log.store';
 import { describeNotificationLog, RETENTION_MS } from './notification-log.contract';
 import { NO_RECORD } from './notification-record';
-import { encodeRecord } from './record-codec';
 
 async function openLog(path: string, clock: FakeClock, position: () => number) {
   const store = await DiskStore.open(path);
@@ -55,7 +55,7 @@ describe('DiskNotificationLog', () => {
   it('continues in memory when the disk is full, so that flushes are not repeated', async () => {
     const path = await mkdtemp(join(tmpdir(), 'tocsin-log-'));
     const clock = new FakeClock();
-    const store = await DiskStore.open(path, nullLog, () => 0);
+    const store = await DiskStore.open(path, nullLog, new FaultyDisk({ isFull: true }));
     const flushQueue = new DiskDueQueue({ queue: 'groups', store, clock });
     const deliveryQueue = new DiskDueQueue({ queue: 'deliveries', store, clock });
     const log = new DiskNotificationLog({ store, clock, flushQueue, deliveryQueue, position: () => 0 });
@@ -101,24 +101,6 @@ describe('DiskNotificationLog', () => {
     expect(lines.map((line) => line.split(' ')[0])).toEqual(['6:later1x', '6:later2x', '6:later3x']);
     expect([...store.textTable('notification-expiry').entries()]).toHaveLength(0);
     await store.close();
-    await rm(path, { recursive: true });
-  });
-
-  it('migrates the records of an earlier version once', async () => {
-    const path = await mkdtemp(join(tmpdir(), 'tocsin-log-'));
-    const clock = new FakeClock();
-    const earlier = await DiskStore.open(path);
-    earlier.textTable('notification-records').put('1:gteam/webhook/0', encodeRecord({ ...NO_RECORD, revision: 3 }));
-    await earlier.close();
-    for (let start = 0; start < 2; start++) {
-      const { store, log } = await openLog(path, clock, () => 0);
-      const { records } = await log.load(['g']);
-      expect(records.get('g')?.get('team/webhook/0')).toMatchObject({ revision: 3 });
-      await store.close();
-      const after = await DiskStore.open(path);
-      expect([...after.textTable('notification-records').entries()]).toEqual([]);
-      await after.close();
-    }
     await rm(path, { recursive: true });
   });
 });

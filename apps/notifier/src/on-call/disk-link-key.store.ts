@@ -1,5 +1,4 @@
 import type { DiskTable, TableStore } from '@tocsin/state/disk/disk-table';
-import { COPY_SOON_MS } from '@tocsin/state/disk/table-copies.client';
 import { text } from '@tocsin/state/stored/shape';
 import type { LinkKeyStore } from './link-key-store';
 
@@ -10,7 +9,7 @@ export class DiskLinkKey implements LinkKeyStore {
   private readonly table: DiskTable<string>;
 
   constructor(private readonly store: TableStore) {
-    this.table = store.table('link-key', text, COPY_SOON_MS);
+    this.table = store.table('link-key', text);
   }
 
   async keepFirst(key: string): Promise<string> {

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { MemoryStore } from '@tocsin/state/disk/memory.store';
-import { JournalProcess } from '@tocsin/state/testing/journal-process';
 import { describe, expect, it } from 'vitest';
 import { ACKNOWLEDGEMENTS } from '../on-call/acknowledgement-store';
 import { SILENCES } from '../silences/silence-codec';
@@ -35,37 +34,6 @@ describeSharedTables('embedded', async () => {
     async close() {
       await store.close();
       await rm(path, { recursive: true });
-    },
-  };
-});
-
-describeSharedTables('embedded with a journal, after a kill', async () => {
-  let processes = {
-    silences: new JournalProcess('silences'),
-    acknowledgements: new JournalProcess('acknowledgements'),
-  };
-  const tables = () => ({
-    silences: new DiskRowStore(SILENCES, processes.silences.journal),
-    acknowledgements: new DiskRowStore(ACKNOWLEDGEMENTS, processes.acknowledgements.journal),
-  });
-  const instance = tables();
-  return {
-    a: instance,
-    b: instance,
-    synced: async () => {},
-    async reopen() {
-      const { silences, acknowledgements } = processes;
-      processes = { silences: await silences.kill(), acknowledgements: await acknowledgements.kill() };
-      return tables();
-    },
-    async damage(table, id, text) {
-      const { journal } = processes[table];
-      journal.textTable(table).put(id, text);
-      await journal.committed();
-    },
-    async close() {
-      await processes.silences.close();
-      await processes.acknowledgements.close();
     },
   };
 });

@@ -1,5 +1,4 @@
 import { committedIfPossible, readRow, type TableStore, type TextTable } from '@tocsin/state/disk/disk-table';
-import { COPY_SOON_MS } from '@tocsin/state/disk/table-copies.client';
 import {
   decodeRow,
   encodeRow,
@@ -25,7 +24,7 @@ export class DiskRowStore<Row> implements RowStore<Row> {
     private readonly store: Pick<TableStore, 'textTable' | 'committed'>,
     known: Iterable<Versioned<Row>> = [],
   ) {
-    this.table = store.textTable(kind.table, COPY_SOON_MS);
+    this.table = store.textTable(kind.table);
     for (const { key, value } of this.table.entries()) {
       const row = readRow(this.table, key, value, (text) => decodeRow(kind, key, text));
       if (row !== undefined) this.load(row);

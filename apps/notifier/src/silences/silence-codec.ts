@@ -3,7 +3,7 @@ import type { RowKind } from '../shared-rows/row-store';
 import { correctSilence } from './change-silence';
 import type { Silence, SilenceMatcher } from './silence';
 
-/** How silences are stored, in LMDB and Redis. */
+/** How silences are stored, on disk and in Redis. */
 export const SILENCES: RowKind<Silence> = {
   table: 'silences',
   idOf: ({ id }) => id,

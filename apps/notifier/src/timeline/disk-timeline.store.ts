@@ -1,5 +1,5 @@
 import type { Clock } from '@tocsin/common/time/clock';
-import { committedIfPossible, readRow, type TableStore, type TextTable } from '@tocsin/state/disk/disk-table';
+import { committedIfPossible, type LargeTable, readRow, type TableStore } from '@tocsin/state/disk/disk-table';
 import { time } from '@tocsin/state/stored/shape';
 import { EventStates } from './event-states';
 import type { TimelineEvent } from './timeline-event';
@@ -25,11 +25,9 @@ const PAGE = 64;
 /** The timeline of a single process, with one row for each batch of events. Only the times and sizes of the batches are
  *  kept in memory. */
 export class DiskTimeline implements TimelineStore {
-  private readonly table: TextTable;
+  private readonly table: LargeTable;
   /** By row key, oldest first. */
   private readonly stored = new Map<string, BatchSize>();
-  /** Rows that cannot be read from the table yet. */
-  private readonly uncommitted = new Map<string, string>();
   private readonly states = new EventStates();
   private entries = 0;
   private lastKey = 0;
@@ -37,7 +35,7 @@ export class DiskTimeline implements TimelineStore {
 
   /** Loads the stored timeline. */
   constructor(private readonly options: DiskTimelineOptions) {
-    this.table = options.store.textTable('timeline');
+    this.table = options.store.largeTable('timeline');
     for (const { key, value } of this.table.entries()) {
       readRow(this.table, key, value, (batch) => {
         const { keptAtMs, text } = decode(batch);
@@ -57,10 +55,8 @@ export class DiskTimeline implements TimelineStore {
     const value = `${keptAtMs}\n${texts.join('\n')}`;
     this.add(batch, keptAtMs, entriesIn(texts));
     this.table.put(batch, value);
-    this.uncommitted.set(batch, value);
     this.trim(keptAtMs);
-    const committed = store.committed().then(() => void this.uncommitted.delete(batch));
-    await committedIfPossible({ committed: () => committed });
+    await committedIfPossible(store);
   }
 
   async *batches(upTo: string | null, after: string | null = null): AsyncGenerator<readonly TimelineBatch[]> {
@@ -68,8 +64,10 @@ export class DiskTimeline implements TimelineStore {
     const later = after === null ? all : all.slice(all.indexOf(after) + 1);
     const keys = later.filter((key) => upTo === null || key <= upTo).reverse();
     for (let start = 0; start < keys.length; start += PAGE) {
-      yield keys.slice(start, start + PAGE).flatMap((id) => {
-        const value = this.uncommitted.get(id) ?? this.table.get(id);
+      const ids = keys.slice(start, start + PAGE);
+      const values = await this.table.read(ids);
+      yield ids.flatMap((id, at) => {
+        const value = values[at];
         return value === undefined ? [] : [{ id, ...decode(value) }];
       });
     }
@@ -87,17 +85,11 @@ export class DiskTimeline implements TimelineStore {
     for (const [key, { keptAtMs, entries }] of this.stored) {
       const isOld = keptAtMs < nowMs - retentionMs;
       if (!isOld && this.entries - entries < maxEntries) return;
-      this.forgetStates(key);
+      this.states.forgetUpTo(key);
       this.stored.delete(key);
-      this.uncommitted.delete(key);
       this.table.remove(key);
       this.entries -= entries;
     }
-  }
-
-  private forgetStates(batch: string): void {
-    const value = this.uncommitted.get(batch) ?? this.table.get(batch);
-    for (const state of value === undefined ? [] : statesIn(value)) this.states.forget(state, batch);
   }
 }
 

@@ -4,6 +4,7 @@ type State = NonNullable<TimelineEvent['state']>;
 
 /** The last state that timeline events reported for each key, such as what suppresses the alerts of a group. */
 export class EventStates {
+  /** In the order of their batches. */
   private readonly states = new Map<string, { value: string; batch: string }>();
 
   /** Returns false if an event repeats the last state. `batch`: ID of the batch that stores the event. */
@@ -11,13 +12,16 @@ export class EventStates {
     if (state === undefined) return true;
     const { key, value } = state;
     if ((this.states.get(key)?.value ?? '') === value) return false;
-    if (value === '') this.states.delete(key);
-    else this.states.set(key, { value, batch });
+    this.states.delete(key);
+    if (value !== '') this.states.set(key, { value, batch });
     return true;
   }
 
-  /** Forgets the state of a key if an event of this batch reported it. */
-  forget({ key }: State, batch: string): void {
-    if (this.states.get(key)?.batch === batch) this.states.delete(key);
+  /** Forgets the states that events of this batch or of earlier ones reported. */
+  forgetUpTo(last: string): void {
+    for (const [key, { batch }] of this.states) {
+      if (batch > last) return;
+      this.states.delete(key);
+    }
   }
 }

@@ -1,15 +1,16 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { afterAll, afterEach, beforeAll } from 'vitest';
+import { workerFile } from '../worker/worker-file';
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
 
 /** What programs can import. */
-const LIBRARIES = ['common', 'go', 'promql', 'promql-engine', 'series-store'];
+const LIBRARIES = ['common', 'go', 'promql', 'promql-engine', 'series-store', 'state'];
 
 /** A process of a test that prints lines. */
 export class ChildProgram {
@@ -75,6 +76,7 @@ export function useProgram(source: string): (args: readonly string[], shell?: st
       loader: { '.lua': 'text' },
       alias: Object.fromEntries(LIBRARIES.map((name) => [`@tocsin/${name}`, join(root, 'libs', name, 'src')])),
     });
+    if (source.includes('DiskStore')) copyFileSync(workerFile('disk-writer'), join(folder, 'disk-writer.cjs'));
   });
 
   afterEach(async () => {

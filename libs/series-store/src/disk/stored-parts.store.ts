@@ -1,7 +1,6 @@
 import { runInSlices } from '@tocsin/common/time/slices';
-import type { AppendedFile } from '@tocsin/state/disk/appended-file.store';
 import { packLog } from './pack-log';
-import type { PartFiles, PartKind } from './part-files.store';
+import type { AppendedFile, PartFiles, PartKind } from './part-files.store';
 
 /** Samples that arrived in about 15 minutes, as a log, as chunks, or as both while somebody still reads the log. */
 export interface Part {

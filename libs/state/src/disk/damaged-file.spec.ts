@@ -1,105 +1,169 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { useProgram } from '@tocsin/common/testing/child-program';
+import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { DatabaseSync } from 'node:sqlite';
+import { type LogFields, nullLog } from '@tocsin/common/log/log';
 import { randomRuns } from '@tocsin/common/testing/random-runs';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { testFolder } from '@tocsin/common/testing/test-folder';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { FaultyDisk } from '../testing/faulty-disk';
 import { DiskStore } from './disk-store.client';
-import { isSound, pageBytesOf } from './lmdb-pages';
+import { createStateFile, stateFileIn } from './state-file.store';
 
-let path: string;
+const PAGE = 4_096;
+const ROWS = 502;
 
-beforeEach(() => (path = mkdtempSync(join(tmpdir(), 'tocsin-damaged-'))));
-afterEach(() => rmSync(path, { recursive: true }));
+/** More than fit on one page. */
+const MAX_ROWS_OF_PAGE = 40;
 
-/** Prints each damage before it opens the store, because LMDB may end the process. */
-const damage = useProgram(`
-  import { cpSync, readFileSync, rmSync, writeFileSync, writeSync } from 'node:fs';
-  import { DiskStore } from './disk-store.client';
-  const [, , whole, seed, runs] = process.argv;
-  let state = Number(seed);
-  const random = (below) => {
-    state = (Math.imul(state, 1103515245) + 12345) & 0x7fffffff;
-    return Math.floor((state / 0x80000000) * below);
-  };
-  const clean = readFileSync(whole + '/state/data.mdb');
-  const damaged = () => {
-    const bytes = Buffer.from(clean);
-    const page = 4096 * random(clean.length / 4096);
-    const kind = random(10);
-    if (kind === 0) return [bytes.subarray(0, random(clean.length)), 'truncated'];
-    if (kind === 1) return [bytes.fill(0, page, page + 4096), 'zeroed ' + page];
-    // Most headers are in the first bytes of a page.
-    const at = page + random(kind < 7 ? 64 : 4096);
-    bytes[at] = kind % 2 === 0 ? 255 : bytes[at] ^ (1 << random(8));
-    return [bytes, 'byte ' + at + ' is ' + bytes[at]];
-  };
-  for (let run = 0; run < Number(runs); run++) {
-    const path = whole + '-run';
-    cpSync(whole, path, { recursive: true, filter: (name) => !name.endsWith('lock') });
-    const [bytes, what] = damaged();
-    writeFileSync(path + '/state/data.mdb', bytes);
-    writeSync(1, what + '\\n');
-    const store = await DiskStore.open(path);
-    const rows = () => [...store.textTable('copied', 60000).entries()];
-    const before = rows().length;
-    for (const table of ['copied', 'a', 'new']) {
-      for (const _ of store.textTable(table).entries());
-      for (let n = 0; n < 20; n++) store.textTable(table).put('later ' + n, 'x'.repeat(900));
-      await store.committed();
-    }
-    const after = rows().length;
-    if (before < 40 || after < 60 || store.problem !== null) writeSync(1, 'FAILED ' + before + ' ' + after + ' ' + store.problem + '\\n');
-    await store.close();
-    rmSync(path, { recursive: true });
-  }
-  writeSync(1, 'survived\\n');
-  process.exit();
-`);
+const rowsOf = (store: DiskStore) =>
+  new Map(Array.from(store.textTable('a').entries(), ({ key, value }) => [key, value]));
 
-async function writeState(): Promise<void> {
-  const store = await DiskStore.open(path);
-  // Several transactions, so that the file has free pages, too.
-  for (let round = 0; round < 4; round++) {
-    for (let n = 0; n < 120; n++) store.textTable('a').put(`${n}`, `row ${n} ${'.'.repeat((n * 37) % 900)}`);
-    for (let n = 0; n < 40; n++)
-      store.textTable('copied', 60_000).put(`${n}`, `silence ${n} ${'.'.repeat(round * 50)}`);
-    store.textTable('a').put('long', 'long'.repeat(5_000 + round));
-    await store.committed();
-  }
+/** The same state after an orderly stop and after a kill, which leaves its newest rows only in the write-ahead log. */
+async function writeState() {
+  const [closed, killed] = [testFolder(), testFolder()];
+  let store = await DiskStore.open(closed);
+  for (let n = 0; n < 1_500; n++) store.textTable('a').put(`${n}`, `old ${n} ${'.'.repeat(100)}`);
   await store.close();
+  store = await DiskStore.open(closed);
+  const table = store.textTable('a');
+  for (let n = 500; n < 1_500; n++) table.remove(`${n}`);
+  for (let n = 0; n < 500; n++) table.put(`${n}`, `row ${n} ${'ü'.repeat(55)}`);
+  table.put('x', 'long'.repeat(5_000));
+  table.put('k'.repeat(1_500), 'has a large key');
+  await store.committed();
+  cpSync(closed, killed, { recursive: true, filter: (name) => !name.endsWith('lock') });
+  await store.close();
+  return { closed, killed, rows: rowsOf(store) };
+}
+
+function change(file: string, damage: (bytes: Buffer) => Buffer): void {
+  writeFileSync(file, damage(readFileSync(file)));
+}
+
+const overwritten = (bytes: Buffer, page: number, pages = 1): Buffer =>
+  bytes.fill(0xa5, page * PAGE, Math.min((page + pages) * PAGE, bytes.length));
+const withoutText = (text: string) => (bytes: Buffer) => overwritten(bytes, Math.floor(bytes.indexOf(text) / PAGE));
+
+/** Opens the folder, writes to it, and closes it. */
+async function start(path: string, disk = new FaultyDisk()) {
+  const logged: LogFields[] = [];
+  const store = await DiskStore.open(path, { ...nullLog, error: (_, fields = {}) => void logged.push(fields) }, disk);
+  store.textTable('b').put('later', 'v');
+  const isWritten = await store.committed().then(
+    () => true,
+    () => false,
+  );
+  await store.close();
+  return { rows: rowsOf(store), lost: store.unreadable.count, logged, isWritten };
 }
 
 describe('a damaged state file', () => {
-  it('is recognised by each byte of a page number', async () => {
-    await writeState();
-    const clean = readFileSync(join(path, 'state', 'data.mdb'));
-    const pageBytes = pageBytesOf(clean);
-    const isRecognised = (at: number): boolean => {
-      const bytes = Buffer.from(clean);
-      bytes.writeUInt8(255 - bytes.readUInt8(at), at);
-      const read = (first: number, count: number): Buffer | null => {
-        const pages = bytes.subarray(first * pageBytes, (first + count) * pageBytes);
-        return pages.length === count * pageBytes ? pages : null;
-      };
-      return !isSound(read, pageBytes);
-    };
-    const starts = Array.from({ length: clean.length / pageBytes - 2 }, (_, page) => (page + 2) * pageBytes);
-    const used = starts.filter(isRecognised);
-    expect(used.length).toBeGreaterThan(10);
-    for (let byte = 1; byte < 8; byte++) expect(used.filter((start) => !isRecognised(start + byte))).toEqual([]);
+  const DAMAGES: readonly [name: string, damage: (bytes: Buffer) => Buffer, maxLost: number][] = [
+    ['an overwritten page', withoutText('row 250 '), MAX_ROWS_OF_PAGE],
+    ['an overwritten long value', withoutText('longlong'), MAX_ROWS_OF_PAGE],
+    ['an overwritten first page', (bytes) => overwritten(bytes, 0), 0],
+    ['overwritten roots of table and index', (bytes) => overwritten(bytes, 0, 3), 0],
+    ['a header that forbids writing', (bytes) => bytes.fill(9, 18, 19), 0],
+    ['a missing end', (bytes) => bytes.subarray(0, 12 * PAGE + 100), ROWS - 100],
+    ['only garbage', (bytes) => overwritten(bytes, 0, 1_000), ROWS],
+    ['no content', () => Buffer.alloc(0), ROWS],
+  ];
+
+  it.each(DAMAGES)('with %s is replaced by one with the other rows, and kept', async (_, damage, maxLost) => {
+    const { closed, rows } = await writeState();
+    const file = stateFileIn(closed);
+    change(file, damage);
+    const damaged = readFileSync(file);
+    const first = await start(closed);
+    expect(first.rows.size).toBeGreaterThanOrEqual(ROWS - maxLost);
+    expect([...first.rows].filter(([key, value]) => rows.get(key) !== value)).toEqual([]);
+    expect(first.logged).toEqual([expect.objectContaining({ rows: first.rows.size, damaged: `${file}.damaged` })]);
+    expect([first.isWritten, first.lost > 0]).toEqual([true, true]);
+    expect(readFileSync(`${file}.damaged`).equals(damaged)).toBe(true);
+    expect(await start(closed)).toEqual({ rows: first.rows, lost: 0, logged: [], isWritten: true });
+  });
+
+  it('is reported with the number of lost rows of each table', async () => {
+    const { closed } = await writeState();
+    change(stateFileIn(closed), withoutText('row 250 '));
+    const { rows, lost, logged } = await start(closed);
+    expect(lost).toBe(ROWS - rows.size);
+    expect(logged).toEqual([expect.objectContaining({ lost, tables: `a: ${lost}` })]);
   });
 
   it.each([
-    ['', Math.floor(Math.random() * 1e9)],
-    [', also if it lists free pages beyond its end', 64_351_494],
-  ])('is opened and written, and tables with a copy are complete%s', async (_, seed) => {
-    await writeState();
-    const program = damage([path, String(seed), String(randomRuns(500))]);
-    await program.ended();
-    expect([program.lines.at(-1), program.lines.filter((line) => line.startsWith('FAILED'))], `seed ${seed}`).toEqual([
-      'survived',
-      [],
-    ]);
+    ['overwritten', (file: string) => change(file, (bytes) => overwritten(bytes, 0, 1_000))],
+    ['emptied', (file: string) => writeFileSync(file, '')],
+    ['removed', (file: string) => rmSync(file)],
+  ])('that was %s gets the rows of its write-ahead log', async (_, damage) => {
+    const { killed, rows } = await writeState();
+    damage(stateFileIn(killed));
+    expect((await start(killed)).rows).toEqual(rows);
+  });
+
+  it('has the state from before the damage in its write-ahead log', async () => {
+    const { killed } = await writeState();
+    change(`${stateFileIn(killed)}-wal`, (bytes) => overwritten(bytes, 2));
+    const { rows, isWritten } = await start(killed);
+    expect([rows.size, rows.get('7')?.slice(0, 5), isWritten]).toEqual([1_500, 'old 7', true]);
+  });
+
+  it.each(['isFull', 'isReadOnly'])('is read but stays as it is if the disk %s', async (fault) => {
+    const { closed, rows } = await writeState();
+    change(stateFileIn(closed), (bytes) => overwritten(bytes, 0));
+    expect(await start(closed, new FaultyDisk({ [fault]: true }))).toMatchObject({ rows, isWritten: false });
+    expect(await start(closed)).toMatchObject({ rows, isWritten: true });
+  });
+
+  it.each([0, 1, 2, 3])('is repaired if the process ended after step %i of the repair', async (last) => {
+    const { killed, rows } = await writeState();
+    const file = stateFileIn(killed);
+    writeFileSync(file, '');
+    const writes = Array.from(rows, ([key, value]) => ['a', key, value] as const);
+    const steps = [
+      () => writeFileSync(`${file}.unfinished`, 'half'),
+      () => createStateFile(file, writes),
+      () => renameSync(file, `${file}.damaged`),
+      () => renameSync(`${file}-wal`, `${file}.damaged-wal`),
+    ];
+    for (const step of steps.slice(0, last + 1)) step();
+    expect(await start(killed)).toMatchObject({ rows, isWritten: true });
+    expect(readdirSync(killed)).toEqual(['lock', 'state.sqlite', 'state.sqlite.damaged', 'state.sqlite.damaged-wal']);
+  });
+
+  it('is opened and written, and loses at most the rows of one page, whichever byte or page is damaged', async () => {
+    const { closed, rows } = await writeState();
+    const clean = readFileSync(stateFileIn(closed));
+    // Most headers are in the first bytes of a page.
+    const offset = fc.oneof(fc.nat(110), fc.nat(PAGE - 1), fc.constant(null));
+    const page = fc.nat(clean.length / PAGE - 1);
+    const property = fc.asyncProperty(page, offset, fc.nat(255), async (page, offset, byte) => {
+      const path = testFolder();
+      const from = page * PAGE + (offset ?? 0);
+      writeFileSync(stateFileIn(path), Buffer.from(clean).fill(byte, from, from + (offset === null ? PAGE : 1)));
+      const after = await start(path);
+      expect(after.isWritten).toBe(true);
+      const missing = [...rows].filter(([key, value]) => after.rows.get(key) !== value);
+      expect(missing.length).toBeLessThanOrEqual(MAX_ROWS_OF_PAGE);
+    });
+    await fc.assert(property, { numRuns: randomRuns(300) });
+  });
+});
+
+describe('a sound state file', () => {
+  it('is read with its write-ahead log on a read-only disk', async () => {
+    const { killed, rows } = await writeState();
+    expect(await start(killed, new FaultyDisk({ isReadOnly: true }))).toMatchObject({ rows, lost: 0 });
+    expect(existsSync(`${stateFileIn(killed)}-wal`)).toBe(true);
+  });
+
+  it('can be read by other programs, and is not taken for damaged while one has it open', async () => {
+    const { closed } = await writeState();
+    const other = new DatabaseSync(stateFileIn(closed));
+    expect(other.prepare("SELECT count(*) AS n FROM state WHERE table_name = 'a'").get()?.['n']).toBe(ROWS);
+    const cause = new Error(`another program has opened ${stateFileIn(closed)}`);
+    await expect(DiskStore.open(closed)).rejects.toMatchObject({ cause });
+    other.close();
+    expect((await start(closed)).logged).toEqual([]);
   });
 });

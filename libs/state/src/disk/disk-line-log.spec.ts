@@ -2,15 +2,15 @@ import { randomRuns } from '@tocsin/common/testing/random-runs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DiskLineLog } from './disk-line-log';
-import type { TextTable } from './disk-table';
+import type { LargeTable } from './disk-table';
 
 /** A table whose writes are committed immediately. */
-class FakeTable implements TextTable {
+class FakeTable implements LargeTable {
   readonly values = new Map<string, string>();
   puts = 0;
 
-  get(key: string): string | undefined {
-    return this.values.get(key);
+  async read(): Promise<[]> {
+    return [];
   }
   put(key: string, value: string): void {
     this.puts++;
@@ -26,15 +26,11 @@ class FakeTable implements TextTable {
     return [...this.values.values()].reduce((sum, value) => sum + value.split('\n').length, 0);
   }
 
-  copied(): [] {
-    return [];
-  }
-  report(): void {}
-  setAside(): undefined {}
+  setAside(): void {}
 }
 
 function open(table: FakeTable, current: ReadonlyMap<string, string>): DiskLineLog {
-  const store = { textTable: () => table, beforeCommit: (write: () => void) => write() };
+  const store = { largeTable: () => table, beforeCommit: (write: () => void) => write() };
   return new DiskLineLog(store, 'log', (fingerprint) => current.get(fingerprint) ?? null);
 }
 

@@ -1,420 +1,286 @@
-import { existsSync, statfsSync } from 'node:fs';
+import { appendFileSync, existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { AppError } from '@tocsin/common/errors/app-error';
+import { type Log, type LogFields, nullLog, onReasonChange, reasonOf } from '@tocsin/common/log/log';
+import { committedIfPossible, DEFERRED_MS, type LargeTable, rowId, type Write } from './disk-table';
 import { STORAGE_FULL, STORAGE_UNUSABLE, STORAGE_WRITE_FAILED } from '@tocsin/common/errors/disk.errors';
-import { type Log, nullLog, onReasonChange, reasonOf } from '@tocsin/common/log/log';
-import type { Clock } from '@tocsin/common/time/clock';
-import { type Database, open, type RootDatabase } from 'lmdb';
-import type { Shape } from '../stored/shape';
-import type { UnreadableRows } from '../stored/unreadable-rows';
-import { DeferredWrites, endOfTurn } from './deferred-writes.client';
-import { DEFERRED_MS, type DiskTable, type Journal, jsonTable, type TableStore, type TextTable } from './disk-table';
 import { type FolderLock, isReadOnlyError, lockFolder, makeFolder } from './folder-lock.client';
-import { RestoredState, type StoredRows } from './restored-state.client';
-import { COPIES, moveAside, salvageState, STATE, undoUnfinishedRestoring } from './salvage-state.client';
-import { TableCopies } from './table-copies.client';
-import { TableJournal } from './table-journal.store';
-import { UnfinishedRuns } from './unfinished-runs.client';
+import { hasState, type LoadedState, loadState } from './load-state.service';
+import { MemoryStore } from './memory.store';
+import { stateFileIn } from './state-file.store';
+import { DiskWriter } from './writer.client';
 
-interface Write {
-  table: string;
-  key: string;
-  /** Null: removed. */
-  value: string | null;
+/** What tests replace to play faults of the disk. */
+export interface Disk {
+  readonly lock: (path: string) => Promise<FolderLock>;
+  readonly writer: (file: string, isNew: boolean) => Pick<DiskWriter, keyof DiskWriter>;
 }
 
-/** Writes that wait for the disk: the newest one of each key. */
-type WaitingWrites = Map<string, Write>;
+export const REAL_DISK: Disk = { lock: lockFolder, writer: (file, isNew) => new DiskWriter(file, isNew) };
 
 type Phase =
-  /** The next write starts a transaction. */
-  | { readonly kind: 'idle' }
-  /** Writes join a transaction, which LMDB commits at the end of the current event-loop turn. */
-  | { readonly kind: 'collecting' }
-  /** Writes wait until the current transaction has ended. Only one runs at a time, because each blocks a thread of
-   *  Node's pool until it is on disk, and the four of them are also needed for name lookups and files. With little
-   *  space left, writes wait for the end of the turn instead, when their size is known. */
-  | { readonly kind: 'waiting'; readonly writes: WaitingWrites; readonly until: Promise<void> }
-  /** Writes wait until the disk has space, or works again. */
-  | {
-      readonly kind: 'blocked';
-      readonly reason: string;
-      readonly writes: WaitingWrites;
-      readonly retry: NodeJS.Timeout;
-    }
+  | { readonly kind: 'working' }
+  /** Writes wait in memory until the disk has space, or works again. */
+  | { readonly kind: 'blocked'; readonly reason: string }
   /** Writes are ignored until a restart. */
   | { readonly kind: 'stopped'; readonly reason: string };
 
-/** The newest transaction. */
-interface Transaction {
-  /** The promise that LMDB returns for each write of the transaction. */
-  readonly lmdbPromise: Promise<boolean> | null;
-  /** Rejects with an `AppError` if the commit failed or takes too long. */
-  readonly committed: Promise<void>;
-}
-
-const MAX_TABLES = 64;
-
-/** A file below the storage path. */
-const UNFINISHED_RUNS = 'unfinished-runs';
-
-/** Reserved address space, which costs neither memory nor disk space. It is fixed, because each growth would keep the
- *  old mapping. */
-const MAP_BYTES = 2 ** 34;
-
-/** With more free space than this, the size of writes is not checked, bytes: no turn writes as much. With less, it is
- *  checked before a transaction starts, because LMDB does not survive one that runs out of space. */
-const ENOUGH_SPACE_BYTES = 64 * 1_024 * 1_024;
-
-/** Upper limit of the space that a transaction needs besides the values, bytes. */
-const BYTES_PER_WRITE = 4 * 4_096;
-const SPARE_BYTES = 1_024 * 1_024;
-
 const IN_MEMORY = 'the request took effect, but is kept in memory only';
-const WRITE_FAILED = 'writing to --storage.path failed: state is not persisted until a restart';
 const READ_ONLY = 'the disk of --storage.path is read-only: state is not persisted until a restart';
-const FULL = 'the disk of --storage.path is full';
 const HANGING = 'the disk of --storage.path does not answer';
-const NO_FILE_SYSTEM = 'the file system of --storage.path does not work';
 
-/** After this time, work continues without waiting for a transaction, ms. */
-const TRANSACTION_LIMIT_MS = 5_000;
+/** After this time, work continues without waiting for the disk, ms. */
+const ANSWER_LIMIT_MS = 5_000;
 
-/** Interval between checks of a disk that is full or does not work, ms. */
+/** Pause after a transaction that failed, ms. */
 const RETRY_MS = 1_000;
 
+const UNREADABLE_ROWS = 'unreadable-rows.jsonl';
+
+/** Maximum size of the file of unreadable rows. */
+const MAX_KEPT_BYTES = 16 * 1_024 * 1_024;
+
 /**
- * The state of one process: an LMDB environment with named tables below the storage path.
+ * The state of one process: tables in memory, whose changes a thread writes to an SQLite file below the storage path.
  *
  * All writes of an event-loop turn are one transaction, so the state on disk is always that at the end of some turn. A
- * committed transaction survives a crash of the process. The operating system writes it to disk immediately, but the
- * commit does not wait for that: a power failure can lose the last milliseconds, but never part of a transaction.
+ * committed transaction survives a crash of the process. A power failure can lose the last second, but never part of a
+ * transaction.
  *
- * While the disk is slow, writes wait in memory and become one transaction. While it is full or does not answer, they wait
- * as well, and `committed` fails so that callers can report it. After a failed transaction nothing is written until a
- * restart.
+ * While the disk is slow, writes wait in memory and become one transaction. While it is full, fails or does not answer, they
+ * wait as well, and `committed` fails so that callers can report it.
  */
-export class DiskStore implements TableStore {
-  private readonly tables = new Map<string, Database<string, string>>();
+export class DiskStore extends MemoryStore {
+  private phase: Phase = { kind: 'working' };
   private readonly failure;
-  private phase: Phase = { kind: 'idle' };
-  private transaction: Transaction = { lmdbPromise: null, committed: Promise.resolve() };
-  private isCommitting = false;
+  /** Tables whose rows are no longer in memory. */
+  private readonly large = new Set<string>();
+  /** For the next transaction: the newest write of each row. */
+  private readonly waiting = new Map<string, Write>();
   private readonly deferred = new DeferredWrites();
-  private readonly copies: TableCopies;
-  private readonly restored: RestoredState;
+  /** The result of the next transaction. Null: none is needed. */
+  private next: PromiseWithResolvers<void> | null = null;
+  /** The result of the transaction that has begun last. */
+  private last = Promise.resolve();
+  private isCommitting = false;
 
   private constructor(
     private readonly path: string,
-    /** Null: the disk is read-only, and the state on it is damaged or does not exist. */
-    private readonly root: RootDatabase<string, string> | null,
+    { tables, lost }: LoadedState,
+    private readonly writer: ReturnType<Disk['writer']>,
     /** Null: the disk is read-only. */
-    private readonly held: { readonly lock: FolderLock; readonly runs: UnfinishedRuns } | null,
-    private readonly freeBytes: () => number,
+    private readonly lock: FolderLock | null,
     log: Log,
   ) {
+    super(tables, log);
+    this.unreadable.addLost(lost);
     this.failure = onReasonChange(log);
-    this.restored = new RestoredState({
-      path,
-      isReadOnly: !held,
-      write: (table, key, value) => this.write({ table, key, value }),
-      committed: () => this.committed(),
-      log,
-    });
-    const rowsOf = (table: string) => this.rowsOf(table);
-    this.copies = new TableCopies({ folder: join(path, COPIES), rowsOf, freeBytes, log });
-    if (!held) void this.copies.close();
-    if (!held) this.stop(READ_ONLY);
-    if (!held) this.failure.failed('Storage is read-only, state is kept in memory only', READ_ONLY);
-    root?.on('beforecommit', () => {
-      this.deferred.run();
-      if (this.phase.kind === 'collecting') this.wait(this.transaction.committed.catch(ignore));
-    });
+    if (lock !== null) return;
+    this.phase = { kind: 'stopped', reason: READ_ONLY };
+    this.failure.failed('Storage is read-only, state is kept in memory only', READ_ONLY);
   }
 
   /** Opens a storage path, or creates it. Rejects if it is in use. On a read-only disk, state is read and changes stay
-   *  in memory. A damaged state is replaced by a new one with all rows that are readable or have a copy. */
-  static async open(
-    path: string,
-    log: Log = nullLog,
-    freeBytes = () => freeBytesOf(path),
-    hold = lockFolder,
-  ): Promise<DiskStore> {
-    const folder = join(path, STATE);
-    const lock = await useStorage(path, () => {
+   *  in memory. A damaged file is replaced by a new one with all rows that are readable. */
+  static async open(path: string, log: Log = nullLog, disk = REAL_DISK): Promise<DiskStore> {
+    let lock: FolderLock | null = null;
+    try {
       makeFolder(path);
-      return hold(path).catch((error: unknown) => {
+      lock = await disk.lock(path).catch((error: unknown) => {
         // Without writers it needs no lock.
-        if (isReadOnlyError(error) && existsSync(folder)) return null;
+        if (isReadOnlyError(error) && hasState(path)) return null;
         throw error;
       });
-    });
-    if (lock === null) return useStorage(path, () => DiskStore.openReadOnly(path, freeBytes, log));
-    try {
-      return await useStorage(path, async () => {
-        const runs = UnfinishedRuns.begin(join(path, UNFINISHED_RUNS));
-        undoUnfinishedRestoring(path);
-        const salvaged = salvageState(path, runs.areMany);
-        const damaged = salvaged && moveAside(path);
-        const store = new DiskStore(path, openState(folder), { lock, runs }, freeBytes, log);
-        if (salvaged) store.restored.restore(salvaged, damaged);
-        return store;
-      });
-    } catch (error) {
-      await lock.release();
-      throw error;
+      const state = loadState(path, lock === null, log);
+      const store = new DiskStore(path, state, disk.writer(stateFileIn(path), state.needsNewFile), lock, log);
+      if (state.needsNewFile) await store.writeAll();
+      return store;
+    } catch (cause) {
+      await lock?.release();
+      if (cause instanceof AppError) throw cause;
+      throw new AppError(STORAGE_UNUSABLE, `storage path ${resolve(path)} cannot be used`, { cause });
     }
   }
 
-  private static openReadOnly(path: string, freeBytes: () => number, log: Log): DiskStore {
-    const salvaged = salvageState(path);
-    const root = salvaged === null ? openState(join(path, STATE), true) : null;
-    const store = new DiskStore(path, root, null, freeBytes, log);
-    if (salvaged) store.restored.restore(salvaged, null);
-    return store;
+  override get problem(): string | null {
+    return this.phase.kind === 'working' ? null : this.phase.reason;
   }
 
-  table<V>(name: string, shape: Shape<V>, copyAfterMs?: number): DiskTable<V> {
-    return jsonTable(this.textTable(name, copyAfterMs), shape);
-  }
-
-  textTable(name: string, copyAfterMs?: number): TextTable {
-    const database = this.database(name);
-    const write = (key: string, value: string | null): void => {
-      this.write({ table: name, key, value });
-      if (copyAfterMs !== undefined) this.copies.changed(name, copyAfterMs);
+  override largeTable(name: string): LargeTable {
+    if (this.lock === null) return super.largeTable(name);
+    if (this.large.has(name)) throw new Error(`the table ${name} is open already`);
+    this.large.add(name);
+    const entries = () => {
+      const rows = this.tables.entriesOf(name);
+      this.tables.delete(name);
+      return rows;
     };
-    let copy: StoredRows | null = null;
-    // Read only if something is damaged.
-    const copied = () => (copy ??= this.restored.copyOf(name));
-    if (copyAfterMs !== undefined) {
-      if ([...(database?.getKeys({ limit: 1 }) ?? [])].length === 0) this.restored.restoreEmpty(name);
-      // The last process may have ended before it copied its changes.
-      this.copies.changed(name, copyAfterMs);
-    }
-    return {
-      get: (key) => (this.restored.rowsOf(name) ?? database)?.get(key),
-      put: write,
-      remove: (key) => write(key, null),
-      entries: () => this.rowsOf(name),
-      copied: () => sortedRows(copied()),
-      report: (key, text, error) => this.restored.report(name, key, text, error),
-      setAside: (key, text, error) => {
-        this.restored.report(name, key, text, error);
-        write(key, null);
-        return copied().get(key);
-      },
-    };
+    return { ...this.textTable(name), entries, read: (keys) => this.read(name, keys) };
   }
 
-  /** Its writes are in the files `NAME-….log` at once, and in their table within `moveMs`. */
-  journal(name: string, clock: Clock, moveMs: number): Journal {
-    return new TableJournal({ folder: this.path, name, store: this, clock, moveMs });
-  }
-
-  /** Rows that could not be read. */
-  get unreadable(): UnreadableRows {
-    return this.restored.unreadable;
-  }
-
-  private rowsOf(table: string): Iterable<{ key: string; value: string }> {
-    const rows = this.restored.rowsOf(table);
-    return rows ? sortedRows(rows) : (this.database(table)?.getRange() ?? []);
-  }
-
-  beforeCommit(write: () => void, withinMs = DEFERRED_MS): void {
+  override beforeCommit(write: () => void, withinMs = DEFERRED_MS): void {
     this.deferred.add(write, withinMs);
   }
 
-  async committed(): Promise<void> {
-    await this.deferred.done();
-    // Waiting writes start a transaction then, or fill the disk.
-    if (this.phase.kind === 'waiting' && this.phase.writes.size > 0) await this.phase.until;
-    const { phase } = this;
-    if (phase.kind === 'blocked') throw notPersistedYet(phase.reason);
-    await this.transaction.committed;
-  }
-
-  /** Why state is kept in memory only; null: it is persisted. */
-  get problem(): string | null {
-    return this.phase.kind === 'stopped' || this.phase.kind === 'blocked' ? this.phase.reason : null;
+  override async committed(): Promise<void> {
+    if (this.phase.kind !== 'working') throw notPersisted(this.phase);
+    if (this.deferred.isWaiting) this.commitSoon();
+    await (this.next?.promise ?? this.last);
   }
 
   /** Commits all writes, then releases the path. Later writes fail: deliveries may still be running when the process
    *  ends. */
   async close(): Promise<void> {
-    this.deferred.run();
-    if (this.phase.kind === 'blocked') this.writeWaiting();
-    do await this.committed().catch(ignore);
-    while (this.deferred.isWaiting);
-    await this.copies.close();
-    // After a failed transaction LMDB's `close` never resolves; the end of the process closes the file.
-    const { phase } = this;
-    const closing = phase.kind !== 'stopped' || phase.reason === READ_ONLY ? this.root?.close() : null;
-    this.stop('--storage.path is closed');
-    await closing;
-    this.held?.runs.finish();
-    await this.held?.lock.release();
+    do {
+      this.deferred.run();
+      await committedIfPossible(this);
+    } while (this.deferred.isWaiting);
+    this.phase = { kind: 'stopped', reason: '--storage.path is closed' };
+    // A disk that was full gets a last chance.
+    const closed = this.writer.close(this.takeWaiting());
+    this.next?.resolve(closed);
+    await closed.catch((error: unknown) => this.failure.failed('The last changes of the state are lost', error));
+    await this.lock?.release();
   }
 
-  /** Undefined if the disk is read-only and the table does not exist. */
-  private database(name: string): Database<string, string> | undefined {
-    let database = this.tables.get(name);
-    if (database || !this.root) return database;
-    database = this.root.openDB(name, { encoding: 'string' }) as Database<string, string> | undefined;
-    if (database) this.tables.set(name, database);
-    return database;
+  protected override write(write: Write): void {
+    const [table, key] = write;
+    if (!this.large.has(table)) super.write(write);
+    if (this.phase.kind === 'stopped') return;
+    this.waiting.set(rowId(table, key), write);
+    this.commitSoon();
   }
 
-  private write(write: Write): void {
-    if (this.phase.kind === 'idle') {
-      if (this.space().freeBytes < ENOUGH_SPACE_BYTES) this.wait(endOfTurn());
-      else this.phase = { kind: 'collecting' };
-    }
-    const { phase } = this;
-    if (phase.kind === 'collecting') this.apply(write);
-    else if (phase.kind === 'waiting' || phase.kind === 'blocked') {
-      const { table, key, value } = write;
-      const name = `${table}\0${key}`;
-      const isFull = phase.kind === 'blocked' && phase.reason === FULL;
-      // Logs add and remove rows all the time. On a disk that stays full, these removals would fill the memory.
-      if (isFull && value === null && this.database(table)?.doesExist(key) !== true) phase.writes.delete(name);
-      else phase.writes.set(name, write);
-    }
+  /** Also appends the row to a file. */
+  protected override report(table: string, key: string, error: unknown, text: string): void {
+    const file = join(this.path, UNREADABLE_ROWS);
+    const isKept = this.lock !== null && keep(file, { table, key, text, err: reasonOf(error) });
+    this.unreadable.add(table, key, error, isKept ? { kept: file } : {});
   }
 
-  private apply({ table, key, value }: Write): void {
-    const database = this.database(table);
-    if (!database) return;
-    const lmdbPromise = value === null ? database.remove(key) : database.put(key, value);
-    if (lmdbPromise === this.transaction.lmdbPromise) return;
-    const ended = lmdbPromise
-      .finally(() => (this.isCommitting = false))
-      .then(ignore, (error: unknown) => this.fail(error));
-    const committed = withLimit(ended);
-    committed.catch(ignore); // callers await `committed` if they need the result
-    this.transaction = { lmdbPromise, committed };
+  private async writeAll(): Promise<void> {
+    for (const [table, rows] of this.tables) for (const [key, value] of rows) this.write([table, key, value]);
+    await committedIfPossible(this);
+  }
+
+  private async read(table: string, keys: readonly string[]): Promise<readonly (string | undefined)[]> {
+    if (this.problem === HANGING) throw new AppError(STORAGE_FULL, HANGING);
+    const newer = keys.map((key) => this.waiting.get(rowId(table, key)));
+    const stored = await new Promise<readonly (string | undefined)[]>((resolve, reject) => {
+      const overdue = () => reject(new AppError(STORAGE_FULL, HANGING));
+      watched(this.writer.read(table, keys), overdue).then(resolve, reject);
+    });
+    return newer.map((write, at) => (write ? (write[2] ?? undefined) : stored[at]));
+  }
+
+  private commitSoon(): void {
+    if (this.next !== null) return;
+    this.next = Promise.withResolvers();
+    this.next.promise.catch(ignore); // callers await `committed` if they need the result
+    if (!this.isCommitting) void this.commitWaiting();
+  }
+
+  /** Runs one transaction after the other, each at the end of a turn, until none is needed. */
+  private async commitWaiting(): Promise<void> {
     this.isCommitting = true;
-    // LMDB creates another promise at the end of the turn, whose rejection would end the process if it were not
-    // handled.
-    setImmediate(() => this.root?.committed.then(ignore, ignore));
+    while (this.next !== null) {
+      await new Promise((resolve) => setImmediate(resolve));
+      if (this.phase.kind === 'stopped') return;
+      this.deferred.run();
+      const { promise, resolve, reject } = this.next;
+      [this.last, this.next] = [promise, null];
+      try {
+        await watched(this.writer.write(this.takeWaiting()), () => this.block(HANGING, reject));
+        if (this.phase.kind === 'blocked') this.unblock();
+        resolve();
+      } catch (error) {
+        this.block(reasonOf(error), reject);
+        await new Promise((resolve) => setTimeout(resolve, RETRY_MS).unref());
+        // The writer has kept the writes, and adds them to the next transaction.
+        this.commitSoon();
+      }
+    }
+    this.isCommitting = false;
   }
 
-  private wait(event: Promise<void>): void {
-    this.phase = { kind: 'waiting', writes: new Map(), until: event.then(() => this.writeWaiting()) };
+  private takeWaiting(): Write[] {
+    const writes = [...this.waiting.values()];
+    this.waiting.clear();
+    return writes;
   }
 
-  /** Starts a transaction with the waiting writes if there is enough space. */
-  private writeWaiting(): void {
-    const { phase } = this;
-    if (phase.kind !== 'waiting' && phase.kind !== 'blocked') return;
-    const { writes } = phase;
-    const obstacle = this.obstacleTo(writes);
-    if (phase.kind === 'blocked') clearTimeout(phase.retry);
-    if (obstacle !== null) return this.block(writes, obstacle);
-    this.failure.recovered('State is persisted again');
-    // Further writes of this turn join them.
-    this.phase = writes.size > 0 ? { kind: 'collecting' } : { kind: 'idle' };
-    for (const write of writes.values()) this.apply(write);
-    if (this.restored.isWaiting) this.restored.forgetWritten();
-  }
-
-  private block(writes: WaitingWrites, reason: string): void {
-    const retry = setTimeout(() => this.writeWaiting(), RETRY_MS).unref();
-    this.phase = { kind: 'blocked', reason, writes, retry };
+  /** Fails those who wait for the running transaction (`reject`) or for the next one. */
+  private block(reason: string, reject: (error: AppError) => void): void {
+    const blocked = { kind: 'blocked', reason } as const;
+    if (this.phase.kind !== 'stopped') this.phase = blocked;
     this.failure.failed('State is kept in memory only for now', reason);
+    const error = notPersisted(blocked);
+    reject(error);
+    this.next?.reject(error);
   }
 
-  /** Why these writes have to wait; null: they can be made. */
-  private obstacleTo(writes: WaitingWrites): string | null {
-    if (this.isCommitting) return HANGING;
-    if (writes.size === 0) return null;
-    const { freeBytes, problem } = this.space();
-    if (freeBytes >= ENOUGH_SPACE_BYTES) return null;
-    const { pageSize, lastPageNumber } = this.root?.getStats() as { pageSize: number; lastPageNumber: number };
-    let neededBytes = SPARE_BYTES + Math.min(writes.size * BYTES_PER_WRITE, lastPageNumber * pageSize);
-    for (const { value } of writes.values()) {
-      if (neededBytes > freeBytes) break;
-      neededBytes += 2 * Buffer.byteLength(value ?? '');
-    }
-    return neededBytes > freeBytes ? problem : null;
-  }
-
-  /** `problem`: what is wrong if there is too little space. */
-  private space(): { readonly freeBytes: number; readonly problem: string } {
-    try {
-      return { freeBytes: this.freeBytes(), problem: FULL };
-    } catch (error) {
-      return { freeBytes: 0, problem: `${NO_FILE_SYSTEM}: ${reasonOf(error)}` };
-    }
-  }
-
-  private stop(reason: string): void {
-    if (this.phase.kind === 'blocked') clearTimeout(this.phase.retry);
-    this.phase = { kind: 'stopped', reason };
-    const committed = Promise.reject<void>(notPersisted(reason));
-    committed.catch(ignore); // callers await `committed` if they need the result
-    this.transaction = { lmdbPromise: null, committed };
-  }
-
-  private async fail(error: unknown): Promise<never> {
-    this.stop(WRITE_FAILED);
-    this.failure.failed('Storage failed, state is kept in memory only until a restart', await causeOf(error));
-    throw notPersisted(WRITE_FAILED);
+  private unblock(): void {
+    this.phase = { kind: 'working' };
+    this.failure.recovered('State is persisted again');
+    // Results may have been rejected meanwhile. A new transaction gives later callers one that can succeed.
+    this.next = null;
+    this.commitSoon();
   }
 }
 
-/** Rejects if a transaction takes too long. */
-function withLimit(ended: Promise<void>): Promise<void> {
-  return new Promise((resolve, reject) => {
-    // If the event loop was busy, the answer of the disk is handled first.
-    const limit = setTimeout(() => setImmediate(() => reject(notPersistedYet(HANGING))), TRANSACTION_LIMIT_MS);
-    ended.finally(() => clearTimeout(limit)).then(resolve, reject);
+/** Writes that are made just before a transaction, so that a value that changes several times is written once. */
+class DeferredWrites {
+  private readonly writes = new Set<() => void>();
+  private timer: { readonly handle: NodeJS.Timeout; readonly endMs: number } | null = null;
+
+  get isWaiting(): boolean {
+    return this.writes.size > 0;
+  }
+
+  /** `withinMs`: maximum delay if no other write starts a transaction earlier. */
+  add(write: () => void, withinMs: number): void {
+    this.writes.add(write);
+    const endMs = performance.now() + withinMs;
+    if (this.timer && this.timer.endMs <= endMs) return;
+    clearTimeout(this.timer?.handle);
+    this.timer = { handle: setTimeout(() => this.run(), withinMs), endMs };
+  }
+
+  run(): void {
+    clearTimeout(this.timer?.handle);
+    this.timer = null;
+    const writes = [...this.writes];
+    this.writes.clear();
+    for (const write of writes) write();
+  }
+}
+
+/** Calls `onOverdue` if the disk takes too long. */
+function watched<T>(answer: Promise<T>, onOverdue: () => void): Promise<T> {
+  let overdue: NodeJS.Immediate | undefined;
+  // If the event loop was busy, the answer of the disk is handled first.
+  const limit = setTimeout(() => (overdue = setImmediate(onOverdue)), ANSWER_LIMIT_MS);
+  return answer.finally(() => {
+    clearTimeout(limit);
+    clearImmediate(overdue);
   });
+}
+
+function notPersisted({ kind, reason }: Exclude<Phase, { kind: 'working' }>): AppError {
+  return kind === 'blocked'
+    ? new AppError(STORAGE_FULL, `${reason}; ${IN_MEMORY}, repeat it until it succeeds`)
+    : new AppError(STORAGE_WRITE_FAILED, `${reason}; ${IN_MEMORY}`);
+}
+
+/** Appends a line to a file of limited size. Returns whether that was possible. */
+function keep(file: string, row: LogFields): boolean {
+  try {
+    if (existsSync(file) && statSync(file).size > MAX_KEPT_BYTES) return false;
+    appendFileSync(file, `${JSON.stringify(row)}\n`);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 const ignore = (): void => undefined;
-
-function openState(path: string, readOnly = false): RootDatabase<string, string> {
-  return open<string, string>({
-    path,
-    noSubdir: false,
-    encoding: 'string',
-    maxDbs: MAX_TABLES,
-    mapSize: MAP_BYTES,
-    readOnly,
-  });
-}
-
-function notPersistedYet(reason: string): AppError {
-  return new AppError(STORAGE_FULL, `${reason}; ${IN_MEMORY}, repeat it until it succeeds`);
-}
-
-function notPersisted(reason: string): AppError {
-  return new AppError(STORAGE_WRITE_FAILED, `${reason}; ${IN_MEMORY}`);
-}
-
-function sortedRows(rows: StoredRows): { key: string; value: string }[] {
-  return [...rows].sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, value]) => ({ key, value }));
-}
-
-function freeBytesOf(path: string): number {
-  const { bavail, bsize } = statfsSync(path);
-  return bavail * bsize;
-}
-
-/** The cause of LMDB's commit error is a promise that is rejected in the same turn, or never. */
-async function causeOf(error: unknown): Promise<unknown> {
-  const cause = error instanceof Error && 'commitError' in error ? error.commitError : null;
-  if (!(cause instanceof Promise)) return error;
-  return Promise.race([cause.catch((reason: unknown) => reason), endOfTurn().then(() => error)]);
-}
-
-async function useStorage<T>(path: string, use: () => T | Promise<T>): Promise<T> {
-  try {
-    return await use();
-  } catch (cause) {
-    if (cause instanceof AppError) throw cause;
-    throw new AppError(STORAGE_UNUSABLE, `storage path ${resolve(path)} cannot be used`, { cause });
-  }
-}

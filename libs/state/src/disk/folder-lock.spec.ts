@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { lockFolder, makeFolder } from './folder-lock.client';
 
 const start = useProgram(`
-  import { lockFolder } from './folder-lock.client';
+  import { lockFolder } from '@tocsin/state/disk/folder-lock.client';
   lockFolder(process.argv[2]).then(
     () => { console.log('held'); setInterval(() => {}, 1000); },
     (error) => console.log(error.message),

@@ -1,34 +1,53 @@
+import { type Log, nullLog } from '@tocsin/common/log/log';
 import type { Shape } from '../stored/shape';
-import { type DiskTable, type Journal, jsonTable, type TableStore, type TextTable } from './disk-table';
+import { UnreadableRows } from '../stored/unreadable-rows';
+import {
+  type DiskTable,
+  jsonTable,
+  type LargeTable,
+  Tables,
+  type TableStore,
+  type TextTable,
+  type Write,
+} from './disk-table';
 
-/** A store in memory, for simulations and tests. Commits immediately. */
+/** A store in memory, for simulations and outages of Redis. Commits immediately. `DiskStore` adds the disk. */
 export class MemoryStore implements TableStore {
-  /** `TABLE KEY` of each unreadable row. */
-  readonly skipped: string[] = [];
-  /** It can always be written. */
-  readonly problem = null;
-  private readonly tables = new Map<string, Map<string, string>>();
+  /** Rows that could not be read. */
+  readonly unreadable: UnreadableRows;
+
+  constructor(
+    protected readonly tables = new Tables(),
+    log: Log = nullLog,
+  ) {
+    this.unreadable = new UnreadableRows(log);
+  }
+
+  /** Why state cannot be written. Null: it can. */
+  get problem(): string | null {
+    return null;
+  }
 
   table<V>(name: string, shape: Shape<V>): DiskTable<V> {
     return jsonTable(this.textTable(name), shape);
   }
 
   textTable(name: string): TextTable {
-    const rows = this.tables.get(name) ?? new Map<string, string>();
-    this.tables.set(name, rows);
     return {
-      get: (key) => rows.get(key),
-      put: (key, value) => void rows.set(key, value),
-      remove: (key) => void rows.delete(key),
-      entries: () => [...rows].sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, value]) => ({ key, value })),
-      copied: () => [],
-      report: (key) => void this.skipped.push(`${name} ${key}`),
-      setAside: (key) => {
-        this.skipped.push(`${name} ${key}`);
-        rows.delete(key);
-        return undefined;
+      get: (key) => this.tables.rowsOf(name).get(key),
+      put: (key, value) => this.write([name, key, value]),
+      remove: (key) => this.write([name, key, null]),
+      entries: () => this.tables.entriesOf(name),
+      setAside: (key, text, error) => {
+        this.report(name, key, error, text);
+        this.write([name, key, null]);
       },
     };
+  }
+
+  largeTable(name: string): LargeTable {
+    const table = this.textTable(name);
+    return { ...table, read: async (keys) => keys.map(table.get) };
   }
 
   beforeCommit(write: () => void): void {
@@ -37,7 +56,11 @@ export class MemoryStore implements TableStore {
 
   async committed(): Promise<void> {}
 
-  journal(): Journal {
-    return { textTable: (name) => this.textTable(name), committed: () => this.committed(), close: async () => {} };
+  protected write(write: Write): void {
+    this.tables.apply(write);
+  }
+
+  protected report(table: string, key: string, error: unknown, _text: string): void {
+    this.unreadable.add(table, key, error);
   }
 }

@@ -1,0 +1,127 @@
+/**
+ * Reads rows from the pages of a file that SQLite cannot read. With SQL, one damaged page can hide a whole table.
+ * Source: the section "Database File Format" of SQLite's documentation.
+ */
+import { rowId, Tables } from './disk-table';
+
+export const PAGE_BYTES = 4_096;
+
+/** Returns a page. The first one has the number 1. Undefined: it is missing or unreadable. */
+export type ReadPage = (number: number) => Buffer | undefined;
+
+/** `cellsAt`: where the list of cells begins. `skipped`: bytes before a cell's size. `maxBytes`: longest record that is not
+ *  continued on other pages. */
+interface PageKind {
+  readonly isIndex: boolean;
+  readonly cellsAt: number;
+  readonly skipped: number;
+  readonly maxBytes: number;
+}
+
+/** By their first byte: leaves of the table, leaves of the index, and inner pages of the index, which have entries, too. */
+const PAGE_KINDS: Readonly<Record<number, PageKind>> = {
+  13: { isIndex: false, cellsAt: 8, skipped: 0, maxBytes: 4_061 },
+  10: { isIndex: true, cellsAt: 8, skipped: 0, maxBytes: 1_002 },
+  2: { isIndex: true, cellsAt: 12, skipped: 4, maxBytes: 1_002 },
+};
+
+/** A record that is continued on other pages has at least this much on its own. */
+const MIN_BYTES = 489;
+const OVERFLOW_BYTES = PAGE_BYTES - 4;
+
+const LOG_HEADER = 32;
+const FRAME_HEADER = 24;
+
+/** All readable rows, and for each table the number of rows that only the index still knows. */
+export function readPages(read: ReadPage, count: number): { tables: Tables; lost: Map<string, number> } {
+  const tables = new Tables();
+  const indexed = new Map<string, readonly [table: string, key: string]>();
+  for (let number = 2; number <= count; number++) {
+    const page = read(number);
+    const kind = PAGE_KINDS[page?.[0] ?? 0];
+    if (!page || !kind) continue;
+    const end = Math.min(kind.cellsAt + 2 * page.readUInt16BE(3), PAGE_BYTES);
+    for (let at = kind.cellsAt; at < end; at += 2) {
+      const [table, key, value] = textsOf(recordAt(page, page.readUInt16BE(at), kind, read));
+      if (table === undefined || key === undefined) continue;
+      if (kind.isIndex) indexed.set(rowId(table, key), [table, key]);
+      else if (value !== undefined) tables.apply([table, key, value]);
+    }
+  }
+  const lost = new Map<string, number>();
+  for (const [table, key] of indexed.values()) {
+    if (!tables.rowsOf(table).has(key)) lost.set(table, (lost.get(table) ?? 0) + 1);
+  }
+  return { tables, lost };
+}
+
+/** The committed pages of a write-ahead log by number, up to the first wrong checksum. They replace those of the file. */
+export function pagesInLog(log: Buffer): Map<number, Buffer> {
+  const pages = new Map<number, Buffer>();
+  if (log.length < LOG_HEADER) return pages;
+  const word = (at: number): number => (log[3]! % 2 === 0 ? log.readUInt32LE(at) : log.readUInt32BE(at));
+  let [first, second] = [0, 0];
+  const addToChecksum = (start: number, bytes: number): void => {
+    for (let at = start; at < start + bytes; at += 8) {
+      first = (first + word(at) + second) >>> 0;
+      second = (second + word(at + 4) + first) >>> 0;
+    }
+  };
+  addToChecksum(0, LOG_HEADER - 8);
+  const transaction: [number, Buffer][] = [];
+  for (let at = LOG_HEADER; at + FRAME_HEADER + PAGE_BYTES <= log.length; at += FRAME_HEADER + PAGE_BYTES) {
+    addToChecksum(at, 8);
+    addToChecksum(at + FRAME_HEADER, PAGE_BYTES);
+    if (first !== log.readUInt32BE(at + 16) || second !== log.readUInt32BE(at + 20)) break;
+    transaction.push([log.readUInt32BE(at), log.subarray(at + FRAME_HEADER, at + FRAME_HEADER + PAGE_BYTES)]);
+    const isCommit = log.readUInt32BE(at + 4) !== 0;
+    if (isCommit) for (const [number, page] of transaction.splice(0)) pages.set(number, page);
+  }
+  return pages;
+}
+
+/** The record of a cell. Null if a part of it is missing. */
+function recordAt(page: Buffer, cell: number, { isIndex, skipped, maxBytes }: PageKind, read: ReadPage): Buffer | null {
+  const [bytes, afterSize] = varint(page, cell + skipped);
+  // Cells of the table have the number of their row next.
+  const start = isIndex ? afterSize : varint(page, afterSize)[1];
+  if (bytes <= maxBytes) return start + bytes <= PAGE_BYTES ? page.subarray(start, start + bytes) : null;
+  const rest = MIN_BYTES + ((bytes - MIN_BYTES) % OVERFLOW_BYTES);
+  const end = start + (rest <= maxBytes ? rest : MIN_BYTES);
+  if (end + 4 > PAGE_BYTES) return null;
+  // By page number, because damage can make a cycle of them.
+  const parts = new Map([[0, page.subarray(start, end)]]);
+  let next = page.readUInt32BE(end);
+  for (let left = bytes - (end - start); left > 0; left -= OVERFLOW_BYTES) {
+    const overflow = parts.has(next) ? undefined : read(next);
+    if (!overflow) return null;
+    parts.set(next, overflow.subarray(4, 4 + left));
+    next = overflow.readUInt32BE(0);
+  }
+  return next === 0 ? Buffer.concat([...parts.values()]) : null;
+}
+
+/** The columns of a record, up to the first one that is not a text. */
+function textsOf(record: Buffer | null): string[] {
+  const texts: string[] = [];
+  if (record === null) return texts;
+  const [headerBytes, firstType] = varint(record, 0);
+  for (let at = firstType, start = headerBytes; at < headerBytes;) {
+    const [type, nextType] = varint(record, at);
+    const end = start + (type - 13) / 2;
+    if (type < 13 || type % 2 === 0 || end > record.length) break;
+    texts.push(record.toString('utf8', start, end));
+    [at, start] = [nextType, end];
+  }
+  return texts;
+}
+
+/** A number with seven bits in each byte, and where it ends. */
+function varint(bytes: Buffer, start: number): [value: number, end: number] {
+  let value = 0;
+  for (let at = start; ; at++) {
+    const byte = bytes[at] ?? 0;
+    value = value * 128 + (byte & 127);
+    if (byte < 128 || at === start + 7) return [value, at + 1];
+  }
+}

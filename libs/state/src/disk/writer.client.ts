@@ -1,0 +1,88 @@
+import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
+import { reasonOf } from '@tocsin/common/log/log';
+import { workerFile } from '@tocsin/common/worker/worker-file';
+import type { Write } from './disk-table';
+
+/** Asks the thread to serve a file on this port. `isNew`: the first transaction creates the file, or replaces it. */
+export interface Opening {
+  readonly file: string;
+  readonly isNew: boolean;
+  readonly port: MessagePort;
+}
+
+export type Request =
+  | { readonly kind: 'write' | 'close'; readonly writes: readonly Write[] }
+  | { readonly kind: 'read'; readonly table: string; readonly keys: readonly string[] };
+
+export type Answer = { readonly values: readonly (string | undefined)[] } | { readonly problem: string };
+
+/** A thread takes 10 MB, so all stores of this thread share one. */
+let thread: Worker | null = null;
+let endedBecause = '';
+
+/** Starts the thread that writes, unless it runs. Otherwise the first write does, which then waits for it. */
+export function startWriterThread(): Worker {
+  if (thread !== null) return thread;
+  const resourceLimits = { maxYoungGenerationSizeMb: 4 };
+  thread = new Worker(workerFile('disk-writer'), { name: 'disk-writer', execArgv: [], resourceLimits });
+  thread.on('error', (error) => (endedBecause = `: ${reasonOf(error)}`));
+  thread.on('exit', () => (thread = null));
+  thread.unref();
+  return thread;
+}
+
+/** The way to the only connection to a file, which is in another thread so that a slow disk stops nothing else. Requests are
+ *  served in their order. They reject with a sentence for the user. */
+export class DiskWriter {
+  private port: MessagePort | null = null;
+  private readonly asked: ((answer: Answer) => void)[] = [];
+  private hasEnded = false;
+
+  constructor(
+    private readonly file: string,
+    private readonly isNew: boolean,
+  ) {}
+
+  /** Commits them in one transaction. If that fails, they are part of the next one. */
+  async write(writes: readonly Write[]): Promise<void> {
+    await this.ask({ kind: 'write', writes });
+  }
+
+  read(table: string, keys: readonly string[]): Promise<readonly (string | undefined)[]> {
+    return this.ask({ kind: 'read', table, keys });
+  }
+
+  /** Closes the file, also if these last writes fail. */
+  async close(writes: readonly Write[]): Promise<void> {
+    if (this.hasEnded || (this.port === null && writes.length === 0)) return;
+    await this.ask({ kind: 'close', writes }).finally(() => (this.hasEnded = true));
+  }
+
+  private async ask(request: Request): Promise<readonly (string | undefined)[]> {
+    if (this.hasEnded) throw new Error(ended());
+    const port = (this.port ??= this.connect());
+    // Keeps the process alive until the answer.
+    port.ref();
+    port.postMessage(request);
+    const answer = await new Promise<Answer>((resolve) => this.asked.push(resolve));
+    if (this.asked.length === 0) port.unref();
+    if ('problem' in answer) throw new Error(answer.problem);
+    return answer.values;
+  }
+
+  private connect(): MessagePort {
+    const { port1, port2 } = new MessageChannel();
+    const opening: Opening = { file: this.file, isNew: this.isNew, port: port2 };
+    startWriterThread().postMessage(opening, [port2]);
+    port1.on('message', (answer: Answer) => this.asked.shift()?.(answer));
+    port1.on('close', () => {
+      this.hasEnded = true;
+      for (const answer of this.asked.splice(0)) answer({ problem: ended() });
+    });
+    return port1;
+  }
+}
+
+function ended(): string {
+  return `state is not persisted until a restart, because the thread for --storage.path has ended${endedBecause}`;
+}

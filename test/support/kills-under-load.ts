@@ -1,0 +1,154 @@
+import { execFileSync } from 'node:child_process';
+import { statSync } from 'node:fs';
+import { freePort } from '@tocsin/common/testing/free-port';
+import { silenceOf } from '../saved-state/scenario';
+import { getAlerts, postBody } from './alertmanager-api';
+import { anAlert } from './alerts';
+import { type ProcessOptions, RunningProcess } from './process';
+import { type Random } from './random';
+import { type TempFolder } from './temp-folder';
+import { PROGRAM } from './tocsin';
+import { sleep, waitFor } from './wait-for';
+
+const DAY_MS = 86_400_000;
+const START_LIMIT_MS = 120_000;
+
+/** Pause of each client between two requests, ms. Everything is kept, so this bounds the state of a long run. */
+const PAUSE_MS = 20;
+
+type Kind = 'alerts' | 'silences' | 'pushes';
+
+export interface KillsResult {
+  /** Number of requests that were answered with success. */
+  readonly accepted: Record<Kind, number>;
+  /** Number of requests that were answered with 503. */
+  readonly refused: number;
+  readonly lost: readonly string[];
+  /** Log lines about damage, and the output of processes that ended by themselves. */
+  readonly problems: readonly string[];
+}
+
+/**
+ * Kills a standalone process again and again while clients create alerts, silences and pushed groups.
+ *
+ * Every other kill comes in the first second after the process was started or began to listen. Before every third one, a limit for the
+ * size of files makes the disk look full.
+ */
+export async function killUnderLoad(folder: TempFolder, random: Random, kills: number): Promise<KillsResult> {
+  const [notifier, evaluator] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
+  const config = 'route: { receiver: a, group_by: [team], group_wait: 0s }\nreceivers: [{ name: a }]';
+  const program: ProcessOptions = {
+    command: PROGRAM,
+    args: [
+      'standalone',
+      `--config.file=${folder.write('alertmanager.yml', config)}`,
+      `--storage.path=${folder.file('data')}`,
+      `--web.listen-address=${notifier}`,
+      `--evaluator.web.listen-address=${evaluator}`,
+    ],
+    env: { REDIS_URL: '' },
+    cwd: folder.path,
+  };
+  const clients = new Clients(`http://${notifier}`, `http://${evaluator}`);
+  const problems: string[] = [];
+  const run = async (use: (running: RunningProcess) => Promise<void>): Promise<void> => {
+    const running = await RunningProcess.spawn(program);
+    await use(running).finally(() => running.kill());
+    if ((await running.exited).signal !== 'SIGKILL') problems.push(running.output);
+    problems.push(...running.output.split('\n').filter((line) => /state was damaged|unreadable row/.test(line)));
+  };
+  let lost: readonly string[] = [];
+  try {
+    for (let kill = 0; kill < kills; kill++) {
+      await run(async (running) => {
+        const [isEarly, isFull] = [kill % 2 === 1, kill % 3 === 2];
+        if (isFull && isEarly) fillDisk(running, folder, random);
+        if (kill % 4 !== 1) await listening(running, isEarly ? 1 : 2);
+        if (!isEarly) await sleep(random.integer(500, 1_000));
+        if (isFull && !isEarly) fillDisk(running, folder, random);
+        await sleep(isEarly ? random.integer(0, 1_000) : random.integer(500, 1_000));
+      });
+    }
+  } finally {
+    await clients.stop();
+  }
+  await run(async (running) => {
+    await listening(running, 2);
+    lost = await clients.lost();
+  });
+  const { alerts, silences, pushes } = clients.accepted;
+  const accepted = { alerts: alerts.length, silences: silences.length, pushes: pushes.length };
+  return { accepted, refused: clients.refused, lost, problems };
+}
+
+async function listening(running: RunningProcess, listeners: number): Promise<void> {
+  const isListening = () => running.addresses.length >= listeners || running.hasEnded;
+  await waitFor(() => `the start; it printed:\n${running.tail()}`, isListening, { limitMs: START_LIMIT_MS, everyMs: 5 });
+}
+
+/** Writes beyond the limit fail: soon those to the write-ahead log, and often those of a checkpoint. */
+function fillDisk({ pid }: RunningProcess, folder: TempFolder, random: Random): void {
+  const bytes = statSync(folder.file('data/state.sqlite'), { throwIfNoEntry: false })?.size ?? 0;
+  execFileSync('prlimit', [`--pid=${pid}`, `--fsize=${random.integer(0, bytes)}`]);
+}
+
+/** Each request creates something with a new name. */
+class Clients {
+  readonly accepted: Record<Kind, string[]> = { alerts: [], silences: [], pushes: [] };
+  refused = 0;
+  private isStopped = false;
+  private readonly sending: Promise<void>[];
+
+  constructor(
+    private readonly notifierUrl: string,
+    private readonly evaluatorUrl: string,
+  ) {
+    const endsAtMs = Date.now() + DAY_MS;
+    const post = (url: string, type: string, body: string) =>
+      fetch(url, { method: 'POST', headers: { 'content-type': type }, body });
+    this.sending = [
+      this.send('alerts', (name) =>
+        postBody(notifierUrl, JSON.stringify([anAlert({ alertname: name, team: name.slice(-1) }, { endsAtMs })])),
+      ),
+      this.send('silences', (name) =>
+        post(
+          `${notifierUrl}/api/v2/silences`,
+          'application/json',
+          JSON.stringify(silenceOf({ name }, Date.now(), endsAtMs)),
+        ),
+      ),
+      this.send('pushes', (name) => post(`${evaluatorUrl}/metrics/job/${name}`, 'text/plain', 'done 1\n')),
+    ];
+  }
+
+  async stop(): Promise<void> {
+    this.isStopped = true;
+    await Promise.all(this.sending);
+  }
+
+  /** The accepted names that the APIs do not know. */
+  async lost(): Promise<string[]> {
+    const pages = [
+      JSON.stringify(await getAlerts(this.notifierUrl)),
+      await (await fetch(`${this.notifierUrl}/api/v2/silences`)).text(),
+      await (await fetch(`${this.evaluatorUrl}/api/v1/metrics`)).text(),
+    ];
+    const known = new Set(pages.flatMap((page) => page.match(/(?:alerts|silences|pushes)-\d+/g) ?? []));
+    return Object.values(this.accepted).flatMap((names) => names.filter((name) => !known.has(name)));
+  }
+
+  private async send(kind: Kind, request: (name: string) => Promise<Response>): Promise<void> {
+    for (let number = 0; !this.isStopped; number++) {
+      const name = `${kind}-${number}`;
+      try {
+        const response = await request(name);
+        if (response.ok) this.accepted[kind].push(name);
+        if (response.status === 503) this.refused++;
+        await response.arrayBuffer();
+      } catch {
+        // The process does not run.
+      }
+      await sleep(PAUSE_MS);
+    }
+  }
+}
