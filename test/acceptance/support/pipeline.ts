@@ -89,7 +89,7 @@ export class Pipeline {
     return pipeline;
   }
 
-  close(): Promise<void> {
+  async close(): Promise<void> {
     if (this.store instanceof DiskStore) await this.store.close();
     if (this.folder !== null) rmSync(this.folder, { recursive: true, force: true });
   }

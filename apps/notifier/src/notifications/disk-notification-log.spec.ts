@@ -12,10 +12,12 @@ import { describeNotificationLog, RETENTION_MS } from './notification-log.contra
 import { NO_RECORD } from './notification-record';
 
 async function openLog(path: string, clock: FakeClock, position: () => number) {
-  const store = await DiskStore.open(path);
+  const disk = new FaultyDisk();
+  const store = await DiskStore.open(path, nullLog, disk);
   const flushQueue = new DiskDueQueue({ queue: 'groups', store, clock });
   const deliveryQueue = new DiskDueQueue({ queue: 'deliveries', store, clock });
   return {
+    disk,
     store,
     flushQueue,
     deliveryQueue,
@@ -75,10 +77,10 @@ describe('DiskNotificationLog', () => {
 
   it('resolves a write without a claim, such as deleting a failed notification, when it is on disk', async () => {
     const path = await mkdtemp(join(tmpdir(), 'tocsin-log-'));
-    const { store, log } = await openLog(path, new FakeClock(), () => 0);
+    const { disk, store, log } = await openLog(path, new FakeClock(), () => 0);
     const changes = [{ integration: 'x', expectedRevision: 0, record: NO_RECORD }];
     await log.write([{ groupId: 'g', fence: null, changes, arms: [] }]);
-    expect([...store.textTable('notification-log').entries()]).toHaveLength(1);
+    expect(disk.committed.entriesOf('notification-log')).toHaveLength(1);
     await store.close();
     await rm(path, { recursive: true });
   });
@@ -86,7 +88,7 @@ describe('DiskNotificationLog', () => {
   it('removes expired records from the disk, even if they are never loaded', async () => {
     const path = await mkdtemp(join(tmpdir(), 'tocsin-log-'));
     const clock = new FakeClock();
-    const { store, log } = await openLog(path, clock, () => 0);
+    const { disk, store, log } = await openLog(path, clock, () => 0);
     const write = (groupId: string) =>
       log.write([
         { groupId, fence: null, changes: [{ integration: 'x', expectedRevision: 0, record: NO_RECORD }], arms: [] },
@@ -97,9 +99,9 @@ describe('DiskNotificationLog', () => {
     await clock.advance(1_000);
     for (const id of ['later1', 'later2', 'later3']) await write(id);
     await store.committed();
-    const lines = [...store.textTable('notification-log').entries()].flatMap(({ value }) => value.split('\n'));
+    const lines = disk.committed.entriesOf('notification-log').flatMap(({ value }) => value.split('\n'));
     expect(lines.map((line) => line.split(' ')[0])).toEqual(['6:later1x', '6:later2x', '6:later3x']);
-    expect([...store.textTable('notification-expiry').entries()]).toHaveLength(0);
+    expect(disk.committed.entriesOf('notification-expiry')).toHaveLength(0);
     await store.close();
     await rm(path, { recursive: true });
   });

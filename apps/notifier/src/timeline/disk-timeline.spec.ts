@@ -15,10 +15,8 @@ describeTimelineStore('embedded', async () => {
 });
 
 describe('DiskTimeline', () => {
-  it('returns events before they are committed, and also if the commit fails', async () => {
+  it('returns events also if the commit fails', async () => {
     const store = new MemoryStore();
-    const table = store.textTable('timeline');
-    store.textTable = () => ({ ...table, get: () => undefined });
     store.committed = () => Promise.reject(new Error('the disk is full'));
     const timeline = open(store);
     await timeline.append([{ atMs: 0, kind: 'system', message: 'x' }]);

@@ -1,10 +1,9 @@
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import { type Log, reasonOf } from '../log/log';
 import type { Clock, Timer } from '../time/clock';
 import type { FromService, Methods, ToService } from './methods';
 import { Outbox } from './outbox.client';
-import { workerFile } from './worker-file';
-import type { Calls } from './worker-thread.client';
+import { type Calls, startWorker } from './worker-thread.client';
 
 export type CallResult<Value> =
   | { readonly kind: 'done'; readonly value: Value }
@@ -102,7 +101,7 @@ export class ServiceThread<Served extends Methods> {
   private open(): Promise<void> {
     const { name, data, clock } = this.options;
     const startedAtMs = clock.nowMs();
-    const worker = new Worker(workerFile(name), { name, workerData: data(), execArgv: [] });
+    const worker = startWorker(name, { workerData: data() });
     this.worker = worker;
     return new Promise((resolve, reject) => {
       let reason = `the ${name} thread ended`;

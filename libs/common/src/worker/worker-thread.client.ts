@@ -1,4 +1,5 @@
-import { Worker } from 'node:worker_threads';
+import { setFlagsFromString } from 'node:v8';
+import { Worker, type WorkerOptions } from 'node:worker_threads';
 import { reasonOf } from '../log/log';
 import type { FromWorker, Tasks, ToWorker } from './tasks';
 import { workerFile } from './worker-file';
@@ -89,11 +90,7 @@ export class WorkerThread<Served extends Tasks> {
 
   private open(): Worker {
     const { maxMemoryMib = 512 } = this.limits;
-    const worker = new Worker(workerFile(this.name), {
-      name: this.name,
-      execArgv: [],
-      resourceLimits: { maxOldGenerationSizeMb: maxMemoryMib },
-    });
+    const worker = startWorker(this.name, { resourceLimits: { maxOldGenerationSizeMb: maxMemoryMib } });
     worker.unref();
     worker.on('message', (message: FromWorker) => this.receive(message));
     worker.on('error', (error) => {
@@ -155,4 +152,15 @@ export class WorkerThread<Served extends Tasks> {
     this.running = null;
     this.startNext();
   }
+}
+
+/**
+ * `name`: see `workerFile`. `semiSpaceMib`: smallest and largest size of each half of its young generation.
+ *
+ * `resourceLimits` cannot set that size, because the flags of `bin/tocsin` override them. V8 reads these flags when a thread starts, so
+ * changing them leaves running threads alone.
+ */
+export function startWorker(name: string, options: WorkerOptions, semiSpaceMib = { min: 16, max: 64 }): Worker {
+  setFlagsFromString(`--min-semi-space-size=${semiSpaceMib.min} --max-semi-space-size=${semiSpaceMib.max}`);
+  return new Worker(workerFile(name), { name, execArgv: [], ...options });
 }

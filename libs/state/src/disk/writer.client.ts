@@ -1,6 +1,6 @@
-import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
+import { MessageChannel, type MessagePort, type Worker } from 'node:worker_threads';
 import { reasonOf } from '@tocsin/common/log/log';
-import { workerFile } from '@tocsin/common/worker/worker-file';
+import { startWorker } from '@tocsin/common/worker/worker-thread.client';
 import type { Write } from './disk-table';
 
 /** Asks the thread to serve a file on this port. `isNew`: the first transaction creates the file, or replaces it. */
@@ -23,8 +23,7 @@ let endedBecause = '';
 /** Starts the thread that writes, unless it runs. Otherwise the first write does, which then waits for it. */
 export function startWriterThread(): Worker {
   if (thread !== null) return thread;
-  const resourceLimits = { maxYoungGenerationSizeMb: 4 };
-  thread = new Worker(workerFile('disk-writer'), { name: 'disk-writer', execArgv: [], resourceLimits });
+  thread = startWorker('disk-writer', {}, { min: 1, max: 1 });
   thread.on('error', (error) => (endedBecause = `: ${reasonOf(error)}`));
   thread.on('exit', () => (thread = null));
   thread.unref();

@@ -1,12 +1,14 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { nullLog } from '@tocsin/common/log/log';
 import { useProgram } from '@tocsin/common/testing/child-program';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { DiskStore } from '../disk/disk-store.client';
 import { DEFERRED_MS } from '../disk/disk-table';
 import { MemoryStore } from '../disk/memory.store';
+import { FaultyDisk } from '../testing/faulty-disk';
 import { DiskDueQueue } from './disk-due-queue';
 import type { Claim } from './due-queue';
 import { dueQueueContract } from './due-queue.contract';
@@ -28,10 +30,12 @@ describe('DiskDueQueue after a restart', () => {
   const clock = new FakeClock();
   let path: string;
   let store: DiskStore;
+  let disk: FaultyDisk;
 
   beforeEach(async () => {
     path = mkdtempSync(join(tmpdir(), 'tocsin-due-'));
-    store = await DiskStore.open(path);
+    disk = new FaultyDisk();
+    store = await DiskStore.open(path, nullLog, disk);
   });
   afterEach(async () => {
     await store.close();
@@ -95,7 +99,7 @@ describe('DiskDueQueue after a restart', () => {
     queue.armNow([{ partition: 'a', id: 'x', dueMs: 1, mode: 'keep' }]);
     await store.committed();
     expect(table.get('x')).toBe('v');
-    expect([...store.textTable('due-log-q').entries()].map(({ value }) => value)).toEqual([
+    expect(disk.committed.entriesOf('due-log-q').map(({ value }) => value)).toEqual([
       expect.stringMatching(/^1:ax 1 \d+ 0$/),
     ]);
   });
@@ -142,8 +146,8 @@ describe('DiskDueQueue after a restart', () => {
   });
 
   const claimAndDie = useProgram(`
-    import { DiskDueQueue } from './disk-due-queue';
-    import { DiskStore } from '../disk/disk-store.client';
+    import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
+    import { DiskStore } from '@tocsin/state/disk/disk-store.client';
     import { machineClock as clock } from '@tocsin/common/time/clock';
     const store = await DiskStore.open(process.argv[2]);
     const queue = new DiskDueQueue({ queue: 'q', store, clock });

@@ -1,5 +1,5 @@
 import { type Disk, REAL_DISK } from '../disk/disk-store.client';
-import type { Write } from '../disk/disk-table';
+import { Tables, type Write } from '../disk/disk-table';
 
 /** A real disk that a test can make look full, slow or read-only. */
 export class FaultyDisk implements Disk {
@@ -7,6 +7,8 @@ export class FaultyDisk implements Disk {
   isReadOnly = false;
   /** The writes of each transaction that has begun. */
   readonly transactions: (readonly Write[])[] = [];
+  /** The rows that were committed since it was opened. */
+  readonly committed = new Tables();
   private answering = Promise.resolve();
 
   constructor(faults: Partial<Pick<FaultyDisk, 'isFull' | 'isReadOnly'>> = {}) {
@@ -35,6 +37,7 @@ export class FaultyDisk implements Disk {
       if (this.isFull) throw new Error('the disk of --storage.path is full');
       unwritten = [];
       await real.write(all);
+      for (const one of all) this.committed.apply(one);
     };
     return {
       write,
