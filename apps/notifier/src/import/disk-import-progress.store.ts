@@ -1,5 +1,5 @@
+import { oneOf } from '@tocsin/common/shape';
 import type { DiskTable, TableStore } from '@tocsin/state/disk/disk-table';
-import { oneOf } from '@tocsin/state/stored/shape';
 import type { ImportProgress, ImportProgressStore } from './import-progress';
 
 /** Import progress of a single process, on disk. */

@@ -1,5 +1,5 @@
+import { text } from '@tocsin/common/shape';
 import type { DiskTable, TableStore } from '@tocsin/state/disk/disk-table';
-import { text } from '@tocsin/state/stored/shape';
 import type { LinkKeyStore } from './link-key-store';
 
 const KEY = 'key';

@@ -1,5 +1,5 @@
 import { type Log, nullLog } from '@tocsin/common/log/log';
-import type { Shape } from '../stored/shape';
+import type { Shape } from '@tocsin/common/shape';
 import { UnreadableRows } from '../stored/unreadable-rows';
 import {
   type DiskTable,
