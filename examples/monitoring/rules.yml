@@ -38,7 +38,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $value }} rows of the state of {{ $labels.instance }} were unreadable'
-          description: The log says which ones were restored. Check the disk, and the silences on the web page. The alert resolves at the next start.
+          description: The log says what is missing. Check the disk, and the silences on the web page. The alert resolves at the next start.
           documentation: docs/operations.md#damaged-state
 
       - alert: TocsinClockSetBack
