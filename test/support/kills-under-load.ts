@@ -64,9 +64,9 @@ export async function killUnderLoad(folder: TempFolder, random: Random, kills: n
         const [isEarly, isFull] = [kill % 2 === 1, kill % 3 === 2];
         if (isFull && isEarly) fillDisk(running, folder, random);
         if (kill % 4 !== 1) await listening(running, isEarly ? 1 : 2);
-        if (!isEarly) await sleep(random.integer(500, 1_000));
+        if (!isEarly) await clients.allAcceptedAgain();
         if (isFull && !isEarly) fillDisk(running, folder, random);
-        await sleep(isEarly ? random.integer(0, 1_000) : random.integer(500, 1_000));
+        await sleep(random.integer(0, 1_000) + (isEarly ? 0 : 1_000));
       });
     }
   } finally {
@@ -119,6 +119,13 @@ class Clients {
       ),
       this.send('pushes', (name) => post(`${evaluatorUrl}/metrics/job/${name}`, 'text/plain', 'done 1\n')),
     ];
+  }
+
+  /** Waits until one more request of each kind has succeeded. */
+  async allAcceptedAgain(): Promise<void> {
+    const lists = Object.values(this.accepted).map((names) => ({ names, before: names.length }));
+    const haveGrown = () => lists.every(({ names, before }) => names.length > before);
+    await waitFor('accepted requests', haveGrown, { limitMs: START_LIMIT_MS });
   }
 
   async stop(): Promise<void> {

@@ -5,7 +5,7 @@ import { STORAGE_FULL, STORAGE_UNUSABLE, STORAGE_WRITE_FAILED } from '@tocsin/co
 import { type Log, type LogFields, nullLog, onReasonChange, reasonOf } from '@tocsin/common/log/log';
 import { committedIfPossible, DEFERRED_MS, type LargeTable, rowId, type Write } from './disk-table';
 import { type FolderLock, isReadOnlyError, lockFolder, makeFolder } from './folder-lock.client';
-import { hasState, type LoadedState, loadState } from './load-state.service';
+import { type LoadedState, loadState } from './load-state.service';
 import { MemoryStore } from './memory.store';
 import { stateFileIn } from './state-file.store';
 import { DiskWriter } from './writer.client';
@@ -88,7 +88,7 @@ export class DiskStore extends MemoryStore {
       makeFolder(path);
       lock = await disk.lock(path).catch((error: unknown) => {
         // Without writers it needs no lock.
-        if (isReadOnlyError(error) && hasState(path)) return null;
+        if (isReadOnlyError(error)) return null;
         throw error;
       });
       const state = loadState(path, lock === null, log);
