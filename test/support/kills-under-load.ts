@@ -83,7 +83,10 @@ export async function killUnderLoad(folder: TempFolder, random: Random, kills: n
 
 async function listening(running: RunningProcess, listeners: number): Promise<void> {
   const isListening = () => running.addresses.length >= listeners || running.hasEnded;
-  await waitFor(() => `the start; it printed:\n${running.tail()}`, isListening, { limitMs: START_LIMIT_MS, everyMs: 5 });
+  await waitFor(() => `the start; it printed:\n${running.tail()}`, isListening, {
+    limitMs: START_LIMIT_MS,
+    everyMs: 5,
+  });
 }
 
 /** Writes beyond the limit fail: soon those to the write-ahead log, and often those of a checkpoint. */

@@ -56,7 +56,11 @@ describe('kill -9 of a standalone process', () => {
     { timeout: 120_000 + KILLS * 20_000 },
     async () => {
       const folder = await started.add(new TempFolder());
-      const { accepted, refused, lost, problems } = await killUnderLoad(folder, seededRandom('kills under load'), KILLS);
+      const { accepted, refused, lost, problems } = await killUnderLoad(
+        folder,
+        seededRandom('kills under load'),
+        KILLS,
+      );
       console.log(`${KILLS} kills: accepted ${JSON.stringify(accepted)}, refused ${refused}`);
       expect({ lost, problems }).toEqual({ lost: [], problems: [] });
     },

@@ -1,4 +1,4 @@
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import { type Log, reasonOf } from '../log/log';
 import type { Clock, Timer } from '../time/clock';
 import { type Calls, type FromService, type Methods, Outbox, type ToService } from './messages.client';
