@@ -1,6 +1,6 @@
 import { aNotification, aNotifiedAlert } from '@tocsin/notifier/notifications/integration.contract';
 import type { NotifiedAlert } from '@tocsin/notifier/notifications/notification-record';
-import { slackMessage } from '@tocsin/notifier/receivers/slack/slack-message';
+import { slackMessage } from '@tocsin/notifier/receivers/slack/slack.integration';
 import { GoTemplates } from '@tocsin/notifier/receivers/templates/go-templates';
 import { NotificationFacts } from '@tocsin/notifier/receivers/templates/notification-facts';
 import { type Rendering, renderMessage } from '@tocsin/notifier/receivers/templates/rendering';

@@ -5,7 +5,7 @@ import type { Labels } from '@tocsin/labels/label-set';
 import type { NotifiedAlert } from '@tocsin/notifier/notifications/notification-record';
 import { flushOrder } from '@tocsin/notifier/pipeline/steps/flush-order';
 import { NotificationFacts } from '@tocsin/notifier/receivers/templates/notification-facts';
-import { alertsMessage } from '@tocsin/notifier/receivers/webhook/webhook-message';
+import { alertsMessage } from '@tocsin/notifier/receivers/webhook/webhook.integration';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Alertmanager } from '../support/alertmanager';
 import { postAlerts } from '../support/alertmanager-api';

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import type { Notification } from '../notifications/integration';
 import { aNotification, aNotifiedAlert } from '../notifications/integration.contract';
-import { ntfyMessage } from './ntfy/ntfy-message';
-import { opsgenieRequests } from './opsgenie/opsgenie-message';
-import { eventsV1, eventsV2, eventV1, eventV2 } from './pagerduty/pagerduty-message';
-import { slackMessage } from './slack/slack-message';
+import { ntfyMessage } from './ntfy/ntfy.integration';
+import { opsgenieRequests } from './opsgenie/opsgenie.integration';
+import { eventsV1, eventsV2, eventV1, eventV2 } from './pagerduty/pagerduty.integration';
+import { slackMessage } from './slack/slack.integration';
 import { NotificationFacts } from './templates/notification-facts';
 import { acknowledgedMessage } from './templates/own-news';
 import { renderBuiltIn, type Rendering } from './templates/rendering';
 import { fakeTemplates } from './templates/testing/fake-templates';
 import { configOf, rendered } from './testing/built-integration';
-import { victoropsMessage, victoropsMessages } from './victorops/victorops-message';
-import { webhookMessage } from './webhook/webhook-message';
+import { victoropsMessage, victoropsMessages } from './victorops/victorops.integration';
+import { webhookMessage } from './webhook/webhook.integration';
 
 const atMs = Date.UTC(2026, 0, 5, 3);
 

@@ -1,9 +1,12 @@
+import { omitEmpty } from '@tocsin/go/encoding/json';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { RETRY_429 } from '../sending/http-outcome';
 import { sendJson } from '../sending/json.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { discordMessage } from './discord-message';
+import { type FieldRules, markdownText, renderField } from '../templates/field-rules';
+import type { Rendering } from '../templates/rendering';
+import { truncateRunes } from '../templates/truncate';
 import type { DiscordConfig } from './discord.schema';
 
 /** Posts to a Discord webhook. */
@@ -18,4 +21,39 @@ export class DiscordSender implements Sender<HttpAttempt> {
     if (!rendered.ok) return rejected(rendered.error);
     return sendJson(attempt, url.text, rendered.message, { retryCodes: RETRY_429 });
   }
+}
+
+const RED = 0x992d22;
+const GREEN = 0x2ecc71;
+const GREY = 0x808080;
+
+/** Source: limits of Discord. */
+const RULES = {
+  content: { max: 2000, escape: markdownText },
+  title: { max: 256, escape: markdownText },
+  description: { max: 4096, escape: markdownText },
+} satisfies Record<string, FieldRules>;
+const MAX_USERNAME = 80;
+
+/** Source: Alertmanager, `discord`. */
+export function discordMessage(config: DiscordConfig, rendering: Rendering): object {
+  const { facts } = rendering;
+  return {
+    content: renderField(rendering, config.content, RULES.content, 'tone'),
+    embeds: [
+      {
+        title: renderField(rendering, config.title, RULES.title, 'subject'),
+        description: renderField(rendering, config.message, RULES.description, 'body'),
+        color: facts.status === 'firing' ? RED : facts.state === 'resolved' ? GREEN : GREY,
+      },
+    ],
+    username: usernameOf(config),
+    // Discord rejects anything but a URL.
+    avatar_url: /^https?:\/\/./.test(config.avatarUrl) ? config.avatarUrl : undefined,
+  };
+}
+
+/** Undefined: the name of the webhook. Discord rejects messages under its own name. */
+function usernameOf({ username }: DiscordConfig): string | undefined {
+  return /discord|clyde/i.test(username) ? undefined : omitEmpty(truncateRunes(username, MAX_USERNAME));
 }

@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
-import { type NotificationFacts } from '../templates/notification-facts';
-import { type Rendering } from '../templates/rendering';
-import { type MailAddresses, parseAddresses, parseExactly } from './email-addresses';
-import { type EmailConfig } from './email.schema';
+import { hasPassed } from '@tocsin/common/time/set-back';
 import { encodeHeader, encodePhrase, isPlain, quotedPrintable } from '@tocsin/go/encoding/mime-encoding';
+import type { NotificationFacts } from '../templates/notification-facts';
+import type { Rendering } from '../templates/rendering';
+import { type MailAddresses, parseAddresses, parseExactly } from './email-addresses';
+import type { EmailConfig } from './email.schema';
 
 /** A mail and its SMTP envelope. */
 export interface Mail {
@@ -126,4 +127,51 @@ function dateHeader(nowMs: number): string {
 
 function sha256(content: unknown): string {
   return createHash('sha256').update(JSON.stringify(content)).digest('hex');
+}
+
+/** Maximum number of notifications remembered. */
+const MAX_NOTIFICATIONS = 1_000;
+
+/** The default `repeat_interval`, ms. */
+const REMEMBERED_MS = 4 * 3_600_000;
+
+interface Remembered {
+  readonly rejected: readonly string[];
+  readonly sinceMs: number;
+}
+
+/** Remembers which recipients a server rejected while it accepted others, so that a retry is not sent to the others again.
+ *  Alertmanager sends nothing while one address is rejected. */
+export class RejectedRecipients {
+  private readonly remembered = new Map<string, Remembered>();
+
+  /** The recipients that have not received the notification. */
+  remaining(facts: NotificationFacts, recipients: readonly string[], nowMs: number): readonly string[] {
+    const known = this.remembered.size > 0 ? this.remembered.get(keyOf(facts)) : undefined;
+    if (known === undefined || hasPassed(REMEMBERED_MS, known.sinceMs, nowMs)) return recipients;
+    const left = recipients.filter((address) => known.rejected.includes(address));
+    return left.length > 0 ? left : recipients;
+  }
+
+  remember(facts: NotificationFacts, rejected: readonly string[], nowMs: number): void {
+    const key = keyOf(facts);
+    const known = this.remembered.get(key);
+    const isNew = known === undefined || hasPassed(REMEMBERED_MS, known.sinceMs, nowMs);
+    this.remembered.delete(key);
+    this.remembered.set(key, { rejected, sinceMs: isNew ? nowMs : known.sinceMs });
+    const [oldest] = this.remembered.keys();
+    if (this.remembered.size > MAX_NOTIFICATIONS && oldest !== undefined) this.remembered.delete(oldest);
+  }
+
+  forget(facts: NotificationFacts): void {
+    if (this.remembered.size > 0) this.remembered.delete(keyOf(facts));
+  }
+}
+
+/** Identifies the state of a group's alerts, not a notification: each flush creates a new notification. */
+function keyOf({ notification: { groupKey }, alerts }: NotificationFacts): string {
+  const reported = alerts.map(({ fingerprint, startsAtMs, endsAtMs }) => [fingerprint, startsAtMs, endsAtMs]);
+  return createHash('sha256')
+    .update(JSON.stringify([groupKey, reported]))
+    .digest('hex');
 }

@@ -7,14 +7,11 @@ import { type TlsConnect, TlsOptions } from '@tocsin/http/client/tls-options.cli
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { readSetting } from '../sending/secret-file.loader';
 import { abortedOutcome, type Attempt, rejected, type Sender } from '../sending/sender';
-import { emailMessage, type Mail } from './email-message';
+import { emailMessage, type Mail, RejectedRecipients } from './email-message';
 import type { EmailConfig } from './email.schema';
-import { RejectedRecipients } from './rejected-recipients';
-import { type Credential, secretsOf, type SmtpCredentials, smtpReason } from './smtp-auth';
-import { smtpServer } from './smtp-server';
-import { SmtpFailure } from './smtp-session.client';
+import { type Credential, secretsOf, type SmtpCredentials, smtpReason, smtpServer } from './smtp-auth';
+import { type Reach, SmtpFailure } from './smtp-session.client';
 import { SmtpSessions } from './smtp-sessions.client';
-import type { Reach } from './smtp-socket.client';
 
 /** Sends mails by SMTP. */
 export class EmailSender implements Sender<Attempt> {

@@ -1,9 +1,7 @@
 import type { Clock, Timer } from '@tocsin/common/time/clock';
 import type { TlsConnect } from '@tocsin/http/client/tls-options.client';
-import type { SmtpCredentials } from './smtp-auth';
-import type { SmtpServer } from './smtp-server';
-import { SmtpSession } from './smtp-session.client';
-import type { Reach } from './smtp-socket.client';
+import type { SmtpCredentials, SmtpServer } from './smtp-auth';
+import { type Reach, SmtpSession } from './smtp-session.client';
 
 /** How long an idle connection is kept, ms. Servers close idle connections after a few minutes. */
 const IDLE_MS = 30_000;

@@ -1,13 +1,15 @@
-import { compareBytes } from '@tocsin/go/text/strings';
-import { fallbackMessage, subjectOf } from '../templates/fallback-message';
-import { type NotificationFacts } from '../templates/notification-facts';
-import { type Rendering } from '../templates/rendering';
 import { omitEmpty } from '@tocsin/go/encoding/json';
-import { parseJsonObject } from '../sending/response-json';
+import { joinUrl } from '@tocsin/go/net/url';
+import { quote } from '@tocsin/go/text/quote';
+import { compareBytes } from '@tocsin/go/text/strings';
+import { parseJsonObject, stringMember } from '../sending/response-json';
+import { withTrailingSlash } from '../settings/url.schema';
+import { fallbackMessage, subjectOf } from '../templates/fallback-message';
 import { type FieldRules, oneLine, plainField, wikiText } from '../templates/field-rules';
+import type { NotificationFacts } from '../templates/notification-facts';
+import type { Rendering } from '../templates/rendering';
 import { truncateRunes } from '../templates/truncate';
-import { alertLabel } from './jira-search';
-import { type JiraConfig } from './jira.schema';
+import type { JiraConfig } from './jira.schema';
 
 /** Characters. Source: limits of Jira. */
 const MAX_LENGTH = { summary: 255, description: 32_767, label: 255 };
@@ -108,4 +110,87 @@ function documentOf(text: string): object {
     content: line === '' ? [] : [{ type: 'text', text: line }],
   }));
   return { type: 'doc', version: 1, content: paragraphs };
+}
+
+/** The label that identifies the issue of a group. */
+function alertLabel({ keyHash }: NotificationFacts): string {
+  return `ALERT{${keyHash}}`;
+}
+
+export function jiraUrl({ apiUrl }: JiraConfig, path: string): string {
+  return joinUrl(withTrailingSlash(apiUrl), path);
+}
+
+/** Jira Cloud and Jira Data Center have different search endpoints. */
+export function searchUrl(config: JiraConfig): string {
+  const { apiType, apiUrl } = config;
+  const isCloud = apiType === 'cloud' || (apiType === 'auto' && isAtlassian(apiUrl));
+  return isCloud ? jiraUrl(config, 'search/jql').replace('/rest/api/2/', '/rest/api/3/') : jiraUrl(config, 'search');
+}
+
+function isAtlassian(apiUrl: string): boolean {
+  return URL.canParse(apiUrl) && new URL(apiUrl).host.endsWith('atlassian.net');
+}
+
+/** Finds the open issue of a group or, if the group fires, one that can be reopened. Source: Alertmanager, `jira`. */
+export function searchRequest(config: JiraConfig, facts: NotificationFacts, project: string): object {
+  return { fields: ['status'], jql: jqlOf(config, facts, project), maxResults: 2 };
+}
+
+function jqlOf(config: JiraConfig, facts: NotificationFacts, project: string): string {
+  const { wontFixResolution, reopenTransition, reopenDurationMs } = config;
+  const minutes = Math.floor(reopenDurationMs / 60_000);
+  const reopens = facts.status === 'firing' && reopenTransition !== '' && minutes > 0;
+  const conditions = [
+    // `!=` does not match issues without resolution.
+    ...(wontFixResolution === '' ? [] : [`(resolution is EMPTY or resolution != ${quote(wontFixResolution)})`]),
+    reopens ? `(resolutiondate is EMPTY OR resolutiondate >= -${minutes}m)` : 'statusCategory != Done',
+    `project=${quote(project)}`,
+    `labels=${quote(alertLabel(facts))}`,
+  ];
+  return `${conditions.join(' and ')} order by status ASC,resolutiondate DESC`;
+}
+
+export interface FoundIssue {
+  readonly key: string;
+  /** Null: the issue has no status. */
+  readonly isDone: boolean | null;
+}
+
+/** The first issue in a response. Null: no issue; undefined: the response is not valid. */
+export function foundIssue(body: string): FoundIssue | null | undefined {
+  const issues = parseJsonObject(body)?.['issues'];
+  if (!Array.isArray(issues)) return parseJsonObject(body) === null ? undefined : null;
+  const [first] = issues as unknown[];
+  if (first === undefined) return null;
+  const issue = objectOf(first);
+  const status = objectOf(objectOf(issue['fields'])['status']);
+  const category = stringMember(objectOf(status['statusCategory']), 'key');
+  const key = stringMember(issue, 'key');
+  return { key, isDone: key === '' || Object.keys(status).length === 0 ? null : category === 'done' };
+}
+
+/** The errors of the fields that Jira rejected, by name. */
+export function fieldErrors(body: string): ReadonlyMap<string, string> {
+  const errors = objectOf(parseJsonObject(body)?.['errors']);
+  return new Map(Object.entries(errors).map(([name, error]) => [name, String(error)]));
+}
+
+/** The name of the transition to apply; '' for none. */
+export function nextTransition(config: JiraConfig, { isDone }: FoundIssue, isFiring: boolean): string {
+  if (isDone === null) return '';
+  if (isFiring) return isDone ? config.reopenTransition : '';
+  return isDone ? '' : config.resolveTransition;
+}
+
+/** Undefined: the issue has no transition with this name. */
+export function transitionId(body: string, name: string): string | undefined {
+  const transitions = parseJsonObject(body)?.['transitions'];
+  if (!Array.isArray(transitions)) return undefined;
+  const found = transitions.map(objectOf).find((transition) => stringMember(transition, 'name') === name);
+  return found && stringMember(found, 'id');
+}
+
+function objectOf(value: unknown): Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {};
 }

@@ -2,7 +2,7 @@ import { encodeJson } from '@tocsin/go/encoding/json';
 import { describe, expect, it } from 'vitest';
 import { aNotifiedAlert } from '../../notifications/integration.contract';
 import { configOf, rendered } from '../testing/built-integration';
-import { jiraUrl, searchRequest, searchUrl } from './jira-search';
+import { jiraUrl, searchRequest, searchUrl } from './jira-issue';
 
 const entry = { api_url: 'https://jira.test/rest/api/2', project: 'OPS', issue_type: 'Bug' };
 const LABEL = 'ALERT{17c4e445d234645c9e547ff6d32a864af0ebdadcd1902771c24c8d366637ff41}';

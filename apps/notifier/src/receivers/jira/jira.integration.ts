@@ -3,9 +3,19 @@ import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { httpOutcome, RETRY_429 } from '../sending/http-outcome';
 import { JSON_HEADERS } from '../sending/json.sender';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { type JiraFields, jiraIssue, withoutFields } from './jira-issue';
-import { fieldErrors, foundIssue, type FoundIssue, nextTransition, transitionId } from './jira-response';
-import { jiraUrl, searchRequest, searchUrl } from './jira-search';
+import {
+  fieldErrors,
+  foundIssue,
+  type FoundIssue,
+  type JiraFields,
+  jiraIssue,
+  jiraUrl,
+  nextTransition,
+  searchRequest,
+  searchUrl,
+  transitionId,
+  withoutFields,
+} from './jira-issue';
 import type { JiraConfig } from './jira.schema';
 
 /** Lists of transitions contain many other data. */

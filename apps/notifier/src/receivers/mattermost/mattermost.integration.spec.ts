@@ -1,10 +1,13 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { encodeJson } from '@tocsin/go/encoding/json';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { describe, expect, it } from 'vitest';
 import { aNotification, httpIntegrationContract } from '../../notifications/integration.contract';
-import { builtIntegration } from '../testing/built-integration';
+import { fakeTemplates } from '../templates/testing/fake-templates';
+import { builtIntegration, configOf, rendered } from '../testing/built-integration';
+import { mattermostMessage } from './mattermost.integration';
 
 httpIntegrationContract({
   kind: 'mattermost',
@@ -46,5 +49,93 @@ describe('MattermostSender', () => {
     await integration.close();
     await peer.stop();
     rmSync(folder, { recursive: true });
+  });
+});
+
+const entry = { webhook_url: 'http://mattermost.test/' };
+const bare = { username: '', text: '', fallback: '', color: '', title: '', title_link: '' };
+
+function jsonOf(own: object, templates?: Parameters<typeof rendered>[2]): string {
+  const config = configOf('mattermost', { ...entry, ...own });
+  return encodeJson(rendered((rendering) => mattermostMessage(config, rendering), {}, templates));
+}
+
+describe('mattermostMessage', () => {
+  it('has one attachment by default', () => {
+    expect(jsonOf({})).toBe(
+      '{"username":"mattermost.default.username","attachments":[{"fallback":"mattermost.default.fallback",' +
+        '"color":"mattermost.default.color","text":"mattermost.default.text","title":"mattermost.default.title",' +
+        '"title_link":"mattermost.default.titlelink"}]}\n',
+    );
+  });
+
+  it('contains all settings', () => {
+    const parts = {
+      ...{ fallback: 'a', color: 'b', pretext: 'c', text: 'd', author_name: 'e', author_link: 'f', author_icon: 'g' },
+      ...{ title: 'h', title_link: 'i', thumb_url: 'k', footer: 'l', footer_icon: 'm', image_url: 'n' },
+      fields: [
+        { title: 'x', value: 'y' },
+        { title: 'x', value: 'z', short: false },
+      ],
+    };
+    const attachment =
+      '{"fallback":"a","color":"b","pretext":"c","text":"d","author_name":"e","author_link":"f","author_icon":"g",' +
+      '"title":"h","title_link":"i","fields":[{"title":"x","value":"y"},{"title":"x","value":"z","short":false}],' +
+      '"thumb_url":"k","footer":"l","footer_icon":"m","image_url":"n"}';
+    const own = {
+      ...{ channel: 'o', username: 'p', icon_url: 'q', icon_emoji: 'r', type: 's', props: { card: 't' } },
+      priority: { priority: 'Urgent', requested_ack: true, persistent_notifications: true },
+    };
+    const rest =
+      '"type":"s","props":{"card":"t"},' +
+      '"priority":{"priority":"urgent","requested_ack":true,"persistent_notifications":true}}\n';
+    expect(jsonOf({ ...own, ...parts })).toBe(
+      `{"channel":"o","username":"p","icon_url":"q","icon_emoji":"r","attachments":[${attachment}],${rest}`,
+    );
+    expect(jsonOf({ ...own, ...bare, username: 'p', text: 'top', attachments: [parts, {}] })).toBe(
+      `{"text":"top","channel":"o","username":"p","icon_url":"q","icon_emoji":"r","attachments":[${attachment},{}],${rest}`,
+    );
+  });
+
+  it.each([
+    [
+      { priority: 'urgent', requested_ack: true },
+      { priority: 'urgent', requested_ack: true },
+    ],
+    [
+      { priority: 'IMPORTANT', requested_ack: true, persistent_notifications: true },
+      { priority: 'important', requested_ack: true },
+    ],
+    [{ priority: 'standard', requested_ack: true, persistent_notifications: true }, { priority: 'standard' }],
+    [{ priority: 'high', requested_ack: true }, { priority: 'standard' }],
+    [{ requested_ack: true }, undefined],
+  ])('omits priority settings that Mattermost rejects: %j', (priority, expected) => {
+    expect(JSON.parse(jsonOf({ ...bare, priority })).priority).toEqual(expected);
+  });
+
+  it('truncates the text to the limit of Mattermost', () => {
+    const own = { text: '{{ huge }}', attachments: [{}] };
+    expect(JSON.parse(jsonOf(own, fakeTemplates({ huge: '😀'.repeat(17_000) }))).text).toBe(`${'😀'.repeat(16_382)}…`);
+  });
+
+  it('has one attachment with a fallback message if a template fails', () => {
+    const own = {
+      channel: 'o',
+      color: '',
+      attachments: [{ text: '{{ broken }}' }],
+      fields: [{ title: 'x', value: 'y' }],
+    };
+    expect(JSON.parse(jsonOf(own))).toEqual({
+      channel: 'o',
+      username: 'mattermost.default.username',
+      attachments: [
+        {
+          fallback: '[FIRING:1] DiskFull',
+          text: expect.stringContaining('firing {alertname="DiskFull"'),
+          title: '[FIRING:1] DiskFull',
+          title_link: 'mattermost.default.titlelink',
+        },
+      ],
+    });
   });
 });

@@ -1,9 +1,21 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { testFolder } from '@tocsin/common/testing/test-folder';
+import { encodeJson } from '@tocsin/go/encoding/json';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { aNotification, httpIntegrationContract } from '../../notifications/integration.contract';
-import { builtIntegration } from '../testing/built-integration';
+import type { Notification } from '../../notifications/integration';
+import {
+  aNotification,
+  aNotifiedAlert,
+  httpIntegrationContract,
+  manyAlerts,
+} from '../../notifications/integration.contract';
+import { GoTemplates } from '../templates/go-templates';
+import { HbsTemplates } from '../templates/handlebars/hbs-templates';
+import type { Templates } from '../templates/templates';
+import { fakeTemplates } from '../templates/testing/fake-templates';
+import { builtIntegration, configOf, rendered } from '../testing/built-integration';
+import { type NtfyMessage, ntfyMessage } from './ntfy.integration';
 import { NtfyPeer, type NtfyUser } from './testing/ntfy-peer';
 import { publish } from './testing/ntfy-publish';
 
@@ -92,5 +104,212 @@ describe('NtfySender', () => {
       message: 'unexpected status code 429: limit reached: too many requests',
       retryAfterMs: 5_000,
     });
+  });
+});
+
+const nowMs = Date.UTC(2026, 0, 1, 3);
+
+function messageOf(
+  own: object,
+  notification: Partial<Notification> = {},
+  templates: Templates = fakeTemplates(),
+): NtfyMessage {
+  const config = configOf('ntfy', { topic: 'ops', priority: 'high', ...own });
+  return rendered((rendering) => ntfyMessage(config, rendering), notification, templates);
+}
+
+/** As the server of ntfy reads it. Throws if it is refused. */
+function published(message: NtfyMessage): object {
+  const result = publish(encodeJson(message));
+  if (!result.ok) throw new Error(result.error.error);
+  return result.message;
+}
+
+describe('ntfyMessage', () => {
+  it('has a title, a message, tags and a link by default', () => {
+    expect(messageOf({})).toEqual({
+      topic: 'ops',
+      title: 'ntfy.default.title',
+      message: 'ntfy.default.message',
+      priority: 4,
+      tags: ['ntfy.default.tags'],
+      click: 'ntfy.default.click',
+    });
+  });
+
+  it('contains all settings', () => {
+    const own = {
+      topic: 'ops-{{ team }}',
+      title: ' a\nb ',
+      message: '\n*c*\n',
+      tags: 'warning, disk,',
+      click: 'https://x.test/{{ team }}',
+      icon: 'https://x.test/icon.png',
+      markdown: true,
+      actions: [
+        { action: 'view', label: 'Open', url: 'geo:0,0' },
+        {
+          action: 'http',
+          label: '{{ team }}',
+          url: 'https://x.test',
+          method: 'PUT',
+          headers: { 'X-Key': 'k' },
+          body: '{{ team }}',
+          clear: true,
+        },
+        { action: 'broadcast', label: 'Photo', extras: { cmd: '{{ team }}' } },
+      ],
+    };
+    expect(published(messageOf(own, {}, fakeTemplates({ team: 'db' })))).toMatchObject({
+      topic: 'ops-db',
+      title: 'a b',
+      message: '*c*',
+      tags: ['warning', 'disk'],
+      click: 'https://x.test/db',
+      icon: 'https://x.test/icon.png',
+      contentType: 'text/markdown',
+      actions: [
+        { action: 'view', label: 'Open', url: 'geo:0,0', clear: false },
+        { action: 'http', label: 'db', method: 'PUT', headers: { 'X-Key': 'k' }, body: 'db', clear: true },
+        { action: 'broadcast', label: 'Photo', extras: { cmd: 'db' } },
+      ],
+    });
+  });
+
+  it.each([
+    ['5', 5],
+    ['Urgent', 5],
+    ['min', 1],
+    [' low high\nlow ', 4],
+    ['', undefined],
+    ['7', 5],
+    ['{{ broken }}', 5],
+  ])('has for the priority %j the priority %s', (priority, expected) => {
+    expect(messageOf({ priority }).priority).toBe(expected);
+  });
+
+  it('has a low priority if the template fails for resolved alerts', () => {
+    expect(messageOf({ priority: '{{ broken }}' }, { alerts: [aNotifiedAlert({ endsAtMs: 1 })] }).priority).toBe(2);
+  });
+
+  it.each<[string, Partial<Notification>, number]>([
+    ['as configured', {}, 5],
+    ['as configured for a call', { loudness: 'call' }, 5],
+    ['low for quiet news', { loudness: 'quiet' }, 2],
+    ['low for quiet news in a fallback message', { loudness: 'quiet', useFallback: true }, 2],
+  ])('has a priority that is %s', (_, notification, priority) => {
+    expect(messageOf({ priority: 'urgent' }, notification).priority).toBe(priority);
+  });
+
+  it('omits what ntfy would refuse or show empty', () => {
+    const own = {
+      title: '',
+      message: ' ',
+      tags: ' , ',
+      click: '',
+      icon: 'HTTPS://x.test/icon.png',
+      actions: [
+        { action: 'view', label: 'Runbook', url: '{{ none }}' },
+        { action: 'http', label: 'Restart', url: 'https://x.test', body: '{{ none }}' },
+      ],
+    };
+    expect(messageOf(own, {}, fakeTemplates({ none: '' }))).toEqual({
+      topic: 'ops',
+      priority: 4,
+      message: '(no details)',
+    });
+  });
+
+  it('has buttons that act on the alerts first, and three in all', () => {
+    const actions = ['a', 'b'].map((label) => ({ action: 'view', label, url: 'https://x.test' }));
+    const links = { acknowledge: 'https://tocsin.test/a/1', silence: 'https://tocsin.test/a/2' };
+    const message = messageOf({ actions }, { links });
+    expect(message.actions?.map(({ label }) => label)).toEqual(['Acknowledge', 'Silence 1 h', 'a']);
+    expect(published(message)).toMatchObject({
+      actions: [
+        { action: 'http', url: links.acknowledge, clear: true },
+        { action: 'http', url: links.silence, clear: true },
+        { clear: false },
+      ],
+    });
+  });
+
+  it.each(['x', '😀', '"', '<', '\u0001'])('is within the limits of ntfy if all texts are long: %j', (char) => {
+    const huge = `a${char.repeat(50_000)}`;
+    const action = { action: 'http', label: 'a', url: 'https://x.test', body: '{{ huge }}' };
+    const own = {
+      ...{ title: '{{ huge }}', message: '{{ huge }}', click: 'https://x.test/{{ huge }}' },
+      ...{ icon: 'https://x.test/{{ huge }}', tags: `warning,${'tag,'.repeat(200)}`, markdown: true },
+      actions: [action, { ...action, body: 'b'.repeat(2_000) }],
+    };
+    const message = published(messageOf(own, {}, fakeTemplates({ huge })));
+    expect(message).toMatchObject({ message: expect.stringMatching(/^a.{300}.*…$/su), actions: [{ label: 'a' }] });
+  });
+
+  it('is a fallback message without markup and without incomplete buttons if a template fails', () => {
+    const own = {
+      message: '{{ broken }}',
+      markdown: true,
+      actions: [
+        { action: 'view', label: 'Runbook', url: 'https://x.test' },
+        { action: 'http', label: 'Restart', url: 'https://x.test', body: '{{ broken }}' },
+      ],
+    };
+    expect(messageOf(own)).toEqual({
+      topic: 'ops',
+      title: '[FIRING:1] DiskFull',
+      message: expect.stringMatching(/DiskFull.*it is broken/s),
+      priority: 4,
+      tags: ['ntfy.default.tags'],
+      click: 'ntfy.default.click',
+      actions: [expect.objectContaining({ label: 'Runbook' })],
+    });
+  });
+});
+
+describe.each([
+  ['Go', new GoTemplates(() => nowMs)],
+  ['Handlebars', new HbsTemplates([], () => nowMs)],
+])('the built-in message for ntfy (%s)', (_, templates) => {
+  const defaults = { priority: '{{ template "ntfy.default.priority" . }}' };
+  const withSeverity = (...severities: string[]): Partial<Notification> => ({
+    alerts: severities.map((severity) => aNotifiedAlert({ labels: { alertname: 'DiskFull', severity } })),
+  });
+
+  it.each([
+    [['critical'], 5],
+    [['info', 'critical', 'warning'], 5],
+    [['warning'], 4],
+    [[''], 4],
+    [['info', 'info'], 2],
+  ])('has for the severities %j the priority %i', (severities, expected) => {
+    expect(messageOf(defaults, withSeverity(...severities), templates).priority).toBe(expected);
+  });
+
+  it('has a low priority and another symbol for resolved alerts', () => {
+    const alerts = [aNotifiedAlert({ endsAtMs: nowMs, labels: { alertname: 'DiskFull', severity: 'critical' } })];
+    expect(messageOf(defaults, { alerts }, templates)).toMatchObject({ priority: 2, tags: ['white_check_mark'] });
+    expect(messageOf(defaults, {}, templates)).toMatchObject({ tags: ['rotating_light'] });
+  });
+
+  it('says that there are 10 000 alerts', () => {
+    const message = messageOf(defaults, { alerts: manyAlerts() }, templates);
+    expect(message.title).toContain('[FIRING:10000] DiskFull');
+    expect(message.message).toMatch(/host-0 .*(?:10000 alerts in all|and 9980 more)/s);
+    published(message);
+  });
+});
+
+describe('the built-in Go message for ntfy', () => {
+  const alert = (instance: string, more: object = {}) =>
+    aNotifiedAlert({ labels: { alertname: 'DiskFull', instance, severity: 'critical' }, ...more });
+
+  it('says what is wrong and where, first for what still fires', () => {
+    const alerts = [alert('a', { endsAtMs: nowMs }), alert('b'), alert('c', { annotations: {} })];
+    const { title, message } = messageOf({}, { alerts }, new GoTemplates(() => nowMs));
+    expect(title).toBe('[FIRING:2] DiskFull (critical)');
+    expect(message).toBe(
+      'Disk is full\ninstance=b\n\nDiskFull\ninstance=c\n\nAlerts Resolved:\n\nDisk is full\ninstance=a',
+    );
   });
 });

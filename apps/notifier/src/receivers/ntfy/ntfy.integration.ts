@@ -1,13 +1,16 @@
+import { encodeJson, omitEmpty } from '@tocsin/go/encoding/json';
 import type { HttpResponse } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { ActionUrls } from '../../notifications/integration';
 import { RETRY_429 } from '../sending/http-outcome';
 import { sendJson } from '../sending/json.sender';
 import { refusalIn } from '../sending/refusal';
 import { parseJsonObject, stringMember } from '../sending/response-json';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { truncateRunes } from '../templates/truncate';
-import { ntfyMessage } from './ntfy-message';
-import type { NtfyConfig } from './ntfy.schema';
+import { type FieldRules, oneLine, renderField } from '../templates/field-rules';
+import type { Rendering } from '../templates/rendering';
+import { truncateBytes, truncateJson, truncateLink, truncateRunes } from '../templates/truncate';
+import { MAX_ACTIONS, type NtfyConfig } from './ntfy.schema';
 
 /** Publishes messages to a topic of ntfy. */
 export class NtfySender implements Sender<HttpAttempt> {
@@ -32,4 +35,140 @@ function successOutcome({ body }: HttpResponse): DeliveryOutcome {
   const error = refusalIn(body) ?? (/^\s*\{/.test(body) ? null : `not an ntfy server: ${truncateRunes(body, 200)}`);
   if (error === null) return { kind: 'delivered' };
   return { kind: 'retryable', reason: 'other', message: `unexpected response: ${error}` };
+}
+
+/** Bytes. ntfy refuses a request of 8 192 bytes, longer titles and longer tags. It turns a message of 4 096 bytes into an
+ *  attachment, which nobody reads at night. The other limits leave room for the message. */
+const MAX_BYTES = { request: 8_191, message: 4_095, title: 1_024, tags: 512, link: 1_024, actions: 3_072 };
+
+const TITLE: FieldRules = { max: MAX_BYTES.title, cut: truncateJson };
+
+const PRIORITIES: ReadonlyMap<string, number> = new Map([
+  ...['1', '2', '3', '4', '5'].map((text) => [text, Number(text)] as const),
+  ...(['min', 'low', 'default', 'high', 'max'] as const).map((text, at) => [text, at + 1] as const),
+  ['urgent', 5],
+]);
+const LOW = 2;
+const DEFAULT = 3;
+const URGENT = 5;
+
+/** A button of a notification, as ntfy expects it. */
+export interface NtfyAction {
+  readonly action: 'view' | 'http' | 'broadcast';
+  readonly label: string;
+  /** Required, except for `broadcast`. */
+  readonly url?: string | undefined;
+  /** Remove the notification after a successful action. */
+  readonly clear?: boolean | undefined;
+  /** Default POST. */
+  readonly method?: string | undefined;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  readonly body?: string | undefined;
+  readonly extras?: Readonly<Record<string, string>> | undefined;
+}
+
+export interface NtfyMessage {
+  readonly topic: string;
+  readonly title: string | undefined;
+  /** 1 to 5. */
+  readonly priority: number | undefined;
+  readonly tags: readonly string[] | undefined;
+  readonly click: string | undefined;
+  readonly icon: string | undefined;
+  readonly markdown: true | undefined;
+  readonly actions: readonly NtfyAction[] | undefined;
+  readonly message: string;
+}
+
+/** The request body. The buttons for the alerts come before the configured actions: ntfy shows three in all. */
+export function ntfyMessage(config: NtfyConfig, rendering: Rendering): NtfyMessage {
+  const { links } = rendering.facts.notification;
+  const icon = rendering.text(config.icon).trim();
+  const rest = {
+    topic: rendering.secret(config.topic.reveal(), 'topic').trim(),
+    title: omitEmpty(oneLine(renderField(rendering, config.title, TITLE, 'subject'))),
+    ...toneOf(config, rendering),
+    click: omitEmpty(linkOf(rendering.text(config.click))),
+    // ntfy refuses a message with another icon, also with `HTTPS://`.
+    icon: /^https?:\/\//.test(icon) ? omitEmpty(linkOf(icon)) : undefined,
+    // A fallback message is plain text.
+    markdown: config.markdown && rendering.fallback === null ? (true as const) : undefined,
+    actions: omitEmpty(fitting([...buttonsFor(links), ...configuredActions(config, rendering)])),
+  };
+  const text = truncateBytes(rendering.text(config.message, 'body').trim(), MAX_BYTES.message);
+  const spare = MAX_BYTES.request - Buffer.byteLength(encodeJson({ ...rest, message: '' }));
+  return { ...rest, message: truncateJson(text, spare) || '(no details)' };
+}
+
+function toneOf(config: NtfyConfig, rendering: Rendering): Pick<NtfyMessage, 'priority' | 'tags'> {
+  const { state, notification } = rendering.facts;
+  const { acknowledgement, loudness } = notification;
+  if (state === 'unknown') return { priority: DEFAULT, tags: ['grey_question'] };
+  // If other alerts still fire, an emoji would look as if all were well.
+  if (acknowledgement) return { priority: LOW, tags: acknowledgement.unacknowledged ? undefined : ['ok_hand'] };
+  const priority = loudness === 'quiet' ? LOW : priorityOf(config, rendering);
+  return { priority, tags: omitEmpty(tagsOf(rendering.text(config.tags))) };
+}
+
+/** The highest priority that the template names, so that it can name one for each alert. */
+function priorityOf({ priority }: NtfyConfig, rendering: Rendering): number | undefined {
+  const words = rendering.text(priority).toLowerCase().split(/\s+/).filter(Boolean);
+  if (words.length === 0 && rendering.fallback === null) return undefined;
+  const known = words.flatMap((word) => PRIORITIES.get(word) ?? []);
+  if (known.length > 0) return known.reduce((a, b) => Math.max(a, b));
+  return rendering.facts.status === 'firing' ? URGENT : LOW;
+}
+
+/** They act at once, and remove the notification if that was successful. */
+function buttonsFor(links: ActionUrls | undefined): NtfyAction[] {
+  if (links === undefined) return [];
+  return [
+    { action: 'http', label: 'Acknowledge', url: links.acknowledge, clear: true },
+    { action: 'http', label: 'Silence 1 h', url: links.silence, clear: true },
+  ];
+}
+
+function tagsOf(text: string): string[] {
+  const tags = text.split(',').map(oneLine).filter(Boolean);
+  while (Buffer.byteLength(tags.join(',')) > MAX_BYTES.tags) tags.pop();
+  return tags;
+}
+
+function linkOf(url: string): string {
+  return truncateJson(truncateLink(url.trim(), MAX_BYTES.link), MAX_BYTES.link);
+}
+
+function configuredActions({ actions }: NtfyConfig, rendering: Rendering): NtfyAction[] {
+  return actions.flatMap(({ action, label, url, clear, method, headers, body, extras }) => {
+    const texts = { label, url, body };
+    const rendered = mapValues(texts, (source) => rendering.text(source).trim());
+    // For example the URL of a runbook that the alerts do not have.
+    const isIncomplete = Object.entries(texts).some(([name, source]) => source !== '' && rendered[name] === '');
+    if (isIncomplete) return [];
+    const button = {
+      action: action as NtfyAction['action'],
+      label: oneLine(rendered['label']!),
+      clear: omitEmpty(clear),
+      url: omitEmpty(rendered['url']),
+      method: omitEmpty(method),
+      headers: mapValues(headers, (value) => value.reveal()),
+      body: omitEmpty(rendered['body']),
+      extras: mapValues(extras, (source) => rendering.text(source)),
+    };
+    return [button];
+  });
+}
+
+/** ntfy refuses a message with more actions. */
+function fitting(actions: readonly NtfyAction[]): NtfyAction[] {
+  const fit: NtfyAction[] = [];
+  for (const action of actions) {
+    const isFull = fit.length === MAX_ACTIONS || Buffer.byteLength(encodeJson([...fit, action])) > MAX_BYTES.actions;
+    if (!isFull) fit.push(action);
+  }
+  return fit;
+}
+
+function mapValues<T>(values: Readonly<Record<string, T>>, change: (value: T) => string): Record<string, string> {
+  return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, change(value)]));
 }

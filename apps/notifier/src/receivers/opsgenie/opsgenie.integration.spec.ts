@@ -1,12 +1,15 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { testFolder } from '@tocsin/common/testing/test-folder';
+import { encodeJson } from '@tocsin/go/encoding/json';
 import type { Answer } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
-import { aNotification, httpIntegrationContract } from '../../notifications/integration.contract';
+import type { Notification } from '../../notifications/integration';
+import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../../notifications/integration.contract';
 import { BROKEN_SECRET, fakeTemplates } from '../templates/testing/fake-templates';
-import { builtIntegration } from '../testing/built-integration';
+import { builtIntegration, configOf, rendered } from '../testing/built-integration';
+import { opsgenieRequests } from './opsgenie.integration';
 
 const accepted: Answer = (_, response) => response.writeHead(202).end('{"result":"Request will be processed"}');
 
@@ -71,5 +74,117 @@ describe('OpsgenieSender', () => {
     peer.answer = accepted;
     expect(await integration.notify(aNotification(), signal)).toEqual({ kind: 'delivered' });
     expect(peer.requests).toHaveLength(5);
+  });
+});
+
+const ALIAS = '17c4e445d234645c9e547ff6d32a864af0ebdadcd1902771c24c8d366637ff41';
+const ALERT = `http://opsgenie.test/api/v2/alerts/${ALIAS}`;
+
+type Rest = [notification?: Partial<Notification>, values?: Record<string, string>];
+const requestsOf = (own: object, ...[notification, values]: Rest): [string, string, string][] => {
+  const config = configOf('opsgenie', { api_key: 'k', api_url: 'http://opsgenie.test/api', ...own });
+  const requests = rendered((rendering) => opsgenieRequests(config, rendering), notification, fakeTemplates(values));
+  return requests.map(({ method, url, body }) => [method, url, encodeJson(body)]);
+};
+const bodyOf = (...rest: Parameters<typeof requestsOf>): object => JSON.parse(requestsOf(...rest)[0]![2]) as object;
+
+const HEAD = `{"alias":"${ALIAS}","message":"opsgenie.default.message","description":"opsgenie.default.description",`;
+
+describe('opsgenieRequests', () => {
+  it('creates an alert', () => {
+    const body = `${HEAD}"details":{"alertname":"DiskFull","instance":"a"},"source":"opsgenie.default.source"}\n`;
+    expect(requestsOf({})).toEqual([['POST', 'http://opsgenie.test/api/v2/alerts', body]]);
+  });
+
+  it('contains all settings', () => {
+    const own = {
+      details: { instance: '{{ x }}', zone: 'z', 'Job x': 'j' },
+      source: 's',
+      responders: [
+        { id: '{{ x }}', type: 'USER' },
+        { name: 'n', username: 'u', type: '{{ .kind }}' },
+        { name: ' a,{{ x }},, b ', type: 'teams' },
+        { name: '{{ nothing }}', type: '{{ .nothing }}' },
+      ],
+      tags: ' a,b,,{{ x }}, c ',
+      note: 'n',
+      priority: '{{ priority }}',
+      entity: 'e',
+      actions: 'restart',
+    };
+    const values = { x: '1', kind: 'schedule', nothing: '', priority: 'P1' };
+    expect(requestsOf(own, {}, values)[0]?.[2]).toBe(
+      `${HEAD}"details":{"Job x":"j","alertname":"DiskFull","instance":"1","zone":"z"},"source":"s",` +
+        '"responders":[{"id":"1","type":"USER"},{"name":"n","username":"u","type":"schedule"},' +
+        '{"name":"a","type":"team"},{"name":"1","type":"team"},{"name":" b","type":"team"}],' +
+        '"tags":["a","b","1"," c"],"note":"n","priority":"P1","entity":"e","actions":["restart"]}\n',
+    );
+  });
+
+  it('updates message and description with `update_alerts`', () => {
+    const own = { update_alerts: true, message: 'm', description: '{{ nothing }}' };
+    expect(requestsOf(own, {}, { nothing: '' }).slice(1)).toEqual([
+      ['PUT', `${ALERT}/message?identifierType=alias`, '{"message":"m"}\n'],
+      ['PUT', `${ALERT}/description?identifierType=alias`, '{}\n'],
+    ]);
+  });
+
+  it('closes the alert of a resolved group, even if templates fail', () => {
+    const resolved = { alerts: [aNotifiedAlert({ endsAtMs: 1 })] };
+    expect(requestsOf({ update_alerts: true, message: '{{ broken }}' }, resolved)).toEqual([
+      ['POST', `${ALERT}/close?identifierType=alias`, '{"source":"opsgenie.default.source"}\n'],
+    ]);
+  });
+
+  it('keeps the query of the API URL', () => {
+    const [[, url] = []] = requestsOf({ api_url: 'http://opsgenie.test?proxy=1' });
+    expect(url).toBe('http://opsgenie.test/v2/alerts?proxy=1');
+  });
+
+  it('truncates the message', () => {
+    const own = { message: '{{ huge }}', update_alerts: true };
+    const requests = requestsOf(own, {}, { huge: '😀'.repeat(200) });
+    for (const [, , body] of requests.slice(0, 2)) {
+      expect(JSON.parse(body)).toMatchObject({ message: `${'😀'.repeat(129)}…` });
+    }
+  });
+
+  it('keeps all fields within the limits of Opsgenie', () => {
+    const own = {
+      ...{ description: '{{ huge }}', source: '{{ huge }}', note: '{{ huge }}', entity: '{{ huge }}' },
+      ...{ tags: '{{ list }}', actions: '{{ list }}', details: { a: '{{ huge }}', b: 'c' }, priority: '{{ high }}' },
+      responders: [{ name: '{{ list }}', type: 'teams' }],
+    };
+    const list = Array.from({ length: 60 }, (_, at) => `${at}${'x'.repeat(60)}`).join(',');
+    const message = '😀'.repeat(30_000);
+    const { details, ...body } = bodyOf(own, {}, { huge: message, list, high: 'high' }) as Record<string, string[]>;
+    const lengths = Object.entries(body).map(([name, value]) => [name, [...value].length]);
+    expect(Object.fromEntries(lengths)).toEqual({
+      ...{ alias: 64, message: 24, description: 15_000, source: 100, note: 25_000, entity: 512 },
+      ...{ tags: 20, actions: 10, responders: 50 },
+    });
+    expect(body['tags']?.[0]).toBe(`0${'x'.repeat(48)}…`);
+    expect(JSON.stringify(details).length).toBeLessThan(8_100);
+    expect(details).toMatchObject({ b: 'c' });
+  });
+
+  it('does not render templates in rendered values', () => {
+    const own = { responders: [{ name: '{{ team }}', type: 'teams' }] };
+    expect(bodyOf(own, {}, { team: '{{ broken }}' })).toMatchObject({
+      responders: [{ name: '{{ broken }}', type: 'team' }],
+    });
+  });
+
+  it('is a fallback message if a template fails', () => {
+    const responders = [{ name: 'a', type: '{{ .broken }}' }];
+    const own = { description: '{{ broken }}', details: { bad: '{{ broken }}' }, priority: 'P1', responders };
+    expect(bodyOf(own)).toEqual({
+      alias: ALIAS,
+      message: '[FIRING:1] DiskFull',
+      description: expect.stringMatching(/DiskFull.*it is broken/s),
+      details: { alertname: 'DiskFull', instance: 'a', bad: '' },
+      source: 'opsgenie.default.source',
+      priority: 'P1',
+    });
   });
 });

@@ -1,12 +1,15 @@
+import { omitEmpty } from '@tocsin/go/encoding/json';
+import { joinUrl } from '@tocsin/go/net/url';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { RETRY_429 } from '../sending/http-outcome';
 import { sendInOrder, sendJson } from '../sending/json.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
 import { isSet } from '../settings/checks';
+import { type FieldRules, renderField } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
-import { type OpsgenieRequest, opsgenieRequests } from './opsgenie-message';
-import type { OpsgenieConfig } from './opsgenie.schema';
+import { truncateLink, truncateRunes } from '../templates/truncate';
+import type { OpsgenieConfig, OpsgenieResponder } from './opsgenie.schema';
 
 /** Creates, updates and closes alerts in Opsgenie. */
 export class OpsgenieSender implements Sender<HttpAttempt> {
@@ -28,4 +31,136 @@ export class OpsgenieSender implements Sender<HttpAttempt> {
       sendJson(attempt, url, body, { method, headers, secrets: [key], retryCodes: RETRY_429 }),
     );
   }
+}
+
+/** Source: limits of Opsgenie for the fields of alerts. */
+const RULES = {
+  message: { max: 130 },
+  description: { max: 15_000 },
+  source: { max: 100, cut: truncateLink },
+  entity: { max: 512 },
+  note: { max: 25_000 },
+} satisfies Record<string, FieldRules>;
+/** Of the display name of a user. */
+const MAX_USER = 100;
+const MAX_TAGS = 20;
+const MAX_ACTIONS = 10;
+const MAX_RESPONDERS = 50;
+/** Of a tag or an action. */
+const MAX_ITEM = 50;
+/** Names and values together. */
+const MAX_DETAILS = 8000;
+
+export interface OpsgenieRequest {
+  readonly method: 'POST' | 'PUT';
+  readonly url: string;
+  readonly body: object;
+}
+
+/** The requests to send, in this order. Source: Alertmanager, `opsgenie`. */
+export function opsgenieRequests(config: OpsgenieConfig, rendering: Rendering): readonly OpsgenieRequest[] {
+  const alias = rendering.facts.keyHash;
+  const alertUrl = (path: string): string =>
+    joinUrl(config.apiUrl, `v2/alerts/${alias}/${path}`, { identifierType: 'alias' });
+  if (rendering.facts.state === 'unknown') {
+    const body = {
+      source: renderField(rendering, config.source, RULES.source),
+      note: renderField(rendering, config.note, RULES.note, 'body'),
+    };
+    return [{ method: 'POST', url: alertUrl('notes'), body }];
+  }
+  if (rendering.facts.status === 'resolved') {
+    const body = {
+      source: renderField(rendering, config.source, RULES.source),
+      note: omitEmpty(rendering.facts.suppression),
+    };
+    return [{ method: 'POST', url: alertUrl('close'), body }];
+  }
+  const { acknowledgement } = rendering.facts.notification;
+  if (acknowledgement !== undefined) {
+    const body = {
+      user: truncateRunes(acknowledgement.by, MAX_USER),
+      source: renderField(rendering, config.source, RULES.source),
+      note: truncateRunes(rendering.facts.acknowledgement, RULES.note.max),
+    };
+    return [{ method: 'POST', url: alertUrl('acknowledge'), body }];
+  }
+  const message = renderField(rendering, config.message, RULES.message, 'subject');
+  const description = omitEmpty(renderField(rendering, config.description, RULES.description, 'body'));
+  const body = {
+    alias,
+    message,
+    description,
+    details: detailsOf(config, rendering),
+    source: renderField(rendering, config.source, RULES.source),
+    responders: omitEmpty(
+      config.responders.flatMap((responder) => respondersOf(responder, rendering)).slice(0, MAX_RESPONDERS),
+    ),
+    tags: omitEmpty(itemsOf(rendering.text(config.tags), MAX_TAGS)),
+    note: omitEmpty(renderField(rendering, config.note, RULES.note)),
+    priority: priorityOf(config, rendering),
+    entity: omitEmpty(renderField(rendering, config.entity, RULES.entity)),
+    actions: omitEmpty(itemsOf(rendering.text(config.actions), MAX_ACTIONS)),
+  };
+  const { unnoticed } = rendering.facts;
+  const requests: OpsgenieRequest[] = [{ method: 'POST', url: joinUrl(config.apiUrl, 'v2/alerts'), body }];
+  if (unnoticed !== '') {
+    // Then Opsgenie notifies as for a new alert. Creating an acknowledged one again notifies nobody.
+    const reason = { source: body.source, note: truncateRunes(unnoticed, RULES.note.max) };
+    requests.unshift({ method: 'POST', url: alertUrl('unacknowledge'), body: reason });
+  }
+  if (!config.updateAlerts) return requests;
+  return [
+    ...requests,
+    // Opsgenie does not change an existing alert when it is created again.
+    { method: 'PUT', url: alertUrl('message'), body: { message: omitEmpty(message) } },
+    { method: 'PUT', url: alertUrl('description'), body: { description } },
+  ];
+}
+
+function detailsOf({ details }: OpsgenieConfig, rendering: Rendering): ReadonlyMap<string, string> {
+  const own = Object.entries(details).map(([name, source]) => [name, rendering.text(source)] as const);
+  return withinTotal(new Map([...Object.entries(rendering.facts.commonLabels), ...own]));
+}
+
+/** Cuts the longest values until all fit. */
+function withinTotal(details: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+  const sizeOf = (pairs: ReadonlyMap<string, string>): number => [...pairs].join('').length - pairs.size;
+  let cut = details;
+  for (let max = MAX_DETAILS; sizeOf(cut) > MAX_DETAILS && max > 0; max = Math.floor(max / 2)) {
+    cut = new Map([...details].map(([name, value]) => [name, truncateRunes(value, max)]));
+  }
+  return cut;
+}
+
+/** Undefined: the default of Opsgenie, which rejects other values. */
+function priorityOf({ priority }: OpsgenieConfig, rendering: Rendering): string | undefined {
+  const text = rendering.text(priority).trim().toUpperCase();
+  return /^P[1-5]$/.test(text) ? text : undefined;
+}
+
+function itemsOf(text: string, maxItems: number): string[] {
+  return listOf(text)
+    .slice(0, maxItems)
+    .map((item) => truncateRunes(item, MAX_ITEM));
+}
+
+/** Several for the type `teams`; none if all fields are empty. Alertmanager renders the names of teams twice, which would
+ *  run templates in labels. */
+function respondersOf(responder: OpsgenieResponder, rendering: Rendering): object[] {
+  const [id, name, username, type] = [responder.id, responder.name, responder.username, responder.type].map((source) =>
+    rendering.text(source),
+  );
+  if (type === 'teams') return listOf(name ?? '').map((team) => ({ name: team, type: 'team' }));
+  const isEmpty = !id && !name && !username && !type;
+  // Opsgenie rejects responders without type.
+  if (isEmpty || (!type && rendering.fallback !== null)) return [];
+  return [{ id: omitEmpty(id), name: omitEmpty(name), username: omitEmpty(username), type }];
+}
+
+function listOf(text: string): string[] {
+  return text
+    .trim()
+    .split(',')
+    .filter((item) => item !== '');
 }

@@ -1,3 +1,4 @@
+import { encodeJson, omitEmpty } from '@tocsin/go/encoding/json';
 import type { HttpResponse } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { RETRY_429 } from '../sending/http-outcome';
@@ -6,8 +7,9 @@ import { parseJsonObject, stringList, stringMember } from '../sending/response-j
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
 import { isSet } from '../settings/checks';
+import { LINK, renderField } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
-import { eventsV1, eventsV2 } from './pagerduty-message';
+import { truncateBytes, truncateRunes } from '../templates/truncate';
 import type { PagerdutyConfig } from './pagerduty.schema';
 
 /** The Events API v1 has no other URL. */
@@ -57,4 +59,119 @@ function describeError({ body }: HttpResponse): string {
   return [stringMember(response, 'message'), stringList(response, 'errors').join(',')]
     .filter((part) => part !== '')
     .join(': ');
+}
+
+/** Source: limits of PagerDuty, as in Alertmanager. */
+const MAX_SUMMARY_LENGTH = 1024;
+const MAX_EVENT_BYTES = 512_000;
+/** Of class, component, group, source, client and the texts of links. */
+const MAX_OTHER_LENGTH = 1024;
+
+const SEVERITIES: ReadonlySet<string> = new Set(['critical', 'error', 'warning', 'info']);
+
+/** Encoded as JSON, a character has at most six bytes. */
+const MAX_FALLBACK_BYTES = 50_000;
+
+/** Replaces details that are too large. */
+const TOO_LARGE = 'Custom details have been removed because the original event exceeds the maximum size of 512KB';
+
+type Details = ReadonlyMap<string, unknown>;
+
+/** The events of a notification, in this order. */
+export function eventsV2(config: PagerdutyConfig, routingKey: string, rendering: Rendering): readonly string[] {
+  const end = { routing_key: routingKey, dedup_key: rendering.facts.keyHash, event_action: 'resolve' };
+  return afterEnd(end, eventV2(config, routingKey, rendering), rendering);
+}
+
+export function eventsV1(config: PagerdutyConfig, serviceKey: string, rendering: Rendering): readonly string[] {
+  const { keyHash, unnoticed } = rendering.facts;
+  const end = { service_key: serviceKey, incident_key: keyHash, event_type: 'resolve', description: unnoticed };
+  return afterEnd(end, eventV1(config, serviceKey, rendering), rendering);
+}
+
+/** An acknowledged incident notifies nobody. After its end, the same event opens another one. */
+function afterEnd(end: object, event: string, { facts }: Rendering): readonly string[] {
+  return facts.unnoticed === '' ? [event] : [encodeJson(end), event];
+}
+
+/** An event of the Events API v2, in JSON. Source: Alertmanager, `pagerduty`. */
+export function eventV2(config: PagerdutyConfig, routingKey: string, rendering: Rendering): string {
+  const text = (source: string): string => truncateRunes(rendering.text(source), MAX_OTHER_LENGTH);
+  const url = (source: string): string => renderField(rendering, source, LINK);
+  const { source } = config;
+  const payload = {
+    summary: summaryOf(config, rendering),
+    source: text(source) || 'Tocsin',
+    severity: severityOf(config, rendering),
+    class: omitEmpty(text(config.class)),
+    component: omitEmpty(text(config.component)),
+    group: omitEmpty(text(config.group)),
+  };
+  const images = config.images.map(({ src, alt, href }) => ({ src: url(src), alt: text(alt), href: url(href) }));
+  const links = config.links.map(({ href, text: label }) => ({ href: url(href), text: text(label) }));
+  const rest = {
+    client: omitEmpty(text(config.client)),
+    client_url: omitEmpty(url(config.clientUrl)),
+    images: omitEmpty(images.filter(({ src }) => src !== '')),
+    links: omitEmpty(links.filter(({ href }) => href !== '')),
+  };
+  return withinSize(config, rendering, (details) => ({
+    routing_key: routingKey,
+    dedup_key: rendering.facts.keyHash,
+    event_action: actionOf(rendering),
+    payload: { ...payload, custom_details: details },
+    ...rest,
+  }));
+}
+
+/** An event of the Events API v1, in JSON. Like Alertmanager, it contains some members of v2. */
+export function eventV1(config: PagerdutyConfig, serviceKey: string, rendering: Rendering): string {
+  const action = actionOf(rendering);
+  const isTrigger = action === 'trigger';
+  const description = omitEmpty(summaryOf(config, rendering));
+  const client = isTrigger ? omitEmpty(rendering.text(config.client)) : undefined;
+  const clientUrl = isTrigger ? omitEmpty(rendering.text(config.clientUrl)) : undefined;
+  return withinSize(config, rendering, (details) => ({
+    service_key: serviceKey,
+    incident_key: rendering.facts.keyHash,
+    event_type: action,
+    description,
+    event_action: '',
+    payload: null,
+    client,
+    client_url: clientUrl,
+    details,
+  }));
+}
+
+/** PagerDuty rejects events with another severity. */
+function severityOf({ severity }: PagerdutyConfig, rendering: Rendering): string {
+  const text = rendering.text(severity).trim().toLowerCase();
+  return SEVERITIES.has(text) ? text : 'error';
+}
+
+function actionOf({ facts }: Rendering): 'trigger' | 'acknowledge' | 'resolve' {
+  if (facts.notification.acknowledgement !== undefined) return 'acknowledge';
+  // With the key of an open incident, a trigger only adds to its log.
+  return facts.status === 'firing' || facts.state === 'unknown' ? 'trigger' : 'resolve';
+}
+
+function summaryOf({ description }: PagerdutyConfig, rendering: Rendering): string {
+  return truncateRunes(rendering.text(description, 'subject'), MAX_SUMMARY_LENGTH);
+}
+
+/** The names of details are not templates; names within their values are. */
+function detailsOf({ details }: PagerdutyConfig, rendering: Rendering): Details {
+  const rendered = Object.entries(details).map(([name, value]) => [name, rendering.value(value)] as const);
+  return new Map([...rendered.filter(([, value]) => value !== undefined), ...fallbackDetails(rendering)]);
+}
+
+function fallbackDetails({ fallback }: Rendering): [string, unknown][] {
+  return fallback === null ? [] : [['plain_message', truncateBytes(fallback.body, MAX_FALLBACK_BYTES)]];
+}
+
+function withinSize(config: PagerdutyConfig, rendering: Rendering, event: (details: Details) => object): string {
+  const json = encodeJson(event(detailsOf(config, rendering)));
+  if (Buffer.byteLength(json) <= MAX_EVENT_BYTES) return json;
+  return encodeJson(event(new Map([['error', TOO_LARGE], ...fallbackDetails(rendering)])));
 }

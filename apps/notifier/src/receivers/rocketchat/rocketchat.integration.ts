@@ -1,12 +1,16 @@
+import { omitEmpty } from '@tocsin/go/encoding/json';
 import { joinUrl } from '@tocsin/go/net/url';
 import { quote } from '@tocsin/go/text/quote';
+import type { HttpResponse } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { sendJson } from '../sending/json.sender';
+import { refusalIn } from '../sending/refusal';
+import { parseJsonObject } from '../sending/response-json';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
 import { withTrailingSlash } from '../settings/url.schema';
-import { rocketchatMessage } from './rocketchat-message';
-import { rocketchatResponseOutcome } from './rocketchat-response';
+import { type FieldRules, LINK, markdownText, renderField } from '../templates/field-rules';
+import type { FallbackPart, Rendering } from '../templates/rendering';
 import type { RocketchatConfig } from './rocketchat.schema';
 
 /** Responses contain the message. */
@@ -34,4 +38,79 @@ export class RocketchatSender implements Sender<HttpAttempt> {
     if (outcome.kind === 'delivered') return outcome;
     return { ...outcome, message: `channel ${quote(rendered.message.channel ?? '')}: ${outcome.message}` };
   }
+}
+
+/** The title is as long as in Alertmanager. Rocket.Chat limits only the whole request. */
+const RULES = {
+  title: { max: 1024, escape: markdownText },
+  text: { max: 40_000, escape: markdownText },
+  other: { max: 4000 },
+} satisfies Record<string, FieldRules>;
+
+/** Members are in the same order as in Alertmanager. */
+export interface RocketchatMessage {
+  readonly channel: string | undefined;
+  readonly [member: string]: unknown;
+}
+
+/** The request body. Source: Alertmanager, `rocketchat`. */
+export function rocketchatMessage(config: RocketchatConfig, rendering: Rendering): RocketchatMessage {
+  const text = (source: string, part?: FallbackPart): string | undefined =>
+    omitEmpty(renderField(rendering, source, RULES.other, part));
+  const link = (source: string): string | undefined => omitEmpty(renderField(rendering, source, LINK));
+  return {
+    channel: omitEmpty(rendering.required(config.channel, 'channel')),
+    text:
+      config.messageText === ''
+        ? undefined
+        : omitEmpty(renderField(rendering, config.messageText, RULES.text, 'subject')),
+    emoji: text(config.emoji, 'tone'),
+    avatar: link(config.iconUrl),
+    attachments: [attachment(config, rendering)],
+  };
+}
+
+function attachment(config: RocketchatConfig, rendering: Rendering): object {
+  const text = (source: string, part?: FallbackPart): string | undefined =>
+    omitEmpty(renderField(rendering, source, RULES.other, part));
+  const link = (source: string): string | undefined => omitEmpty(renderField(rendering, source, LINK));
+  // In a fallback message they could be invalid.
+  const fields = rendering.fallback === null ? config.fields : [];
+  const actions = rendering.fallback === null ? config.actions : [];
+  return {
+    title: omitEmpty(renderField(rendering, config.title, RULES.title, 'subject')),
+    title_link: link(config.titleLink),
+    text: omitEmpty(renderField(rendering, config.text, RULES.text, 'body')),
+    image_url: link(config.imageUrl),
+    thumb_url: link(config.thumbUrl),
+    color: text(config.color, 'color'),
+    fields: omitEmpty(
+      fields.map(({ title, value, short }) => ({
+        short: short ?? config.shortFields,
+        title: text(title),
+        value: omitEmpty(renderField(rendering, value, RULES.text)),
+      })),
+    ),
+    // Alertmanager does not send the other settings of actions.
+    actions: omitEmpty(
+      actions.map((action) => ({
+        type: 'button',
+        text: text(action.text),
+        url: link(action.url),
+        is_webview: false,
+        msg: text(action.msg),
+        msg_in_chat_window: false,
+      })),
+    ),
+  };
+}
+
+/** The outcome of a response with status 2xx. It may come from a proxy, such as a login page. */
+export function rocketchatResponseOutcome({ body, truncated }: HttpResponse): DeliveryOutcome {
+  // Only the response to an accepted message can be this long: it contains the message.
+  if (truncated || parseJsonObject(body)?.['success'] === true) return { kind: 'delivered' };
+  const error = refusalIn(body);
+  if (error !== null)
+    return { kind: 'rejected', reason: 'clientError', message: `error response from Rocketchat: ${error}` };
+  return { kind: 'retryable', reason: 'other', message: 'the response does not contain "success": true' };
 }

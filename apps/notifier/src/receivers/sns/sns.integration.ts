@@ -1,15 +1,14 @@
 import { reasonOf } from '@tocsin/common/log/log';
 import { HttpClient } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
+import type { HttpResponse } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { httpOutcome } from '../sending/http-outcome';
 import type { IntegrationContext } from '../sending/integration-context';
 import { abortedOutcome, type Attempt, idempotencyKey, rejected, type Sender } from '../sending/sender';
-import { type SnsError, snsErrorOutcome } from './sns-failure';
-import { SnsHttp, SnsTransportError } from './sns-http.client';
 import { snsMessage } from './sns-message';
-import { SnsPublisher } from './sns-publisher.client';
+import { SnsHttp, SnsPublisher, SnsTransportError } from './sns-publisher.client';
 import type { SnsConfig } from './sns.schema';
 
 /** Publishes messages with AWS SNS. */
@@ -98,4 +97,24 @@ function untilAborted(signal: AbortSignal, outcome: Promise<DeliveryOutcome>): P
       resolve(outcome);
     });
   });
+}
+
+/** An error response. */
+export interface SnsError {
+  /** `AuthorizationError`, `Throttling`, … */
+  readonly code: string;
+  readonly message: string;
+  readonly status: number;
+  readonly headers: HttpResponse['headers'];
+}
+
+/** Codes for too many requests. Their status is 400. */
+const THROTTLED = /throttl|toomanyrequests|requestlimitexceeded|slowdown/i;
+
+/** Source: Alertmanager, `sns`: the status code decides. */
+export function snsErrorOutcome({ code, message, status, headers }: SnsError, nowMs: number): DeliveryOutcome {
+  const response = { kind: 'response', status, headers, body: message, truncated: false } as const;
+  if (!THROTTLED.test(code)) return httpOutcome(response, nowMs);
+  const outcome = httpOutcome(response, nowMs, new Set([status]));
+  return outcome.kind === 'delivered' ? outcome : { ...outcome, reason: 'rateLimited' };
 }

@@ -1,10 +1,16 @@
 import { encodeJson } from '@tocsin/go/encoding/json';
+import type { HttpResult } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { Notification } from '../../notifications/integration';
+import { httpOutcome } from '../sending/http-outcome';
 import { JSON_HEADERS } from '../sending/json.sender';
+import { refusalIn } from '../sending/refusal';
+import { parseJsonObject, stringMember } from '../sending/response-json';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { chatIdOf, telegramMessage } from './telegram-message';
-import { markupError, telegramOutcome } from './telegram-response';
+import { fallbackMessage, type FallbackMessage, subjectOf } from '../templates/fallback-message';
+import type { Rendering } from '../templates/rendering';
+import { truncateRunes } from '../templates/truncate';
 import type { TelegramConfig } from './telegram.schema';
 
 /** Responses contain the message. */
@@ -59,4 +65,100 @@ interface Posted {
   readonly outcome: DeliveryOutcome;
   /** The error if Telegram rejected the markup, otherwise null. */
   readonly rejectedMarkup: string | null;
+}
+
+/** Visible characters. Source: limit of Telegram, as in Alertmanager. */
+const MAX_LENGTH = 4096;
+
+/** Of a text with its markup. Source: as above. */
+const MAX_BYTES = 32_768;
+
+/** The request body. After Telegram rejected the markup, `rejectedMarkup` is its error, and the message has no markup.
+ *  Source: Alertmanager, `telegram`. */
+export function telegramMessage(
+  config: TelegramConfig,
+  rendering: Rendering,
+  chatId: string,
+  rejectedMarkup: string | null = null,
+): Map<string, string> {
+  const { text, parseMode } = textOf(config, rendering, rejectedMarkup);
+  const { notification, state } = rendering.facts;
+  // After an end without data, somebody has to look.
+  const isSilent = config.disableNotifications || (notification.loudness === 'quiet' && state !== 'unknown');
+  const parameters = {
+    chat_id: chatId,
+    text,
+    disable_web_page_preview: 'true',
+    disable_notification: isSilent ? 'true' : '',
+    parse_mode: parseMode,
+    message_thread_id: config.messageThreadId === 0 ? '' : String(config.messageThreadId),
+    reply_markup: keyboard(notification),
+  };
+  return new Map(Object.entries(parameters).filter(([name, value]) => name === 'text' || value !== ''));
+}
+
+/** The buttons below the message. '' for none. */
+function keyboard({ buttons }: Notification): string {
+  if (buttons === undefined) return '';
+  const row = [
+    { text: 'Acknowledge', callback_data: buttons.acknowledge },
+    { text: 'Silence 1 h', callback_data: buttons.silence },
+  ];
+  return JSON.stringify({ inline_keyboard: [row] });
+}
+
+/** Telegram rejects truncated markup, and could reject a fallback message if it were parsed as markup. */
+function textOf(
+  { message, parseMode }: TelegramConfig,
+  rendering: Rendering,
+  rejectedMarkup: string | null,
+): { text: string; parseMode: string } {
+  const { facts, fallback } = rendering;
+  if (fallback !== null) return withoutMarkup(fallback);
+  if (rejectedMarkup !== null) return withoutMarkup(fallbackMessage(facts, rejectedMarkup));
+  const text = parseMode === 'HTML' ? rendering.html(message) : rendering.text(message);
+  if (text.trim() === '') return { text: truncateRunes(subjectOf(facts), MAX_LENGTH), parseMode: '' };
+  if (parseMode === '') return { text: truncateRunes(text, MAX_LENGTH), parseMode };
+  const visible = parseMode === 'HTML' ? visibleText(text) : text;
+  if (truncateRunes(visible, MAX_LENGTH) === visible && Buffer.byteLength(text) <= MAX_BYTES)
+    return { text, parseMode };
+  return withoutMarkup(fallbackMessage(facts, 'the message is too long for Telegram'));
+}
+
+/** HTML without tags, so that the addresses of links do not count. Each character reference that Telegram knows is one character. */
+function visibleText(html: string): string {
+  return html.replace(/<[^<>]*>/g, '').replace(/&(?:lt|gt|amp|quot|#\d+|#x[\da-fA-F]+);?/g, '-');
+}
+
+function withoutMarkup({ subject, body }: FallbackMessage): { text: string; parseMode: string } {
+  return { text: truncateRunes(`${subject}\n\n${body}`, MAX_LENGTH), parseMode: '' };
+}
+
+/** Parses the content of a chat ID file. Null: not a number. */
+export function chatIdOf(text: string): string | null {
+  return /^[+-]?\d{1,19}$/.test(text) ? String(BigInt(text.replace('+', ''))) : null;
+}
+
+/** All status codes except 2xx are retried. Source: Alertmanager, `telegram`. */
+const RETRY_CODES: ReadonlySet<number> = new Set(Array.from({ length: 400 }, (_, index) => 100 + index));
+
+export function telegramOutcome(result: HttpResult, nowMs: number): DeliveryOutcome {
+  const describeError = (): string => descriptionOf(result);
+  const outcome = httpOutcome(result, nowMs, RETRY_CODES, describeError);
+  if (result.kind === 'error' || outcome.kind !== 'delivered') return outcome;
+  // Only the response to an accepted message can be this long: it contains the message.
+  if (result.truncated || parseJsonObject(result.body)?.['ok'] === true) return outcome;
+  const error = refusalIn(result.body) ?? 'it does not contain "ok": true';
+  return { kind: 'retryable', reason: 'other', message: `error response from Telegram: ${error}` };
+}
+
+/** Null: Telegram did not reject the markup. */
+export function markupError(result: HttpResult): string | null {
+  const description = descriptionOf(result);
+  const isRejected = result.kind === 'response' && result.status === 400 && /can't parse entities/i.test(description);
+  return isRejected ? `Telegram rejected the markup: ${description}` : null;
+}
+
+function descriptionOf(result: HttpResult): string {
+  return result.kind === 'response' ? stringMember(parseJsonObject(result.body) ?? {}, 'description') : '';
 }

@@ -3,8 +3,8 @@ import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { sendInOrder, sendJson } from '../sending/json.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
+import { type FieldRules, renderField } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
-import { victoropsMessages } from './victorops-message';
 import type { VictoropsConfig } from './victorops.schema';
 
 /** Posts messages to VictorOps. Keys are in the URL. */
@@ -24,4 +24,46 @@ export class VictoropsSender implements Sender<HttpAttempt> {
     const { url, messages } = rendered.message;
     return sendInOrder(messages, (message) => sendJson(attempt, url, message, { secrets: [key.text] }));
   }
+}
+
+/** Source: limits of VictorOps, the first one as in Alertmanager. */
+const RULES = { message: { max: 20_480 }, other: { max: 1024 } } satisfies Record<string, FieldRules>;
+
+/** Message types of firing alerts. */
+const TYPES: readonly string[] = ['INFO', 'WARNING', 'CRITICAL'];
+
+/** The request bodies, in this order. */
+export function victoropsMessages(
+  config: VictoropsConfig,
+  rendering: Rendering,
+): readonly ReadonlyMap<string, string>[] {
+  const message = victoropsMessage(config, rendering);
+  const { unnoticed, keyHash } = rendering.facts;
+  if (unnoticed === '') return [message];
+  // An acknowledged incident notifies nobody. After its end, the same message opens another one.
+  const end = { message_type: 'RECOVERY', entity_id: keyHash, state_message: unnoticed };
+  return [new Map(Object.entries(end)), message];
+}
+
+/** Source: Alertmanager, `victorops`. */
+export function victoropsMessage(config: VictoropsConfig, rendering: Rendering): ReadonlyMap<string, string> {
+  const own = Object.entries(config.customFields).map(
+    ([name, source]) => [name, renderField(rendering, source, RULES.message)] as const,
+  );
+  return new Map([
+    ['message_type', typeOf(config, rendering)],
+    ['entity_id', rendering.facts.keyHash],
+    ['entity_display_name', renderField(rendering, config.entityDisplayName, RULES.other, 'subject')],
+    ['state_message', renderField(rendering, config.stateMessage, RULES.message, 'body')],
+    ['monitoring_tool', renderField(rendering, config.monitoringTool, RULES.other)],
+    ...own,
+  ]);
+}
+
+function typeOf({ messageType }: VictoropsConfig, rendering: Rendering): string {
+  const type = rendering.text(messageType);
+  if (rendering.facts.notification.acknowledgement !== undefined) return 'ACKNOWLEDGEMENT';
+  if (rendering.facts.state === 'unknown') return 'INFO';
+  if (rendering.facts.status === 'resolved') return 'RECOVERY';
+  return TYPES.includes(type) ? type : 'CRITICAL';
 }

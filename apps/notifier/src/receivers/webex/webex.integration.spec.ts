@@ -1,5 +1,9 @@
+import { encodeJson } from '@tocsin/go/encoding/json';
+import { describe, expect, it } from 'vitest';
 import { httpIntegrationContract } from '../../notifications/integration.contract';
-import { builtIntegration } from '../testing/built-integration';
+import { fakeTemplates } from '../templates/testing/fake-templates';
+import { builtIntegration, configOf, rendered } from '../testing/built-integration';
+import { webexMessage } from './webex.integration';
 
 httpIntegrationContract({
   kind: 'webex',
@@ -21,4 +25,36 @@ httpIntegrationContract({
     request && Buffer.byteLength(JSON.parse(request.body).markdown) > 7439
       ? 'a message longer than 7439 bytes'
       : undefined,
+});
+
+const entry = { room_id: 'r', http_config: { authorization: { credentials: 't' } } };
+
+function jsonOf(own: object, templates?: Parameters<typeof rendered>[2]): string {
+  const config = configOf('webex', { ...entry, ...own });
+  return encodeJson(rendered((rendering) => webexMessage(config, rendering), {}, templates));
+}
+
+describe('webexMessage', () => {
+  it('contains message and room', () => {
+    expect(jsonOf({})).toBe('{"markdown":"webex.default.message","roomId":"r"}\n');
+    expect(jsonOf({ message: '<b>', room_id: '{{ room }}' }, fakeTemplates({ room: '' }))).toBe(
+      '{"markdown":"\\u003cb\\u003e"}\n',
+    );
+  });
+
+  it('truncates the message to the limit of Webex', () => {
+    const { markdown } = JSON.parse(jsonOf({ message: '{{ huge }}' }, fakeTemplates({ huge: '😀'.repeat(5_000) })));
+    expect(markdown).toBe(`${'😀'.repeat(1_859)}…`);
+  });
+
+  it('is a fallback message if the template fails', () => {
+    expect(JSON.parse(jsonOf({ message: '{{ broken }}' }))).toEqual({
+      markdown: expect.stringContaining('firing {alertname="DiskFull"'),
+      roomId: 'r',
+    });
+  });
+
+  it('fails if the template of the room fails', () => {
+    expect(() => jsonOf({ room_id: '{{ broken }}' })).toThrow('failed to template room_id');
+  });
 });

@@ -1,8 +1,12 @@
+import { omitEmpty } from '@tocsin/go/encoding/json';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { RETRY_429 } from '../sending/http-outcome';
 import { sendJson } from '../sending/json.sender';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { webexMessage } from './webex-message';
+import { subjectOf } from '../templates/fallback-message';
+import { type FieldRules, markdownText, plainField, renderField } from '../templates/field-rules';
+import type { Rendering } from '../templates/rendering';
+import { truncateBytes } from '../templates/truncate';
 import type { WebexConfig } from './webex.schema';
 
 /** Posts messages to a room of Webex. `http_config` contains the token. */
@@ -14,4 +18,17 @@ export class WebexSender implements Sender<HttpAttempt> {
     if (!rendered.ok) return rejected(rendered.error);
     return sendJson(attempt, this.config.apiUrl, rendered.message, { retryCodes: RETRY_429 });
   }
+}
+
+/** Bytes. Source: limit of Webex, as in Alertmanager. */
+const MARKDOWN: FieldRules = { max: 7439, cut: truncateBytes, escape: markdownText };
+
+/** The request body. Source: Alertmanager, `webex`. */
+export function webexMessage({ message, roomId }: WebexConfig, rendering: Rendering): object {
+  const markdown = renderField(rendering, message, MARKDOWN, 'body');
+  return {
+    // Webex rejects empty messages.
+    markdown: markdown.trim() === '' ? plainField(subjectOf(rendering.facts), MARKDOWN) : markdown,
+    roomId: omitEmpty(rendering.required(roomId, 'room_id')),
+  };
 }

@@ -2,12 +2,14 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { testFolder } from '@tocsin/common/testing/test-folder';
+import { encodeJson } from '@tocsin/go/encoding/json';
 import type { Answer } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
 import { aNotification, httpIntegrationContract } from '../../notifications/integration.contract';
 import { fakeTemplates } from '../templates/testing/fake-templates';
-import { builtIntegration } from '../testing/built-integration';
+import { builtIntegration, configOf, rendered } from '../testing/built-integration';
+import { wechatMessage, WechatTokens } from './wechat.integration';
 
 /** Responds with `token` to token requests, and with `message` to messages. */
 const wechat =
@@ -118,5 +120,81 @@ describe('WechatSender', () => {
       reason: 'other',
       message: 'invalid APISecret for CorpID: c: invalid credential <redacted>',
     });
+  });
+});
+
+const entry = { api_secret: 's', corp_id: 'c' };
+const noRecipients = { to_user: '', to_party: '', to_tag: '', agent_id: '' };
+
+function jsonOf(own: object, templates?: Parameters<typeof rendered>[2]): string {
+  const config = configOf('wechat', { ...entry, ...own });
+  return encodeJson(rendered((rendering) => wechatMessage(config, rendering), {}, templates));
+}
+
+describe('wechatMessage', () => {
+  it('is a text by default', () => {
+    expect(jsonOf({})).toBe(
+      '{"text":{"content":"wechat.default.message"},"touser":"wechat.default.to_user",' +
+        '"toparty":"wechat.default.to_party","totag":"wechat.default.to_tag","agentid":"wechat.default.agent_id",' +
+        '"safe":"0","msgtype":"text","markdown":{"content":""}}\n',
+    );
+  });
+
+  it('can be Markdown', () => {
+    expect(jsonOf({ ...noRecipients, message_type: 'markdown', message: '*a*' })).toBe(
+      '{"text":{"content":""},"safe":"0","msgtype":"markdown","markdown":{"content":"*a*"}}\n',
+    );
+  });
+
+  it('truncates the text to the limit of WeChat', () => {
+    const { text } = JSON.parse(jsonOf({ message: '{{ huge }}' }, fakeTemplates({ huge: '😀'.repeat(5_000) })));
+    expect(text.content).toBe(`${'😀'.repeat(511)}…`);
+  });
+
+  it('is a fallback message if the template fails', () => {
+    const { text, touser } = JSON.parse(jsonOf({ message: '{{ broken }}' }));
+    expect(text.content).toContain('firing {alertname="DiskFull"');
+    expect(touser).toBe('wechat.default.to_user');
+    const markdown = JSON.parse(jsonOf({ message: '{{ broken }}', message_type: 'markdown' }));
+    expect(markdown).toMatchObject({ msgtype: 'text', text, markdown: { content: '' } });
+  });
+});
+
+const client = { corpId: 'c', secret: 's' };
+const HOURS_MS = 3_600_000;
+
+describe('WechatTokens', () => {
+  it.each<[string, number, string | null]>([
+    ['returns a token for two hours', 2 * HOURS_MS, 'tok'],
+    ['returns no expired token', 2 * HOURS_MS + 1, null],
+  ])('%s', (_, nowMs, token) => {
+    const tokens = new WechatTokens();
+    tokens.set(client, 'tok', 0);
+    expect(tokens.get(client, nowMs)).toBe(token);
+  });
+
+  it.each([
+    ['another corporation', { corpId: 'd', secret: 's' }],
+    ['another secret', { corpId: 'c', secret: 't' }],
+  ])('returns no token of %s', (_, other) => {
+    const tokens = new WechatTokens();
+    tokens.set(client, 'tok', 0);
+    expect(tokens.get(other, 0)).toBeNull();
+  });
+
+  it('deletes a token unless there is a newer one', () => {
+    const tokens = new WechatTokens();
+    tokens.set(client, 'new', 0);
+    tokens.delete(client, 'old');
+    expect(tokens.get(client, 0)).toBe('new');
+    tokens.delete(client, 'new');
+    expect(tokens.get(client, 0)).toBeNull();
+  });
+
+  it('keeps at most 32 tokens', () => {
+    const tokens = new WechatTokens();
+    const clients = Array.from({ length: 33 }, (_, index) => ({ corpId: `c${index}`, secret: 's' }));
+    for (const each of clients) tokens.set(each, 'tok', 0);
+    expect(clients.filter((each) => tokens.get(each, 0) === null)).toEqual([{ corpId: 'c0', secret: 's' }]);
   });
 });

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { discordMessage } from '../../discord/discord-message';
+import { discordMessage } from '../../discord/discord.integration';
 import { configOf } from '../../testing/built-integration';
 import { renderMessage } from '../rendering';
+import { KUBERNETES_CASES, kubernetesFacts, NOW_MS } from '../testing/kubernetes-alerts';
 import { HBS_DEFAULTS } from './hbs-defaults';
 import { HbsTemplates } from './hbs-templates';
-import { KUBERNETES_CASES, kubernetesFacts, NOW_MS } from '../testing/kubernetes-alerts';
 
 const templates = new HbsTemplates([], () => NOW_MS);
 

@@ -3,7 +3,7 @@ import { egressPolicy, EgressRefused } from '@tocsin/http/client/egress.client';
 import { TestAuthority } from '@tocsin/http/testing/certificates';
 import type { SMTPServerOptions } from 'smtp-server';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { SmtpServer } from './smtp-server';
+import type { SmtpServer } from './smtp-auth';
 import { SmtpSession } from './smtp-session.client';
 import { emailTest } from './testing/email-test';
 
