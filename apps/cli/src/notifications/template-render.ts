@@ -56,7 +56,7 @@ function asLanguage(text: string): TemplateLanguage {
 async function dataOf(flags: FlagValues): Promise<TemplateData> {
   const file = flags.text('template.data');
   if (file === '') {
-    const { amtoolSample } = await import('@tocsin/notifier/receivers/templates/amtool-sample');
+    const { amtoolSample } = await import('@tocsin/notifier/receivers/templates/examples');
     return amtoolSample(machineClock.nowMs());
   }
   const { parseTemplateData } = await import('@tocsin/notifier/explain/templates/template-data.schema');

@@ -6,7 +6,7 @@ import { NotifierMetrics } from '../pipeline/notifier.metrics';
 import type { ConfigSource } from '../pipeline/reload/config-reload.service';
 import { configFileSource } from '../pipeline/reload/config-source.loader';
 import type { IntegrationRegistry } from '../receivers/integration-registry';
-import type { OutgoingContext } from '../receivers/sending/integration-context';
+import type { OutgoingContext } from '../receivers/sending/sender';
 import type { NotifierOptions } from './notifier-options';
 import { CONFIG_INVALID } from './notifier.errors';
 import { ServerUrls } from './server-urls';

@@ -2,9 +2,9 @@
 import { runAtOnce } from '@tocsin/common/time/slices';
 import { findingText } from '@tocsin/config/yaml-document';
 import { describe, expect, it } from 'vitest';
-import { positionInFile, withFiles } from './added-files';
 import { checkConfig } from './check-config';
 import { compileConfig } from './compile-config';
+import { positionInFile, withFiles } from './config.loader';
 import type { NotifierConfig } from './notifier-config';
 
 const MAIN = `global:

@@ -6,7 +6,7 @@ import { buildIntegration } from '../receivers/configured.integration';
 import { importSenders } from '../receivers/integration-kinds';
 import { IntegrationRegistry } from '../receivers/integration-registry';
 import { sectionOf } from '../receivers/receiver.schema';
-import type { OutgoingContext } from '../receivers/sending/integration-context';
+import type { OutgoingContext } from '../receivers/sending/sender';
 import type { NotifierConfig } from './notifier-config';
 
 /** An integration cannot be built, for example because a certificate file is missing. */

@@ -15,7 +15,7 @@ import { addOnCall, explainContact, peopleIn, withResolvedForSteps } from './add
 import { checkSections } from './check-sections';
 import { addExtensions } from './extensions';
 import { lintConfig } from './lint-config';
-import type { LintFinding } from './lint-finding';
+import type { LintFinding } from './notifier-config';
 import { configDecoder, type ConfigFile } from './notifier-config.schema';
 
 interface ValidConfig {

@@ -6,7 +6,7 @@ import { jsonSchemaOf } from '@tocsin/config/json-schema';
 import { describe, expect, it } from 'vitest';
 import { onCallForm } from '../on-call/people.schema';
 import { checkConfig } from './check-config';
-import { extensionsForm } from './extensions.schema';
+import { extensionsForm } from './extensions';
 import { configDecoder } from './notifier-config.schema';
 
 const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));

@@ -4,11 +4,12 @@ import { runAtOnce } from '@tocsin/common/time/slices';
 import type { Variables } from '@tocsin/config/variables';
 import { findingLines, type YamlFinding } from '@tocsin/config/yaml-document';
 import { describe, expect, it } from 'vitest';
+import type { Receiver } from '../receivers/receiver.schema';
 import type { WebhookConfig } from '../receivers/webhook/webhook.schema';
 import { checkConfig } from './check-config';
 import { compileConfig } from './compile-config';
 import { loadConfig, readConfig } from './config.loader';
-import type { NotifierConfig, Receiver } from './notifier-config';
+import type { NotifierConfig } from './notifier-config';
 
 const folder = fileURLToPath(new URL('testdata', import.meta.url));
 

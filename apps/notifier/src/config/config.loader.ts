@@ -5,20 +5,19 @@ import { EncodingError } from '@tocsin/config/file-text';
 import { textsInFile } from '@tocsin/config/manifests';
 import type { ParseOptions } from '@tocsin/config/parse-yaml';
 import { readTextFile } from '@tocsin/config/text-file.loader';
+import { whyUnmatched } from '@tocsin/config/unmatched-pattern.loader';
 import { type Variables, withValues } from '@tocsin/config/variables';
-import { byPosition, type YamlFinding } from '@tocsin/config/yaml-document';
+import { byPosition, type Position, type YamlDocument, type YamlFinding } from '@tocsin/config/yaml-document';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { shiftAt } from '../on-call/schedule';
-import { openTemplates } from '../receivers/templates/open-templates.loader';
-import { type AddedFile, positionInFile, withFiles } from './added-files';
+import { openTemplates, type TemplateFile } from '../receivers/templates/open-templates.loader';
 import { checkConfig } from './check-config';
 import { compileConfig, resolvePaths } from './compile-config';
 import { configsInManifest } from './configs-in-manifest';
 import { lintAddresses } from './lint-addresses';
-import { lintSchedules } from './lint-schedules';
-import { lintTemplateFiles } from './lint-template-files.loader';
+import { lintSchedules } from './lint-config';
 import { lintTemplates } from './lint-templates';
-import type { NotifierConfig } from './notifier-config';
+import type { LintFinding, NotifierConfig } from './notifier-config';
 import type { ConfigFile } from './notifier-config.schema';
 
 export type LoadedConfig =
@@ -154,4 +153,65 @@ function usesHandlebars({ global, receivers }: ConfigFile): boolean {
   return [global.template_language, ...receivers.map(({ templateLanguage }) => templateLanguage)].includes(
     'handlebars',
   );
+}
+
+/** A file with further settings, beside `alertmanager.yml`. */
+export interface AddedFile {
+  readonly file: string;
+  readonly text: string;
+}
+
+/** Puts other files behind `alertmanager.yml`, each as a further document. So each value keeps its own position. */
+export function withFiles(main: string, added: readonly Pick<AddedFile, 'text'>[]): string {
+  return [main, ...added.map(({ text }) => text)].join(SEPARATOR);
+}
+
+const SEPARATOR = '\n---\n';
+
+/** Turns positions in the text of `withFiles` into those in the files. `inMain`: the same for the main text alone. */
+export function positionInFile(
+  main: string,
+  added: readonly AddedFile[],
+  inMain: (at: Position) => Position = (at) => at,
+): (at: Position) => Position {
+  const starts: { readonly file: string; readonly lines: number }[] = [];
+  let lines = 0;
+  for (const [at, text] of [main, ...added.map((one) => one.text)].entries()) {
+    const file = added[at]?.file;
+    lines += text.split('\n').length + 1;
+    if (file !== undefined) starts.unshift({ file, lines });
+  }
+  return (at) => {
+    const start = starts.find((one) => at.line > one.lines);
+    return start === undefined ? inMain(at) : { ...at, file: start.file, line: at.line - start.lines };
+  };
+}
+
+const SIMILAR = /\.(?:tmpl|tpl|gotmpl|template|hbs|handlebars)$/;
+
+export interface MissingTemplates {
+  readonly findings: readonly LintFinding[];
+  /** Because files are missing, templates that receivers use may be, too. */
+  readonly explainsUndefined: boolean;
+}
+
+/** Finds patterns in `templates` that match no file. */
+export async function lintTemplateFiles(
+  patterns: readonly string[],
+  files: readonly TemplateFile[],
+  document: YamlDocument,
+  place: { readonly folder: string; readonly isForOtherMachine: boolean },
+): Promise<MissingTemplates> {
+  const matched = new Set(files.map(({ at }) => at));
+  const except = new Set(files.map(({ path }) => path));
+  const findings: LintFinding[] = [];
+  let explainsUndefined = false;
+  for (const [at, pattern] of patterns.entries()) {
+    if (matched.has(at)) continue;
+    const reason = await whyUnmatched(pattern, { ...place, similar: SIMILAR, except });
+    if (reason.kind !== 'may be intended') explainsUndefined = true;
+    if (reason.kind !== 'mistake') continue;
+    findings.push({ ...document.finding(['templates', at], reason.message), code: 'file-missing' });
+  }
+  return { findings, explainsUndefined };
 }

@@ -1,6 +1,27 @@
+import type { Decoder, Shape } from '@tocsin/config/decode';
 import { filesInManifest } from '@tocsin/config/manifest-texts';
-import type { Manifest, TextInFile } from '@tocsin/config/manifests';
-import { configOfResource } from './alertmanager-config-resource';
+import { type Manifest, resourceName, type TextInFile } from '@tocsin/config/manifests';
+import {
+  entriesOf,
+  itemsOf,
+  placed,
+  type PlacedEntry,
+  type PlacedValue,
+  printPlaced,
+  withEntries,
+} from '@tocsin/config/placed-value';
+import { unknownField } from '@tocsin/config/type-mistakes';
+import {
+  type Position,
+  sourceText,
+  type YamlDocument,
+  type YamlFinding,
+  type YamlPlace,
+} from '@tocsin/config/yaml-document';
+import { quote } from '@tocsin/go/text/quote';
+import { isMap, isScalar, isSeq } from 'yaml';
+import { POST_MESSAGE } from '../receivers/slack/slack.schema';
+import { configDecoder } from './notifier-config.schema';
 
 /** The configurations for Alertmanager in a manifest for Kubernetes. */
 export function configsInManifest(manifest: Manifest): TextInFile[] {
@@ -11,4 +32,198 @@ export function configsInManifest(manifest: Manifest): TextInFile[] {
 
 function isConfig(key: string, text: string): boolean {
   return /^alertmanager.*\.ya?ml(?:\.gz)?$/.test(key) || /^["']?route["']?:/m.test(text);
+}
+
+/** Stands for values in Secrets and in `global`. It is valid as a URL, also for Slack's `update_message`, which allows no other one. */
+const UNKNOWN = POST_MESSAGE;
+
+/** What receivers may inherit. It belongs to another resource, so it is assumed to exist. */
+const GLOBAL = {
+  slack_api_url: UNKNOWN,
+  smtp_smarthost: 'mail.example.com:587',
+  smtp_from: 'alertmanager@example.com',
+  opsgenie_api_key: UNKNOWN,
+  victorops_api_key: UNKNOWN,
+  wechat_api_secret: UNKNOWN,
+  wechat_api_corp_id: UNKNOWN,
+  telegram_bot_token: UNKNOWN,
+  rocketchat_token: UNKNOWN,
+  rocketchat_token_id: UNKNOWN,
+};
+
+/**
+ * Turns an `AlertmanagerConfig` of prometheus-operator into an `alertmanager.yml`, as the operator does: routes and inhibition rules
+ * apply to the namespace of the resource, and names begin with those of namespace and resource.
+ *
+ * Source: `pkg/alertmanager/amcfg.go` of prometheus-operator, for v1alpha1 and v1beta1.
+ */
+function configOfResource(manifest: Manifest): TextInFile {
+  const { document, place, name } = manifest;
+  const namespace = manifest.namespace || 'default';
+  const spec = document.at(place, 'spec') ?? place;
+  const { offset } = spec;
+  const conversion = new Conversion(document, `${namespace}/${name}/`);
+  const converted = conversion.convert(spec, configDecoder({ matcherMode: 'fallback', onWarning: () => undefined }));
+  const section = (key: string): PlacedValue | undefined => entriesOf(converted).find((one) => one.key === key)?.value;
+  const constant = (value: unknown): PlacedValue => placed(value, offset);
+  const matchNamespace = (value: PlacedValue, key: string): PlacedValue => {
+    const matchers = itemsOf(entriesOf(value).find((entry) => entry.key === key)?.value);
+    return withEntries(value, { [key]: { offset, items: [...matchers, constant(`namespace=${quote(namespace)}`)] } });
+  };
+
+  const route = section('route');
+  const routes = route ? [withEntries(matchNamespace(route, 'matchers'), { continue: constant(true) })] : [];
+  const inhibitRules = itemsOf(section('inhibit_rules')).map((rule) =>
+    matchNamespace(matchNamespace(rule, 'source_matchers'), 'target_matchers'),
+  );
+  const config = withEntries(converted, {
+    global: constant(GLOBAL),
+    route: withEntries(constant({ receiver: 'default' }), { routes: { offset, items: routes } }),
+    receivers: { offset, items: [constant({ name: 'default' }), ...itemsOf(section('receivers'))] },
+    inhibit_rules: { offset, items: inhibitRules },
+  });
+  const resource = `${manifest.kind} ${resourceName(manifest)}`;
+  const { findings } = conversion;
+  if (route && !entriesOf(route).some(({ key, value }) => key === 'receiver' && 'scalar' in value && value.scalar)) {
+    findings.push({ ...document.position(route.offset), path: [], message: 'the first route must have a receiver' });
+  }
+  if (findings.length > 0) return { name: resource, ok: false, findings };
+  const { text, offsetAt } = printPlaced(config);
+  const inFile = (at: Position): Position => document.position(offsetAt(at));
+  return { name: resource, ok: true, text, inFile, notes: conversion.notes(), isPart: true };
+}
+
+/** Fields whose names differ by more than how they are written. */
+const OTHER_NAMES: Readonly<Record<string, string>> = {
+  sourceMatch: 'source_matchers',
+  targetMatch: 'target_matchers',
+  urlSecret: 'url',
+  bearerTokenSecret: 'bearer_token',
+  pagerDutyImageConfigs: 'images',
+  pagerDutyLinkConfigs: 'links',
+};
+
+/** The same where `alertmanager.yml` has no field with the first name: links of PagerDuty, and Discord. */
+const NAMES_IN_PLACES: Readonly<Record<string, string>> = { alt: 'text', apiURL: 'webhook_url' };
+
+/** The operator writes them to files, whose names do not matter here. */
+const TLS_FILES: ReadonlySet<string> = new Set(['ca', 'cert', 'keySecret']);
+
+/** Where names of receivers and time intervals are. */
+const NAMES =
+  /^(?:receivers|(?:mute_)?time_intervals)\.name$|^route(?:\.routes)*\.(?:receiver|(?:mute|active)_time_intervals)$/;
+
+/** Converts the fields of a resource to those of `alertmanager.yml`, whose decoder knows their names and types. */
+class Conversion {
+  readonly findings: YamlFinding[] = [];
+  /** Where values are that are in other resources, by `NAME/KEY`. */
+  private readonly references = new Map<string, YamlPlace>();
+
+  constructor(
+    private readonly document: YamlDocument,
+    private readonly prefix: string,
+  ) {}
+
+  notes(): YamlFinding[] {
+    const [first] = this.references.values();
+    if (first === undefined) return [];
+    const message = `values in Secrets and ConfigMaps are not checked: ${[...this.references.keys()].join(', ')}`;
+    return [{ ...this.document.position(first.offset), path: first.path, message }];
+  }
+
+  /** `path`: keys from the root, without indexes. */
+  convert(place: YamlPlace, decoder: Decoder<unknown> | undefined, path = ''): PlacedValue {
+    const { node, offset } = place;
+    const shape = shapeOf(decoder);
+    if (isSeq(node)) {
+      const items = this.document.items(node, place.path);
+      if (shape?.kind === 'map') return { offset, entries: items.flatMap((item) => this.keyAndValue(item)) };
+      const of = shape?.kind === 'list' ? shape.of : undefined;
+      return { offset, items: items.map((item) => this.convert(item, of, path)) };
+    }
+    if (isMap(node)) {
+      const isText = shape?.kind !== 'object' && shape?.kind !== 'map';
+      if (isText) return { offset, scalar: this.textOf(place, path) };
+      const map = { offset, entries: this.entries(place, shape, path) };
+      // Resources cannot name a time zone.
+      return path.endsWith('time_intervals.time_intervals')
+        ? withEntries(map, { location: placed('UTC', offset) })
+        : map;
+    }
+    if (!isScalar(node)) return { offset, scalar: null };
+    const text = sourceText(node);
+    if (NAMES.test(path) && text !== '') return { offset, scalar: this.prefix + text };
+    return { offset, scalar: typeof node.value === 'string' ? text : (node.value as number | boolean) };
+  }
+
+  private entries(place: YamlPlace, shape: Shape, path: string): PlacedEntry[] {
+    if (!isMap(place.node)) return [];
+    return this.document.entries(place.node, place.path).flatMap(({ key, keyOffset, value }) => {
+      if (key === null) return [];
+      if (shape.kind === 'map') return [{ key, keyOffset, value: this.convert(value, shape.of, path) }];
+      const fields = shape.kind === 'object' ? shape.fields : {};
+      if (TLS_FILES.has(key) && 'ca_file' in fields) {
+        this.noteReference(value);
+        return [];
+      }
+      const name = fieldNamed(key, fields);
+      if (name === undefined) {
+        const message = unknownField(key, Object.keys(fields).map(inCamelCase), []);
+        this.findings.push({ ...this.document.position(keyOffset), path: value.path, message });
+        return [];
+      }
+      const below = path === '' ? name : `${path}.${name}`;
+      return [{ key: name, keyOffset, value: this.convert(value, fields[name], below) }];
+    });
+  }
+
+  /** An entry of a map, which is `{key: …, value: …}` in the resource. */
+  private keyAndValue(item: YamlPlace): PlacedEntry[] {
+    const value = this.document.at(item, 'value');
+    const key = this.text(item, 'key');
+    return value ? [{ key, keyOffset: item.offset, value: this.convert(value, undefined) }] : [];
+  }
+
+  /** The text that `alertmanager.yml` has instead of an object. */
+  private textOf(place: YamlPlace, path: string): string {
+    const text = (key: string): string => this.text(place, key);
+    if (path.endsWith('matchers')) {
+      const operator = text('matchType') || (text('regex') === 'true' ? '=~' : '=');
+      return `${text('name')}${operator}${quote(text('value'))}`;
+    }
+    if (path.endsWith('.days_of_month')) return `${text('start')}:${text('end') || text('start')}`;
+    this.noteReference(place);
+    return UNKNOWN;
+  }
+
+  /** `place`: names a key of a Secret, or contains a map that names one of a Secret or ConfigMap. */
+  private noteReference(place: YamlPlace): void {
+    const inside = ['secret', 'configMap'].map((kind) => this.document.at(place, kind));
+    const reference = inside.find((found) => found !== undefined) ?? place;
+    const name = `${this.text(reference, 'name')}/${this.text(reference, 'key')}`;
+    if (!this.references.has(name)) this.references.set(name, place);
+  }
+
+  private text(place: YamlPlace, key: string): string {
+    const node = this.document.at(place, key)?.node;
+    return isScalar(node) ? sourceText(node) : '';
+  }
+}
+
+/** The shape of a recursive type, and the first of several. */
+function shapeOf(decoder: Decoder<unknown> | undefined): Shape | undefined {
+  const shape = decoder?.shape;
+  if (shape?.kind === 'later') return shapeOf(shape.of());
+  return shape?.kind === 'one of' ? shapeOf(shape.of[0]) : shape;
+}
+
+/** The field for `apiURL` is `api_url`. */
+function fieldNamed(key: string, fields: Readonly<Record<string, unknown>>): string | undefined {
+  if (key.includes('_')) return undefined;
+  const same = Object.keys(fields).find((field) => field.replaceAll('_', '') === key.toLowerCase());
+  return [OTHER_NAMES[key], same, NAMES_IN_PLACES[key]].find((name) => name !== undefined && name in fields);
+}
+
+function inCamelCase(field: string): string {
+  return field.replace(/_(\w)/g, (_, letter: string) => letter.toUpperCase());
 }

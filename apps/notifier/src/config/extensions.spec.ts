@@ -1,8 +1,8 @@
 import { runAtOnce } from '@tocsin/common/time/slices';
 import { findingText } from '@tocsin/config/yaml-document';
 import { describe, expect, it } from 'vitest';
-import { positionInFile, withFiles } from './added-files';
 import { checkConfig } from './check-config';
+import { positionInFile, withFiles } from './config.loader';
 import type { ConfigFile } from './notifier-config.schema';
 import { printConfig } from './print-config';
 

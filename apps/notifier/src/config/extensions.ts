@@ -1,4 +1,5 @@
 import { didYouMean } from '@tocsin/common/errors/similar-name';
+import { type Decoder, list, object, string, withDefault } from '@tocsin/config/decode';
 import { sourceText, startOf, type YamlDocument, type YamlFinding, type YamlPlace } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { compareMatchers, type Matcher, matcherText } from '@tocsin/labels/matchers/matcher';
@@ -7,6 +8,8 @@ import { isMap, isScalar, isSeq, type Pair } from 'yaml';
 import { tocsinKinds } from '../receivers/integration-kinds';
 import { sectionOf } from '../receivers/receiver.schema';
 import { allMatchers } from '../routing/all-matchers';
+import type { MatcherOptions } from '../routing/matchers.schema';
+import { configDecoder } from './notifier-config.schema';
 
 const TOCSIN_SECTIONS: ReadonlySet<string> = new Set(tocsinKinds.map(sectionOf));
 
@@ -167,4 +170,40 @@ function nameOf({ key }: Pair): string {
 
 function settingsOf(place: YamlPlace | undefined, except: readonly string[] = []): Pair[] {
   return isMap(place?.node) ? place.node.items.filter((setting) => !except.includes(nameOf(setting))) : [];
+}
+
+type Fields = Readonly<Record<string, Decoder<unknown>>>;
+
+/** The form of the file with extensions, for its JSON Schema. `addExtensions` reads the file. */
+export function extensionsForm(options: MatcherOptions): Decoder<unknown> {
+  const { route, receivers, ...others } = fieldsOf(configDecoder(options));
+  const ofReceiver = Object.entries(fieldsOf(receivers)).map(([key, field]): [string, Decoder<unknown>] => {
+    if (!key.endsWith('_configs')) return [key, field];
+    // Settings of integrations apply to all entries of the list.
+    const settings = withoutRequired(fieldsOf(field));
+    const canBeAdded = tocsinKinds.some((kind) => sectionOf(kind) === key);
+    return [
+      key,
+      canBeAdded ? withDefault({ ...settings, shape: { kind: 'one of', of: [settings, field] } }, null) : settings,
+    ];
+  });
+  const ofRoute = Object.entries(fieldsOf(route)).filter(([key]) => !['match', 'match_re', 'routes'].includes(key));
+  return withoutRequired({
+    ...others,
+    receivers: list(object({ ...Object.fromEntries(ofReceiver), name: string }, '')),
+    routes: list(object({ ...Object.fromEntries(ofRoute), receiver: string }, '')),
+  });
+}
+
+/** The fields of an object, or of the objects in a list. */
+function fieldsOf(decoder: Decoder<unknown> | undefined): Fields {
+  const shape = decoder?.shape;
+  if (shape?.kind === 'object') return shape.fields;
+  if (shape?.kind === 'list') return fieldsOf(shape.of);
+  return shape?.kind === 'later' ? fieldsOf(shape.of()) : {};
+}
+
+function withoutRequired(fields: Fields): Decoder<unknown> {
+  const optional = Object.entries(fields).map(([key, field]) => [key, withDefault(field, null)] as const);
+  return withDefault(object(Object.fromEntries(optional), ''), null);
 }

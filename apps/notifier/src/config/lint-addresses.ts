@@ -5,9 +5,11 @@ import { parseAddresses, parseExactly } from '../receivers/email/email-addresses
 import type { EmailConfig } from '../receivers/email/email.schema';
 import { sectionOf } from '../receivers/receiver.schema';
 import { HIDDEN } from '../receivers/settings/url.schema';
-import { FixedTexts } from '../receivers/templates/fixed-text';
-import type { LintCode, LintFinding } from './lint-finding';
-import type { NotifierConfig } from './notifier-config';
+import { typicalGroups } from '../receivers/templates/examples';
+import { NotificationFacts } from '../receivers/templates/notification-facts';
+import type { TemplateFile } from '../receivers/templates/open-templates.loader';
+import type { TemplateLanguage, TemplateLibrary } from '../receivers/templates/templates';
+import type { LintCode, LintFinding, NotifierConfig } from './notifier-config';
 
 /** Finds addresses of mails and webhooks that nothing can be sent to. Templates count if their text is the same for all alerts. */
 export function lintAddresses(
@@ -96,4 +98,39 @@ function placeOf(document: YamlDocument, entry: YamlPath, field: YamlPath): Yaml
   const path = [...entry, ...field];
   const isInherited = document.offsetOf(path) === document.offsetOf(entry);
   return isInherited ? ['global', `smtp_${field.join('_')}`] : path;
+}
+
+/** Finds out what templates give if that is the same for all alerts. */
+class FixedTexts {
+  private readonly ofFiles: readonly string[];
+
+  constructor(
+    private readonly library: TemplateLibrary,
+    files: readonly Pick<TemplateFile, 'text'>[],
+  ) {
+    this.ofFiles = files.flatMap(({ text }) => wordsIn(text));
+  }
+
+  /** Null: the text depends on the alerts, or the template fails. */
+  of(source: string, language: TemplateLanguage, receiver: string): string | null {
+    if (!source.includes('{{')) return source;
+    const groups = typicalGroups(receiver, 'http://notifier.example').map(({ facts }) => facts);
+    // An alert with all labels and annotations that the templates can refer to.
+    const labels = Object.fromEntries([...this.ofFiles, ...wordsIn(source)].map((name) => [name, 'any value']));
+    const [{ notification }] = groups as [NotificationFacts];
+    const alerts = notification.alerts.map((alert) => ({ ...alert, labels, annotations: labels }));
+    const withLabels = { ...notification, alerts, groupLabels: labels, routeLabels: labels };
+    const texts = new Set<string | null>();
+    for (const facts of [new NotificationFacts(withLabels, receiver, 'http://notifier.example'), ...groups]) {
+      const rendered = this.library[language].of(facts).text(source);
+      texts.add(rendered.ok ? rendered.text : null);
+      if (texts.size > 1) return null;
+    }
+    return [...texts][0] ?? null;
+  }
+}
+
+/** Names of labels can contain dots and dashes. */
+function wordsIn(text: string): string[] {
+  return [...(text.match(/\w+/g) ?? []), ...(text.match(/[\w.-]+/g) ?? [])];
 }

@@ -2,7 +2,7 @@ import { runAtOnce } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
 import { checkConfig } from './check-config';
 import { compileConfig } from './compile-config';
-import { lintSchedules } from './lint-schedules';
+import { lintSchedules } from './lint-config';
 
 /** On a Tuesday at noon. */
 const NOW_MS = Date.parse('2026-12-22T12:00:00Z');

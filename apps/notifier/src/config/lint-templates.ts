@@ -2,13 +2,12 @@ import { Secret } from '@tocsin/config/secret';
 import { sourceText, type YamlDocument, type YamlPlace } from '@tocsin/config/yaml-document';
 import { isMap, isScalar, isSeq } from 'yaml';
 import type { IntegrationConfig } from '../receivers/integration-kinds';
-import { sectionOf } from '../receivers/receiver.schema';
+import { type Receiver, sectionOf } from '../receivers/receiver.schema';
 import { DEFAULT_TEMPLATES } from '../receivers/templates/default-templates';
+import { type TypicalGroup, typicalGroups } from '../receivers/templates/examples';
 import { functionAdvice, redactTemplateError } from '../receivers/templates/template-errors';
 import type { TemplateForm, TemplateLanguage, TemplateLibrary } from '../receivers/templates/templates';
-import { type TypicalGroup, typicalGroups } from '../receivers/templates/typical-groups';
-import type { LintFinding } from './lint-finding';
-import type { NotifierConfig, Receiver } from './notifier-config';
+import type { LintFinding, NotifierConfig } from './notifier-config';
 
 /** Renders all templates of receivers with typical notifications. An error in a default template has the position of the
  *  integration. `findsUndefined`: whether to report calls of templates that do not exist. */

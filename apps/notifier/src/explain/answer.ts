@@ -1,15 +1,18 @@
+import { quote } from '@tocsin/go/text/quote';
 import { endedWithoutData, NO_DATA } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../alerts/alert-store';
-import type { DeliveredNotification } from '../notifications/notification-record';
+import {
+  type AcknowledgementSummary,
+  type DeliveredNotification,
+  openFingerprints,
+} from '../notifications/notification-record';
 import { ENDED_HINTS } from '../pipeline/ingest/ended-on-arrival';
-import { failedAnswer, undeliveredAnswer } from './delivery-answer';
+import { suppressionSentence } from './alert-sentences';
+import { type Answer, failedAnswer, isListed, isOpen, type Subject, undeliveredAnswer } from './delivery-answer';
 import type { Explanation, LaterExplanation } from './explain-alert';
-import { acknowledgedText, knowingAnswer, stepText, waitingAnswer } from './on-call-answer';
 import { findRuleAlert, firesAtMs } from './rule-lookup';
 import { type Sentence, sentence, settingText, spanText } from './sentence';
-import { type Answer, isListed, isOpen, type Subject } from './subject';
-import { suppressionSentence } from './suppression-sentence';
-import type { GroupTrace, IntegrationTrace } from './trace-group';
+import type { GroupTrace, IntegrationTrace, StepTrace } from './trace-group';
 
 /** Answers "Why was I (not) notified?" for one integration. Command line and web page show this sentence first. */
 export function answerFor(explanation: Explanation, group: GroupTrace, integration: IntegrationTrace): Answer {
@@ -222,4 +225,33 @@ function timerText({ timer, group: { route } }: GroupTrace): string {
     case 'escalation':
       return 'somebody is called then';
   }
+}
+
+/** The answer if the integration gets a notification only at a step of the escalation policy. Null: it gets others, too. */
+function waitingAnswer({ group, integration, nowMs }: Subject): Answer | null {
+  const { isOwn, firstCall, record } = integration;
+  if (isOwn || openFingerprints(record.lastNotified).length > 0) return null;
+  if (group.acknowledgement !== null) {
+    return { state: 'suppressed', sentence: sentence`Not notified: ${acknowledgedText(group.acknowledgement)}.` };
+  }
+  if (firstCall === null || firstCall.afterMs === 0) return null;
+  const inTime = spanText(firstCall.atMs - nowMs);
+  return { state: 'scheduled', sentence: sentence`Will be notified ${stepText(firstCall, `, in ${inTime},`)}.` };
+}
+
+/** The answer if the integration was notified of the alert, and of its acknowledgement. */
+function knowingAnswer(acknowledgement: AcknowledgementSummary): Answer {
+  const text = sentence`Notified. No repeats, as it was ${acknowledgedText(acknowledgement)}.`;
+  return { state: 'notified', sentence: text };
+}
+
+/** `at 12:10:30 if nobody acknowledges (after 10m)`. */
+function stepText({ atMs, afterMs }: StepTrace, inTime = ''): Sentence {
+  return sentence`at ${{ atMs }}${inTime} if nobody acknowledges (${settingText('after', afterMs)})`;
+}
+
+/** `acknowledged by bob at 12:12:30: "looking at it"`. */
+function acknowledgedText({ by, atMs, note, untilMs }: AcknowledgementSummary): Sentence {
+  const until = untilMs === null ? '' : sentence`, until ${{ atMs: untilMs }}`;
+  return sentence`acknowledged by ${by} at ${{ atMs }}${until}${note === '' ? '' : `: ${quote(note)}`}`;
 }

@@ -14,12 +14,12 @@ import { CurrentSuppression } from '../pipeline/flush/current-suppression';
 import { NotifierMetrics } from '../pipeline/notifier.metrics';
 import type { StoredSilence } from '../silences/silence';
 import { SilenceLookup } from '../silences/silence-lookup';
+import { firingSentence } from './alert-sentences';
 import { answerFor } from './answer';
+import type { RouteTrace } from './explain-alert';
 import { ExplainService } from './explain.service';
-import { firingSentence } from './firing-sentence';
-import type { RouteTrace } from './route-trace';
 import { sentenceText } from './sentence';
-import { recordingIntegrations } from './simulation/recording-integrations';
+import { recordingIntegrations } from './simulation/simulated-notifier.service';
 import { assembleSimulatedPipeline, type SimulatedPipeline } from './simulation/simulated-pipeline';
 
 const configText = `

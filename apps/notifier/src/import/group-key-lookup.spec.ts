@@ -6,7 +6,7 @@ import { groupId, groupKey } from '../routing/group-key';
 import type { Route } from '../routing/route';
 import { buildRouteTree, type RouteSpec } from '../routing/route-tree';
 import { aRoute } from '../testing/a-config';
-import { GroupKeyLookup, parseLabelSet } from './group-key-lookup';
+import { GroupKeyLookup, parseLabelSet } from './plan-import';
 
 const tree = buildRouteTree(
   route('', { groupBy: ['alertname'] }, [

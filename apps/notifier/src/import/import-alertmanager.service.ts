@@ -1,3 +1,5 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { NotificationLog } from '../notifications/notification-log';
@@ -6,10 +8,8 @@ import type { Silence } from '../silences/silence';
 import type { SilenceStore } from '../silences/silence-store';
 import type { Timeline } from '../timeline/timeline-event';
 import type { ImportProgressStore } from './import-progress';
-import { readNflogSnapshot } from './nflog-snapshot';
 import { planRecords, unexpiredSilences } from './plan-import';
-import { readSilenceSnapshot } from './silence-snapshot';
-import { loadSnapshotFiles, type SnapshotFiles } from './snapshot-files.loader';
+import { readNflogSnapshot, readSilenceSnapshot } from './snapshot';
 
 export interface ImportOptions {
   /** Folder that may contain the files of an Alertmanager. Source: `--storage.path`. */
@@ -147,4 +147,25 @@ function countOf(count: number, one: string, many: string): string {
 
 function countChanges(groups: readonly { readonly changes: readonly unknown[] }[]): number {
   return groups.reduce((sum, { changes }) => sum + changes.length, 0);
+}
+
+/** The files in Alertmanager's `--storage.path`. Null: there is no such file. */
+interface SnapshotFiles {
+  readonly silences: Uint8Array | null;
+  readonly nflog: Uint8Array | null;
+  /** Files that could not be read, with the reason. */
+  readonly faults: readonly string[];
+}
+
+async function loadSnapshotFiles(folder: string): Promise<SnapshotFiles> {
+  const faults: string[] = [];
+  const load = async (name: string): Promise<Uint8Array | null> => {
+    try {
+      return await readFile(join(folder, name));
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') faults.push(`${name}: ${reasonOf(error)}`);
+      return null;
+    }
+  };
+  return { silences: await load('silences'), nflog: await load('nflog'), faults };
 }

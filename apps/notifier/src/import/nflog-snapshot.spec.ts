@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { timestamp, varint, type WireField, wireFile } from '@tocsin/common/protobuf/testing/wire-bytes';
 import { labelHash } from '@tocsin/labels/label-hash';
 import { describe, expect, it } from 'vitest';
-import { readNflogSnapshot } from './nflog-snapshot';
+import { readNflogSnapshot } from './snapshot';
 
 const atMs = Date.UTC(2026, 10, 21, 9);
 const hour = 3_600_000;

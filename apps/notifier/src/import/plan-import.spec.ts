@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { groupId } from '../routing/group-key';
 import { buildRouteTree } from '../routing/route-tree';
 import { aRoute } from '../testing/a-config';
-import type { SavedNotification } from './nflog-snapshot';
 import { planRecords } from './plan-import';
+import type { SavedNotification } from './snapshot';
 
 const nowMs = Date.UTC(2026, 0, 1);
 const parsed = parseMatchers('severity="critical"', 'utf8');

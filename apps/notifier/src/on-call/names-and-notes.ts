@@ -1,5 +1,4 @@
-import { oneLine } from '../receivers/templates/field-rules';
-import { truncateRunes } from '../receivers/templates/truncate';
+import { oneLine, truncateRunes } from '../receivers/templates/field-rules';
 
 /** Characters. */
 const MAX_NAME_LENGTH = 100;

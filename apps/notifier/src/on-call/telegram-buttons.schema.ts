@@ -1,7 +1,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { parseJsonBody } from '@tocsin/http/server/json-body';
 import { z } from 'zod';
-import { truncateRunes } from '../receivers/templates/truncate';
+import { truncateRunes } from '../receivers/templates/field-rules';
 import { type ButtonApi, headerOf } from './chat-buttons';
 
 /** Characters. Source: Telegram, `answerCallbackQuery`. */

@@ -13,12 +13,10 @@ import {
   maxAlertsOf,
   type SenderFactories,
 } from './integration-kinds';
-import type { IntegrationContext } from './sending/integration-context';
-import { type HttpSettings, IntegrationHttpClient } from './sending/integration-http.client';
-import type { Attempt, Sender } from './sending/sender';
-import type { FallbackMessage } from './templates/fallback-message';
+import { type HttpSettings, IntegrationHttpClient } from './sending/http.sender';
+import type { Attempt, IntegrationContext, Sender } from './sending/sender';
+import { acknowledgedMessage, type FallbackMessage, unknownMessage } from './templates/fallback-message';
 import { NotificationFacts } from './templates/notification-facts';
-import { acknowledgedMessage, unknownMessage } from './templates/own-news';
 import { renderBuiltIn, type Rendering, renderMessage, type RenderResult } from './templates/rendering';
 
 /** Errors may contain the whole response of a receiver, such as the web page of a proxy. They are stored with each notification, and shown

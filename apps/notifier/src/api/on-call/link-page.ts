@@ -4,8 +4,8 @@ import { labelValue } from '@tocsin/labels/label-set';
 import type { StoredAlert } from '../../alerts/alert-store';
 import type { LinkedAction } from '../../on-call/action-links';
 import type { LinkState } from '../../on-call/linked-actions.service';
-import { alertTarget } from '../../receivers/templates/alert-target';
-import { minuteText } from '../../receivers/templates/suppression-text';
+import { alertTarget } from '../../receivers/templates/alert-texts';
+import { minuteText } from '../../receivers/templates/notification-facts';
 
 export interface LinkPage {
   readonly status: number;

@@ -2,7 +2,7 @@ import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { LintFinding } from '../../config/lint-finding';
+import type { LintFinding } from '../../config/notifier-config';
 import { aNotifierConfig } from '../../testing/a-config';
 import { API_PARTS } from '../v2/api-parts';
 import { ConfigController } from './config.controller';

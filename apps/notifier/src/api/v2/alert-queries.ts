@@ -4,10 +4,10 @@ import { compareLabelSets, type Labels, labelValue } from '@tocsin/labels/label-
 import type { LabelRegex } from '@tocsin/labels/matchers/label-regex';
 import type { Matcher } from '@tocsin/labels/matchers/matcher';
 import type { AlertView, StoredAlert } from '../../alerts/alert-store';
-import type { Receiver } from '../../config/notifier-config';
 import type { Suppression } from '../../notifications/suppression';
 import type { GroupIndex, GroupRef } from '../../pipeline/groups';
 import { flushOrder } from '../../pipeline/steps/flush-order';
+import type { Receiver } from '../../receivers/receiver.schema';
 
 /** The current state, which is all in memory. */
 export interface AlertQuerySource {

@@ -9,7 +9,7 @@ import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
 import { requestCredentials } from '@tocsin/http/client/http-credentials.client';
 import { redact } from '@tocsin/http/client/redact';
 import { type TlsConnect, TlsOptions } from '@tocsin/http/client/tls-options.client';
-import type { TracingConfig } from '../../config/tracing-config';
+import type { TracingConfig } from '../../config/tracing.schema';
 import { DEFAULT_TIMEOUT_MS, type ExportOutcome, type OtlpTransport, RETRYABLE_GRPC_CODES } from './otlp-transport';
 
 const zip = promisify(gzip);

@@ -4,7 +4,7 @@ import { machineClock } from '@tocsin/common/time/clock';
 import { NO_TLS_CONFIG } from '@tocsin/http/client/http-config';
 import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import type { TracingConfig } from '../../config/tracing-config';
+import type { TracingConfig } from '../../config/tracing.schema';
 import { OtlpGrpcTransport } from './otlp-grpc.client';
 import { OtlpSink } from './testing/otlp-sink';
 

@@ -20,7 +20,7 @@ import {
 import type { Log } from '@tocsin/common/log/log';
 import { sleep } from '@tocsin/common/time/clock';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
-import type { TracingConfig } from '../../config/tracing-config';
+import type { TracingConfig } from '../../config/tracing.schema';
 import type { Span, SpanAttributes, SpanRef, SpanStart } from '../../pipeline/tracer';
 import { OtlpExporter } from './otlp-exporter.client';
 import { OtlpGrpcTransport } from './otlp-grpc.client';

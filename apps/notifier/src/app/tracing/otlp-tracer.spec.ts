@@ -6,7 +6,7 @@ import { Secret } from '@tocsin/config/secret';
 import { NO_TLS_CONFIG } from '@tocsin/http/client/http-config';
 import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import type { TracingConfig } from '../../config/tracing-config';
+import type { TracingConfig } from '../../config/tracing.schema';
 import { openOtlpTracer } from './otlp-tracer.client';
 import { OtlpSink } from './testing/otlp-sink';
 import { formatTraceparent } from './traceparent';

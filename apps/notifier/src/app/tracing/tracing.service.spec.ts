@@ -1,7 +1,7 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { Secret } from '@tocsin/config/secret';
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { TracingConfig } from '../../config/tracing-config';
+import type { TracingConfig } from '../../config/tracing.schema';
 import { FakeTracer } from './testing/fake-tracer';
 import { type OpenTracer, TracingService } from './tracing.service';
 

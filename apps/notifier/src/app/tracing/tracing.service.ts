@@ -1,6 +1,6 @@
 import type { Log } from '@tocsin/common/log/log';
 import { Secret } from '@tocsin/config/secret';
-import type { TracingConfig } from '../../config/tracing-config';
+import type { TracingConfig } from '../../config/tracing.schema';
 import { NO_TRACER, type Span, type SpanRef, type SpanStart, type Tracer } from '../../pipeline/tracer';
 
 /** A tracer that sends spans in batches. */

@@ -1,11 +1,10 @@
 import type { Clock } from '@tocsin/common/time/clock';
 import type { Notification } from '../../notifications/integration';
 import type { ActiveConfig } from '../../pipeline/active-config';
-import { type ExampleGroup, exampleNotification } from '../../receivers/templates/example-notification';
+import { type ExampleGroup, exampleNotification, typicalGroups } from '../../receivers/templates/examples';
 import { NotificationFacts } from '../../receivers/templates/notification-facts';
 import { withHandlebars } from '../../receivers/templates/open-templates.loader';
 import type { Rendered, TemplateLanguage, TemplateLibrary } from '../../receivers/templates/templates';
-import { typicalGroups } from '../../receivers/templates/typical-groups';
 
 export interface TemplateRequest {
   readonly template: string;

@@ -2,11 +2,11 @@ import { integrationText } from '@tocsin/api/integration-name';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { nextTokenMs, refill, type TokenBucket, wholeTokens } from '@tocsin/common/time/token-bucket';
-import type { Receiver } from '../../config/notifier-config';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import type { Integration, Notification } from '../../notifications/integration';
 import type { ActiveConfig } from '../../pipeline/active-config';
 import { Attempts } from '../../pipeline/delivery/attempts.service';
+import type { Receiver } from '../../receivers/receiver.schema';
 import type { Timeline } from '../../timeline/timeline-event';
 import {
   buildResolvedNotification,

@@ -2,7 +2,7 @@ import type { Log } from '@tocsin/common/log/log';
 import { findingLines } from '@tocsin/config/yaml-document';
 import { buildIntegrations } from '../../config/build-integrations.service';
 import { type ConfigOptions, loadConfig } from '../../config/config.loader';
-import type { OutgoingContext } from '../../receivers/sending/integration-context';
+import type { OutgoingContext } from '../../receivers/sending/sender';
 import type { ConfigSource } from './config-reload.service';
 
 export function configFileSource(

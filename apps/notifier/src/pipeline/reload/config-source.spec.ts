@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { type Log, nullLog } from '@tocsin/common/log/log';
 import { describe, expect, it } from 'vitest';
-import { type OutgoingContext } from '../../receivers/sending/integration-context';
+import type { OutgoingContext } from '../../receivers/sending/sender';
 import { configFileSource } from './config-source.loader';
 
 describe('configFileSource', () => {

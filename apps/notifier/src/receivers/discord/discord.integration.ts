@@ -1,12 +1,11 @@
 import { omitEmpty } from '@tocsin/go/encoding/json';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { RETRY_429 } from '../sending/http-outcome';
-import { sendJson } from '../sending/json.sender';
+import { sendJson } from '../sending/http.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { type FieldRules, markdownText, renderField } from '../templates/field-rules';
+import { type FieldRules, markdownText, renderField, truncateRunes } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
-import { truncateRunes } from '../templates/truncate';
 import type { DiscordConfig } from './discord.schema';
 
 /** Posts to a Discord webhook. */

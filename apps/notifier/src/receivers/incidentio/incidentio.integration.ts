@@ -2,15 +2,13 @@ import type { HttpResponse } from '@tocsin/http/client/http-result';
 import { type Labels, labelsOf } from '@tocsin/labels/label-set';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { isNotifiedAsUnknown } from '../../notifications/notification-record';
-import { RETRY_429 } from '../sending/http-outcome';
-import { sendJson } from '../sending/json.sender';
-import { parseJsonObject, stringList, stringMember } from '../sending/response-json';
+import { parseJsonObject, RETRY_429, stringList, stringMember } from '../sending/http-outcome';
+import { sendJson } from '../sending/http.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { renderField } from '../templates/field-rules';
+import { renderField, truncateRunes } from '../templates/field-rules';
 import type { NotificationFacts } from '../templates/notification-facts';
 import type { Rendering } from '../templates/rendering';
-import { truncateRunes } from '../templates/truncate';
 import { alertsMessage } from '../webhook/webhook.integration';
 import type { IncidentioConfig } from './incidentio.schema';
 

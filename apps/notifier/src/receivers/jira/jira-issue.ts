@@ -2,13 +2,12 @@ import { omitEmpty } from '@tocsin/go/encoding/json';
 import { joinUrl } from '@tocsin/go/net/url';
 import { quote } from '@tocsin/go/text/quote';
 import { compareBytes } from '@tocsin/go/text/strings';
-import { parseJsonObject, stringMember } from '../sending/response-json';
+import { parseJsonObject, stringMember } from '../sending/http-outcome';
 import { withTrailingSlash } from '../settings/url.schema';
 import { fallbackMessage, subjectOf } from '../templates/fallback-message';
-import { type FieldRules, oneLine, plainField, wikiText } from '../templates/field-rules';
+import { type FieldRules, oneLine, plainField, truncateRunes, wikiText } from '../templates/field-rules';
 import type { NotificationFacts } from '../templates/notification-facts';
 import type { Rendering } from '../templates/rendering';
-import { truncateRunes } from '../templates/truncate';
 import type { JiraConfig } from './jira.schema';
 
 /** Characters. Source: limits of Jira. */

@@ -1,7 +1,7 @@
 import { encodeJson } from '@tocsin/go/encoding/json';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { httpOutcome, RETRY_429 } from '../sending/http-outcome';
-import { JSON_HEADERS } from '../sending/json.sender';
+import { JSON_HEADERS } from '../sending/http.sender';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
 import {
   fieldErrors,

@@ -1,7 +1,7 @@
 import { omitEmpty } from '@tocsin/go/encoding/json';
 import { quote } from '@tocsin/go/text/quote';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
-import { sendJson } from '../sending/json.sender';
+import { sendJson } from '../sending/http.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
 import { type FieldRules, LINK, markdownText, renderField } from '../templates/field-rules';

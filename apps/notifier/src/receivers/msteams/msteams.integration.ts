@@ -1,12 +1,11 @@
 import type { HttpResponse } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { httpOutcome, RETRY_429 } from '../sending/http-outcome';
-import { sendJson } from '../sending/json.sender';
+import { sendJson } from '../sending/http.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { type FieldRules, renderField, teamsText } from '../templates/field-rules';
+import { type FieldRules, renderField, teamsText, truncateJson } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
-import { truncateJson } from '../templates/truncate';
 import type { MsteamsConfig } from './msteams.schema';
 
 /** Posts messages to a connector of Microsoft Teams. */

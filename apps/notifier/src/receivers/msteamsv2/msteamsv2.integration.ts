@@ -1,6 +1,6 @@
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { TEAMS_RULES } from '../msteams/msteams.integration';
-import { sendJson } from '../sending/json.sender';
+import { sendJson } from '../sending/http.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
 import { renderField } from '../templates/field-rules';

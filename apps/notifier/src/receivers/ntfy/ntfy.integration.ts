@@ -2,14 +2,19 @@ import { encodeJson, omitEmpty } from '@tocsin/go/encoding/json';
 import type { HttpResponse } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import type { ActionUrls } from '../../notifications/integration';
-import { RETRY_429 } from '../sending/http-outcome';
-import { sendJson } from '../sending/json.sender';
-import { refusalIn } from '../sending/refusal';
-import { parseJsonObject, stringMember } from '../sending/response-json';
+import { parseJsonObject, refusalIn, RETRY_429, stringMember } from '../sending/http-outcome';
+import { sendJson } from '../sending/http.sender';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { type FieldRules, oneLine, renderField } from '../templates/field-rules';
+import {
+  type FieldRules,
+  oneLine,
+  renderField,
+  truncateBytes,
+  truncateJson,
+  truncateLink,
+  truncateRunes,
+} from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
-import { truncateBytes, truncateJson, truncateLink, truncateRunes } from '../templates/truncate';
 import { MAX_ACTIONS, type NtfyConfig } from './ntfy.schema';
 
 /** Publishes messages to a topic of ntfy. */

@@ -2,13 +2,12 @@ import { omitEmpty } from '@tocsin/go/encoding/json';
 import { joinUrl } from '@tocsin/go/net/url';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { RETRY_429 } from '../sending/http-outcome';
-import { sendInOrder, sendJson } from '../sending/json.sender';
+import { sendInOrder, sendJson } from '../sending/http.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
 import { isSet } from '../settings/checks';
-import { type FieldRules, renderField } from '../templates/field-rules';
+import { type FieldRules, renderField, truncateLink, truncateRunes } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
-import { truncateLink, truncateRunes } from '../templates/truncate';
 import type { OpsgenieConfig, OpsgenieResponder } from './opsgenie.schema';
 
 /** Creates, updates and closes alerts in Opsgenie. */

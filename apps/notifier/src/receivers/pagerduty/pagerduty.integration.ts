@@ -1,15 +1,13 @@
 import { encodeJson, omitEmpty } from '@tocsin/go/encoding/json';
 import type { HttpResponse } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
-import { RETRY_429 } from '../sending/http-outcome';
-import { sendInOrder, sendJson } from '../sending/json.sender';
-import { parseJsonObject, stringList, stringMember } from '../sending/response-json';
+import { parseJsonObject, RETRY_429, stringList, stringMember } from '../sending/http-outcome';
+import { sendInOrder, sendJson } from '../sending/http.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
 import { isSet } from '../settings/checks';
-import { LINK, renderField } from '../templates/field-rules';
+import { LINK, renderField, truncateBytes, truncateRunes } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
-import { truncateBytes, truncateRunes } from '../templates/truncate';
 import type { PagerdutyConfig } from './pagerduty.schema';
 
 /** The Events API v1 has no other URL. */

@@ -1,6 +1,6 @@
 import type { HttpResponse } from '@tocsin/http/client/http-result';
 import { describe, expect, it } from 'vitest';
-import { httpOutcome } from './http-outcome';
+import { httpOutcome, parseJsonObject, refusalIn, stringList, stringMember } from './http-outcome';
 
 const nowMs = Date.UTC(2026, 0, 1);
 
@@ -108,4 +108,65 @@ describe('httpOutcome', () => {
     const outcome = httpOutcome(response(503, { 'retry-after': ['3', '5'] }), nowMs);
     expect(outcome).toMatchObject({ retryAfterMs: 3_000 });
   });
+});
+
+describe('parseJsonObject', () => {
+  it.each([
+    ['an object', '{"a":1}', { a: 1 }],
+    ['a list', '[]', null],
+    ['null', 'null', null],
+    ['a string', '"a"', null],
+    ['HTML', '<html>', null],
+    ['an empty text', '', null],
+  ])('reads %s', (_, text, value) => {
+    expect(parseJsonObject(text)).toEqual(value);
+  });
+});
+
+const object = { text: 'a', number: 1, list: ['a', 1, 'b'] };
+
+describe('stringMember', () => {
+  it('returns a string, or an empty one for anything else', () => {
+    expect(['text', 'number', 'other'].map((name) => stringMember(object, name))).toEqual(['a', '', '']);
+  });
+});
+
+describe('stringList', () => {
+  it('returns the strings of a list, or none for anything else', () => {
+    expect(['list', 'text', 'other'].map((name) => stringList(object, name))).toEqual([['a', 'b'], [], []]);
+  });
+});
+
+describe('refusalIn', () => {
+  it.each([
+    ['Slack', 'ok'],
+    ['Rocket.Chat', '{"success":true,"message":{"msg":"disk error"}}'],
+    ['Zulip', '{"id":42,"msg":"","result":"success"}'],
+    ['Telegram', '{"ok":true,"result":{"message_id":1}}'],
+    ['Matrix', '{"event_id":"$a"}'],
+    ['DingTalk', '{"errcode":0,"errmsg":"ok"}'],
+    ['Feishu', '{"StatusCode":0,"code":0,"data":{},"msg":"success"}'],
+    ['a bridge with a status', '{"status":200,"error":null}'],
+    ['a bridge with another status', '{"status":0,"msg":"ok"}'],
+    ['a bridge with an empty error', '{"error":"","errors":[]}'],
+    ['a bridge with another false value', '{"error":false}'],
+    ['a bridge without JSON', 'Message delivered_to 3 channels'],
+    ['a bridge without text', ''],
+    ['a bridge with a list', '[]'],
+  ])('takes the answer of %s for a success', (_, body) => expect(refusalIn(body)).toBeNull());
+
+  it.each([
+    ['Slack', 'account_inactive\n', 'account_inactive'],
+    ['the API of Slack', '{"ok":false,"error":"channel_not_found"}', 'channel_not_found'],
+    ['Rocket.Chat', '{"success":false,"error":"[invalid-channel]"}', '[invalid-channel]'],
+    ['Synology Chat', '{"success":false,"error":{"code":407}}', '{"success":false,"error":{"code":407}}'],
+    ['Zulip', '{"result":"error","msg":"Invalid API key"}', 'Invalid API key'],
+    ['Telegram', '{"ok":false,"error_code":400,"description":"chat not found"}', 'chat not found'],
+    ['DingTalk', '{"errcode":310000,"errmsg":"keywords not in content"}', 'keywords not in content'],
+    ['Feishu', '{"code":9499,"msg":"Bad Request","data":{}}', 'Bad Request'],
+    ['a bridge with texts for false', '{"ok":"False","message":"no"}', 'no'],
+    ['a bridge with an object', '{"error":{"code":5,"message":"unknown hook"}}', 'unknown hook'],
+    ['a bridge with a list', '{"errors":["unknown channel"]}', 'unknown channel'],
+    ['a bridge with a status', '{"status":404,"message":"unknown hook"}', 'unknown hook'],
+  ])('finds the error of %s', (_, body, error) => expect(refusalIn(body)).toBe(error));
 });

@@ -67,3 +67,71 @@ function statusReason(status: number): FailureReason {
   if (status >= 500) return 'serverError';
   return status >= 400 ? 'clientError' : 'other';
 }
+
+/** The JSON object in a response; null if it contains anything else. */
+export function parseJsonObject(text: string): Readonly<Record<string, unknown>> | null {
+  try {
+    const value: unknown = JSON.parse(text);
+    return isObject(value) ? value : null;
+  } catch {
+    return null;
+  }
+}
+
+function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** A member that is a string; '' if there is none. */
+export function stringMember(object: Readonly<Record<string, unknown>>, name: string): string {
+  const value = object[name];
+  return typeof value === 'string' ? value : '';
+}
+
+/** The strings in a member that is a list; empty if there is none. */
+export function stringList(object: Readonly<Record<string, unknown>>, name: string): string[] {
+  const value = object[name];
+  return Array.isArray(value) ? value.filter((item) => typeof item === 'string') : [];
+}
+
+type JsonObject = Readonly<Record<string, unknown>>;
+
+/** What incoming webhooks of Slack answer instead of `ok`, such as `channel_is_archived`. */
+const ERROR_CODE =
+  /^(?:(?:no|invalid|missing|too_many)_\w+|\w+_(?:archived|denied|disabled|error|expired|failed|inactive|limited|not_found|prohibited|revoked|too_long))$/i;
+
+/**
+ * Why a response with status 2xx says that the message was refused; null: it was accepted.
+ *
+ * Many chats and bridges take messages for Slack. They answer with another JSON object, another text, HTML
+ * or nothing. So a response is a refusal only if it says so. Otherwise these chats would get each message again and again.
+ */
+export function refusalIn(body: string): string | null {
+  const text = body.trim();
+  const json = parseJsonObject(text);
+  if (json === null) return ERROR_CODE.test(text) ? text : null;
+  return isRefusal(json) ? errorText(json) || text : null;
+}
+
+function isRefusal(json: JsonObject): boolean {
+  const isAccepted = json['ok'] ?? json['success'] ?? null;
+  if (isAccepted !== null) return [false, 0, 'false', 'False'].some((no) => no === isAccepted);
+  const state = json['result'] ?? json['status'];
+  if (typeof state === 'string') return /^(?:error|fail(?:ed|ure)?)$/i.test(state);
+  const codes = [json['status'], json['errcode'], json['code']];
+  // Most chats write 0 for success, some 1 or 200.
+  if (codes.some((code) => typeof code === 'number' && (code < 0 || code >= 400))) return true;
+  return isSet(json['error']) || isSet(json['errors']);
+}
+
+/** Some answers always have an `error`, which is null, false or empty if there is none. */
+function isSet(error: unknown): boolean {
+  return typeof error === 'object' && error !== null ? Object.keys(error).length > 0 : Boolean(error);
+}
+
+function errorText(json: JsonObject): string {
+  const { error } = json;
+  const inner = typeof error === 'object' && error !== null ? (error as JsonObject) : {};
+  const texts = ['error', 'message', 'msg', 'errmsg', 'description'].map((name) => stringMember(json, name));
+  return [stringMember(inner, 'message'), ...texts, ...stringList(json, 'errors')].find((text) => text !== '') ?? '';
+}

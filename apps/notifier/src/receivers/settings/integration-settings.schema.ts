@@ -1,4 +1,14 @@
-import { bool, decodeDocument, type Decoder, list, withDefault } from '@tocsin/config/decode';
+import {
+  bool,
+  custom,
+  decodeDocument,
+  type Decoder,
+  list,
+  object,
+  secret,
+  string,
+  withDefault,
+} from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import type { Secret } from '@tocsin/config/secret';
 import { type HttpConfig, resolveHttpFiles } from '@tocsin/http/client/http-config';
@@ -7,11 +17,45 @@ import { type DeliveryLimits, type DeliverySettings, mergeLimits } from '../../n
 import type { OnMuted } from '../../routing/route';
 import { onMuted } from '../../routing/route.schema';
 import type { TemplateLanguage } from '../templates/templates';
-import { type Checks, violations } from './checks';
+import { type Checks, isSet, violations } from './checks';
 import { deliveryField } from './delivery-limits.schema';
 import { type Field, type FieldTable, orNull, section, sectionView, type ValuesOf } from './field.schema';
 import type { GlobalConfig } from './global.schema';
-import { type Signing, signingField } from './signing.schema';
+
+/** Secrets for request signatures. Two allow to replace a secret without rejected requests. */
+export interface Signing {
+  readonly secrets: readonly Secret[];
+  /** File names; the files are read for each request. */
+  readonly secretFiles: readonly string[];
+}
+
+const MAX_SECRETS = 2;
+
+const fields = object(
+  { secrets: withDefault(list(secret), []), secret_files: withDefault(list(string), []) },
+  'config.SigningConfig',
+);
+
+const signing: Decoder<Signing> = custom(fields, ({ secrets, secret_files: secretFiles }, report) => {
+  const all = [...secrets, ...secretFiles];
+  if (all.length === 0) return report('signing needs one of secrets or secret_files');
+  if (all.length > MAX_SECRETS) return report(`signing accepts at most ${MAX_SECRETS} secrets and secret_files`);
+  return all.every(isSet) ? { secrets, secretFiles } : report('secrets of signing must not be empty');
+});
+
+/** The section `signing` of an HTTP integration (Tocsin only). Null: requests are not signed. */
+const signingField: Field<Signing | null> = {
+  key: 'signing',
+  decoder: orNull(signing),
+  show: (value) => {
+    if (value === null) return undefined;
+    const { secrets, secretFiles } = value;
+    return {
+      ...(secrets.length > 0 && { secrets: secrets.map(String) }),
+      ...(secretFiles.length > 0 && { secret_files: secretFiles }),
+    };
+  },
+};
 
 /** Reads, completes and shows the entries of `NAME_configs` in a receiver. `Written` is an entry as written in the file,
  *  `Config` an entry with the values that it inherits from `global`. */

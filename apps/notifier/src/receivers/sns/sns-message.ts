@@ -1,7 +1,6 @@
-import { type Rendering } from '../templates/rendering';
-import { oneLine } from '../templates/field-rules';
-import { truncateRunes } from '../templates/truncate';
-import { type SnsConfig } from './sns.schema';
+import { oneLine, truncateRunes } from '../templates/field-rules';
+import type { Rendering } from '../templates/rendering';
+import type { SnsConfig } from './sns.schema';
 
 /** Message with attributes. Source: limits of SNS. */
 const MAX_BYTES = 256 * 1024;

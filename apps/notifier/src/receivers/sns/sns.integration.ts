@@ -5,8 +5,14 @@ import type { HttpResponse } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { httpOutcome } from '../sending/http-outcome';
-import type { IntegrationContext } from '../sending/integration-context';
-import { abortedOutcome, type Attempt, idempotencyKey, rejected, type Sender } from '../sending/sender';
+import {
+  abortedOutcome,
+  type Attempt,
+  idempotencyKey,
+  type IntegrationContext,
+  rejected,
+  type Sender,
+} from '../sending/sender';
 import { snsMessage } from './sns-message';
 import { SnsHttp, SnsPublisher, SnsTransportError } from './sns-publisher.client';
 import type { SnsConfig } from './sns.schema';

@@ -2,15 +2,13 @@ import { encodeJson } from '@tocsin/go/encoding/json';
 import type { HttpResult } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import type { Notification } from '../../notifications/integration';
-import { httpOutcome } from '../sending/http-outcome';
-import { JSON_HEADERS } from '../sending/json.sender';
-import { refusalIn } from '../sending/refusal';
-import { parseJsonObject, stringMember } from '../sending/response-json';
+import { httpOutcome, parseJsonObject, refusalIn, stringMember } from '../sending/http-outcome';
+import { JSON_HEADERS } from '../sending/http.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
 import { fallbackMessage, type FallbackMessage, subjectOf } from '../templates/fallback-message';
+import { truncateRunes } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
-import { truncateRunes } from '../templates/truncate';
 import type { TelegramConfig } from './telegram.schema';
 
 /** Responses contain the message. */

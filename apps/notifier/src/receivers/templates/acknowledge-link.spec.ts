@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { aNotification } from '../../notifications/integration.contract';
-import { builtInTemplates } from './built-in-templates';
+import { builtInTemplates } from './go-templates';
 import { HbsTemplates } from './handlebars/hbs-templates';
 import { NotificationFacts } from './notification-facts';
 

@@ -7,7 +7,7 @@ import { fixedZone, UTC, type Zone } from '@tocsin/go/time/zone';
 import type { Labels } from '@tocsin/labels/label-set';
 import { labelMatchersText } from '@tocsin/labels/matchers/matcher';
 import { isNotifiedAsFiring, type NotifiedAlert } from '../../notifications/notification-record';
-import { noteOf, notesOf } from './alert-notes';
+import { noteOf, notesOf } from './alert-texts';
 import { KV, kvValue } from './kv-value';
 import type { NotificationFacts } from './notification-facts';
 import type { TemplateAlert, TemplateData } from './template-data';

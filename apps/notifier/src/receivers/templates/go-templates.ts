@@ -1,3 +1,4 @@
+import { machineClock } from '@tocsin/common/time/clock';
 import { Budget, type Limits } from '@tocsin/go-template/budget';
 import { alertmanagerFunctions } from '@tocsin/go-template/functions/alertmanager-functions';
 import { htmlEscaper } from '@tocsin/go-template/html/html-escaper';
@@ -10,7 +11,7 @@ import { DEFAULT_TEMPLATES } from './default-templates';
 import { dataValue, notificationData } from './go-template-data';
 import { NotificationFacts } from './notification-facts';
 import type { TemplateData } from './template-data';
-import type { Rendered, RouteLabelOf, TemplateRun, Templates } from './templates';
+import type { Rendered, RouteLabelOf, TemplateLibrary, TemplateRun, Templates } from './templates';
 
 /** More than in any configuration, but URLs in files can change. */
 const MAX_COMPILED = 5_000;
@@ -104,4 +105,17 @@ const NO_LABEL: Rendered = { ok: true, text: '' };
 /** The labels in a notification are already rendered. */
 function labelsIn(routeLabels: Labels): RouteLabelOf {
   return (name) => ({ ok: true, text: labelValue(routeLabels, name) ?? '' });
+}
+
+/** For configurations without Handlebars templates: the package is not loaded. */
+export const NO_HANDLEBARS: Templates = {
+  of: () => ({ text: () => NOT_LOADED, html: () => NOT_LOADED }),
+  once: () => ({ text: () => NOT_LOADED, html: () => NOT_LOADED }),
+};
+const NOT_LOADED = { ok: false, error: 'handlebars: not loaded' } as const;
+
+let cached: TemplateLibrary | undefined;
+
+export function builtInTemplates(): TemplateLibrary {
+  return (cached ??= { go: new GoTemplates(() => machineClock.nowMs()), handlebars: NO_HANDLEBARS });
 }

@@ -7,8 +7,7 @@ import {
   type SuppressionNote,
 } from '../../notifications/notification-record';
 import { groupKeyHash } from '../../routing/group-key';
-import { namesOf } from './alert-names';
-import { suppressionText } from './suppression-text';
+import { namesOf } from './alert-texts';
 
 /** `unknown`: it has ended without data. */
 export type AlertStatus = 'firing' | 'resolved' | 'unknown';
@@ -122,4 +121,18 @@ export function commonPairs(sets: readonly Labels[]): Labels {
     if (value !== undefined && others.every((set) => labelValue(set, name) === value)) common.push([name, value]);
   }
   return labelsOf(common);
+}
+
+/** `2026-02-03 14:30 UTC` */
+export function minuteText(ms: number): string {
+  return `${new Date(ms).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+}
+
+/** `silenced by jane until 2026-02-03 14:30 UTC: moving eu1` */
+export function suppressionText({ kind, by, comment, untilMs }: SuppressionNote): string {
+  const author = by === '' ? '' : ` by ${by}`;
+  const end = untilMs === null ? '' : ` until ${minuteText(untilMs)}`;
+  const why = comment.trim() === '' ? '' : `: ${comment}`;
+  // Titles and headings may contain the text.
+  return `${kind}${author}${end}${why}`.replace(/\s+/g, ' ').trim();
 }

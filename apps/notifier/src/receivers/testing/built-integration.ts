@@ -7,8 +7,7 @@ import type { Integration, Notification } from '../../notifications/integration'
 import { aNotification } from '../../notifications/integration.contract';
 import { buildIntegration } from '../configured.integration';
 import { type Configs, importSenders, type IntegrationConfig, integrationKinds, type Kind } from '../integration-kinds';
-import type { IntegrationContext } from '../sending/integration-context';
-import type { HttpAttempt, Sender } from '../sending/sender';
+import type { HttpAttempt, IntegrationContext, Sender } from '../sending/sender';
 import { NotificationFacts } from '../templates/notification-facts';
 import { type Rendering, renderMessage } from '../templates/rendering';
 import type { Templates } from '../templates/templates';

@@ -1,6 +1,6 @@
 import { joinUrl } from '@tocsin/go/net/url';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
-import { sendInOrder, sendJson } from '../sending/json.sender';
+import { sendInOrder, sendJson } from '../sending/http.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
 import { type FieldRules, renderField } from '../templates/field-rules';

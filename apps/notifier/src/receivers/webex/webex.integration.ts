@@ -1,12 +1,11 @@
 import { omitEmpty } from '@tocsin/go/encoding/json';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { RETRY_429 } from '../sending/http-outcome';
-import { sendJson } from '../sending/json.sender';
+import { sendJson } from '../sending/http.sender';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
 import { subjectOf } from '../templates/fallback-message';
-import { type FieldRules, markdownText, plainField, renderField } from '../templates/field-rules';
+import { type FieldRules, markdownText, plainField, renderField, truncateBytes } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
-import { truncateBytes } from '../templates/truncate';
 import type { WebexConfig } from './webex.schema';
 
 /** Posts messages to a room of Webex. `http_config` contains the token. */

@@ -3,14 +3,12 @@ import { joinUrl } from '@tocsin/go/net/url';
 import type { HttpResponse, HttpResult } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
-import { httpOutcome } from '../sending/http-outcome';
-import { sendJson } from '../sending/json.sender';
-import { parseJsonObject, stringMember } from '../sending/response-json';
+import { httpOutcome, parseJsonObject, stringMember } from '../sending/http-outcome';
+import { sendJson } from '../sending/http.sender';
 import { readSetting } from '../sending/secret-file.loader';
 import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { type FieldRules, renderField } from '../templates/field-rules';
+import { type FieldRules, renderField, truncateBytes } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
-import { truncateBytes } from '../templates/truncate';
 import type { WechatConfig } from './wechat.schema';
 
 /** Sends messages with the API of WeChat Work. */

@@ -5,8 +5,7 @@ import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { SimulateService } from '../../../explain/simulation/simulate.service';
 import { DEFAULT_SCENARIO_LIMITS, type Scenario } from '../../../explain/simulation/simulation';
 import { renderPreview, type TemplatePreview } from '../../../explain/templates/render-template.service';
-import { buildTemplates } from '../../../receivers/templates/open-templates.loader';
-import type { TemplateFile } from '../../../receivers/templates/template-files.loader';
+import { buildTemplates, type TemplateFile } from '../../../receivers/templates/open-templates.loader';
 import type { Rendered, TemplateLibrary } from '../../../receivers/templates/templates';
 import { simulationJson } from './simulation-json';
 

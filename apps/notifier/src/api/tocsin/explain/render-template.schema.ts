@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { labelSet, timestamp } from '../../../explain/request-fields.schema';
 import type { TemplateRequest } from '../../../explain/templates/render-template.service';
 import type { NotifyReason } from '../../../notifications/notification-record';
-import type { ExampleAlert } from '../../../receivers/templates/example-notification';
+import type { ExampleAlert } from '../../../receivers/templates/examples';
 import { TEMPLATE_LANGUAGES } from '../../../receivers/templates/templates';
 import { parseBody } from '../request-body.schema';
 

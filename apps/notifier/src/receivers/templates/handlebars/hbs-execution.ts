@@ -1,6 +1,7 @@
 import { similarName } from '@tocsin/common/errors/similar-name';
-import { HbsBudget } from './hbs-budget';
-import { hasName, textOf } from './hbs-values';
+import Handlebars from 'handlebars';
+import { type Helper, OPTIONS } from './hbs-helpers';
+import { hasName, isEmpty, textOf } from './hbs-values';
 
 /** A mistake in a template. Its message begins with the place. */
 export class HbsMistake extends Error {
@@ -43,4 +44,206 @@ export class HbsExecution {
 export function unknownName(kind: '' | 'helper ' | 'option ', name: string, known: readonly string[]): string {
   const similar = similarName(name, known);
   return `there is no ${kind}"${name}"${similar === null ? '' : `; did you mean "${similar}"?`}`;
+}
+
+/** Iterations of `each` and calls of partials. */
+const MAX_ITERATIONS = 100_000;
+/** Characters in the result. */
+export const MAX_LENGTH = 4_000_000;
+/** Calls of helpers. */
+const MAX_CALLS = 1_000_000;
+/** Characters processed by helpers, loops and partials. */
+const MAX_PROCESSED = 8 * MAX_LENGTH;
+
+/** Limits the run time of a template. Methods throw when a limit is exceeded. */
+class HbsBudget {
+  private iterations = 0;
+  private calls = 0;
+  private processed = 0;
+
+  /** Counts an iteration of a loop or a call of a partial. */
+  countIteration(): void {
+    if (++this.iterations > MAX_ITERATIONS) throw new Error(`exceeded ${MAX_ITERATIONS} iterations of each`);
+  }
+
+  countCall(): void {
+    if (++this.calls > MAX_CALLS) throw new Error(`exceeded ${MAX_CALLS} calls of helpers`);
+  }
+
+  /** If possible, call it before the text is created. */
+  countCharacters(characters: number): void {
+    this.processed += characters;
+    if (this.processed > MAX_PROCESSED) throw new Error(`exceeded ${MAX_LENGTH} characters`);
+  }
+}
+
+/** The run time of the Handlebars parser is quadratic in these. */
+const SYNTAX_LIMITS: readonly (readonly [name: string, pattern: RegExp, max: number])[] = [
+  ['blocks', /\{\{~?(?:[#^]|\s*else\b)/g, 1_000],
+  ['parentheses', /\(/g, 1_000],
+  ['expressions', /\{\{/g, 5_000],
+];
+
+/** Checks templates from API clients before they are parsed. Null: within the limits. */
+export function syntaxLimitError(source: string): string | null {
+  for (const [name, pattern, max] of SYNTAX_LIMITS) {
+    if ((source.match(pattern)?.length ?? 0) > max) return `handlebars: exceeded ${max} ${name}`;
+  }
+  return null;
+}
+
+/** The maximum length of the result, for helpers whose result can be much longer than their arguments. */
+const RESULT_LENGTHS: Readonly<Record<string, (values: readonly unknown[]) => number>> = {
+  replace: ([text, from, to]) => {
+    if (typeof text !== 'string' || typeof to !== 'string') return 0;
+    const count = typeof from === 'string' && from !== '' ? text.split(from).length - 1 : text.length + 1;
+    return count * to.length;
+  },
+  join: ([list, separator]) =>
+    Array.isArray(list) && typeof separator === 'string' ? list.length * separator.length : 0,
+};
+
+/** The last argument of every function that Handlebars calls. */
+interface CallOptions {
+  readonly hash: Readonly<Record<string, unknown>>;
+  readonly loc: SourceLocation;
+  /** Render the content of a block and what follows `else`. Undefined if it is not a block. */
+  fn?(context: unknown, options?: object): string;
+  inverse?(context: unknown): string;
+}
+
+/** Counts what a helper does, and adds the place to its errors. */
+export function calledHelper(name: string, helper: Helper, execution: HbsExecution): Handlebars.HelperDelegate {
+  return function (this: object, ...args: unknown[]) {
+    const { hash, loc, fn, inverse } = args.pop() as CallOptions;
+    const hasContentOnly = args.length === 0 && fn !== undefined;
+    // `{{duration}}` is the duration of the alert, not a call without values.
+    if (args.length === 0 && !hasContentOnly) return execution.find(this, name, placeOf(loc));
+    // `{{#trim}}…{{/trim}}` changes its content.
+    const values = hasContentOnly ? [fn(this)] : args;
+    const { budget } = execution;
+    budget.countCall();
+    for (const value of values) if (typeof value === 'string') budget.countCharacters(value.length);
+    budget.countCharacters(RESULT_LENGTHS[name]?.(values) ?? 0);
+    const result = resultOf(name, helper, values, hash, placeOf(loc));
+    if (name === 'json') execution.json = result;
+    if (typeof result === 'string') budget.countCharacters(result.length);
+    if (fn === undefined || hasContentOnly) return result;
+    return isEmpty(result) ? inverse?.(this) : fn(this);
+  };
+}
+
+function resultOf(name: string, helper: Helper, values: unknown[], hash: CallOptions['hash'], place: string): unknown {
+  const unknown = Object.keys(hash).find((option) => !OPTIONS.includes(option));
+  if (unknown !== undefined) throw new HbsMistake(place, unknownName('option ', unknown, OPTIONS));
+  if (values.length < helper.length) throw new HbsMistake(place, `${name} needs ${helper.length} values`);
+  try {
+    return helper.apply(hash, values);
+  } catch (error) {
+    throw new HbsMistake(place, error instanceof Error ? error.message : String(error));
+  }
+}
+
+/** Limits loops, and makes `{{#name}}…{{/name}}` skip an empty text. */
+export function limitBlocks(engine: typeof Handlebars, execution: HbsExecution): void {
+  const { each, blockHelperMissing } = engine.helpers;
+  engine.registerHelper('each', function (this: unknown, list: unknown, options: CallOptions) {
+    const fn: CallOptions['fn'] = (...item) => {
+      execution.budget.countIteration();
+      const text = options.fn?.(...item) ?? '';
+      execution.budget.countCharacters(text.length);
+      return text;
+    };
+    return each?.call(this, list, { ...options, fn }) as unknown;
+  });
+  engine.registerHelper('blockHelperMissing', function (this: unknown, value: unknown, options: CallOptions) {
+    return isEmpty(value) ? options.inverse?.(this) : (blockHelperMissing?.call(this, value, options) as unknown);
+  });
+}
+
+/** The parts of Handlebars' code generator that are replaced. Source: Handlebars, customizing the compiler. */
+interface CodeGenerator {
+  readonly source: { readonly currentLocation?: SourceLocation };
+  nameLookup(parent: Code, name: string, type: string): Code;
+  popStack(): Code;
+  push(code: Code): void;
+  append(): void;
+  appendEscaped(): void;
+}
+type Code = string | object;
+
+interface SourceLocation {
+  /** Name of the partial. */
+  readonly source?: string;
+  readonly start: { readonly line: number; readonly column: number };
+}
+
+/** `LINE:COLUMN`, in a partial after its name. */
+function placeOf({ source, start }: SourceLocation): string {
+  return [source, start.line, start.column].filter((part) => part !== undefined).join(':');
+}
+
+const { JavaScriptCompiler } = Handlebars as unknown as { JavaScriptCompiler: new () => CodeGenerator };
+
+/** Name under which templates find the current `HbsExecution`. It cannot be written in a template. */
+const EXECUTION = 'helpers[" execution"]';
+
+/** Handlebars' `strict` ignores unknown names in `{{#if nme}}` and `{{upper nme}}`, so names are looked up by `HbsExecution`. */
+class HbsCompiler extends JavaScriptCompiler {
+  override nameLookup(parent: Code, name: string, type: string): Code {
+    if (type !== 'context' && type !== 'data') return super.nameLookup(parent, name, type);
+    const { currentLocation } = this.source;
+    const place = currentLocation === undefined ? '' : placeOf(currentLocation);
+    // `../` can lead nowhere.
+    const owner = String(parent).startsWith('depths[') ? [parent, ' ?? {}'] : parent;
+    return [`${EXECUTION}.find(`, owner, `, ${JSON.stringify(name)}, ${JSON.stringify(place)})`];
+  }
+
+  override append(): void {
+    this.push([`${EXECUTION}.write(`, this.popStack(), ')']);
+    super.append();
+  }
+
+  override appendEscaped(): void {
+    this.push([`${EXECUTION}.write(`, this.popStack(), ')']);
+    super.appendEscaped();
+  }
+}
+// Handlebars creates the generators of blocks with it.
+Object.assign(HbsCompiler.prototype, { compiler: HbsCompiler });
+
+/** Makes `engine` compile with `HbsCompiler`. */
+export function useHbsCompiler(engine: typeof Handlebars, execution: HbsExecution): void {
+  Object.assign(engine.helpers, { ' execution': execution });
+  Object.assign(engine, { JavaScriptCompiler: HbsCompiler });
+}
+
+interface HandlebarsError extends Error {
+  readonly lineNumber?: number;
+  readonly column?: number;
+}
+
+/** An error of Handlebars in the form of errors of Go templates, in one line: `handlebars:NAME:LINE:COLUMN: …`. */
+export function hbsErrorText(error: unknown, name: string, source: string, helpers: readonly string[]): string {
+  if (error instanceof HbsMistake) return error.message;
+  const { message, lineNumber, column } = error as HandlebarsError;
+  const line = /^(?:Parse|Lexical) error on line (\d+)/.exec(message)?.[1];
+  const place = line ?? (lineNumber === undefined ? '' : `${lineNumber}:${column ?? 0}`);
+  const reason = line === undefined ? reasonIn(message, helpers) : syntaxReason(source, Number(line));
+  return [['handlebars', name, place].filter(Boolean).join(':'), reason].join(': ');
+}
+
+function reasonIn(message: string, helpers: readonly string[]): string {
+  const helper = /unknown helper (.*) - \d+:\d+$/.exec(message)?.[1];
+  if (helper !== undefined) return unknownName('helper ', helper, helpers);
+  return /call stack/i.test(message) ? 'a template calls itself without end' : message.replace(/ - \d+:\d+$/, '');
+}
+
+function syntaxReason(source: string, line: number): string {
+  const near = source.split('\n')[line - 1]?.trim().slice(0, 80) ?? '';
+  const isGo = /\{\{-?\s*(?:\.[A-Z]|\$|(?:range|template|define|end)\b)/.test(source);
+  const reason = isGo
+    ? 'this is a Go template, but the receiver uses Handlebars, as in {{commonLabels.alertname}}'
+    : 'a tag or block is invalid or not closed';
+  return `${reason}, near ${near}`;
 }

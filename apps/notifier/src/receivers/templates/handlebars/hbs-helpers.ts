@@ -1,7 +1,7 @@
 import { markdownText, slackText, teamsText } from '../field-rules';
 import { httpUrl } from '../links';
+import { formatInZone } from './date-format';
 import { DATE_FORMAT, HbsDuration, HbsTime, isEmpty, numberIn, pairsOf, textOf } from './hbs-values';
-import { formatInZone } from './zoned-time';
 
 /** `this` has the named values, as in `format="HH:mm"`. Throws if a value is not possible. */
 export type Helper = (this: Options, ...values: readonly unknown[]) => unknown;

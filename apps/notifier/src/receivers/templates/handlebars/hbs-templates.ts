@@ -1,15 +1,19 @@
 import Handlebars from 'handlebars';
-import { notificationFactsOf, type TemplateData } from '../template-data';
 import { NotificationFacts } from '../notification-facts';
-import { type Rendered, type TemplateForm, type TemplateRun, type Templates } from '../templates';
 import { readJsonValue } from '../render-value';
-import { MAX_LENGTH, syntaxLimitError } from './hbs-budget';
-import { calledHelper, limitBlocks } from './hbs-calls';
-import { useHbsCompiler } from './hbs-compiler';
+import { notificationFactsOf, type TemplateData } from '../template-data';
+import type { Rendered, TemplateForm, TemplateRun, Templates } from '../templates';
 import { type HbsData, hbsData } from './hbs-data';
 import { HBS_DEFAULTS, HBS_FOR_GO, type HbsPartial } from './hbs-defaults';
-import { hbsErrorText } from './hbs-errors';
-import { HbsExecution } from './hbs-execution';
+import {
+  calledHelper,
+  hbsErrorText,
+  HbsExecution,
+  limitBlocks,
+  MAX_LENGTH,
+  syntaxLimitError,
+  useHbsCompiler,
+} from './hbs-execution';
 import { HELPERS } from './hbs-helpers';
 
 /** More than in any configuration, but URLs in files can change. */

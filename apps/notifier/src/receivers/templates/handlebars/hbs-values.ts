@@ -2,7 +2,7 @@ import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duratio
 import { compareBytes } from '@tocsin/go/text/strings';
 import { formatRfc3339Nano } from '@tocsin/go/time/rfc3339';
 import type { Labels } from '@tocsin/labels/label-set';
-import { formatInZone } from './zoned-time';
+import { formatInZone } from './date-format';
 
 export const DATE_FORMAT = 'YYYY-MM-DD HH:mm:ss ZZ';
 

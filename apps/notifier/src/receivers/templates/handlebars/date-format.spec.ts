@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { formatInZone } from './zoned-time';
+import { formatInZone } from './date-format';
 
 /** `europe/berlin` with different upper and lower case. 4096 variants, some of them twice because of the slash. */
 function spelling(number: number): string {

@@ -9,8 +9,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { aNotification } from '../../notifications/integration.contract';
 import { builtIntegration, builtWithSender, configOf } from '../testing/built-integration';
-import type { IntegrationContext } from './integration-context';
-import { rejected } from './sender';
+import { type IntegrationContext, rejected } from './sender';
 
 describe('IntegrationHttpClient', () => {
   const { signal } = new AbortController();

@@ -2,8 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { aNotification, aNotifiedAlert } from '../../notifications/integration.contract';
 import { GoTemplates } from './go-templates';
 import { HbsTemplates } from './handlebars/hbs-templates';
-import { NotificationFacts } from './notification-facts';
-import { suppressionText } from './suppression-text';
+import { NotificationFacts, suppressionText } from './notification-facts';
 
 const untilMs = Date.UTC(2026, 1, 3, 14, 30);
 const suppression = { kind: 'silenced', by: 'jane', comment: 'moving eu1', untilMs } as const;

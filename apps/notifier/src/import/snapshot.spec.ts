@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
-import { readSilenceSnapshot } from './silence-snapshot';
 import { timestamp, type WireField, wireFile } from '@tocsin/common/protobuf/testing/wire-bytes';
+import { describe, expect, it } from 'vitest';
+import { readSilenceSnapshot } from './snapshot';
 
 const startMs = Date.UTC(2026, 10, 21, 9);
 const hour = 3_600_000;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { alertTarget } from './alert-target';
+import { alertTarget } from './alert-texts';
 
 const STATE_METRICS = { job: 'kube-state-metrics', instance: '10.0.0.7:8080', container: 'kube-state-metrics' };
 const NODE_EXPORTER = {
