@@ -3,7 +3,7 @@ import { type Integration, integrationKey } from '../notifications/integration';
 import { namesIn } from '../on-call/escalation';
 import { peopleOf } from '../on-call/schedule';
 import { buildIntegration } from '../receivers/configured.integration';
-import { importSenders } from '../receivers/integration-kinds';
+import { importSender } from '../receivers/integration-kinds';
 import { IntegrationRegistry } from '../receivers/integration-registry';
 import { sectionOf } from '../receivers/receiver.schema';
 import type { OutgoingContext } from '../receivers/sending/sender';
@@ -23,8 +23,8 @@ export async function buildIntegrations(
   { receivers, routes, escalationPolicies, schedules, templates }: NotifierConfig,
   outgoing: OutgoingContext,
 ): Promise<IntegrationRegistry> {
-  const kinds = receivers.flatMap(({ integrations }) => integrations.map(({ kind }) => kind));
-  const senders = await importSenders(kinds);
+  const kinds = new Set(receivers.flatMap(({ integrations }) => integrations.map(({ kind }) => kind)));
+  const senders = new Map(await Promise.all([...kinds].map(async (kind) => [kind, await importSender(kind)] as const)));
   const used = new Set([...routes.byId.values()].map(({ receiver }) => receiver));
   for (const name of [...escalationPolicies.values()].flatMap(namesIn)) used.add(name);
   for (const name of schedules.flatMap(peopleOf)) used.add(name);
@@ -36,7 +36,7 @@ export async function buildIntegrations(
     for (const integration of integrations) {
       const { kind, index } = integration;
       try {
-        built.push(buildIntegration(name, integration, context, senders));
+        built.push(buildIntegration(name, integration, context, senders.get(kind)!));
       } catch (error) {
         const { message } = error as Error;
         unusable.set(integrationKey(name, kind, index), message);

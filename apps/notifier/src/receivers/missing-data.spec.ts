@@ -5,7 +5,7 @@ import { aNotification, aNotifiedAlert } from '../notifications/integration.cont
 import type { NotifiedAlert } from '../notifications/notification-record';
 import { emailTest } from './email/testing/email-test';
 import { integrationKinds, type Kind } from './integration-kinds';
-import { PushoverSender } from './pushover/pushover.integration';
+import { send } from './pushover/pushover.integration';
 import { GoTemplates } from './templates/go-templates';
 import { HbsTemplates } from './templates/handlebars/hbs-templates';
 import { NotificationFacts } from './templates/notification-facts';
@@ -88,7 +88,7 @@ async function received(kind: keyof typeof ENTRIES, changes: Partial<Notificatio
   const entry = { ...ENTRIES[kind](url), ...own };
   const integration =
     kind === 'pushover'
-      ? builtWithSender(kind, entry, (config) => new PushoverSender(config, url), { templates: go })
+      ? builtWithSender(kind, entry, (config, attempt) => send(config, attempt, url), { templates: go })
       : builtIntegration(kind, entry, { templates: go });
   await deliver(integration, changes);
   const readable = (text: string) => (text.startsWith('{') ? text : decodeURIComponent(text.replaceAll('+', ' ')));

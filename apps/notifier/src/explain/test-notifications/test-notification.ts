@@ -2,6 +2,7 @@ import { fingerprint } from '@tocsin/labels/fingerprint';
 import { type Labels, labelSetText, labelsOf, labelValue } from '@tocsin/labels/label-set';
 import type { Notification } from '../../notifications/integration';
 import type { ReceiverData } from '../../notifications/notification-record';
+import { opensIncidents } from '../../receivers/integration-kinds';
 
 /** What to send to test a receiver. */
 export interface TestRequest {
@@ -23,9 +24,6 @@ const EXPLANATION = 'This is a test notification. No action is needed.';
 
 /** How long the alert of a resolved test notification was firing, ms. */
 const FIRING_TIME_MS = 60_000;
-
-/** Integrations that open incidents, which stay open until they get a resolved notification. */
-const OPENS_INCIDENTS: ReadonlySet<string> = new Set(['pagerduty', 'opsgenie', 'victorops', 'jira', 'incidentio']);
 
 /** Builds a test notification. Its group key depends only on receiver and labels, and no real group has it: a later test
  *  with the same labels updates or resolves the incident that this one opens. */
@@ -66,7 +64,8 @@ function withMark(annotations: Labels, receiver: string): Labels {
 
 /** Whether a resolved notification follows the test notification. `kind`: of the integration, such as `slack`. */
 export function isResolvedAfterwards({ status, resolve }: TestRequest, kind: string): boolean {
-  return status === 'firing' && (resolve ?? OPENS_INCIDENTS.has(kind));
+  // An incident stays open until it gets a resolved notification.
+  return status === 'firing' && (resolve ?? opensIncidents(kind));
 }
 
 /** Builds the resolved notification that follows `sent`. `receiverData`: what the integration returned for `sent`. */

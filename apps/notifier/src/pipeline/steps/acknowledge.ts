@@ -6,7 +6,7 @@ import type {
   PendingNotification,
 } from '../../notifications/notification-record';
 import { summarize } from '../../on-call/acknowledgement';
-import { canAcknowledgeSome } from '../../receivers/acknowledged-kinds';
+import { canAcknowledgeSome } from '../../receivers/integration-kinds';
 import { type Draft, forEachDraft } from './flush';
 import type { FlushContext } from './flush-context';
 import { addedAlerts, openAlerts } from './notify-of-changes';

@@ -2,24 +2,17 @@ import { omitEmpty } from '@tocsin/go/encoding/json';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { RETRY_429 } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';
-import { readSetting } from '../sending/secret-file.loader';
-import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
+import { settingOf } from '../sending/secret-file.loader';
+import type { HttpAttempt } from '../sending/sender';
 import { type FieldRules, markdownText, renderField, truncateRunes } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
 import type { DiscordConfig } from './discord.schema';
 
 /** Posts to a Discord webhook. */
-export class DiscordSender implements Sender<HttpAttempt> {
-  constructor(private readonly config: DiscordConfig) {}
-
-  async send(attempt: HttpAttempt): Promise<DeliveryOutcome> {
-    const { webhookUrl, webhookUrlFile } = this.config;
-    const url = await readSetting(webhookUrl, webhookUrlFile, 'webhook_url_file');
-    if (!url.ok) return url.outcome;
-    const rendered = attempt.render((rendering) => discordMessage(this.config, rendering));
-    if (!rendered.ok) return rejected(rendered.error);
-    return sendJson(attempt, url.text, rendered.message, { retryCodes: RETRY_429 });
-  }
+export async function send(config: DiscordConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
+  const url = await settingOf(config, 'webhookUrl');
+  const message = attempt.render((rendering) => discordMessage(config, rendering));
+  return sendJson(attempt, url, message, { retryCodes: RETRY_429 });
 }
 
 const RED = 0x992d22;

@@ -1,6 +1,6 @@
+import { exactlyOne } from '../settings/checks';
 import { file, httpConfigField, secretUrl, text } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
-import { atMostOne, atLeastOne } from '../settings/checks';
 
 /** Source: Alertmanager configuration, `discord_config`. */
 export const discord = integrationSettings({
@@ -18,10 +18,7 @@ export const discord = integrationSettings({
     /** Not a template. */
     avatarUrl: text('avatar_url'),
   },
-  checks: ({ webhookUrl, webhookUrlFile }) => [
-    atLeastOne(webhookUrl, webhookUrlFile, 'one of webhook_url or webhook_url_file must be configured'),
-    atMostOne(webhookUrl, webhookUrlFile, 'webhook_url & webhook_url_file'),
-  ],
+  checks: (own) => [exactlyOne(own, 'webhookUrl')],
 });
 
 export type DiscordConfig = ConfigOf<typeof discord>;

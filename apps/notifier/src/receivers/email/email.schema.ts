@@ -1,7 +1,7 @@
 import { canonicalHeaderName } from '@tocsin/go/encoding/mime-encoding';
 import { quote } from '@tocsin/go/text/quote';
 import { NO_TLS_CONFIG } from '@tocsin/http/client/http-config';
-import { type Checks, firstSet, isSet } from '../settings/checks';
+import { type Checks, firstSet, isSet, ownOrGlobal } from '../settings/checks';
 import {
   file,
   flag,
@@ -51,12 +51,8 @@ export const email = integrationSettings({
       : []),
   ],
   inherit: (own, global) => ({
-    ...(isSet(own.authPassword) || isSet(own.authPasswordFile)
-      ? { authPassword: own.authPassword, authPasswordFile: own.authPasswordFile }
-      : { authPassword: global.smtp_auth_password, authPasswordFile: global.smtp_auth_password_file }),
-    ...(isSet(own.authSecret) || isSet(own.authSecretFile)
-      ? { authSecret: own.authSecret, authSecretFile: own.authSecretFile }
-      : { authSecret: global.smtp_auth_secret, authSecretFile: global.smtp_auth_secret_file }),
+    ...ownOrGlobal(own, 'authPassword', global, 'smtp_auth_password'),
+    ...ownOrGlobal(own, 'authSecret', global, 'smtp_auth_secret'),
     // The default mail in Handlebars has a text part, too.
     text: own.text === '' && global.template_language === 'handlebars' ? '{{> email.default.text}}' : own.text,
     from: firstSet(own.from, global.smtp_from),

@@ -24,7 +24,7 @@ httpIntegrationContract({
     requests.some(({ body }) => Buffer.byteLength(body) > 512 * 1024) ? 'a message larger than 512 KiB' : undefined,
 });
 
-describe('IncidentioSender', () => {
+describe('sending to incidentio', () => {
   const peer = peerForTests();
   const signal = new AbortController().signal;
 

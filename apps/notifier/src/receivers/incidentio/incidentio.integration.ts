@@ -1,11 +1,10 @@
-import type { HttpResponse } from '@tocsin/http/client/http-result';
 import { type Labels, labelsOf } from '@tocsin/labels/label-set';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { isNotifiedAsUnknown } from '../../notifications/notification-record';
-import { parseJsonObject, RETRY_429, stringList, stringMember } from '../sending/http-outcome';
+import { errorMembers, RETRY_429 } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';
-import { readSetting } from '../sending/secret-file.loader';
-import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
+import { settingOf } from '../sending/secret-file.loader';
+import type { HttpAttempt } from '../sending/sender';
 import { renderField, truncateRunes } from '../templates/field-rules';
 import type { NotificationFacts } from '../templates/notification-facts';
 import type { Rendering } from '../templates/rendering';
@@ -13,38 +12,18 @@ import { alertsMessage } from '../webhook/webhook.integration';
 import type { IncidentioConfig } from './incidentio.schema';
 
 /** Sends to an alert source of incident.io. */
-export class IncidentioSender implements Sender<HttpAttempt> {
-  constructor(private readonly config: IncidentioConfig) {}
-
-  async send(attempt: HttpAttempt): Promise<DeliveryOutcome> {
-    const { url, urlFile, alertSourceToken, alertSourceTokenFile, maxAlerts } = this.config;
-    const address = await readSetting(url, urlFile, 'url_file');
-    if (!address.ok) return address.outcome;
-    // Empty: authorization by `http_config`.
-    const token = await readSetting(alertSourceToken, alertSourceTokenFile, 'alert_source_token_file');
-    if (!token.ok) return token.outcome;
-    const { facts } = attempt;
-    const shown = facts.limitedTo(maxAlerts);
-    const truncated = facts.alerts.length - shown.alerts.length;
-    const rendered = attempt.render((rendering) => incidentioMessage(this.config, rendering, truncated), shown);
-    if (!rendered.ok) return rejected(rendered.error);
-    return sendJson(attempt, address.text, rendered.message, {
-      retryCodes: RETRY_429,
-      describeError,
-      ...(token.text !== '' && { headers: { authorization: `Bearer ${token.text}` }, secrets: [token.text] }),
-    });
-  }
-}
-
-function describeError({ body }: HttpResponse): string {
-  const response = parseJsonObject(body);
-  if (response === null) return '';
-  const parts = [
-    stringMember(response, 'message'),
-    stringMember(response, 'error'),
-    stringList(response, 'errors').join(', '),
-  ];
-  return parts.filter((part) => part !== '').join(': ');
+export async function send(config: IncidentioConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
+  const url = await settingOf(config, 'url');
+  // Empty: authorization by `http_config`.
+  const token = await settingOf(config, 'alertSourceToken');
+  const shown = attempt.facts.limitedTo(config.maxAlerts);
+  const truncated = attempt.facts.alerts.length - shown.alerts.length;
+  const message = attempt.render((rendering) => incidentioMessage(config, rendering, truncated), shown);
+  return sendJson(attempt, url, message, {
+    retryCodes: RETRY_429,
+    describeError: ({ body }) => errorMembers(body, ['message', 'error'], ', '),
+    ...(token !== '' && { headers: { authorization: `Bearer ${token}` }, secrets: [token] }),
+  });
 }
 
 /** Bytes. Source: limit of incident.io. */
@@ -63,10 +42,8 @@ export function incidentioMessage(
   rendering: Rendering,
   truncated: number,
 ): string {
-  const {
-    fallback,
-    facts: { alerts, state },
-  } = rendering;
+  const { fallback } = rendering;
+  const { alerts, state } = rendering.facts;
   // What has ended without data stays open.
   const facts = rendering.facts.withAlerts(
     alerts.map((one) => (isNotifiedAsUnknown(one) ? { ...one, endsAtMs: 0 } : one)),

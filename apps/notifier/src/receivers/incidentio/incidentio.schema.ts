@@ -1,12 +1,13 @@
+import { atMostOne, exactlyOne, hasEither } from '../settings/checks';
 import { count, file, httpConfigField, secretText, textMap, timeoutMs, url } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
-import { isSet, atMostOne, atLeastOne } from '../settings/checks';
 
 /** Source: Alertmanager configuration, `incidentio_config`. */
 export const incidentio = integrationSettings({
   name: 'incidentio',
   goType: 'incidentio.IncidentioConfig',
   sendResolved: true,
+  incidents: 'updated',
   resolvesFiles: false,
   // An entry's own `http_config` must contain an authorization.
   showsGlobalHttp: false,
@@ -24,12 +25,11 @@ export const incidentio = integrationSettings({
     metadata: textMap('metadata'),
   },
   checks: ({ httpConfig, ...own }) => {
-    const hasToken = isSet(own.alertSourceToken) || isSet(own.alertSourceTokenFile);
+    const hasToken = hasEither(own, 'alertSourceToken');
     const hasAuthorization = httpConfig !== null && httpConfig.authorization !== null;
     return [
-      atLeastOne(own.url, own.urlFile, 'one of url or url_file must be configured'),
-      atMostOne(own.url, own.urlFile, 'url & url_file'),
-      atMostOne(own.alertSourceToken, own.alertSourceTokenFile, 'alert_source_token & alert_source_token_file'),
+      exactlyOne(own, 'url'),
+      atMostOne(own, 'alertSourceToken'),
       [
         hasAuthorization && hasToken,
         'cannot specify alert_source_token or alert_source_token_file when using http_config.authorization',

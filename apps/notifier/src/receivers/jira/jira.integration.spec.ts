@@ -38,7 +38,7 @@ httpIntegrationContract({
   refusals: [['HTML instead of JSON', (_, response) => response.end('<html>'), 'retryable']],
 });
 
-describe('JiraSender', () => {
+describe('sending to jira', () => {
   const peer = peerForTests();
   const { signal } = new AbortController();
 

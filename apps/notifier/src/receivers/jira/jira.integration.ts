@@ -1,8 +1,8 @@
 import { encodeJson } from '@tocsin/go/encoding/json';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
-import { httpOutcome, RETRY_429 } from '../sending/http-outcome';
+import { httpOutcome, LONG_RESPONSE_BYTES, RETRY_429 } from '../sending/http-outcome';
 import { JSON_HEADERS } from '../sending/http.sender';
-import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
+import { DELIVERED, type HttpAttempt, NotSent, type ReceiverRequest, rejected, retryable } from '../sending/sender';
 import {
   fieldErrors,
   foundIssue,
@@ -18,129 +18,82 @@ import {
 } from './jira-issue';
 import type { JiraConfig } from './jira.schema';
 
-/** Lists of transitions contain many other data. */
-const MAX_RESPONSE_BYTES = 1024 * 1024;
-
-const DELIVERED: DeliveryOutcome = { kind: 'delivered' };
-
-interface JiraRequest {
-  readonly method: 'GET' | 'POST' | 'PUT';
-  readonly url: string;
-  readonly body?: object;
-  readonly isReadOnly?: boolean;
-  /** Begin of the error message. */
-  readonly errorPrefix: string;
+/** Creates, updates and closes an issue for each group. */
+export async function send(config: JiraConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
+  const { project, created, updated, comment } = attempt.render((rendering) => jiraIssue(config, rendering));
+  const { status, state } = attempt.facts;
+  const jira = new Jira(config, attempt);
+  const issue = await jira.search(project);
+  // No issue is created for resolved alerts.
+  if (issue === null) return status === 'resolved' ? DELIVERED : jira.save('POST', 'issue', created);
+  if (state === 'unknown') {
+    // The issue stays open, and keeps the description of the problem.
+    await jira.write('POST', `issue/${issue.key}/comment`, comment);
+    return DELIVERED;
+  }
+  const saved = await jira.save('PUT', `issue/${issue.key}`, updated);
+  const transition = nextTransition(config, issue, status === 'firing');
+  if (transition !== '') await jira.applyTransition(issue, transition);
+  return saved;
 }
 
-type JiraResponse =
-  | { readonly ok: true; readonly body: string }
-  | { readonly ok: false; readonly outcome: DeliveryOutcome; readonly fieldErrors: ReadonlyMap<string, string> };
+class RequestFailed extends NotSent {
+  /** The errors of the fields that Jira rejected, by name. */
+  fieldErrors: ReadonlyMap<string, string> = new Map();
+}
 
-/** Creates, updates and closes an issue for each group. */
-export class JiraSender implements Sender<HttpAttempt> {
-  constructor(private readonly config: JiraConfig) {}
+/** The requests of one attempt. Methods throw `NotSent`. */
+class Jira {
+  constructor(
+    private readonly config: JiraConfig,
+    private readonly attempt: HttpAttempt,
+  ) {}
 
-  async send(attempt: HttpAttempt): Promise<DeliveryOutcome> {
-    const rendered = attempt.render((rendering) => jiraIssue(this.config, rendering));
-    if (!rendered.ok) return rejected(rendered.error);
-    const { project, created, updated, comment } = rendered.message;
-    const search = await this.search(attempt, project);
-    if (!search.ok) return search.outcome;
-    const { issue } = search;
-    if (issue === null) {
-      // No issue is created for resolved alerts.
-      if (attempt.facts.status === 'resolved') return DELIVERED;
-      return this.save(attempt, 'POST', 'issue', created);
-    }
-    if (attempt.facts.state === 'unknown') {
-      // The issue stays open, and keeps the description of the problem.
-      const response = await this.request(attempt, this.write('POST', `issue/${issue.key}/comment`, comment));
-      return response.ok ? DELIVERED : response.outcome;
-    }
-    const saved = await this.save(attempt, 'PUT', `issue/${issue.key}`, updated);
-    if (saved.kind !== 'delivered') return saved;
-    const outcome = await this.transition(attempt, issue);
-    return outcome.kind === 'delivered' ? { ...outcome, ...saved } : outcome;
+  async search(project: string): Promise<FoundIssue | null> {
+    const failed = 'failed to look up existing issues';
+    const body = encodeJson(searchRequest(this.config, this.attempt.facts, project));
+    const issue = foundIssue(await this.request('POST', searchUrl(this.config), { body, isReadOnly: true }, failed));
+    if (issue === undefined) throw new NotSent(retryable(`${failed}: no JSON in the response from Jira`));
+    return issue;
   }
 
   /** Jira rejects an issue because of a single field. Then it is sent without that. */
-  private async save(
-    attempt: HttpAttempt,
-    method: 'POST' | 'PUT',
-    path: string,
-    issue: JiraFields,
-  ): Promise<DeliveryOutcome> {
-    const response = await this.request(attempt, this.write(method, path, issue));
-    if (response.ok) return DELIVERED;
-    const errors = response.fieldErrors;
-    const rest = withoutFields(issue, [...errors.keys()], attempt.facts);
-    if (rest === null) return response.outcome;
-    const second = await this.request(attempt, this.write(method, path, rest));
-    if (!second.ok) return second.outcome;
-    return {
-      kind: 'delivered',
-      degraded: `the issue lacks fields that Jira rejected: ${[...errors].map((pair) => pair.join(': ')).join('; ')}`,
-    };
+  async save(method: 'POST' | 'PUT', path: string, issue: JiraFields): Promise<DeliveryOutcome> {
+    try {
+      await this.write(method, path, issue);
+      return DELIVERED;
+    } catch (error) {
+      if (!(error instanceof RequestFailed)) throw error;
+      const rest = withoutFields(issue, [...error.fieldErrors.keys()], this.attempt.facts);
+      if (rest === null) throw error;
+      await this.write(method, path, rest);
+      const errors = [...error.fieldErrors].map((pair) => pair.join(': ')).join('; ');
+      return { kind: 'delivered', degraded: `the issue lacks fields that Jira rejected: ${errors}` };
+    }
   }
 
-  private async search(
-    attempt: HttpAttempt,
-    project: string,
-  ): Promise<{ ok: true; issue: FoundIssue | null } | { ok: false; outcome: DeliveryOutcome }> {
-    const response = await this.request(attempt, {
-      method: 'POST',
-      url: searchUrl(this.config),
-      body: searchRequest(this.config, attempt.facts, project),
-      isReadOnly: true,
-      errorPrefix: 'failed to look up existing issues',
-    });
-    if (!response.ok) return response;
-    const issue = foundIssue(response.body);
-    if (issue !== undefined) return { ok: true, issue };
-    const message = 'failed to look up existing issues: no JSON in the response from Jira';
-    return { ok: false, outcome: { kind: 'retryable', reason: 'other', message } };
-  }
-
-  private async transition(attempt: HttpAttempt, issue: FoundIssue): Promise<DeliveryOutcome> {
-    const name = nextTransition(this.config, issue, attempt.facts.status === 'firing');
-    if (name === '') return DELIVERED;
-    const path = `issue/${issue.key}/transitions`;
+  async applyTransition({ key }: FoundIssue, name: string): Promise<void> {
+    const path = `issue/${key}/transitions`;
     const url = jiraUrl(this.config, path);
-    const offered = await this.request(attempt, {
-      method: 'GET',
-      url,
-      isReadOnly: true,
-      errorPrefix: 'failed to list transitions',
-    });
-    if (!offered.ok) return offered.outcome;
-    const id = transitionId(offered.body, name);
-    if (id === undefined) return rejected(`can't find transition ${name} for issue ${issue.key}`);
-    const response = await this.request(attempt, this.write('POST', path, { transition: { id } }));
-    return response.ok ? DELIVERED : response.outcome;
+    const id = transitionId(await this.request('GET', url, { isReadOnly: true }, 'failed to list transitions'), name);
+    if (id === undefined) throw new NotSent(rejected(`can't find transition ${name} for issue ${key}`));
+    await this.write('POST', path, { transition: { id } });
   }
 
-  private write(method: 'POST' | 'PUT', path: string, body: object): JiraRequest {
-    return { method, url: jiraUrl(this.config, path), body, errorPrefix: `failed to ${method} request to "${path}"` };
+  write(method: 'POST' | 'PUT', path: string, body: object): Promise<string> {
+    const failed = `failed to ${method} request to "${path}"`;
+    return this.request(method, jiraUrl(this.config, path), { body: encodeJson(body) }, failed);
   }
 
-  private async request(
-    attempt: HttpAttempt,
-    { method, url, body, isReadOnly, errorPrefix }: JiraRequest,
-  ): Promise<JiraResponse> {
-    const result = await attempt.request(method, url, {
-      // Transitions are found by name, so the language must not depend on the user.
-      headers: { ...JSON_HEADERS, 'accept-language': 'en' },
-      ...(body && { body: encodeJson(body) }),
-      ...(isReadOnly && { isReadOnly }),
-      maxBodyBytes: MAX_RESPONSE_BYTES,
-    });
-    const outcome = httpOutcome(result, attempt.nowMs(), RETRY_429);
-    if (outcome.kind !== 'delivered')
-      return {
-        ok: false,
-        outcome: { ...outcome, message: `${errorPrefix}: ${outcome.message}` },
-        fieldErrors: fieldErrors(result.kind === 'response' && result.status === 400 ? result.body : ''),
-      };
-    return { ok: true, body: result.kind === 'response' ? result.body : '' };
+  /** Returns the body of the response. `failed` begins the error message. */
+  private async request(method: string, url: string, options: ReceiverRequest, failed: string): Promise<string> {
+    // Transitions are found by name, so the language must not depend on the user.
+    const headers = { ...JSON_HEADERS, 'accept-language': 'en' };
+    const result = await this.attempt.request(method, url, { ...options, headers, maxBodyBytes: LONG_RESPONSE_BYTES });
+    const outcome = httpOutcome(result, this.attempt.nowMs(), RETRY_429);
+    if (outcome.kind === 'delivered') return result.kind === 'response' ? result.body : '';
+    const error = new RequestFailed({ ...outcome, message: `${failed}: ${outcome.message}` });
+    if (result.kind === 'response' && result.status === 400) error.fieldErrors = fieldErrors(result.body);
+    throw error;
   }
 }

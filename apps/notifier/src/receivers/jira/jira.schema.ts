@@ -26,6 +26,7 @@ export const jira = integrationSettings({
   name: 'jira',
   goType: 'jira.JiraConfig',
   sendResolved: true,
+  incidents: 'updated',
   fields: {
     httpConfig: httpConfigField,
     apiUrl: url('api_url'),

@@ -27,7 +27,7 @@ httpIntegrationContract({
   rejected: [400, 401, 404, 429],
 });
 
-describe('MattermostSender', () => {
+describe('sending to mattermost', () => {
   it('reads the URL file for each notification, and reports errors with the channel', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'tocsin-mattermost-'));
     const peer = await HttpPeer.start((_, response) => response.writeHead(404).end('no such channel'));

@@ -1,3 +1,4 @@
+import { atMostOne, hasEither, isSet, ownOrGlobal } from '../settings/checks';
 import {
   file,
   flag,
@@ -9,7 +10,6 @@ import {
   text,
 } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
-import { isSet, atMostOne, atLeastOne, valueOrFile } from '../settings/checks';
 
 const fields = subsections(
   'fields',
@@ -72,16 +72,10 @@ export const mattermost = integrationSettings({
       persistentNotifications: flag('persistent_notifications'),
     }),
   },
-  checks: ({ webhookUrl, webhookUrlFile }) => [atMostOne(webhookUrl, webhookUrlFile, 'webhook_url & webhook_url_file')],
-  inherit(own, global) {
-    const [webhookUrl, webhookUrlFile] = valueOrFile(
-      [own.webhookUrl, own.webhookUrlFile],
-      [global.mattermost_webhook_url, global.mattermost_webhook_url_file],
-    );
-    return { webhookUrl, webhookUrlFile };
-  },
-  checksWithGlobal: ({ webhookUrl, webhookUrlFile }) => [
-    atLeastOne(webhookUrl, webhookUrlFile, 'missing webhook_url or webhook_url_file on mattermost_config'),
+  checks: (own) => [atMostOne(own, 'webhookUrl')],
+  inherit: (own, global) => ownOrGlobal(own, 'webhookUrl', global, 'mattermost_webhook_url'),
+  checksWithGlobal: (config) => [
+    [!hasEither(config, 'webhookUrl'), 'missing webhook_url or webhook_url_file on mattermost_config'],
   ],
 });
 

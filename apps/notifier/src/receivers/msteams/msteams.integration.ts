@@ -2,37 +2,24 @@ import type { HttpResponse } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { httpOutcome, RETRY_429 } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';
-import { readSetting } from '../sending/secret-file.loader';
-import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { type FieldRules, renderField, teamsText, truncateJson } from '../templates/field-rules';
+import { settingOf } from '../sending/secret-file.loader';
+import { DELIVERED, type HttpAttempt } from '../sending/sender';
+import { renderField, TEAMS_RULES } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
 import type { MsteamsConfig } from './msteams.schema';
 
 /** Posts messages to a connector of Microsoft Teams. */
-export class MsteamsSender implements Sender<HttpAttempt> {
-  constructor(private readonly config: MsteamsConfig) {}
-
-  async send(attempt: HttpAttempt): Promise<DeliveryOutcome> {
-    const { webhookUrl, webhookUrlFile } = this.config;
-    const url = await readSetting(webhookUrl, webhookUrlFile, 'webhook_url_file');
-    if (!url.ok) return url.outcome;
-    const rendered = attempt.render((rendering) => msteamsMessage(this.config, rendering));
-    if (!rendered.ok) return rejected(rendered.error);
-    return sendJson(attempt, url.text, rendered.message, {
-      successOutcome: (response) => msteamsResponseOutcome(response, attempt.nowMs()),
-    });
-  }
+export async function send(config: MsteamsConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
+  const url = await settingOf(config, 'webhookUrl');
+  const message = attempt.render((rendering) => msteamsMessage(config, rendering));
+  return sendJson(attempt, url, message, {
+    successOutcome: (response) => msteamsResponseOutcome(response, attempt.nowMs()),
+  });
 }
 
 const RED = '8C1A1A';
 const GREEN = '2DC72D';
 const GREY = '808080';
-
-/** Bytes in JSON. Teams rejects messages of more than 28 KB; Alertmanager does not truncate them. */
-export const TEAMS_RULES = {
-  title: { max: 1024, cut: truncateJson, escape: teamsText },
-  text: { max: 24 * 1024, cut: truncateJson, escape: teamsText },
-} satisfies Record<string, FieldRules>;
 
 /** The request body. Source: Alertmanager, `msteams`. */
 export function msteamsMessage({ title, summary, text }: MsteamsConfig, rendering: Rendering): object {
@@ -51,6 +38,6 @@ export function msteamsMessage({ title, summary, text }: MsteamsConfig, renderin
  *  Source: Microsoft, rate limiting for connectors. */
 export function msteamsResponseOutcome(response: HttpResponse, nowMs: number): DeliveryOutcome {
   const [, status] = /Microsoft Teams endpoint returned HTTP error (\d{3})/.exec(response.body) ?? [];
-  if (status === undefined) return { kind: 'delivered' };
+  if (status === undefined) return DELIVERED;
   return httpOutcome({ ...response, status: Number(status) }, nowMs, RETRY_429);
 }

@@ -1,6 +1,6 @@
+import { exactlyOne } from '../settings/checks';
 import { file, httpConfigField, secretUrl, text } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
-import { atMostOne, atLeastOne } from '../settings/checks';
 
 /** Source: Alertmanager configuration, `msteams_config`. */
 export const msteams = integrationSettings({
@@ -15,10 +15,7 @@ export const msteams = integrationSettings({
     summary: text('summary', '{{ template "msteams.default.summary" . }}'),
     text: text('text', '{{ template "msteams.default.text" . }}'),
   },
-  checks: ({ webhookUrl, webhookUrlFile }) => [
-    atLeastOne(webhookUrl, webhookUrlFile, 'one of webhook_url or webhook_url_file must be configured'),
-    atMostOne(webhookUrl, webhookUrlFile, 'webhook_url & webhook_url_file'),
-  ],
+  checks: (own) => [exactlyOne(own, 'webhookUrl')],
 });
 
 export type MsteamsConfig = ConfigOf<typeof msteams>;

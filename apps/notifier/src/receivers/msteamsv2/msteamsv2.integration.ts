@@ -1,23 +1,16 @@
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
-import { TEAMS_RULES } from '../msteams/msteams.integration';
 import { sendJson } from '../sending/http.sender';
-import { readSetting } from '../sending/secret-file.loader';
-import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { renderField } from '../templates/field-rules';
+import { settingOf } from '../sending/secret-file.loader';
+import type { HttpAttempt } from '../sending/sender';
+import { renderField, TEAMS_RULES } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
 import type { Msteamsv2Config } from './msteamsv2.schema';
 
 /** Posts messages to a workflow of Microsoft Teams. */
-export class Msteamsv2Sender implements Sender<HttpAttempt> {
-  constructor(private readonly config: Msteamsv2Config) {}
-
-  async send(attempt: HttpAttempt): Promise<DeliveryOutcome> {
-    const { webhookUrl, webhookUrlFile } = this.config;
-    const url = await readSetting(webhookUrl, webhookUrlFile, 'webhook_url_file');
-    if (!url.ok) return url.outcome;
-    const rendered = attempt.render((rendering) => msteamsv2Message(this.config, rendering));
-    return rendered.ok ? sendJson(attempt, url.text, rendered.message) : rejected(rendered.error);
-  }
+export async function send(config: Msteamsv2Config, attempt: HttpAttempt): Promise<DeliveryOutcome> {
+  const url = await settingOf(config, 'webhookUrl');
+  const message = attempt.render((rendering) => msteamsv2Message(config, rendering));
+  return sendJson(attempt, url, message);
 }
 
 /** The request body: an adaptive card. Source: Alertmanager, `msteamsv2`. */

@@ -1,5 +1,5 @@
 import type { HttpConfig } from '@tocsin/http/client/http-config';
-import { atLeastOne, atMostOne, isSet } from '../settings/checks';
+import { exactlyOne, isSet } from '../settings/checks';
 import { file, httpConfigField, secretUrl, text } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
 
@@ -15,10 +15,7 @@ export const msteamsv2 = integrationSettings({
     title: text('title', '{{ template "msteamsv2.default.title" . }}'),
     text: text('text', '{{ template "msteamsv2.default.text" . }}'),
   },
-  checks: ({ webhookUrl, webhookUrlFile }) => [
-    atLeastOne(webhookUrl, webhookUrlFile, 'one of webhook_url or webhook_url_file must be configured'),
-    atMostOne(webhookUrl, webhookUrlFile, 'webhook_url & webhook_url_file'),
-  ],
+  checks: (own) => [exactlyOne(own, 'webhookUrl')],
   inherit: ({ httpConfig }, global) => ({ httpConfig: withProxyOf(global.http_config, httpConfig) }),
 });
 

@@ -47,7 +47,7 @@ httpIntegrationContract({
   },
 });
 
-describe('NtfySender', () => {
+describe('sending to ntfy', () => {
   const signal = new AbortController().signal;
   const alice: NtfyUser = { name: 'alice', password: 'pass', token: 'tk_alice', topics: ['ops'] };
 

@@ -4,7 +4,7 @@ import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import type { ActionUrls } from '../../notifications/integration';
 import { parseJsonObject, refusalIn, RETRY_429, stringMember } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';
-import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
+import { DELIVERED, type HttpAttempt, retryable } from '../sending/sender';
 import {
   type FieldRules,
   oneLine,
@@ -18,28 +18,23 @@ import type { Rendering } from '../templates/rendering';
 import { MAX_ACTIONS, type NtfyConfig } from './ntfy.schema';
 
 /** Publishes messages to a topic of ntfy. */
-export class NtfySender implements Sender<HttpAttempt> {
-  constructor(private readonly config: NtfyConfig) {}
-
-  async send(attempt: HttpAttempt): Promise<DeliveryOutcome> {
-    const rendered = attempt.render((rendering) => ntfyMessage(this.config, rendering));
-    if (!rendered.ok) return rejected(rendered.error);
-    const { topic, actions = [] } = rendered.message;
-    return sendJson(attempt, this.config.apiUrl, rendered.message, {
-      // Older versions of ntfy do not say how long to wait.
-      retryCodes: RETRY_429,
-      secrets: [topic, ...actions.flatMap(({ headers = {} }) => Object.values(headers))],
-      describeError: ({ body }) => stringMember(parseJsonObject(body) ?? {}, 'error'),
-      successOutcome,
-    });
-  }
+export async function send(config: NtfyConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
+  const message = attempt.render((rendering) => ntfyMessage(config, rendering));
+  const { topic, actions = [] } = message;
+  return sendJson(attempt, config.apiUrl, message, {
+    // Older versions of ntfy do not say how long to wait.
+    retryCodes: RETRY_429,
+    secrets: [topic, ...actions.flatMap(({ headers = {} }) => Object.values(headers))],
+    describeError: ({ body }) => stringMember(parseJsonObject(body) ?? {}, 'error'),
+    successOutcome,
+  });
 }
 
 /** ntfy answers with the message. A web page is from another server, or from a login in front of ntfy. */
 function successOutcome({ body }: HttpResponse): DeliveryOutcome {
   const error = refusalIn(body) ?? (/^\s*\{/.test(body) ? null : `not an ntfy server: ${truncateRunes(body, 200)}`);
-  if (error === null) return { kind: 'delivered' };
-  return { kind: 'retryable', reason: 'other', message: `unexpected response: ${error}` };
+  if (error === null) return DELIVERED;
+  return retryable(`unexpected response: ${error}`);
 }
 
 /** Bytes. ntfy refuses a request of 8 192 bytes, longer titles and longer tags. It turns a message of 4 096 bytes into an

@@ -1,7 +1,7 @@
 import { map, secret, withDefault } from '@tocsin/config/decode';
 import type { Secret } from '@tocsin/config/secret';
 import type { HttpConfig } from '@tocsin/http/client/http-config';
-import { atMostOne, firstSet, isSet } from '../settings/checks';
+import { atMostOne, firstSet, hasEither, isSet } from '../settings/checks';
 import {
   type Field,
   file,
@@ -61,6 +61,7 @@ export const ntfy = integrationSettings({
   name: 'ntfy',
   goType: 'ntfy.NtfyConfig',
   sendResolved: true,
+  isTocsinOnly: true,
   fields: {
     httpConfig: httpConfigField,
     apiUrl: { ...url('api_url'), decoder: ntfyServerOr('') },
@@ -81,12 +82,12 @@ export const ntfy = integrationSettings({
   checks: (own) => [
     [!isSet(own.topic), 'missing topic in ntfy_configs'],
     [isSet(own.topic) && !isTopic(own.topic.reveal()), 'a topic has up to 64 letters, digits, - and _'],
-    atMostOne(own.token, own.tokenFile, 'token & token_file'),
+    atMostOne(own, 'token'),
     [own.actions.length > MAX_ACTIONS, `ntfy shows at most ${MAX_ACTIONS} actions`],
   ],
   inherit(own, global) {
     const apiUrl = firstSet(own.apiUrl, global.ntfy_api_url);
-    const hasCredentials = isSet(own.token) || isSet(own.tokenFile) || authenticates(own.httpConfig);
+    const hasCredentials = hasEither(own, 'token') || authenticates(own.httpConfig);
     // The global token is only for the global server.
     const inheritsToken = !hasCredentials && apiUrl === global.ntfy_api_url;
     return {
@@ -95,10 +96,10 @@ export const ntfy = integrationSettings({
       tokenFile: inheritsToken ? global.ntfy_token_file : own.tokenFile,
     };
   },
-  checksWithGlobal: ({ apiUrl, token, tokenFile, httpConfig }) => [
-    [!isSet(apiUrl), 'no global ntfy URL set'],
+  checksWithGlobal: (config) => [
+    [!isSet(config.apiUrl), 'no global ntfy URL set'],
     [
-      (isSet(token) || isSet(tokenFile)) && authenticates(httpConfig),
+      hasEither(config, 'token') && authenticates(config.httpConfig),
       'at most one of token & the credentials of http_config must be configured',
     ],
   ],

@@ -33,7 +33,7 @@ httpIntegrationContract({
   rejected: [400, 401, 403, 404, 422],
 });
 
-describe('OpsgenieSender', () => {
+describe('sending to opsgenie', () => {
   const peer = peerForTests(accepted);
   const signal = new AbortController().signal;
 

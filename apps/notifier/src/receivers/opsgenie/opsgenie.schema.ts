@@ -1,3 +1,4 @@
+import { atMostOne, type Checks, firstSet, hasEither, isSet, ownOrGlobal } from '../settings/checks';
 import {
   file,
   flag,
@@ -10,9 +11,8 @@ import {
   type ValuesOf,
 } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
-import { isSet, atMostOne, atLeastOne, firstSet, valueOrFile, type Checks } from '../settings/checks';
-import { templateSyntaxError } from '../templates/template-errors';
 import { withTrailingSlash } from '../settings/url.schema';
+import { templateSyntaxError } from '../templates/template-errors';
 
 const responderFields = { id: text('id'), name: text('name'), username: text('username'), type: text('type') };
 
@@ -24,6 +24,7 @@ export const opsgenie = integrationSettings({
   name: 'opsgenie',
   goType: 'opsgenie.OpsGenieConfig',
   sendResolved: true,
+  incidents: 'acknowledged',
   mayBeNull: true,
   fields: {
     httpConfig: httpConfigField,
@@ -46,21 +47,15 @@ export const opsgenie = integrationSettings({
     priority: text('priority'),
     updateAlerts: flag('update_alerts'),
   },
-  checks: (own) => [
-    atMostOne(own.apiKey, own.apiKeyFile, 'api_key & api_key_file'),
-    ...own.responders.flatMap(responderChecks),
-  ],
-  inherit(own, global) {
-    const [apiKey, apiKeyFile] = valueOrFile(
-      [own.apiKey, own.apiKeyFile],
-      [global.opsgenie_api_key, global.opsgenie_api_key_file],
-    );
-    return { apiUrl: withTrailingSlash(firstSet(own.apiUrl, global.opsgenie_api_url)), apiKey, apiKeyFile };
-  },
-  checksWithGlobal: ({ apiUrl, apiKey, apiKeyFile, responders, templateLanguage }) => [
-    ...(templateLanguage === 'go' ? responders.flatMap(typeSyntaxChecks) : []),
-    [!isSet(apiUrl), 'no global OpsGenie URL set'],
-    atLeastOne(apiKey, apiKeyFile, 'no global OpsGenie API Key set either inline or in a file'),
+  checks: (own) => [atMostOne(own, 'apiKey'), ...own.responders.flatMap(responderChecks)],
+  inherit: (own, global) => ({
+    apiUrl: withTrailingSlash(firstSet(own.apiUrl, global.opsgenie_api_url)),
+    ...ownOrGlobal(own, 'apiKey', global, 'opsgenie_api_key'),
+  }),
+  checksWithGlobal: (config) => [
+    ...(config.templateLanguage === 'go' ? config.responders.flatMap(typeSyntaxChecks) : []),
+    [!isSet(config.apiUrl), 'no global OpsGenie URL set'],
+    [!hasEither(config, 'apiKey'), 'no global OpsGenie API Key set either inline or in a file'],
   ],
   incidentTarget: ({ apiUrl }) => [apiUrl],
 });

@@ -9,7 +9,7 @@ import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../../no
 import type { Templates } from '../templates/templates';
 import { BROKEN_SECRET, fakeTemplates } from '../templates/testing/fake-templates';
 import { builtIntegration, builtWithSender, configOf, rendered } from '../testing/built-integration';
-import { eventV1, eventV2, PagerdutySender } from './pagerduty.integration';
+import { eventV1, eventV2, send } from './pagerduty.integration';
 
 const accepted: Answer = (_, response) => response.writeHead(202).end('{"status":"success"}');
 
@@ -42,9 +42,9 @@ interface Event {
 }
 
 const withV1 = (entry: object, v1Url: string, templates: Templates = fakeTemplates()): Integration =>
-  builtWithSender('pagerduty', entry, (config) => new PagerdutySender(config, v1Url), { templates });
+  builtWithSender('pagerduty', entry, (config, attempt) => send(config, attempt, v1Url), { templates });
 
-describe('PagerdutySender with the Events API v1', () => {
+describe('sending to pagerduty with the Events API v1', () => {
   httpIntegrationContract({
     kind: 'pagerduty',
     create: (address, secret, templates, broken) =>
@@ -65,7 +65,7 @@ describe('PagerdutySender with the Events API v1', () => {
   });
 });
 
-describe('PagerdutySender', () => {
+describe('sending to pagerduty', () => {
   const peer = peerForTests(accepted);
   const signal = new AbortController().signal;
 

@@ -1,11 +1,10 @@
 import { encodeJson, omitEmpty } from '@tocsin/go/encoding/json';
-import type { HttpResponse } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
-import { parseJsonObject, RETRY_429, stringList, stringMember } from '../sending/http-outcome';
+import { type DescribeError, errorMembers, RETRY_429 } from '../sending/http-outcome';
 import { sendInOrder, sendJson } from '../sending/http.sender';
-import { readSetting } from '../sending/secret-file.loader';
-import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { isSet } from '../settings/checks';
+import { settingOf } from '../sending/secret-file.loader';
+import { type HttpAttempt, rejected } from '../sending/sender';
+import { hasEither } from '../settings/checks';
 import { LINK, renderField, truncateBytes, truncateRunes } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
 import type { PagerdutyConfig } from './pagerduty.schema';
@@ -14,49 +13,25 @@ import type { PagerdutyConfig } from './pagerduty.schema';
 const V1_URL = 'https://events.pagerduty.com/generic/2010-04-15/create_event.json';
 
 /** The differences between the two Events APIs. They use different status codes for too many requests. Source: Alertmanager. */
-const V1 = { what: 'service key', fileName: 'service_key_file', makeEvents: eventsV1, retryCodes: new Set([403]) };
-const V2 = { what: 'routing key', fileName: 'routing_key_file', makeEvents: eventsV2, retryCodes: RETRY_429 };
+const V1 = { what: 'service key', setting: 'serviceKey' as const, makeEvents: eventsV1, retryCodes: new Set([403]) };
+const V2 = { what: 'routing key', setting: 'routingKey' as const, makeEvents: eventsV2, retryCodes: RETRY_429 };
 
 /** Sends events to PagerDuty: with a service key to the Events API v1, otherwise to v2. */
-export class PagerdutySender implements Sender<HttpAttempt> {
-  constructor(
-    private readonly config: PagerdutyConfig,
-    private readonly v1Url = V1_URL,
-  ) {}
-
-  async send(attempt: HttpAttempt): Promise<DeliveryOutcome> {
-    const { config } = this;
-    const isV1 = isSet(config.serviceKey) || isSet(config.serviceKeyFile);
-    const { what, fileName, makeEvents, retryCodes } = isV1 ? V1 : V2;
-    const [inline, file] = isV1
-      ? [config.serviceKey, config.serviceKeyFile]
-      : [config.routingKey, config.routingKeyFile];
-    const setting = await readSetting(inline, file, fileName);
-    if (!setting.ok) return setting.outcome;
-    const make = (rendering: Rendering): { key: string; events: readonly string[] } => {
-      const key = rendering.secret(setting.text, what);
-      return { key, events: makeEvents(config, key, rendering) };
-    };
-    const rendered = attempt.render(make);
-    if (!rendered.ok) return rejected(rendered.error);
-    const { key, events } = rendered.message;
-    if (key === '') return rejected(`${what} cannot be empty`);
-    const url = isV1 ? this.v1Url : config.url;
-    const options = { secrets: [key], retryCodes, describeError };
-    const outcome = await sendInOrder(events, (event) => sendJson(attempt, url, event, options));
-    // Only the 403 of the Events API v1 is retried.
-    return outcome.kind === 'retryable' && outcome.reason === 'authError'
-      ? { ...outcome, reason: 'rateLimited' }
-      : outcome;
-  }
-}
-
-function describeError({ body }: HttpResponse): string {
-  const response = parseJsonObject(body);
-  if (response === null) return '';
-  return [stringMember(response, 'message'), stringList(response, 'errors').join(',')]
-    .filter((part) => part !== '')
-    .join(': ');
+export async function send(config: PagerdutyConfig, attempt: HttpAttempt, v1Url = V1_URL): Promise<DeliveryOutcome> {
+  const isV1 = hasEither(config, 'serviceKey');
+  const { what, setting, makeEvents, retryCodes } = isV1 ? V1 : V2;
+  const configuredKey = await settingOf(config, setting);
+  const { key, events } = attempt.render((rendering) => {
+    const key = rendering.secret(configuredKey, what);
+    return { key, events: makeEvents(config, key, rendering) };
+  });
+  if (key === '') return rejected(`${what} cannot be empty`);
+  const describeError: DescribeError = ({ body }) => errorMembers(body, ['message'], ',');
+  const options = { secrets: [key], retryCodes, describeError };
+  const outcome = await sendInOrder(events, (event) => sendJson(attempt, isV1 ? v1Url : config.url, event, options));
+  // Only the 403 of the Events API v1 is retried.
+  const isLimited = outcome.kind === 'retryable' && outcome.reason === 'authError';
+  return isLimited ? { ...outcome, reason: 'rateLimited' } : outcome;
 }
 
 /** Source: limits of PagerDuty, as in Alertmanager. */

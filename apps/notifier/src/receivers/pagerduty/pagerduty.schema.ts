@@ -15,6 +15,7 @@ export const pagerduty = integrationSettings({
   name: 'pagerduty',
   goType: 'pagerduty.PagerdutyConfig',
   sendResolved: true,
+  incidents: 'acknowledged',
   fields: {
     httpConfig: httpConfigField,
     /** Events API v1. */
@@ -50,8 +51,8 @@ export const pagerduty = integrationSettings({
       ![own.routingKey, own.serviceKey, own.routingKeyFile, own.serviceKeyFile].some(isSet),
       'missing service or routing key in PagerDuty config',
     ],
-    atMostOne(own.routingKey, own.routingKeyFile, 'routing_key & routing_key_file'),
-    atMostOne(own.serviceKey, own.serviceKeyFile, 'service_key & service_key_file'),
+    atMostOne(own, 'routingKey'),
+    atMostOne(own, 'serviceKey'),
   ],
   inherit: (own, global) => ({
     url: firstSet(own.url, global.pagerduty_url),

@@ -8,10 +8,10 @@ import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../../no
 import type { Templates } from '../templates/templates';
 import { BROKEN_SECRET, fakeTemplates } from '../templates/testing/fake-templates';
 import { builtWithSender, configOf, rendered } from '../testing/built-integration';
-import { pushoverParameters, PushoverSender } from './pushover.integration';
+import { pushoverParameters, send } from './pushover.integration';
 
 const built = (apiUrl: string, entry: object, templates: Templates = fakeTemplates()): Integration =>
-  builtWithSender('pushover', { priority: '1', ...entry }, (config) => new PushoverSender(config, apiUrl), {
+  builtWithSender('pushover', { priority: '1', ...entry }, (config, attempt) => send(config, attempt, apiUrl), {
     templates,
   });
 
@@ -37,7 +37,7 @@ httpIntegrationContract({
     requests.some(({ target }) => target.length > 32_000) ? 'a URL that is too long for servers' : undefined,
 });
 
-describe('PushoverSender', () => {
+describe('sending to pushover', () => {
   const peer = peerForTests();
   const signal = new AbortController().signal;
 

@@ -1,6 +1,6 @@
+import { exactlyOne } from '../settings/checks';
 import { file, flag, goDurationMs, httpConfigField, secretText, text } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
-import { atMostOne, atLeastOne } from '../settings/checks';
 
 /** Source: Alertmanager configuration, `pushover_config`. */
 export const pushover = integrationSettings({
@@ -28,10 +28,8 @@ export const pushover = integrationSettings({
     monospace: flag('monospace'),
   },
   checks: (own) => [
-    atLeastOne(own.userKey, own.userKeyFile, 'one of user_key or user_key_file must be configured'),
-    atMostOne(own.userKey, own.userKeyFile, 'user_key & user_key_file'),
-    atLeastOne(own.token, own.tokenFile, 'one of token or token_file must be configured'),
-    atMostOne(own.token, own.tokenFile, 'token & token_file'),
+    exactlyOne(own, 'userKey'),
+    exactlyOne(own, 'token'),
     [own.html && own.monospace, 'at most one of monospace & html must be configured'],
   ],
 });

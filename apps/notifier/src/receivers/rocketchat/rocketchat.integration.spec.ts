@@ -38,7 +38,7 @@ httpIntegrationContract({
   ],
 });
 
-describe('RocketchatSender', () => {
+describe('sending to rocketchat', () => {
   const peer = peerForTests(responds('{"success":true}'));
   const { signal } = new AbortController();
 

@@ -1,42 +1,29 @@
 import { omitEmpty } from '@tocsin/go/encoding/json';
 import { joinUrl } from '@tocsin/go/net/url';
-import { quote } from '@tocsin/go/text/quote';
 import type { HttpResponse } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
-import { parseJsonObject, refusalIn } from '../sending/http-outcome';
+import { LONG_RESPONSE_BYTES, parseJsonObject, refusalIn } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';
-import { readSetting } from '../sending/secret-file.loader';
-import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
+import { settingOf } from '../sending/secret-file.loader';
+import { DELIVERED, type HttpAttempt, inChannel, retryable } from '../sending/sender';
 import { withTrailingSlash } from '../settings/url.schema';
-import { type FieldRules, LINK, markdownText, renderField } from '../templates/field-rules';
-import type { FallbackPart, Rendering } from '../templates/rendering';
+import { type ChatMessage, type FieldRules, markdownText, optionalFields, renderField } from '../templates/field-rules';
+import type { Rendering } from '../templates/rendering';
 import type { RocketchatConfig } from './rocketchat.schema';
 
-/** Responses contain the message. */
-const MAX_RESPONSE_BYTES = 1024 * 1024;
-
 /** Posts messages with the API of Rocket.Chat. */
-export class RocketchatSender implements Sender<HttpAttempt> {
-  constructor(private readonly config: RocketchatConfig) {}
-
-  async send(attempt: HttpAttempt): Promise<DeliveryOutcome> {
-    const { config } = this;
-    const token = await readSetting(config.token, config.tokenFile, 'token_file');
-    if (!token.ok) return token.outcome;
-    const tokenId = await readSetting(config.tokenId, config.tokenIdFile, 'token_id_file');
-    if (!tokenId.ok) return tokenId.outcome;
-    const rendered = attempt.render((rendering) => rocketchatMessage(config, rendering));
-    if (!rendered.ok) return rejected(rendered.error);
-    const url = joinUrl(withTrailingSlash(config.apiUrl), 'api/v1/chat.postMessage');
-    const outcome = await sendJson(attempt, url, rendered.message, {
-      headers: { 'x-auth-token': token.text, 'x-user-id': tokenId.text },
-      secrets: [token.text, tokenId.text],
-      maxBodyBytes: MAX_RESPONSE_BYTES,
-      successOutcome: rocketchatResponseOutcome,
-    });
-    if (outcome.kind === 'delivered') return outcome;
-    return { ...outcome, message: `channel ${quote(rendered.message.channel ?? '')}: ${outcome.message}` };
-  }
+export async function send(config: RocketchatConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
+  const token = await settingOf(config, 'token');
+  const tokenId = await settingOf(config, 'tokenId');
+  const message = attempt.render((rendering) => rocketchatMessage(config, rendering));
+  const url = joinUrl(withTrailingSlash(config.apiUrl), 'api/v1/chat.postMessage');
+  const outcome = await sendJson(attempt, url, message, {
+    headers: { 'x-auth-token': token, 'x-user-id': tokenId },
+    secrets: [token, tokenId],
+    maxBodyBytes: LONG_RESPONSE_BYTES,
+    successOutcome: rocketchatResponseOutcome,
+  });
+  return inChannel(message.channel, outcome);
 }
 
 /** The title is as long as in Alertmanager. Rocket.Chat limits only the whole request. */
@@ -46,23 +33,12 @@ const RULES = {
   other: { max: 4000 },
 } satisfies Record<string, FieldRules>;
 
-/** Members are in the same order as in Alertmanager. */
-export interface RocketchatMessage {
-  readonly channel: string | undefined;
-  readonly [member: string]: unknown;
-}
-
 /** The request body. Source: Alertmanager, `rocketchat`. */
-export function rocketchatMessage(config: RocketchatConfig, rendering: Rendering): RocketchatMessage {
-  const text = (source: string, part?: FallbackPart): string | undefined =>
-    omitEmpty(renderField(rendering, source, RULES.other, part));
-  const link = (source: string): string | undefined => omitEmpty(renderField(rendering, source, LINK));
+export function rocketchatMessage(config: RocketchatConfig, rendering: Rendering): ChatMessage {
+  const { text, link } = optionalFields(rendering, RULES.other);
   return {
     channel: omitEmpty(rendering.required(config.channel, 'channel')),
-    text:
-      config.messageText === ''
-        ? undefined
-        : omitEmpty(renderField(rendering, config.messageText, RULES.text, 'subject')),
+    text: config.messageText === '' ? undefined : text(config.messageText, 'subject', RULES.text),
     emoji: text(config.emoji, 'tone'),
     avatar: link(config.iconUrl),
     attachments: [attachment(config, rendering)],
@@ -70,16 +46,14 @@ export function rocketchatMessage(config: RocketchatConfig, rendering: Rendering
 }
 
 function attachment(config: RocketchatConfig, rendering: Rendering): object {
-  const text = (source: string, part?: FallbackPart): string | undefined =>
-    omitEmpty(renderField(rendering, source, RULES.other, part));
-  const link = (source: string): string | undefined => omitEmpty(renderField(rendering, source, LINK));
+  const { text, link } = optionalFields(rendering, RULES.other);
   // In a fallback message they could be invalid.
   const fields = rendering.fallback === null ? config.fields : [];
   const actions = rendering.fallback === null ? config.actions : [];
   return {
-    title: omitEmpty(renderField(rendering, config.title, RULES.title, 'subject')),
+    title: text(config.title, 'subject', RULES.title),
     title_link: link(config.titleLink),
-    text: omitEmpty(renderField(rendering, config.text, RULES.text, 'body')),
+    text: text(config.text, 'body', RULES.text),
     image_url: link(config.imageUrl),
     thumb_url: link(config.thumbUrl),
     color: text(config.color, 'color'),
@@ -107,9 +81,9 @@ function attachment(config: RocketchatConfig, rendering: Rendering): object {
 /** The outcome of a response with status 2xx. It may come from a proxy, such as a login page. */
 export function rocketchatResponseOutcome({ body, truncated }: HttpResponse): DeliveryOutcome {
   // Only the response to an accepted message can be this long: it contains the message.
-  if (truncated || parseJsonObject(body)?.['success'] === true) return { kind: 'delivered' };
+  if (truncated || parseJsonObject(body)?.['success'] === true) return DELIVERED;
   const error = refusalIn(body);
   if (error !== null)
     return { kind: 'rejected', reason: 'clientError', message: `error response from Rocketchat: ${error}` };
-  return { kind: 'retryable', reason: 'other', message: 'the response does not contain "success": true' };
+  return retryable('the response does not contain "success": true');
 }

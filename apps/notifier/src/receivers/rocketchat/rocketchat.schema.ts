@@ -1,7 +1,7 @@
+import { atMostOne, firstSet, hasEither, ownOrGlobal } from '../settings/checks';
 import { file, flag, flagOrUnset, httpConfigField, secretText, subsections, text, url } from '../settings/field.schema';
 import { NEWER_DEFAULTS } from '../settings/global.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
-import { atMostOne, atLeastOne, firstSet, valueOrFile } from '../settings/checks';
 
 /** Source: Alertmanager configuration, `rocketchat_config`. */
 export const rocketchat = integrationSettings({
@@ -51,24 +51,15 @@ export const rocketchat = integrationSettings({
       },
     ),
   },
-  checks: (own) => [
-    atMostOne(own.token, own.tokenFile, 'token & token_file'),
-    atMostOne(own.tokenId, own.tokenIdFile, 'token_id & token_id_file'),
-  ],
-  inherit(own, global) {
-    const [tokenId, tokenIdFile] = valueOrFile(
-      [own.tokenId, own.tokenIdFile],
-      [global.rocketchat_token_id, global.rocketchat_token_id_file],
-    );
-    const [token, tokenFile] = valueOrFile(
-      [own.token, own.tokenFile],
-      [global.rocketchat_token, global.rocketchat_token_file],
-    );
-    return { apiUrl: firstSet(own.apiUrl, global.rocketchat_api_url), tokenId, tokenIdFile, token, tokenFile };
-  },
+  checks: (own) => [atMostOne(own, 'token'), atMostOne(own, 'tokenId')],
+  inherit: (own, global) => ({
+    apiUrl: firstSet(own.apiUrl, global.rocketchat_api_url),
+    ...ownOrGlobal(own, 'tokenId', global, 'rocketchat_token_id'),
+    ...ownOrGlobal(own, 'token', global, 'rocketchat_token'),
+  }),
   checksWithGlobal: (config) => [
-    atLeastOne(config.tokenId, config.tokenIdFile, 'no global Rocketchat TokenID set either inline or in a file'),
-    atLeastOne(config.token, config.tokenFile, 'no global Rocketchat Token set either inline or in a file'),
+    [!hasEither(config, 'tokenId'), 'no global Rocketchat TokenID set either inline or in a file'],
+    [!hasEither(config, 'token'), 'no global Rocketchat Token set either inline or in a file'],
   ],
 });
 

@@ -1,6 +1,7 @@
 import { type HttpResponse, type HttpResult, statusText } from '@tocsin/http/client/http-result';
 import { isRateLimited, retryAfter } from '@tocsin/http/client/retry-after';
 import type { DeliveryOutcome, FailureReason } from '../../notifications/delivery-outcome';
+import { DELIVERED, rejected } from './sender';
 
 /** The outcome of a request. A status of 5xx or in `retryCodes` is retried, any other than 2xx is final. Source: Alertmanager.
  *  Tocsin only: a 429 or another temporary error that says when to try again is retried then. */
@@ -13,7 +14,7 @@ export function httpOutcome(
   if (result.kind === 'error') {
     const { code, message, isSent } = result;
     // The host is not allowed: a retry would have the same result.
-    if (code === 'refused') return { kind: 'rejected', reason: 'other', message };
+    if (code === 'refused') return rejected(message);
     return { kind: 'retryable', reason: errorReasons[code], message, ...(isSent && { mayBeDelivered: true }) };
   }
   const { status } = result;
@@ -39,8 +40,6 @@ function isSuccess(status: number): boolean {
   return status >= 200 && status <= 299;
 }
 
-const DELIVERED: DeliveryOutcome = { kind: 'delivered' };
-
 /** Returns the error message in a response; '' if there is none, then the whole response is shown. */
 export type DescribeError = (response: HttpResponse) => string;
 
@@ -51,6 +50,12 @@ const NO_CODES: ReadonlySet<number> = new Set();
 
 /** `retryCodes` of most receivers: Too Many Requests. */
 export const RETRY_429: ReadonlySet<number> = new Set([429]);
+
+/** `retryCodes` of receivers for which Alertmanager retries every error. */
+export const RETRY_ALL: ReadonlySet<number> = new Set(Array.from({ length: 400 }, (_, index) => 100 + index));
+
+/** `maxBodyBytes` for responses that repeat the message. */
+export const LONG_RESPONSE_BYTES = 1024 * 1024;
 
 const errorReasons = {
   timeout: 'contextDeadlineExceeded',
@@ -68,8 +73,10 @@ function statusReason(status: number): FailureReason {
   return status >= 400 ? 'clientError' : 'other';
 }
 
+type JsonObject = Readonly<Record<string, unknown>>;
+
 /** The JSON object in a response; null if it contains anything else. */
-export function parseJsonObject(text: string): Readonly<Record<string, unknown>> | null {
+export function parseJsonObject(text: string): JsonObject | null {
   try {
     const value: unknown = JSON.parse(text);
     return isObject(value) ? value : null;
@@ -78,23 +85,28 @@ export function parseJsonObject(text: string): Readonly<Record<string, unknown>>
   }
 }
 
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+function isObject(value: unknown): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** A member that is a string; '' if there is none. */
-export function stringMember(object: Readonly<Record<string, unknown>>, name: string): string {
+export function stringMember(object: JsonObject, name: string): string {
   const value = object[name];
   return typeof value === 'string' ? value : '';
 }
 
+/** The error in a JSON response: these members and the list `errors`, as far as it has them. '' if it has none. */
+export function errorMembers(body: string, names: readonly string[], listSeparator: string): string {
+  const json = parseJsonObject(body) ?? {};
+  const parts = [...names.map((name) => stringMember(json, name)), stringList(json, 'errors').join(listSeparator)];
+  return parts.filter((part) => part !== '').join(': ');
+}
+
 /** The strings in a member that is a list; empty if there is none. */
-export function stringList(object: Readonly<Record<string, unknown>>, name: string): string[] {
+export function stringList(object: JsonObject, name: string): string[] {
   const value = object[name];
   return Array.isArray(value) ? value.filter((item) => typeof item === 'string') : [];
 }
-
-type JsonObject = Readonly<Record<string, unknown>>;
 
 /** What incoming webhooks of Slack answer instead of `ok`, such as `channel_is_archived`. */
 const ERROR_CODE =

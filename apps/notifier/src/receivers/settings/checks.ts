@@ -19,19 +19,41 @@ export function firstSet<T extends Setting>(first: T, second: T): T {
   return isSet(first) ? first : second;
 }
 
-/** A value and the file that can contain it. The entry inherits both or none: a file in `global` must not replace the entry's own value. */
-export function valueOrFile<T extends Setting>(
-  own: readonly [T, string],
-  global: readonly [T, string],
-): readonly [T, string] {
-  return isSet(own[0]) || isSet(own[1]) ? own : global;
+/** A value, such as `apiKey`, and the name of the file that can contain it, `apiKeyFile`. */
+type ValueAndFile<Name extends string, T = Setting> = Readonly<Record<Name, T> & Record<`${Name}File`, string>>;
+
+function valueAndFile<Name extends string>(own: ValueAndFile<Name>, name: Name): [Setting, Setting] {
+  return [own[name], own[`${name}File`] as string];
 }
 
-/** `names` as in `api_key & api_key_file`. */
-export function atMostOne(a: Setting, b: Setting, names: string): Checks[number] {
-  return [isSet(a) && isSet(b), `at most one of ${names} must be configured`];
+/** `api_key` for `apiKey`. */
+export function keyOf(name: string): string {
+  return name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 }
 
-export function atLeastOne(a: Setting, b: Setting, message: string): Checks[number] {
-  return [!isSet(a) && !isSet(b), message];
+/** Whether the value or its file is set. */
+export function hasEither<Name extends string>(own: ValueAndFile<NoInfer<Name>>, name: Name): boolean {
+  return valueAndFile(own, name).some(isSet);
+}
+
+export function atMostOne<Name extends string>(own: ValueAndFile<NoInfer<Name>>, name: Name): Checks[number] {
+  const key = keyOf(name);
+  return [valueAndFile(own, name).every(isSet), `at most one of ${key} & ${key}_file must be configured`];
+}
+
+export function exactlyOne<Name extends string>(own: ValueAndFile<NoInfer<Name>>, name: Name): Checks[number] {
+  const key = keyOf(name);
+  return hasEither(own, name) ? atMostOne(own, name) : [true, `one of ${key} or ${key}_file must be configured`];
+}
+
+/** A secret and its file, which the entry inherits from `key` and `key_file` in `global`. It inherits both or none: a file in
+ *  `global` must not replace the entry's own value. */
+export function ownOrGlobal<Name extends string, Key extends string>(
+  own: ValueAndFile<NoInfer<Name>>,
+  name: Name,
+  global: Readonly<Record<NoInfer<Key>, Secret> & Record<`${NoInfer<Key>}_file`, string>>,
+  key: Key,
+): ValueAndFile<Name, Secret> {
+  const [value, file] = hasEither(own, name) ? valueAndFile(own, name) : [global[key], global[`${key}_file`]];
+  return { [name]: value, [`${name}File`]: file } as ValueAndFile<Name, Secret>;
 }

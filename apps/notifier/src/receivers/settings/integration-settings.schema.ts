@@ -1,14 +1,4 @@
-import {
-  bool,
-  custom,
-  decodeDocument,
-  type Decoder,
-  list,
-  object,
-  secret,
-  string,
-  withDefault,
-} from '@tocsin/config/decode';
+import { bool, decodeDocument, type Decoder, list, secret, withDefault } from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import type { Secret } from '@tocsin/config/secret';
 import { type HttpConfig, resolveHttpFiles } from '@tocsin/http/client/http-config';
@@ -19,7 +9,16 @@ import { onMuted } from '../../routing/route.schema';
 import type { TemplateLanguage } from '../templates/templates';
 import { type Checks, isSet, violations } from './checks';
 import { deliveryField } from './delivery-limits.schema';
-import { type Field, type FieldTable, orNull, section, sectionView, type ValuesOf } from './field.schema';
+import {
+  type Field,
+  type FieldTable,
+  orNull,
+  section,
+  sectionView,
+  subsection,
+  texts,
+  type ValuesOf,
+} from './field.schema';
 import type { GlobalConfig } from './global.schema';
 
 /** Secrets for request signatures. Two allow to replace a secret without rejected requests. */
@@ -31,35 +30,31 @@ export interface Signing {
 
 const MAX_SECRETS = 2;
 
-const fields = object(
-  { secrets: withDefault(list(secret), []), secret_files: withDefault(list(string), []) },
-  'config.SigningConfig',
-);
-
-const signing: Decoder<Signing> = custom(fields, ({ secrets, secret_files: secretFiles }, report) => {
-  const all = [...secrets, ...secretFiles];
-  if (all.length === 0) return report('signing needs one of secrets or secret_files');
-  if (all.length > MAX_SECRETS) return report(`signing accepts at most ${MAX_SECRETS} secrets and secret_files`);
-  return all.every(isSet) ? { secrets, secretFiles } : report('secrets of signing must not be empty');
-});
+const secrets: Field<readonly Secret[]> = {
+  key: 'secrets',
+  decoder: withDefault(list(secret), []),
+  show: (values) => (values.length > 0 ? values.map(String) : undefined),
+};
 
 /** The section `signing` of an HTTP integration (Tocsin only). Null: requests are not signed. */
-const signingField: Field<Signing | null> = {
-  key: 'signing',
-  decoder: orNull(signing),
-  show: (value) => {
-    if (value === null) return undefined;
-    const { secrets, secretFiles } = value;
-    return {
-      ...(secrets.length > 0 && { secrets: secrets.map(String) }),
-      ...(secretFiles.length > 0 && { secret_files: secretFiles }),
-    };
+const signingField: Field<Signing | null> = subsection(
+  'signing',
+  'config.SigningConfig',
+  { secrets, secretFiles: texts('secret_files') },
+  (own) => {
+    const all = [...own.secrets, ...own.secretFiles];
+    if (all.length > MAX_SECRETS) return [[true, `signing accepts at most ${MAX_SECRETS} secrets and secret_files`]];
+    return [
+      [all.length === 0, 'signing needs one of secrets or secret_files'],
+      [!all.every(isSet), 'secrets of signing must not be empty'],
+    ];
   },
-};
+);
 
 /** Reads, completes and shows the entries of `NAME_configs` in a receiver. `Written` is an entry as written in the file,
  *  `Config` an entry with the values that it inherits from `global`. */
 export interface IntegrationSettings<Written, Config> {
+  readonly traits: KindTraits;
   /** Null for an entry that is null, undefined for one with errors. */
   readonly entries: Decoder<readonly (Written | null | undefined)[]>;
   inherit(written: Written, global: GlobalConfig): Inherited<Config>;
@@ -80,7 +75,18 @@ export type ConfigOf<S> = S extends IntegrationSettings<infer _Written, infer Co
 /** An entry as written in the file. */
 export type WrittenOf<S> = S extends IntegrationSettings<infer Written, infer _Config> ? Written : never;
 
-interface SettingsSpec<F extends FieldTable, P extends object> {
+/** How a kind differs from a chat, which gets a short built-in message for an acknowledgement or an end without data. */
+export interface KindTraits {
+  /** It opens one incident or ticket for a group. `acknowledged`: that is acknowledged there, too. `updated`: it knows only firing
+   *  and resolved alerts, so an acknowledgement is sent as the usual message. */
+  readonly incidents?: 'acknowledged' | 'updated';
+  /** Programs read it, so it always gets the usual data, with Alertmanager's two statuses. */
+  readonly isForPrograms?: true;
+  /** Alertmanager does not have it. */
+  readonly isTocsinOnly?: true;
+}
+
+interface SettingsSpec<F extends FieldTable, P extends object> extends KindTraits {
   /** As in `NAME_configs`, in metrics and in keys. */
   readonly name: string;
   /** Go's type of an entry, for messages. */
@@ -137,7 +143,8 @@ export function integrationSettings<F extends FieldTable, P extends object = obj
     ...('httpConfig' in spec.fields && spec.signs !== false && { signing: signingField }),
   };
   const typeName = spec.goType.replace(/\..*/, '.plain');
-  const entry = asWritten<F>(section(fields, typeName, (values) => spec.checks?.(values as Written<F>) ?? []));
+  const checks = (values: object): Checks => spec.checks?.(values as Written<F>) ?? [];
+  const entry = section(fields, typeName, checks) as Decoder<Written<F>>;
 
   function complete(written: Written<F>, global: GlobalConfig): Complete<F, P> {
     const { delivery, ...own } = written;
@@ -159,6 +166,7 @@ export function integrationSettings<F extends FieldTable, P extends object = obj
   }
 
   return {
+    traits: spec,
     ...(spec.incidentTarget && { incidentTarget: spec.incidentTarget }),
     entries: list(orNull({ ...entry, typeName: `*${spec.goType}` })),
     inherit,
@@ -180,10 +188,6 @@ export function integrationSettings<F extends FieldTable, P extends object = obj
       return sectionView(fields, showsGlobalHttp ? shown : { ...shown, httpConfig: httpConfigOf(written) });
     },
   };
-}
-
-function asWritten<F>(decoder: Decoder<ValuesOf<FieldTable>>): Decoder<Written<F>> {
-  return decoder as Decoder<Written<F>>;
 }
 
 /** Null if the entry has no `http_config`. */

@@ -10,7 +10,7 @@ import type { Notification } from '../../notifications/integration';
 import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../../notifications/integration.contract';
 import { fakeTemplates } from '../templates/testing/fake-templates';
 import { builtIntegration, builtWithSender, configOf, rendered } from '../testing/built-integration';
-import { previousMessages, slackMessage, SlackSender } from './slack.integration';
+import { previousMessages, slackMessage, send } from './slack.integration';
 
 const json =
   (body: string, type = 'application/json; charset=utf-8'): Answer =>
@@ -46,7 +46,7 @@ httpIntegrationContract({
   refusals,
 });
 
-describe('SlackSender', () => {
+describe('sending to slack', () => {
   const peer = peerForTests(text);
   const signal = new AbortController().signal;
 
@@ -123,8 +123,8 @@ describe('SlackSender', () => {
 
   it('updates the previous message', async () => {
     const entry = { api_url: 'https://slack.com/api/chat.postMessage', update_message: true, channel: '#ops' };
-    const integration = builtWithSender('slack', entry, (config) => {
-      return new SlackSender({ ...config, apiUrl: new Secret(`${peer.origin()}/api/chat.postMessage`) });
+    const integration = builtWithSender('slack', entry, (config, attempt) => {
+      return send({ ...config, apiUrl: new Secret(`${peer.origin()}/api/chat.postMessage`) }, attempt);
     });
     peer.answer = json('{"ok":true,"ts":"1700.5","channel":"C1"}');
     const receiverData = { threadTs: '1700.5', channelId: 'C1' };
@@ -146,8 +146,8 @@ describe('SlackSender', () => {
     ['update_message', 'is_inactive', '/api/chat.update', { ts: '1700.5' }],
   ])('with %s posts a new message after the error %s', async (key, error, path, named) => {
     const entry = { api_url: 'https://slack.com/api/chat.postMessage', [key]: true, channel: '#ops' };
-    const integration = builtWithSender('slack', entry, (config) => {
-      return new SlackSender({ ...config, apiUrl: new Secret(`${peer.origin()}/api/chat.postMessage`) });
+    const integration = builtWithSender('slack', entry, (config, attempt) => {
+      return send({ ...config, apiUrl: new Secret(`${peer.origin()}/api/chat.postMessage`) }, attempt);
     });
     peer.answer = (request, response) => {
       const isGone = JSON.parse(request.body).channel === 'C1';
@@ -178,8 +178,8 @@ describe('SlackSender', () => {
     ],
   ])('with %j refers to the first message', async (own, expected) => {
     const entry = { api_url: 'https://slack.com/api/chat.postMessage', ...own, channel: '#ops' };
-    const integration = builtWithSender('slack', entry, (config) => {
-      return new SlackSender({ ...config, apiUrl: new Secret(`${peer.origin()}/api/chat.postMessage`) });
+    const integration = builtWithSender('slack', entry, (config, attempt) => {
+      return send({ ...config, apiUrl: new Secret(`${peer.origin()}/api/chat.postMessage`) }, attempt);
     });
     peer.answer = json('{"ok":true,"ts":"1900.5","channel":"C1"}');
     const receiverData = { threadTs: '1700.5', channelId: 'C1' };

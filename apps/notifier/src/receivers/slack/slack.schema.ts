@@ -1,5 +1,5 @@
 import { Secret } from '@tocsin/config/secret';
-import { atMostOne, firstSet, isSet, valueOrFile } from '../settings/checks';
+import { atMostOne, firstSet, hasEither, isSet, ownOrGlobal } from '../settings/checks';
 import {
   file,
   flag,
@@ -106,10 +106,10 @@ export const slack = integrationSettings({
     thread: flag('thread'),
   },
   checks: (own) => [
-    atMostOne(own.apiUrl, own.apiUrlFile, 'api_url & api_url_file'),
-    atMostOne(own.appToken, own.appTokenFile, 'app_token & app_token_file'),
+    atMostOne(own, 'apiUrl'),
+    atMostOne(own, 'appToken'),
     [
-      (isSet(own.apiUrl) || isSet(own.apiUrlFile)) && (isSet(own.appToken) || isSet(own.appTokenFile)),
+      hasEither(own, 'apiUrl') && hasEither(own, 'appToken'),
       'at most one of api_url/api_url_file & app_token/app_token_file must be configured',
     ],
   ],
@@ -119,7 +119,7 @@ export const slack = integrationSettings({
       isSet(action.url) ? { ...action, name: '', value: '', confirm: null } : action,
     );
     const postUpdatesToThread = own.postUpdatesToThread || own.thread;
-    const hasToken = isSet(own.appToken) || isSet(own.appTokenFile);
+    const hasToken = hasEither(own, 'appToken');
     const isIndependent = hasToken || own.httpConfig?.authorization != null || isSet(own.apiUrl);
     const appToken = isIndependent ? own.appToken : global.slack_app_token;
     const appTokenFile = isIndependent ? own.appTokenFile : global.slack_app_token_file;
@@ -127,15 +127,18 @@ export const slack = integrationSettings({
     if (isSet(appToken) || isSet(appTokenFile)) {
       return { actions, postUpdatesToThread, appUrl, appToken, appTokenFile, apiUrl: new Secret(''), apiUrlFile: '' };
     }
-    const [apiUrl, apiUrlFile] = valueOrFile(
-      [own.apiUrl, own.apiUrlFile],
-      [global.slack_api_url, global.slack_api_url_file],
-    );
-    return { actions, postUpdatesToThread, appUrl, appToken, appTokenFile, apiUrl, apiUrlFile };
+    return {
+      actions,
+      postUpdatesToThread,
+      appUrl,
+      appToken,
+      appTokenFile,
+      ...ownOrGlobal(own, 'apiUrl', global, 'slack_api_url'),
+    };
   },
   checksWithGlobal(config) {
-    const hasToken = isSet(config.appToken) || isSet(config.appTokenFile);
-    const hasAddress = isSet(config.apiUrl) || isSet(config.apiUrlFile);
+    const hasToken = hasEither(config, 'appToken');
+    const hasAddress = hasEither(config, 'apiUrl');
     // Its response does not identify the message.
     const isWebhook = hasAddress && isIncomingWebhook(config);
     const needsApp = (option: string): string =>

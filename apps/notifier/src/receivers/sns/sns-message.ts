@@ -1,3 +1,4 @@
+import type { PublishCommandInput } from '@aws-sdk/client-sns';
 import { oneLine, truncateRunes } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
 import type { SnsConfig } from './sns.schema';
@@ -11,19 +12,7 @@ const MAX_ATTRIBUTE_NAME = 256;
 export interface SnsMessage {
   /** '': the default URL of the region. */
   readonly apiUrl: string;
-  readonly input: PublishInput;
-}
-
-/** Source: SNS, `Publish`. */
-export interface PublishInput {
-  TopicArn?: string;
-  TargetArn?: string;
-  PhoneNumber?: string;
-  Subject?: string;
-  Message: string;
-  MessageAttributes: Record<string, { DataType: 'String'; StringValue: string }>;
-  MessageGroupId?: string;
-  MessageDeduplicationId?: string;
+  readonly input: PublishCommandInput;
 }
 
 /** `deduplicationId`: for FIFO topics, which drop messages with the same one. Alertmanager has one for each group, so SNS drops every

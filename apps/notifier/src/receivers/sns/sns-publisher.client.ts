@@ -1,7 +1,6 @@
-import type { SNSClient } from '@aws-sdk/client-sns';
+import type { PublishCommandInput, SNSClient } from '@aws-sdk/client-sns';
 import type { HttpClient } from '@tocsin/http/client/http-client.client';
 import type { HttpFailure } from '@tocsin/http/client/http-result';
-import type { PublishInput } from './sns-message';
 import type { SnsConfig } from './sns.schema';
 
 /** Publishes with the SDK, which is loaded at the first use. */
@@ -14,7 +13,7 @@ export class SnsPublisher {
   ) {}
 
   /** Rejects with the error of the SDK. */
-  async publish(apiUrl: string, input: PublishInput, abortSignal: AbortSignal): Promise<void> {
+  async publish(apiUrl: string, input: PublishCommandInput, abortSignal: AbortSignal): Promise<void> {
     const { PublishCommand } = await import('@aws-sdk/client-sns');
     const sns = await this.clientFor(apiUrl);
     await sns.send(new PublishCommand(input), { abortSignal });

@@ -1,24 +1,27 @@
 import { reasonOf } from '@tocsin/common/log/log';
 import { HttpClient } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
-import type { HttpResponse } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { httpOutcome } from '../sending/http-outcome';
 import {
   abortedOutcome,
   type Attempt,
+  DELIVERED,
   idempotencyKey,
   type IntegrationContext,
-  rejected,
+  retryable,
   type Sender,
 } from '../sending/sender';
 import { snsMessage } from './sns-message';
 import { SnsHttp, SnsPublisher, SnsTransportError } from './sns-publisher.client';
 import type { SnsConfig } from './sns.schema';
 
+/** Codes for too many requests. Their status is 400. */
+const THROTTLED = /throttl|toomanyrequests|requestlimitexceeded|slowdown/i;
+
 /** Publishes messages with AWS SNS. */
-export class SnsSender implements Sender<Attempt> {
+export class SnsSender implements Sender {
   private readonly http: HttpClient;
   private readonly publisher: SnsPublisher;
 
@@ -32,13 +35,13 @@ export class SnsSender implements Sender<Attempt> {
   }
 
   async send(attempt: Attempt): Promise<DeliveryOutcome> {
-    const rendered = attempt.render((rendering) => snsMessage(this.config, rendering, idempotencyKey(attempt)));
-    if (!rendered.ok) return rejected(rendered.error);
-    const { apiUrl, input } = rendered.message;
+    const { apiUrl, input } = attempt.render((rendering) =>
+      snsMessage(this.config, rendering, idempotencyKey(attempt)),
+    );
     const { signal } = attempt;
     if (signal.aborted) return abortedOutcome(signal);
     const published = this.publisher.publish(apiUrl, input, signal).then(
-      (): DeliveryOutcome => ({ kind: 'delivered' }),
+      () => DELIVERED,
       (error: unknown) => this.failed(error),
     );
     return untilAborted(signal, published);
@@ -60,13 +63,19 @@ export class SnsSender implements Sender<Attempt> {
   private outcomeOf(error: unknown): DeliveryOutcome {
     const nowMs = this.context.clock.nowMs();
     if (error instanceof SnsTransportError) return httpOutcome(error.failure, nowMs);
-    const response = errorResponse(error);
-    if (response !== null) return snsErrorOutcome(response, nowMs);
+    const { name = '', $metadata, $response } = (error instanceof Error ? error : {}) as SdkError;
+    const status = $metadata?.httpStatusCode ?? $response?.statusCode;
+    if (status !== undefined) {
+      // Source: Alertmanager, `sns`: the status code decides.
+      const [headers, body] = [$response?.headers ?? {}, (error as Error).message];
+      const response = { kind: 'response', status, headers, body, truncated: false } as const;
+      if (!THROTTLED.test(name)) return httpOutcome(response, nowMs);
+      const outcome = httpOutcome(response, nowMs, new Set([status]));
+      return outcome.kind === 'delivered' ? outcome : { ...outcome, reason: 'rateLimited' };
+    }
     const message = reasonOf(error);
-    const text = /region is missing/i.test(message)
-      ? 'region not configured in sns.sigv4.region or in default credentials chain'
-      : message;
-    return { kind: 'retryable', reason: 'other', message: text };
+    if (!/region is missing/i.test(message)) return retryable(message);
+    return retryable('region not configured in sns.sigv4.region or in default credentials chain');
   }
 }
 
@@ -78,17 +87,10 @@ function httpConfigOf({ httpConfig, useAwsHttpClient }: SnsConfig, caBundle: str
   return { ...DEFAULT_HTTP_CONFIG, tls: hasCa ? tls : { ...tls, caFile: caBundle }, proxy };
 }
 
-/** Null: there was no response. */
-function errorResponse(error: unknown): SnsError | null {
-  if (!(error instanceof Error)) return null;
-  const { name, message, $metadata, $response } = error as Error & SdkDetails;
-  const status = $metadata?.httpStatusCode ?? $response?.statusCode;
-  if (status === undefined) return null;
-  return { code: name, message, status, headers: $response?.headers ?? {} };
-}
-
 /** Members of errors of the SDK. */
-interface SdkDetails {
+interface SdkError {
+  /** `AuthorizationError`, `Throttling`, … */
+  readonly name?: string;
   readonly $metadata?: { readonly httpStatusCode?: number };
   readonly $response?: { readonly statusCode?: number; readonly headers?: Readonly<Record<string, string>> };
 }
@@ -103,24 +105,4 @@ function untilAborted(signal: AbortSignal, outcome: Promise<DeliveryOutcome>): P
       resolve(outcome);
     });
   });
-}
-
-/** An error response. */
-export interface SnsError {
-  /** `AuthorizationError`, `Throttling`, … */
-  readonly code: string;
-  readonly message: string;
-  readonly status: number;
-  readonly headers: HttpResponse['headers'];
-}
-
-/** Codes for too many requests. Their status is 400. */
-const THROTTLED = /throttl|toomanyrequests|requestlimitexceeded|slowdown/i;
-
-/** Source: Alertmanager, `sns`: the status code decides. */
-export function snsErrorOutcome({ code, message, status, headers }: SnsError, nowMs: number): DeliveryOutcome {
-  const response = { kind: 'response', status, headers, body: message, truncated: false } as const;
-  if (!THROTTLED.test(code)) return httpOutcome(response, nowMs);
-  const outcome = httpOutcome(response, nowMs, new Set([status]));
-  return outcome.kind === 'delivered' ? outcome : { ...outcome, reason: 'rateLimited' };
 }

@@ -40,7 +40,7 @@ httpIntegrationContract({
   ],
 });
 
-describe('TelegramSender', () => {
+describe('sending to telegram', () => {
   const peer = peerForTests(success);
   const { signal } = new AbortController();
 

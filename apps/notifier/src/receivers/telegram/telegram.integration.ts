@@ -2,67 +2,44 @@ import { encodeJson } from '@tocsin/go/encoding/json';
 import type { HttpResult } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import type { Notification } from '../../notifications/integration';
-import { httpOutcome, parseJsonObject, refusalIn, stringMember } from '../sending/http-outcome';
+import {
+  httpOutcome,
+  LONG_RESPONSE_BYTES,
+  parseJsonObject,
+  refusalIn,
+  RETRY_ALL,
+  stringMember,
+} from '../sending/http-outcome';
 import { JSON_HEADERS } from '../sending/http.sender';
-import { readSetting } from '../sending/secret-file.loader';
-import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
+import { settingOf } from '../sending/secret-file.loader';
+import { type HttpAttempt, retryable } from '../sending/sender';
 import { fallbackMessage, type FallbackMessage, subjectOf } from '../templates/fallback-message';
 import { truncateRunes } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
 import type { TelegramConfig } from './telegram.schema';
 
-/** Responses contain the message. */
-const MAX_RESPONSE_BYTES = 1024 * 1024;
-
 /** Sends messages with the Bot API of Telegram. */
-export class TelegramSender implements Sender<HttpAttempt> {
-  constructor(private readonly config: TelegramConfig) {}
-
-  async send(attempt: HttpAttempt): Promise<DeliveryOutcome> {
-    const { config } = this;
-    const token = await readSetting(config.botToken, config.botTokenFile, 'bot_token_file');
-    if (!token.ok) return token.outcome;
-    const chat = await readSetting(String(config.chatId), config.chatIdFile, 'chat_id_file');
-    if (!chat.ok) return chat.outcome;
-    const chatId = chatIdOf(chat.text);
-    if (chatId === null)
-      return { kind: 'retryable', reason: 'other', message: 'chat_id_file does not contain a number' };
-    const post = (rejectedMarkup: string | null): Promise<Posted> =>
-      this.post(attempt, token.text, chatId, rejectedMarkup);
-    const { outcome, rejectedMarkup } = await post(null);
-    if (rejectedMarkup === null) return outcome;
-    const second = await post(rejectedMarkup);
-    return second.outcome.kind === 'delivered' ? { ...second.outcome, degraded: rejectedMarkup } : second.outcome;
-  }
-
-  private async post(
-    attempt: HttpAttempt,
-    token: string,
-    chatId: string,
-    rejectedMarkup: string | null,
-  ): Promise<Posted> {
-    const { config } = this;
-    const rendered = attempt.render((rendering) => telegramMessage(config, rendering, chatId, rejectedMarkup));
-    if (!rendered.ok) return { outcome: rejected(rendered.error), rejectedMarkup: null };
-    const result = await attempt.request('POST', `${config.apiUrl}/bot${token}/sendMessage`, {
+export async function send(config: TelegramConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
+  const token = await settingOf(config, 'botToken');
+  const chatId = chatIdOf(await settingOf(config, 'chatId'));
+  if (chatId === null) return retryable('chat_id_file does not contain a number');
+  const messageAfter = (rejectedMarkup: string | null): Map<string, string> =>
+    attempt.render((rendering) => telegramMessage(config, rendering, chatId, rejectedMarkup));
+  const post = (message: Map<string, string>): Promise<HttpResult> =>
+    attempt.request('POST', `${config.apiUrl}/bot${token}/sendMessage`, {
       headers: JSON_HEADERS,
-      body: encodeJson(rendered.message),
-      maxBodyBytes: MAX_RESPONSE_BYTES,
+      body: encodeJson(message),
+      maxBodyBytes: LONG_RESPONSE_BYTES,
       secrets: [token],
       hidesSuccess: true,
     });
-    const hasMarkup = rendered.message.has('parse_mode');
-    return {
-      outcome: telegramOutcome(result, attempt.nowMs()),
-      rejectedMarkup: hasMarkup ? markupError(result) : null,
-    };
-  }
-}
 
-interface Posted {
-  readonly outcome: DeliveryOutcome;
-  /** The error if Telegram rejected the markup, otherwise null. */
-  readonly rejectedMarkup: string | null;
+  const message = messageAfter(null);
+  const result = await post(message);
+  const rejectedMarkup = message.has('parse_mode') ? markupError(result) : null;
+  if (rejectedMarkup === null) return telegramOutcome(result, attempt.nowMs());
+  const second = telegramOutcome(await post(messageAfter(rejectedMarkup)), attempt.nowMs());
+  return second.kind === 'delivered' ? { ...second, degraded: rejectedMarkup } : second;
 }
 
 /** Visible characters. Source: limit of Telegram, as in Alertmanager. */
@@ -137,17 +114,14 @@ export function chatIdOf(text: string): string | null {
   return /^[+-]?\d{1,19}$/.test(text) ? String(BigInt(text.replace('+', ''))) : null;
 }
 
-/** All status codes except 2xx are retried. Source: Alertmanager, `telegram`. */
-const RETRY_CODES: ReadonlySet<number> = new Set(Array.from({ length: 400 }, (_, index) => 100 + index));
-
 export function telegramOutcome(result: HttpResult, nowMs: number): DeliveryOutcome {
   const describeError = (): string => descriptionOf(result);
-  const outcome = httpOutcome(result, nowMs, RETRY_CODES, describeError);
+  const outcome = httpOutcome(result, nowMs, RETRY_ALL, describeError);
   if (result.kind === 'error' || outcome.kind !== 'delivered') return outcome;
   // Only the response to an accepted message can be this long: it contains the message.
   if (result.truncated || parseJsonObject(result.body)?.['ok'] === true) return outcome;
   const error = refusalIn(result.body) ?? 'it does not contain "ok": true';
-  return { kind: 'retryable', reason: 'other', message: `error response from Telegram: ${error}` };
+  return retryable(`error response from Telegram: ${error}`);
 }
 
 /** Null: Telegram did not reject the markup. */

@@ -1,5 +1,5 @@
 import { int, int64 } from '@tocsin/config/decode';
-import { atLeastOne, atMostOne, firstSet, isSet, valueOrFile } from '../settings/checks';
+import { atMostOne, firstSet, hasEither, isSet, ownOrGlobal } from '../settings/checks';
 import { file, flag, httpConfigField, integer, secretText, text, timeoutMs, url } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
 
@@ -25,7 +25,7 @@ export const telegram = integrationSettings({
     timeoutMs: timeoutMs('timeout'),
   },
   checks: (own) => [
-    atMostOne(own.botToken, own.botTokenFile, 'bot_token & bot_token_file'),
+    atMostOne(own, 'botToken'),
     [own.chatId === 0 && !isSet(own.chatIdFile), 'missing chat_id or chat_id_file on telegram_config'],
     [own.chatId !== 0 && isSet(own.chatIdFile), 'at most one of chat_id & chat_id_file must be configured'],
     [
@@ -33,15 +33,12 @@ export const telegram = integrationSettings({
       'unknown parse_mode on telegram_config, must be Markdown, MarkdownV2, HTML or empty string',
     ],
   ],
-  inherit(own, global) {
-    const [botToken, botTokenFile] = valueOrFile(
-      [own.botToken, own.botTokenFile],
-      [global.telegram_bot_token, global.telegram_bot_token_file],
-    );
-    return { apiUrl: firstSet(own.apiUrl, global.telegram_api_url), botToken, botTokenFile };
-  },
-  checksWithGlobal: ({ botToken, botTokenFile }) => [
-    atLeastOne(botToken, botTokenFile, 'missing bot_token or bot_token_file on telegram_config'),
+  inherit: (own, global) => ({
+    apiUrl: firstSet(own.apiUrl, global.telegram_api_url),
+    ...ownOrGlobal(own, 'botToken', global, 'telegram_bot_token'),
+  }),
+  checksWithGlobal: (config) => [
+    [!hasEither(config, 'botToken'), 'missing bot_token or bot_token_file on telegram_config'],
   ],
 });
 

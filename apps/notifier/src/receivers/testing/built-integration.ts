@@ -6,14 +6,16 @@ import { compileConfig } from '../../config/compile-config';
 import type { Integration, Notification } from '../../notifications/integration';
 import { aNotification } from '../../notifications/integration.contract';
 import { buildIntegration } from '../configured.integration';
-import { type Configs, importSenders, type IntegrationConfig, integrationKinds, type Kind } from '../integration-kinds';
-import type { HttpAttempt, IntegrationContext, Sender } from '../sending/sender';
+import { type Configs, importSender, type IntegrationConfig, integrationKinds, type Kind } from '../integration-kinds';
+import type { IntegrationContext, SendHttp } from '../sending/sender';
 import { NotificationFacts } from '../templates/notification-facts';
 import { type Rendering, renderMessage } from '../templates/rendering';
 import type { Templates } from '../templates/templates';
 import { fakeTemplates } from '../templates/testing/fake-templates';
 
-const senders = await importSenders(integrationKinds);
+const senders = new Map(
+  await Promise.all(integrationKinds.map(async (kind) => [kind, await importSender(kind)] as const)),
+);
 
 function aContext(overrides: Partial<IntegrationContext> = {}): IntegrationContext {
   return {
@@ -51,19 +53,18 @@ export function builtIntegration(
   { global = {}, index = 0, ...context }: ContextOverrides = {},
 ): Integration {
   const config = { ...integrationConfigOf(kind, entry, global), index };
-  return closedAfterTest(buildIntegration('team', config, aContext(context), senders));
+  return closedAfterTest(buildIntegration('team', config, aContext(context), senders.get(kind)!));
 }
 
 /** As `builtIntegration`, with a sender created by the test: for kinds whose URL cannot be configured. */
 export function builtWithSender<K extends Kind>(
   kind: K,
   entry: object,
-  createSender: (config: Configs[K]) => Sender<HttpAttempt>,
+  send: SendHttp<Configs[K]>,
   { global = {}, ...context }: ContextOverrides = {},
 ): Integration {
-  const create = (config: unknown): Sender<HttpAttempt> => createSender(config as Configs[K]);
-  const own = new Map([[kind, { transport: 'http', create }]] as const);
-  return closedAfterTest(buildIntegration('team', integrationConfigOf(kind, entry, global), aContext(context), own));
+  const config = integrationConfigOf(kind, entry, global);
+  return closedAfterTest(buildIntegration('team', config, aContext(context), { send }));
 }
 
 function closedAfterTest(integration: Integration): Integration {

@@ -29,7 +29,7 @@ httpIntegrationContract({
   rejected: [400, 403, 404, 429],
 });
 
-describe('VictoropsSender', () => {
+describe('sending to victorops', () => {
   const peer = peerForTests();
   const signal = new AbortController().signal;
 

@@ -1,6 +1,6 @@
+import { atMostOne, firstSet, hasEither, isSet, ownOrGlobal } from '../settings/checks';
 import { file, httpConfigField, secretText, text, textMap, url } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
-import { isSet, atMostOne, atLeastOne, firstSet, valueOrFile } from '../settings/checks';
 import { withTrailingSlash } from '../settings/url.schema';
 
 const fixedFields = [
@@ -18,6 +18,7 @@ export const victorops = integrationSettings({
   name: 'victorops',
   goType: 'config.VictorOpsConfig',
   sendResolved: true,
+  incidents: 'acknowledged',
   fields: {
     httpConfig: httpConfigField,
     apiKey: secretText('api_key'),
@@ -32,22 +33,19 @@ export const victorops = integrationSettings({
   },
   checks: (own) => [
     [!isSet(own.routingKey), 'missing Routing key in VictorOps config'],
-    atMostOne(own.apiKey, own.apiKeyFile, 'api_key & api_key_file'),
+    atMostOne(own, 'apiKey'),
     ...fixedFields.map((name): [boolean, string] => [
       Object.hasOwn(own.customFields, name),
       `victorOps config contains custom field ${name} which cannot be used as it conflicts with the fixed/static fields`,
     ]),
   ],
-  inherit(own, global) {
-    const [apiKey, apiKeyFile] = valueOrFile(
-      [own.apiKey, own.apiKeyFile],
-      [global.victorops_api_key, global.victorops_api_key_file],
-    );
-    return { apiUrl: withTrailingSlash(firstSet(own.apiUrl, global.victorops_api_url)), apiKey, apiKeyFile };
-  },
-  checksWithGlobal: ({ apiUrl, apiKey, apiKeyFile }) => [
-    [!isSet(apiUrl), 'no global VictorOps URL set'],
-    atLeastOne(apiKey, apiKeyFile, 'no global VictorOps API Key set'),
+  inherit: (own, global) => ({
+    apiUrl: withTrailingSlash(firstSet(own.apiUrl, global.victorops_api_url)),
+    ...ownOrGlobal(own, 'apiKey', global, 'victorops_api_key'),
+  }),
+  checksWithGlobal: (config) => [
+    [!isSet(config.apiUrl), 'no global VictorOps URL set'],
+    [!hasEither(config, 'apiKey'), 'no global VictorOps API Key set'],
   ],
   incidentTarget: ({ apiUrl, apiKey }) => [apiUrl, apiKey],
 });

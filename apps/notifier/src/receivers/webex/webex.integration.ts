@@ -2,21 +2,16 @@ import { omitEmpty } from '@tocsin/go/encoding/json';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
 import { RETRY_429 } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';
-import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
+import type { HttpAttempt } from '../sending/sender';
 import { subjectOf } from '../templates/fallback-message';
 import { type FieldRules, markdownText, plainField, renderField, truncateBytes } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
 import type { WebexConfig } from './webex.schema';
 
 /** Posts messages to a room of Webex. `http_config` contains the token. */
-export class WebexSender implements Sender<HttpAttempt> {
-  constructor(private readonly config: WebexConfig) {}
-
-  async send(attempt: HttpAttempt): Promise<DeliveryOutcome> {
-    const rendered = attempt.render((rendering) => webexMessage(this.config, rendering));
-    if (!rendered.ok) return rejected(rendered.error);
-    return sendJson(attempt, this.config.apiUrl, rendered.message, { retryCodes: RETRY_429 });
-  }
+export async function send(config: WebexConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
+  const message = attempt.render((rendering) => webexMessage(config, rendering));
+  return sendJson(attempt, config.apiUrl, message, { retryCodes: RETRY_429 });
 }
 
 /** Bytes. Source: limit of Webex, as in Alertmanager. */

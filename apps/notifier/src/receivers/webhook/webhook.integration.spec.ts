@@ -33,7 +33,7 @@ httpIntegrationContract({
   rejected: [301, 400, 401, 403, 404, 408, 410, 413, 429],
 });
 
-describe('WebhookSender', () => {
+describe('sending to webhook', () => {
   const peer = peerForTests();
 
   const signal = new AbortController().signal;

@@ -1,7 +1,7 @@
 import { custom, type Decoder, string, withDefault } from '@tocsin/config/decode';
 import { Secret } from '@tocsin/config/secret';
 import { checkHttpUrl } from '@tocsin/http/client/url.schema';
-import { atLeastOne, atMostOne } from '../settings/checks';
+import { exactlyOne } from '../settings/checks';
 import { anything, count, type Field, file, httpConfigField, timeoutMs } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
 import { HIDDEN } from '../settings/url.schema';
@@ -30,6 +30,7 @@ export const webhook = integrationSettings({
   name: 'webhook',
   goType: 'webhook.WebhookConfig',
   sendResolved: true,
+  isForPrograms: true,
   fields: {
     httpConfig: httpConfigField,
     /** '': `urlFile` is used. */
@@ -43,10 +44,7 @@ export const webhook = integrationSettings({
     /** Replaces the default message; null: none. */
     payload: anything('payload'),
   },
-  checks: ({ url, urlFile }) => [
-    atLeastOne(url, urlFile, 'one of url or url_file must be configured'),
-    atMostOne(url, urlFile, 'url & url_file'),
-  ],
+  checks: (own) => [exactlyOne(own, 'url')],
   checksWithGlobal({ url, templateLanguage }) {
     const error = templateLanguage === 'go' ? templateSyntaxError(url.reveal()) : null;
     const shown = redactTemplateError(error ?? '');

@@ -47,7 +47,7 @@ httpIntegrationContract({
   ],
 });
 
-describe('WechatSender', () => {
+describe('sending to wechat', () => {
   const { signal } = new AbortController();
   const ok = '{"errcode":0,"errmsg":"ok"}';
   const peer = peerForTests(wechat(ok));

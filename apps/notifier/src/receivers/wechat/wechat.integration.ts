@@ -1,71 +1,50 @@
 import { omitEmpty } from '@tocsin/go/encoding/json';
 import { joinUrl } from '@tocsin/go/net/url';
-import type { HttpResponse, HttpResult } from '@tocsin/http/client/http-result';
+import type { HttpResponse } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
 import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
-import { httpOutcome, parseJsonObject, stringMember } from '../sending/http-outcome';
+import { httpOutcome, parseJsonObject, RETRY_ALL, stringMember } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';
-import { readSetting } from '../sending/secret-file.loader';
-import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
+import { settingOf } from '../sending/secret-file.loader';
+import { DELIVERED, type HttpAttempt, NotSent, rejected, retryable } from '../sending/sender';
 import { type FieldRules, renderField, truncateBytes } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
 import type { WechatConfig } from './wechat.schema';
 
 /** Sends messages with the API of WeChat Work. */
-export class WechatSender implements Sender<HttpAttempt> {
-  private readonly tokens = new WechatTokens();
-
-  constructor(private readonly config: WechatConfig) {}
-
-  async send(attempt: HttpAttempt): Promise<DeliveryOutcome> {
-    const { config } = this;
-    const setting = await readSetting(config.apiSecret, config.apiSecretFile, 'api_secret_file');
-    if (!setting.ok) return setting.outcome;
-    const make = (rendering: Rendering): { client: WechatClient; body: object } => ({
-      client: {
-        secret: rendering.secret(setting.text, 'API secret'),
-        corpId: rendering.required(config.corpId, 'corp_id'),
-      },
-      body: wechatMessage(config, rendering),
-    });
-    const rendered = attempt.render(make);
-    if (!rendered.ok) return rejected(rendered.error);
-    const { client, body } = rendered.message;
-    const access = await this.tokenFor(attempt, client);
-    if (!access.ok) return access.outcome;
-    const { token } = access;
-    const url = joinUrl(config.apiUrl, 'message/send', { access_token: token });
-    return sendJson(attempt, url, body, {
-      secrets: [token, client.secret],
-      retryCodes: WECHAT_RETRY_CODES,
-      successOutcome: (response) => {
-        const { outcome, isTokenExpired } = parseMessageResponse(response);
-        if (isTokenExpired) this.tokens.delete(client, token);
-        return outcome;
-      },
-    });
-  }
-
-  /** Requests a token if none is cached. */
-  private async tokenFor(attempt: HttpAttempt, client: WechatClient): Promise<TokenResult> {
-    const { secret, corpId } = client;
-    const nowMs = attempt.nowMs();
-    const cached = this.tokens.get(client, nowMs);
-    if (cached !== null) return { ok: true, token: cached };
-    const url = joinUrl(this.config.apiUrl, 'gettoken', { corpid: corpId, corpsecret: secret });
-    const result = await attempt.request('GET', url, { isReadOnly: true, secrets: [secret] });
-    const access = parseTokenResponse(result, nowMs, corpId);
-    if (access.ok) this.tokens.set(client, access.token, nowMs);
-    return access.ok ? access : withoutSecret(access, secret);
-  }
+export async function send(config: WechatConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
+  const secret = await settingOf(config, 'apiSecret');
+  const { client, body } = attempt.render((rendering) => ({
+    client: { secret: rendering.secret(secret, 'API secret'), corpId: rendering.required(config.corpId, 'corp_id') },
+    body: wechatMessage(config, rendering),
+  }));
+  const tokens = tokensOfIntegration.get(config) ?? new WechatTokens();
+  tokensOfIntegration.set(config, tokens);
+  const nowMs = attempt.nowMs();
+  let token = tokens.get(client, nowMs);
+  if (token === null) tokens.set(client, (token = await requestToken(config, attempt, client)), nowMs);
+  return sendJson(attempt, joinUrl(config.apiUrl, 'message/send', { access_token: token }), body, {
+    secrets: [token, client.secret],
+    retryCodes: RETRY_ALL,
+    successOutcome: (response) => messageOutcome(response, () => tokens.delete(client, token)),
+  });
 }
 
-/** The HTTP client does not redact successful responses. */
-function withoutSecret(failure: Extract<TokenResult, { ok: false }>, secret: string): TokenResult {
-  const { outcome } = failure;
-  return outcome.kind === 'delivered'
-    ? failure
-    : { ok: false, outcome: { ...outcome, message: redact(outcome.message, [secret]) } };
+const tokensOfIntegration = new WeakMap<WechatConfig, WechatTokens>();
+
+/** Throws `NotSent` if WeChat gives none. */
+async function requestToken(config: WechatConfig, attempt: HttpAttempt, { secret, corpId }: WechatClient) {
+  const url = joinUrl(config.apiUrl, 'gettoken', { corpid: corpId, corpsecret: secret });
+  const result = await attempt.request('GET', url, { isReadOnly: true, secrets: [secret] });
+  const outcome = httpOutcome(result, attempt.nowMs(), RETRY_ALL);
+  if (outcome.kind !== 'delivered') throw new NotSent({ ...outcome, message: redact(outcome.message, [secret]) });
+  const json = result.kind === 'response' ? parseJsonObject(result.body) : null;
+  const token = stringMember(json ?? {}, 'access_token');
+  if (token !== '') return token;
+  if (json === null || BUSY.has(json['errcode'])) throw new NotSent(retryable('no token in the response from WeChat'));
+  // The HTTP client does not redact successful responses.
+  const message = redact(`invalid APISecret for CorpID: ${corpId}: ${stringMember(json, 'errmsg')}`, [secret]);
+  throw new NotSent(rejected(message));
 }
 
 /** Bytes. Source: limit of WeChat. It truncates longer texts and rejects longer Markdown. */
@@ -89,51 +68,22 @@ export function wechatMessage(config: WechatConfig, rendering: Rendering): objec
   };
 }
 
-/** All status codes except 2xx are retried. Source: Alertmanager, `wechat`. */
-export const WECHAT_RETRY_CODES: ReadonlySet<number> = new Set(Array.from({ length: 400 }, (_, index) => 100 + index));
-
 /** Error codes for expired or invalid tokens. Source: WeChat, global error codes. */
 const EXPIRED_TOKEN: ReadonlySet<number> = new Set([40_014, 42_001]);
 
 /** WeChat is busy, or got too many requests. Source: WeChat, global error codes. */
 const BUSY: ReadonlySet<unknown> = new Set([-1, 45_009, 45_011, 45_033]);
 
-export type TokenResult =
-  { readonly ok: true; readonly token: string } | { readonly ok: false; readonly outcome: DeliveryOutcome };
-
-export interface WechatResponse {
-  readonly outcome: DeliveryOutcome;
-  readonly isTokenExpired: boolean;
-}
-
-export function parseTokenResponse(result: HttpResult, nowMs: number, corpId: string): TokenResult {
-  const outcome = httpOutcome(result, nowMs, WECHAT_RETRY_CODES);
-  if (outcome.kind !== 'delivered' || result.kind === 'error') return { ok: false, outcome };
-  const json = parseJsonObject(result.body);
-  const token = stringMember(json ?? {}, 'access_token');
-  if (token !== '') return { ok: true, token };
-  if (json === null || BUSY.has(json['errcode'])) {
-    return {
-      ok: false,
-      outcome: { kind: 'retryable', reason: 'other', message: 'no token in the response from WeChat' },
-    };
-  }
-  const message = `invalid APISecret for CorpID: ${corpId}: ${stringMember(json, 'errmsg')}`;
-  return { ok: false, outcome: { kind: 'rejected', reason: 'other', message } };
-}
-
-/** Parses a response with status 2xx to a message. */
-export function parseMessageResponse({ body }: HttpResponse): WechatResponse {
+/** The outcome of a response with status 2xx to a message. */
+function messageOutcome({ body }: HttpResponse, onTokenExpired: () => void): DeliveryOutcome {
   const json = parseJsonObject(body);
   const code = json?.['errcode'] ?? (json === null ? -1 : 0);
-  if (code === 0) return { outcome: { kind: 'delivered' }, isTokenExpired: false };
+  if (code === 0) return DELIVERED;
   const isTokenExpired = typeof code === 'number' && EXPIRED_TOKEN.has(code);
+  if (isTokenExpired) onTokenExpired();
   const kind = isTokenExpired || BUSY.has(code) ? 'retryable' : 'rejected';
   const message = json === null ? `no JSON in the response from WeChat: ${body}` : stringMember(json, 'errmsg');
-  return {
-    outcome: { kind, reason: 'other', message: message || `error response from WeChat: ${String(code)}` },
-    isTokenExpired,
-  };
+  return { kind, reason: 'other', message: message || `error response from WeChat: ${String(code)}` };
 }
 
 /** The credentials for a token. An integration can have several, because they can be templates. */

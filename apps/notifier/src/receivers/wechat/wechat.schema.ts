@@ -1,7 +1,7 @@
 import { quote } from '@tocsin/go/text/quote';
+import { atMostOne, firstSet, hasEither, isSet, ownOrGlobal } from '../settings/checks';
 import { file, httpConfigField, secretText, text, url } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
-import { isSet, atMostOne, atLeastOne, firstSet } from '../settings/checks';
 import { withTrailingSlash } from '../settings/url.schema';
 
 /** Source: Alertmanager configuration, `wechat_config`. */
@@ -28,20 +28,18 @@ export const wechat = integrationSettings({
       !['', 'text', 'markdown'].includes(own.messageType),
       `weChat message type ${quote(own.messageType)} does not match valid options ^(text|markdown)$`,
     ],
-    atMostOne(own.apiSecret, own.apiSecretFile, 'api_secret & api_secret_file'),
+    atMostOne(own, 'apiSecret'),
   ],
   inherit: (own, global) => ({
     apiUrl: withTrailingSlash(firstSet(own.apiUrl, global.wechat_api_url)),
-    ...(isSet(own.apiSecret) || isSet(own.apiSecretFile)
-      ? { apiSecret: own.apiSecret, apiSecretFile: own.apiSecretFile }
-      : { apiSecret: global.wechat_api_secret, apiSecretFile: global.wechat_api_secret_file }),
+    ...ownOrGlobal(own, 'apiSecret', global, 'wechat_api_secret'),
     corpId: firstSet(own.corpId, global.wechat_api_corp_id),
     messageType: firstSet(own.messageType, 'text'),
   }),
-  checksWithGlobal: ({ apiUrl, apiSecret, apiSecretFile, corpId }) => [
-    [!isSet(apiUrl), 'no global Wechat URL set'],
-    atLeastOne(apiSecret, apiSecretFile, 'no global Wechat Api Secret set either inline or in a file'),
-    [!isSet(corpId), 'no global Wechat CorpID set'],
+  checksWithGlobal: (config) => [
+    [!isSet(config.apiUrl), 'no global Wechat URL set'],
+    [!hasEither(config, 'apiSecret'), 'no global Wechat Api Secret set either inline or in a file'],
+    [!isSet(config.corpId), 'no global Wechat CorpID set'],
   ],
 });
 

@@ -7,7 +7,7 @@ import { eventsV1, eventsV2, eventV1, eventV2 } from './pagerduty/pagerduty.inte
 import { slackMessage } from './slack/slack.integration';
 import { acknowledgedMessage } from './templates/fallback-message';
 import { NotificationFacts } from './templates/notification-facts';
-import { renderBuiltIn, type Rendering } from './templates/rendering';
+import { Rendering, renderMessage } from './templates/rendering';
 import { fakeTemplates } from './templates/testing/fake-templates';
 import { configOf, rendered } from './testing/built-integration';
 import { victoropsMessage, victoropsMessages } from './victorops/victorops.integration';
@@ -23,17 +23,14 @@ function acknowledged<T>(make: (rendering: Rendering) => T, changes: Partial<Not
     ...changes,
   });
   const facts = new NotificationFacts(notification, 'team', 'http://x.test');
-  const result = renderBuiltIn(acknowledgedMessage(facts), facts, fakeTemplates(), make);
+  const result = renderMessage(facts, fakeTemplates(), make, acknowledgedMessage(facts));
   if (!result.ok) throw new Error(result.error);
   expect(result.degraded).toBeNull();
   return result.message;
 }
 
-const withoutFallback = (rendering: Rendering): Rendering => ({
-  ...rendering,
-  facts: rendering.facts,
-  fallback: null,
-});
+const withoutFallback = (rendering: Rendering): Rendering =>
+  new Rendering(rendering.facts, null, () => fakeTemplates().of(rendering.facts));
 
 describe('the notification that somebody has acknowledged', () => {
   it('is a short text in chats', () => {

@@ -11,7 +11,7 @@ import { aNotification } from '../../notifications/integration.contract';
 import { builtIntegration, builtWithSender, configOf } from '../testing/built-integration';
 import { type IntegrationContext, rejected } from './sender';
 
-describe('IntegrationHttpClient', () => {
+describe('HttpSender', () => {
   const { signal } = new AbortController();
   let peer: HttpPeer;
   let folder: string;
@@ -48,15 +48,13 @@ describe('IntegrationHttpClient', () => {
     const oauth2 = { client_id: 'id', client_secret: 'secret', token_url: tokens.origin() };
     const entry = { url: peer.origin(), http_config: { oauth2 } };
     let closed: Promise<void> | null = null;
-    const integration = builtWithSender('webhook', entry, () => ({
-      send: async ({ request }) => {
-        await request('GET', peer.origin());
-        closed = integration.close();
-        await setImmediate();
-        const result = await request('POST', peer.origin());
-        return result.kind === 'response' ? { kind: 'delivered' } : rejected(result.message);
-      },
-    }));
+    const integration = builtWithSender('webhook', entry, async (_, { request }) => {
+      await request('GET', peer.origin());
+      closed = integration.close();
+      await setImmediate();
+      const result = await request('POST', peer.origin());
+      return result.kind === 'response' ? { kind: 'delivered' } : rejected(result.message);
+    });
     expect(await integration.notify(aNotification(), signal)).toEqual({ kind: 'delivered' });
     await closed;
     expect(tokens.requests).toHaveLength(2);
