@@ -127,6 +127,18 @@ export class YamlDocument {
     return isScalar(node) ? sourceText(node) : '';
   }
 
+  /** Empty: there is none, or it is no list. */
+  itemsAt(place: YamlPlace | undefined, ...keys: readonly string[]): YamlPlace[] {
+    const list = this.at(place, ...keys);
+    return isSeq(list?.node) ? this.items(list.node, list.path) : [];
+  }
+
+  /** Empty: there is none, or it is no map. */
+  entriesAt(place: YamlPlace | undefined, ...keys: readonly string[]): YamlEntry[] {
+    const map = this.at(place, ...keys);
+    return isMap(map?.node) ? this.entries(map.node, map.path) : [];
+  }
+
   finding(path: YamlPath, message: string): YamlFinding {
     return { ...this.positionOf(path), path, message };
   }

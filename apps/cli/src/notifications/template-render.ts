@@ -1,7 +1,7 @@
 import { fileReason } from '@tocsin/common/errors/file-reason';
 import { machineClock } from '@tocsin/common/time/clock';
 import { readTextFile } from '@tocsin/config/text-file.loader';
-import type { TemplateData } from '@tocsin/notifier/receivers/templates/template-data';
+import type { TemplateData } from '@tocsin/notifier/receivers/templates/go-template-data';
 import type { TemplateLanguage, TemplateLibrary } from '@tocsin/notifier/receivers/templates/templates';
 import { type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';

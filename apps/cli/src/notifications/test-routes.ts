@@ -6,10 +6,9 @@ import type {
   ActualGroup,
   ActualNotification,
   Difference,
-  ExpectedGroup,
-  ExpectedNotification,
   RouteTestDifferences,
 } from '@tocsin/notifier/explain/route-tests/route-test';
+import type { ExpectedGroup, ExpectedNotification } from '@tocsin/notifier/explain/route-tests/route-test.schema';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 import { BUILD } from '../command-line/version';
@@ -91,18 +90,18 @@ function section<Expected, Actual>(
 }
 
 function groupText({ receiver, labels, alerts }: ExpectedGroup | ActualGroup): string {
-  const groupLabels = labels === null ? 'any labels' : labelSetText(labels);
+  const groupLabels = labels === undefined ? 'any labels' : labelSetText(labels);
   return [receiver ?? 'any receiver', groupLabels, alertsText(alerts)].join('  ');
 }
 
 function notificationText(notification: ExpectedNotification | ActualNotification, startMs: number): string {
   const { atMs, receiver, status, reason, alerts } = notification;
-  const at = atMs === null ? 'any time' : formatPrometheusDuration(Math.max(0, atMs - startMs));
+  const at = atMs === undefined ? 'any time' : formatPrometheusDuration(Math.max(0, atMs - startMs));
   const parts = [at, receiver ?? 'any receiver', status ?? 'any status', alertsText(alerts)];
-  return [...parts, ...(reason === null ? [] : [`(${reason})`])].join('  ');
+  return [...parts, ...(reason === undefined ? [] : [`(${reason})`])].join('  ');
 }
 
-function alertsText(alerts: readonly Labels[] | null): string {
-  if (alerts === null) return 'any alerts';
+function alertsText(alerts: readonly Labels[] | undefined): string {
+  if (alerts === undefined) return 'any alerts';
   return alerts.length === 0 ? 'no alerts' : alerts.map(labelSetText).join(' ');
 }

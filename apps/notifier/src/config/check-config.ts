@@ -53,7 +53,7 @@ export function* checkConfig(text: string, matcherMode: MatcherMode, form: Confi
 
 /** What a text contains in addition to an `alertmanager.yml`: see `withFiles`. */
 export interface ConfigForm {
-  /** Names of the other files, as `inFile` returns them. */
+  /** Names of the other files, as `inFile` returns them. See `addExtensions` and `addOnCall`. Default: none. */
   readonly extensionsFile?: string | null;
   readonly onCallFile?: string | null;
   /** Values for references such as `${NAME}`. Null: they are ordinary text. */
@@ -87,7 +87,7 @@ function contentOf(
   file: string | null,
   parsed: readonly ParsedYaml[],
 ): { readonly document: YamlDocument | null; readonly findings: readonly YamlFinding[] } {
-  if (file === null) return { document: null, findings: [] };
+  if (!file) return { document: null, findings: [] };
   const findings = parsed.flatMap((one) => (one.ok ? [] : one.findings)).filter((finding) => finding.file === file);
   const [document = null, ...further] = parsed
     .flatMap((one) => (one.ok && one.document.root.node !== null ? [one.document] : []))

@@ -1,23 +1,10 @@
 import { didYouMean } from '@tocsin/common/errors/similar-name';
 import { type DecodeContext, list, object, withDefault } from '@tocsin/config/decode';
-import {
-  sourceText,
-  type YamlDocument,
-  type YamlEntry,
-  type YamlFinding,
-  type YamlPlace,
-} from '@tocsin/config/yaml-document';
+import { sourceText, type YamlDocument, type YamlFinding, type YamlPlace } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { isMap, isScalar, isSeq } from 'yaml';
-import { type Kind, settings } from '../receivers/integration-kinds';
-import {
-  type EntriesByKind,
-  globalFor,
-  receiver,
-  type ReceiverFields,
-  sectionOf,
-  usedKinds,
-} from '../receivers/receiver.schema';
+import { type Kind, settings, type Written } from '../receivers/integration-kinds';
+import { globalFor, receiver, type ReceiverFields, sectionOf, usedKinds } from '../receivers/receiver.schema';
 import { globalConfig, type GlobalConfig, NEWER_DEFAULTS } from '../receivers/settings/global.schema';
 import { HIDDEN } from '../receivers/settings/url.schema';
 import { isIncomingWebhook } from '../receivers/slack/slack.schema';
@@ -75,9 +62,9 @@ class SectionChecks {
   private readonly receiverNames: readonly { name: string; place: YamlPlace }[];
 
   constructor(private readonly document: YamlDocument) {
-    this.receiverNames = this.items(this.document.at(document.root, 'receivers')).map((receiver) => {
+    this.receiverNames = this.document.itemsAt(document.root, 'receivers').map((receiver) => {
       const place = this.document.at(receiver, 'name') ?? receiver;
-      return { name: this.text(place), place };
+      return { name: this.document.textAt(place), place };
     });
   }
 
@@ -127,9 +114,13 @@ class SectionChecks {
   /** The names in escalation policies and schedules. */
   checkOnCall(people: readonly string[] | null): void {
     const receivers = this.receiverNames.map(({ name }) => name);
-    const schedules = this.entries('schedules');
+    const schedules = this.document.entriesAt(this.document.root, 'schedules');
     const known = { person: receivers, receiver: receivers, schedule: schedules.map(({ key }) => key ?? '') };
-    const check = (kind: keyof typeof known, place: YamlPlace | undefined, name = this.text(place)): void => {
+    const check = (
+      kind: keyof typeof known,
+      place: YamlPlace | undefined,
+      name = this.document.textAt(place),
+    ): void => {
       if (place === undefined) return;
       if (!known[kind].includes(name)) {
         return this.report(place, `no ${kind} is called ${quote(name)}${didYouMean(name, known[kind])}`);
@@ -138,33 +129,28 @@ class SectionChecks {
       if (people === null || kind === 'schedule' || actual === kind) return;
       this.report(place, `${quote(name)} is a ${actual}: write "${actual}: ${name}"`);
     };
-    for (const { key, keyOffset, value } of this.entries('escalation_policies')) {
+    for (const { key, keyOffset, value } of this.document.entriesAt(this.document.root, 'escalation_policies')) {
       const name = key ?? '';
       if (!receivers.includes(name)) check('receiver', { ...value, offset: keyOffset }, name);
-      const steps = this.items(this.document.at(value, 'steps'));
-      for (const notified of steps.flatMap((step) => this.items(this.document.at(step, 'notify')))) {
+      const steps = this.document.itemsAt(value, 'steps');
+      for (const notified of steps.flatMap((step) => this.document.itemsAt(step, 'notify'))) {
         for (const kind of ['person', 'receiver', 'schedule'] as const) check(kind, this.document.at(notified, kind));
       }
     }
     for (const { value } of schedules) {
-      const rotations = this.items(this.document.at(value, 'rotations'));
-      const overrides = this.items(this.document.at(value, 'overrides'));
+      const rotations = this.document.itemsAt(value, 'rotations');
+      const overrides = this.document.itemsAt(value, 'overrides');
       const places = [
-        ...rotations.flatMap((one) => this.items(this.document.at(one, 'people'))),
+        ...rotations.flatMap((one) => this.document.itemsAt(one, 'people')),
         ...overrides.map((one) => this.document.at(one, 'person')),
       ];
       for (const place of places) {
-        const name = this.text(place);
+        const name = this.document.textAt(place);
         const isOther = people !== null && receivers.includes(name) && !people.includes(name);
         if (place && isOther) this.report(place, `${quote(name)} is a receiver: schedules consist of people`);
         else check('person', place);
       }
     }
-  }
-
-  private entries(section: string): readonly YamlEntry[] {
-    const place = this.document.at(this.document.root, section);
-    return isMap(place?.node) ? this.document.entries(place.node, place.path) : [];
   }
 
   checkRoot(root: YamlPlace): void {
@@ -177,7 +163,7 @@ class SectionChecks {
     if (first !== undefined) this.report(first, 'root route must not have any matchers');
     for (const kind of ['mute', 'active']) {
       const intervals = this.document.at(root, `${kind}_time_intervals`);
-      if (intervals !== undefined && this.items(intervals).length > 0) {
+      if (intervals !== undefined && this.document.itemsAt(intervals).length > 0) {
         this.report(intervals, `root route must not have any ${kind} time intervals`);
       }
     }
@@ -187,9 +173,9 @@ class SectionChecks {
     route: YamlPlace,
     known: ReadonlySet<string> = new Set(this.receiverNames.map(({ name }) => name)),
   ): void {
-    for (const child of this.items(this.document.at(route, 'routes'))) this.checkReceiversOf(child, known);
+    for (const child of this.document.itemsAt(route, 'routes')) this.checkReceiversOf(child, known);
     const place = this.document.at(route, 'receiver');
-    const name = this.text(place);
+    const name = this.document.textAt(place);
     if (place === undefined || name === '' || known.has(name)) return;
     this.report(place, `undefined receiver ${quote(name)} used in route`);
   }
@@ -203,21 +189,21 @@ class SectionChecks {
   }
 
   checkIntervalsOf(route: YamlPlace): void {
-    for (const child of this.items(this.document.at(route, 'routes'))) this.checkIntervalsOf(child);
+    for (const child of this.document.itemsAt(route, 'routes')) this.checkIntervalsOf(child);
     for (const key of ['active_time_intervals', 'mute_time_intervals']) this.checkIntervalsIn(route, key, 'route');
   }
 
   checkIntervalsOfSchedules(): void {
-    for (const { value } of this.entries('schedules')) {
-      for (const rotation of this.items(this.document.at(value, 'rotations'))) {
+    for (const { value } of this.document.entriesAt(this.document.root, 'schedules')) {
+      for (const rotation of this.document.itemsAt(value, 'rotations')) {
         this.checkIntervalsIn(rotation, 'active_time_intervals', 'rotation');
       }
     }
   }
 
   private checkIntervalsIn(user: YamlPlace, key: string, kind: string): void {
-    for (const place of this.items(this.document.at(user, key))) {
-      const name = this.text(place);
+    for (const place of this.document.itemsAt(user, key)) {
+      const name = this.document.textAt(place);
       if (this.intervalNames.has(name) || (place.node !== null && !isScalar(place.node))) continue;
       this.report(place, `undefined time interval ${quote(name)} used in ${kind}`);
     }
@@ -225,19 +211,10 @@ class SectionChecks {
 
   private namedIntervals(): { name: string; place: YamlPlace; kind: string }[] {
     return ['mute time interval', 'time interval'].flatMap((kind) => {
-      const list = this.items(this.document.at(this.document.root, `${kind.replaceAll(' ', '_')}s`));
+      const list = this.document.itemsAt(this.document.root, `${kind.replaceAll(' ', '_')}s`);
       const places = list.map((interval) => this.document.at(interval, 'name'));
-      return places.flatMap((place) => (place ? [{ name: this.text(place), place, kind }] : []));
+      return places.flatMap((place) => (place ? [{ name: this.document.textAt(place), place, kind }] : []));
     });
-  }
-
-  private items(place: YamlPlace | undefined): YamlPlace[] {
-    return isSeq(place?.node) ? this.document.items(place.node, place.path) : [];
-  }
-
-  /** '' if it is not a scalar. */
-  private text(place: YamlPlace | undefined): string {
-    return isScalar(place?.node) ? sourceText(place.node) : '';
   }
 }
 
@@ -255,36 +232,27 @@ function checkReceivers(decoding: DecodeContext, people: readonly string[]): Yam
   for (const [at, fields] of receivers.entries()) {
     if (fields === undefined) continue;
     const global = globalFor(fields, decoded.global);
-    for (const { index, message } of people.includes(fields.name) ? webhookErrors(fields.entries, global) : []) {
-      findings.push(document.finding(['receivers', at, sectionOf('slack'), index], message));
+    const report = (kind: Kind, index: number, message: string): void => {
+      findings.push(document.finding(['receivers', at, sectionOf(kind), index], message));
+    };
+    // Messages to this contact would not reach the person.
+    for (const [index, entry] of people.includes(fields.name) ? fields.entries.slack.entries() : []) {
+      const inherited = entry && settings.slack.inherit(entry, global);
+      const isIgnored = inherited?.ok === true && isIncomingWebhook(inherited.config);
+      if (isIgnored) report('slack', index, 'an incoming webhook of Slack ignores the channel');
     }
     for (const kind of usedKinds(fields.entries)) {
-      for (const { index, message } of entryErrors(kind, fields.entries, global)) {
-        findings.push(document.finding(['receivers', at, sectionOf(kind), index], message));
+      for (const [index, entry] of fields.entries[kind].entries()) {
+        for (const message of entryErrors(kind, entry, global)) report(kind, index, message);
       }
     }
   }
   return findings;
 }
 
-/** Contacts of a person that the messages would not reach. */
-function webhookErrors({ slack }: EntriesByKind, global: GlobalConfig): { index: number; message: string }[] {
-  return slack.flatMap((entry, index) => {
-    const inherited = entry && settings.slack.inherit(entry, global);
-    const isIgnored = inherited?.ok === true && isIncomingWebhook(inherited.config);
-    return isIgnored ? [{ index, message: 'an incoming webhook of Slack ignores the channel' }] : [];
-  });
-}
-
-function entryErrors<K extends Kind>(
-  kind: K,
-  entries: EntriesByKind,
-  global: GlobalConfig,
-): { index: number; message: string }[] {
-  return entries[kind].flatMap((entry, index) => {
-    if (entry === undefined) return [];
-    if (entry === null) return settings[kind].errorsOfNull(global).map((message) => ({ index, message }));
-    const inherited = settings[kind].inherit(entry, global);
-    return inherited.ok ? [] : inherited.errors.map((message) => ({ index, message }));
-  });
+function entryErrors<K extends Kind>(kind: K, entry: Written[K] | null | undefined, global: GlobalConfig) {
+  if (entry === undefined) return [];
+  if (entry === null) return settings[kind].errorsOfNull(global);
+  const inherited = settings[kind].inherit(entry, global);
+  return inherited.ok ? [] : inherited.errors;
 }

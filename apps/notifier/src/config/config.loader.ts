@@ -3,15 +3,14 @@ import { fileReason } from '@tocsin/common/errors/file-reason';
 import { pause, runInSlices } from '@tocsin/common/time/slices';
 import { EncodingError } from '@tocsin/config/file-text';
 import { textsInFile } from '@tocsin/config/manifests';
-import type { ParseOptions } from '@tocsin/config/parse-yaml';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import { whyUnmatched } from '@tocsin/config/unmatched-pattern.loader';
-import { type Variables, withValues } from '@tocsin/config/variables';
+import { withValues } from '@tocsin/config/variables';
 import { byPosition, type Position, type YamlDocument, type YamlFinding } from '@tocsin/config/yaml-document';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { shiftAt } from '../on-call/schedule';
 import { openTemplates, type TemplateFile } from '../receivers/templates/open-templates.loader';
-import { checkConfig } from './check-config';
+import { checkConfig, type ConfigForm } from './check-config';
 import { compileConfig, resolvePaths } from './compile-config';
 import { configsInManifest } from './configs-in-manifest';
 import { lintAddresses } from './lint-addresses';
@@ -26,22 +25,14 @@ export type LoadedConfig =
   | { ok: false; findings: readonly YamlFinding[] };
 
 /** How an `alertmanager.yml` is read. */
-export interface ConfigOptions {
+export interface ConfigOptions extends ConfigForm {
   readonly matcherMode: MatcherMode;
-  /** See `addExtensions`. Default: none. */
-  readonly extensionsFile?: string | null;
-  /** See `addOnCall`. Default: none. */
-  readonly onCallFile?: string | null;
-  /** Variables that all these files can use. Default: none are replaced. */
-  readonly variables?: Variables | null;
   /** Changes the text of these files before it is read. Default: nothing. */
   readonly editConfig?: (text: string) => string;
   /** The file is only checked here, and used on another machine with other files. Default false. */
   readonly isForOtherMachine?: boolean;
   /** See `ReadableText`: then receivers may use templates that are defined elsewhere. Default false. */
   readonly isPart?: boolean;
-  /** See `ParseOptions`. */
-  readonly inFile?: ParseOptions['inFile'];
 }
 
 /** Reads and checks an `alertmanager.yml`. */
@@ -112,14 +103,8 @@ export async function loadConfigs(
 
 /** `text`: with those of the other files. */
 async function readTexts(text: string, folder: string, options: ConfigOptions): Promise<LoadedConfig> {
-  const { matcherMode, variables = null, isForOtherMachine = false, isPart = false, inFile } = options;
-  const form = {
-    extensionsFile: options.extensionsFile || null,
-    onCallFile: options.onCallFile || null,
-    variables,
-    ...(inFile && { inFile }),
-  };
-  const checked = await runInSlices(checkConfig(text, matcherMode, form));
+  const { matcherMode, variables = null, isForOtherMachine = false, isPart = false } = options;
+  const checked = await runInSlices(checkConfig(text, matcherMode, options));
   if (!checked.ok) return checked;
   const { document, warnings } = checked;
   const file = resolvePaths(checked.file, folder);

@@ -180,13 +180,13 @@ class Conversion {
   /** An entry of a map, which is `{key: …, value: …}` in the resource. */
   private keyAndValue(item: YamlPlace): PlacedEntry[] {
     const value = this.document.at(item, 'value');
-    const key = this.text(item, 'key');
+    const key = this.document.textAt(item, 'key');
     return value ? [{ key, keyOffset: item.offset, value: this.convert(value, undefined) }] : [];
   }
 
   /** The text that `alertmanager.yml` has instead of an object. */
   private textOf(place: YamlPlace, path: string): string {
-    const text = (key: string): string => this.text(place, key);
+    const text = (key: string): string => this.document.textAt(place, key);
     if (path.endsWith('matchers')) {
       const operator = text('matchType') || (text('regex') === 'true' ? '=~' : '=');
       return `${text('name')}${operator}${quote(text('value'))}`;
@@ -200,13 +200,8 @@ class Conversion {
   private noteReference(place: YamlPlace): void {
     const inside = ['secret', 'configMap'].map((kind) => this.document.at(place, kind));
     const reference = inside.find((found) => found !== undefined) ?? place;
-    const name = `${this.text(reference, 'name')}/${this.text(reference, 'key')}`;
+    const name = `${this.document.textAt(reference, 'name')}/${this.document.textAt(reference, 'key')}`;
     if (!this.references.has(name)) this.references.set(name, place);
-  }
-
-  private text(place: YamlPlace, key: string): string {
-    const node = this.document.at(place, key)?.node;
-    return isScalar(node) ? sourceText(node) : '';
   }
 }
 

@@ -48,12 +48,9 @@ class Merge {
   ) {}
 
   addToReceivers(list: YamlPlace | undefined): void {
-    const receivers = new Map(
-      this.items(this.main.at(this.main.root, 'receivers')).map(
-        (place) => [this.main.textAt(place, 'name'), place] as const,
-      ),
-    );
-    for (const entry of this.items(list)) {
+    const places = this.main.itemsAt(this.main.root, 'receivers');
+    const receivers = new Map(places.map((place) => [this.main.textAt(place, 'name'), place]));
+    for (const entry of this.main.itemsAt(list)) {
       const name = this.main.textAt(entry, 'name');
       const receiver = receivers.get(name);
       if (receiver === undefined) {
@@ -71,7 +68,7 @@ class Merge {
   /** A map has settings for all integrations of a kind. Only kinds that Alertmanager does not have can be lists of new integrations. */
   private addIntegrations(receiver: YamlPlace, setting: Pair, settings: YamlPlace | undefined): void {
     const key = nameOf(setting);
-    const integrations = this.items(this.main.at(receiver, key));
+    const integrations = this.main.itemsAt(receiver, key);
     if (settings === undefined) return;
     if (integrations.length === 0 && TOCSIN_SECTIONS.has(key) && isSeq(settings.node))
       this.addSettings([receiver], [setting]);
@@ -81,13 +78,8 @@ class Merge {
   }
 
   addToRoutes(list: YamlPlace | undefined): void {
-    const routes = new Map<string, WrittenRoute[]>();
-    for (const route of this.routesBelow(this.main.at(this.main.root, 'route'))) {
-      const same = routes.get(route.receiver);
-      if (same === undefined) routes.set(route.receiver, [route]);
-      else same.push(route);
-    }
-    for (const entry of this.items(list)) {
+    const routes = Map.groupBy(this.routesBelow(this.main.at(this.main.root, 'route')), ({ receiver }) => receiver);
+    for (const entry of this.main.itemsAt(list)) {
       const { receiver, matchers } = this.written(entry);
       const hasMatchers = this.main.at(entry, 'matchers') !== undefined;
       const found = (routes.get(receiver) ?? []).filter((route) => !hasMatchers || isSame(route.matchers, matchers));
@@ -104,7 +96,7 @@ class Merge {
   addSettings(targets: readonly YamlPlace[], settings: readonly Pair[]): void {
     for (const target of targets) {
       if (!isMap(target.node)) continue;
-      const present = new Map(this.entriesOf(target).map((entry) => [entry.key, entry.keyOffset]));
+      const present = new Map(this.main.entriesAt(target).map((entry) => [entry.key, entry.keyOffset]));
       for (const setting of settings) {
         const other = present.get(nameOf(setting));
         if (other === undefined) target.node.items.push(setting);
@@ -117,26 +109,18 @@ class Merge {
     }
   }
 
-  private entriesOf(place: YamlPlace | undefined) {
-    return isMap(place?.node) ? this.main.entries(place.node, place.path) : [];
-  }
-
-  private items(place: YamlPlace | undefined): YamlPlace[] {
-    return isSeq(place?.node) ? this.main.items(place.node, place.path) : [];
-  }
-
   private *routesBelow(place: YamlPlace | undefined): Generator<WrittenRoute> {
     if (place === undefined) return;
     yield this.written(place);
-    for (const child of this.items(this.main.at(place, 'routes'))) yield* this.routesBelow(child);
+    for (const child of this.main.itemsAt(place, 'routes')) yield* this.routesBelow(child);
   }
 
   private written(place: YamlPlace): WrittenRoute {
     const pairs = (key: string) =>
-      Object.fromEntries(this.entriesOf(this.main.at(place, key)).map((entry) => [entry.key, textOf(entry.value)]));
-    const lists = this.items(this.main.at(place, 'matchers')).map((item) =>
-      parseMatchers(textOf(item), this.matcherMode),
-    );
+      Object.fromEntries(this.main.entriesAt(place, key).map((entry) => [entry.key, this.main.textAt(entry.value)]));
+    const lists = this.main
+      .itemsAt(place, 'matchers')
+      .map((item) => parseMatchers(this.main.textAt(item), this.matcherMode));
     const matchers = lists.flatMap((parsed) => (parsed.ok ? parsed.matchers : []));
     const receiver = this.main.textAt(place, 'receiver');
     try {
@@ -154,10 +138,6 @@ class Merge {
   private report(place: YamlPlace, message: string): void {
     this.findings.push({ ...this.main.position(place.offset), path: place.path, message });
   }
-}
-
-function textOf({ node }: YamlPlace): string {
-  return isScalar(node) ? sourceText(node) : '';
 }
 
 function isSame(a: readonly Matcher[], b: readonly Matcher[]): boolean {

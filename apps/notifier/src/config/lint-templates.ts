@@ -1,32 +1,30 @@
 import { Secret } from '@tocsin/config/secret';
 import { sourceText, type YamlDocument, type YamlPlace } from '@tocsin/config/yaml-document';
-import { isMap, isScalar, isSeq } from 'yaml';
+import { isScalar } from 'yaml';
 import type { IntegrationConfig } from '../receivers/integration-kinds';
 import { type Receiver, sectionOf } from '../receivers/receiver.schema';
 import { DEFAULT_TEMPLATES } from '../receivers/templates/default-templates';
-import { type TypicalGroup, typicalGroups } from '../receivers/templates/examples';
+import { typicalGroups } from '../receivers/templates/examples';
 import { functionAdvice, redactTemplateError } from '../receivers/templates/template-errors';
-import type { TemplateForm, TemplateLanguage, TemplateLibrary } from '../receivers/templates/templates';
+import type { TemplateForm } from '../receivers/templates/templates';
 import type { LintFinding, NotifierConfig } from './notifier-config';
 
 /** Renders all templates of receivers with typical notifications. An error in a default template has the position of the
  *  integration. `findsUndefined`: whether to report calls of templates that do not exist. */
-export function lintTemplates(
-  config: Pick<NotifierConfig, 'receivers' | 'templates' | 'templateFiles'>,
-  document: YamlDocument,
-  findsUndefined = true,
-): LintFinding[] {
+export function lintTemplates(config: NotifierConfig, document: YamlDocument, findsUndefined = true): LintFinding[] {
   const findings: LintFinding[] = [];
-  for (const failure of templateFailures(config)) {
-    if (!findsUndefined && UNDEFINED.test(failure.error)) continue;
-    const entry = ['receivers', failure.at, sectionOf(failure.kind), failure.index];
-    const place = findText(document, document.placeOf(entry), failure.source);
-    findings.push({
-      ...document.position(place?.offset ?? document.offsetOf(entry)),
-      path: entry,
-      code: 'template-fails',
-      message: `template error, the fallback message would be sent: ${failure.error}${functionAdvice(failure.error)}`,
-    });
+  const errorOf = errorFinder(config);
+  for (const [at, receiver] of config.receivers.entries()) {
+    for (const integration of receiver.integrations) {
+      const path = ['receivers', at, sectionOf(integration.kind), integration.index];
+      for (const template of templatesOf(integration)) {
+        const error = errorOf(template, receiver);
+        if (error === null || (!findsUndefined && UNDEFINED.test(error))) continue;
+        const offset = findText(document, document.placeOf(path), template.source)?.offset ?? document.offsetOf(path);
+        const message = `template error, the fallback message would be sent: ${error}${functionAdvice(error)}`;
+        findings.push({ ...document.position(offset), path, code: 'template-fails', message });
+      }
+    }
   }
   return findings;
 }
@@ -36,63 +34,40 @@ const UNDEFINED = /template "[^"]*" not defined|partial \S+ could not be found/;
 
 function findText(document: YamlDocument, place: YamlPlace, text: string): YamlPlace | undefined {
   if (isScalar(place.node)) return sourceText(place.node) === text ? place : undefined;
-  for (const child of childrenOf(document, place)) {
+  for (const child of [...document.entriesAt(place).map(({ value }) => value), ...document.itemsAt(place)]) {
     const found = findText(document, child, text);
     if (found !== undefined) return found;
   }
   return undefined;
 }
 
-function childrenOf(document: YamlDocument, { node, path }: YamlPlace): YamlPlace[] {
-  if (isMap(node)) return document.entries(node, path).map(({ value }) => value);
-  return isSeq(node) ? document.items(node, path) : [];
-}
-
-interface TemplateFailure {
-  /** Position of the receiver in the file. */
-  readonly at: number;
-  readonly kind: IntegrationConfig['kind'];
-  readonly index: number;
-  readonly source: string;
-  /** `template: NAME:LINE:COL: … (on a resolved group)`. */
-  readonly error: string;
-}
-
 const EXTERNAL_URL = 'http://notifier.example';
 
-/** Renders equal templates only once, and those that differ only in their texts, too. */
-function templateFailures({
-  receivers,
-  templates: library,
-  templateFiles,
-}: Pick<NotifierConfig, 'receivers' | 'templates' | 'templateFiles'>): TemplateFailure[] {
-  const known = new Map<string, readonly string[]>();
-  function errorsOnce(template: Template, receiver: Receiver): readonly string[] {
-    const { form, isSecret, source } = template;
-    const key = `${receiver.templateLanguage} ${form} ${isSecret} ${source}`;
-    const errors = known.get(key) ?? findErrors(template, receiver);
-    known.set(key, errors);
-    return errors;
+/** Returns a function that finds the first error of a template: `template: NAME:LINE:COL: … (on a resolved group)`. It renders equal
+ *  templates only once, and those that differ only in their texts, too. */
+function errorFinder({ templates, templateFiles }: NotifierConfig) {
+  const known = new Map<string, string | null>();
+
+  function errorOf(template: Template, receiver: Receiver): string | null {
+    const key = `${receiver.templateLanguage} ${template.form} ${template.isSecret} ${template.source}`;
+    if (!known.has(key)) known.set(key, findError(template, receiver));
+    return known.get(key) ?? null;
   }
-  function findErrors(template: Template, receiver: Receiver): readonly string[] {
-    const { name, templateLanguage } = receiver;
+
+  function findError(template: Template, receiver: Receiver): string | null {
+    const { source, form, isSecret } = template;
     // A file can replace the built-in templates.
-    if (templateFiles.length === 0 && templateLanguage === 'go' && callsBuiltIn(template.source)) return [];
-    const source = withoutTexts(template);
-    const isValid = source !== template.source && errorsOnce({ ...template, source }, receiver).length === 0;
-    return isValid ? [] : errorsOf(template, library, templateLanguage, typicalGroups(name, EXTERNAL_URL));
-  }
-  const failures: TemplateFailure[] = [];
-  for (const [at, receiver] of receivers.entries()) {
-    for (const integration of receiver.integrations) {
-      const { kind, index } = integration;
-      for (const template of templatesOf(integration)) {
-        const { source } = template;
-        for (const error of errorsOnce(template, receiver)) failures.push({ at, kind, index, source, error });
-      }
+    if (templateFiles.length === 0 && receiver.templateLanguage === 'go' && callsBuiltIn(source)) return null;
+    const actions = withoutTexts(template);
+    if (actions !== source && errorOf({ ...template, source: actions }, receiver) === null) return null;
+    for (const { description, facts } of typicalGroups(receiver.name, EXTERNAL_URL)) {
+      const rendered = templates[receiver.templateLanguage].of(facts)[form](source);
+      if (!rendered.ok) return `${isSecret ? redactTemplateError(rendered.error) : rendered.error} (on ${description})`;
     }
+    return null;
   }
-  return failures;
+
+  return errorOf;
 }
 
 /** As most default values do. */
@@ -111,20 +86,6 @@ interface Template {
   readonly form: TemplateForm;
   /** Then it must not appear in messages. */
   readonly isSecret: boolean;
-}
-
-function errorsOf(
-  { source, form, isSecret }: Template,
-  library: TemplateLibrary,
-  language: TemplateLanguage,
-  groups: readonly TypicalGroup[],
-): readonly string[] {
-  const shown = (error: string): string => (isSecret ? redactTemplateError(error) : error);
-  for (const { description, facts } of groups) {
-    const rendered = library[language].of(facts)[form](source);
-    if (!rendered.ok) return [`${shown(rendered.error)} (on ${description})`];
-  }
-  return [];
 }
 
 /** Settings that are not templates, even if they contain `{{`. */

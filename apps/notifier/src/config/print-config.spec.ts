@@ -209,8 +209,8 @@ templates:
   it.each(readdirSync(folder).filter((name) => name.startsWith('intervals')))('keeps the meaning of %s', (name) => {
     const file = read(readFileSync(`${folder}/${name}`, 'utf8'));
     const again = read(print(file));
-    expect(again.timeIntervals).toEqual(file.timeIntervals);
-    expect(again.muteTimeIntervals).toEqual(file.muteTimeIntervals);
+    expect(again.time_intervals).toEqual(file.time_intervals);
+    expect(again.mute_time_intervals).toEqual(file.mute_time_intervals);
   });
 
   it.each(readdirSync(folder))('hides the secrets of %s', (name) => {

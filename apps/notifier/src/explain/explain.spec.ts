@@ -1,3 +1,4 @@
+import type { ExplainedRoute } from '@tocsin/api/explanation';
 import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
@@ -16,7 +17,6 @@ import type { StoredSilence } from '../silences/silence';
 import { SilenceLookup } from '../silences/silence-lookup';
 import { firingSentence } from './alert-sentences';
 import { answerFor } from './answer';
-import type { RouteTrace } from './explain-alert';
 import { ExplainService } from './explain.service';
 import { sentenceText } from './sentence';
 import { recordingIntegrations } from './simulation/simulated-notifier.service';
@@ -126,9 +126,9 @@ async function advance(ms: number): Promise<void> {
 }
 
 /** Receiver and outcome of a route and, in lists of their own, its child routes. */
-const outcomes = (trace: RouteTrace): unknown[] => [
-  `${trace.route.receiver} ${trace.outcome}${trace.notifies ? ', notifies' : ''}`,
-  ...trace.children.map(outcomes),
+const outcomes = (trace: ExplainedRoute): unknown[] => [
+  `${trace.receiver} ${trace.outcome}${trace.notifies ? ', notifies' : ''}`,
+  ...trace.routes.map(outcomes),
 ];
 
 describe('ExplainService', () => {
@@ -139,11 +139,11 @@ describe('ExplainService', () => {
       ['db not matched'],
       ['pager matched, notifies'],
       ['chat matched, notifies'],
-      ['mail not evaluated'],
+      ['mail not asked'],
     ]);
-    expect(route.children[0]?.matchers).toEqual([{ text: 'team="db"', matches: false }]);
-    expect(route.children[1]?.matchers).toEqual([{ text: 'severity="critical"', matches: true }]);
-    expect(route.children[3]?.matchers).toEqual([]);
+    expect(route.routes[0]?.matchers).toEqual([{ text: 'team="db"', matches: false }]);
+    expect(route.routes[1]?.matchers).toEqual([{ text: 'severity="critical"', matches: true }]);
+    expect(route.routes[3]?.matchers).toEqual([]);
     const other = await service.explain({ alertname: 'x' }, null);
     expect(outcomes(other.route).at(-1)).toEqual(['mail matched, notifies']);
   });

@@ -1,5 +1,6 @@
 import type { AlertingRule, PrometheusResponse, RuleAlert, Rules } from '@tocsin/api/rules';
 import { type Labels, labelsOf, labelValue } from '@tocsin/labels/label-set';
+import { parseJsonObject } from '../receivers/sending/http-outcome';
 
 /** Answer of an evaluator to a `GET` request. */
 export type EvaluatorResponse =
@@ -56,7 +57,7 @@ export function readData<Data>(
   response: EvaluatorResponse,
 ): { readonly kind: 'data'; readonly data: Data } | Exclude<EvaluatorResponse, { kind: 'response' }> {
   if (response.kind !== 'response') return response;
-  const answer = readAnswer<Data>(response.body);
+  const answer = parseJsonObject(response.body) as PrometheusResponse<Data> | null;
   if (answer?.status === 'success') return { kind: 'data', data: answer.data };
   return { kind: 'failed', reason: answer?.error ?? `it answered with status ${response.status}` };
 }
@@ -90,14 +91,6 @@ function isPossible(rule: AlertingRule, wanted: Labels): boolean {
   return Object.entries(rule.labels).every(
     ([name, value]) => value.includes('{{') || (labelValue(wanted, name) ?? value) === value,
   );
-}
-
-function readAnswer<Data>(body: string): PrometheusResponse<Data> | null {
-  try {
-    return JSON.parse(body) as PrometheusResponse<Data>;
-  } catch {
-    return null;
-  }
 }
 
 /** The alert with these labels at its rule. An evaluator of an earlier version does not say which external labels are added. */

@@ -27,21 +27,12 @@ export async function loadYamlFile<Content extends Parsed>(
   if (!parsed.ok) return refuse(parsed.findings);
   const values = yamlValues(parsed.document);
   if (values.findings.length > 0) return refuse(values.findings);
-  const content = parse(values.value);
-  if (isOk(content)) return { ok: true, value: content };
+  const content: Parsed = parse(values.value);
+  if (content.ok) return { ok: true, value: content as Extract<Content, { ok: true }> };
   return refuse(
-    errorsOf(content).map(({ path, message }) => {
+    content.errors.map(({ path, message }) => {
       const name = path.at(-1);
       return values.finding(path, typeof name === 'string' ? `${name}: ${message}` : message);
     }),
   );
-}
-
-// TypeScript does not narrow a generic union by its `ok`.
-function isOk<Content extends Parsed>(content: Content): content is Extract<Content, { ok: true }> {
-  return content.ok;
-}
-
-function errorsOf(content: Parsed): readonly InputError[] {
-  return content.ok ? [] : content.errors;
 }

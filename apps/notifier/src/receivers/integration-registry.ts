@@ -3,7 +3,7 @@ import type { Integration } from '../notifications/integration';
 /** The integrations of a configuration. */
 export class IntegrationRegistry {
   private readonly integrationsByKey: ReadonlyMap<string, Integration>;
-  private readonly integrationsByReceiver = new Map<string, Integration[]>();
+  private readonly integrationsByReceiver: ReadonlyMap<string, readonly Integration[]>;
 
   constructor(
     private readonly integrations: readonly Integration[],
@@ -11,11 +11,7 @@ export class IntegrationRegistry {
     private readonly unusable: ReadonlyMap<string, string> = new Map(),
   ) {
     this.integrationsByKey = new Map(integrations.map((integration) => [integration.key, integration]));
-    for (const integration of integrations) {
-      const siblings = this.integrationsByReceiver.get(integration.receiver);
-      if (siblings) siblings.push(integration);
-      else this.integrationsByReceiver.set(integration.receiver, [integration]);
-    }
+    this.integrationsByReceiver = Map.groupBy(integrations, ({ receiver }) => receiver);
   }
 
   all(): readonly Integration[] {

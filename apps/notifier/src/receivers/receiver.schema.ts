@@ -126,12 +126,8 @@ function compileEntries<K extends Kind>(kind: K, entries: EntriesByKind, global:
     if (entry == null) throw new TypeError('the receiver has invalid entries');
     const inherited = settings[kind].inherit(entry, global);
     if (!inherited.ok) throw new TypeError(`the receiver has incomplete entries: ${inherited.errors.join()}`);
-    return asIntegration(kind, index, inherited.config);
+    return { kind, index, config: inherited.config } as IntegrationConfig<K>;
   });
-}
-
-function asIntegration<K extends Kind>(kind: K, index: number, config: unknown): IntegrationConfig<K> {
-  return { kind, index, config } as unknown as IntegrationConfig<K>;
 }
 
 export interface Receiver {

@@ -41,11 +41,7 @@ export function findNotificationDifferences(
   intervalMs: number,
 ): NotificationDifference[] {
   const startOf = (timeMs: number): number => timeMs - (timeMs % intervalMs);
-  const checked = new Map<string, ExpectedNotification[]>();
-  for (const one of expected) {
-    const key = JSON.stringify([one.receiver, startOf(one.evalTimeMs)]);
-    checked.set(key, [...(checked.get(key) ?? []), one]);
-  }
+  const checked = Map.groupBy(expected, (one) => JSON.stringify([one.receiver, startOf(one.evalTimeMs)]));
   return Array.from(checked.values(), (items): NotificationDifference => {
     const [{ receiver, evalTimeMs }] = items as [ExpectedNotification];
     const fromMs = startOf(evalTimeMs);

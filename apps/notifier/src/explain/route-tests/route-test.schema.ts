@@ -3,8 +3,7 @@ import type { Labels } from '@tocsin/labels/label-set';
 import { z } from 'zod';
 import { timestamp } from '../request-fields.schema';
 import { buildScenario, scenarioFields, scenarioTime, toEpochMs } from '../simulation/scenario.schema';
-import { DEFAULT_SCENARIO_LIMITS } from '../simulation/simulation';
-import type { RouteTest } from './route-test';
+import { DEFAULT_SCENARIO_LIMITS, type Scenario } from '../simulation/simulation';
 
 /** Default start of a test: a Monday at noon, so that the result does not depend on the current day. */
 const DEFAULT_START_MS = Date.UTC(2026, 0, 5, 12);
@@ -39,6 +38,7 @@ const test = z.strictObject({
   at: timestamp.optional(),
   ...fieldsWithoutStart,
   expect: z.strictObject({
+    /** All receivers to which the alerts are routed. */
     receivers: z.array(z.string()).optional(),
     groups: z.array(group).optional(),
     notifications: z.array(notification).optional(),
@@ -50,6 +50,21 @@ const testFile = z.strictObject({
   config: z.string().min(1, 'expected a file name').optional(),
   tests: z.array(test).min(1, 'expected at least one test'),
 });
+
+/** What is absent can have any value. `alerts`: some labels of each alert. */
+export type ExpectedGroup = z.output<typeof group>;
+
+/** As `ExpectedGroup`. */
+export type ExpectedNotification = Omit<z.output<typeof notification>, 'at' | 'person'> & { atMs: number | undefined };
+
+/** A test in a file for `tocsin test routes`. What `expect` leaves out is not checked. */
+export interface RouteTest {
+  readonly name: string;
+  readonly scenario: Scenario;
+  readonly expect: Omit<z.output<typeof test>['expect'], 'notifications'> & {
+    readonly notifications: readonly ExpectedNotification[] | undefined;
+  };
+}
 
 export type ParsedRouteTests =
   | { ok: true; /** Null: not set. */ config: string | null; tests: readonly RouteTest[] }
@@ -70,30 +85,12 @@ export function parseRouteTests(content: unknown): ParsedRouteTests {
       errors.push(...built.errors.map(({ path, message }) => ({ path: ['tests', index, ...path], message })));
       return [];
     }
-    const { receivers, groups, notifications } = fields.expect;
-    return [
-      {
-        name: fields.name,
-        scenario: built.scenario,
-        expect: {
-          receivers: receivers ?? null,
-          groups:
-            groups?.map(({ receiver, labels, alerts }) => ({
-              receiver: receiver ?? null,
-              labels: labels ?? null,
-              alerts: alerts ?? null,
-            })) ?? null,
-          notifications:
-            notifications?.map(({ at, receiver, person, status, reason, alerts }) => ({
-              atMs: at === undefined ? null : toEpochMs(at, startMs),
-              receiver: receiver ?? person ?? null,
-              status: status ?? null,
-              reason: reason ?? null,
-              alerts: alerts ?? null,
-            })) ?? null,
-        },
-      },
-    ];
+    const notifications = fields.expect.notifications?.map(({ at, person, ...expected }) => ({
+      ...expected,
+      atMs: at && toEpochMs(at, startMs),
+      receiver: expected.receiver ?? person,
+    }));
+    return [{ name: fields.name, scenario: built.scenario, expect: { ...fields.expect, notifications } }];
   });
   return errors.length > 0 ? { ok: false, errors } : { ok: true, config: parsed.data.config ?? null, tests };
 }

@@ -1,13 +1,7 @@
 import { inputErrorText } from '@tocsin/common/errors/input-errors';
 import { describe, expect, it } from 'vitest';
-import {
-  type ActualNotification,
-  findDifferences,
-  hasDifferences,
-  type RouteTest,
-  type RouteTestOutcome,
-} from './route-test';
-import { parseRouteTests } from './route-test.schema';
+import { type ActualNotification, findDifferences, hasDifferences, type RouteTestOutcome } from './route-test';
+import { parseRouteTests, type RouteTest } from './route-test.schema';
 
 const startMs = Date.UTC(2026, 0, 5, 12);
 

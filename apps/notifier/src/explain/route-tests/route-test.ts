@@ -1,37 +1,6 @@
 import type { Labels } from '@tocsin/labels/label-set';
 import { hasLabels } from '../rule-lookup';
-import type { Scenario } from '../simulation/simulation';
-
-/** A test in a file for `tocsin test routes`. */
-export interface RouteTest {
-  readonly name: string;
-  readonly scenario: Scenario;
-  /** Null: not checked. */
-  readonly expect: {
-    /** All receivers to which the alerts are routed. */
-    readonly receivers: readonly string[] | null;
-    readonly groups: readonly ExpectedGroup[] | null;
-    readonly notifications: readonly ExpectedNotification[] | null;
-  };
-}
-
-/** Null: any value. */
-export interface ExpectedGroup {
-  readonly receiver: string | null;
-  readonly labels: Labels | null;
-  /** Some labels of each alert in the group. */
-  readonly alerts: readonly Labels[] | null;
-}
-
-/** Null: any value. */
-export interface ExpectedNotification {
-  readonly atMs: number | null;
-  readonly receiver: string | null;
-  readonly status: string | null;
-  readonly reason: string | null;
-  /** Some labels of each alert in the notification. */
-  readonly alerts: readonly Labels[] | null;
-}
+import type { ExpectedGroup, ExpectedNotification, RouteTest } from './route-test.schema';
 
 export interface ActualGroup {
   readonly receiver: string;
@@ -82,7 +51,7 @@ export function hasDifferences({ receivers, groups, notifications }: RouteTestDi
 function matchesGroup(expected: ExpectedGroup, actual: ActualGroup): boolean {
   return (
     (expected.receiver ?? actual.receiver) === actual.receiver &&
-    (expected.labels === null ||
+    (expected.labels === undefined ||
       (hasLabels(actual.labels, expected.labels) && hasLabels(expected.labels, actual.labels))) &&
     matchesAlerts(expected.alerts, actual.alerts)
   );
@@ -98,7 +67,7 @@ function matchesNotification(expected: ExpectedNotification, actual: ActualNotif
   );
 }
 
-export function matchesAlerts(expected: readonly Labels[] | null, actual: readonly Labels[]): boolean {
+export function matchesAlerts(expected: readonly Labels[] | undefined, actual: readonly Labels[]): boolean {
   const { missing, extra } = compare(expected, actual, (some, labels) => hasLabels(labels, some));
   return missing.length + extra.length === 0;
 }
@@ -108,11 +77,11 @@ export function matchesAlerts(expected: readonly Labels[] | null, actual: readon
  * pairs are rearranged when that makes room (augmenting paths in a bipartite graph).
  */
 export function compare<Expected, Actual>(
-  expected: readonly Expected[] | null,
+  expected: readonly Expected[] | undefined,
   actual: readonly Actual[],
   matches: (expected: Expected, actual: Actual) => boolean,
 ): Difference<Expected, Actual> {
-  if (expected === null) return { missing: [], extra: [] };
+  if (expected === undefined) return { missing: [], extra: [] };
   /** Actual item → index of the expected one. */
   const pairs = new Map<Actual, number>();
   const pairUp = (index: number, visited: Set<Actual>): boolean => {

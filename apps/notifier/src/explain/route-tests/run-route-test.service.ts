@@ -3,7 +3,8 @@ import { GroupIndex, type GroupRef } from '../../pipeline/groups';
 import type { NotifierMetrics } from '../../pipeline/notifier.metrics';
 import { SimulatedNotifier } from '../simulation/simulated-notifier.service';
 import type { Scenario, SimulatedNotification } from '../simulation/simulation';
-import type { ActualGroup, ActualNotification, RouteTest, RouteTestOutcome } from './route-test';
+import type { ActualGroup, ActualNotification, RouteTestOutcome } from './route-test';
+import type { RouteTest } from './route-test.schema';
 
 export async function runRouteTest(
   config: NotifierConfig,
@@ -12,7 +13,7 @@ export async function runRouteTest(
 ): Promise<RouteTestOutcome> {
   const groups = groupsOf(config, scenario);
   const receivers = [...new Set(groups.map(({ receiver }) => receiver))];
-  if (expect.notifications === null) return { receivers, groups, notifications: null };
+  if (expect.notifications === undefined) return { receivers, groups, notifications: null };
   const { notifications } = await new SimulatedNotifier(config, scenario, metrics).run();
   return { receivers, groups, notifications: distinct(notifications) };
 }

@@ -41,21 +41,16 @@ export class RenderTemplateService {
     const { template, type, group, receiver: name } = request;
     const receiver = config.receivers.find((one) => one.name === name);
     if (name !== null && receiver === undefined) return 'unknown receiver';
+    const typical = typicalGroups('', '')[0]!.facts.notification;
     return this.preview.render({
       template,
       type,
       language: request.language ?? receiver?.templateLanguage ?? config.templateLanguage,
       receiver: name ?? 'receiver',
       externalUrl: this.externalUrl(),
-      notification: group === null ? typicalNotification() : exampleNotification(group, this.clock.nowMs()),
+      notification: group === null ? typical : exampleNotification(group, this.clock.nowMs()),
     });
   }
-}
-
-function typicalNotification(): Notification {
-  const [example] = typicalGroups('', '');
-  if (example === undefined) throw new Error('no typical groups');
-  return example.facts.notification;
 }
 
 /** `library`: the templates that it can call. */

@@ -1,8 +1,8 @@
-import { fingerprint } from '@tocsin/labels/fingerprint';
 import { type Labels, labelSetText, labelsOf, labelValue } from '@tocsin/labels/label-set';
 import type { Notification } from '../../notifications/integration';
 import type { ReceiverData } from '../../notifications/notification-record';
 import { opensIncidents } from '../../receivers/integration-kinds';
+import { madeUpAlert, madeUpNotification } from '../../receivers/templates/examples';
 
 /** What to send to test a receiver. */
 export interface TestRequest {
@@ -30,30 +30,19 @@ const FIRING_TIME_MS = 60_000;
 export function buildTestNotification(request: TestRequest, receiver: string, nowMs: number): Notification {
   const alertname = labelValue(request.labels, 'alertname') ?? 'TocsinTest';
   const labels = labelsOf([['alertname', alertname], ...Object.entries(request.labels), [MARK, MARK_VALUE]]);
-  const id = fingerprint(labels);
   const isResolved = request.status === 'resolved';
-  return {
-    reason: isResolved ? 'all alerts resolved' : 'first notification',
+  const alert = madeUpAlert({
+    labels,
+    annotations: withMark(request.annotations, receiver),
+    startsAtMs: isResolved ? nowMs - FIRING_TIME_MS : nowMs,
+    endsAtMs: isResolved ? nowMs : 0,
+  });
+  return madeUpNotification({
     sequence: nowMs,
-    groupKey: `{}:${labelSetText({ [MARK]: `${receiver}/${id}` })}`,
+    groupKey: `{}:${labelSetText({ [MARK]: `${receiver}/${alert.fingerprint}` })}`,
     groupLabels: { alertname, [MARK]: MARK_VALUE },
-    routeLabels: {},
-    alerts: [
-      {
-        fingerprint: id,
-        labels,
-        annotations: withMark(request.annotations, receiver),
-        startsAtMs: isResolved ? nowMs - FIRING_TIME_MS : nowMs,
-        endsAtMs: isResolved ? nowMs : 0,
-        startsAtOffsetMin: 0,
-        endsAtOffsetMin: 0,
-        generatorURL: '',
-        version: 1,
-      },
-    ],
-    receiverData: {},
-    previous: null,
-  };
+    alerts: [alert],
+  });
 }
 
 function withMark(annotations: Labels, receiver: string): Labels {

@@ -39,6 +39,10 @@ export type FieldTable = Readonly<Record<string, Field<unknown>>>;
 
 export type ValuesOf<F> = { readonly [K in keyof F]: F[K] extends Field<infer T> ? T : never };
 
+export function field<T>(key: string, decoder: Decoder<T>, show: (value: T) => unknown): Field<T> {
+  return { key, decoder, show };
+}
+
 /** A section with these fields. `typeName` is the name of its type in messages. */
 export function section<F extends FieldTable>(
   fields: F,
@@ -62,11 +66,7 @@ export function sectionView<F extends FieldTable>(fields: F, values: ValuesOf<F>
 
 /** A text or template. Omitted if it is empty by default. */
 export function text(key: string, fallback = ''): Field<string> {
-  return {
-    key,
-    decoder: withDefault(string, fallback),
-    show: (value) => (value === '' && fallback === '' ? undefined : value),
-  };
+  return field(key, withDefault(string, fallback), (value) => (value === '' && fallback === '' ? undefined : value));
 }
 
 /** A file name; '' for none. */
@@ -74,53 +74,53 @@ export const file: (key: string) => Field<string> = text;
 
 /** A secret text; empty for none. */
 export function secretText(key: string): Field<Secret> {
-  return { key, decoder: secret, show: (value) => value.toString() || undefined };
+  return field(key, secret, (value) => value.toString() || undefined);
 }
 
 /** A secret HTTP URL; empty for none. */
 export function secretUrl(key: string): Field<Secret> {
-  return { key, decoder: secretUrlDecoder, show: (value) => value.toString() || undefined };
+  return field(key, secretUrlDecoder, (value) => value.toString() || undefined);
 }
 
 /** An HTTP URL; '' for none. Omitted if it is `omitted`. */
 export function url(key: string, omitted = ''): Field<string> {
-  return { key, decoder: urlOr(''), show: (value) => (value === '' || value === omitted ? undefined : value) };
+  return field(key, urlOr(''), (value) => (value === '' || value === omitted ? undefined : value));
 }
 
 /** `host:port`; '' for none. */
 export function hostPort(key: string): Field<string> {
-  return { key, decoder: hostPortDecoder, show: (value) => value || undefined };
+  return field(key, hostPortDecoder, (value) => value || undefined);
 }
 
 /** Omitted if it is false by default. */
 export function flag(key: string, fallback = false): Field<boolean> {
-  return { key, decoder: withDefault(bool, fallback), show: (value) => (value || fallback ? value : undefined) };
+  return field(key, withDefault(bool, fallback), (value) => (value || fallback ? value : undefined));
 }
 
 /** Default false; never omitted. */
 export function shownFlag(key: string): Field<boolean> {
-  return { key, decoder: withDefault(bool, false), show: (value) => value };
+  return field(key, withDefault(bool, false), (value) => value);
 }
 
 /** Null: not set. */
 export function flagOrUnset(key: string): Field<boolean | null> {
-  return { key, decoder: orNull(bool), show: (value) => value ?? undefined };
+  return field(key, orNull(bool), (value) => value ?? undefined);
 }
 
 /** A non-negative integer; default 0. */
 export function count(key: string): Field<number> {
-  return { key, decoder: withDefault(uint, 0), show: (value) => value };
+  return field(key, withDefault(uint, 0), (value) => value);
 }
 
 /** 0 for none. */
 export function integer(key: string, decoder: Decoder<number>): Field<number> {
-  return { key, decoder: withDefault(decoder, 0), show: (value) => value || undefined };
+  return field(key, withDefault(decoder, 0), (value) => value || undefined);
 }
 
 /** A Go duration, ms; 0 for none. Negative durations count as 0. */
 export function timeoutMs(key: string): Field<number> {
   const decoder = custom(goDuration, (ms) => Math.max(0, ms));
-  return { key, decoder: withDefault(decoder, 0), show: (ms) => (ms === 0 ? undefined : formatDurationMs(ms)) };
+  return field(key, withDefault(decoder, 0), (ms) => (ms === 0 ? undefined : formatDurationMs(ms)));
 }
 
 /** A Go duration with units, ms. */
@@ -129,37 +129,31 @@ export function goDurationMs(key: string, fallbackMs: number): Field<number> {
     const parsed = parseDurationMs(value);
     return parsed.ok ? parsed.ms : report(parsed.error);
   });
-  return {
-    key,
-    decoder: withDefault(nullAs(0, decoder), fallbackMs),
-    show: (ms) => (ms === 0 && fallbackMs === 0 ? undefined : formatDurationMs(ms)),
-  };
+  return field(key, withDefault(nullAs(0, decoder), fallbackMs), (ms) =>
+    ms === 0 && fallbackMs === 0 ? undefined : formatDurationMs(ms),
+  );
 }
 
 /** A Prometheus duration, ms; default 0. */
 export function durationMs(key: string): Field<number> {
-  return {
-    key,
-    decoder: withDefault(duration, 0),
-    show: (ms) => (ms === 0 ? undefined : formatPrometheusDuration(ms)),
-  };
+  return field(key, withDefault(duration, 0), (ms) => (ms === 0 ? undefined : formatPrometheusDuration(ms)));
 }
 
 export function texts(key: string): Field<readonly string[]> {
-  return { key, decoder: withDefault(list(string), []), show: (value) => (value.length > 0 ? value : undefined) };
+  return field(key, withDefault(list(string), []), (value) => (value.length > 0 ? value : undefined));
 }
 
 export function textMap(key: string): Field<Readonly<Record<string, string>>> {
-  return { key, decoder: withDefault(map(string), {}), show: sorted };
+  return field(key, withDefault(map(string), {}), sorted);
 }
 
 export function anyMap(key: string): Field<Readonly<Record<string, unknown>>> {
-  return { key, decoder: withDefault(map(any), {}), show: sorted };
+  return field(key, withDefault(map(any), {}), sorted);
 }
 
 /** Any value; null for none. */
 export function anything(key: string): Field<unknown> {
-  return { key, decoder: withDefault(any, null), show: (value) => value ?? undefined };
+  return field(key, withDefault(any, null), (value) => value ?? undefined);
 }
 
 /** Null: the section is absent. */
@@ -169,11 +163,9 @@ export function subsection<F extends FieldTable>(
   fields: F,
   checks?: (values: ValuesOf<F>) => Checks,
 ): Field<ValuesOf<F> | null> {
-  return {
-    key,
-    decoder: orNull(section(fields, typeName, checks)),
-    show: (value) => (value === null ? undefined : sectionView(fields, value)),
-  };
+  return field(key, orNull(section(fields, typeName, checks)), (value) =>
+    value === null ? undefined : sectionView(fields, value),
+  );
 }
 
 /** A list of sections. `typeNames`: Go's type of a list element, and the type named in messages about its fields. */
@@ -184,11 +176,9 @@ export function subsections<F extends FieldTable>(
   checks?: (values: ValuesOf<F>) => Checks,
 ): Field<readonly ValuesOf<F>[]> {
   const element = named(section(fields, typeNames[1], checks), typeNames[0]);
-  return {
-    key,
-    decoder: withDefault(list(element), []),
-    show: (values) => (values.length > 0 ? values.map((value) => sectionView(fields, value)) : undefined),
-  };
+  return field(key, withDefault(list(element), []), (values) =>
+    values.length > 0 ? values.map((value) => sectionView(fields, value)) : undefined,
+  );
 }
 
 /** Null: the `http_config` of `global`. */
@@ -200,16 +190,12 @@ export const httpConfigField: Field<HttpConfig | null> = {
 
 /** Null: the `smtp_tls_config` of `global`. */
 export function tls(key: string): Field<TlsConfig | null> {
-  return {
-    key,
-    decoder: orNull(tlsConfig),
-    show: (value) => {
-      if (value === null) return undefined;
-      const view = tlsConfigView(value);
-      const isEmpty = Object.keys(view).length === 0;
-      return isEmpty ? undefined : { ...view, insecure_skip_verify: value.insecureSkipVerify };
-    },
-  };
+  return field(key, orNull(tlsConfig), (value) => {
+    if (value === null) return undefined;
+    const view = tlsConfigView(value);
+    const isEmpty = Object.keys(view).length === 0;
+    return isEmpty ? undefined : { ...view, insecure_skip_verify: value.insecureSkipVerify };
+  });
 }
 
 /** Null when absent or null. */

@@ -1,4 +1,4 @@
-import { instantOfMs } from '@tocsin/go/time/instant';
+import { epochNsOf, type Instant, instantOfMs, isZeroTime } from '@tocsin/go/time/instant';
 import { LOCAL } from '@tocsin/go/time/zone';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Labels } from '@tocsin/labels/label-set';
@@ -9,8 +9,8 @@ import {
   type NotifiedAlert,
   type NotifyReason,
 } from '../../notifications/notification-record';
+import type { TemplateAlert, TemplateData } from './go-template-data';
 import { commonPairs, NotificationFacts } from './notification-facts';
-import type { TemplateAlert, TemplateData } from './template-data';
 
 export interface ExampleAlert {
   readonly labels: Labels;
@@ -33,57 +33,50 @@ export interface ExampleGroup {
   readonly reason: NotifyReason | null;
 }
 
-export function exampleNotification(
-  { alerts: examples, groupLabels, reason }: ExampleGroup,
-  nowMs: number,
-): Notification {
-  const alerts = examples.map((alert) => frozen(alert, nowMs));
-  const isResolved = !alerts.some(isNotifiedAsFiring);
-  const end = alerts.some(isNotifiedAsUnknown) ? 'no data' : 'all alerts resolved';
-  return {
-    reason: reason ?? (isResolved ? end : 'first notification'),
-    sequence: nowMs,
-    groupKey: '{}:{}',
-    groupLabels: groupLabels ?? commonPairs(alerts.map(({ labels }) => labels)),
-    routeLabels: {},
-    alerts,
-    receiverData: {},
-    previous: null,
-  };
+/** An alert that no sender has sent. By default it fires, and has no annotations. */
+export function madeUpAlert(
+  fields: Pick<NotifiedAlert, 'labels' | 'startsAtMs'> & Partial<NotifiedAlert>,
+): NotifiedAlert {
+  const defaults = { annotations: {}, endsAtMs: 0, startsAtOffsetMin: 0, endsAtOffsetMin: 0, generatorURL: '' };
+  return { ...defaults, version: 1, ...fields, fingerprint: fields.fingerprint ?? fingerprint(fields.labels) };
 }
 
-function frozen(alert: ExampleAlert, nowMs: number): NotifiedAlert {
-  const { labels, annotations, generatorURL } = alert;
-  const endMs = alert.endsAtMs ?? nowMs;
-  const isResolved =
-    alert.status === null ? alert.endsAtMs !== null && alert.endsAtMs <= nowMs : alert.status === 'resolved';
-  return {
-    fingerprint: fingerprint(labels),
-    labels,
-    annotations,
-    startsAtMs: alert.startsAtMs ?? (isResolved ? Math.min(nowMs, endMs) : nowMs),
-    endsAtMs: isResolved ? endMs : 0,
-    startsAtOffsetMin: 0,
-    endsAtOffsetMin: 0,
-    generatorURL,
-    version: 1,
-  };
+/** By default, the first notification of these alerts. */
+export function madeUpNotification(
+  fields: Pick<Notification, 'alerts' | 'groupLabels'> & Partial<Notification>,
+): Notification {
+  const reason = fields.alerts.some(isNotifiedAsFiring) ? 'first notification' : 'all alerts resolved';
+  return { reason, sequence: 1, groupKey: '{}:{}', routeLabels: {}, receiverData: {}, previous: null, ...fields };
+}
+
+export function exampleNotification(group: ExampleGroup, nowMs: number): Notification {
+  const alerts = group.alerts.map(({ status, startsAtMs, endsAtMs, ...fields }) => {
+    const endMs = endsAtMs ?? nowMs;
+    const isResolved = status === null ? endsAtMs !== null && endsAtMs <= nowMs : status === 'resolved';
+    const startMs = startsAtMs ?? (isResolved ? Math.min(nowMs, endMs) : nowMs);
+    return madeUpAlert({ ...fields, startsAtMs: startMs, endsAtMs: isResolved ? endMs : 0 });
+  });
+  const groupLabels = group.groupLabels ?? commonPairs(alerts.map(({ labels }) => labels));
+  const isUnknown = !alerts.some(isNotifiedAsFiring) && alerts.some(isNotifiedAsUnknown);
+  const reason = group.reason ?? (isUnknown ? 'no data' : null);
+  return madeUpNotification({ alerts, groupLabels, sequence: nowMs, ...(reason !== null && { reason }) });
+}
+
+/** A notification with the alerts of a file, for Handlebars templates, whose data have more fields. */
+export function notificationFactsOf(data: TemplateData): NotificationFacts {
+  const msOf = (instant: Instant): number => Number(epochNsOf(instant) / 1_000_000n);
+  const alerts = data.alerts.map(({ status, startsAt, endsAt, ...fields }) => {
+    const endsAtMs = status === 'resolved' ? msOf(isZeroTime(endsAt) ? startsAt : endsAt) : 0;
+    return madeUpAlert({ ...fields, startsAtMs: msOf(startsAt), endsAtMs });
+  });
+  const notification = madeUpNotification({ alerts, groupLabels: data.groupLabels, routeLabels: data.routeLabels });
+  return new NotificationFacts(notification, data.receiver, data.externalUrl);
 }
 
 /** Notifications to test the templates of a configuration with. */
 export function typicalGroups(receiver: string, externalUrl: string): readonly TypicalGroup[] {
-  return cases.map(({ description, alerts, groupLabels, previous = null }) => {
-    const resolved = !alerts.some(isNotifiedAsFiring);
-    const notification: Notification = {
-      reason: resolved ? 'all alerts resolved' : 'first notification',
-      sequence: 1,
-      groupKey: '{}:{alertname="TemplateCheck"}',
-      groupLabels,
-      routeLabels: {},
-      alerts,
-      receiverData: {},
-      previous,
-    };
+  return cases.map(({ description, ...fields }) => {
+    const notification = madeUpNotification({ ...fields, groupKey: '{}:{alertname="TemplateCheck"}' });
     return { description, facts: new NotificationFacts(notification, receiver, externalUrl) };
   });
 }
@@ -99,18 +92,8 @@ const LABELS: Labels = { alertname: 'TemplateCheck', instance: 'host:9100', job:
 const ANNOTATIONS: Labels = { description: 'This alert is an example.', summary: 'Template check' };
 
 function alert(overrides: Partial<NotifiedAlert> = {}): NotifiedAlert {
-  return {
-    fingerprint: '0000000000000001',
-    labels: LABELS,
-    annotations: ANNOTATIONS,
-    startsAtMs: START_MS,
-    endsAtMs: 0,
-    startsAtOffsetMin: 0,
-    endsAtOffsetMin: 0,
-    generatorURL: 'http://prometheus.example/graph?g0.expr=up',
-    version: 1,
-    ...overrides,
-  };
+  const source = { fingerprint: '0000000000000001', generatorURL: 'http://prometheus.example/graph?g0.expr=up' };
+  return madeUpAlert({ ...source, labels: LABELS, annotations: ANNOTATIONS, startsAtMs: START_MS, ...overrides });
 }
 
 const group: Labels = { alertname: 'TemplateCheck' };
@@ -118,15 +101,7 @@ const resolved = { endsAtMs: START_MS + 3_600_000 };
 const many = Array.from({ length: 100 }, (_, at) => alert({ labels: { ...LABELS, instance: `host-${at}:9100` } }));
 const unicode: Labels = { alertname: 'Überlauf 💾', 'ключ.name': '"<&>\u2028\\' };
 
-interface Case {
-  readonly description: string;
-  readonly alerts: readonly NotifiedAlert[];
-  readonly groupLabels: Labels;
-  /** Default: null. */
-  readonly previous?: Notification['previous'];
-}
-
-const cases: readonly Case[] = [
+const cases: readonly (Parameters<typeof madeUpNotification>[0] & { description: string })[] = [
   {
     description: 'a firing group',
     alerts: [alert(), alert({ labels: { ...LABELS, instance: 'b' } })],

@@ -10,7 +10,36 @@ import { isNotifiedAsFiring, type NotifiedAlert } from '../../notifications/noti
 import { noteOf, notesOf } from './alert-texts';
 import { KV, kvValue } from './kv-value';
 import type { NotificationFacts } from './notification-facts';
-import type { TemplateAlert, TemplateData } from './template-data';
+
+/** The data of templates. They can come from a notification or from a file, where the fields may contradict each other.
+ *  Source: Alertmanager, `template.Data`. */
+export interface TemplateData {
+  readonly receiver: string;
+  readonly status: string;
+  readonly alerts: readonly TemplateAlert[];
+  readonly reason: string;
+  readonly groupLabels: Labels;
+  readonly commonLabels: Labels;
+  readonly commonAnnotations: Labels;
+  readonly routeLabels: Labels;
+  readonly externalUrl: string;
+  /** Absent in data from a file. */
+  readonly facts?: NotificationFacts;
+}
+
+/** Source: Alertmanager, `template.Alert`. */
+export interface TemplateAlert {
+  readonly status: string;
+  readonly labels: Labels;
+  readonly annotations: Labels;
+  readonly startsAt: Instant;
+  /** Go's zero time if it has none. */
+  readonly endsAt: Instant;
+  readonly generatorURL: string;
+  readonly fingerprint: string;
+  /** Absent in data from a file. */
+  readonly notified?: NotifiedAlert;
+}
 
 /** Source: Alertmanager, `template.Alert`. */
 const ALERT = structType<TemplateAlert>(
@@ -26,8 +55,8 @@ const ALERT = structType<TemplateAlert>(
   },
   {
     // Tocsin only.
-    Note: method(signature([], STRING), ({ note = '' }) => note),
-    Resolution: method(signature([], STRING), ({ resolution = '' }) => resolution),
+    Note: method(signature([], STRING), ({ notified }) => (notified ? noteOf(notified) : '')),
+    Resolution: method(signature([], STRING), ({ notified }) => notified?.resolution?.text ?? ''),
   },
 );
 
@@ -59,141 +88,42 @@ const FIELDS: Parameters<typeof structType<TemplateData>>[1] = {
 
 /** Tocsin only. Methods, because fields would be in the JSON of the data. */
 const METHODS: Parameters<typeof structType<TemplateData>>[2] = {
-  GroupReceiver: method(signature([], STRING), ({ groupReceiver, receiver }) => groupReceiver ?? receiver),
-  GroupFilter: method(signature([], STRING), ({ groupLabels }) => labelMatchersText(groupLabels)),
-  State: method(signature([], STRING), ({ state, status }) => state ?? status),
-  Suppression: method(signature([], STRING), ({ suppression = '' }) => suppression),
-  Acknowledgement: method(signature([], STRING), ({ acknowledgement = '' }) => acknowledgement),
-  Notes: method(signature([], STRING), ({ notes = '' }) => notes),
-  Why: method(signature([], STRING), ({ why = '' }) => why),
-  AcknowledgeURL: method(signature([], STRING), ({ acknowledgeUrl = '' }) => acknowledgeUrl),
-  SilenceURL: method(signature([], STRING), ({ silenceUrl = '' }) => silenceUrl),
+  GroupReceiver: textMethod(({ facts, receiver }) => (facts ? quoteMeta(facts.groupReceiver) : receiver)),
+  GroupFilter: textMethod(({ groupLabels }) => labelMatchersText(groupLabels)),
+  State: textMethod(({ facts, status }) => facts?.state ?? status),
+  Suppression: textMethod(({ facts }) => facts?.suppression),
+  Acknowledgement: textMethod(({ facts }) => facts?.acknowledgement),
+  Notes: textMethod(({ facts }) => facts && notesOf(facts.alerts).join('\n')),
+  Why: textMethod(({ facts }) => facts?.notification.why),
+  AcknowledgeURL: textMethod(({ facts }) => facts?.notification.links?.acknowledge),
+  SilenceURL: textMethod(({ facts }) => facts?.notification.links?.silence),
 };
 
 /** Source: Alertmanager, `template.Data`. Notifications use a pointer, `amtool` uses the struct. */
 const DATA_POINTER = structType<TemplateData>('*template.Data', FIELDS, METHODS);
 const DATA = structType<TemplateData>('template.Data', FIELDS, METHODS);
 
-/** The data of a notification. Its parts are created at their first use. */
-export function notificationData(facts: NotificationFacts): Value {
-  return new GoStruct(DATA_POINTER, new NotificationData(facts));
+function textMethod(textOf: (data: TemplateData) => string | undefined) {
+  return method(signature([], STRING), (data: TemplateData) => textOf(data) ?? '');
 }
 
 export function dataValue(data: TemplateData): Value {
-  return new GoStruct(DATA, data);
+  return new GoStruct(data.facts ? DATA_POINTER : DATA, data);
 }
 
-class NotificationData implements TemplateData {
-  constructor(private readonly facts: NotificationFacts) {}
-
-  get receiver(): string {
-    return quoteMeta(this.facts.receiver);
-  }
-
-  get groupReceiver(): string {
-    return quoteMeta(this.facts.groupReceiver);
-  }
-
-  get status(): string {
-    return this.facts.status;
-  }
-
-  get alerts(): readonly TemplateAlert[] {
-    return this.facts.alerts.map((alert) => new NotificationAlert(alert, this.facts.statusOf(alert)));
-  }
-
-  get reason(): string {
-    return this.facts.notification.reason;
-  }
-
-  get groupLabels(): Labels {
-    return this.facts.notification.groupLabels;
-  }
-
-  get commonLabels(): Labels {
-    return this.facts.commonLabels;
-  }
-
-  get commonAnnotations(): Labels {
-    return this.facts.commonAnnotations;
-  }
-
-  get routeLabels(): Labels {
-    return this.facts.notification.routeLabels;
-  }
-
-  get externalUrl(): string {
-    return this.facts.externalUrl;
-  }
-
-  get state(): string {
-    return this.facts.state;
-  }
-
-  get suppression(): string {
-    return this.facts.suppression;
-  }
-
-  get acknowledgement(): string {
-    return this.facts.acknowledgement;
-  }
-
-  get notes(): string {
-    return notesOf(this.facts.alerts).join('\n');
-  }
-
-  get why(): string {
-    return this.facts.notification.why ?? '';
-  }
-
-  get acknowledgeUrl(): string {
-    return this.facts.notification.links?.acknowledge ?? '';
-  }
-
-  get silenceUrl(): string {
-    return this.facts.notification.links?.silence ?? '';
-  }
+export function notificationData(facts: NotificationFacts): TemplateData {
+  const { status, commonLabels, commonAnnotations, externalUrl } = facts;
+  const { reason, groupLabels, routeLabels } = facts.notification;
+  const alerts = facts.alerts.map((alert) => alertData(alert, facts.statusOf(alert)));
+  const labels = { groupLabels, commonLabels, commonAnnotations, routeLabels };
+  return { receiver: quoteMeta(facts.receiver), status, alerts, reason, ...labels, externalUrl, facts };
 }
 
-class NotificationAlert implements TemplateAlert {
-  constructor(
-    private readonly alert: NotifiedAlert,
-    readonly status: string,
-  ) {}
-
-  get note(): string {
-    return noteOf(this.alert);
-  }
-
-  get resolution(): string {
-    return this.alert.resolution?.text ?? '';
-  }
-
-  get labels(): Labels {
-    return this.alert.labels;
-  }
-
-  get annotations(): Labels {
-    return this.alert.annotations;
-  }
-
-  get startsAt(): Instant {
-    return instantOfMs(this.alert.startsAtMs, zoneOf(this.alert.startsAtOffsetMin));
-  }
-
-  get endsAt(): Instant {
-    return isNotifiedAsFiring(this.alert)
-      ? ZERO_TIME
-      : instantOfMs(this.alert.endsAtMs, zoneOf(this.alert.endsAtOffsetMin));
-  }
-
-  get generatorURL(): string {
-    return this.alert.generatorURL;
-  }
-
-  get fingerprint(): string {
-    return this.alert.fingerprint;
-  }
+function alertData(notified: NotifiedAlert, status: string): TemplateAlert {
+  const { labels, annotations, generatorURL, fingerprint, endsAtMs, endsAtOffsetMin } = notified;
+  const startsAt = instantOfMs(notified.startsAtMs, zoneOf(notified.startsAtOffsetMin));
+  const endsAt = isNotifiedAsFiring(notified) ? ZERO_TIME : instantOfMs(endsAtMs, zoneOf(endsAtOffsetMin));
+  return { status, labels, annotations, startsAt, endsAt, generatorURL, fingerprint, notified };
 }
 
 function alertsValue(alerts: readonly TemplateAlert[]): GoList {

@@ -8,9 +8,8 @@ import { instantOfMs } from '@tocsin/go/time/instant';
 import { LOCAL } from '@tocsin/go/time/zone';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { DEFAULT_TEMPLATES } from './default-templates';
-import { dataValue, notificationData } from './go-template-data';
+import { dataValue, notificationData, type TemplateData } from './go-template-data';
 import { NotificationFacts } from './notification-facts';
-import type { TemplateData } from './template-data';
 import type { Rendered, RouteLabelOf, TemplateLibrary, TemplateRun, Templates } from './templates';
 
 /** More than in any configuration, but URLs in files can change. */
@@ -44,7 +43,7 @@ export class GoTemplates implements Templates {
   }
 
   of(facts: NotificationFacts, routeLabel: RouteLabelOf = labelsIn(facts.notification.routeLabels)): TemplateRun {
-    const data = notificationData(facts);
+    const data = dataValue(notificationData(facts));
     return {
       text: (source) => this.render(this.text.get(source), data, routeLabel),
       html: (source) => this.render(this.html.get(source), data, routeLabel),
@@ -52,9 +51,8 @@ export class GoTemplates implements Templates {
   }
 
   once(input: NotificationFacts | TemplateData): TemplateRun {
-    const isNotification = input instanceof NotificationFacts;
-    const data = isNotification ? notificationData(input) : dataValue(input);
-    const routeLabel = labelsIn(isNotification ? input.notification.routeLabels : input.routeLabels);
+    const fields = input instanceof NotificationFacts ? notificationData(input) : input;
+    const [data, routeLabel] = [dataValue(fields), labelsIn(fields.routeLabels)];
     return {
       text: (source) => this.render(this.text.set.compile(source), data, routeLabel, new Budget(UNTRUSTED)),
       html: (source) => this.render(this.html.set.compile(source), data, routeLabel, new Budget(UNTRUSTED)),

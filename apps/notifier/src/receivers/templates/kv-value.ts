@@ -50,53 +50,23 @@ const PAIRS: ListType = listType(PAIR, 'template.Pairs', {
 
 /** Source: Alertmanager, `template.KV`. */
 export const KV: MapType = mapType(STRING, STRING, 'template.KV', {
-  SortedPairs: method(signature([], PAIRS), (self) => pairsOf(self).list),
-  Names: method(signature([], STRINGS_TYPE), (self) => pairsOf(self).names),
-  Values: method(signature([], STRINGS_TYPE), (self) => pairsOf(self).values),
+  SortedPairs: method(
+    signature([], PAIRS),
+    (self) =>
+      new GoList(
+        PAIRS,
+        pairsOf(self).map((pair) => new GoStruct(PAIR, pair)),
+      ),
+  ),
+  Names: method(signature([], STRINGS_TYPE), (self) => strings(sortedNames(self))),
+  Values: method(signature([], STRINGS_TYPE), (self) => strings(pairsOf(self).map(({ value }) => value))),
   Remove: method(signature([STRINGS], STRING_MAP), (self, [names]) => without(self, names)),
-  String: method(signature([], STRING), (self) => pairsText(pairsIn(pairsOf(self).list))),
+  String: method(signature([], STRING), (self) => pairsText(pairsOf(self))),
 });
 
 /** The value of labels or annotations in templates. It does not copy them. */
 export function kvValue(labels: Labels): GoMap {
-  return new Kv(labels);
-}
-
-class Kv extends RecordMap {
-  private cachedPairs: SortedPairs | undefined;
-
-  constructor(labels: Labels) {
-    super(KV, labels);
-  }
-
-  get sorted(): SortedPairs {
-    return (this.cachedPairs ??= new SortedPairs(this.record));
-  }
-}
-
-/** Names and values in all forms that templates use. Most templates use several. */
-class SortedPairs {
-  readonly list: GoList;
-  private cachedNames: GoList | undefined;
-  private cachedValues: GoList | undefined;
-  private readonly pairs: readonly NamedValue[];
-
-  constructor(record: Readonly<Record<string, Value>>) {
-    const names = Object.keys(record).sort(compareNames);
-    this.pairs = names.map((name) => ({ name, value: textOf(record[name]) }));
-    this.list = new GoList(
-      PAIRS,
-      this.pairs.map((pair) => new GoStruct(PAIR, pair)),
-    );
-  }
-
-  get names(): GoList {
-    return (this.cachedNames ??= strings(this.pairs.map(({ name }) => name)));
-  }
-
-  get values(): GoList {
-    return (this.cachedValues ??= strings(this.pairs.map(({ value }) => value)));
-  }
+  return new RecordMap(KV, labels);
 }
 
 /** `alertname` first, the others by bytes. */
@@ -105,9 +75,12 @@ function compareNames(a: string, b: string): number {
   return compareBytes(a, b);
 }
 
-function pairsOf(map: GoMap): SortedPairs {
-  if (map instanceof Kv) return map.sorted;
-  return new SortedPairs(labelsOf([...map.keys()].map((name) => [String(name), textOf(map.get(name))])));
+function sortedNames(map: GoMap): string[] {
+  return Array.from(map.keys(), String).sort(compareNames);
+}
+
+function pairsOf(map: GoMap): NamedValue[] {
+  return sortedNames(map).map((name) => ({ name, value: textOf(map.get(name)) }));
 }
 
 function without(map: GoMap, names: Value | undefined): GoMap {

@@ -7,9 +7,20 @@ import { readTextFile } from '@tocsin/config/text-file.loader';
 import { GoTemplates, NO_HANDLEBARS } from './go-templates';
 import type { TemplateLibrary } from './templates';
 
-export type BuiltTemplates =
-  | { readonly ok: true; readonly templates: TemplateLibrary }
-  | { readonly ok: false; readonly errors: readonly TemplateFileError[] };
+export interface TemplateFile {
+  readonly path: string;
+  /** The base name. Templates can be called by it. */
+  readonly name: string;
+  readonly text: string;
+  /** Position of its pattern in `templates`. */
+  readonly at: number;
+}
+
+export interface TemplateFileError {
+  /** Position of the pattern in `templates`. */
+  readonly at: number;
+  readonly message: string;
+}
 
 const HANDLEBARS = /\.hbs$/;
 
@@ -17,17 +28,33 @@ export type OpenedTemplates =
   | { readonly ok: true; readonly templates: TemplateLibrary; readonly files: readonly TemplateFile[] }
   | { readonly ok: false; readonly errors: readonly TemplateFileError[] };
 
-/** Loads the built-in templates and those in files. `usesHandlebars`: see `buildTemplates`. */
+/** Loads the built-in templates and those in files. A pattern may match no file. `usesHandlebars`: see `buildTemplates`.
+ *  Source: Alertmanager, `template.FromGlobs`. */
 export async function openTemplates(patterns: readonly string[], usesHandlebars: boolean): Promise<OpenedTemplates> {
-  const read = await readTemplateFiles(patterns);
-  if (!read.ok) return read;
-  const built = await buildTemplates(read.files, usesHandlebars);
-  return built.ok ? { ...built, files: read.files } : built;
+  const files: TemplateFile[] = [];
+  const errors: TemplateFileError[] = [];
+  for (const [at, pattern] of patterns.entries()) {
+    if (isBadPattern(pattern)) {
+      errors.push({ at, message: 'syntax error in pattern' });
+      continue;
+    }
+    for (const path of await filesMatching(pattern)) {
+      try {
+        files.push({ path, name: basename(path), text: await readTextFile(path), at });
+      } catch (error) {
+        errors.push({ at, message: `${path}: ${fileReason(error)}` });
+      }
+    }
+  }
+  return errors.length > 0 ? { ok: false, errors } : buildTemplates(files, usesHandlebars);
 }
 
 /** The built-in templates and those of files. The name of a Handlebars template is its file name without `.hbs`. `usesHandlebars`: load
  *  the package even if there are no such files. */
-export async function buildTemplates(files: readonly TemplateFile[], usesHandlebars: boolean): Promise<BuiltTemplates> {
+export async function buildTemplates(
+  files: readonly TemplateFile[],
+  usesHandlebars: boolean,
+): Promise<OpenedTemplates> {
   const isHandlebars = ({ name }: TemplateFile): boolean => HANDLEBARS.test(name);
   const go = new GoTemplates(nowMs);
   const errors = files
@@ -35,13 +62,15 @@ export async function buildTemplates(files: readonly TemplateFile[], usesHandleb
     .flatMap(({ at, name, text }) => errorAt(at, go.add(name, text)));
   const hbsFiles = files.filter(isHandlebars);
   if (!usesHandlebars && hbsFiles.length === 0) {
-    return errors.length > 0 ? { ok: false, errors } : { ok: true, templates: { go, handlebars: NO_HANDLEBARS } };
+    return errors.length > 0
+      ? { ok: false, errors }
+      : { ok: true, templates: { go, handlebars: NO_HANDLEBARS }, files };
   }
   const { HbsTemplates } = await import('./handlebars/hbs-templates');
   const named = hbsFiles.map(({ name, text }) => ({ name: name.replace(HANDLEBARS, ''), text }));
   const handlebars = new HbsTemplates(named, nowMs);
   errors.push(...hbsFiles.flatMap(({ at, name, text }) => errorAt(at, handlebars.syntaxError(text, name))));
-  return errors.length > 0 ? { ok: false, errors } : { ok: true, templates: { go, handlebars } };
+  return errors.length > 0 ? { ok: false, errors } : { ok: true, templates: { go, handlebars }, files };
 }
 
 /** The same templates with Handlebars, even if the configuration does not use it. */
@@ -64,43 +93,4 @@ function nowMs(): number {
 
 function errorAt(at: number, message: string | null): TemplateFileError[] {
   return message === null ? [] : [{ at, message }];
-}
-
-export interface TemplateFile {
-  readonly path: string;
-  /** The base name. Templates can be called by it. */
-  readonly name: string;
-  readonly text: string;
-  /** Position of its pattern in `templates`. */
-  readonly at: number;
-}
-
-export interface TemplateFileError {
-  /** Position of the pattern in `templates`. */
-  readonly at: number;
-  readonly message: string;
-}
-
-export type TemplateFilesResult =
-  | { readonly ok: true; readonly files: readonly TemplateFile[] }
-  | { readonly ok: false; readonly errors: readonly TemplateFileError[] };
-
-/** A pattern may match no file. Source: Alertmanager, `template.FromGlobs`. */
-export async function readTemplateFiles(patterns: readonly string[]): Promise<TemplateFilesResult> {
-  const files: TemplateFile[] = [];
-  const errors: TemplateFileError[] = [];
-  for (const [at, pattern] of patterns.entries()) {
-    if (isBadPattern(pattern)) {
-      errors.push({ at, message: 'syntax error in pattern' });
-      continue;
-    }
-    for (const path of await filesMatching(pattern)) {
-      try {
-        files.push({ path, name: basename(path), text: await readTextFile(path), at });
-      } catch (error) {
-        errors.push({ at, message: `${path}: ${fileReason(error)}` });
-      }
-    }
-  }
-  return errors.length > 0 ? { ok: false, errors } : { ok: true, files };
 }

@@ -1,5 +1,5 @@
-import { type NotificationFacts } from './notification-facts';
-import { type TemplateData } from './template-data';
+import type { TemplateData } from './go-template-data';
+import type { NotificationFacts } from './notification-facts';
 
 /** The language of a receiver's templates. Handlebars is Tocsin only. */
 export type TemplateLanguage = 'go' | 'handlebars';

@@ -44,11 +44,13 @@ const explanation: Explanation = {
   later: null,
   ended: null,
   route: {
-    route: root,
+    id: root.id,
+    receiver: root.receiver,
     outcome: 'matched',
-    matchers: [{ text: 'a="b"', matches: true }],
+    matchers: [{ matcher: 'a="b"', matches: true }],
     notifies: true,
-    children: [],
+    continue: root.continue,
+    routes: [],
   },
   inhibition: { rule: '#1', equal: ['b'], fingerprint: 'g', labels: { alertname: 'b' } },
   silences: [

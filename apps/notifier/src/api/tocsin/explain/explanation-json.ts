@@ -10,7 +10,7 @@ import { resolvedText, whyResolved } from '../../../alerts/why-resolved';
 import { firingSentence } from '../../../explain/alert-sentences';
 import { answerFor, answerWithoutIntegrations } from '../../../explain/answer';
 import type { Answer } from '../../../explain/delivery-answer';
-import type { Explanation, RouteTrace } from '../../../explain/explain-alert';
+import type { Explanation } from '../../../explain/explain-alert';
 import { type Sentence, type SentencePart, sentenceText } from '../../../explain/sentence';
 import type { GroupTrace, IntegrationTrace } from '../../../explain/trace-group';
 import { ENDED_HINTS } from '../../../pipeline/ingest/ended-on-arrival';
@@ -37,7 +37,7 @@ export function explanationJson(explanation: Explanation): api.Explanation {
         endedOnArrival: { at: formatRfc3339Millis(ended.receivedAtMs), hint: ENDED_HINTS[ended.because] },
       }),
     },
-    route: routeJson(explanation.route),
+    route: explanation.route,
     inhibitedBy: inhibition,
     silencedBy: explanation.silences.map(silenceJson),
     groups: explanation.groups.map(groupJson),
@@ -72,18 +72,6 @@ function reasonJson(alert: StoredAlert, nowMs: number): Pick<api.ExplainedAlert,
   const { because, continuedBy } = why;
   const successor = continuedBy && { continuedBy: fingerprint(continuedBy) };
   return { resolved: { because, text: resolvedText(alert, nowMs) ?? '', ...successor } };
-}
-
-function routeJson({ route, outcome, matchers, notifies, children }: RouteTrace): api.ExplainedRoute {
-  return {
-    id: route.id,
-    receiver: route.receiver,
-    outcome: outcome === 'not evaluated' ? 'not asked' : outcome,
-    notifies,
-    continue: route.continue,
-    matchers: matchers.map(({ text, matches }) => ({ matcher: text, matches })),
-    routes: children.map(routeJson),
-  };
 }
 
 function silenceJson({ id, matcherSets, createdBy, comment, startsAtMs, endsAtMs }: Silence): api.ExplainedSilence {

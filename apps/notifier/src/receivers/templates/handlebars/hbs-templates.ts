@@ -1,7 +1,8 @@
 import Handlebars from 'handlebars';
+import { notificationFactsOf } from '../examples';
+import type { TemplateData } from '../go-template-data';
 import { NotificationFacts } from '../notification-facts';
 import { readJsonValue } from '../render-value';
-import { notificationFactsOf, type TemplateData } from '../template-data';
 import type { Rendered, TemplateForm, TemplateRun, Templates } from '../templates';
 import { type HbsData, hbsData } from './hbs-data';
 import { HBS_DEFAULTS, HBS_FOR_GO, type HbsPartial } from './hbs-defaults';
@@ -19,14 +20,13 @@ import { HELPERS } from './hbs-helpers';
 /** More than in any configuration, but URLs in files can change. */
 const MAX_COMPILED = 5_000;
 
-type Compiled = { readonly ok: true; readonly run: Run } | { readonly ok: false; readonly error: string };
 type Run = (data: HbsData) => string;
 
 /** Handlebars templates. Unknown names are errors, prototypes are not accessible, and only our own helpers exist. */
 export class HbsTemplates implements Templates {
   /** Separate engines, because partials are compiled either with or without escaping. */
   private readonly engines: Readonly<Record<TemplateForm, Engine>>;
-  private readonly cache = new Map<string, Compiled>();
+  private readonly cache = new Map<string, Run>();
   private readonly execution = new HbsExecution();
 
   constructor(
@@ -60,7 +60,7 @@ export class HbsTemplates implements Templates {
       this.engines.text.precompile(text, this.options('text'));
       return null;
     } catch (error) {
-      return this.errorText(error, text, name);
+      return hbsErrorText(error, name, text, HELPER_NAMES);
     }
   }
 
@@ -70,18 +70,19 @@ export class HbsTemplates implements Templates {
 
   once(input: NotificationFacts | TemplateData): TemplateRun {
     const facts = input instanceof NotificationFacts ? input : notificationFactsOf(input);
-    return this.runOn(facts, (source, form) => {
-      const error = syntaxLimitError(source);
-      return error === null ? this.compile(toHandlebars(source), form) : { ok: false, error };
-    });
+    const run = this.runOn(facts, (source, form) => this.compile(source, form));
+    const limited =
+      (form: TemplateForm) =>
+      (source: string): Rendered => {
+        const error = syntaxLimitError(source);
+        return error === null ? run[form](source) : { ok: false, error };
+      };
+    return { text: limited('text'), html: limited('html') };
   }
 
-  private runOn(facts: NotificationFacts, compiled: (source: string, form: TemplateForm) => Compiled): TemplateRun {
+  private runOn(facts: NotificationFacts, compiled: (source: string, form: TemplateForm) => Run): TemplateRun {
     const data = hbsData(facts, this.nowMs());
-    const render = (source: string, form: TemplateForm): Rendered => {
-      const template = compiled(source, form);
-      return template.ok ? this.execute(template.run, data, source) : template;
-    };
+    const render = (source: string, form: TemplateForm): Rendered => this.execute(compiled(source, form), data, source);
     return {
       text: (source) => render(source, 'text'),
       html: (source) => render(source, 'html'),
@@ -100,28 +101,24 @@ export class HbsTemplates implements Templates {
       if (text.length <= MAX_LENGTH) return { ok: true, text };
       return { ok: false, error: `handlebars: exceeded ${MAX_LENGTH} characters` };
     } catch (error) {
-      return { ok: false, error: this.errorText(error, source, '') };
+      return { ok: false, error: hbsErrorText(error, '', source, HELPER_NAMES) };
     }
   }
 
-  private compiled(source: string, form: TemplateForm): Compiled {
+  private compiled(source: string, form: TemplateForm): Run {
     const key = `${form} ${source}`;
     const cached = this.cache.get(key);
     if (cached !== undefined) return cached;
     if (this.cache.size >= MAX_COMPILED) this.cache.clear();
-    const compiled = this.compile(toHandlebars(source), form);
+    const compiled = this.compile(source, form);
     this.cache.set(key, compiled);
     return compiled;
   }
 
-  private compile(source: string, form: TemplateForm): Compiled {
-    try {
-      // Handlebars compiles at the first run, which throws syntax errors.
-      const template = this.engines[form].compile<HbsData>(source, this.options(form));
-      return { ok: true, run: (data) => template(data, NO_PROTOTYPES) };
-    } catch (error) {
-      return { ok: false, error: this.errorText(error, source, '') };
-    }
+  /** Handlebars compiles at the first run, which throws syntax errors. */
+  private compile(source: string, form: TemplateForm): Run {
+    const template = this.engines[form].compile<HbsData>(toHandlebars(source), this.options(form));
+    return (data) => template(data, NO_PROTOTYPES);
   }
 
   private options(form: TemplateForm): CompileOptions {
@@ -133,10 +130,6 @@ export class HbsTemplates implements Templates {
       knownHelpersOnly: true,
       preventIndent: true,
     };
-  }
-
-  private errorText(error: unknown, source: string, name: string): string {
-    return hbsErrorText(error, name, source, HELPER_NAMES);
   }
 }
 
