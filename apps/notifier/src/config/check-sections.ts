@@ -1,4 +1,4 @@
-import { didYouMean } from '@tocsin/common/errors/similar-name';
+import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { type DecodeContext, list, object, withDefault } from '@tocsin/config/decode';
 import { sourceText, type YamlDocument, type YamlFinding, type YamlPlace } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';

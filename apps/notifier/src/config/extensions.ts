@@ -1,4 +1,4 @@
-import { didYouMean } from '@tocsin/common/errors/similar-name';
+import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { type Decoder, list, object, string, withDefault } from '@tocsin/config/decode';
 import { sourceText, startOf, type YamlDocument, type YamlFinding, type YamlPlace } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
@@ -7,8 +7,7 @@ import { type MatcherMode, parseMatchers } from '@tocsin/labels/matchers/parse-m
 import { isMap, isScalar, isSeq, type Pair } from 'yaml';
 import { tocsinKinds } from '../receivers/integration-kinds';
 import { sectionOf } from '../receivers/receiver.schema';
-import { allMatchers } from '../routing/all-matchers';
-import type { MatcherOptions } from '../routing/matchers.schema';
+import { allMatchers, type MatcherOptions } from '../routing/matchers.schema';
 import { configDecoder } from './notifier-config.schema';
 
 const TOCSIN_SECTIONS: ReadonlySet<string> = new Set(tocsinKinds.map(sectionOf));

@@ -1,7 +1,6 @@
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { describe, expect, it } from 'vitest';
-import { groupId } from '../routing/group-key';
-import { buildRouteTree } from '../routing/route-tree';
+import { buildRouteTree, groupId } from '../routing/route';
 import { aRoute } from '../testing/a-config';
 import { planRecords } from './plan-import';
 import type { SavedNotification } from './snapshot';

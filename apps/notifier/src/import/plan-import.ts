@@ -2,8 +2,7 @@ import { unquote } from '@tocsin/go/text/quote';
 import { type Labels, labelsOf, NO_LABELS } from '@tocsin/labels/label-set';
 import type { RecordChange } from '../notifications/notification-log';
 import { type DeliveredNotification, NO_RECORD } from '../notifications/notification-record';
-import { groupId } from '../routing/group-key';
-import { type Route, routesByKey, type RouteTree } from '../routing/route';
+import { groupId, type Route, routesByKey, type RouteTree } from '../routing/route';
 import type { Silence } from '../silences/silence';
 import type { SavedNotification, SavedSilence } from './snapshot';
 

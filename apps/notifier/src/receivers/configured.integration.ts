@@ -1,6 +1,6 @@
 import { excerpt } from '@tocsin/http/client/message-text';
 import { redact } from '@tocsin/http/client/redact';
-import type { DeliveryOutcome } from '../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../notifications/delivery';
 import type { Integration, Notification } from '../notifications/integration';
 import { describeIntegration, type IntegrationConfig, type SenderCode, settings } from './integration-kinds';
 import { HttpSender } from './sending/http.sender';

@@ -1,12 +1,11 @@
-import { sortedInSlices } from '@tocsin/common/time/sorted-in-slices';
+import { sortedInSlices } from '@tocsin/common/time/slices';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { compareLabelSets, type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { LabelRegex } from '@tocsin/labels/matchers/label-regex';
 import type { Matcher } from '@tocsin/labels/matchers/matcher';
 import type { AlertView, StoredAlert } from '../../alerts/alert-store';
 import type { Suppression } from '../../notifications/suppression';
-import type { GroupIndex, GroupRef } from '../../pipeline/groups';
-import { flushOrder } from '../../pipeline/steps/flush-order';
+import { flushOrder, type GroupIndex, type GroupRef } from '../../pipeline/groups';
 import type { Receiver } from '../../receivers/receiver.schema';
 
 /** The current state, which is all in memory. */

@@ -3,7 +3,7 @@ import type { Clock } from '@tocsin/common/time/clock';
 import { EgressRefused } from '@tocsin/http/client/egress.client';
 import { redact } from '@tocsin/http/client/redact';
 import { type TlsConnect, TlsOptions } from '@tocsin/http/client/tls-options.client';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { settingOf } from '../sending/secret-file.loader';
 import { abortedOutcome, type Attempt, DELIVERED, NotSent, rejected, retryable, type Sender } from '../sending/sender';
 import { emailMessage, RejectedRecipients } from './email-message';

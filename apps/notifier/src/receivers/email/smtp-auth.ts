@@ -1,4 +1,4 @@
-import type { FailureReason } from '../../notifications/delivery-outcome';
+import type { FailureReason } from '../../notifications/delivery';
 import type { EmailConfig } from './email.schema';
 
 export interface SmtpServer {

@@ -1,5 +1,5 @@
 import { type Labels, labelsOf } from '@tocsin/labels/label-set';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { isNotifiedAsUnknown } from '../../notifications/notification-record';
 import { errorMembers, RETRY_429 } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';

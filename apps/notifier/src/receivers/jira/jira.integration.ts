@@ -1,5 +1,5 @@
 import { encodeJson } from '@tocsin/go/encoding/json';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { httpOutcome, LONG_RESPONSE_BYTES, RETRY_429 } from '../sending/http-outcome';
 import { JSON_HEADERS } from '../sending/http.sender';
 import { DELIVERED, type HttpAttempt, NotSent, type ReceiverRequest, rejected, retryable } from '../sending/sender';

@@ -1,5 +1,5 @@
 import { omitEmpty } from '@tocsin/go/encoding/json';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { sendJson } from '../sending/http.sender';
 import { settingOf } from '../sending/secret-file.loader';
 import { type HttpAttempt, inChannel, rejected } from '../sending/sender';

@@ -1,4 +1,4 @@
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { sendJson } from '../sending/http.sender';
 import { settingOf } from '../sending/secret-file.loader';
 import type { HttpAttempt } from '../sending/sender';

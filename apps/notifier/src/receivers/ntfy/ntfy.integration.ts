@@ -1,6 +1,6 @@
 import { encodeJson, omitEmpty } from '@tocsin/go/encoding/json';
 import type { HttpResponse } from '@tocsin/http/client/http-result';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import type { ActionUrls } from '../../notifications/integration';
 import { parseJsonObject, refusalIn, RETRY_429, stringMember } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';

@@ -1,6 +1,6 @@
 import { omitEmpty } from '@tocsin/go/encoding/json';
 import { joinUrl } from '@tocsin/go/net/url';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { RETRY_429 } from '../sending/http-outcome';
 import { sendInOrder, sendJson } from '../sending/http.sender';
 import { settingOf } from '../sending/secret-file.loader';

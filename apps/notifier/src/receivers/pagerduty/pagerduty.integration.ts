@@ -1,5 +1,5 @@
 import { encodeJson, omitEmpty } from '@tocsin/go/encoding/json';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { type DescribeError, errorMembers, RETRY_429 } from '../sending/http-outcome';
 import { sendInOrder, sendJson } from '../sending/http.sender';
 import { settingOf } from '../sending/secret-file.loader';

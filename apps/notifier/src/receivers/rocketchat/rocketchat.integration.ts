@@ -1,7 +1,7 @@
 import { omitEmpty } from '@tocsin/go/encoding/json';
 import { joinUrl } from '@tocsin/go/net/url';
 import type { HttpResponse } from '@tocsin/http/client/http-result';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { LONG_RESPONSE_BYTES, parseJsonObject, refusalIn } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';
 import { settingOf } from '../sending/secret-file.loader';

@@ -1,4 +1,4 @@
-import { fileReason } from '@tocsin/common/errors/file-reason';
+import { fileReason } from '@tocsin/common/errors/input-errors';
 import type { Secret } from '@tocsin/config/secret';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import { keyOf } from '../settings/checks';

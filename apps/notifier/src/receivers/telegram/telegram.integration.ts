@@ -1,6 +1,6 @@
 import { encodeJson } from '@tocsin/go/encoding/json';
 import type { HttpResult } from '@tocsin/http/client/http-result';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import type { Notification } from '../../notifications/integration';
 import {
   httpOutcome,

@@ -1,5 +1,5 @@
 import { joinUrl } from '@tocsin/go/net/url';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { sendInOrder, sendJson } from '../sending/http.sender';
 import { settingOf } from '../sending/secret-file.loader';
 import type { HttpAttempt } from '../sending/sender';

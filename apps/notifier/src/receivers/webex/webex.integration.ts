@@ -1,5 +1,5 @@
 import { omitEmpty } from '@tocsin/go/encoding/json';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { RETRY_429 } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';
 import type { HttpAttempt } from '../sending/sender';

@@ -2,7 +2,7 @@ import { omitEmpty } from '@tocsin/go/encoding/json';
 import { joinUrl } from '@tocsin/go/net/url';
 import type { HttpResponse } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
-import type { DeliveryOutcome } from '../../notifications/delivery-outcome';
+import type { DeliveryOutcome } from '../../notifications/delivery';
 import { httpOutcome, parseJsonObject, RETRY_ALL, stringMember } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';
 import { settingOf } from '../sending/secret-file.loader';

@@ -13,7 +13,7 @@ import type { Answer } from '../../../explain/delivery-answer';
 import type { Explanation } from '../../../explain/explain-alert';
 import { type Sentence, type SentencePart, sentenceText } from '../../../explain/sentence';
 import type { GroupTrace, IntegrationTrace } from '../../../explain/trace-group';
-import { ENDED_HINTS } from '../../../pipeline/ingest/ended-on-arrival';
+import { ENDED_HINTS } from '../../../pipeline/ingest/ended-on-arrival.service';
 import type { Silence } from '../../../silences/silence';
 
 /** More alerts than anybody reads. */

@@ -1,4 +1,4 @@
-import { similarName } from '@tocsin/common/errors/similar-name';
+import { similarName } from '@tocsin/common/errors/input-errors';
 import Handlebars from 'handlebars';
 import { type Helper, OPTIONS } from './hbs-helpers';
 import { hasName, isEmpty, textOf } from './hbs-values';
