@@ -141,7 +141,7 @@ describe('ExplainService', () => {
       ['chat matched, notifies'],
       ['mail not asked'],
     ]);
-    expect(route.routes[0]?.matchers).toEqual([{ text: 'team="db"', matches: false }]);
+    expect(route.routes[0]?.matchers).toEqual([{ matcher: 'team="db"', matches: false }]);
     expect(route.routes[1]?.matchers).toEqual([{ text: 'severity="critical"', matches: true }]);
     expect(route.routes[3]?.matchers).toEqual([]);
     const other = await service.explain({ alertname: 'x' }, null);
