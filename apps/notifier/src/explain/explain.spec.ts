@@ -142,7 +142,7 @@ describe('ExplainService', () => {
       ['mail not asked'],
     ]);
     expect(route.routes[0]?.matchers).toEqual([{ matcher: 'team="db"', matches: false }]);
-    expect(route.routes[1]?.matchers).toEqual([{ text: 'severity="critical"', matches: true }]);
+    expect(route.routes[1]?.matchers).toEqual([{ matcher: 'severity="critical"', matches: true }]);
     expect(route.routes[3]?.matchers).toEqual([]);
     const other = await service.explain({ alertname: 'x' }, null);
     expect(outcomes(other.route).at(-1)).toEqual(['mail matched, notifies']);
