@@ -9,7 +9,7 @@ import { abortedOutcome, type Attempt, DELIVERED, NotSent, rejected, retryable, 
 import { emailMessage, RejectedRecipients } from './email-message';
 import type { EmailConfig } from './email.schema';
 import { type Credential, secretsOf, type SmtpCredentials, smtpReason, smtpServer } from './smtp-auth';
-import { type Reach, SmtpFailure, SmtpSession } from './smtp-session.client';
+import { type Reach, SmtpFailure, type SmtpSession } from './smtp-session.client';
 import { SmtpSessions } from './smtp-sessions.client';
 
 /** Sends mails by SMTP. */
