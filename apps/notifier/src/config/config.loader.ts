@@ -3,22 +3,20 @@ import { fileReason } from '@tocsin/common/errors/input-errors';
 import { pause, runInSlices } from '@tocsin/common/time/slices';
 import { EncodingError } from '@tocsin/config/file-text';
 import { textsInFile } from '@tocsin/config/manifests';
-import type { ParseOptions } from '@tocsin/config/parse-yaml';
 import { readTextFile } from '@tocsin/config/text-file.loader';
-import { type Variables, withValues } from '@tocsin/config/variables';
-import { byPosition, type YamlFinding } from '@tocsin/config/yaml-document';
+import { whyUnmatched } from '@tocsin/config/unmatched-pattern.loader';
+import { withValues } from '@tocsin/config/variables';
+import { byPosition, type Position, type YamlDocument, type YamlFinding } from '@tocsin/config/yaml-document';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { shiftAt } from '../on-call/schedule';
-import { openTemplates } from '../receivers/templates/open-templates.loader';
-import { type AddedFile, positionInFile, withFiles } from './added-files';
-import { checkConfig } from './check-config';
+import { openTemplates, type TemplateFile } from '../receivers/templates/open-templates.loader';
+import { checkConfig, type ConfigForm } from './check-config';
 import { compileConfig, resolvePaths } from './compile-config';
 import { configsInManifest } from './configs-in-manifest';
 import { lintAddresses } from './lint-addresses';
-import { lintSchedules } from './lint-schedules';
-import { lintTemplateFiles } from './lint-template-files.loader';
+import { lintSchedules } from './lint-config';
 import { lintTemplates } from './lint-templates';
-import type { NotifierConfig } from './notifier-config';
+import type { LintFinding, NotifierConfig } from './notifier-config';
 import type { ConfigFile } from './notifier-config.schema';
 
 export type LoadedConfig =
@@ -27,22 +25,14 @@ export type LoadedConfig =
   | { ok: false; findings: readonly YamlFinding[] };
 
 /** How an `alertmanager.yml` is read. */
-export interface ConfigOptions {
+export interface ConfigOptions extends ConfigForm {
   readonly matcherMode: MatcherMode;
-  /** See `addExtensions`. Default: none. */
-  readonly extensionsFile?: string | null;
-  /** See `addOnCall`. Default: none. */
-  readonly onCallFile?: string | null;
-  /** Variables that all these files can use. Default: none are replaced. */
-  readonly variables?: Variables | null;
   /** Changes the text of these files before it is read. Default: nothing. */
   readonly editConfig?: (text: string) => string;
   /** The file is only checked here, and used on another machine with other files. Default false. */
   readonly isForOtherMachine?: boolean;
   /** See `ReadableText`: then receivers may use templates that are defined elsewhere. Default false. */
   readonly isPart?: boolean;
-  /** See `ParseOptions`. */
-  readonly inFile?: ParseOptions['inFile'];
 }
 
 /** Reads and checks an `alertmanager.yml`. */
@@ -113,14 +103,8 @@ export async function loadConfigs(
 
 /** `text`: with those of the other files. */
 async function readTexts(text: string, folder: string, options: ConfigOptions): Promise<LoadedConfig> {
-  const { matcherMode, variables = null, isForOtherMachine = false, isPart = false, inFile } = options;
-  const form = {
-    extensionsFile: options.extensionsFile || null,
-    onCallFile: options.onCallFile || null,
-    variables,
-    ...(inFile && { inFile }),
-  };
-  const checked = await runInSlices(checkConfig(text, matcherMode, form));
+  const { matcherMode, variables = null, isForOtherMachine = false, isPart = false } = options;
+  const checked = await runInSlices(checkConfig(text, matcherMode, options));
   if (!checked.ok) return checked;
   const { document, warnings } = checked;
   const file = resolvePaths(checked.file, folder);
@@ -154,4 +138,65 @@ function usesHandlebars({ global, receivers }: ConfigFile): boolean {
   return [global.template_language, ...receivers.map(({ templateLanguage }) => templateLanguage)].includes(
     'handlebars',
   );
+}
+
+/** A file with further settings, beside `alertmanager.yml`. */
+export interface AddedFile {
+  readonly file: string;
+  readonly text: string;
+}
+
+/** Puts other files behind `alertmanager.yml`, each as a further document. So each value keeps its own position. */
+export function withFiles(main: string, added: readonly Pick<AddedFile, 'text'>[]): string {
+  return [main, ...added.map(({ text }) => text)].join(SEPARATOR);
+}
+
+const SEPARATOR = '\n---\n';
+
+/** Turns positions in the text of `withFiles` into those in the files. `inMain`: the same for the main text alone. */
+export function positionInFile(
+  main: string,
+  added: readonly AddedFile[],
+  inMain: (at: Position) => Position = (at) => at,
+): (at: Position) => Position {
+  const starts: { readonly file: string; readonly lines: number }[] = [];
+  let lines = 0;
+  for (const [at, text] of [main, ...added.map((one) => one.text)].entries()) {
+    const file = added[at]?.file;
+    lines += text.split('\n').length + 1;
+    if (file !== undefined) starts.unshift({ file, lines });
+  }
+  return (at) => {
+    const start = starts.find((one) => at.line > one.lines);
+    return start === undefined ? inMain(at) : { ...at, file: start.file, line: at.line - start.lines };
+  };
+}
+
+const SIMILAR = /\.(?:tmpl|tpl|gotmpl|template|hbs|handlebars)$/;
+
+export interface MissingTemplates {
+  readonly findings: readonly LintFinding[];
+  /** Because files are missing, templates that receivers use may be, too. */
+  readonly explainsUndefined: boolean;
+}
+
+/** Finds patterns in `templates` that match no file. */
+export async function lintTemplateFiles(
+  patterns: readonly string[],
+  files: readonly TemplateFile[],
+  document: YamlDocument,
+  place: { readonly folder: string; readonly isForOtherMachine: boolean },
+): Promise<MissingTemplates> {
+  const matched = new Set(files.map(({ at }) => at));
+  const except = new Set(files.map(({ path }) => path));
+  const findings: LintFinding[] = [];
+  let explainsUndefined = false;
+  for (const [at, pattern] of patterns.entries()) {
+    if (matched.has(at)) continue;
+    const reason = await whyUnmatched(pattern, { ...place, similar: SIMILAR, except });
+    if (reason.kind !== 'may be intended') explainsUndefined = true;
+    if (reason.kind !== 'mistake') continue;
+    findings.push({ ...document.finding(['templates', at], reason.message), code: 'file-missing' });
+  }
+  return { findings, explainsUndefined };
 }

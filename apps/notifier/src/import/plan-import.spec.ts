@@ -2,8 +2,8 @@ import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { describe, expect, it } from 'vitest';
 import { buildRouteTree, groupId } from '../routing/route';
 import { aRoute } from '../testing/a-config';
-import type { SavedNotification } from './nflog-snapshot';
 import { planRecords } from './plan-import';
+import type { SavedNotification } from './snapshot';
 
 const nowMs = Date.UTC(2026, 0, 1);
 const parsed = parseMatchers('severity="critical"', 'utf8');

@@ -10,7 +10,7 @@ import { type ConfigOptions, loadConfig } from '../../config/config.loader';
 import type { NotifierConfig } from '../../config/notifier-config';
 import { InhibitionIndex } from '../../inhibition/inhibition-index';
 import type { IntegrationRegistry } from '../../receivers/integration-registry';
-import type { OutgoingContext } from '../../receivers/sending/integration-context';
+import type { OutgoingContext } from '../../receivers/sending/sender';
 import type { RouteTree } from '../../routing/route';
 import type { Timeline } from '../../timeline/timeline-event';
 import type { ActiveConfig } from '../active-config';
