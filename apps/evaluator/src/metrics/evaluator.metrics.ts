@@ -2,8 +2,7 @@ import { BUILD_INFO_LABELS, type BuildInfo, buildInfoLabels } from '@tocsin/comm
 import { counter, gauge, histogram } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import { DiscoveryMetrics } from '@tocsin/prometheus-config/discovery/discovery.metrics';
-import type { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
-import { unreadableRowsGauge } from '@tocsin/state/stored/unreadable-rows.metrics';
+import { type UnreadableRows, unreadableRowsGauge } from '@tocsin/state/stored/unreadable-rows';
 import { Summary } from 'prom-client';
 import { groupKey, type RuleGroup } from '../rules/rule-group';
 

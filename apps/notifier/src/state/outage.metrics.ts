@@ -1,8 +1,7 @@
 import { counter, gauge } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
-import type { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
-import { unreadableRowsGauge } from '@tocsin/state/stored/unreadable-rows.metrics';
+import { type UnreadableRows, unreadableRowsGauge } from '@tocsin/state/stored/unreadable-rows';
 import type { StateStatus } from './state-status';
 
 export const outageMetrics = {

@@ -1,4 +1,5 @@
 import { type Log, reasonOf } from '@tocsin/common/log/log';
+import { gauge } from '@tocsin/common/metrics/metric-definition';
 
 /** Number of rows that are logged one by one. Further ones are only counted. */
 const LOGGED_ROWS = 10;
@@ -42,3 +43,9 @@ export class UnreadableRows {
     this.count += count;
   }
 }
+
+/** Both applications have it. */
+export const unreadableRowsGauge = gauge(
+  'tocsin_state_unreadable_rows',
+  'Rows of the state that were lost or skipped since the start, because they cannot be read.',
+);
