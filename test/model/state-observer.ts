@@ -1,5 +1,5 @@
 import type { LoadedRecords, RecordWrite, RecordWriteResult } from '@tocsin/notifier/notifications/notification-log';
-import type { ReplicatedRecord } from '@tocsin/notifier/state/notification-replica';
+import type { ReplicatedRecord } from '@tocsin/notifier/state/replicated-notification-log.store';
 import type { Claim, Completion, MemberRevision } from '@tocsin/state/due-queue/due-queue';
 import { type ActualState, routesOf } from './actual-state';
 import type { CallListener } from './ports';

@@ -3,7 +3,7 @@ import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import type { Alert } from '@tocsin/labels/alert';
 import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
 import { NotifierMetrics } from '@tocsin/notifier/pipeline/notifier.metrics';
-import type { ReplicatedRecord } from '@tocsin/notifier/state/notification-replica';
+import type { ReplicatedRecord } from '@tocsin/notifier/state/replicated-notification-log.store';
 import { randomFrom } from '../support/random';
 import { ActualState } from './actual-state';
 import { buildConfig, buildIntegrations, integrationKeys } from './build-config';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ServerUrls } from './server-urls';
+import { ServerUrls } from './open-notifier';
 
 const options = { externalUrl: undefined, routePrefix: undefined, hostname: 'box' };
 

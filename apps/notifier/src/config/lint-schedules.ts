@@ -1,9 +1,8 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { YamlDocument } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
-import { localText } from '../on-call/local-time';
-import { schedulesOf } from '../on-call/on-call-warnings';
-import { onCallAt, type Schedule, shiftsBetween } from '../on-call/schedule';
+import { schedulesOf } from '../on-call/incident-text';
+import { localText, onCallAt, type Schedule, shiftsBetween } from '../on-call/schedule';
 import type { LintCode, LintFinding } from './lint-finding';
 import type { NotifierConfig } from './notifier-config';
 

@@ -1,9 +1,9 @@
 import type { AlertView } from '../alerts/alert-store';
 import type { NotifierConfig } from '../config/notifier-config';
-import type { InhibitRule } from '../inhibition/inhibit-rule';
+import type { InhibitRule } from '../inhibition/inhibit-rule.schema';
 import type { NotificationRecord } from '../notifications/notification-record';
 import type { Suppression } from '../notifications/suppression';
-import type { AcknowledgementView } from '../on-call/acknowledgement-store';
+import type { AcknowledgementView } from '../on-call/acknowledgement';
 import type { GateState } from '../pipeline/delivery/delivery-gate';
 import type { GroupIndex } from '../pipeline/groups';
 import type { EndedOnArrival } from '../pipeline/ingest/ended-on-arrival';

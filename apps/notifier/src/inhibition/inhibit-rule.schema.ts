@@ -1,8 +1,20 @@
 import { custom, type Decoder, list, named, object, string, withDefault } from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
 import { isValidLabelName } from '@tocsin/labels/label-set';
+import type { Matcher } from '@tocsin/labels/matchers/matcher';
 import type { WrittenMatchers } from '../routing/all-matchers';
 import { equalities, labelNameMode, matcherList, type MatcherOptions, regexes } from '../routing/matchers.schema';
+
+/** Inhibits alerts that match `target` while an alert that matches `source` fires and has the same values of the labels in
+ *  `equal` (an absent label counts as ''). Source: Alertmanager configuration, `inhibit_rule`. */
+export interface InhibitRule {
+  /** '' for none. */
+  readonly name: string;
+  /** Empty: matches all alerts. */
+  readonly source: readonly Matcher[];
+  readonly target: readonly Matcher[];
+  readonly equal: readonly string[];
+}
 
 /** An inhibition rule as written in the file. */
 export interface InhibitRuleFields {

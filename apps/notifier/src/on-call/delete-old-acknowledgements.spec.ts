@@ -5,8 +5,8 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { StoredAlert } from '../alerts/alert-store';
 import { DiskRowStore } from '../shared-rows/disk-row.store';
 import { anAlert } from '../testing/an-alert';
-import { ACKNOWLEDGEMENTS, type AcknowledgementStore } from './acknowledgement-store';
-import { DeleteOldAcknowledgementsService } from './delete-old-acknowledgements.service';
+import { ACKNOWLEDGEMENTS, type AcknowledgementStore } from './acknowledgement';
+import { DeleteOldAcknowledgementsService } from './acknowledgements.service';
 import { type AcknowledgementFields, anAcknowledgement } from './testing/an-acknowledgement';
 
 const HOUR_MS = 3_600_000;

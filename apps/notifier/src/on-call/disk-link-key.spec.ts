@@ -1,7 +1,7 @@
 import { MemoryStore } from '@tocsin/state/disk/memory.store';
 import { beforeEach } from 'vitest';
-import { DiskLinkKey } from './disk-link-key.store';
 import { describeLinkKeyStore } from './link-key-store.contract';
+import { DiskLinkKey } from './link-key.store';
 
 let store = new MemoryStore();
 beforeEach(() => {

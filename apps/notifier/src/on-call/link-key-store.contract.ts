@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type LinkKeyStore } from './link-key-store';
+import type { LinkKeyStore } from './link-key.store';
 
 /** Every implementation of `LinkKeyStore` must pass this. `open` opens another one on the same data. */
 export function describeLinkKeyStore(name: string, open: () => LinkKeyStore): void {

@@ -1,4 +1,4 @@
-import { gauge } from '@tocsin/common/metrics/metric-definition';
+import { counter, gauge } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import { type Schedule, shiftAt } from './schedule';
 
@@ -24,4 +24,27 @@ export function observeOnCall(registry: MetricsRegistry, { schedules, hasUnreach
       uncovered.set({ schedule: schedule.name }, shiftAt(schedule, nowMs()).person === null ? 1 : 0);
     }
   });
+}
+
+export const acknowledgementsMetrics = {
+  groups: gauge('tocsin_acknowledgements', 'Groups in which somebody has acknowledged firing alerts.'),
+  changes: counter('tocsin_acknowledgement_changes_total', 'Acknowledgements that were made or withdrawn.', ['action']),
+} as const;
+
+export class AcknowledgementsMetrics {
+  private readonly metrics;
+
+  constructor(private readonly registry: MetricsRegistry) {
+    this.metrics = registerMetrics(registry, acknowledgementsMetrics);
+    for (const action of ['acknowledged', 'withdrawn']) this.metrics.changes.inc({ action }, 0);
+  }
+
+  /** Calls `count` at each scrape. */
+  observe(count: () => number): void {
+    this.registry.beforeScrape(() => this.metrics.groups.set(count()));
+  }
+
+  changed(action: 'acknowledged' | 'withdrawn'): void {
+    this.metrics.changes.inc({ action });
+  }
 }

@@ -4,8 +4,7 @@ import { quote } from '@tocsin/go/text/quote';
 import { loadZone, UTC, type Zone } from '@tocsin/go/time/zone';
 import type { TimeIntervals } from '../time-intervals/time-interval';
 import { location } from '../time-intervals/time-interval.schema';
-import { instantOf, minuteText, parseLocalTime } from './local-time';
-import type { Schedule } from './schedule';
+import { instantOf, minuteText, parseLocalTime, type Schedule } from './schedule';
 
 /** A schedule as written in the file. Local times are as `localMsAt` returns them. */
 export interface ScheduleFields {

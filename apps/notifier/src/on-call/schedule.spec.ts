@@ -3,8 +3,7 @@ import { decodeDocument } from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { describe, expect, it } from 'vitest';
 import type { TimeInterval } from '../time-intervals/time-interval';
-import { localText } from './local-time';
-import { onCallAt, type Schedule, shiftsBetween } from './schedule';
+import { localText, onCallAt, type Schedule, shiftsBetween } from './schedule';
 import { compileSchedule, schedule } from './schedule.schema';
 
 const ALWAYS = { times: null, weekdays: null, daysOfMonth: null, months: null, years: null, location: 'Europe/Berlin' };

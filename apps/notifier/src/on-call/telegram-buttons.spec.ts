@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { telegramButtons } from './telegram-buttons.schema';
+import { telegramButtons } from './chat-buttons.schema';
 
 const refusalOf = (given: string | string[] | undefined, secret: string): string | null => {
   const headers = { 'x-telegram-bot-api-secret-token': given };

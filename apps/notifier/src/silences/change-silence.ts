@@ -1,5 +1,8 @@
 import { isUntilResolved } from '@tocsin/api/silences';
-import { type TimeAhead } from '@tocsin/common/time/set-back';
+import type { SilenceDetail } from '@tocsin/api/timeline';
+import type { TimeAhead } from '@tocsin/common/time/set-back';
+import { matchersText } from '@tocsin/labels/matchers/matcher';
+import type { TimelineEvent } from '../timeline/timeline-event';
 import { hasSameMatchers, type Silence, silenceState, type StoredSilence } from './silence';
 
 /** A silence as sent by a client. The id is empty for a new one. */
@@ -106,4 +109,48 @@ function isUpdate(known: Silence, draft: SilenceDraft, nowMs: number): boolean {
 
 function secondsOf(ms: number): number {
   return Math.floor(ms / 1_000);
+}
+
+/** `replaced` describes the new silence; `replaces` is the id of the old one. */
+type SilenceAction =
+  | { kind: 'created' }
+  | { kind: 'updated' }
+  | { kind: 'replaced'; replaces: string }
+  | { kind: 'expired'; because?: SilenceDetail['because'] };
+
+export function silenceEvent(action: SilenceAction, silence: Silence, nowMs: number): TimelineEvent {
+  const matchers = silenceText(silence);
+  const { id, createdBy, changedBy, comment, startsAtMs, endsAtMs } = silence;
+  return {
+    atMs: nowMs,
+    kind: 'silence',
+    message: messageOf(action, silence, matchers),
+    detail: {
+      action: action.kind,
+      id,
+      ...(action.kind === 'replaced' ? { replaces: action.replaces } : {}),
+      matchers,
+      createdBy,
+      ...(changedBy !== undefined && { changedBy }),
+      ...(action.kind === 'expired' && action.because && { because: action.because }),
+      comment,
+      startsAtMs,
+      endsAtMs,
+    } satisfies SilenceDetail,
+  };
+}
+
+function messageOf(action: SilenceAction, { createdBy, changedBy, comment }: Silence, matchers: string): string {
+  const created = `created${createdBy === '' ? '' : ` by ${createdBy}`}: ${comment}`;
+  const by = changedBy === undefined ? '' : ` by ${changedBy}`;
+  if (action.kind === 'created') return `silence ${matchers} ${created}`;
+  if (action.kind === 'replaced')
+    return `silence ${matchers} ${created} (replaces ${action.replaces}${by && `, changed${by}`})`;
+  const why = action.kind === 'expired' && action.because === 'resolved' ? ', because its alerts have resolved' : '';
+  return `silence ${matchers} ${action.kind}${by}${why} (${created})`;
+}
+
+/** `{a="1"} or {b="2"}` for two sets. */
+function silenceText({ matcherSets }: Silence): string {
+  return matcherSets.map((set) => matchersText(set)).join(' or ');
 }

@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest';
 import type { AlertChange, StoredAlert } from '../alerts/alert-store';
 import type { LabelledAlert, SuppressedBy } from '../notifications/suppression';
 import { anAlert } from '../testing/an-alert';
-import { DiskLastMatches } from './disk-last-matches.store';
 import { LastMatchesService } from './last-matches.service';
+import { DiskLastMatches } from './last-matches.store';
 import type { SilenceChange } from './silence-store';
 import { aStoredSilence } from './testing/a-silence';
 

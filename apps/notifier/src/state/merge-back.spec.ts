@@ -6,8 +6,8 @@ import { settle } from '../alerts/alert-store.contract';
 import { reopenAlerts } from '../alerts/reopen-alerts';
 import { restoreLifetime } from '../alerts/restore-lifetime';
 import { anAlert } from '../testing/an-alert';
+import { SUSPENDED_END_MS } from './local-state.store';
 import type { StatePorts } from './state-ports';
-import { SUSPENDED_END_MS } from './suspend-timeout';
 import { diskPorts } from './testing/disk-ports';
 import { acknowledge, INTEGRATION, notify, post, silence, TestNotifier } from './testing/test-notifier';
 

@@ -3,7 +3,7 @@ import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/re
 import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import type { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import { unreadableRowsGauge } from '@tocsin/state/stored/unreadable-rows.metrics';
-import type { StateStatus } from './state-status';
+import type { StateStatus } from './state-phase';
 
 export const outageMetrics = {
   available: gauge('tocsin_state_available', 'Whether the state was available and writable at the last check.'),

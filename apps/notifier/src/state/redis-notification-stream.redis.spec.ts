@@ -5,9 +5,8 @@ import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import { useRedis } from '@tocsin/state/testing/redis-fixture';
 import { describe, expect, it } from 'vitest';
 import { RedisNotificationLog } from '../notifications/redis-notification-log.store';
-import { NotificationReplica } from './notification-replica';
 import { notificationPublisher, RedisNotificationFollower } from './redis-notification-stream.store';
-import { ReplicatedNotificationLog } from './replicated-notification-log.store';
+import { NotificationReplica, ReplicatedNotificationLog } from './replicated-notification-log.store';
 import { diskPorts } from './testing/disk-ports';
 import { notify } from './testing/test-notifier';
 

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { NO_RECORD, type NotificationRecord, unreadableRecord } from '../notifications/notification-record';
-import { NotificationReplica } from './notification-replica';
-import { ReplicatedNotificationLog } from './replicated-notification-log.store';
+import { NotificationReplica, ReplicatedNotificationLog } from './replicated-notification-log.store';
 
 const notified: NotificationRecord = {
   ...NO_RECORD,

@@ -1,5 +1,5 @@
 import type { Readiness } from '@tocsin/http/server/health.controller';
-import { notReadyBecause, readyNote, type StateStatus } from './state-status';
+import { notReadyBecause, readyNote, type StateStatus } from './state-phase';
 
 export interface StateReadinessOptions {
   /** Null: the state is embedded. */

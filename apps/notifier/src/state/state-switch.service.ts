@@ -1,8 +1,8 @@
 import { redisProblem } from '@tocsin/common/errors/redis-unreachable';
 import { type Clock, sleep, type Timer } from '@tocsin/common/time/clock';
 import { wasSetAhead } from '@tocsin/common/time/set-back';
+import { ProblemError } from '@tocsin/http/server/http.errors';
 import { isRefusedByGuard } from '@tocsin/state/redis/lua-command.loader';
-import { StateUnavailableError } from './outage.errors';
 import type { StatePorts } from './state-ports';
 
 /** Longest wait until the switch resumes, ms. */
@@ -115,5 +115,14 @@ export class StateSwitch {
 
   private endWaiting(error: Error | null): void {
     for (const end of [...this.waiting]) end(error);
+  }
+}
+
+/** Neither the shared nor a local state can be used at the moment. */
+class StateUnavailableError extends ProblemError {
+  constructor(reason: string, options?: { cause?: unknown }) {
+    super({ kind: 'unavailable', message: reason });
+    this.message = reason;
+    if (options?.cause !== undefined) this.cause = options.cause;
   }
 }

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { containsTime } from './contains-time';
 import { type Span, spansOf } from './interval-spans';
-import { type TimeInterval } from './time-interval';
+import { containsTime, type TimeInterval } from './time-interval';
 
 const ALWAYS: TimeInterval = {
   times: null,

@@ -1,6 +1,5 @@
 import type { Route } from '../routing/route';
-import { containsTime, timeMute } from './contains-time';
-import type { TimeInterval, TimeIntervals } from './time-interval';
+import { containsTime, type TimeInterval, type TimeIntervals, timeMute } from './time-interval';
 
 /** A continuous period within a named interval, epoch ms; excludes the end. */
 export interface Span {

@@ -1,9 +1,8 @@
 import { decodeDocument } from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { describe, expect, it } from 'vitest';
-import { intervalView } from './interval-view';
 import type { TimeInterval } from './time-interval';
-import { namedInterval } from './time-interval.schema';
+import { intervalView, namedInterval } from './time-interval.schema';
 
 /** The decoded element, or the errors. */
 function read(element: string): TimeInterval | string {

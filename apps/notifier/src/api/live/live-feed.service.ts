@@ -1,9 +1,8 @@
 import { type Log, reasonOf } from '@tocsin/common/log/log';
-import { type Clock, type Timer } from '@tocsin/common/time/clock';
+import { type Clock, sleep, type Timer } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { pause, runInSlices } from '@tocsin/common/time/slices';
 import { eventsSince, helloEvent } from './event-text';
-import { LiveClient } from './live-client.service';
 import { LiveSnapshot, type LiveSource } from './live-snapshot';
 
 /** Minimum time between updates. It is longer if updates take more than a tenth of the time. */
@@ -196,5 +195,34 @@ export class LiveFeedService {
     // Changes from now on are not noticed, so no earlier ID may count as the latest.
     this.snapshot = new LiveSnapshot(this.snapshot.version + 1);
     this.latest = null;
+  }
+}
+
+/** A web page that follows the feed. */
+class LiveClient {
+  /** The version of the snapshot that the page has. Null: none yet. */
+  version: number | null = null;
+  private readonly ended = new AbortController();
+  private wake = new AbortController();
+
+  constructor(private readonly clock: Clock) {}
+
+  get hasEnded(): boolean {
+    return this.ended.signal.aborted;
+  }
+
+  /** Resolves at the next `notify`, after the timeout, and when the client ends. */
+  async waitForChanges(timeoutMs: number): Promise<void> {
+    this.wake = new AbortController();
+    await sleep(this.clock, timeoutMs, this.wake.signal);
+  }
+
+  notify(): void {
+    this.wake.abort();
+  }
+
+  end(): void {
+    this.ended.abort();
+    this.notify();
   }
 }

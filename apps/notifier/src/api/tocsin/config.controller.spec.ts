@@ -4,7 +4,7 @@ import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { LintFinding } from '../../config/lint-finding';
 import { aNotifierConfig } from '../../testing/a-config';
-import { API_PARTS } from '../v2/api-parts';
+import { API_PARTS } from '../api-parts';
 import { ConfigController } from './config.controller';
 
 const finding: LintFinding = {

@@ -1,4 +1,11 @@
 import { Controller, Delete, Get, Inject, Param, Post, Query, Res } from '@nestjs/common';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import {
+  type FailedNotificationEntry,
+  failedNotificationId,
+  type FailedNotificationPage,
+} from '../../notifications/failed-notification-index';
+
 import type * as api from '@tocsin/api/failed-notifications';
 import { sendJson } from '@tocsin/http/server/error.filter';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
@@ -6,8 +13,8 @@ import { quote } from '@tocsin/go/text/quote';
 import type { FastifyReply } from 'fastify';
 import { z } from 'zod';
 import { FailedNotificationsService } from '../../pipeline/delivery/failed-notifications.service';
-import { failedNotificationsJson } from './failed-notifications-json';
-import { limitParameter, parseQuery, textParameter } from './query-parameters.schema';
+import { failedNotificationsJson } from './failed-notifications.controller';
+import { limitParameter, parseQuery, textParameter } from './request.schema';
 
 const listQuery = z.strictObject({ limit: limitParameter, cursor: textParameter });
 const retryQuery = z.strictObject({ receiver: textParameter });
@@ -54,4 +61,27 @@ export class FailedNotificationsController {
 
 function unknownId(id: string): ProblemError {
   return new ProblemError({ kind: 'not-found', message: `unknown failed notification ${quote(id)}` });
+}
+
+import type * as api from '@tocsin/api/failed-notifications';
+
+export function failedNotificationsJson({ entries, next }: FailedNotificationPage): api.FailedNotifications {
+  return { deadLetters: entries.map(failedNotificationJson), next };
+}
+
+function failedNotificationJson(entry: FailedNotificationEntry): api.FailedNotification {
+  const { groupId, integration, failed } = entry;
+  const { receiver, groupKey, groupLabels, reason, attempts, error, atMs } = failed;
+  return {
+    id: failedNotificationId(groupId, integration),
+    receiver,
+    integration,
+    group: groupId,
+    groupKey,
+    groupLabels,
+    reason,
+    attempts,
+    error,
+    givenUpAt: formatRfc3339Millis(atMs),
+  };
 }

@@ -7,7 +7,7 @@ import {
   TimelineQueriesService,
   type TimelineQuestion,
 } from '../../timeline/timeline-queries.service';
-import { API_PARTS } from '../v2/api-parts';
+import { API_PARTS } from '../api-parts';
 import { TimelineController } from './timeline.controller';
 
 let questions: TimelineQuestion[] = [];

@@ -2,7 +2,7 @@ import { runAtOnce } from '@tocsin/common/time/slices';
 import type { Problem } from '@tocsin/http/server/http.errors';
 import { parseJsonBody } from '@tocsin/http/server/json-body';
 import { describe, expect, it } from 'vitest';
-import { parsePostedAlerts, type PostDefaults } from './alerts.schema';
+import { isRequestUri, parsePostedAlerts, type PostDefaults } from './alerts.schema';
 
 const nowMs = Date.UTC(2026, 0, 1);
 const defaults: PostDefaults = { nowMs, resolveTimeoutMs: 300_000, labelNames: 'utf8' };
@@ -190,4 +190,49 @@ describe('parsePostedAlerts with an invalid body', () => {
       problem: { kind: 'unreadable-body', reason: expect.stringContaining('"yesterday"') },
     });
   });
+});
+
+describe('isRequestUri', () => {
+  // All rows were compared with Alertmanager 0.25.
+  it.each([
+    'http://prometheus.example:9090/graph?g0.expr=up+%3D%3D+0&g0.tab=1',
+    'http://h',
+    'http://',
+    'http:///x',
+    'http://[::1]:80/',
+    'http://h?%zz',
+    'http://h/"<>',
+    'http://a"b<>c/',
+    'http://h:80:90/',
+    'http://é/%C3%A9',
+    '/foo',
+    '/a b',
+    '//h x/y',
+    'foo:bar',
+    'a: b',
+    'mailto:%zz',
+    '*',
+  ])('accepts %s', (text) => expect(isRequestUri(text)).toBe(true));
+
+  it.each([
+    'foo',
+    'x y',
+    '?x',
+    '1a:b',
+    'http://a b/',
+    'http://h:x/',
+    'http://h^x/',
+    'http://h|x/',
+    'http://h{}/',
+    'http://h`x/',
+    'http://h\\x/',
+    'http://us er@h/',
+    'http://[::1/',
+    'http://%41/',
+    'http://h/a%2',
+    'http://x/%zz',
+    'http://h/#%zz',
+    '/%zz',
+    '/a\nb',
+  ])('rejects %j', (text) => expect(isRequestUri(text)).toBe(false));
 });

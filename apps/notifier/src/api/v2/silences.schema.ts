@@ -4,8 +4,7 @@ import type { JsonBody } from '@tocsin/http/server/json-body';
 import { type Labels, labelsOf, NO_LABELS } from '@tocsin/labels/label-set';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import type { SilenceDraft } from '../../silences/change-silence';
-import type { SilenceFilter } from '../../silences/query-silences';
-import type { SilenceMatcher, SilenceState } from '../../silences/silence';
+import type { SilenceFilter, SilenceMatcher, SilenceState } from '../../silences/silence';
 import { parseBoolean, type Parsed, parseMatcherList, type Query } from './alert-query.schema';
 
 /** Parses the parameters of `GET /silences`. */

@@ -7,7 +7,6 @@ import { acceptedEncodings } from '@tocsin/http/server/negotiation';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { PageFiles } from './page-files.loader';
-import { pageHeaders, wantsPage } from './page-headers';
 
 export const PAGE_HOME = Symbol('PageHome');
 
@@ -53,4 +52,35 @@ export class PageController {
       })
       .send(file.body);
   }
+}
+
+/** Whether a browser opens the page. `amtool`, Prometheus and `curl` do not accept HTML by name. */
+function wantsPage(accept: string | undefined): boolean {
+  return (accept ?? '').toLowerCase().includes('text/html');
+}
+
+/** The policy only allows scripts from this server, so that labels cannot inject any. `styleNonce`: allows the page to add style
+ *  sheets; null: the page has neither scripts nor styles. */
+function pageHeaders(styleNonce: string | null): Readonly<Record<string, string>> {
+  const policy =
+    styleNonce === null
+      ? ["default-src 'none'"]
+      : [
+          "default-src 'none'",
+          "script-src 'self'",
+          `style-src 'self' 'nonce-${styleNonce}'`,
+          "img-src 'self' data:",
+          "connect-src 'self'",
+          "base-uri 'none'",
+          "form-action 'none'",
+          "frame-ancestors 'self'",
+        ];
+  return {
+    'Content-Type': 'text/html; charset=utf-8',
+    'Content-Security-Policy': policy.join('; '),
+    'Cache-Control': 'no-cache',
+    'X-Content-Type-Options': 'nosniff',
+    'Referrer-Policy': 'same-origin',
+    Vary: 'Accept',
+  };
 }

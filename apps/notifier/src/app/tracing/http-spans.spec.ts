@@ -1,8 +1,8 @@
 import type { HttpResult } from '@tocsin/http/client/http-result';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { clientSpans, serverSpans } from './http-spans.service';
+import { clientSpans, serverSpans } from './spans.service';
 import { aRef, FakeTracer } from './testing/fake-tracer';
-import { formatTraceparent } from './traceparent';
+import { formatTraceparent } from './tracer';
 
 let tracer: FakeTracer;
 

@@ -5,7 +5,7 @@ import { NO_TLS_CONFIG } from '@tocsin/http/client/http-config';
 import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { TracingConfig } from '../../config/tracing-config';
-import { OtlpGrpcTransport } from './otlp-grpc.client';
+import { OtlpGrpcTransport } from './otlp-transport.client';
 import { OtlpSink } from './testing/otlp-sink';
 
 let sink: OtlpSink;

@@ -10,21 +10,22 @@ import {
   TraceFlags,
   type Tracer as SdkTracer,
 } from '@opentelemetry/api';
+import { ProtobufTraceSerializer } from '@opentelemetry/otlp-transformer';
 import { defaultResource, resourceFromAttributes } from '@opentelemetry/resources';
 import {
   BatchSpanProcessor,
   ParentBasedSampler,
+  type ReadableSpan,
+  type SpanExporter,
   TraceIdRatioBasedSampler,
   TracerProvider,
 } from '@opentelemetry/sdk-trace';
-import type { Log } from '@tocsin/common/log/log';
-import { sleep } from '@tocsin/common/time/clock';
+import { type Log, onReasonChange, type RepeatedFailure } from '@tocsin/common/log/log';
+import { type Clock, sleep } from '@tocsin/common/time/clock';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import type { TracingConfig } from '../../config/tracing-config';
-import type { Span, SpanAttributes, SpanRef, SpanStart } from '../../pipeline/tracer';
-import { OtlpExporter } from './otlp-exporter.client';
-import { OtlpGrpcTransport } from './otlp-grpc.client';
-import { OtlpHttpTransport } from './otlp-http.client';
+import { OtlpGrpcTransport, OtlpHttpTransport, type OtlpTransport } from './otlp-transport.client';
+import type { Span, SpanAttributes, SpanRef, SpanStart } from './tracer';
 import type { OpenTracer } from './tracing.service';
 
 export interface OtlpTracerContext extends Pick<HttpClientOptions, 'userAgent' | 'clock' | 'environment' | 'egress'> {
@@ -161,4 +162,58 @@ function contextOf({ traceId, spanId, isSampled, isRemote }: SpanRef): SpanConte
 /** The types of the SDK require mutable arrays. */
 function attributesOf(attributes: SpanAttributes): Record<string, string | number | boolean | string[]> {
   return attributes as Record<string, string | number | boolean | string[]>;
+}
+
+/** Pauses between attempts to export a batch, ms. After the last attempt the batch is dropped. */
+const RETRY_PAUSES_MS = [1_000, 2_000, 4_000];
+
+type ExportDone = Parameters<SpanExporter['export']>[1];
+const SUCCESS = 0;
+const FAILED = 1;
+
+/** Exports batches of spans by OTLP. Repeated failures are logged only when the reason changes. */
+export class OtlpExporter implements SpanExporter {
+  private readonly failures: RepeatedFailure;
+  private readonly stopping = new AbortController();
+  private closed: Promise<void> | null = null;
+
+  constructor(
+    private readonly transport: OtlpTransport,
+    private readonly clock: Clock,
+    log: Log,
+  ) {
+    this.failures = onReasonChange(log);
+  }
+
+  export(spans: ReadableSpan[], done: ExportDone): void {
+    const message = ProtobufTraceSerializer.serializeRequest(spans);
+    if (message === undefined) done({ code: FAILED });
+    else void this.deliver(message).then((isSent) => done({ code: isSent ? SUCCESS : FAILED }));
+  }
+
+  /** Cancels running exports. */
+  abort(): void {
+    this.stopping.abort();
+  }
+
+  shutdown(): Promise<void> {
+    this.abort();
+    return (this.closed ??= this.transport.close());
+  }
+
+  private async deliver(message: Uint8Array): Promise<boolean> {
+    const { signal } = this.stopping;
+    for (const pauseMs of [...RETRY_PAUSES_MS, null]) {
+      const outcome = await this.transport.send(message, signal);
+      if (outcome.kind === 'sent') {
+        this.failures.recovered('Spans are exported again');
+        return true;
+      }
+      if (signal.aborted) return false;
+      this.failures.failed('Spans could not be exported', outcome.reason);
+      if (!outcome.isRetryable || pauseMs === null) return false;
+      await sleep(this.clock, pauseMs, signal);
+    }
+    return false;
+  }
 }

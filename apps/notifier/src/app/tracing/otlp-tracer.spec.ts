@@ -9,7 +9,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import type { TracingConfig } from '../../config/tracing-config';
 import { openOtlpTracer } from './otlp-tracer.client';
 import { OtlpSink } from './testing/otlp-sink';
-import { formatTraceparent } from './traceparent';
+import { formatTraceparent } from './tracer';
 import type { OpenTracer } from './tracing.service';
 
 let sink: OtlpSink;

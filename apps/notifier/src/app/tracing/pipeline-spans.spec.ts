@@ -7,10 +7,9 @@ import type { Notification } from '../../notifications/integration';
 import type { Delivery } from '../../pipeline/delivery/delivery-report.service';
 import type { GroupFlush } from '../../pipeline/flush/flush-report.service';
 import { anIntegration } from '../../testing/a-config';
-import { attemptSpans, TracedFlushReport } from './pipeline-spans.service';
+import { attemptSpans, tracedAlertStore, TracedFlushReport, TracedIngest } from './spans.service';
 import { aRef, FakeTracer } from './testing/fake-tracer';
-import { TraceCauses } from './trace-causes';
-import { tracedAlertStore, TracedIngest } from './traced-ingest.service';
+import { TraceCauses } from './tracer';
 
 const integration = anIntegration();
 let tracer: FakeTracer;

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { ConfigSource } from '../../pipeline/reload/config-reload.service';
 import { IntegrationRegistry } from '../../receivers/integration-registry';
 import { aNotifierConfig } from '../../testing/a-config';
-import { tracedConfigSource } from './traced-config-source.service';
+import { tracedConfigSource } from './tracing.service';
 
 const config = aNotifierConfig();
 const integrations = new IntegrationRegistry([]);

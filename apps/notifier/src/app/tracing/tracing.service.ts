@@ -1,7 +1,8 @@
-import type { Log } from '@tocsin/common/log/log';
+import { type Log, reasonOf } from '@tocsin/common/log/log';
 import { Secret } from '@tocsin/config/secret';
 import type { TracingConfig } from '../../config/tracing-config';
-import { NO_TRACER, type Span, type SpanRef, type SpanStart, type Tracer } from '../../pipeline/tracer';
+import type { ConfigSource } from '../../pipeline/reload/config-reload.service';
+import { NO_TRACER, type Span, type SpanRef, type SpanStart, type Tracer } from './tracer';
 
 /** A tracer that sends spans in batches. */
 export interface OpenTracer extends Tracer {
@@ -85,4 +86,38 @@ function keyOf(config: TracingConfig | null): string {
     const original = this[name];
     return original instanceof Secret ? original.reveal() : value;
   });
+}
+
+/** Applies the `tracing` section of a loaded configuration once its integrations were built successfully. */
+export function tracedConfigSource(
+  source: ConfigSource,
+  tracing: Pick<TracingService, 'prepare'>,
+): Pick<ConfigSource, 'load' | 'buildIntegrations'> {
+  let prepared: PreparedTracing | null = null;
+  return {
+    async load() {
+      const loaded = await source.load();
+      if (!loaded.ok) return loaded;
+      prepared?.discard();
+      prepared = null;
+      try {
+        prepared = await tracing.prepare(loaded.config.tracing);
+      } catch (error) {
+        return { ok: false, error: `failed to build a new tracer provider: ${reasonOf(error)}` };
+      }
+      return loaded;
+    },
+    async buildIntegrations(config) {
+      const tracer = prepared;
+      prepared = null;
+      try {
+        const integrations = await source.buildIntegrations(config);
+        tracer?.install();
+        return integrations;
+      } catch (error) {
+        tracer?.discard();
+        throw error;
+      }
+    },
+  };
 }

@@ -1,6 +1,5 @@
 import { UTC } from '@tocsin/go/time/zone';
-import { type Rotation } from '../rotation';
-import { type Schedule } from '../schedule';
+import type { Rotation, Schedule } from '../schedule';
 
 /** Alice is always on call. */
 export function aSchedule(name: string, rotation: Partial<Rotation> = {}): Schedule {

@@ -6,8 +6,8 @@ import type { LabelledAlert, SuppressedBy, Suppression } from '../../notificatio
 import type { Route } from '../../routing/route';
 import { isAcknowledgingSilence, longestSilence, type StoredSilence } from '../../silences/silence';
 import { UntilResolved } from '../../silences/until-resolved';
-import { timeMute } from '../../time-intervals/contains-time';
 import { MAX_MUTE_MS, muteEndMs } from '../../time-intervals/interval-spans';
+import { timeMute } from '../../time-intervals/time-interval';
 import type { ActiveConfig } from '../active-config';
 
 interface SilenceLookup {

@@ -5,7 +5,7 @@ import { isResolved } from '@tocsin/labels/alert';
 import type { Arm, DueQueue } from '@tocsin/state/due-queue/due-queue';
 import type { AlertChange, AlertStore, StoredAlert } from '../../alerts/alert-store';
 import { findSuppressed, type SuppressedBy, type Suppression } from '../../notifications/suppression';
-import type { AcknowledgementView } from '../../on-call/acknowledgement-store';
+import type { AcknowledgementView } from '../../on-call/acknowledgement';
 import type { SilenceLookup } from '../../silences/silence-lookup';
 import type { SilenceChange } from '../../silences/silence-store';
 import type { ActiveConfig } from '../active-config';

@@ -4,13 +4,10 @@ import { planWrites } from '../../alerts/plan-writes';
 import { NO_RECORD } from '../../notifications/notification-record';
 import { type AcknowledgementFields, anAcknowledgement } from '../../on-call/testing/an-acknowledgement';
 import type { Silence } from '../../silences/silence';
-import type { KnownGroups } from '../known-groups';
-import { type LocalState, openLocalState } from '../local-state.store';
+import { type LocalState, openLocalState, RememberedDueTimes } from '../local-state.store';
 import { MergeBackService, type MergedCounts } from '../merge-back.service';
-import { NotificationReplica } from '../notification-replica';
-import { RememberedDueTimes } from '../remembered-due-times';
-import { ReplicatedNotificationLog } from '../replicated-notification-log.store';
-import type { StatePorts } from '../state-ports';
+import { NotificationReplica, ReplicatedNotificationLog } from '../replicated-notification-log.store';
+import type { KnownGroups, StatePorts } from '../state-ports';
 
 /** The integration of all groups. */
 export const INTEGRATION = 'team/webhook/0';

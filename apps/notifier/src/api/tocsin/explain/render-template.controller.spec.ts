@@ -5,9 +5,9 @@ import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RenderTemplateService } from '../../../explain/templates/render-template.service';
 import { aNotifierConfig } from '../../../testing/a-config';
-import { BODY_LIMITS } from '../../body-limits';
+import { BODY_LIMITS } from '../../api.module';
 import { PreviewClient } from './preview.client';
-import { RenderTemplateController } from './render-template.controller';
+import { RenderTemplateController } from './preview.controller';
 
 const nowMs = Date.UTC(2026, 0, 5, 12);
 const own = { path: 'own.tmpl', name: 'own.tmpl', text: '{{ define "own" }}own {{ .Receiver }}{{ end }}', at: 0 };

@@ -4,9 +4,9 @@ import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { aNotifierConfig } from '../../../testing/a-config';
-import { BODY_LIMITS } from '../../body-limits';
+import { BODY_LIMITS } from '../../api.module';
 import { PreviewClient } from './preview.client';
-import { SIMULATE_PARTS, SimulateController } from './simulate.controller';
+import { SIMULATE_PARTS, SimulateController } from './preview.controller';
 
 const startMs = Date.UTC(2026, 0, 5, 12);
 const running = 'route: {receiver: r, group_wait: 10s}\nreceivers: [{name: r, webhook_configs: [{url: <secret>}]}]\n';

@@ -1,4 +1,4 @@
-import type { Span, SpanAttributes, SpanRef, SpanStart, Tracer } from '../../../pipeline/tracer';
+import type { Span, SpanAttributes, SpanRef, SpanStart, Tracer } from '../tracer';
 
 export interface FakeSpan {
   readonly start: SpanStart;

@@ -1,0 +1,59 @@
+import { loadZone } from '@tocsin/go/time/zone';
+import { describe, expect, it } from 'vitest';
+import { buildPolicy } from './escalation';
+import { onCallWarnings, unreachedWarning } from './incident-text';
+import type { Schedule } from './schedule';
+import { aSchedule } from './testing/a-schedule';
+
+/** A Friday. */
+const NOW_MS = Date.parse('2026-12-25T12:00:00Z');
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
+
+const notifying = (...schedules: Schedule[]) =>
+  buildPolicy([{ afterMs: 0, people: [], receivers: [], schedules }], { repeat: 0, repeatAfterMs: null }, null);
+
+const startingIn = (ms: number) => aSchedule('db', { startLocalMs: NOW_MS + ms });
+
+describe('unreachedWarning', () => {
+  it('names the group', () => {
+    const failed = {
+      sequence: 1,
+      reason: 'not acknowledged',
+      atMs: NOW_MS,
+      attempts: 0,
+      error: '',
+      groupKey: '',
+    } as const;
+    expect(unreachedWarning({ ...failed, receiver: 'db-oncall', groupLabels: { alertname: 'DiskFull' } })).toBe(
+      'Nobody on call can be reached for db-oncall {alertname="DiskFull"} since Fri 12:00 UTC.',
+    );
+  });
+});
+
+describe('onCallWarnings', () => {
+  it('names each schedule of a policy in which nobody is on call, once', () => {
+    const late = startingIn(69 * HOUR_MS);
+    expect(onCallWarnings([notifying(late, aSchedule('web')), notifying(late)], NOW_MS)).toEqual([
+      'Nobody is on call in schedule db until Mon 09:00 UTC.',
+    ]);
+    expect(onCallWarnings([notifying(late)], NOW_MS + 69 * HOUR_MS)).toEqual([]);
+  });
+
+  it('uses the time zone of the schedule', () => {
+    const berlin = loadZone('Europe/Berlin');
+    if (!berlin.ok) throw new Error(berlin.error);
+    expect(onCallWarnings([notifying({ ...startingIn(69 * HOUR_MS), zone: berlin.zone })], NOW_MS)).toEqual([
+      'Nobody is on call in schedule db until Mon 09:00 CET.',
+    ]);
+  });
+
+  it('gives no end that is more than a week away or unknown', () => {
+    const soon = startingIn(7 * DAY_MS);
+    expect(onCallWarnings([notifying(soon)], NOW_MS)).toEqual(['Nobody is on call in schedule db.']);
+    const later = startingIn(100 * DAY_MS);
+    for (const days of [0, 2, 4]) {
+      expect(onCallWarnings([notifying(later)], NOW_MS + days * DAY_MS)).toEqual(['Nobody is on call in schedule db.']);
+    }
+  });
+});

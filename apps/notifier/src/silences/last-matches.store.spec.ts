@@ -1,0 +1,6 @@
+import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { describeLastMatches } from './last-matches.contract';
+import { DiskLastMatches } from './last-matches.store';
+
+const store = new MemoryStore();
+describeLastMatches('embedded', () => new DiskLastMatches(store));

@@ -1,7 +1,0 @@
-import { useRedis } from '@tocsin/state/testing/redis-fixture';
-import { describeLastMatches } from './last-matches.contract';
-import { RedisLastMatches } from './redis-last-matches.store';
-
-const redis = useRedis();
-
-describeLastMatches('redis', () => new RedisLastMatches(redis.connect().commands, redis.keys));
