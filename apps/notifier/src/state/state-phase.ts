@@ -174,28 +174,7 @@ export interface StateStatus {
   readonly replicaLag: number;
 }
 
-/** Epoch ms. Null: Redis is available. */
-export function unavailableSinceMs({ isAvailable, reachedAtMs, sinceMs }: StateStatus): number | null {
-  return isAvailable ? null : (reachedAtMs ?? sinceMs);
-}
-
-/** Why this notifier cannot work. Null: it can. */
-export function notReadyBecause({ phase, isAvailable }: StateStatus, graceMs: number): string | null {
-  switch (phase) {
-    case 'starting':
-      return `Redis is unavailable; this notifier will work alone ${graceMs / 1_000} s after its start`;
-    case 'shared':
-      return isAvailable ? null : `Redis is unavailable; this notifier will work alone after ${graceMs / 1_000} s`;
-    case 'restoring':
-      return 'the state is being restored to Redis';
-    case 'alone':
-      return null;
-  }
-}
-
-/** A note for the answer of a notifier that is ready. Null: none. */
-export function readyNote({ phase, reachedAtMs }: StateStatus): string | null {
-  if (phase !== 'alone') return null;
-  const since = reachedAtMs === null ? 'since the start' : `since ${new Date(reachedAtMs).toISOString()}`;
-  return `Redis unavailable ${since}: this notifier works alone, duplicate notifications possible`;
+/** Epoch ms. Null: Redis is available, or not used. */
+export function unavailableSinceMs(status: StateStatus | null): number | null {
+  return status === null || status.isAvailable ? null : (status.reachedAtMs ?? status.sinceMs);
 }

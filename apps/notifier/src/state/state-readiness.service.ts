@@ -1,5 +1,5 @@
 import type { Readiness } from '@tocsin/http/server/health.controller';
-import { notReadyBecause, readyNote, type StateStatus } from './state-phase';
+import type { StateStatus } from './state-phase';
 
 export interface StateReadinessOptions {
   /** Null: the state is embedded. */
@@ -28,9 +28,8 @@ export class StateReadiness implements Readiness {
   }
 
   /** Why the API cannot answer. Unlike readiness, this ends when the state has been restored for the first time. */
-  apiUnavailableBecause(): string | null {
-    return this.isRestored ? null : (this.notReadyBecause() ?? 'the state is being restored');
-  }
+  readonly apiUnavailableBecause = (): string | null =>
+    this.isRestored ? null : (this.notReadyBecause() ?? 'the state is being restored');
 
   note(): string | null {
     const { status, writeProblem } = this.options;
@@ -39,4 +38,25 @@ export class StateReadiness implements Readiness {
     const problem = writeProblem();
     return problem && `${problem}; the notifier works, but keeps new state in memory only`;
   }
+}
+
+/** Why this notifier cannot work. Null: it can. */
+export function notReadyBecause({ phase, isAvailable }: StateStatus, graceMs: number): string | null {
+  switch (phase) {
+    case 'starting':
+      return `Redis is unavailable; this notifier will work alone ${graceMs / 1_000} s after its start`;
+    case 'shared':
+      return isAvailable ? null : `Redis is unavailable; this notifier will work alone after ${graceMs / 1_000} s`;
+    case 'restoring':
+      return 'the state is being restored to Redis';
+    case 'alone':
+      return null;
+  }
+}
+
+/** A note for the answer of a notifier that is ready. Null: none. */
+export function readyNote({ phase, reachedAtMs }: StateStatus): string | null {
+  if (phase !== 'alone') return null;
+  const since = reachedAtMs === null ? 'since the start' : `since ${new Date(reachedAtMs).toISOString()}`;
+  return `Redis unavailable ${since}: this notifier works alone, duplicate notifications possible`;
 }
