@@ -1,12 +1,13 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { Repeated } from '@tocsin/common/time/repeated';
 import { MemoryStore } from '@tocsin/state/disk/memory.store';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { StoredAlert } from '../alerts/alert-store';
 import { DiskRowStore } from '../shared-rows/disk-row.store';
 import { anAlert } from '../testing/an-alert';
 import { ACKNOWLEDGEMENTS, type AcknowledgementStore } from './acknowledgement';
-import { DeleteOldAcknowledgementsService } from './acknowledgements.service';
+import { deletionOfOldAcknowledgements } from './acknowledgements.service';
 import { type AcknowledgementFields, anAcknowledgement } from './testing/an-acknowledgement';
 
 const HOUR_MS = 3_600_000;
@@ -14,16 +15,16 @@ const HOUR_MS = 3_600_000;
 let clock: FakeClock;
 let store: AcknowledgementStore;
 let members: StoredAlert[];
-let service: DeleteOldAcknowledgementsService;
+let service: Repeated;
 
 beforeEach(() => {
   clock = new FakeClock();
   store = new DiskRowStore(ACKNOWLEDGEMENTS, new MemoryStore());
   members = [{ ...anAlert('a', { startsAtMs: 1, endsAtMs: 9e15 }), version: 1, settledIn: [] }];
   const group = (id: string) => ({ id, key: '', receiver: '', labels: {}, members, acknowledgeTimeoutMs: null });
-  service = new DeleteOldAcknowledgementsService(
+  service = deletionOfOldAcknowledgements(
     { store, group, clock, log: nullLog },
-    { retentionMs: 5 * HOUR_MS, maintenanceIntervalMs: HOUR_MS },
+    { dataRetentionMs: 5 * HOUR_MS, maintenanceIntervalMs: HOUR_MS },
   );
 });
 
@@ -32,7 +33,7 @@ async function save(overrides: Partial<AcknowledgementFields>): Promise<void> {
   await store.write([{ kind: 'store', expectedVersion: 0, row }]);
 }
 
-describe('DeleteOldAcknowledgementsService', () => {
+describe('deletionOfOldAcknowledgements', () => {
   it('deletes old acknowledgements that no longer apply to any alert', async () => {
     await save({ alerts: { a: 1 } });
     service.start();
@@ -47,11 +48,10 @@ describe('DeleteOldAcknowledgementsService', () => {
 
   it('keeps a withdrawn acknowledgement for a while, for notifiers that work alone', async () => {
     await save({ changedAtMs: clock.nowMs() + HOUR_MS, alerts: {} });
+    service.start();
     await clock.advance(5 * HOUR_MS);
-    await service.deleteOld();
     expect(store.size).toBe(1);
     await clock.advance(HOUR_MS);
-    await service.deleteOld();
     expect(store.size).toBe(0);
   });
 });

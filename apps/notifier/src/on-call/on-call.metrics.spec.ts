@@ -2,6 +2,8 @@ import { documentedAs } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { describe, expect, it } from 'vitest';
+import type { FailedNotificationEntry } from '../notifications/failed-notification-index';
+import { INCIDENT } from '../notifications/notification-record';
 import { AcknowledgementsMetrics, acknowledgementsMetrics, observeOnCall, onCallMetrics } from './on-call.metrics';
 import { aSchedule } from './testing/a-schedule';
 
@@ -12,16 +14,17 @@ describe('onCallMetrics', () => {
 
   it('say in which schedules of the running configuration nobody is on call', async () => {
     const registry = new MetricsRegistry(false);
-    let schedules = [aSchedule('db', { startLocalMs: 1_000 }), aSchedule('web')];
+    const active = { config: { schedules: [aSchedule('db', { startLocalMs: 1_000 }), aSchedule('web')] } };
     let nowMs = 999;
-    const hasUnreached = () => Promise.resolve(nowMs < 1_000);
-    observeOnCall(registry, { schedules: () => schedules, hasUnreached, nowMs: () => nowMs });
+    const entries = [{ integration: INCIDENT } as FailedNotificationEntry];
+    const records = { failedNotifications: async () => ({ entries, next: null }) };
+    observeOnCall({ registry, active, records, clock: { nowMs: () => nowMs } });
     expect(await registry.metrics()).toContain('tocsin_oncall_unreached 1');
     const values = async () => (await registry.metrics()).match(/(?<=\{schedule=).*/g);
     expect(await values()).toEqual(['"db"} 1', '"web"} 0']);
     nowMs = 1_000;
     expect(await values()).toEqual(['"db"} 0', '"web"} 0']);
-    schedules = schedules.slice(1);
+    active.config = { schedules: active.config.schedules.slice(1) };
     expect(await values()).toEqual(['"web"} 0']);
   });
 });

@@ -1,5 +1,8 @@
 import { counter, gauge } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
+import type { Clock } from '@tocsin/common/time/clock';
+import type { FailedNotificationIndex } from '../notifications/failed-notification-index';
+import { INCIDENT } from '../notifications/notification-record';
 import { type Schedule, shiftAt } from './schedule';
 
 export const onCallMetrics = {
@@ -9,19 +12,24 @@ export const onCallMetrics = {
 
 /** Read at each scrape. */
 export interface OnCallState {
-  /** Of the running configuration. */
-  readonly schedules: () => readonly Schedule[];
-  readonly hasUnreached: () => Promise<boolean>;
-  readonly nowMs: () => number;
+  readonly registry: MetricsRegistry;
+  /** A reload replaces `config`. */
+  readonly active: { readonly config: { readonly schedules: readonly Schedule[] } };
+  readonly records: Pick<FailedNotificationIndex, 'failedNotifications'>;
+  readonly clock: Pick<Clock, 'nowMs'>;
 }
 
-export function observeOnCall(registry: MetricsRegistry, { schedules, hasUnreached, nowMs }: OnCallState): void {
+/** Failed notifications that are searched for those of people on call. */
+const MAX_FAILED = 1_000;
+
+export function observeOnCall({ registry, active, records, clock }: OnCallState): void {
   const { uncovered, unreached } = registerMetrics(registry, onCallMetrics);
   registry.beforeScrape(async () => {
-    unreached.set((await hasUnreached()) ? 1 : 0);
+    const { entries } = await records.failedNotifications(MAX_FAILED, '');
+    unreached.set(entries.some(({ integration }) => integration === INCIDENT) ? 1 : 0);
     uncovered.reset();
-    for (const schedule of schedules()) {
-      uncovered.set({ schedule: schedule.name }, shiftAt(schedule, nowMs()).person === null ? 1 : 0);
+    for (const schedule of active.config.schedules) {
+      uncovered.set({ schedule: schedule.name }, shiftAt(schedule, clock.nowMs()).person === null ? 1 : 0);
     }
   });
 }

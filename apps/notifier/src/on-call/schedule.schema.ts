@@ -1,8 +1,7 @@
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { custom, type Decoder, duration, list, object, optional, string, withDefault } from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
-import { loadZone, UTC, type Zone } from '@tocsin/go/time/zone';
-import type { TimeIntervals } from '../time-intervals/time-interval';
+import { type TimeIntervals, zoneOf } from '../time-intervals/time-interval';
 import { location } from '../time-intervals/time-interval.schema';
 import { instantOf, minuteText, parseLocalTime, type Schedule } from './schedule';
 
@@ -99,11 +98,6 @@ export function compileSchedule(name: string, fields: ScheduleFields, intervals:
       endMs: instantOf(endLocalMs, zone),
     })),
   };
-}
-
-function zoneOf(name: string | null): Zone {
-  const loaded = loadZone(name ?? '');
-  return loaded.ok ? loaded.zone : UTC;
 }
 
 /** The schedule as the status API shows it. */

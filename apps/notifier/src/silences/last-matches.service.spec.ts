@@ -26,7 +26,7 @@ function open() {
   const silencedBy = ({ labels }: LabelledAlert): readonly string[] => labels['silenced_by']?.split(' ') ?? [];
   const service = new LastMatchesService({
     store,
-    silences: { onChange: (listener) => void (notify = listener) },
+    silences: { size: 1, onChange: (listener) => void (notify = listener) },
     lookup: { silencedBy },
     alertStore: { alerts, onChange: (listener) => void (notifyOfAlerts = listener) },
     clock,

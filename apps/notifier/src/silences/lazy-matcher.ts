@@ -43,10 +43,6 @@ export class LazyMatcher {
 export class MatcherPool {
   private readonly byText = new Map<string, { matcher: LazyMatcher; uses: number }>();
 
-  get size(): number {
-    return this.byText.size;
-  }
-
   acquire(written: SilenceMatcher): LazyMatcher {
     const text = textOf(written);
     let known = this.byText.get(text);

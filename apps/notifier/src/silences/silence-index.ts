@@ -13,9 +13,7 @@ export interface IndexedSet<Owner> {
 
 /** The part of one matcher under which a set is stored. */
 type IndexKey =
-  | { readonly kind: 'values'; readonly name: string; readonly texts: Iterable<string> }
-  | { readonly kind: 'prefixes'; readonly name: string; readonly texts: Iterable<string> }
-  | { readonly kind: 'suffix'; readonly name: string; readonly text: string }
+  | { readonly kind: 'values' | 'prefixes' | 'suffixes'; readonly name: string; readonly texts: Iterable<string> }
   | { readonly kind: 'tested'; readonly name: string; readonly matcher: LazyMatcher };
 
 /** A regex is tested only if every look-up key returns at least this many sets. */
@@ -41,16 +39,23 @@ export class SilenceIndex<Owner> {
 
   add(owner: Owner, written: readonly SilenceMatcher[]): IndexedSet<Owner> {
     const matchers = written.map((matcher) => this.pool.acquire(matcher)).sort((a, b) => a.cost - b.cost);
-    const set = { owner, matchers, key: this.bestKey(matchers) };
-    if (set.key === null) this.notIndexed.add(set);
-    else this.addUnder(set.key, set);
+    const key = this.bestKey(matchers);
+    const set = { owner, matchers, key };
+    if (key === null) this.notIndexed.add(set);
+    else {
+      let index = this.labels.get(key.name);
+      if (index === undefined) this.labels.set(key.name, (index = new LabelIndex()));
+      index.add(key, set);
+    }
     return set;
   }
 
   remove(set: IndexedSet<Owner>): void {
     for (const matcher of set.matchers) this.pool.release(matcher);
-    if (set.key === null) this.notIndexed.delete(set);
-    else this.removeUnder(set.key, set);
+    if (set.key === null) return void this.notIndexed.delete(set);
+    const index = this.labels.get(set.key.name);
+    index?.remove(set.key, set);
+    if (index?.isEmpty) this.labels.delete(set.key.name);
   }
 
   /** The owners of matching sets. */
@@ -68,44 +73,10 @@ export class SilenceIndex<Owner> {
   private bestKey(matchers: readonly LazyMatcher[]): IndexKey | null {
     let best: { key: IndexKey; load: number } | null = null;
     for (const key of matchers.flatMap(possibleKeys)) {
-      const load = this.loadOf(key);
+      const load = (key.kind === 'tested' ? TEST_PENALTY : 0) + (this.labels.get(key.name)?.loadOf(key) ?? 0);
       if (best === null || load < best.load) best = { key, load };
     }
     return best?.key ?? null;
-  }
-
-  /** Estimated cost of a look-up if the set is stored under this key. */
-  private loadOf(key: IndexKey): number {
-    const index = this.labels.get(key.name);
-    switch (key.kind) {
-      case 'values':
-        return index?.loadOfValues(key.texts) ?? 0;
-      case 'prefixes':
-        return index?.loadOfPrefixes(key.texts) ?? 0;
-      case 'suffix':
-        return index?.loadOfSuffix(key.text) ?? 0;
-      case 'tested':
-        return TEST_PENALTY + (index?.loadOfTests ?? 0) * TEST_COST;
-    }
-  }
-
-  private addUnder(key: IndexKey, set: IndexedSet<Owner>): void {
-    let index = this.labels.get(key.name);
-    if (index === undefined) this.labels.set(key.name, (index = new LabelIndex()));
-    if (key.kind === 'values') index.addValues(key.texts, set);
-    else if (key.kind === 'prefixes') index.addPrefixes(key.texts, set);
-    else if (key.kind === 'suffix') index.addSuffix(key.text, set);
-    else index.addTested(key.matcher, set);
-  }
-
-  private removeUnder(key: IndexKey, set: IndexedSet<Owner>): void {
-    const index = this.labels.get(key.name);
-    if (index === undefined) return;
-    if (key.kind === 'values') index.removeValues(key.texts, set);
-    else if (key.kind === 'prefixes') index.removePrefixes(key.texts, set);
-    else if (key.kind === 'suffix') index.removeSuffix(key.text, set);
-    else index.removeTested(key.matcher, set);
-    if (index.isEmpty) this.labels.delete(key.name);
   }
 }
 
@@ -125,7 +96,7 @@ function possibleKeys(matcher: LazyMatcher): IndexKey[] {
     return literals.has('') ? [] : [{ kind: 'values', name, texts: literals }];
   }
   const tested: IndexKey[] = matcher.test('') ? [] : [{ kind: 'tested', name, matcher }];
-  if (suffix !== '') tested.push({ kind: 'suffix', name, text: suffix });
+  if (suffix !== '') tested.push({ kind: 'suffixes', name, texts: [suffix] });
   return prefix === '' ? tested : [{ kind: 'prefixes', name, texts: [prefix] }, ...tested];
 }
 
@@ -139,12 +110,9 @@ const MAX_CACHED_VALUES = 50_000;
  * for each distinct value.
  */
 class LabelIndex<Entry> {
-  private readonly byValue = new Map<string, Entry[]>();
-  private readonly byPrefix = new Map<string, Entry[]>();
-  /** Number of prefixes by length. */
-  private readonly prefixLengths = new Map<number, number>();
-  private readonly bySuffix = new Map<string, Entry[]>();
-  private readonly suffixLengths = new Map<number, number>();
+  private readonly values = new TextIndex<Entry>();
+  private readonly prefixes = new TextIndex<Entry>();
+  private readonly suffixes = new TextIndex<Entry>();
   private tested: Tested<Entry>[] = [];
   private readonly testedBy = new Map<LazyMatcher, Tested<Entry>>();
   private removed = 0;
@@ -152,52 +120,25 @@ class LabelIndex<Entry> {
   private results = new Map<string, { upTo: number; hits: Tested<Entry>[] }>();
 
   get isEmpty(): boolean {
-    return this.byValue.size === 0 && this.byPrefix.size === 0 && this.bySuffix.size === 0 && this.testedBy.size === 0;
+    return this.values.isEmpty && this.prefixes.isEmpty && this.suffixes.isEmpty && this.testedBy.size === 0;
   }
 
-  /** How many entries a look-up of one of these values returns at most. */
-  loadOfValues(values: Iterable<string>): number {
-    return longest(this.byValue, values);
+  /** Estimated cost of a look-up for the entries that are stored under this key. */
+  loadOf(key: IndexKey): number {
+    return key.kind === 'tested' ? this.tested.length * TEST_COST : this[key.kind].loadOf(key.texts);
   }
 
-  loadOfPrefixes(prefixes: Iterable<string>): number {
-    return longest(this.byPrefix, prefixes);
+  add(key: IndexKey, entry: Entry): void {
+    if (key.kind === 'tested') this.addTested(key.matcher, entry);
+    else for (const text of key.texts) this[key.kind].add(text, entry);
   }
 
-  loadOfSuffix(suffix: string): number {
-    return this.bySuffix.get(suffix)?.length ?? 0;
+  remove(key: IndexKey, entry: Entry): void {
+    if (key.kind === 'tested') this.removeTested(key.matcher, entry);
+    else for (const text of key.texts) this[key.kind].remove(text, entry);
   }
 
-  get loadOfTests(): number {
-    return this.tested.length;
-  }
-
-  addValues(values: Iterable<string>, entry: Entry): void {
-    for (const value of values) addTo(this.byValue, value, entry);
-  }
-
-  removeValues(values: Iterable<string>, entry: Entry): void {
-    for (const value of values) removeFrom(this.byValue, value, entry);
-  }
-
-  addPrefixes(prefixes: Iterable<string>, entry: Entry): void {
-    for (const prefix of prefixes) if (addTo(this.byPrefix, prefix, entry)) count(this.prefixLengths, prefix.length, 1);
-  }
-
-  removePrefixes(prefixes: Iterable<string>, entry: Entry): void {
-    for (const prefix of prefixes)
-      if (removeFrom(this.byPrefix, prefix, entry)) count(this.prefixLengths, prefix.length, -1);
-  }
-
-  addSuffix(suffix: string, entry: Entry): void {
-    if (addTo(this.bySuffix, suffix, entry)) count(this.suffixLengths, suffix.length, 1);
-  }
-
-  removeSuffix(suffix: string, entry: Entry): void {
-    if (removeFrom(this.bySuffix, suffix, entry)) count(this.suffixLengths, suffix.length, -1);
-  }
-
-  addTested(matcher: LazyMatcher, entry: Entry): void {
+  private addTested(matcher: LazyMatcher, entry: Entry): void {
     const known = this.testedBy.get(matcher);
     if (known !== undefined) {
       known.entries.push(entry);
@@ -208,7 +149,7 @@ class LabelIndex<Entry> {
     this.tested.push(tested);
   }
 
-  removeTested(matcher: LazyMatcher, entry: Entry): void {
+  private removeTested(matcher: LazyMatcher, entry: Entry): void {
     const known = this.testedBy.get(matcher);
     if (known === undefined) return;
     known.entries = known.entries.filter((other) => other !== entry);
@@ -222,15 +163,12 @@ class LabelIndex<Entry> {
 
   /** Calls `found` with the entries that may match an alert with this label value. */
   find(value: string, found: (entries: readonly Entry[]) => void): void {
-    const same = this.byValue.get(value);
-    if (same !== undefined) found(same);
-    for (const length of this.prefixLengths.keys()) {
-      const entries = value.length < length ? undefined : this.byPrefix.get(value.slice(0, length));
-      if (entries !== undefined) found(entries);
+    this.values.find(value, found);
+    for (const length of this.prefixes.lengths.keys()) {
+      if (length <= value.length) this.prefixes.find(value.slice(0, length), found);
     }
-    for (const length of this.suffixLengths.keys()) {
-      const entries = value.length < length ? undefined : this.bySuffix.get(value.slice(value.length - length));
-      if (entries !== undefined) found(entries);
+    for (const length of this.suffixes.lengths.keys()) {
+      if (length <= value.length) this.suffixes.find(value.slice(value.length - length), found);
     }
     if (this.testedBy.size > 0) for (const { entries } of this.hits(value)) found(entries);
   }
@@ -254,30 +192,42 @@ interface Tested<Entry> {
   entries: Entry[];
 }
 
-/** Whether it is the first entry of the key. */
-function addTo<Entry>(map: Map<string, Entry[]>, key: string, entry: Entry): boolean {
-  const entries = map.get(key);
-  if (entries !== undefined) entries.push(entry);
-  else map.set(key, [entry]);
-  return entries === undefined;
-}
+class TextIndex<Entry> {
+  private readonly byText = new Map<string, Entry[]>();
+  /** Number of entries by the length of their text. */
+  readonly lengths = new Map<number, number>();
 
-/** Whether it was the last entry of the key. */
-function removeFrom<Entry>(map: Map<string, Entry[]>, key: string, entry: Entry): boolean {
-  const left = map.get(key)?.filter((other) => other !== entry) ?? [];
-  if (left.length > 0) map.set(key, left);
-  else map.delete(key);
-  return left.length === 0;
-}
+  get isEmpty(): boolean {
+    return this.byText.size === 0;
+  }
 
-function count(counts: Map<number, number>, length: number, more: number): void {
-  const left = (counts.get(length) ?? 0) + more;
-  if (left > 0) counts.set(length, left);
-  else counts.delete(length);
-}
+  /** How many entries a look-up of one of these texts returns at most. */
+  loadOf(texts: Iterable<string>): number {
+    return Math.max(0, ...Array.from(texts, (text) => this.byText.get(text)?.length ?? 0));
+  }
 
-function longest(map: ReadonlyMap<string, readonly unknown[]>, keys: Iterable<string>): number {
-  let most = 0;
-  for (const key of keys) most = Math.max(most, map.get(key)?.length ?? 0);
-  return most;
+  add(text: string, entry: Entry): void {
+    const entries = this.byText.get(text);
+    if (entries !== undefined) entries.push(entry);
+    else this.byText.set(text, [entry]);
+    this.count(text.length, 1);
+  }
+
+  remove(text: string, entry: Entry): void {
+    const left = this.byText.get(text)?.filter((other) => other !== entry) ?? [];
+    if (left.length > 0) this.byText.set(text, left);
+    else this.byText.delete(text);
+    this.count(text.length, -1);
+  }
+
+  find(text: string, found: (entries: readonly Entry[]) => void): void {
+    const entries = this.byText.get(text);
+    if (entries !== undefined) found(entries);
+  }
+
+  private count(length: number, more: number): void {
+    const left = (this.lengths.get(length) ?? 0) + more;
+    if (left > 0) this.lengths.set(length, left);
+    else this.lengths.delete(length);
+  }
 }

@@ -1,3 +1,4 @@
+import { loadZone, UTC, type Zone } from '@tocsin/go/time/zone';
 import type { TimeMute } from '../notifications/suppression';
 import type { Route } from '../routing/route';
 
@@ -56,13 +57,14 @@ export const MONTHS: readonly string[] = [
 /** Whether the time is in one range of each field that is not null. */
 export function containsTime(interval: TimeInterval, nowMs: number): boolean {
   const { times, weekdays, daysOfMonth, months, years, location } = interval;
-  const time = localTime(nowMs, location ?? 'UTC');
+  const time = new Date(localMsAt(nowMs, zoneOf(location)));
+  const minute = time.getUTCHours() * 60 + time.getUTCMinutes();
   return (
-    isInOne(times, ({ begin, end }) => time.minute >= begin && time.minute < end) &&
+    isInOne(times, ({ begin, end }) => minute >= begin && minute < end) &&
     isInOne(daysOfMonth, (range) => containsDay(range, time)) &&
-    isInOne(months, containing(time.month)) &&
-    isInOne(weekdays, (range) => containsWeekday(range, weekdayOf(time))) &&
-    isInOne(years, containing(time.year))
+    isInOne(months, containing(time.getUTCMonth() + 1)) &&
+    isInOne(weekdays, (range) => containsWeekday(range, time.getUTCDay())) &&
+    isInOne(years, containing(time.getUTCFullYear()))
   );
 }
 
@@ -81,10 +83,10 @@ function containsWeekday({ begin, end }: Range, day: number): boolean {
 }
 
 /** Negative days count from the end of the month. */
-function containsDay({ begin, end }: Range, time: LocalTime): boolean {
-  const length = daysInMonth(time);
+function containsDay({ begin, end }: Range, time: Date): boolean {
+  const length = new Date(Date.UTC(time.getUTCFullYear(), time.getUTCMonth() + 1, 0)).getUTCDate();
   const inMonth = (day: number): number => (day < 0 ? length + day + 1 : day);
-  return time.day >= inMonth(begin) && time.day <= inMonth(end);
+  return time.getUTCDate() >= inMonth(begin) && time.getUTCDate() <= inMonth(end);
 }
 
 /** The names of intervals that contain the time. As in Alertmanager, a name is repeated for each element that contains it. */
@@ -109,73 +111,13 @@ export function timeMute(
   return names.length > 0 ? { kind: 'mute_time_interval', names } : null;
 }
 
-interface LocalTime {
-  readonly year: number;
-  /** 1 … 12. */
-  readonly month: number;
-  readonly day: number;
-  /** Minutes since midnight. */
-  readonly minute: number;
+/** Null: UTC. The name was checked with the configuration. */
+export function zoneOf(location: string | null): Zone {
+  const loaded = loadZone(location ?? '');
+  return loaded.ok ? loaded.zone : UTC;
 }
 
-const minuteMs = 60_000;
-
-interface ZoneClock {
-  readonly format: Intl.DateTimeFormat;
-  /** The last result: groups that are due together need the same minute. */
-  last: { readonly minuteMs: number; readonly time: LocalTime };
-}
-
-const clocks = new Map<string, ZoneClock>();
-
-/** The local time in an IANA zone, `UTC` or `Local`, to the minute. */
-function localTime(nowMs: number, zone: string): LocalTime {
-  const startMs = Math.floor(nowMs / minuteMs) * minuteMs;
-  if (zone === 'UTC') return utcTime(startMs);
-  let clock = clocks.get(zone);
-  if (clock?.last.minuteMs === startMs) return clock.last.time;
-  const format = clock?.format ?? formatOf(zone);
-  clock = { format, last: { minuteMs: startMs, time: read(format, startMs) } };
-  clocks.set(zone, clock);
-  return clock.last.time;
-}
-
-function utcTime(ms: number): LocalTime {
-  const date = new Date(ms);
-  return {
-    year: date.getUTCFullYear(),
-    month: date.getUTCMonth() + 1,
-    day: date.getUTCDate(),
-    minute: date.getUTCHours() * 60 + date.getUTCMinutes(),
-  };
-}
-
-function formatOf(zone: string): Intl.DateTimeFormat {
-  return new Intl.DateTimeFormat('en-US', {
-    ...(zone !== 'Local' && { timeZone: zone }),
-    calendar: 'gregory',
-    numberingSystem: 'latn',
-    hourCycle: 'h23',
-    year: 'numeric',
-    month: 'numeric',
-    day: 'numeric',
-    hour: 'numeric',
-    minute: 'numeric',
-  });
-}
-
-function read(format: Intl.DateTimeFormat, ms: number): LocalTime {
-  const parts = new Map(format.formatToParts(ms).map(({ type, value }) => [type, Number(value)]));
-  const part = (type: Intl.DateTimeFormatPartTypes): number => parts.get(type) ?? 0;
-  return { year: part('year'), month: part('month'), day: part('day'), minute: part('hour') * 60 + part('minute') };
-}
-
-/** 28 … 31. */
-function daysInMonth({ year, month }: Pick<LocalTime, 'year' | 'month'>): number {
-  return new Date(Date.UTC(year, month, 0)).getUTCDate();
-}
-
-/** 0 is Sunday. */
-function weekdayOf({ year, month, day }: LocalTime): number {
-  return new Date(Date.UTC(year, month - 1, day)).getUTCDay();
+/** The local time in ms since 1970-01-01 00:00, as if all days had 24 hours: 09:00 is always 9 hours after midnight. */
+export function localMsAt(atMs: number, zone: Zone): number {
+  return atMs + zone.at(Math.floor(atMs / 1000)).offsetSec * 1000;
 }
