@@ -60,6 +60,8 @@ export class LiveFeedService {
     private readonly clock: Clock,
     private readonly log: Log,
     private readonly name: string,
+    /** Called once, for the first client: from then on `changed` has to be called. */
+    private follow: () => void = () => {},
   ) {}
 
   /** To be called when alerts, groups or silences may have changed. */
@@ -73,6 +75,8 @@ export class LiveFeedService {
   /** `lastId`: of the last event that the client got before; null: it is new. Returns null if there are too many clients. */
   async open(lastId: string | null): Promise<LiveStream | null> {
     if (this.isStopped || this.clients.size >= MAX_CLIENTS) return null;
+    this.follow();
+    this.follow = () => {};
     const client = new LiveClient(this.clock);
     this.clients.add(client);
     await this.update();
@@ -202,14 +206,10 @@ export class LiveFeedService {
 class LiveClient {
   /** The version of the snapshot that the page has. Null: none yet. */
   version: number | null = null;
-  private readonly ended = new AbortController();
+  hasEnded = false;
   private wake = new AbortController();
 
   constructor(private readonly clock: Clock) {}
-
-  get hasEnded(): boolean {
-    return this.ended.signal.aborted;
-  }
 
   /** Resolves at the next `notify`, after the timeout, and when the client ends. */
   async waitForChanges(timeoutMs: number): Promise<void> {
@@ -222,7 +222,7 @@ class LiveClient {
   }
 
   end(): void {
-    this.ended.abort();
+    this.hasEnded = true;
     this.notify();
   }
 }

@@ -1,10 +1,15 @@
 import { Controller, Get, Inject, Res } from '@nestjs/common';
+import type { ConfigLint, RunningConfig } from '@tocsin/api/config';
+import type * as api from '@tocsin/api/routes';
+import type { Schedule as ShownSchedule, Schedules } from '@tocsin/api/schedules';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { sendJson } from '@tocsin/http/server/error.filter';
 import { matcherText } from '@tocsin/labels/matchers/matcher';
 import type { FastifyReply } from 'fastify';
 import type { NotifierConfig } from '../../config/notifier-config';
+import { type Schedule, shiftsBetween } from '../../on-call/schedule';
 import type { GroupIndex } from '../../pipeline/groups';
 import type { Route } from '../../routing/route';
 import { spansOf } from '../../time-intervals/interval-spans';
@@ -12,23 +17,18 @@ import { intervalsContaining, type TimeIntervals, timeMute } from '../../time-in
 import { intervalView } from '../../time-intervals/time-interval.schema';
 import { API_PARTS, type ApiParts } from '../api-parts';
 
-import type * as api from '@tocsin/api/config';
-import { sendJson } from '@tocsin/http/server/error.filter';
-import type { FastifyReply } from 'fastify';
-import { API_PARTS, type ApiParts } from '../api-parts';
-
-/** `/api/tocsin/v1/config`: the running configuration and its warnings. */
-@Controller('api/tocsin/v1/config')
+/** The running configuration. */
+@Controller('api/tocsin/v1')
 export class ConfigController {
-  constructor(@Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'active'>) {}
+  constructor(@Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'active' | 'clock'>) {}
 
-  @Get()
+  @Get('config')
   get(@Res() reply: FastifyReply): void {
     const { original, hash } = this.parts.active.config;
-    sendJson(reply, { config: original(), hash: String(hash) } satisfies api.RunningConfig);
+    sendJson(reply, { config: original(), hash: String(hash) } satisfies RunningConfig);
   }
 
-  @Get('lint')
+  @Get('config/lint')
   lint(@Res() reply: FastifyReply): void {
     const { lint } = this.parts.active.config;
     const findings = lint.map(({ code, file, line, column, message }) => ({
@@ -38,23 +38,23 @@ export class ConfigController {
       column,
       message,
     }));
-    sendJson(reply, { findings } satisfies api.ConfigLint);
+    sendJson(reply, { findings } satisfies ConfigLint);
+  }
+
+  /** The routing tree with its numbers of groups and alerts, and the time intervals. */
+  @Get('routes')
+  routes(@Res() reply: FastifyReply): void {
+    const { active, clock } = this.parts;
+    sendJson(reply, routesJson(active.config, active.groups, clock.nowMs()));
+  }
+
+  /** Who is on call, now and in the next weeks. */
+  @Get('schedules')
+  async schedules(@Res() reply: FastifyReply): Promise<void> {
+    const { active, clock } = this.parts;
+    sendJson(reply, await runInSlices(schedulesJson(active.config.schedules, clock.nowMs())));
   }
 }
-
-/** `GET /api/tocsin/v1/routes`: the routing tree with its numbers of groups and alerts, and the time intervals. */
-@Controller('api/tocsin/v1/routes')
-export class RoutesController {
-  constructor(@Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'active' | 'clock'>) {}
-
-  @Get()
-  get(@Res() reply: FastifyReply): void {
-    const { config, groups } = this.parts.active;
-    sendJson(reply, routesJson(config, groups, this.parts.clock.nowMs()));
-  }
-}
-
-import type * as api from '@tocsin/api/routes';
 
 const DAY_MS = 24 * 3_600_000;
 const HOUR_MS = 3_600_000;
@@ -101,33 +101,13 @@ function intervalsJson(intervals: TimeIntervals, nowMs: number): api.TimeInterva
   }));
 }
 
-import type * as api from '@tocsin/api/schedules';
-import { sendJson } from '@tocsin/http/server/error.filter';
-import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
-import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import type { FastifyReply } from 'fastify';
-import { type Schedule, shiftsBetween } from '../../on-call/schedule';
-import { API_PARTS, type ApiParts } from '../api-parts';
-
 /** Clients may be in another time zone. */
 const LOCAL_NAME = new Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 const SHOWN_MS = 28 * 24 * 3_600_000;
 
-/** `GET /api/tocsin/v1/schedules`: who is on call, now and in the next weeks. */
-@Controller('api/tocsin/v1/schedules')
-export class SchedulesController {
-  constructor(@Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'active' | 'clock'>) {}
-
-  @Get()
-  async list(@Res() reply: FastifyReply): Promise<void> {
-    const { active, clock } = this.parts;
-    sendJson(reply, await runInSlices(schedulesJson(active.config.schedules, clock.nowMs())));
-  }
-}
-
-function* schedulesJson(schedules: readonly Schedule[], nowMs: number): Sliced<api.Schedules> {
-  const shown: api.Schedule[] = [];
+function* schedulesJson(schedules: readonly Schedule[], nowMs: number): Sliced<Schedules> {
+  const shown: ShownSchedule[] = [];
   const endMs = nowMs + SHOWN_MS;
   for (const schedule of schedules) {
     const shifts = yield* shiftsBetween(schedule, nowMs, endMs);

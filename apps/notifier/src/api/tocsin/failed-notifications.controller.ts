@@ -1,19 +1,17 @@
 import { Controller, Delete, Get, Inject, Param, Post, Query, Res } from '@nestjs/common';
+import type * as api from '@tocsin/api/failed-notifications';
+import { quote } from '@tocsin/go/text/quote';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { sendJson } from '@tocsin/http/server/error.filter';
+import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
+import type { FastifyReply } from 'fastify';
+import { z } from 'zod';
 import {
   type FailedNotificationEntry,
   failedNotificationId,
   type FailedNotificationPage,
 } from '../../notifications/failed-notification-index';
-
-import type * as api from '@tocsin/api/failed-notifications';
-import { sendJson } from '@tocsin/http/server/error.filter';
-import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
-import { quote } from '@tocsin/go/text/quote';
-import type { FastifyReply } from 'fastify';
-import { z } from 'zod';
 import { FailedNotificationsService } from '../../pipeline/delivery/failed-notifications.service';
-import { failedNotificationsJson } from './failed-notifications.controller';
 import { limitParameter, parseQuery, textParameter } from './request.schema';
 
 const listQuery = z.strictObject({ limit: limitParameter, cursor: textParameter });
@@ -29,17 +27,13 @@ export class FailedNotificationsController {
 
   @Get()
   async list(@Query() query: unknown, @Res() reply: FastifyReply): Promise<void> {
-    const parsed = parseQuery(query, listQuery);
-    if (!parsed.ok) throw badRequest(parsed.error);
-    const { limit, cursor } = parsed.value;
+    const { limit, cursor } = parseQuery(query, listQuery);
     sendJson(reply, failedNotificationsJson(await this.service.list(limit, cursor ?? '')));
   }
 
   @Post('replay')
   async retryReceiver(@Query() query: unknown, @Res() reply: FastifyReply): Promise<void> {
-    const parsed = parseQuery(query, retryQuery);
-    if (!parsed.ok) throw badRequest(parsed.error);
-    const { receiver } = parsed.value;
+    const { receiver } = parseQuery(query, retryQuery);
     if (receiver === null || receiver === '') throw badRequest('parameter receiver: expected the name of a receiver');
     sendJson(reply, (await this.service.retryReceiver(receiver)) satisfies api.RetryResult);
   }
@@ -62,8 +56,6 @@ export class FailedNotificationsController {
 function unknownId(id: string): ProblemError {
   return new ProblemError({ kind: 'not-found', message: `unknown failed notification ${quote(id)}` });
 }
-
-import type * as api from '@tocsin/api/failed-notifications';
 
 export function failedNotificationsJson({ entries, next }: FailedNotificationPage): api.FailedNotifications {
   return { deadLetters: entries.map(failedNotificationJson), next };

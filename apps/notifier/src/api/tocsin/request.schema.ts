@@ -1,29 +1,20 @@
 import { inputErrorLines, inputErrors } from '@tocsin/common/errors/input-errors';
+import { badRequest } from '@tocsin/http/server/http.errors';
 import type { JsonBody } from '@tocsin/http/server/json-body';
 import { z } from 'zod';
 
-/** `error`: one line for each error. */
-export type Parsed<Value> = { ok: true; value: Value } | { ok: false; error: string };
-
-export function parseBody<Schema extends z.ZodType>(
-  body: JsonBody | undefined,
-  schema: Schema,
-): Parsed<z.output<Schema>> {
-  if (body === undefined || body.kind === 'empty') return { ok: false, error: 'expected a JSON object, got no body' };
-  if (body.kind === 'malformed') return { ok: false, error: `the body is not JSON: ${body.error}` };
+/** Throws a `ProblemError` with one line for each error. */
+export function parseBody<Schema extends z.ZodType>(body: JsonBody | undefined, schema: Schema): z.output<Schema> {
+  if (!body || body.kind === 'empty') throw badRequest('expected a JSON object, got no body');
+  if (body.kind === 'malformed') throw badRequest(`the body is not JSON: ${body.error}`);
   const parsed = schema.safeParse(body.value);
-  return parsed.success
-    ? { ok: true, value: parsed.data }
-    : { ok: false, error: inputErrorLines(inputErrors(parsed.error)) };
+  if (!parsed.success) throw badRequest(inputErrorLines(inputErrors(parsed.error)));
+  return parsed.data;
 }
 
 /** Without a body, all fields have their defaults. */
-export function parseOptionalBody<Schema extends z.ZodType>(
-  body: JsonBody | undefined,
-  schema: Schema,
-): Parsed<z.output<Schema>> {
-  const isEmpty = body === undefined || body.kind === 'empty';
-  return parseBody(isEmpty ? { kind: 'value', value: {} } : body, schema);
+export function parseOptionalBody<Schema extends z.ZodType>(body: JsonBody | undefined, schema: Schema) {
+  return parseBody(!body || body.kind === 'empty' ? { kind: 'value', value: {} } : body, schema);
 }
 
 /** A query parameter that may be given once; null without it. `parse` returns null for an invalid value. */
@@ -49,17 +40,12 @@ export const limitParameter = parameter(`a number from 1 to ${MAX_LIMIT}`, (text
   return limit >= 1 && limit <= MAX_LIMIT ? limit : null;
 }).transform((limit) => limit ?? DEFAULT_LIMIT);
 
-/** `error` is the first one. */
-export function parseQuery<Shape extends z.core.$ZodLooseShape>(
-  query: unknown,
-  schema: z.ZodObject<Shape>,
-): Parsed<z.output<z.ZodObject<Shape>>> {
+/** Throws a `ProblemError` with the first error. */
+export function parseQuery<Shape extends z.core.$ZodLooseShape>(query: unknown, schema: z.ZodObject<Shape>) {
   const parsed = schema.safeParse(query);
-  if (parsed.success) return { ok: true, value: parsed.data };
+  if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
-  if (issue?.code !== 'unrecognized_keys') {
-    return { ok: false, error: `parameter ${String(issue?.path[0])}: ${issue?.message ?? ''}` };
-  }
-  const names = Object.keys(schema.shape).join(', ');
-  return { ok: false, error: `unknown parameter ${issue.keys.join(', ')}; available: ${names}` };
+  if (issue?.code !== 'unrecognized_keys')
+    throw badRequest(`parameter ${String(issue?.path[0])}: ${issue?.message ?? ''}`);
+  throw badRequest(`unknown parameter ${issue.keys.join(', ')}; available: ${Object.keys(schema.shape).join(', ')}`);
 }

@@ -1,52 +1,24 @@
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
-import type { Problem } from '@tocsin/http/server/http.errors';
+import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import type { JsonBody } from '@tocsin/http/server/json-body';
 import { type Labels, labelsOf, NO_LABELS } from '@tocsin/labels/label-set';
-import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import type { SilenceDraft } from '../../silences/change-silence';
-import type { SilenceFilter, SilenceMatcher, SilenceState } from '../../silences/silence';
-import { parseBoolean, type Parsed, parseMatcherList, type Query } from './alert-query.schema';
-
-/** Parses the parameters of `GET /silences`. */
-export function parseSilenceFilter(query: Query, mode: MatcherMode): Parsed<SilenceFilter> {
-  const filter = parseMatcherList(query['filter'], mode);
-  if (!filter.ok) return filter;
-  const states = (['active', 'expired', 'pending'] satisfies SilenceState[]).filter((name) =>
-    parseBoolean(query[name]),
-  );
-  return { ok: true, value: { matchers: filter.value, states: new Set(states) }, warnings: filter.warnings };
-}
-
-export type ParsedSilence = { ok: true; draft: SilenceDraft } | { ok: false; problem: Problem };
+import type { SilenceMatcher } from '../../silences/silence';
 
 /** Parses the body of `POST /api/v2/silences`. Source: Alertmanager's API, also for error messages and codes, and for which of
- *  several errors is returned. */
-export function parsePostedSilence(body: JsonBody | undefined, nowMs: number): ParsedSilence {
-  if (body === undefined || body.kind === 'empty') return refuse({ kind: 'required', where: 'silence in body' });
-  if (body.kind === 'malformed') return refuse(unreadable(body.error));
+ *  several errors is thrown. */
+export function parsePostedSilence(body: JsonBody | undefined, nowMs: number): SilenceDraft {
+  if (body === undefined || body.kind === 'empty')
+    throw new ProblemError({ kind: 'required', where: 'silence in body' });
+  if (body.kind === 'malformed') throw unreadable(body.error);
   const value = body.value ?? {};
-  if (!isObject(value)) return refuse(wrongType(value, 'value of type struct { ID string "json:\\"id,omitempty\\"" }'));
-  try {
-    const draft = draftOf(new FieldReader().read(value));
-    const reason = timeError(draft, nowMs);
-    return reason === null ? { ok: true, draft } : refuse({ kind: 'bad-request', message: reason });
-  } catch (error) {
-    if (error instanceof Refusal) return refuse(error.problem);
-    throw error;
-  }
-}
-
-/** Alertmanager checks the times before the rest of the silence. */
-function timeError({ startsAtMs, endsAtMs }: SilenceDraft, nowMs: number): string | null {
-  if (startsAtMs >= endsAtMs) return 'Failed to create silence: start time must be before end time';
-  return endsAtMs < nowMs ? "Failed to create silence: end time can't be in the past" : null;
-}
-
-/** Only thrown inside this file. */
-class Refusal extends Error {
-  constructor(readonly problem: Problem) {
-    super();
-  }
+  if (!isObject(value)) throw wrongType(value, 'value of type struct { ID string "json:\\"id,omitempty\\"" }');
+  const draft = draftOf(new FieldReader().read(value));
+  // Alertmanager checks the times before the rest of the silence.
+  if (draft.startsAtMs >= draft.endsAtMs)
+    throw badRequest('Failed to create silence: start time must be before end time');
+  if (draft.endsAtMs < nowMs) throw badRequest("Failed to create silence: end time can't be in the past");
+  return draft;
 }
 
 /** Null: not set. */
@@ -70,7 +42,7 @@ interface MatcherFields {
 
 /** Reads all fields. Like Go, it returns the first wrong type, but an invalid time takes precedence. */
 class FieldReader {
-  private problem: Problem | null = null;
+  private problem: ProblemError | null = null;
 
   read(body: Readonly<Record<string, unknown>>): Fields {
     const fields: Fields = {
@@ -98,7 +70,7 @@ class FieldReader {
   }
 
   private throwProblem(): void {
-    if (this.problem !== null) throw new Refusal(this.problem);
+    if (this.problem !== null) throw this.problem;
   }
 
   private wrong(value: unknown, field: string, type: string): null {
@@ -149,7 +121,7 @@ function draftOf(fields: Fields): SilenceDraft {
   const createdBy = required(fields.createdBy, 'createdBy');
   const endsAtMs = required(fields.endsAtMs, 'endsAt');
   const matchers = required(fields.matchers, 'matchers');
-  if (matchers.length === 0) throw new Refusal({ kind: 'too-few', where: 'matchers in body', least: 1 });
+  if (matchers.length === 0) throw new ProblemError({ kind: 'too-few', where: 'matchers in body', least: 1 });
   const set = matchers.map((matcher, at) => matcherOf(matcher, `matchers.${at}`));
   const startsAtMs = required(fields.startsAtMs, 'startsAt');
   const annotations = fields.annotations ?? NO_LABELS;
@@ -165,15 +137,15 @@ function matcherOf(fields: MatcherFields | null, where: string): SilenceMatcher 
 }
 
 function required<Value>(value: Value | null, where: string): Value {
-  if (value === null) throw new Refusal({ kind: 'required', where: `${where} in body` });
+  if (value === null) throw new ProblemError({ kind: 'required', where: `${where} in body` });
   return value;
 }
 
 function readTime(value: unknown, field: string): number | null {
   if (value === null) return null;
-  if (typeof value !== 'string') throw new Refusal(wrongType(value, `struct field ${field} of type string`));
+  if (typeof value !== 'string') throw wrongType(value, `struct field ${field} of type string`);
   const parsed = parseRfc3339(value);
-  if (!parsed.ok) throw new Refusal(unreadable(parsed.error));
+  if (!parsed.ok) throw unreadable(parsed.error);
   return parsed.ms;
 }
 
@@ -187,15 +159,11 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
 }
 
 /** Go's error message for a wrong JSON type. */
-function wrongType(value: unknown, target: string): Problem {
+function wrongType(value: unknown, target: string): ProblemError {
   const kind = Array.isArray(value) ? 'array' : typeof value === 'boolean' ? 'bool' : typeof value;
   return unreadable(`json: cannot unmarshal ${kind} into Go ${target}`);
 }
 
-function unreadable(reason: string): Problem {
-  return { kind: 'unreadable-body', name: 'silence', reason };
-}
-
-function refuse(problem: Problem): ParsedSilence {
-  return { ok: false, problem };
+function unreadable(reason: string): ProblemError {
+  return new ProblemError({ kind: 'unreadable-body', name: 'silence', reason });
 }

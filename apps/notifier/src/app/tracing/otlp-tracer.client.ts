@@ -90,8 +90,6 @@ export function openOtlpTracer(config: TracingConfig, context: OtlpTracerContext
 }
 
 class OtlpTracer {
-  readonly isOn = true;
-
   constructor(private readonly sdk: SdkTracer) {}
 
   begin(start: SpanStart): Span {

@@ -7,7 +7,7 @@ import type { Notification } from '../../notifications/integration';
 import type { Delivery } from '../../pipeline/delivery/delivery-report.service';
 import type { GroupFlush } from '../../pipeline/flush/flush-report.service';
 import { anIntegration } from '../../testing/a-config';
-import { attemptSpans, tracedAlertStore, TracedFlushReport, TracedIngest } from './spans.service';
+import { attemptSpans, tracedAlertStore, TracedFlushReport, tracedIngest } from './spans.service';
 import { aRef, FakeTracer } from './testing/fake-tracer';
 import { TraceCauses } from './tracer';
 
@@ -25,7 +25,7 @@ describe('tracing of received alerts', () => {
 
   it('creates one span for all alerts of a request', async () => {
     const ingest = vi.fn(async () => {});
-    await new TracedIngest(tracer, { ingest }).ingest(alerts, 5);
+    await tracedIngest(tracer, { ingest }).ingest(alerts, 5);
     expect(ingest).toHaveBeenCalledWith(alerts, 5);
     expect(tracer.spans).toMatchObject([
       { start: { name: 'provider.mem.Put', kind: 'producer' }, attributes: { 'alerting.alerts.count': 2 } },
@@ -35,7 +35,7 @@ describe('tracing of received alerts', () => {
   it('creates no span while tracing is off', async () => {
     tracer.isOn = false;
     const ingest = vi.fn(async () => {});
-    await new TracedIngest(tracer, { ingest }).ingest(alerts, 5);
+    await tracedIngest(tracer, { ingest }).ingest(alerts, 5);
     expect([ingest.mock.calls.length, tracer.spans.length]).toEqual([1, 0]);
   });
 

@@ -1,18 +1,25 @@
 import type { Clock } from '@tocsin/common/time/clock';
 import type { ClientSpans, ServerSpans } from '@tocsin/http/client/http-spans';
-import type { Alert } from '@tocsin/labels/alert';
 import type { AlertStore } from '../../alerts/alert-store';
 import type { SuppressedBy } from '../../notifications/suppression';
 import type { AroundAttempt } from '../../pipeline/delivery/deliver-due.service';
 import type { FlushReportService, GroupFlush } from '../../pipeline/flush/flush-report.service';
 import type { IngestAlertsService } from '../../pipeline/ingest/ingest-alerts.service';
-import { formatTraceparent, parseTraceparent, type SpanAttributes, type TraceCauses, type Tracer } from './tracer';
+import {
+  formatTraceparent,
+  parseTraceparent,
+  type SpanAttributes,
+  type TraceCauses,
+  type Tracer,
+  type Tracing,
+} from './tracer';
 
 /** Spans of requests to paths below `below` (`/prefix/api/`). They continue the trace of the client. */
-export function serverSpans(tracer: Tracer, below: string): ServerSpans {
+export function serverSpans(tracing: Tracing, below: string): ServerSpans {
   return {
     begin({ method, route, headers }) {
-      if (!tracer.isOn || !route.startsWith(below)) return null;
+      const { tracer } = tracing;
+      if (tracer === null || !route.startsWith(below)) return null;
       const span = tracer.begin({
         name: `${method} ${route}`,
         kind: 'server',
@@ -33,14 +40,15 @@ export function serverSpans(tracer: Tracer, below: string): ServerSpans {
 }
 
 /** Spans of outgoing requests, which pass the trace on. They contain only the host, because URLs can be secret. */
-export function clientSpans(tracer: Tracer): ClientSpans {
+export function clientSpans(tracing: Tracing): ClientSpans {
   return {
     around({ method, host }, send) {
-      if (!tracer.isOn) return send({});
+      const { tracer } = tracing;
+      if (tracer === null) return send({});
       const attributes = { 'http.request.method': method, 'server.address': host };
       return tracer.run({ name: `HTTP ${method}`, kind: 'client', attributes }, async (span) => {
         const { ref } = span;
-        const result = await send(ref?.isSampled ? { traceparent: formatTraceparent(ref) } : {});
+        const result = await send(ref.isSampled ? { traceparent: formatTraceparent(ref) } : {});
         if (result.kind === 'error') span.fail(result.message);
         else {
           span.set({ 'http.response.status_code': result.status });
@@ -52,34 +60,30 @@ export function clientSpans(tracer: Tracer): ClientSpans {
   };
 }
 
-/** Creates a span for the alerts of a request. */
-export class TracedIngest implements Pick<IngestAlertsService, 'ingest'> {
-  constructor(
-    private readonly tracer: Tracer,
-    private readonly inner: Pick<IngestAlertsService, 'ingest'>,
-  ) {}
+type Ingest = Pick<IngestAlertsService, 'ingest'>;
 
-  ingest(alerts: readonly Alert[], nowMs: number): Promise<void> {
-    if (!this.tracer.isOn) return this.inner.ingest(alerts, nowMs);
-    const attributes = { 'alerting.alerts.count': alerts.length };
-    return this.tracer.run({ name: 'provider.mem.Put', kind: 'producer', attributes }, () =>
-      this.inner.ingest(alerts, nowMs),
-    );
-  }
+/** Creates a span for the alerts of a request. */
+export function tracedIngest(tracing: Tracing, inner: Ingest): Ingest {
+  return {
+    ingest(alerts, nowMs) {
+      const { tracer } = tracing;
+      if (tracer === null) return inner.ingest(alerts, nowMs);
+      const attributes = { 'alerting.alerts.count': alerts.length };
+      return tracer.run({ name: 'provider.mem.Put', kind: 'producer', attributes }, () => inner.ingest(alerts, nowMs));
+    },
+  };
 }
 
 /** Remembers for each commit which request changed the alerts of a group. */
 export function tracedAlertStore(
-  tracer: Tracer,
+  tracing: Tracing,
   causes: TraceCauses,
   alertStore: Pick<AlertStore, 'alerts' | 'commit'>,
 ): Pick<AlertStore, 'alerts' | 'commit'> {
   return {
-    get alerts() {
-      return alertStore.alerts;
-    },
+    alerts: alertStore.alerts,
     commit(batch) {
-      const request = tracer.current();
+      const request = tracing.tracer?.current();
       if (request?.isSampled) {
         causes.armed(
           batch.arms.map(({ id }) => id),
@@ -94,7 +98,7 @@ export function tracedAlertStore(
 /** Reports flushes and creates a span for each, with its decisions and links to the requests that caused it. */
 export class TracedFlushReport implements Pick<FlushReportService, 'started' | 'flushed'> {
   constructor(
-    private readonly tracer: Tracer,
+    private readonly tracing: Tracing,
     private readonly causes: TraceCauses,
     private readonly clock: Clock,
     /** Returns the number of alerts in a group. */
@@ -108,12 +112,12 @@ export class TracedFlushReport implements Pick<FlushReportService, 'started' | '
 
   flushed(flush: GroupFlush): void {
     this.inner.flushed(flush);
-    if (this.tracer.isOn) this.trace(flush);
+    if (this.tracing.tracer !== null) this.trace(this.tracing.tracer, flush);
   }
 
-  private trace(flush: GroupFlush): void {
+  private trace(tracer: Tracer, flush: GroupFlush): void {
     const { group, context, decision } = flush;
-    const span = this.tracer.begin({
+    const span = tracer.begin({
       name: 'dispatch.AggregationGroup.flush',
       kind: 'internal',
       parent: null,
@@ -121,7 +125,7 @@ export class TracedFlushReport implements Pick<FlushReportService, 'started' | '
       startMs: context.nowMs,
     });
     if (span.isRecording) span.set(flushAttributes(flush, this.sizeOf(group.id)));
-    if (span.ref !== null && decision.deliveries.length > 0) this.causes.flushed(group.id, span.ref);
+    if (decision.deliveries.length > 0) this.causes.flushed(group.id, span.ref);
     span.end(this.clock.nowMs());
   }
 }
@@ -146,9 +150,10 @@ function suppressedCounts(suppressed: Iterable<SuppressedBy>): Record<string, nu
 }
 
 /** Creates a span for each delivery attempt. Its parent is the flush that caused the notification. */
-export function attemptSpans(tracer: Tracer, causes: TraceCauses): AroundAttempt {
+export function attemptSpans(tracing: Tracing, causes: TraceCauses): AroundAttempt {
   return ({ integration, groupId, pending }, notification, attempt) => {
-    if (!tracer.isOn) return attempt();
+    const { tracer } = tracing;
+    if (tracer === null) return attempt();
     const attributes = {
       'alerting.notify.integration.name': integration.kind,
       'alerting.route.receiver.name': integration.receiver,

@@ -22,8 +22,7 @@ export interface SpanStart {
 }
 
 export interface Span {
-  /** Null if tracing is off. */
-  readonly ref: SpanRef | null;
+  readonly ref: SpanRef;
   /** False: attributes would be discarded. */
   readonly isRecording: boolean;
   set(attributes: SpanAttributes): void;
@@ -37,8 +36,6 @@ export interface Span {
 
 /** Creates spans. Never throws or blocks. */
 export interface Tracer {
-  /** False: spans are discarded, so there is no need to compute their attributes. */
-  readonly isOn: boolean;
   begin(start: SpanStart): Span;
   /** Runs `work` in a span, which fails if `work` throws. */
   run<T>(start: SpanStart, work: (span: Span) => Promise<T>): Promise<T>;
@@ -46,21 +43,11 @@ export interface Tracer {
   current(): SpanRef | null;
 }
 
-const NO_SPAN: Span = {
-  ref: null,
-  isRecording: false,
-  set: () => {},
-  fail: () => {},
-  within: (work) => work(),
-  end: () => {},
-};
-
-export const NO_TRACER: Tracer = {
-  isOn: false,
-  begin: () => NO_SPAN,
-  run: (_start, work) => work(NO_SPAN),
-  current: () => null,
-};
+/** A reload may switch tracing on and off. */
+export interface Tracing {
+  /** Null: it is off. */
+  readonly tracer: Tracer | null;
+}
 
 const FORMAT = /^([0-9a-f]{2})-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})(-.*)?$/;
 const SAMPLED = 1;

@@ -50,17 +50,14 @@ describe('TracingService', () => {
     it('does not load a tracer without a tracing section', async () => {
       await apply(null);
       expect(opened).toHaveLength(0);
-      expect(tracing.isOn).toBe(false);
-      const span = tracing.begin({ name: 'x', kind: 'internal' });
-      expect([span.ref, span.isRecording, span.within(() => 1)]).toEqual([null, false, 1]);
-      expect(await tracing.run({ name: 'x', kind: 'internal' }, async () => 2)).toBe(2);
+      expect(tracing.tracer !== null).toBe(false);
     });
 
     it('uses the tracer once it is installed', async () => {
       const prepared = await tracing.prepare(config);
-      expect(tracing.isOn).toBe(false);
+      expect(tracing.tracer !== null).toBe(false);
       prepared.install();
-      tracing.begin({ name: 'x', kind: 'internal' }).end();
+      tracing.tracer?.begin({ name: 'x', kind: 'internal' }).end();
       expect(opened[0]?.spans).toHaveLength(1);
     });
   });
@@ -82,7 +79,7 @@ describe('TracingService', () => {
       const prepared = await tracing.prepare({ ...config, endpoint: 'other:4318' });
       expect(opened.map(({ stopped }) => stopped)).toEqual([null, null]);
       prepared.discard();
-      tracing.begin({ name: 'x', kind: 'internal' });
+      tracing.tracer?.begin({ name: 'x', kind: 'internal' });
       expect(opened.map(({ stopped, spans }) => [stopped, spans.length])).toEqual([
         [null, 1],
         [0, 0],
@@ -91,9 +88,9 @@ describe('TracingService', () => {
 
     it('disables tracing if the section is removed, and enables it if it is added again', async () => {
       await apply(null);
-      expect([tracing.isOn, opened[0]?.stopped]).toEqual([false, 5_000]);
+      expect([tracing.tracer !== null, opened[0]?.stopped]).toEqual([false, 5_000]);
       await apply(config);
-      expect([tracing.isOn, opened.length]).toEqual([true, 2]);
+      expect([tracing.tracer !== null, opened.length]).toEqual([true, 2]);
     });
 
     it('logs lost spans', async () => {
@@ -107,12 +104,12 @@ describe('TracingService', () => {
   it('sends the remaining spans on stop and disables tracing', async () => {
     await apply(config);
     await tracing.stop();
-    expect([tracing.isOn, opened[0]?.stopped]).toEqual([false, 5_000]);
+    expect([tracing.tracer !== null, opened[0]?.stopped]).toEqual([false, 5_000]);
   });
 
   it('keeps the old tracer if a file cannot be used', async () => {
     const failing = new TracingService(() => Promise.reject(new Error('unable to read CA cert')), nullLog);
     await expect(failing.prepare(config)).rejects.toThrow('unable to read CA cert');
-    expect(failing.isOn).toBe(false);
+    expect(failing.tracer !== null).toBe(false);
   });
 });

@@ -2,7 +2,7 @@ import { type Log, reasonOf } from '@tocsin/common/log/log';
 import { Secret } from '@tocsin/config/secret';
 import type { TracingConfig } from '../../config/tracing-config';
 import type { ConfigSource } from '../../pipeline/reload/config-reload.service';
-import { NO_TRACER, type Span, type SpanRef, type SpanStart, type Tracer } from './tracer';
+import type { Tracer, Tracing } from './tracer';
 
 /** A tracer that sends spans in batches. */
 export interface OpenTracer extends Tracer {
@@ -21,9 +21,9 @@ const UNCHANGED: PreparedTracing = { install: () => {}, discard: () => {} };
 /** Time limit for sending the remaining spans of an old tracer, ms. Source: Alertmanager, `tracing.Manager`. */
 const STOP_LIMIT_MS = 5_000;
 
-/** Delegates to the tracer of the current configuration, so that a reload can replace it. */
-export class TracingService implements Tracer {
-  private opened: OpenTracer | null = null;
+/** Holds the tracer of the current configuration, so that a reload can replace it. */
+export class TracingService implements Tracing {
+  tracer: OpenTracer | null = null;
   private key = keyOf(null);
 
   constructor(
@@ -31,22 +31,6 @@ export class TracingService implements Tracer {
     private readonly open: (config: TracingConfig) => Promise<OpenTracer>,
     private readonly log: Log,
   ) {}
-
-  get isOn(): boolean {
-    return this.opened !== null;
-  }
-
-  begin(start: SpanStart): Span {
-    return (this.opened ?? NO_TRACER).begin(start);
-  }
-
-  run<T>(start: SpanStart, work: (span: Span) => Promise<T>): Promise<T> {
-    return (this.opened ?? NO_TRACER).run(start, work);
-  }
-
-  current(): SpanRef | null {
-    return (this.opened ?? NO_TRACER).current();
-  }
 
   /** Creates the tracer of a new configuration. The old one stays in use until `install`. Rejects if `open` fails. */
   async prepare(config: TracingConfig | null): Promise<PreparedTracing> {
@@ -70,8 +54,8 @@ export class TracingService implements Tracer {
 
   /** Resolves when the old tracer has sent its spans. Lost spans are only logged. */
   private async swap(opened: OpenTracer | null, key: string): Promise<void> {
-    const old = this.opened;
-    this.opened = opened;
+    const old = this.tracer;
+    this.tracer = opened;
     this.key = key;
     if (old !== null && !(await old.stop(STOP_LIMIT_MS)))
       this.log.warn('Some spans were lost when tracing was stopped');
@@ -89,10 +73,7 @@ function keyOf(config: TracingConfig | null): string {
 }
 
 /** Applies the `tracing` section of a loaded configuration once its integrations were built successfully. */
-export function tracedConfigSource(
-  source: ConfigSource,
-  tracing: Pick<TracingService, 'prepare'>,
-): Pick<ConfigSource, 'load' | 'buildIntegrations'> {
+export function tracedConfigSource(source: ConfigSource, tracing: Pick<TracingService, 'prepare'>): ConfigSource {
   let prepared: PreparedTracing | null = null;
   return {
     async load() {

@@ -4,9 +4,10 @@ import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { aNotifierConfig } from '../../../testing/a-config';
+import { API_PARTS } from '../../api-parts';
 import { BODY_LIMITS } from '../../api.module';
 import { PreviewClient } from './preview.client';
-import { SIMULATE_PARTS, SimulateController } from './preview.controller';
+import { SimulateController } from './preview.controller';
 
 const startMs = Date.UTC(2026, 0, 5, 12);
 const running = 'route: {receiver: r, group_wait: 10s}\nreceivers: [{name: r, webhook_configs: [{url: <secret>}]}]\n';
@@ -17,7 +18,7 @@ const preview = new PreviewClient({ config }, 'fallback', NO_BUILD);
   controllers: [SimulateController],
   providers: [
     { provide: PreviewClient, useValue: preview },
-    { provide: SIMULATE_PARTS, useValue: { clock: { nowMs: () => startMs } } },
+    { provide: API_PARTS, useValue: { clock: { nowMs: () => startMs } } },
   ],
 })
 class TestModule {}

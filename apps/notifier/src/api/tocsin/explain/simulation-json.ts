@@ -1,8 +1,9 @@
 import type * as api from '@tocsin/api/simulation';
+import type { TimelineEvent as ShownEvent } from '@tocsin/api/timeline';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { SimulatedNotification, Simulation } from '../../../explain/simulation/simulation';
 import type { NotifiedAlert } from '../../../notifications/notification-record';
-import { eventJson } from '../timeline-json';
+import type { TimelineEvent } from '../../../timeline/timeline-event';
 
 export function simulationJson({ startMs, endMs, notifications, events }: Simulation): api.Simulation {
   return {
@@ -38,4 +39,9 @@ function alertJson({ fingerprint, labels, annotations, startsAtMs, endsAtMs }: N
     startsAt: formatRfc3339Millis(startsAtMs),
     ...(endsAtMs !== 0 && { endsAt: formatRfc3339Millis(endsAtMs) }),
   };
+}
+
+export function eventJson(event: TimelineEvent): ShownEvent {
+  const { atMs, state: _, ...fields } = event;
+  return { at: formatRfc3339Millis(atMs), ...fields };
 }

@@ -1,4 +1,4 @@
-import type { Span, SpanAttributes, SpanRef, SpanStart, Tracer } from '../tracer';
+import type { Span, SpanAttributes, SpanRef, SpanStart, Tracer, Tracing } from '../tracer';
 
 export interface FakeSpan {
   readonly start: SpanStart;
@@ -9,11 +9,15 @@ export interface FakeSpan {
 }
 
 /** Keeps all spans. Tests set the current one with `currentRef`. */
-export class FakeTracer implements Tracer {
+export class FakeTracer implements Tracer, Tracing {
   readonly spans: FakeSpan[] = [];
   isOn = true;
   isSampled = true;
   currentRef: SpanRef | null = null;
+
+  get tracer(): Tracer | null {
+    return this.isOn ? this : null;
+  }
 
   begin(start: SpanStart): Span {
     const ref = aRef(this.spans.length + 1, this.isSampled);

@@ -1,6 +1,6 @@
 import { DiskInstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import { describe, expect, it } from 'vitest';
-import { clusterJson } from './cluster.controller';
+import { clusterJson } from './state.controller';
 
 const registry = new DiskInstanceRegistry({ name: 'a', address: 'a:9093', details: { config: '1' } });
 const instances = [{ name: 'a', address: 'a:9093', config: '1' }];
