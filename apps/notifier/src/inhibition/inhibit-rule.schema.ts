@@ -2,8 +2,14 @@ import { custom, type Decoder, list, named, object, string, withDefault } from '
 import { quote } from '@tocsin/go/text/quote';
 import { isValidLabelName } from '@tocsin/labels/label-set';
 import type { Matcher } from '@tocsin/labels/matchers/matcher';
-import type { WrittenMatchers } from '../routing/all-matchers';
-import { equalities, labelNameMode, matcherList, type MatcherOptions, regexes } from '../routing/matchers.schema';
+import {
+  equalities,
+  labelNameMode,
+  matcherList,
+  type MatcherOptions,
+  regexes,
+  type WrittenMatchers,
+} from '../routing/matchers.schema';
 
 /** Inhibits alerts that match `target` while an alert that matches `source` fires and has the same values of the labels in
  *  `equal` (an absent label counts as ''). Source: Alertmanager configuration, `inhibit_rule`. */

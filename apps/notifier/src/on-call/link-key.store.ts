@@ -1,11 +1,11 @@
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import { text } from '@tocsin/common/shape';
 import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import type { DiskTable, TableStore } from '@tocsin/state/disk/disk-table';
 import { COPY_SOON_MS } from '@tocsin/state/disk/table-copies.client';
 import type { RedisClient } from '@tocsin/state/redis/lua-command.loader';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
-import { text } from '@tocsin/state/stored/shape';
 
 /** Stores the key that signs the links in notifications, for all notifiers of an installation. */
 export interface LinkKeyStore {

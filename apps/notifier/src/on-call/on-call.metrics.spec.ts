@@ -2,7 +2,7 @@ import { documentedAs } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { describe, expect, it } from 'vitest';
-import type { FailedNotificationEntry } from '../notifications/failed-notification-index';
+import type { FailedNotificationEntry } from '../notifications/notification-log';
 import { INCIDENT } from '../notifications/notification-record';
 import { AcknowledgementsMetrics, acknowledgementsMetrics, observeOnCall, onCallMetrics } from './on-call.metrics';
 import { aSchedule } from './testing/a-schedule';

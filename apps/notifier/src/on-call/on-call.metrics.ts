@@ -1,7 +1,7 @@
 import { counter, gauge } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import type { Clock } from '@tocsin/common/time/clock';
-import type { FailedNotificationIndex } from '../notifications/failed-notification-index';
+import type { FailedNotificationIndex } from '../notifications/notification-log';
 import { INCIDENT } from '../notifications/notification-record';
 import { type Schedule, shiftAt } from './schedule';
 

@@ -1,6 +1,12 @@
 import { isLater } from '../notifications/combine-notifications';
-import type { FailedNotificationIndex, FailedNotificationPage } from '../notifications/failed-notification-index';
-import type { LoadedRecords, NotificationLog, RecordWrite, RecordWriteResult } from '../notifications/notification-log';
+import type {
+  FailedNotificationIndex,
+  FailedNotificationPage,
+  LoadedRecords,
+  NotificationLog,
+  RecordWrite,
+  RecordWriteResult,
+} from '../notifications/notification-log';
 import { isUnreadable, NO_RECORD, type NotificationRecord } from '../notifications/notification-record';
 import { withoutPending } from './merge-records';
 

@@ -10,7 +10,7 @@ import {
   type FailedNotificationEntry,
   failedNotificationId,
   type FailedNotificationPage,
-} from '../../notifications/failed-notification-index';
+} from '../../notifications/notification-log';
 import { FailedNotificationsService } from '../../pipeline/delivery/failed-notifications.service';
 import { limitParameter, parseQuery, textParameter } from './request.schema';
 
