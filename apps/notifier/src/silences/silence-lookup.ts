@@ -1,7 +1,10 @@
+import { isUntilResolved } from '@tocsin/api/silences';
+import { isResolved } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
+import type { AlertView } from '../alerts/alert-store';
 import type { LabelledAlert } from '../notifications/suppression';
-import { hasSameMatchers, silenceState, type StoredSilence } from './silence';
-import { type IndexedSet, isMatch, SilenceIndex } from './silence-index';
+import { hasSameMatchers, type Silence, silenceState, type StoredSilence } from './silence';
+import { type IndexedSet, isMatch, LazyMatcher, SilenceIndex } from './silence-index';
 import type { SilenceChange } from './silence-store';
 
 /** If at most this many silences were added since an alert's last look-up, only those are tested. */
@@ -37,6 +40,7 @@ interface CachedMatches {
  * aside, and only searched for questions about the past.
  */
 export class SilenceLookup {
+  isEmpty = true;
   private readonly byId = new Map<string, IndexedSilence>();
   private readonly current = new SilenceIndex<IndexedSilence>();
   private readonly ended = new SilenceIndex<IndexedSilence>();
@@ -76,7 +80,6 @@ export class SilenceLookup {
 
   /** Ids of active silences, earliest start first. Nothing is cached for an alert without fingerprint. */
   silencedBy(alert: LabelledAlert, nowMs: number): readonly string[] {
-    if (this.byId.size === 0) return NONE;
     const { fingerprint, labels } = alert;
     const current = fingerprint === '' ? [...this.current.owners(labels)] : this.cachedMatches(labels);
     const matches = nowMs < this.endedBeforeMs ? [...current, ...this.ended.owners(labels)] : current;
@@ -133,6 +136,7 @@ export class SilenceLookup {
     const indexed: IndexedSilence = { silence, index, sets, isRemoved: false };
     for (const matchers of silence.matcherSets) sets.push(index.add(indexed, matchers));
     this.byId.set(silence.id, indexed);
+    this.isEmpty = false;
     if (index === this.ended) return;
     this.added++;
     this.newest.push(indexed);
@@ -143,9 +147,37 @@ export class SilenceLookup {
     indexed.isRemoved = true;
     for (const set of indexed.sets) indexed.index.remove(set);
     this.byId.delete(indexed.silence.id);
+    this.isEmpty = this.byId.size === 0;
   }
 }
 
 function byStart(a: StoredSilence, b: StoredSilence): number {
   return a.startsAtMs - b.startsAtMs || (a.id < b.id ? -1 : 1);
+}
+
+type MatcherSets = Silence['matcherSets'];
+
+/** Says whether the alerts of a silence until resolved have all resolved. */
+export class UntilResolved {
+  /** The firing alert that was found last, by the matchers of the silence. While it fires, no other one has to be looked at. */
+  private readonly found = new WeakMap<MatcherSets, string>();
+
+  constructor(private readonly alerts: Pick<AlertView, 'get' | 'values'>) {}
+
+  /** False for all other silences. */
+  hasEnded(silence: Pick<Silence, 'annotations' | 'matcherSets'>, nowMs: number): boolean {
+    return isUntilResolved(silence) && !this.isAnyFiring(silence.matcherSets, nowMs);
+  }
+
+  private isAnyFiring(matcherSets: MatcherSets, nowMs: number): boolean {
+    const known = this.alerts.get(this.found.get(matcherSets) ?? '');
+    if (known !== undefined && !isResolved(known, nowMs)) return true;
+    const sets = matcherSets.map((set) => ({ matchers: set.map((matcher) => new LazyMatcher(matcher)) }));
+    for (const alert of this.alerts.values()) {
+      if (isResolved(alert, nowMs) || !sets.some((set) => isMatch(set, alert.labels))) continue;
+      this.found.set(matcherSets, alert.fingerprint);
+      return true;
+    }
+    return false;
+  }
 }

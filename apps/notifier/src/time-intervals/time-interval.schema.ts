@@ -1,8 +1,9 @@
 import { custom, type Decoder, list, named, object, optional, string, withDefault } from '@tocsin/config/decode';
 import { parseInteger } from '@tocsin/go/number/parse-number';
 import { quote } from '@tocsin/go/text/quote';
+import { monthNames, weekdayNames } from '@tocsin/go/time/civil';
 import { loadZone } from '@tocsin/go/time/zone';
-import { MONTHS, type Range, type TimeInterval, WEEKDAYS } from './time-interval';
+import type { Range, TimeInterval } from './time-interval';
 
 /** A named interval as written in the file. */
 export interface NamedInterval {
@@ -35,6 +36,10 @@ const timeRange: Decoder<Range> = custom(
     return { begin: begin.value, end: end.value };
   },
 );
+
+/** Index 0 is Sunday, and January. */
+const WEEKDAYS = weekdayNames.map((name) => name.toLowerCase());
+const MONTHS = monthNames.map((name) => name.toLowerCase());
 
 function parseWeekday(text: string): Parsed<number> {
   const value = WEEKDAYS.indexOf(text);

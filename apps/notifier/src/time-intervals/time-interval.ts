@@ -27,33 +27,6 @@ export interface TimeInterval {
 /** The elements of each named interval. The interval contains a time if one of its elements does. */
 export type TimeIntervals = ReadonlyMap<string, readonly TimeInterval[]>;
 
-/** Index 0 is Sunday. */
-export const WEEKDAYS: readonly string[] = [
-  'sunday',
-  'monday',
-  'tuesday',
-  'wednesday',
-  'thursday',
-  'friday',
-  'saturday',
-];
-
-/** Index 0 is January. */
-export const MONTHS: readonly string[] = [
-  'january',
-  'february',
-  'march',
-  'april',
-  'may',
-  'june',
-  'july',
-  'august',
-  'september',
-  'october',
-  'november',
-  'december',
-];
-
 /** Whether the time is in one range of each field that is not null. */
 export function containsTime(interval: TimeInterval, nowMs: number): boolean {
   const { times, weekdays, daysOfMonth, months, years, location } = interval;

@@ -71,7 +71,7 @@ export function* queryAlerts(source: AlertQuerySource, filter: AlertFilter, nowM
     // It may have changed in a pause.
     const alert = source.alerts.get(fingerprint);
     if (alert === undefined || !matchesFilter(alert, source.suppression, filter, nowMs)) continue;
-    if (matchesReceiver !== null && !receiversOf(source, alert).some(matchesReceiver)) continue;
+    if (matchesReceiver !== null && !receiversOf(source, alert).inRouteOrder.some(matchesReceiver)) continue;
     buckets[Number.parseInt(fingerprint.slice(0, 2), 16)]?.push(alert);
   }
   for (const bucket of buckets) {
@@ -79,7 +79,7 @@ export function* queryAlerts(source: AlertQuerySource, filter: AlertFilter, nowM
     bucket.sort((a, b) => (a.fingerprint < b.fingerprint ? -1 : 1));
     for (const alert of bucket) {
       if (source.alerts.get(alert.fingerprint) === undefined) continue;
-      yield { alert, receivers: receiversOf(source, alert), status: statusOf(alert, source.suppression) };
+      yield { alert, receivers: receiversOf(source, alert).inRouteOrder, status: statusOf(alert, source.suppression) };
     }
   }
 }
@@ -97,7 +97,7 @@ export function* queryGroups(source: AlertQuerySource, filter: AlertFilter, nowM
       if (at % STEPS === STEPS - 1) yield;
       const alert = source.alerts.get(fingerprint);
       if (alert === undefined || !matchesFilter(alert, source.suppression, filter, nowMs)) continue;
-      const receivers = sortedReceiversOf(source, alert);
+      const receivers = receiversOf(source, alert).sorted;
       // Like Alertmanager, the response only has the receivers that match the filter.
       const named = matchesReceiver === null ? receivers : receivers.filter(matchesReceiver);
       alerts.push({ alert, receivers: named, status: statusOf(alert, source.suppression) });
@@ -157,15 +157,8 @@ const receiverLists = new WeakMap<
   { inRouteOrder: readonly string[]; sorted: readonly string[] }
 >();
 
-function receiversOf(source: AlertQuerySource, alert: StoredAlert): readonly string[] {
-  return receiverList(source.groups.groupsOf(alert)).inRouteOrder;
-}
-
-function sortedReceiversOf(source: AlertQuerySource, alert: StoredAlert): readonly string[] {
-  return receiverList(source.groups.groupsOf(alert)).sorted;
-}
-
-function receiverList(groups: readonly GroupRef[]) {
+function receiversOf(source: AlertQuerySource, alert: StoredAlert) {
+  const groups = source.groups.groupsOf(alert);
   let list = receiverLists.get(groups);
   if (list === undefined) {
     const inRouteOrder = groups.map(({ route }) => route.receiver);

@@ -6,8 +6,7 @@ import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { PageFiles } from './page-files.loader';
-import { PAGE_HOME, PageController } from './page.controller';
+import { PAGE_HOME, PageController, PageFiles } from './page.controller';
 
 let folder: string;
 let server: HttpServer;

@@ -96,7 +96,7 @@ class OtlpTracer {
     const parent = start.parent === undefined ? this.current() : start.parent;
     const options = {
       kind: KINDS[start.kind],
-      ...(start.attributes && { attributes: attributesOf(start.attributes) }),
+      ...(start.attributes && { attributes: start.attributes }),
       ...(start.links && { links: start.links.map((ref) => ({ context: contextOf(ref) })) }),
       ...(start.startMs !== undefined && { startTime: start.startMs }),
     };
@@ -133,7 +133,7 @@ class OtlpSpan implements Span {
   }
 
   set(attributes: SpanAttributes): void {
-    this.sdk.setAttributes(attributesOf(attributes));
+    this.sdk.setAttributes(attributes);
   }
 
   fail(message: string): void {
@@ -155,11 +155,6 @@ function contextWith(parent: SpanRef | null): Context {
 
 function contextOf({ traceId, spanId, isSampled, isRemote }: SpanRef): SpanContext {
   return { traceId, spanId, isRemote, traceFlags: isSampled ? TraceFlags.SAMPLED : TraceFlags.NONE };
-}
-
-/** The types of the SDK require mutable arrays. */
-function attributesOf(attributes: SpanAttributes): Record<string, string | number | boolean | string[]> {
-  return attributes as Record<string, string | number | boolean | string[]>;
 }
 
 /** Pauses between attempts to export a batch, ms. After the last attempt the batch is dropped. */

@@ -7,7 +7,7 @@ export interface SpanRef {
   readonly isRemote: boolean;
 }
 
-export type SpanAttributes = Readonly<Record<string, string | number | boolean | readonly string[]>>;
+export type SpanAttributes = Readonly<Record<string, string | number | boolean | string[]>>;
 
 export interface SpanStart {
   readonly name: string;
@@ -90,8 +90,7 @@ export class TraceCauses {
 
   /** Returns and removes the requests since the last flush of a group. */
   takeRequests(groupId: string): readonly SpanRef[] {
-    const requests = this.requests.get(groupId);
-    if (requests === undefined) return [];
+    const requests = this.requests.get(groupId) ?? [];
     this.requests.delete(groupId);
     return requests;
   }
@@ -110,9 +109,5 @@ export class TraceCauses {
 function put<T>(map: Map<string, T>, key: string, value: T): void {
   map.delete(key);
   map.set(key, value);
-  if (map.size <= MAX_GROUPS) return;
-  for (const oldest of map.keys()) {
-    map.delete(oldest);
-    return;
-  }
+  if (map.size > MAX_GROUPS) map.delete(map.keys().next().value!);
 }

@@ -5,17 +5,20 @@ import type { SuppressionNote } from '../../notifications/notification-record';
 import type { LabelledAlert, SuppressedBy, Suppression } from '../../notifications/suppression';
 import type { Route } from '../../routing/route';
 import { isAcknowledgingSilence, longestSilence, type StoredSilence } from '../../silences/silence';
-import { UntilResolved } from '../../silences/until-resolved';
+import { UntilResolved } from '../../silences/silence-lookup';
 import { MAX_MUTE_MS, muteEndMs } from '../../time-intervals/interval-spans';
 import { timeMute } from '../../time-intervals/time-interval';
 import type { ActiveConfig } from '../active-config';
 
 interface SilenceLookup {
+  readonly isEmpty: boolean;
   silencedBy(alert: LabelledAlert, nowMs: number): readonly string[];
   get(id: string): StoredSilence | undefined;
 }
 
 type MutedRoute = Pick<Route, 'muteTimeIntervals' | 'activeTimeIntervals'>;
+
+const NO_SILENCES: readonly string[] = [];
 
 /** Inhibition rules and time intervals of the running configuration, and all silences. */
 export class CurrentSuppression {
@@ -35,14 +38,14 @@ export class CurrentSuppression {
     const endOfMute = this.muteEnds(nowMs);
     const hasEnded = this.endedSilences(nowMs);
     return {
-      inhibitedBy: (alert) => inhibition.inhibitedBy(alert, nowMs),
-      timeMute: (route) => timeMute(route, config.timeIntervals, nowMs),
+      inhibitedBy: (alert) => inhibition?.inhibitedBy(alert, nowMs) ?? null,
+      timeMute: (route) => (config.timeIntervals.size === 0 ? null : timeMute(route, config.timeIntervals, nowMs)),
       silencedBy: (alert) => {
-        const ids = this.silences.silencedBy(alert, nowMs);
+        const ids = this.silences.isEmpty ? NO_SILENCES : this.silences.silencedBy(alert, nowMs);
         return ids.some(hasEnded) ? ids.filter((id) => !hasEnded(id)) : ids;
       },
       endMs: (by, route, untilMs) => {
-        if (by.kind === 'inhibition') return inhibition.sourceEndMs(by.fingerprint);
+        if (by.kind === 'inhibition') return inhibition?.sourceEndMs(by.fingerprint) ?? -Infinity;
         if (by.kind === 'silence') return this.longest(by)?.endsAtMs ?? -Infinity;
         return endOfMute(route, untilMs);
       },

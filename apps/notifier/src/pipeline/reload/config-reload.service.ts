@@ -8,7 +8,7 @@ import type { AlertStore, AlertView } from '../../alerts/alert-store';
 import { buildIntegrations } from '../../config/build-integrations.service';
 import { type ConfigOptions, loadConfig } from '../../config/config.loader';
 import type { NotifierConfig } from '../../config/notifier-config';
-import { InhibitionIndex } from '../../inhibition/inhibition-index';
+import { indexInhibition } from '../../inhibition/inhibition-index';
 import type { IntegrationRegistry } from '../../receivers/integration-registry';
 import type { OutgoingContext } from '../../receivers/sending/integration-context';
 import type { RouteTree } from '../../routing/route';
@@ -161,7 +161,7 @@ export async function activate(
 ): Promise<void> {
   const from = active.config.routes;
   const groups = new GroupIndex(config.routes);
-  const inhibition = new InhibitionIndex(config.inhibitRules, []);
+  const inhibition = indexInhibition(config.inhibitRules, []);
   active.incoming = { groups, inhibition };
   try {
     await runInSlices(addAlerts(alertStore.alerts, active.incoming));
@@ -184,7 +184,7 @@ function* addAlerts(
     if (after === undefined) continue;
     const added = [{ fingerprint, before: null, after }];
     groups.apply(added);
-    inhibition.apply(added);
+    inhibition?.apply(added);
   }
 }
 
