@@ -1,6 +1,6 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { Repeated } from '@tocsin/common/time/repeated';
+import { type Repeated } from '@tocsin/common/time/repeated';
 import { MemoryStore } from '@tocsin/state/disk/memory.store';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { StoredAlert } from '../alerts/alert-store';
