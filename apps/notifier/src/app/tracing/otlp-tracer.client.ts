@@ -23,7 +23,7 @@ import {
 import { type Log, onReasonChange, type RepeatedFailure } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
-import type { TracingConfig } from '../../config/tracing-config';
+import type { TracingConfig } from '../../config/tracing.schema';
 import { OtlpGrpcTransport, OtlpHttpTransport, type OtlpTransport } from './otlp-transport.client';
 import type { Span, SpanAttributes, SpanRef, SpanStart } from './tracer';
 import type { OpenTracer } from './tracing.service';

@@ -9,7 +9,7 @@ import { DEFAULT_HTTP_CONFIG, NO_PROXY_CONFIG, NO_TLS_CONFIG } from '@tocsin/htt
 import { requestCredentials } from '@tocsin/http/client/http-credentials.client';
 import { redact } from '@tocsin/http/client/redact';
 import { type TlsConnect, TlsOptions } from '@tocsin/http/client/tls-options.client';
-import type { TracingConfig } from '../../config/tracing-config';
+import type { TracingConfig } from '../../config/tracing.schema';
 
 type ExportOutcome =
   | { readonly kind: 'sent' }
@@ -72,7 +72,6 @@ export class OtlpHttpTransport implements OtlpTransport {
     return this.http.close();
   }
 }
-
 
 const PATH = '/opentelemetry.proto.collector.trace.v1.TraceService/Export';
 /** Prefix of a message: compression flag (1 byte) and length (4 bytes). */

@@ -1,6 +1,6 @@
 import { type Log, reasonOf } from '@tocsin/common/log/log';
 import { Secret } from '@tocsin/config/secret';
-import type { TracingConfig } from '../../config/tracing-config';
+import type { TracingConfig } from '../../config/tracing.schema';
 import type { ConfigSource } from '../../pipeline/reload/config-reload.service';
 import type { Tracer, Tracing } from './tracer';
 

@@ -1,24 +1,92 @@
-import { quote } from '@tocsin/go/text/quote';
+import { omitEmpty } from '@tocsin/go/encoding/json';
 import type { DeliveryOutcome } from '../../notifications/delivery';
-import { sendJson } from '../sending/json.sender';
-import { readSetting } from '../sending/secret-file.loader';
-import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { mattermostMessage } from './mattermost-message';
+import { sendJson } from '../sending/http.sender';
+import { settingOf } from '../sending/secret-file.loader';
+import { type HttpAttempt, inChannel, rejected } from '../sending/sender';
+import {
+  type ChatMessage,
+  type FieldRules,
+  markdownText,
+  optionalChannel,
+  optionalFields,
+  renderField,
+} from '../templates/field-rules';
+import type { Rendering } from '../templates/rendering';
 import type { MattermostConfig } from './mattermost.schema';
 
 /** Posts messages to an incoming webhook of Mattermost. */
-export class MattermostSender implements Sender<HttpAttempt> {
-  constructor(private readonly config: MattermostConfig) {}
+export async function send(config: MattermostConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
+  const url = await settingOf(config, 'webhookUrl');
+  if (url === '') return rejected('webhook url missing');
+  const message = attempt.render((rendering) => mattermostMessage(config, rendering));
+  return inChannel(message.channel, await sendJson(attempt, url, message));
+}
 
-  async send(attempt: HttpAttempt): Promise<DeliveryOutcome> {
-    const { webhookUrl, webhookUrlFile } = this.config;
-    const url = await readSetting(webhookUrl, webhookUrlFile, 'webhook_url_file');
-    if (!url.ok) return url.outcome;
-    if (url.text === '') return rejected('webhook url missing');
-    const rendered = attempt.render((rendering) => mattermostMessage(this.config, rendering));
-    if (!rendered.ok) return rejected(rendered.error);
-    const outcome = await sendJson(attempt, url.text, rendered.message);
-    if (outcome.kind === 'delivered') return outcome;
-    return { ...outcome, message: `channel ${quote(rendered.message.channel ?? '')}: ${outcome.message}` };
-  }
+/** Source: limits of Mattermost for posts. The parts of attachments share a larger one. */
+const RULES = {
+  text: { max: 16_383, escape: markdownText },
+  other: { max: 4000, escape: markdownText },
+} satisfies Record<string, FieldRules>;
+
+const PRIORITIES: ReadonlySet<string> = new Set(['urgent', 'important', 'standard']);
+
+/** The request body. Without attachments the settings of the integration make one. Source: Alertmanager, `mattermost`. */
+export function mattermostMessage(config: MattermostConfig, rendering: Rendering): ChatMessage {
+  const { text, link } = optionalFields(rendering, RULES.other);
+  // A fallback message has no texts for them.
+  const attachments = rendering.fallback === null ? config.attachments : [];
+  const isSingle = attachments.length === 0;
+  return {
+    text: isSingle ? undefined : omitEmpty(renderField(rendering, config.text, RULES.text)),
+    channel: omitEmpty(optionalChannel(rendering, config.channel)),
+    username: text(config.username),
+    icon_url: link(config.iconUrl),
+    icon_emoji: text(config.iconEmoji, 'tone'),
+    attachments: (isSingle ? [config] : attachments).map((attachment) => attachmentOf(attachment, rendering)),
+    type: text(config.type),
+    props:
+      config.props === null || config.props.card === ''
+        ? undefined
+        : { card: omitEmpty(renderField(rendering, config.props.card, RULES.text)) },
+    priority: priorityOf(config, rendering),
+  };
+}
+
+function attachmentOf(attachment: MattermostConfig['attachments'][number], rendering: Rendering): object {
+  const { text, link } = optionalFields(rendering, RULES.other);
+  const fields = rendering.fallback === null ? attachment.fields : [];
+  return {
+    fallback: omitEmpty(renderField(rendering, attachment.fallback, { max: RULES.other.max }, 'subject')),
+    color: text(attachment.color, 'color'),
+    pretext: text(attachment.pretext, 'tone'),
+    text: text(attachment.text, 'body', RULES.text),
+    author_name: text(attachment.authorName),
+    author_link: link(attachment.authorLink),
+    author_icon: link(attachment.authorIcon),
+    title: text(attachment.title, 'subject'),
+    title_link: link(attachment.titleLink),
+    fields: omitEmpty(
+      fields.map(({ title, value, short }) => ({
+        title: text(title),
+        value: omitEmpty(renderField(rendering, value, RULES.text)),
+        short: short ?? undefined,
+      })),
+    ),
+    thumb_url: link(attachment.thumbUrl),
+    footer: text(attachment.footer),
+    footer_icon: link(attachment.footerIcon),
+    image_url: link(attachment.imageUrl),
+  };
+}
+
+/** Mattermost rejects other combinations. */
+function priorityOf({ priority }: MattermostConfig, rendering: Rendering): object | undefined {
+  if (priority === null || priority.priority === '') return undefined;
+  const wanted = rendering.text(priority.priority, 'tone').toLowerCase();
+  const level = PRIORITIES.has(wanted) ? wanted : 'standard';
+  return {
+    priority: level,
+    requested_ack: omitEmpty(priority.requestedAck && level !== 'standard'),
+    persistent_notifications: omitEmpty(priority.persistentNotifications && level === 'urgent'),
+  };
 }
