@@ -88,9 +88,7 @@ class Trace implements Surroundings {
     this.datasource.answer = (expr, atMs) => this.answer(expr, atMs);
     // Stored series would hide most faults of the states.
     this.writer =
-      random.integer(0, 4) > 0
-        ? null
-        : { write: async (batch) => this.write(batch), takeRejection: () => null, close: async () => {} };
+      random.integer(0, 4) > 0 ? null : { write: async (batch) => this.write(batch), takeRejection: () => null };
     this.log(this.writer === null ? 'series are not stored' : 'series are stored');
   }
 

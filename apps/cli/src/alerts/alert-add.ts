@@ -11,15 +11,7 @@ export const alertAdd: RunCommand = async (flags, args) => {
 };
 
 /** An alert for `POST /api/v2/alerts`. */
-interface PostableAlert {
-  readonly labels: Readonly<Record<string, string>>;
-  readonly annotations: Readonly<Record<string, string>>;
-  readonly startsAt?: string;
-  readonly endsAt?: string;
-  readonly generatorURL?: string;
-}
-
-export function alertFromArguments(flags: FlagValues, args: readonly string[]): PostableAlert {
+export function alertFromArguments(flags: FlagValues, args: readonly string[]) {
   const startsAt = timeFromFlag(flags, 'start');
   const endsAt = timeFromFlag(flags, 'end');
   const generatorURL = flags.text('generator-url');

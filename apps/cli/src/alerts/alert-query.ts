@@ -2,9 +2,9 @@ import type { Labels } from '@tocsin/api/labels';
 import { NO_DATA } from '@tocsin/labels/alert';
 import { matcherText } from '@tocsin/labels/matchers/matcher';
 import { callNotifier } from '../client/call-api';
+import { matchersFromArguments } from '../command-line/arguments';
 import type { RunCommand } from '../command-line/command';
 import { formatOutput, textTable, timeText } from '../command-line/text-output';
-import { matchersFromArguments } from '../silences/silence-text';
 
 /** What the table shows of an alert of Alertmanager's API v2. */
 interface ListedAlert {

@@ -30,13 +30,6 @@ export interface CallOptions {
   readonly httpConfigFile: string;
 }
 
-interface HttpRequest {
-  readonly method: string;
-  readonly url: URL;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body: string | null;
-}
-
 /** Like amtool, it uses the proxy of the environment. */
 const BY_DEFAULT: HttpConfig = { ...DEFAULT_HTTP_CONFIG, proxy: { ...NO_PROXY_CONFIG, fromEnvironment: true } };
 
@@ -78,36 +71,29 @@ export async function callApi(baseUrl: string, call: ApiCall, options: CallOptio
   const [path = '', query = ''] = call.path.split('?', 2);
   url.pathname = url.pathname.replace(/(?<!\/)\/+$/, '') + path;
   url.search = query;
+  const client = await openClient(options.httpConfigFile);
   const hasBody = call.body !== undefined;
-  const response = await send(
-    {
-      method: call.method,
-      url,
-      headers: { ...headers, ...(hasBody && { 'content-type': 'application/json' }) },
-      body: hasBody ? JSON.stringify(call.body) : null,
-    },
-    options,
-  );
+  const response = await client.request(call.method, url.href, {
+    headers: { ...headers, ...(hasBody && { 'content-type': 'application/json' }) },
+    ...(hasBody && { body: JSON.stringify(call.body) }),
+    timeoutMs: options.timeoutMs,
+    maxBodyBytes: MAX_RESPONSE_BYTES,
+  });
+  await client.close();
+  if (response.kind === 'error') throw new UsageError(`cannot reach ${url.origin}: ${response.message}`);
   if (isSuccess(response) && !isPage(response)) return response.body;
   throw new UsageError(`${url.origin}: ${statusText(response)}: ${problemOf(response, url)}`);
 }
 
-async function send({ url, method, headers, body }: HttpRequest, options: CallOptions): Promise<HttpResponse> {
+async function openClient(file: string) {
   // Imported only if needed, so that other commands start faster.
   const { HttpClient } = await import('@tocsin/http/client/http-client.client');
-  const file = options.httpConfigFile;
   const config = file === '' ? BY_DEFAULT : (await import('./load-http-config')).loadHttpConfig(file);
-  let client;
   try {
-    client = new HttpClient(config, HTTP_OPTIONS);
+    return new HttpClient(config, HTTP_OPTIONS);
   } catch (error) {
     throw new UsageError(`--http.config.file ${file}: ${reasonOf(error)}`);
   }
-  const limits = { timeoutMs: options.timeoutMs, maxBodyBytes: MAX_RESPONSE_BYTES };
-  const result = await client.request(method, url.href, { headers, ...limits, ...(body !== null && { body }) });
-  await client.close();
-  if (result.kind === 'error') throw new UsageError(`cannot reach ${url.origin}: ${result.message}`);
-  return result;
 }
 
 function isSuccess({ status }: HttpResponse): boolean {

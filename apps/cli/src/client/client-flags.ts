@@ -1,4 +1,4 @@
-import { type Flag, text } from '../command-line/flag';
+import { duration, type Flag, text } from '../command-line/flag';
 
 /** Source: amtool. */
 const httpConfigFile = text(
@@ -23,7 +23,7 @@ export const EVALUATOR_CLIENT_FLAGS: readonly Flag[] = [
 ];
 
 function timeout(byDefault: string): Flag {
-  return { name: 'timeout', kind: 'duration', default: byDefault, help: 'Timeout of a request.' };
+  return duration('timeout', byDefault, 'Timeout of a request.');
 }
 
 function serverUrl(name: string, url: string, help: string): Flag {

@@ -1,5 +1,5 @@
 import { quote } from '@tocsin/go/text/quote';
-import { matcherText } from '@tocsin/labels/matchers/matcher';
+import { type Matcher, matcherText } from '@tocsin/labels/matchers/matcher';
 import { parseMatcher, parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { type Console, UsageError } from './command';
 import type { FlagValues } from './parse-flags';
@@ -17,6 +17,22 @@ function splitList(text: string): readonly string[] {
   if (parseMatcher(text, 'fallback').ok) return [text];
   const list = parseMatchers(text, 'fallback');
   return list.ok && list.matchers.length > 0 ? list.matchers.map(matcherText) : [text];
+}
+
+/** A first argument without an operator is the alertname. amtool also does that if the first argument has a syntax error,
+ *  and then creates a wrong silence. */
+export function matchersFromArguments([first, ...others]: readonly string[]): Matcher[] {
+  if (first === undefined) return [];
+  const hasOperator = /=|!~/.test(first);
+  const firstMatcher = hasOperator ? first : `alertname=${quote(first)}`;
+  return [firstMatcher, ...others].map((text, index) => {
+    const parsed = parseMatcher(text, 'fallback');
+    if (!parsed.ok) {
+      const expected = 'expected name=value, name!=value, name=~regex or name!~regex';
+      throw new UsageError(`matcher ${index + 1}, ${quote(text)}: ${parsed.error}; ${expected}`);
+    }
+    return parsed.matcher;
+  });
 }
 
 /** Parses `name=value` pairs. `what`: what they are, for the error message. */

@@ -18,16 +18,8 @@ export const BUILD: BuildInfo = {
 };
 
 /** `tocsin --version`, in the format of Prometheus. */
-export function versionText({
-  version,
-  branch,
-  revision,
-  buildUser,
-  buildDate,
-  runtime,
-  platform,
-  arch,
-}: BuildInfo): string {
+export function versionText(build: BuildInfo): string {
+  const { version, branch, revision, buildUser, buildDate, runtime, platform, arch } = build;
   const known = (text: string): string => text || 'unknown';
   return [
     `tocsin, version ${version} (branch: ${known(branch)}, revision: ${known(revision)})`,

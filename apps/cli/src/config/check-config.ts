@@ -1,18 +1,16 @@
 import { dirname } from 'node:path';
 import { findingLines } from '@tocsin/config/yaml-document';
 import type { LoadedConfig } from '@tocsin/notifier/config/config.loader';
-import { type Console, type RunCommand, UsageError } from '../command-line/command';
+import type { Console, RunCommand } from '../command-line/command';
 import { inputName, readInput } from '../command-line/read-input';
-import { parseFeatures } from '../options/features';
+import { enabledFeatures } from '../options/features';
 import { configOptions } from '../options/local-config';
 import { checkPrometheusConfig, isPrometheusConfig } from './check-prometheus-config';
 
 /** Output of `amtool check-config`, but with all errors; for a `prometheus.yml` that of `promtool check config`. */
 export const checkConfig: RunCommand = async (flags, files, console) => {
   const { loadConfigs } = await import('@tocsin/notifier/config/config.loader');
-  const features = parseFeatures(flags.text('enable-feature'));
-  if (!features.ok) throw new UsageError(features.error);
-  const { matcherMode } = features.features;
+  const { matcherMode } = enabledFeatures(flags);
   const options = { matcherMode, ...configOptions(flags), isForOtherMachine: true };
   let invalid = 0;
   for (const file of files) {

@@ -1,5 +1,5 @@
-import { type Command } from '../command-line/command';
-import { singleSection } from '../command-line/flag';
+import type { Command } from '../command-line/command';
+import { optOut, singleSection, text } from '../command-line/flag';
 import { CONFIG_FLAGS } from '../options/local-config';
 import { LOOKBACK_FLAG, RETENTION_FLAG } from '../options/metrics-flags';
 
@@ -11,22 +11,16 @@ export const CONFIG_COMMANDS: readonly Command[] = [
     details:
       'Prints all errors with file, line and column. Exit code 1 if there are any; warnings do not count. FILE can be - for the standard input.',
     sections: singleSection(
-      {
-        name: 'lint',
-        kind: 'switch',
-        default: 'true',
-        help: 'Warn about valid settings that are probably mistakes, such as unreachable routes.',
-      },
+      optOut('lint', 'Warn about valid settings that are probably mistakes, such as unreachable routes.'),
       ...CONFIG_FLAGS,
       RETENTION_FLAG,
       LOOKBACK_FLAG,
-      {
-        name: 'enable-feature',
-        kind: 'text',
-        default: '',
-        placeholder: 'NAME,…',
-        help: 'As for the notifier: classic-mode and utf8-strict-mode change how matchers are read.',
-      },
+      text(
+        'enable-feature',
+        'NAME,…',
+        'As for the notifier: classic-mode and utf8-strict-mode change how matchers are read.',
+        '',
+      ),
     ),
     load: async () => (await import('./check-config')).checkConfig,
   },

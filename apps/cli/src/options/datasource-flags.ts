@@ -1,4 +1,4 @@
-import { type FlagSection, optIn, text, texts } from '../command-line/flag';
+import { type FlagSection, integer, optIn, optOut, text, texts } from '../command-line/flag';
 
 /** Also for commands that query the datasource themselves. Source of most names: vmalert. */
 export const DATASOURCE_FLAGS: FlagSection = {
@@ -54,18 +54,15 @@ export const DATASOURCE_SERVER_FLAGS: FlagSection = {
   ...DATASOURCE_FLAGS,
   flags: [
     ...DATASOURCE_FLAGS.flags,
-    {
-      name: 'datasource.rules-per-query',
-      kind: 'integer',
-      default: '50',
-      help: 'How many rules of a group to join in a query. 1 queries each rule separately.',
-    },
+    integer(
+      'datasource.rules-per-query',
+      50,
+      'How many rules of a group to join in a query. 1 queries each rule separately.',
+    ),
     text('datasource.public-url', 'URL', 'External URL of the datasource, for links in alerts.'),
-    {
-      name: 'datasource.serve-queries',
-      kind: 'switch',
-      default: 'true',
-      help: "Proxy the datasource's query API with the credentials above, so that Grafana needs one URL.",
-    },
+    optOut(
+      'datasource.serve-queries',
+      "Proxy the datasource's query API with the credentials above, so that Grafana needs one URL.",
+    ),
   ],
 };

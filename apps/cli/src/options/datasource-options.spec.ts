@@ -86,7 +86,7 @@ describe('datasourceOptions', () => {
     [['--datasource.oauth2.client-id=x'], 'OAuth 2.0 needs'],
     [['--datasource.headers=s3cret'], /^(?!.*s3cret).*expected NAME:VALUE/],
     [['--datasource.tls-cert-file=a'], 'must be used together'],
-    [['--datasource.max-concurrency=0'], 'expected a number above 0'],
+    [['--datasource.max-concurrency=0'], 'must be above 0'],
     [
       [
         '--datasource.oauth2.client-id=x',

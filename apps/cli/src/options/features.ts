@@ -1,15 +1,6 @@
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
-
-export interface Features {
-  readonly matcherMode: MatcherMode;
-  readonly receiverNameInMetrics: boolean;
-  readonly alertNamesInMetrics: boolean;
-  readonly groupKeyInMetrics: boolean;
-  /** Those that are accepted with a warning. */
-  readonly withoutEffect: readonly string[];
-}
-
-export type ParsedFeatures = { ok: true; features: Features } | { ok: false; error: string };
+import { UsageError } from '../command-line/command';
+import { FlagValues } from '../command-line/parse-flags';
 
 /** Node.js has no counterpart of Go's memory limit, and Tocsin has a timeline instead of the event recorder. */
 const WITHOUT_EFFECT: readonly string[] = ['auto-gomemlimit', 'event-recorder'];
@@ -25,21 +16,20 @@ const KNOWN: readonly string[] = [
   'muted-alerts-in-nflog',
 ];
 
-/** Parses Alertmanager's flag `--enable-feature`. */
-export function parseFeatures(text: string): ParsedFeatures {
-  const names = new Set(text.split(',').filter((name) => name !== ''));
+/** Reads Alertmanager's flag `--enable-feature`. Throws a `UsageError`. */
+export function enabledFeatures(flags: FlagValues) {
+  const names = new Set(flags.text('enable-feature').split(',').filter(Boolean));
   const unknown = [...names].find((name) => !KNOWN.includes(name));
-  if (unknown !== undefined) return { ok: false, error: `unknown option '${unknown}' for --enable-feature` };
-  if (names.has('classic-mode') && names.has('utf8-strict-mode'))
-    return { ok: false, error: 'cannot have both classic and UTF-8 modes enabled' };
+  if (unknown !== undefined) throw new UsageError(`unknown option '${unknown}' for --enable-feature`);
+  const [isClassic, isUtf8] = [names.has('classic-mode'), names.has('utf8-strict-mode')];
+  if (isClassic && isUtf8) throw new UsageError('cannot have both classic and UTF-8 modes enabled');
+  const matcherMode: MatcherMode = isClassic ? 'classic' : isUtf8 ? 'utf8' : 'fallback';
   return {
-    ok: true,
-    features: {
-      matcherMode: names.has('classic-mode') ? 'classic' : names.has('utf8-strict-mode') ? 'utf8' : 'fallback',
-      receiverNameInMetrics: names.has('receiver-name-in-metrics'),
-      alertNamesInMetrics: names.has('alert-names-in-metrics'),
-      groupKeyInMetrics: names.has('group-key-in-metrics'),
-      withoutEffect: WITHOUT_EFFECT.filter((name) => names.has(name)),
-    },
-  };
+    matcherMode,
+    receiverNameInMetrics: names.has('receiver-name-in-metrics'),
+    alertNamesInMetrics: names.has('alert-names-in-metrics'),
+    groupKeyInMetrics: names.has('group-key-in-metrics'),
+    /** Those that are accepted with a warning. */
+    withoutEffect: WITHOUT_EFFECT.filter((name) => names.has(name)),
+  } as const;
 }

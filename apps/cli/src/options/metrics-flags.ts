@@ -1,20 +1,14 @@
-import { type Flag, type FlagSection, optIn, texts } from '../command-line/flag';
+import { duration, type FlagSection, integer, optIn, texts } from '../command-line/flag';
 
 /** Also for checks of rules. */
-export const RETENTION_FLAG: Flag = {
-  name: 'metrics.retention',
-  kind: 'duration',
-  default: '24h',
-  help: 'How long samples are kept.',
-};
+export const RETENTION_FLAG = duration('metrics.retention', '24h', 'How long samples are kept.');
 
 /** Also for checks of `prometheus.yml`. */
-export const LOOKBACK_FLAG: Flag = {
-  name: 'query.lookback-delta',
-  kind: 'duration',
-  default: '5m',
-  help: 'Maximum age of the latest sample of a series in a query (as in Prometheus).',
-};
+export const LOOKBACK_FLAG = duration(
+  'query.lookback-delta',
+  '5m',
+  'Maximum age of the latest sample of a series in a query (as in Prometheus).',
+);
 
 /** On in the quick start. */
 export const SCRAPE_SELF_FLAG = optIn(
@@ -34,24 +28,21 @@ export const METRICS_FLAGS: FlagSection = {
       help: 'Store metrics that are scraped, pushed or written to the evaluator: always, never, or (auto) unless --datasource.url is set. Without --datasource.url, rules are evaluated on them.',
     },
     RETENTION_FLAG,
-    {
-      name: 'metrics.max-series',
-      kind: 'integer',
-      default: '1000000',
-      help: 'Maximum number of series. New ones beyond it are refused; known ones still get samples.',
-    },
-    {
-      name: 'metrics.max-memory-bytes',
-      kind: 'integer',
-      default: '2147483648',
-      help: 'Maximum memory for series and samples. If it is full, the oldest samples are removed. New series are refused only if the known ones alone need nearly all of it.',
-    },
-    {
-      name: 'metrics.out-of-order-window',
-      kind: 'duration',
-      default: '0s',
-      help: 'How late samples may come, compared with the newest sample of all series. 0s: those of a series must come in order.',
-    },
+    integer(
+      'metrics.max-series',
+      1_000_000,
+      'Maximum number of series. New ones beyond it are refused; known ones still get samples.',
+    ),
+    integer(
+      'metrics.max-memory-bytes',
+      2_147_483_648,
+      'Maximum memory for series and samples. If it is full, the oldest samples are removed. New series are refused only if the known ones alone need nearly all of it.',
+    ),
+    duration(
+      'metrics.out-of-order-window',
+      '0s',
+      'How late samples may come, compared with the newest sample of all series. 0s: those of a series must come in order.',
+    ),
     texts(
       'metrics.listen-address',
       'HOST:PORT',
@@ -59,19 +50,17 @@ export const METRICS_FLAGS: FlagSection = {
     ),
     SCRAPE_SELF_FLAG,
     optIn('metrics.enable-admin-api', 'Allow clients to remove all pushed metrics: PUT /api/v1/admin/wipe.'),
-    { name: 'query.timeout', kind: 'duration', default: '2m', help: 'Maximum time of a query (as in Prometheus).' },
-    {
-      name: 'query.max-concurrency',
-      kind: 'integer',
-      default: '20',
-      help: 'Maximum number of concurrent queries, without those of rules (as in Prometheus).',
-    },
-    {
-      name: 'query.max-samples',
-      kind: 'integer',
-      default: '50000000',
-      help: 'Maximum number of samples that a query can hold in memory (as in Prometheus).',
-    },
+    duration('query.timeout', '2m', 'Maximum time of a query (as in Prometheus).'),
+    integer(
+      'query.max-concurrency',
+      20,
+      'Maximum number of concurrent queries, without those of rules (as in Prometheus).',
+    ),
+    integer(
+      'query.max-samples',
+      50_000_000,
+      'Maximum number of samples that a query can hold in memory (as in Prometheus).',
+    ),
     LOOKBACK_FLAG,
   ],
 };

@@ -1,9 +1,9 @@
-import { type MetricsSettings } from '@tocsin/metrics/thread/metrics-options';
-import { ALL_FEATURES, NO_FEATURES } from '@tocsin/promql/features';
 import { join, resolve } from 'node:path';
-import { UsageError } from '../command-line/command';
-import { type FlagValues } from '../command-line/parse-flags';
+import type { MetricsSettings } from '@tocsin/metrics/thread/metrics-options';
+import { ALL_FEATURES, NO_FEATURES } from '@tocsin/promql/features';
+import type { FlagValues } from '../command-line/parse-flags';
 import { httpUrl } from './addresses';
+import { positive } from './datasource-options';
 import { redisOptions } from './redis-options';
 
 /** Settings of the built-in metrics source; null if it is off. `prefix`: see `evaluatorOptions`. */
@@ -18,21 +18,16 @@ export function metricsOptions(flags: FlagValues, prefix: '' | 'evaluator.'): Me
     scrapesSelf: flags.isOn('metrics.scrape-self'),
     remoteWriteUrls: flags.texts('remote-write.url').map((text) => httpUrl('remote-write.url', text)),
     retentionMs: positive(flags, 'metrics.retention', flags.durationMs('metrics.retention')),
-    maxSeries: positive(flags, 'metrics.max-series', flags.number('metrics.max-series')),
-    maxMemoryBytes: positive(flags, 'metrics.max-memory-bytes', flags.number('metrics.max-memory-bytes')),
+    maxSeries: positive(flags, 'metrics.max-series'),
+    maxMemoryBytes: positive(flags, 'metrics.max-memory-bytes'),
     lateMs: flags.durationMs('metrics.out-of-order-window'),
     isWipeAllowed: flags.isOn('metrics.enable-admin-api'),
     queries: {
       timeoutMs: positive(flags, 'query.timeout', flags.durationMs('query.timeout')),
-      maxConcurrency: positive(flags, 'query.max-concurrency', flags.number('query.max-concurrency')),
-      maxSamples: positive(flags, 'query.max-samples', flags.number('query.max-samples')),
+      maxConcurrency: positive(flags, 'query.max-concurrency'),
+      maxSamples: positive(flags, 'query.max-samples'),
       lookbackMs: positive(flags, 'query.lookback-delta', flags.durationMs('query.lookback-delta')),
       features: flags.text('rule.language') === 'promql' ? NO_FEATURES : ALL_FEATURES,
     },
   };
-}
-
-function positive(flags: FlagValues, name: string, value: number): number {
-  if (value > 0) return value;
-  throw new UsageError(`--${name}: must be above 0, got '${flags.text(name)}'`);
 }

@@ -2,9 +2,22 @@ import { reasonOf } from '@tocsin/common/log/log';
 import { runAtOnce } from '@tocsin/common/time/slices';
 import { type TextInFile, textsInFile } from '@tocsin/config/manifests';
 import type { Datasource } from '@tocsin/evaluator/datasource/datasource';
-import type { LocatedRule, RuleLint } from '@tocsin/evaluator/rules/lint-rules';
+import {
+  duplicateRules,
+  duplicatesAcrossFiles,
+  lintRule,
+  type LocatedRule,
+  locateRules,
+  RULE_LINTS,
+  RULE_MISTAKES,
+  type RuleLint,
+} from '@tocsin/evaluator/rules/lint-rules';
+import { ruleFindingText } from '@tocsin/evaluator/rules/parse-rule-files';
+import { readRuleFile } from '@tocsin/evaluator/rules/read-rule-file';
 import type { ExpressionLanguage } from '@tocsin/evaluator/rules/rule-expression';
-import type { RuleText } from '@tocsin/evaluator/rules/rule-texts.loader';
+import { readRuleText, type RuleText } from '@tocsin/evaluator/rules/rule-texts.loader';
+import { rulesInManifest } from '@tocsin/evaluator/rules/rules-in-manifest';
+import { unknownSeries } from '@tocsin/evaluator/rules/unknown-series.service';
 import type { LabelNameMode } from '@tocsin/labels/label-set';
 import { HTTP_OPTIONS } from '../client/call-api';
 import type { Console, RunCommand } from '../command-line/command';
@@ -18,9 +31,9 @@ export const checkRules: RunCommand = async (flags, files, console) => {
   try {
     const outcome = await checkRuleFiles(files, {
       nameMode: 'utf8',
-      language: flags.text('rule.language') as ExpressionLanguage,
+      language: flags.choice<ExpressionLanguage>('rule.language'),
       ignoresUnknownFields: flags.isOn('ignore-unknown-fields'),
-      lints: await lintsOf(flags, console),
+      lints: lintsOf(flags, console),
       datasource,
       // The rules may be for another datasource.
       retentionMs:
@@ -35,7 +48,7 @@ export const checkRules: RunCommand = async (flags, files, console) => {
 };
 
 /** Null if none is configured. */
-async function openDatasource(flags: FlagValues): Promise<Datasource | null> {
+async function openDatasource(flags: FlagValues) {
   const options = datasourceOptions(flags);
   if (options === null) return null;
   const { DatasourceServers } = await import('@tocsin/evaluator/datasource/datasource-servers.client');
@@ -49,7 +62,7 @@ export interface RuleChecks {
   readonly ignoresUnknownFields: boolean;
   readonly lints: ReadonlySet<RuleLint>;
   /** For the check `unknown-series`; null: none. */
-  readonly datasource: Pick<Datasource, 'query'> | null;
+  readonly datasource: Datasource | null;
   /** How long the metrics that the rules read are kept, ms. */
   readonly retentionMs: number;
   readonly console: Console;
@@ -60,7 +73,6 @@ export type CheckOutcome = 'valid' | 'lint errors' | 'invalid';
 /** Without files it checks the standard input. Returns the worst outcome. */
 export async function checkRuleFiles(files: readonly string[], checks: RuleChecks): Promise<CheckOutcome> {
   const { console, lints, datasource } = checks;
-  const { duplicatesAcrossFiles } = await import('@tocsin/evaluator/rules/lint-rules');
   const all: LocatedRule[] = [];
   let outcome: CheckOutcome = 'valid';
   for (const file of files.length === 0 ? [STANDARD_INPUT] : files) {
@@ -74,7 +86,6 @@ export async function checkRuleFiles(files: readonly string[], checks: RuleCheck
   }
   const lintErrors = lints.has('duplicates-across-files') ? duplicatesAcrossFiles(all) : [];
   if (datasource !== null && lints.has('unknown-series')) {
-    const { unknownSeries } = await import('@tocsin/evaluator/rules/unknown-series.service');
     lintErrors.push(...(await unknownSeries(all, datasource, Date.now())));
   }
   if (lintErrors.length === 0) return outcome;
@@ -98,15 +109,10 @@ interface CheckedFile {
 
 /** A file can contain several rule files, as manifests for Kubernetes. */
 async function checkOne(file: string, checks: RuleChecks): Promise<CheckedFile> {
-  const { readRuleText } = await import('@tocsin/evaluator/rules/rule-texts.loader');
-  const { rulesInManifest } = await import('@tocsin/evaluator/rules/rules-in-manifest');
   const name = inputName(file);
   const content = file === STANDARD_INPUT ? await readStandardInput() : await readRuleText(file, HTTP_OPTIONS);
   if (!content.ok) return { outcome: 'invalid', problems: [`${name}: ${content.error}`], rules: [] };
-  const checked: CheckedFile[] = [];
-  for (const text of runAtOnce(textsInFile(content.text, rulesInManifest))) {
-    checked.push(await checkText(name, text, checks));
-  }
+  const checked = runAtOnce(textsInFile(content.text, rulesInManifest)).map((text) => checkText(name, text, checks));
   const outcomes = new Set(checked.map(({ outcome }) => outcome));
   return {
     outcome: (['invalid', 'lint errors'] as const).find((outcome) => outcomes.has(outcome)) ?? 'valid',
@@ -115,10 +121,7 @@ async function checkOne(file: string, checks: RuleChecks): Promise<CheckedFile> 
   };
 }
 
-async function checkText(name: string, text: TextInFile, checks: RuleChecks): Promise<CheckedFile> {
-  const { readRuleFile } = await import('@tocsin/evaluator/rules/read-rule-file');
-  const { ruleFindingText } = await import('@tocsin/evaluator/rules/parse-rule-files');
-  const { duplicateRules, lintRule, locateRules, RULE_MISTAKES } = await import('@tocsin/evaluator/rules/lint-rules');
+function checkText(name: string, text: TextInFile, checks: RuleChecks): CheckedFile {
   const { lints, retentionMs, console, ...options } = checks;
   const read = text.ok ? readRuleFile(text.text, { ...options, ...(text.inFile && { inFile: text.inFile }) }) : text;
   if (!read.ok) {
@@ -143,8 +146,7 @@ async function checkText(name: string, text: TextInFile, checks: RuleChecks): Pr
 }
 
 /** Parses `--lint=NAME,…`. Unknown names are a warning, as in promtool. */
-async function lintsOf(flags: FlagValues, console: Console): Promise<ReadonlySet<RuleLint>> {
-  const { RULE_LINTS } = await import('@tocsin/evaluator/rules/lint-rules');
+function lintsOf(flags: FlagValues, console: Console): ReadonlySet<RuleLint> {
   const lints = new Set<RuleLint>();
   for (const name of flags.text('lint').split(',').filter(Boolean)) {
     const known = RULE_LINTS.find((lint) => lint === name);

@@ -1,34 +1,20 @@
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { ReplayReport } from '@tocsin/evaluator/replay/replay-rules.service';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { type Labels, labelSetText } from '@tocsin/labels/label-set';
+import { labelSetText } from '@tocsin/labels/label-set';
 import { textTable } from '../command-line/text-output';
 
-/** Output of `tocsin rules replay --output=json`. */
-export interface ReplayView {
-  readonly from: string;
-  readonly to: string;
-  readonly evaluations: number;
-  /** Samples of recorded series, ALERTS and ALERTS_FOR_STATE. */
-  readonly samples: number;
-  readonly isWritten: boolean;
-  readonly episodes: readonly {
-    readonly startsAt: string;
-    /** Null: still firing at the end. */
-    readonly endsAt: string | null;
-    readonly labels: Labels;
-    readonly annotations: Labels;
-  }[];
-  readonly failures: ReplayReport['failures'];
-}
+export type ReplayView = ReturnType<typeof replayView>;
 
+/** Output of `tocsin rules replay --output=json`. `samples`: of recorded series, ALERTS and ALERTS_FOR_STATE. */
 export function replayView(
   report: ReplayReport,
   { fromMs, toMs, isWritten }: { fromMs: number; toMs: number; isWritten: boolean },
-): ReplayView {
+) {
   const { evaluations, samples, failures } = report;
   const episodes = report.episodes.map(({ firedAtMs, resolvedAtMs, labels, annotations }) => ({
     startsAt: formatRfc3339Millis(firedAtMs),
+    /** Null: still firing at the end. */
     endsAt: resolvedAtMs === null ? null : formatRfc3339Millis(resolvedAtMs),
     labels,
     annotations,

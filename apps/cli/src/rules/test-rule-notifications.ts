@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import { didYouMean } from '@tocsin/common/errors/similar-name';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import { lastEvalTime, type RuleTest, type RuleTestFile } from '@tocsin/evaluator/rule-tests/rule-test';
+import { lastEvalTime, type RuleTest, type RuleTestFile } from '@tocsin/evaluator/rule-tests/rule-test.schema';
 import { quote } from '@tocsin/go/text/quote';
 import { type Labels, labelSetText } from '@tocsin/labels/label-set';
 import type {
@@ -16,11 +16,8 @@ import type { FlagValues } from '../command-line/parse-flags';
 import { BUILD } from '../command-line/version';
 import { loadLocalConfig } from '../options/local-config';
 
-/** Tests who is notified of the alerts that the evaluator has sent. */
-export interface NotificationTester {
-  /** Returns the texts of all failures. */
-  test(test: RuleTest, sent: readonly AlertsMessage[]): Promise<readonly string[]>;
-}
+/** Tests who is notified of the alerts that the evaluator has sent. Returns the texts of all failures. */
+export type NotificationTester = (test: RuleTest, sent: readonly AlertsMessage[]) => Promise<readonly string[]>;
 
 /** `path`: of the test file. */
 export async function openNotificationTester(
@@ -28,9 +25,9 @@ export async function openNotificationTester(
   file: RuleTestFile,
   flags: FlagValues,
 ): Promise<NotificationTester> {
-  if (file.tests.every(({ notifications }) => notifications.length === 0)) return { test: async () => [] };
+  if (file.tests.every(({ notifications }) => notifications.length === 0)) return async () => [];
   if (file.alertmanagerConfig === null) {
-    return { test: async () => ['    exp_notifications needs alertmanager_config at the top of the file'] };
+    return async () => ['    exp_notifications needs alertmanager_config at the top of the file'];
   }
   const config = await loadLocalConfig(resolve(dirname(path), file.alertmanagerConfig), flags).catch(
     (error: unknown) => {
@@ -38,7 +35,7 @@ export async function openNotificationTester(
       throw error;
     },
   );
-  if (typeof config === 'string') return { test: async () => [config] };
+  if (typeof config === 'string') return async () => [config];
   const { simulateNotifications } =
     await import('@tocsin/notifier/explain/notification-tests/simulate-notifications.service');
   const { findNotificationDifferences } = await import('@tocsin/notifier/explain/notification-tests/notification-test');
@@ -46,17 +43,15 @@ export async function openNotificationTester(
   const { MetricsRegistry } = await import('@tocsin/common/metrics/registry.metrics');
   const metrics = new NotifierMetrics(new MetricsRegistry(false), BUILD);
   const receivers = config.receivers.map(({ name }) => name);
-  return {
-    async test(test, sent) {
-      if (test.notifications.length === 0) return [];
-      // Nobody notifies them, so a test that expects no notification would always pass.
-      const tested = new Set(test.notifications.map(({ receiver }) => receiver));
-      const unknown = [...tested].filter((name) => !receivers.includes(name));
-      if (unknown.length > 0) return unknown.map((name) => unknownReceiverText(name, receivers, test.name));
-      const notifications = await simulateNotifications(config, await scenarioOf(test, sent, file.intervalMs), metrics);
-      const differences = findNotificationDifferences(test.notifications, notifications, file.intervalMs);
-      return differences.map((difference) => differenceText(difference, notifications, test.name));
-    },
+  return async (test, sent) => {
+    if (test.notifications.length === 0) return [];
+    // Nobody notifies them, so a test that expects no notification would always pass.
+    const tested = new Set(test.notifications.map(({ receiver }) => receiver));
+    const unknown = [...tested].filter((name) => !receivers.includes(name));
+    if (unknown.length > 0) return unknown.map((name) => unknownReceiverText(name, receivers, test.name));
+    const notifications = await simulateNotifications(config, await scenarioOf(test, sent, file.intervalMs), metrics);
+    const differences = findNotificationDifferences(test.notifications, notifications, file.intervalMs);
+    return differences.map((difference) => differenceText(difference, notifications, test.name));
   };
 }
 

@@ -1,24 +1,30 @@
-import { type EvaluatorMetrics } from '@tocsin/evaluator/metrics/evaluator.metrics';
-import { type RuleTest, type RuleTestFile } from '@tocsin/evaluator/rule-tests/rule-test';
-import { type LoadedRules } from '@tocsin/evaluator/rules/parse-rule-files';
-import { type ExpressionLanguage } from '@tocsin/evaluator/rules/rule-expression';
-import { matchString } from '@tocsin/go/text/regex';
 import { writeFile } from 'node:fs/promises';
+import { allSeriesText } from '@tocsin/evaluator/rule-tests/all-series-text';
+import { failureText } from '@tocsin/evaluator/rule-tests/rule-test-text';
+import { loadRuleTests, loadTestedRules } from '@tocsin/evaluator/rule-tests/rule-test.loader';
+import type { RuleTest, RuleTestFile } from '@tocsin/evaluator/rule-tests/rule-test.schema';
+import { runRuleTest } from '@tocsin/evaluator/rule-tests/run-rule-test.service';
+import type { LoadedRules } from '@tocsin/evaluator/rules/parse-rule-files';
+import type { ExpressionLanguage } from '@tocsin/evaluator/rules/rule-expression';
+import { loadRuleTemplates } from '@tocsin/evaluator/rules/rule-templates.loader';
+import { matchString } from '@tocsin/go/text/regex';
 import { HTTP_OPTIONS } from '../client/call-api';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
-import { type FlagValues } from '../command-line/parse-flags';
-import { BUILD } from '../command-line/version';
+import type { FlagValues } from '../command-line/parse-flags';
 import { type JunitSuite, junitText } from './junit';
 import { type NotificationTester, openNotificationTester } from './test-rule-notifications';
 
 /** Output and exit codes of `promtool test rules`. Format of the files: `docs/testing-rules.md`. */
 export const testRules: RunCommand = async (flags, files, console) => {
-  const session = await openSession(flags, console);
+  for (const pattern of flags.texts('run')) {
+    const compiled = matchString(pattern, '');
+    if (!compiled.ok) throw new UsageError(`--run: ${compiled.error}`);
+  }
   const suites: JunitSuite[] = [];
   let hasFailed = false;
   for (const file of files) {
     console.out(`Unit Testing:  ${file}\n`);
-    const suite = await testFile(file, session);
+    const suite = await testFile(file, flags, console);
     suites.push(suite);
     const errors = [...(suite.error === null ? [] : [suite.error]), ...suite.cases.flatMap(({ failures }) => failures)];
     if (errors.length === 0) console.out('  SUCCESS\n');
@@ -37,45 +43,22 @@ export const testRules: RunCommand = async (flags, files, console) => {
   return hasFailed ? 1 : 0;
 };
 
-interface Session {
-  readonly flags: FlagValues;
-  readonly console: Console;
-  /** Patterns for names of tests; empty: all tests. */
-  readonly names: readonly string[];
-  /** Nothing reads them. */
-  readonly metrics: EvaluatorMetrics;
-}
-
-async function openSession(flags: FlagValues, console: Console): Promise<Session> {
-  const { EvaluatorMetrics } = await import('@tocsin/evaluator/metrics/evaluator.metrics');
-  const { MetricsRegistry } = await import('@tocsin/common/metrics/registry.metrics');
-  const names = flags.texts('run');
-  for (const name of names) {
-    const compiled = matchString(name, '');
-    if (!compiled.ok) throw new UsageError(`--run: ${compiled.error}`);
-  }
-  return { flags, console, names, metrics: new EvaluatorMetrics(new MetricsRegistry(false), BUILD) };
-}
-
-async function testFile(path: string, session: Session): Promise<JunitSuite> {
-  const { loadRuleTests } = await import('@tocsin/evaluator/rule-tests/rule-test.loader');
+async function testFile(path: string, flags: FlagValues, console: Console): Promise<JunitSuite> {
   const startedAt = new Date();
   const suite = { name: path, startedAt, error: null, cases: [] };
   const loaded = await loadRuleTests(path);
   if (!loaded.ok) return { ...suite, error: loaded.error };
   const { file, ruleFiles, unmatched } = loaded;
-  for (const pattern of unmatched) session.console.err(`  WARNING: no file match pattern ${pattern}\n`);
-  const isSelected = ({ name }: RuleTest): boolean => {
-    return session.names.length === 0 || session.names.some((pattern) => isMatch(pattern, name));
-  };
-  const tests = file.tests.filter(isSelected);
+  for (const pattern of unmatched) console.err(`  WARNING: no file match pattern ${pattern}\n`);
+  const names = flags.texts('run');
+  const tests = file.tests.filter(({ name }) => names.length === 0 || names.some((pattern) => isMatch(pattern, name)));
   if (tests.length === 0) return suite;
-  const rules = await loadRules(ruleFiles, file, session.flags);
-  for (const warning of rules.ok ? rules.warnings : []) session.console.err(`  WARNING: ${warning}\n`);
-  const notifications = await openNotificationTester(path, file, session.flags);
+  const rules = await loadRules(ruleFiles, file, flags);
+  for (const warning of rules.ok ? rules.warnings : []) console.err(`  WARNING: ${warning}\n`);
+  const notifications = await openNotificationTester(path, file, flags);
   const cases = [];
   for (const test of tests) {
-    cases.push({ name: test.title, failures: await runTest(test, file, rules, notifications, session) });
+    cases.push({ name: test.title, failures: await runTest(test, file, rules, notifications, flags, console) });
   }
   return { ...suite, cases };
 }
@@ -86,8 +69,6 @@ function isMatch(pattern: string, text: string): boolean {
 }
 
 async function loadRules(ruleFiles: readonly string[], file: RuleTestFile, flags: FlagValues): Promise<LoadedRules> {
-  const { loadTestedRules } = await import('@tocsin/evaluator/rule-tests/rule-test.loader');
-  const { loadRuleTemplates } = await import('@tocsin/evaluator/rules/rule-templates.loader');
   const shared = await loadRuleTemplates(flags.texts('rule.templates'));
   if (!shared.ok) return shared;
   return loadTestedRules(ruleFiles, file, {
@@ -98,7 +79,7 @@ async function loadRules(ruleFiles: readonly string[], file: RuleTestFile, flags
       addsGroupLabel: flags.isOn('rule.alertgroup-label'),
     },
     nameMode: 'utf8',
-    language: flags.text('rule.language') as ExpressionLanguage,
+    language: flags.choice<ExpressionLanguage>('rule.language'),
     ignoresUnknownFields: flags.isOn('ignore-unknown-fields'),
     http: HTTP_OPTIONS,
   });
@@ -110,19 +91,17 @@ async function runTest(
   file: RuleTestFile,
   rules: LoadedRules,
   notifications: NotificationTester,
-  { flags, console, metrics }: Session,
+  flags: FlagValues,
+  console: Console,
 ): Promise<readonly string[]> {
   if (!rules.ok) return rules.errors;
-  const { runRuleTest } = await import('@tocsin/evaluator/rule-tests/run-rule-test.service');
-  const { failureText } = await import('@tocsin/evaluator/rule-tests/rule-test-text');
   const debug = flags.isOn('debug') ? (text: string) => console.err(`DEBUG: ${text}\n`) : null;
   const startedMs = performance.now();
   debug?.(`Starting test ${test.title}`);
-  const run = await runRuleTest(test, file, rules.groups, metrics);
+  const run = await runRuleTest(test, file, rules.groups);
   const failures = run.failures.map((failure) => failureText(failure, test.name, flags.isOn('diff')));
-  failures.push(...(await notifications.test(test, run.sent)));
+  failures.push(...(await notifications(test, run.sent)));
   if (debug !== null) {
-    const { allSeriesText } = await import('@tocsin/evaluator/rule-tests/all-series-text');
     debug(`Dump of all data (input_series and rules):\n${allSeriesText(run.series)}`);
     debug(`Test ${test.title} finished, took ${(performance.now() - startedMs).toFixed(1)}ms`);
   }

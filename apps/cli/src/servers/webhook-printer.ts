@@ -2,10 +2,11 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { reasonOf } from '@tocsin/common/log/log';
-import { hostPort, parseListenAddress, type TcpAddress } from '@tocsin/http/server/listen-address';
+import { hostPort, type TcpAddress } from '@tocsin/http/server/listen-address';
 import { resolveHost } from '@tocsin/http/server/listener.client';
 import { type RunCommand, UsageError } from '../command-line/command';
 import { parseJson } from '../command-line/read-input';
+import { listenAddress } from '../options/addresses';
 import { serve } from './serve';
 import { webhookBody, webhookText } from './webhook-text';
 
@@ -27,10 +28,8 @@ export const webhookPrinter: RunCommand = (flags, _args, console) =>
 
 /** Prints each webhook it receives. */
 export async function startWebhookServer(address: string, print: (text: string) => void): Promise<WebhookServer> {
-  const parsed = parseListenAddress(address);
-  if (!parsed.ok) throw new UsageError(parsed.error);
   const server = createServer((request, response) => void answer(request, response, print));
-  await listen(server, parsed.address, address);
+  await listen(server, listenAddress(address), address);
   const bound = server.address() as AddressInfo;
   return {
     address: hostPort(bound.address, bound.port),

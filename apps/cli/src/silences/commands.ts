@@ -1,36 +1,21 @@
 import { ALERTMANAGER_FLAGS } from '../client/client-flags';
-import { type Command } from '../command-line/command';
-import { type Flag, optIn, singleSection, text, texts } from '../command-line/flag';
+import type { Command } from '../command-line/command';
+import { duration, type Flag, optIn, optOut, singleSection, text, texts } from '../command-line/flag';
 import { outputFlag } from '../command-line/text-output';
 
 const LIST_FLAGS: readonly Flag[] = [{ ...optIn('quiet', 'Print ids only.'), short: 'q' }, outputFlag('table')];
 
-const COMMENT: Flag = {
-  name: 'comment',
-  short: 'c',
-  kind: 'text',
-  default: null,
-  help: 'Why the alerts are silenced.',
-};
+const COMMENT: Flag = { ...text('comment', 'TEXT', 'Why the alerts are silenced.'), short: 'c' };
 
 const END = text('end', 'TIME', 'End time, RFC 3339, instead of --duration.');
-
-function duration(byDefault: string | null, help = 'Duration.'): Flag {
-  return { name: 'duration', short: 'd', kind: 'duration', default: byDefault, help };
-}
 
 const QUERY: Omit<Command, 'name' | 'summary'> = {
   args: '[MATCHER…]',
   sections: singleSection(
     optIn('expired', 'Show expired silences.'),
-    {
-      name: 'within',
-      kind: 'duration',
-      default: null,
-      help: 'Only silences expiring (with --expired: expired) within this duration.',
-    },
-    { name: 'created-by', kind: 'text', default: null, help: 'Only silences of this author.' },
-    { name: 'id', kind: 'text', default: null, help: 'Only the silence with this id.' },
+    duration('within', null, 'Only silences expiring (with --expired: expired) within this duration.'),
+    text('created-by', 'TEXT', 'Only silences of this author.'),
+    text('id', 'TEXT', 'Only the silence with this id.'),
     ...LIST_FLAGS,
     ...ALERTMANAGER_FLAGS,
   ),
@@ -46,12 +31,12 @@ export const SILENCE_COMMANDS: readonly Command[] = [
       'MATCHER: name=value, name!=value, name=~regex or name!~regex. A first argument without an operator is the alertname. Prints the id.',
     sections: singleSection(
       COMMENT,
-      duration('1h'),
+      { ...duration('duration', '1h', 'Duration.'), short: 'd' },
       text('start', 'TIME', 'Start time, RFC 3339. Default: now.'),
       END,
-      { name: 'author', short: 'a', kind: 'text', default: null, help: 'Author. Default: the user of the system.' },
+      { ...text('author', 'TEXT', 'Author. Default: the user of the system.'), short: 'a' },
       texts('annotation', 'NAME=VALUE', 'Annotation of the silence.'),
-      { name: 'require-comment', kind: 'switch', default: 'true', help: 'Fail without --comment.' },
+      optOut('require-comment', 'Fail without --comment.'),
       ...ALERTMANAGER_FLAGS,
     ),
     load: async () => (await import('./silences')).addSilence,
@@ -69,7 +54,7 @@ export const SILENCE_COMMANDS: readonly Command[] = [
     details: 'An expired silence, or an active one with a new start time, is recreated under a new ID.',
     sections: singleSection(
       COMMENT,
-      duration(null, 'New duration, counted from the start time.'),
+      { ...duration('duration', null, 'New duration, counted from the start time.'), short: 'd' },
       text('start', 'TIME', 'Start time, RFC 3339.'),
       END,
       ...LIST_FLAGS,

@@ -2,11 +2,11 @@ import type { PostableSilence, SavedSilence, Silence } from '@tocsin/api/silence
 import { matcherToApi } from '@tocsin/labels/matchers/api-matcher';
 import { matcherText } from '@tocsin/labels/matchers/matcher';
 import { callNotifier, callServer } from '../client/call-api';
-import { forEachId, parsePairs, timeFromFlag } from '../command-line/arguments';
+import { forEachId, matchersFromArguments, parsePairs, timeFromFlag } from '../command-line/arguments';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 import { userName } from '../command-line/user-name';
-import { matchersFromArguments, silencesText } from './silence-text';
+import { silencesText } from './silence-text';
 
 /** Source: `amtool silence add`. */
 export const addSilence: RunCommand = async (flags, args, console) => {

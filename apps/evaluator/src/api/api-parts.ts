@@ -4,11 +4,9 @@ import type { OpenDatasource } from '../datasource/open-datasource.client';
 import type { EvaluationHistory } from '../evaluation/evaluation-history';
 import type { RuleGroup } from '../rules/rule-group';
 import type { KnownAlertmanagers } from '../sending/alertmanager-alert.sender';
-import { isActive } from '../state/alert-state';
-import type { GroupState, GroupStatesService } from '../state/group-states.service';
-import { SYSTEM_FILE } from '../system-alerts/system-rules';
+import type { GroupStatesService } from '../state/group-states.service';
+import type { SentLabels } from './rule-view';
 import type { TryRuleClient } from './try-rule.client';
-import type { SentLabels, ViewedGroup } from './rule-view';
 
 export const API_PARTS = Symbol('ApiParts');
 
@@ -50,20 +48,3 @@ export type ApiDatasource = OpenDatasource & {
   /** Whether the evaluator forwards queries to it. */
   readonly servesQueries: boolean;
 };
-
-/** The selected groups with their latest states from any instance. System alerts are listed only while one is active. */
-export async function viewedGroups(
-  { groups, states }: Pick<ApiParts, 'groups' | 'states'>,
-  isSelected: (group: RuleGroup) => boolean = () => true,
-): Promise<ViewedGroup[]> {
-  const viewed = await Promise.all(
-    groups()
-      .filter(isSelected)
-      .map(async (group) => ({ group, state: await states.view(group.id) })),
-  );
-  return viewed.filter(({ group, state }) => group.file !== SYSTEM_FILE || hasAlerts(state));
-}
-
-function hasAlerts(state: GroupState | null): boolean {
-  return Array.from(state?.alerts.values() ?? []).some((alerts) => Array.from(alerts.values()).some(isActive));
-}

@@ -7,15 +7,13 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { API_PARTS, type ApiParts } from './api-parts';
 import { READ_OR_FORM } from './body-limits';
 import { failure, NO_DATASOURCE, QUERIES_DISABLED } from './envelope';
-import { closedSignal, forwardIfServed, forwardQuery } from './forward-to-metrics.sender';
-import { sendEnvelope } from './send-envelope.sender';
+import { forwardToMetrics } from './forward-to-metrics.sender';
+import { closedSignal, JSON_HEADERS, sendEnvelope } from './send-envelope.sender';
 
-const READ_ONLY = ['label/:name/values', 'metadata'];
+const inApi = (...paths: readonly string[]): string[] => paths.map((path) => `api/v1/${path}`);
 
 /** Longer than Prometheus' own query timeout of 2 minutes, so that its error is returned, ms. */
 const QUERY_TIMEOUT_MS = 130_000;
-
-const JSON_HEADERS = { 'Content-Type': 'application/json', 'Access-Control-Allow-Origin': '*' };
 
 /**
  * Forwards the query API of the datasource, so that Grafana needs one URL for it and the rules.
@@ -23,35 +21,42 @@ const JSON_HEADERS = { 'Content-Type': 'application/json', 'Access-Control-Allow
  * Requests to other servers are sent with the evaluator's credentials, and without headers of the client. Responses are returned without
  * headers of the datasource.
  */
-@Controller('api/v1')
+@Controller()
 export class DatasourceProxyController {
   constructor(@Inject(API_PARTS) private readonly parts: ApiParts) {}
 
-  @Get([...READ_OR_FORM, ...READ_ONLY])
+  @Get(inApi(...READ_OR_FORM, 'label/:name/values', 'metadata'))
   read(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward('GET', request, reply);
+    return this.forward(request, reply);
   }
 
   /** About the server that scrapes: this one, unless its metrics source is off. */
-  @Get(['targets', 'targets/metadata', 'scrape_pools', 'status/tsdb'])
+  @Get(inApi('targets', 'targets/metadata', 'scrape_pools', 'status/tsdb'))
   ofScraper(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    const { parts } = this;
-    return parts.metricsSource === null ? this.forward('GET', request, reply) : forwardIfServed(parts, request, reply);
+    return this.parts.metricsSource === null ? this.forward(request, reply) : this.ofMetricsSource(request, reply);
   }
 
-  @Post(READ_OR_FORM)
+  /** Prometheus' federation, and the pushed metrics as in Pushgateway's API. */
+  @Get(['federate', 'api/v1/metrics'])
+  async ofMetricsSource(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+    const { datasource, metricsSource } = this.parts;
+    if (datasource?.servesQueries === false) return sendEnvelope(reply, QUERIES_DISABLED);
+    return forwardToMetrics(metricsSource, request, reply, closedSignal(reply));
+  }
+
+  @Post(inApi(...READ_OR_FORM))
   @RouteFlags({ isReadOnly: true })
   form(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward('POST', request, reply);
+    return this.forward(request, reply);
   }
 
-  private async forward(method: 'GET' | 'POST', request: FastifyRequest, reply: FastifyReply): Promise<void> {
+  private async forward(request: FastifyRequest, reply: FastifyReply): Promise<void> {
     const { datasource } = this.parts;
     if (datasource === null) return sendEnvelope(reply, NO_DATASOURCE);
     if (!datasource.servesQueries) return sendEnvelope(reply, QUERIES_DISABLED);
-    if (datasource.kind === 'built-in') return forwardQuery(datasource.metricsSource, request, reply);
+    if (datasource.kind === 'built-in') return this.ofMetricsSource(request, reply);
     const result = await datasource.servers.stream({
-      method,
+      method: request.method === 'POST' ? 'POST' : 'GET',
       path: pathAt(request),
       search: request.url.slice(pathOf(request).length + 1),
       ...(Buffer.isBuffer(request.body) && { body: request.body }),
@@ -59,14 +64,10 @@ export class DatasourceProxyController {
       timeoutMs: QUERY_TIMEOUT_MS,
     });
     switch (result.kind) {
-      case 'stream':
-        return void reply
-          .status(result.status)
-          .headers({
-            'Content-Type': headerOf(result, 'content-type') ?? 'application/json',
-            'Access-Control-Allow-Origin': '*',
-          })
-          .send(result.body);
+      case 'stream': {
+        const type = headerOf(result, 'content-type') ?? 'application/json';
+        return void reply.status(result.status).headers(JSON_HEADERS).header('Content-Type', type).send(result.body);
+      }
       case 'success':
         // The status was not that of a success, so the body was read first.
         return void reply.status(200).headers(JSON_HEADERS).send(Buffer.from(result.body));

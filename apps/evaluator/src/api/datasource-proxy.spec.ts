@@ -9,7 +9,6 @@ import { DatasourceServers } from '../datasource/datasource-servers.client';
 import { PrometheusClient } from '../datasource/prometheus.client';
 import { aDatasource } from '../testing/a-datasource';
 import { startApi } from '../testing/an-api';
-import { A_BUILD } from '../testing/an-evaluator';
 import type { ApiDatasource } from './api-parts';
 import { TryRuleClient } from './try-rule.client';
 
@@ -31,7 +30,7 @@ async function serve(
   const options = { ...aDatasource(`${prometheus.origin()}/prom`), http: { ...DEFAULT_HTTP_CONFIG, authorization } };
   const servers = new DatasourceServers(options, http);
   client = new PrometheusClient(servers);
-  ruleEvaluation = new TryRuleClient(client, () => ({ labels: {}, url: 'http://evaluator' }), A_BUILD);
+  ruleEvaluation = new TryRuleClient(client, () => ({ labels: {}, url: 'http://evaluator' }));
   const datasource: ApiDatasource = {
     kind: 'remote',
     client,

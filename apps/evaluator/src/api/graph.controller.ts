@@ -2,8 +2,8 @@ import { Controller, Get, Inject, Req, Res } from '@nestjs/common';
 import { pathOf } from '@tocsin/http/server/error.filter';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { API_PARTS, type ApiParts } from './api-parts';
-import { closedSignal } from './forward-to-metrics.sender';
 import { graphPage } from './graph-page';
+import { closedSignal } from './send-envelope.sender';
 
 const HEADERS = {
   'Content-Type': 'text/html; charset=utf-8',

@@ -1,6 +1,4 @@
-import type * as api from '@tocsin/api/rules';
 import { formatFloat } from '@tocsin/go/number/format-float';
-import { compareBytes } from '@tocsin/go/text/strings';
 import { formatRfc3339Nano, GO_ZERO_TIME_MS } from '@tocsin/go/time/rfc3339';
 import { NO_DATA } from '@tocsin/labels/alert';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
@@ -9,6 +7,7 @@ import type { AlertingRule, RecordingRule, Rule, RuleGroup } from '../rules/rule
 import { NO_ALERTS, type RuleAlerts, type TrackedAlert } from '../state/alert-state';
 import type { GroupState, LatestEvaluation } from '../state/group-states.service';
 import { healthOfRule, type RuleHealth } from '../state/rule-state-codec';
+import type * as api from '@tocsin/api/rules';
 
 /** A group with its state; null if it was never evaluated. */
 export interface ViewedGroup {
@@ -32,24 +31,8 @@ export interface RuleFilter {
   readonly alertLabels: Labels;
 }
 
-/** Sorts groups by file and name, as the API returns them. */
-export function inApiOrder<T extends { readonly group: RuleGroup }>(groups: readonly T[]): T[] {
-  return [...groups].sort(
-    (a, b) => compareBytes(a.group.file, b.group.file) || compareBytes(a.group.name, b.group.name),
-  );
-}
-
 export function hasSelectedRule(group: RuleGroup, filter: RuleFilter): boolean {
   return groupMatches(group, filter) && group.rules.some((rule) => ruleMatches(rule, filter));
-}
-
-/** The groups of `/api/v1/rules`, with their selected rules. Source: Prometheus' HTTP API. */
-export function ruleGroupViews(
-  groups: readonly ViewedGroup[],
-  filter: RuleFilter,
-  sentLabels: SentLabels,
-): api.RuleGroup[] {
-  return groups.map((viewed) => groupView(viewed, filter, sentLabels));
 }
 
 /** The alerts of `/api/v1/alerts`. */
@@ -82,7 +65,8 @@ function ruleMatches({ kind, name, labels }: Rule, { type, ruleNames, selectors 
 
 const KINDS = { alert: 'alerting', record: 'recording' } as const;
 
-function groupView({ group, state }: ViewedGroup, filter: RuleFilter, sentLabels: SentLabels): api.RuleGroup {
+/** A group of `/api/v1/rules`, with its selected rules. Source: Prometheus' HTTP API. */
+export function groupView({ group, state }: ViewedGroup, filter: RuleFilter, sentLabels: SentLabels): api.RuleGroup {
   const { excludeAlerts, alertLabels } = filter;
   const wanted = Object.entries(alertLabels);
   const isSelected = ({ labels }: TrackedAlert): boolean => {
@@ -148,14 +132,7 @@ function doubtView(alerts: RuleAlerts): Pick<api.AlertingRule, 'inDoubt'> {
 }
 
 function recordingView({ id, name, expr, labels }: RecordingRule, health: RuleHealth | undefined): api.RecordingRule {
-  return {
-    name,
-    query: expr,
-    labels,
-    ...healthView(health),
-    type: 'recording',
-    id,
-  };
+  return { name, query: expr, labels, ...healthView(health), type: 'recording', id };
 }
 
 function healthView(

@@ -1,23 +1,31 @@
-import type * as api from '@tocsin/api/rules';
-import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { machineClock } from '@tocsin/common/time/clock';
 import { serveTasks } from '@tocsin/common/worker/serve-tasks.processor';
 import type { CallMain } from '@tocsin/common/worker/tasks';
-import type { Datasource, DatasourceResult } from '../datasource/datasource';
-import { TryRuleService } from '../evaluation/try-rule.service';
+import { formatFloat } from '@tocsin/go/number/format-float';
+import { formatRfc3339Nano } from '@tocsin/go/time/rfc3339';
+import { histogramText, type NativeHistogram } from '@tocsin/promql/native-histogram';
+import type { DatasourceResult } from '../datasource/datasource';
+import { trialEvaluator } from '../evaluation/evaluate-rule.service';
+import type { EvaluatedRule } from '../evaluation/evaluation';
+import { parseRuleFile } from '../rules/parse-rule-files';
+import type { Rule } from '../rules/rule-group';
 import type { External } from '../rules/rule-template';
-import { triedRuleView } from './tried-rule-view';
+import { NO_ALERTS } from '../state/alert-state';
+import { NO_SERIES } from '../state/recorded-series';
+import { activeAlerts } from './rule-view';
+import type * as api from '@tocsin/api/rules';
 
 export interface TryRuleTask {
   /** A rule as in a rule file. */
   readonly entry: unknown;
   readonly atMs: number;
   readonly external: External;
-  readonly build: BuildInfo;
 }
 
 export type TryRuleAnswer =
   { readonly kind: 'invalid'; readonly error: string } | { readonly kind: 'tried'; readonly rule: api.TriedRule };
+
+const MAX_SHOWN = 1_000;
 
 const tasks = { tryRule };
 
@@ -26,13 +34,57 @@ export type TryRuleTasks = typeof tasks;
 
 serveTasks(tasks);
 
-async function tryRule({ entry, atMs, external, build }: TryRuleTask, call: CallMain): Promise<TryRuleAnswer> {
+/** Evaluates a rule that is in no file, without state. Nothing is sent, written or saved. */
+async function tryRule({ entry, atMs, external }: TryRuleTask, call: CallMain): Promise<TryRuleAnswer> {
+  const text = JSON.stringify({ groups: [{ name: 'tried', rules: [entry] }] });
+  const defaults = { intervalMs: 60_000, queryOffsetMs: 0 };
+  // Language `any`, because the datasource checks the expression.
+  const parsed = parseRuleFile('rule', text, { defaults, nameMode: 'utf8', language: 'any' });
+  if (!parsed.ok) return { kind: 'invalid', error: parsed.errors.join('\n') };
+  const [group] = parsed.groups;
+  const rule = group?.rules[0];
+  if (group === undefined || rule === undefined) return { kind: 'invalid', error: 'no rule' };
+
   // The main thread has the connections and credentials.
-  const datasource: Datasource = {
-    query: async (expr, queryAtMs) => (await call('query', expr, queryAtMs)) as DatasourceResult,
-    close: async () => {},
+  const query = async (expr: string, queryAtMs: number) => (await call('query', expr, queryAtMs)) as DatasourceResult;
+  const startedAtMs = machineClock.nowMs();
+  const result = await query(rule.expr, atMs);
+  const results = new Map([[rule, { ...result, durationMs: machineClock.nowMs() - startedAtMs }]]);
+  const { signal } = new AbortController();
+  const evaluation = { group, evaluationTimeMs: atMs, unevaluatedMs: 0, signal, storesSeries: true, results };
+  const outcome = await trialEvaluator({ query }, external, machineClock).evaluate(
+    evaluation,
+    rule,
+    NO_ALERTS,
+    NO_SERIES,
+  );
+  return { kind: 'tried', rule: triedRuleView(rule, result, outcome, atMs) };
+}
+
+/** The response with the result of a rule. */
+function triedRuleView(rule: Rule, result: DatasourceResult, outcome: EvaluatedRule, atMs: number): api.TriedRule {
+  const vector = result.kind === 'vector' ? result : { samples: [], warnings: [], infos: [], isComplete: true };
+  const { samples, warnings, infos = [], isComplete } = vector;
+  return {
+    time: formatRfc3339Nano(atMs),
+    query: rule.expr,
+    sampleCount: samples.length,
+    samples: samples.slice(0, MAX_SHOWN).map(({ labels, value }) => ({ labels, value: valueText(value) })),
+    isComplete,
+    warnings: [...warnings, ...infos],
+    ...(outcome.error !== null && { error: outcome.error }),
+    evaluationTime: outcome.durationMs / 1000,
+    ...(rule.kind === 'alerting'
+      ? { type: 'alerting', alerts: activeAlerts(outcome.alerts).slice(0, MAX_SHOWN) }
+      : {
+          type: 'recording',
+          series: outcome.samplesToWrite
+            .slice(0, MAX_SHOWN)
+            .map(({ labels, value }) => ({ labels, value: value === 'stale' ? value : valueText(value) })),
+        }),
   };
-  const service = new TryRuleService(datasource, () => external, machineClock, build);
-  const tried = await service.tryRule(entry, atMs, new AbortController().signal);
-  return tried.kind === 'invalid' ? tried : { kind: 'tried', rule: triedRuleView(tried, atMs) };
+}
+
+function valueText(value: number | NativeHistogram): string {
+  return typeof value === 'number' ? formatFloat(value, 'e', -1, 64) : histogramText(value);
 }

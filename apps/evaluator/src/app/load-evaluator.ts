@@ -19,7 +19,6 @@ import { RedisValidRules } from '../rules/redis-valid-rules.store';
 import { RuleFiles } from '../rules/rule-files.service';
 import { ValidRulesService } from '../rules/valid-rules.service';
 import type { EvaluatorOptions } from './evaluator-options';
-import { RULES_INVALID } from './evaluator.errors';
 
 export interface LoadedEvaluator {
   readonly options: EvaluatorOptions;
@@ -36,6 +35,9 @@ export interface LoadedEvaluator {
   /** Reads the rules of resources again. */
   readonly loadResources: (parsing: RuleParseOptions) => Promise<LoadedResources>;
 }
+
+/** The configuration or a rule file is invalid; the message lists all errors. */
+const RULES_INVALID = 'rules.invalid';
 
 /** The log message of all warnings about files and resources. */
 const WARNING = 'Configuration has warnings';

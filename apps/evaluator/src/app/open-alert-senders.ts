@@ -39,7 +39,6 @@ export async function openAlertSenders(options: EvaluatorOptions, parts: SenderP
     queueUse: options.notifier && options.notifierQueue === 'auto' ? 'always' : options.notifierQueue,
     relabelConfigs: () => active.config.alertRelabelConfigs,
   });
-  metrics.observeAlertmanagers(sender);
   shutdown.add('queues', 'alerts', () => sender.close());
   return { sender, alertmanagers };
 }

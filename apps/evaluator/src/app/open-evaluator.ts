@@ -1,19 +1,19 @@
 import { AppError } from '@tocsin/common/errors/app-error';
 import { ShutdownService } from '@tocsin/common/lifecycle/shutdown.service';
+import { buildInfoLabels } from '@tocsin/common/metrics/build-info';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { parseExternalUrl } from '@tocsin/http/server/external-url';
 import { hostPort } from '@tocsin/http/server/listen-address';
 import { type Listener, listenOn } from '@tocsin/http/server/listener.client';
 import { remoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import { type OpenDatasource, openDatasource } from '../datasource/open-datasource.client';
-import { EvaluatorMetrics } from '../metrics/evaluator.metrics';
+import { EvaluatorMetrics, prometheusVersion } from '../metrics/evaluator.metrics';
 import { ActiveFiles } from '../reload/active-files';
 import { RemoteWriteService } from '../remote-write/remote-write.service';
 import type { External } from '../rules/rule-template';
 import { METRICS_SINCE } from '../scheduling/group-schedule';
 import { systemGroup } from '../system-alerts/system-rules';
 import type { EvaluatorOptions } from './evaluator-options';
-import { EVALUATOR_URL_INVALID } from './evaluator.errors';
 import type { LoadedEvaluator } from './load-evaluator';
 import { type AlertSenders, openAlertSenders } from './open-alert-senders';
 import { type EvaluatorStores, openStores } from './open-stores';
@@ -43,13 +43,10 @@ export async function openEvaluator(loaded: LoadedEvaluator): Promise<OpenEvalua
   const { backend, log } = options;
   const shutdown = new ShutdownService(backend.clock, log);
   const registry = new MetricsRegistry();
-  const metrics = new EvaluatorMetrics(registry, options.build);
+  const metrics = new EvaluatorMetrics(registry);
   const active = new ActiveFiles(files, resources);
   const { kubernetes } = loaded;
-  if (kubernetes !== null) {
-    shutdown.add('intake', 'rules of the Kubernetes API', () => kubernetes.stop());
-    metrics.observeKubernetes(kubernetes, () => active.resourceErrors);
-  }
+  if (kubernetes !== null) shutdown.add('intake', 'rules of the Kubernetes API', () => kubernetes.stop());
 
   const listeners = await listenOn(options.listen);
   const pushListeners = await listenOn(options.metricsSource ? options.listenForPushes : []);
@@ -60,7 +57,6 @@ export async function openEvaluator(loaded: LoadedEvaluator): Promise<OpenEvalua
   const datasource = openDatasource(options, http);
   const self = { name: options.instance, address, details: detailsOf(datasource) };
   const stores = openStores(backend, self, outageOptions(options, active), log);
-  metrics.observeState(stores.unreadable, () => stores.mode?.isAlone ?? false);
   shutdown.add('stores', 'state', () => stores.stop());
   for (const rules of loaded.validRules) shutdown.add('queues', 'valid rules', () => rules.stop());
   const remoteWrite = new RemoteWriteService({ ...stores, http, registry, log });
@@ -72,11 +68,22 @@ export async function openEvaluator(loaded: LoadedEvaluator): Promise<OpenEvalua
     // The metrics source has it, too. Without labels, it must not appear twice.
     registry.removeSingleMetric(remoteWriteMetrics.highest.name);
   }
-  if (datasource !== null) shutdown.add('queues', 'datasource', () => datasource.client.close());
+  if (datasource?.kind === 'remote') shutdown.add('queues', 'datasource', () => datasource.servers.close());
 
   const external = (): External => ({ labels: active.config.externalLabels, url });
   const connections = { listeners, pushListeners, address, stores, remoteWrite, alerts, datasource };
-  return { ...loaded, ...connections, active, external, registry, metrics, shutdown };
+  const opened = { ...loaded, ...connections, active, external, registry, metrics, shutdown };
+  registry.beforeScrape(() => setGauges(opened));
+  return opened;
+}
+
+function setGauges({ options: { build }, metrics: { all }, stores, kubernetes, active, alerts }: OpenEvaluator): void {
+  all.buildInfo.set(buildInfoLabels({ ...build, version: prometheusVersion(build.version) }), 1);
+  all.unreadableRows.set(stores.unreadable.count);
+  all.alone.set(stores.mode?.isAlone ? 1 : 0);
+  all.kubernetesUnavailable.set(kubernetes?.isCurrent === false ? 1 : 0);
+  all.resourceErrors.set(active.resources.errors.length);
+  all.alertmanagers.set(alerts.sender.alertmanagers);
 }
 
 function outageOptions(options: EvaluatorOptions, active: ActiveFiles) {
@@ -94,6 +101,6 @@ function detailsOf(datasource: OpenDatasource | null): Readonly<Record<string, s
 
 function externalUrlOf({ externalUrl, hostname }: EvaluatorOptions, port: number, isSecure: boolean): string {
   const parsed = parseExternalUrl({ externalUrl, routePrefix: undefined, hostname, port, isSecure });
-  if (!parsed.ok) throw new AppError(EVALUATOR_URL_INVALID, parsed.error);
+  if (!parsed.ok) throw new AppError('evaluator.external-url-invalid', parsed.error);
   return parsed.externalUrl;
 }

@@ -85,7 +85,7 @@ function createReloader(
   applyGroups: () => Promise<void>,
 ): RuleReloadService {
   return new RuleReloadService({
-    isCurrent: active.ruleFileErrors.length === 0,
+    isCurrent: active.files.ruleFileErrors.length === 0,
     load: reload,
     prepare: async (files) => {
       const alertmanagers = alerts.alertmanagers.prepare(files.config.alertmanagers);
@@ -96,11 +96,11 @@ function createReloader(
       return async () => {
         alertmanagers.use();
         await targets.use();
-        active.replaceFiles(files);
+        active.replace({ files });
       };
     },
     applyRules: async () => {
-      active.replaceResources(await loadResources(active.parsing));
+      active.replace({ resources: await loadResources(active.files.parsing) });
       await applyGroups();
       return active.groups.length;
     },
@@ -121,7 +121,7 @@ function createServer(opened: OpenEvaluator, { reloader, ...parts }: ServedParts
   const { options, active, stores, alerts, datasource, external, registry, shutdown } = opened;
   const { backend, build } = options;
   const { clock } = backend;
-  const ruleEvaluation = new TryRuleClient(datasource?.client ?? null, external, build);
+  const ruleEvaluation = new TryRuleClient(datasource?.client ?? null, external);
   shutdown.add('intake', 'rule evaluations of API clients', () => ruleEvaluation.close());
   const module = EvaluatorModule.of({
     base: {

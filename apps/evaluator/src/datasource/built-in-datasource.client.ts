@@ -34,6 +34,4 @@ export class BuiltInDatasource implements Datasource {
   scrapeFailures(): Promise<readonly ScrapeFailure[]> {
     return this.source.scrapeFailures();
   }
-
-  async close(): Promise<void> {}
 }

@@ -23,8 +23,6 @@ export class FakeDatasource implements Datasource {
     this.seen.push({ expr, atMs });
     return this.answer(expr, atMs, extras);
   }
-
-  async close(): Promise<void> {}
 }
 
 /** The labels of a series with value 1, or a sample. */

@@ -21,6 +21,4 @@ export class SeriesDatasource implements Datasource {
     if (!parsed.ok) return { kind: 'failed', reason: parsed.error };
     return ruleResult(evaluateInstant({ text, expression: parsed.expression }, this.series, atMs, this.options));
   }
-
-  async close(): Promise<void> {}
 }

@@ -1,7 +1,8 @@
 import { type Log, onReasonChange, type RepeatedFailure } from '@tocsin/common/log/log';
 import { logFields, type Rule, type RuleGroup } from '../rules/rule-group';
 import type { GroupSummary, RuleHealth } from '../state/rule-state-codec';
-import { type EvaluatedRules, type GroupEvaluation, NO_REMOTE_WRITE } from './evaluate-rule.service';
+import { NO_REMOTE_WRITE } from './evaluate-rule.service';
+import type { EvaluatedRules, GroupEvaluation } from './evaluation';
 import type { EvaluationHistory } from './evaluation-history';
 
 /** Adds evaluations to the history, and logs failures when they start, change or end. */

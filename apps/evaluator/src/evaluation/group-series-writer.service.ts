@@ -4,7 +4,7 @@ import type { Clock, Timer } from '@tocsin/common/time/clock';
 import { labelSetText } from '@tocsin/labels/label-set';
 import type { SampleValue } from '@tocsin/remote-write/write-request';
 import type { RuleSeries, SeriesWriter } from '../recording/series-writer';
-import type { GroupEvaluation } from './evaluate-rule.service';
+import type { GroupEvaluation } from './evaluation';
 import type { SeriesUse } from './rule-order';
 
 /** How long series wait for those of the next rules, ms, to be written in one request. */

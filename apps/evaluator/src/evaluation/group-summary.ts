@@ -1,8 +1,8 @@
 import type { Rule, RuleGroup } from '../rules/rule-group';
 import type { ChangedRules, GroupState } from '../state/group-states.service';
-import { type GroupSummary, type QuietRules, type RuleHealth, wasEvaluated } from '../state/rule-state-codec';
 import type { RestoredAlerts } from '../state/restored-alerts';
-import type { EvaluatedRule, EvaluatedRules } from './evaluate-rule.service';
+import { type GroupSummary, type QuietRules, type RuleHealth, wasEvaluated } from '../state/rule-state-codec';
+import type { EvaluatedRule, EvaluatedRules } from './evaluation';
 import type { RemovedRules } from './removed-rules.service';
 
 export interface EvaluationResult {

@@ -40,7 +40,9 @@ describe('missing data', () => {
     const datasource = new FakeDatasource();
     const check = new DataCheckService(datasource);
     const group = aRuleGroup({ rules: [{ expr: 'disk > 1' }] });
-    const hasNoSeries = (atMs: number) => check.hasNoSeries(group, group.rules[0]!, vector(), atMs, never);
+    const evaluation = { group, unevaluatedMs: 0, signal: never, storesSeries: false };
+    const hasNoSeries = (atMs: number) =>
+      check.hasNoSeries({ ...evaluation, evaluationTimeMs: atMs }, group.rules[0]!, vector());
     expect([await hasNoSeries(1_440 * MINUTE), await hasNoSeries(0)]).toEqual([false, true]);
   });
 });

@@ -2,8 +2,8 @@ import { fnv1a64Hex } from '@tocsin/labels/fingerprint';
 import type { DatasourceResult, QueryVector } from '../datasource/datasource';
 import type { MissingDataPolicies, Rule } from '../rules/rule-group';
 import type { RuleAlerts, Verdicts } from '../state/alert-state';
-import type { LatestEvaluation } from '../state/group-states.service';
 import type { KeptAlerts, RuleProblem } from '../state/rule-state-codec';
+import type { GroupEvaluation } from './evaluation';
 
 /** A query result after the rule's policies for missing data were applied. */
 export interface InterpretedResult {
@@ -37,10 +37,7 @@ export function interpretResult(
 
 /** The last complete result of a rule before an evaluation. See `LastResult`. */
 export function lastResultBefore(
-  {
-    previous,
-    evaluationTimeMs,
-  }: { readonly previous?: LatestEvaluation | undefined; readonly evaluationTimeMs: number },
+  { previous, evaluationTimeMs }: GroupEvaluation,
   rule: Rule,
 ): { readonly expr: string; readonly atMs: number } {
   const { expr = exprHash(rule), atMs = Infinity } = previous?.summary.rules[rule.id]?.lastResult ?? {};

@@ -1,4 +1,5 @@
 import { Failure } from '@tocsin/go-template/value';
+import { ConcurrencyLimit } from '../datasource/concurrency-limit';
 import { NO_QUERY_RESULTS, type TemplateQueryResult, type TemplateQueryResults } from '../rules/expansion';
 
 /** A text ends at its first query without a result, so each round finds one more of its queries. */
@@ -17,25 +18,13 @@ export async function withQueryResults<T extends { readonly unanswered: Readonly
   let computed = compute(NO_QUERY_RESULTS);
   const results = new Map<string, TemplateQueryResult>();
   for (let round = 1; computed.unanswered.size > 0 && !signal.aborted; round++) {
-    const queryOne = async (expression: string) => void results.set(expression, await query(expression));
-    await queryAll([...computed.unanswered], queryOne, signal);
+    const limit = new ConcurrencyLimit(MAX_QUERIES);
+    const queryOne = async (expression: string): Promise<void> => {
+      if (!signal.aborted) results.set(expression, await query(expression));
+    };
+    await Promise.all(Array.from(computed.unanswered, (expression) => limit.run(() => queryOne(expression))));
     const isLast = round >= MAX_ROUNDS;
     computed = compute(isLast ? { get: (expression) => results.get(expression) ?? TOO_MANY_ROUNDS } : results);
   }
   return computed;
-}
-
-async function queryAll(
-  expressions: readonly string[],
-  query: (expression: string) => Promise<void>,
-  signal: AbortSignal,
-): Promise<void> {
-  const waiting = expressions.values();
-  const queryNext = async (): Promise<void> => {
-    for (const expression of waiting) {
-      if (signal.aborted) return;
-      await query(expression);
-    }
-  };
-  await Promise.all(Array.from({ length: MAX_QUERIES }, queryNext));
 }

@@ -3,18 +3,7 @@ import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { aRuleGroup } from '../testing/a-rule-group';
-import { EvaluatorMetrics, evaluatorMetrics, evaluatorSummaries } from './evaluator.metrics';
-
-const build = {
-  version: '1.2.3',
-  revision: 'abc',
-  branch: 'main',
-  buildUser: 'me',
-  buildDate: '20260101',
-  runtime: 'node20',
-  platform: 'linux',
-  arch: 'x64',
-};
+import { EvaluatorMetrics, evaluatorMetrics, groupLabel } from './evaluator.metrics';
 
 const group = aRuleGroup({ name: 'disks', intervalMs: 15_000, rules: [] });
 const of = '{rule_group="rules.yml;disks"}';
@@ -24,7 +13,7 @@ let metrics: EvaluatorMetrics;
 
 beforeEach(() => {
   registry = new MetricsRegistry();
-  metrics = new EvaluatorMetrics(registry, build);
+  metrics = new EvaluatorMetrics(registry);
 });
 
 /** Samples by name and labels. */
@@ -37,12 +26,7 @@ async function scrape(): Promise<Record<string, number>> {
 
 describe('evaluator metrics', () => {
   it('are documented in docs/metrics.md', () => {
-    const summaries = Object.values(evaluatorSummaries).map(({ name, help, percentiles, ...more }) => {
-      const labels = 'labelNames' in more ? more.labelNames.map((label) => `, \`${label}\``) : [];
-      return `| \`${name}\` | summary | \`quantile\` (${percentiles.join(', ')})${labels.join('')} | ${help} |`;
-    });
-    const rows = [...Object.values(evaluatorMetrics).map(documentedAs), ...summaries];
-    expect(documentedMetrics('Evaluator')).toEqual(rows);
+    expect(documentedMetrics('Evaluator')).toEqual(Object.values(evaluatorMetrics).map(documentedAs));
   });
 });
 
@@ -94,7 +78,7 @@ describe('evaluator metrics of a rule group', () => {
   it('are removed with it', async () => {
     metrics.groupAdded(group);
     metrics.evaluationStarted(group, 0);
-    metrics.incompleteResult(group);
+    metrics.all.restoreDuration.set(groupLabel(group), 1);
     const quiet = { ids: new Set<string>(), durationMs: 0 };
     metrics.groupEvaluated(group, { evaluatedAtMs: 0, durationMs: 1, rules: {}, quiet }, 0);
     metrics.groupRemoved(group);
@@ -107,12 +91,8 @@ describe('evaluator metrics of an Alertmanager', () => {
   const at = `{alertmanager="${alertmanager}"}`;
 
   it('are 0 when it is configured', async () => {
-    metrics.observeAlertmanagers({ alertmanagers: 1 });
-    metrics.queueCapacity(10_000);
     metrics.alertmanagerAdded(alertmanager);
     expect(await scrape()).toMatchObject({
-      prometheus_notifications_alertmanagers_discovered: 1,
-      prometheus_notifications_queue_capacity: 10_000,
       [`prometheus_notifications_sent_total${at}`]: 0,
       [`prometheus_notifications_errors_total${at}`]: 0,
       [`prometheus_notifications_dropped_total${at}`]: 0,
@@ -123,13 +103,9 @@ describe('evaluator metrics of an Alertmanager', () => {
   it('count alerts, not requests', async () => {
     metrics.requestEnded(alertmanager, 200, true, 500);
     metrics.requestEnded(alertmanager, 30, false, 500);
-    metrics.dropped(alertmanager, 4);
-    metrics.waiting(alertmanager, 9);
     expect(await scrape()).toMatchObject({
       [`prometheus_notifications_sent_total${at}`]: 200,
       [`prometheus_notifications_errors_total${at}`]: 30,
-      [`prometheus_notifications_dropped_total${at}`]: 4,
-      [`prometheus_notifications_queue_length${at}`]: 9,
       [`prometheus_notifications_latency_histogram_seconds_sum${at}`]: 1,
     });
   });
@@ -139,16 +115,5 @@ describe('evaluator metrics of an Alertmanager', () => {
     metrics.requestEnded(alertmanager, 1, true, 1);
     metrics.alertmanagerRemoved(alertmanager);
     expect(Object.keys(await scrape()).filter((sample) => sample.includes('alertmanager='))).toEqual([]);
-  });
-});
-
-describe('evaluator metrics of the configuration', () => {
-  it('show whether the last reload succeeded', async () => {
-    metrics.reloaded(1_500);
-    metrics.reloadFailed();
-    expect(await scrape()).toMatchObject({
-      prometheus_config_last_reload_successful: 0,
-      prometheus_config_last_reload_success_timestamp_seconds: 1.5,
-    });
   });
 });

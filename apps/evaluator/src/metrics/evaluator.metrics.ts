@@ -1,15 +1,16 @@
-import { BUILD_INFO_LABELS, type BuildInfo, buildInfoLabels } from '@tocsin/common/metrics/build-info';
-import { counter, gauge, histogram } from '@tocsin/common/metrics/metric-definition';
-import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
+import { BUILD_INFO_LABELS } from '@tocsin/common/metrics/build-info';
+import { counter, gauge, histogram, type MetricDefinition, summary } from '@tocsin/common/metrics/metric-definition';
+import { MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import { DiscoveryMetrics } from '@tocsin/prometheus-config/discovery/discovery.metrics';
-import type { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import { unreadableRowsGauge } from '@tocsin/state/stored/unreadable-rows.metrics';
-import { Summary } from 'prom-client';
+import type { Gauge } from 'prom-client';
 import { groupKey, type RuleGroup } from '../rules/rule-group';
 
 const DURATION_BUCKETS = [0.01, 0.1, 1, 10, 100] as const;
+const QUANTILES = [0.5, 0.9, 0.99] as const;
+const GROUP_QUANTILES = [0.01, 0.05, ...QUANTILES] as const;
 
-/** All metrics but the summaries. Names, types and labels of `prometheus_*` are those of Prometheus. */
+/** Names, types and labels of `prometheus_*` are those of Prometheus. */
 export const evaluatorMetrics = {
   ruleDurationHistogram: histogram(
     'prometheus_rule_evaluation_duration_histogram_seconds',
@@ -126,26 +127,19 @@ export const evaluatorMetrics = {
   ),
   unreadableRows: unreadableRowsGauge,
   alone: gauge('tocsin_evaluator_outage_mode', 'Whether this evaluator works alone because Redis is unavailable.'),
-} as const;
-
-/** Quantiles over the last minutes. */
-export const evaluatorSummaries = {
-  ruleDuration: {
-    name: 'prometheus_rule_evaluation_duration_seconds',
-    help: 'Duration of rule evaluations.',
-    percentiles: [0.5, 0.9, 0.99],
-  },
-  groupDuration: {
-    name: 'prometheus_rule_group_duration_seconds',
-    help: 'Duration of rule group evaluations.',
-    percentiles: [0.01, 0.05, 0.5, 0.9, 0.99],
-  },
-  sendLatency: {
-    name: 'prometheus_notifications_latency_seconds',
-    help: 'Duration of requests with alerts.',
-    percentiles: [0.5, 0.9, 0.99],
-    labelNames: ['alertmanager'],
-  },
+  ruleDuration: summary('prometheus_rule_evaluation_duration_seconds', 'Duration of rule evaluations.', [], QUANTILES),
+  groupDuration: summary(
+    'prometheus_rule_group_duration_seconds',
+    'Duration of rule group evaluations.',
+    [],
+    GROUP_QUANTILES,
+  ),
+  sendDuration: summary(
+    'prometheus_notifications_latency_seconds',
+    'Duration of requests with alerts.',
+    ['alertmanager'],
+    QUANTILES,
+  ),
 } as const;
 
 /** One evaluation of a rule group. */
@@ -164,49 +158,19 @@ const NO_QUIET_RULES = { ids: new Set<string>(), durationMs: 0 };
 export class EvaluatorMetrics {
   /** Those of the discovery of Alertmanagers. */
   readonly discovery: DiscoveryMetrics;
-  private readonly metrics;
-  private readonly ruleDuration;
-  private readonly groupDuration;
-  private readonly sendLatency;
+  /** For metrics that their callers set one by one. Methods are for events that change several. */
+  readonly all;
 
-  constructor(
-    private readonly registry: MetricsRegistry,
-    build: BuildInfo,
-  ) {
-    this.metrics = registerMetrics(registry, evaluatorMetrics);
+  /** Without a registry, nothing reads them. */
+  constructor(registry = new MetricsRegistry(false)) {
+    this.all = registerMetrics(registry, evaluatorMetrics);
     this.discovery = new DiscoveryMetrics(registry);
-    this.metrics.buildInfo.set(buildInfoLabels({ ...build, version: prometheusVersion(build.version) }), 1);
-    // The last five to ten minutes. Each value is added to all buckets, so more of them cost more with each rule.
-    const aged = { maxAgeSeconds: 600, ageBuckets: 2, compressCount: 10_000, registers: [registry] };
-    const { ruleDuration, groupDuration, sendLatency } = evaluatorSummaries;
-    this.sendLatency = new Summary({
-      ...sendLatency,
-      percentiles: [...sendLatency.percentiles],
-      labelNames: [...sendLatency.labelNames],
-      ...aged,
-    });
-    this.ruleDuration = new Summary({ ...ruleDuration, percentiles: [...ruleDuration.percentiles], ...aged });
-    this.groupDuration = new Summary({ ...groupDuration, percentiles: [...groupDuration.percentiles], ...aged });
-  }
-
-  observeState(unreadable: Pick<UnreadableRows, 'count'>, isAlone: () => boolean): void {
-    this.registry.beforeScrape(() => {
-      this.metrics.unreadableRows.set(unreadable.count);
-      this.metrics.alone.set(isAlone() ? 1 : 0);
-    });
-  }
-
-  observeKubernetes(api: { readonly isCurrent: boolean }, resourceErrors: () => readonly unknown[]): void {
-    this.registry.beforeScrape(() => {
-      this.metrics.kubernetesUnavailable.set(api.isCurrent ? 0 : 1);
-      this.metrics.resourceErrors.set(resourceErrors().length);
-    });
   }
 
   /** Creates the series of a group. */
   groupAdded(group: RuleGroup): void {
-    const { metrics } = this;
-    const labels = labelsOf(group);
+    const { all: metrics } = this;
+    const labels = groupLabel(group);
     const { iterations, missed, timesCorrected, evaluations, failures, incomplete } = metrics;
     for (const each of [iterations, missed, timesCorrected, evaluations, failures, incomplete]) each.inc(labels, 0);
     metrics.interval.set(labels, group.intervalMs / 1000);
@@ -214,44 +178,36 @@ export class EvaluatorMetrics {
   }
 
   groupRemoved(group: RuleGroup): void {
-    const { metrics } = this;
-    const byGroup = [
-      ...[metrics.iterations, metrics.missed, metrics.evaluations, metrics.failures, metrics.incomplete],
-      ...[metrics.interval, metrics.rules, metrics.samples, metrics.evaluatedAt, metrics.duration],
-      ...[metrics.ruleDurationSum, metrics.restoreDuration, metrics.timesCorrected],
-    ];
-    for (const each of byGroup) each.remove(labelsOf(group));
+    for (const [key, { labels }] of Object.entries<MetricDefinition>(evaluatorMetrics)) {
+      if (labels.includes('rule_group')) (this.all[key as keyof typeof this.all] as Gauge).remove(groupLabel(group));
+    }
   }
 
   evaluationsMissed(group: RuleGroup, count: number): void {
-    this.metrics.iterations.inc(labelsOf(group), count);
-    this.metrics.missed.inc(labelsOf(group), count);
-  }
-
-  timeCorrected(group: RuleGroup): void {
-    this.metrics.timesCorrected.inc(labelsOf(group));
+    this.all.iterations.inc(groupLabel(group), count);
+    this.all.missed.inc(groupLabel(group), count);
   }
 
   evaluationStarted(group: RuleGroup, lateMs: number): void {
-    this.metrics.iterations.inc(labelsOf(group));
-    this.metrics.lateness.observe(Math.max(0, lateMs) / 1000);
+    this.all.iterations.inc(groupLabel(group));
+    this.all.lateness.observe(Math.max(0, lateMs) / 1000);
   }
 
   groupEvaluated(group: RuleGroup, evaluated: EvaluatedGroup, sampleCount: number): void {
-    const { metrics } = this;
+    const { all: metrics } = this;
     const { evaluatedAtMs, durationMs, quiet = NO_QUIET_RULES } = evaluated;
     const rules = Object.values(evaluated.rules);
-    const labels = labelsOf(group);
+    const labels = groupLabel(group);
     let ruleSumMs = quiet.ids.size * quiet.durationMs;
     let failed = 0;
     for (const rule of rules) {
       ruleSumMs += rule.durationMs;
       if (rule.health === 'err') failed++;
-      this.ruleDuration.observe(rule.durationMs / 1000);
+      metrics.ruleDuration.observe(rule.durationMs / 1000);
       metrics.ruleDurationHistogram.observe(rule.durationMs / 1000);
     }
     for (let count = quiet.ids.size; count > 0; count--) {
-      this.ruleDuration.observe(quiet.durationMs / 1000);
+      metrics.ruleDuration.observe(quiet.durationMs / 1000);
       metrics.ruleDurationHistogram.observe(quiet.durationMs / 1000);
     }
     metrics.evaluations.inc(labels, rules.length + quiet.ids.size);
@@ -260,77 +216,42 @@ export class EvaluatorMetrics {
     metrics.evaluatedAt.set(labels, evaluatedAtMs / 1000);
     metrics.duration.set(labels, durationMs / 1000);
     metrics.ruleDurationSum.set(labels, ruleSumMs / 1000);
-    this.groupDuration.observe(durationMs / 1000);
+    metrics.groupDuration.observe(durationMs / 1000);
     metrics.groupDurationHistogram.observe(durationMs / 1000);
   }
 
-  groupRestored(group: RuleGroup, durationMs: number): void {
-    this.metrics.restoreDuration.set(labelsOf(group), durationMs / 1000);
-  }
-
   templatesExpanded({ all, failed }: { readonly all: number; readonly failed: number }): void {
-    if (all > 0) this.metrics.templates.inc(all);
-    if (failed > 0) this.metrics.templateFailures.inc(failed);
-  }
-
-  incompleteResult(group: RuleGroup): void {
-    this.metrics.incomplete.inc(labelsOf(group));
-  }
-
-  reloaded(nowMs: number): void {
-    this.metrics.reloadOk.set(1);
-    this.metrics.reloadedAt.set(nowMs / 1000);
-  }
-
-  reloadFailed(): void {
-    this.metrics.reloadOk.set(0);
-  }
-
-  /** `alertmanagers`: how many get alerts. */
-  observeAlertmanagers(sender: { readonly alertmanagers: number }): void {
-    this.registry.beforeScrape(() => this.metrics.alertmanagers.set(sender.alertmanagers));
-  }
-
-  /** Maximum number of alerts waiting for each Alertmanager. */
-  queueCapacity(alerts: number): void {
-    this.metrics.sendCapacity.set(alerts);
+    if (all > 0) this.all.templates.inc(all);
+    if (failed > 0) this.all.templateFailures.inc(failed);
   }
 
   /** `alertmanager`: URL without credentials. */
   alertmanagerAdded(alertmanager: string): void {
     this.createSendCounters(alertmanager);
-    this.waiting(alertmanager, 0);
+    this.all.sendQueue.set({ alertmanager }, 0);
   }
 
   /** With the value 0. */
   createSendCounters(alertmanager: string): void {
-    const { alertsSent, sendErrors, alertsDropped } = this.metrics;
+    const { alertsSent, sendErrors, alertsDropped } = this.all;
     for (const each of [alertsSent, sendErrors, alertsDropped]) each.inc({ alertmanager }, 0);
   }
 
   alertmanagerRemoved(alertmanager: string): void {
-    const { alertsSent, sendErrors, alertsDropped, sendLatency, sendQueue } = this.metrics;
-    for (const each of [alertsSent, sendErrors, alertsDropped, sendLatency, sendQueue]) each.remove({ alertmanager });
-    this.sendLatency.remove({ alertmanager });
+    const { alertsSent, sendErrors, alertsDropped, sendLatency, sendDuration, sendQueue } = this.all;
+    const byAlertmanager = [alertsSent, sendErrors, alertsDropped, sendLatency, sendDuration, sendQueue];
+    for (const each of byAlertmanager) each.remove({ alertmanager });
   }
 
   requestEnded(alertmanager: string, alerts: number, isOk: boolean, durationMs: number): void {
-    this.sendLatency.observe({ alertmanager }, durationMs / 1000);
-    this.metrics.sendLatency.observe({ alertmanager }, durationMs / 1000);
-    const result = isOk ? this.metrics.alertsSent : this.metrics.sendErrors;
+    this.all.sendDuration.observe({ alertmanager }, durationMs / 1000);
+    this.all.sendLatency.observe({ alertmanager }, durationMs / 1000);
+    const result = isOk ? this.all.alertsSent : this.all.sendErrors;
     result.inc({ alertmanager }, alerts);
-  }
-
-  dropped(alertmanager: string, alerts: number): void {
-    this.metrics.alertsDropped.inc({ alertmanager }, alerts);
-  }
-
-  waiting(alertmanager: string, alerts: number): void {
-    this.metrics.sendQueue.set({ alertmanager }, alerts);
   }
 }
 
-function labelsOf(group: RuleGroup): { rule_group: string } {
+export function groupLabel(group: RuleGroup): { rule_group: string } {
   return { rule_group: groupKey(group) };
 }
 

@@ -23,8 +23,6 @@ export class BuiltInSeriesWriter implements SeriesWriter {
   takeRejection(): null {
     return null;
   }
-
-  async close(): Promise<void> {}
 }
 
 /** The source evaluates queries, too, and its results have no histograms. */

@@ -10,6 +10,6 @@ seriesWriterContract('FakeSeriesWriter', async () => {
       return samples.filter(({ labels }) => labels['__name__'] === name).map(({ value }) => value);
     },
     reject: (reason) => void (writer.rejectAllWith = reason),
-    tearDown: () => writer.close(),
+    tearDown: async () => {},
   };
 });

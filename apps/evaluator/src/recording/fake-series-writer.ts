@@ -25,8 +25,6 @@ export class FakeSeriesWriter implements SeriesWriter {
     return rejection;
   }
 
-  async close(): Promise<void> {}
-
   /** `<s> name{label=value, …} value` of everything written, in order. */
   get written(): string[] {
     const samples = this.batches.flatMap(({ rules }) => rules.flatMap((rule) => rule.samples));

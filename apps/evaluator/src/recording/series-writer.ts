@@ -11,7 +11,6 @@ export interface SeriesWriter {
   write(batch: SeriesBatch, mode: 'queued' | 'written', signal: AbortSignal): Promise<WriteResult>;
   /** Why queued samples of this rule were rejected later. Returns it once, then null. */
   takeRejection(groupId: string, ruleId: string): string | null;
-  close(): Promise<void>;
 }
 
 /** Series of several rules of a group, which are sent together. */

@@ -63,6 +63,7 @@ export interface SeriesEncoder {
 
 interface SampleOfRule extends EncodedSample {
   readonly ruleId: string;
+  readonly atMs: number;
 }
 
 /** Converts a batch to records for one target, oldest timestamp first. `dropped`: number of series that relabelling
@@ -71,22 +72,17 @@ export function samplesToQueue(
   target: SeriesEncoder,
   { groupId, rules }: SeriesBatch,
 ): { readonly additions: readonly Addition[]; readonly dropped: number } {
-  const byTimestamp = new Map<number, SampleOfRule[]>();
+  const sent: SampleOfRule[] = [];
   let dropped = 0;
   for (const { ruleId, samples } of rules) {
     for (const { labels, value, atMs } of samples) {
       const encoded = target.encoded(labels);
-      if (encoded === null) {
-        dropped++;
-        continue;
-      }
-      let others = byTimestamp.get(atMs);
-      if (others === undefined) byTimestamp.set(atMs, (others = []));
-      others.push({ ruleId, labels: encoded, value });
+      if (encoded === null) dropped++;
+      else sent.push({ ruleId, labels: encoded, value, atMs });
     }
   }
   const additions: Addition[] = [];
-  for (const [atMs, all] of [...byTimestamp].sort(([a], [b]) => a - b)) {
+  for (const [atMs, all] of [...Map.groupBy(sent, ({ atMs }) => atMs)].sort(([a], [b]) => a - b)) {
     for (let from = 0; from < all.length; from += target.maxSamplesPerSend) {
       const part = all.slice(from, from + target.maxSamplesPerSend);
       const text = encodeRecord({ atMs, seriesPerRule: seriesPerRuleOf(part), request: writeRequest(part, atMs) });

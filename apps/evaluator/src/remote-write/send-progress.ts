@@ -1,3 +1,4 @@
+import { EventEmitter } from 'node:events';
 import type { SentRecords } from './sample-queue';
 
 /** Maximum number of rejections and of positions. Nobody asks for those of removed rules any more. */
@@ -9,7 +10,8 @@ export class SendProgress {
   private readonly rejections = new Map<string, string>();
   /** The position up to which each list is sent. */
   private readonly through = new Map<string, number>();
-  private readonly waiters = new Map<string, Set<{ readonly position: number; readonly callback: () => void }>>();
+  /** Emits the position of a list, under its name, whenever records of it were sent. */
+  private readonly sent = new EventEmitter().setMaxListeners(0);
 
   add({ remote, groupId, through, rejections }: SentRecords): void {
     const list = `${remote} ${groupId}`;
@@ -17,13 +19,7 @@ export class SendProgress {
     for (const { ruleId, reason } of rejections) {
       setNewest(this.rejections, `${groupId} ${ruleId}`, reason);
     }
-    const waiters = this.waiters.get(list);
-    for (const waiter of waiters ?? []) {
-      if (waiter.position > through) continue;
-      waiters?.delete(waiter);
-      waiter.callback();
-    }
-    if (waiters?.size === 0) this.waiters.delete(list);
+    this.sent.emit(list, through);
   }
 
   /** Whether the list is sent up to this position. */
@@ -31,16 +27,14 @@ export class SendProgress {
     return (this.through.get(`${remote} ${groupId}`) ?? 0) >= position;
   }
 
-  /** Calls `callback` once the list is sent up to this position. Returns a function that cancels the wait. */
+  /** Calls `callback` whenever the list is sent up to this position. Returns a function that cancels the wait. */
   onSent(remote: string, groupId: string, position: number, callback: () => void): () => void {
     const list = `${remote} ${groupId}`;
-    const waiters = this.waiters.get(list) ?? new Set();
-    const waiter = { position, callback };
-    this.waiters.set(list, waiters.add(waiter));
-    return () => {
-      waiters.delete(waiter);
-      if (waiters.size === 0 && this.waiters.get(list) === waiters) this.waiters.delete(list);
+    const listener = (through: number): void => {
+      if (through >= position) callback();
     };
+    this.sent.on(list, listener);
+    return () => void this.sent.off(list, listener);
   }
 
   /** Returns the rejection once, then null. */

@@ -5,7 +5,7 @@ import type { RemoteWriteTarget } from '@tocsin/remote-write/remote-write-target
 import type { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import { type DueQueue, LEASE_MS, type PartitionCapacity, POISON_INTERVAL_MS } from '@tocsin/state/due-queue/due-queue';
 import { DueRunner, type LeasedClaim } from '@tocsin/state/due-queue/due-runner.service';
-import type { QueuedRecord, Rejection, SampleQueue } from './sample-queue';
+import type { Rejection, SampleQueue } from './sample-queue';
 import { decodeRecord, encodedSeries, type SampleRecord } from './sample-record';
 
 /** How long `stop` waits for running requests, ms. Their samples are still queued. */
@@ -85,10 +85,11 @@ export class SendSamplesService {
       const target = this.targets().get(partition);
       if (!target) return false;
       const records = await this.queue.oldest(partition, groupId, target.maxConcurrentSamples);
-      const [first, ...rest] = records.map(readRecord);
-      if (first === undefined) return true;
+      if (records.length === 0) return true;
+      const read = records.map(({ position, text }) => ({ ...decodeRecord(text), position }));
       // Only one timestamp at a time: see `RemoteWriteTarget.write`.
-      const together = [first, ...takeWhile(rest, ({ atMs }) => atMs === first.atMs)];
+      const later = read.findIndex(({ atMs }) => atMs !== read[0]!.atMs);
+      const together = later === -1 ? read : read.slice(0, later);
       const rejections = await this.write(target, together, claim);
       if (rejections === null) return false;
       const through = together.at(-1)?.position ?? 0;
@@ -111,13 +112,4 @@ export class SendSamplesService {
     }
     return [...rejections.values()];
   }
-}
-
-function readRecord({ position, text }: QueuedRecord) {
-  return { ...decodeRecord(text), position };
-}
-
-function takeWhile<T>(items: readonly T[], isWanted: (item: T) => boolean): readonly T[] {
-  const end = items.findIndex((item) => !isWanted(item));
-  return end === -1 ? items : items.slice(0, end);
 }

@@ -1,7 +1,8 @@
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { type Datasource, type DatasourceResult, NO_EXTRAS, type QueryExtras } from '../datasource/datasource';
 import { type DatasourceServers, isRefused, type ServerResult } from '../datasource/datasource-servers.client';
-import { parseQueryResponse, parseRangeResponse, type RangeSteps } from '../datasource/prometheus-response.schema';
+import { parseRangeResponse, type RangeSteps } from '../datasource/prometheus-response.schema';
+import { instantResult } from '../datasource/prometheus.client';
 
 /** Number of attempts if the datasource is unavailable, because it may be restarting. */
 const ATTEMPTS = 5;
@@ -55,10 +56,6 @@ export class RangeDatasource implements Datasource {
     return loaded[0];
   }
 
-  async close(): Promise<void> {
-    await this.servers.close();
-  }
-
   /** The results of this and probably of later steps. */
   private async load(expr: string, startMs: number, signal: AbortSignal, extras: QueryExtras): Promise<Results> {
     const left = Math.max(1, Math.floor((this.untilMs - startMs) / this.stepMs) + 1);
@@ -101,9 +98,7 @@ type Results = readonly [DatasourceResult, ...DatasourceResult[]];
 
 /** One for each step, or a single failure. */
 function resultsOf(response: ServerResult, range: RangeSteps): Results {
-  if (response.kind === 'rejected') return [{ kind: 'failed', reason: response.error.text }];
-  if (response.kind === 'failed') return [{ kind: 'failed', reason: response.reason }];
-  if (range.count === 1) return [parseQueryResponse(response.body)];
+  if (response.kind !== 'success' || range.count === 1) return [instantResult(response)];
   const matrix = parseRangeResponse(response.body, range);
   if (matrix.kind === 'failed') return [matrix];
   const { steps, isComplete, warnings } = matrix;

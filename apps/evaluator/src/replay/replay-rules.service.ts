@@ -1,25 +1,23 @@
 import { nullLog } from '@tocsin/common/log/log';
-import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { sleep } from '@tocsin/common/time/clock';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
+import { RemoteWriteTarget } from '@tocsin/remote-write/remote-write-target.service';
+import { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
+import { writeRequest } from '@tocsin/remote-write/write-request';
 import { type DatasourceOptions, DatasourceServers } from '../datasource/datasource-servers.client';
 import { PrometheusClient } from '../datasource/prometheus.client';
 import { seriesText } from '../datasource/series-text';
-import { DataCheckService } from '../evaluation/data-check.service';
-import { EvaluateRuleService } from '../evaluation/evaluate-rule.service';
+import { trialEvaluator } from '../evaluation/evaluate-rule.service';
 import { orderRules } from '../evaluation/rule-order';
-import { EvaluatorMetrics } from '../metrics/evaluator.metrics';
-import { AS_PROMETHEUS } from '../missing-data/alert-ends.service';
 import type { SeriesSample } from '../recording/series-writer';
 import type { Rule, RuleGroup } from '../rules/rule-group';
 import { nextEvaluationTime, scheduleOf } from '../scheduling/group-schedule';
 import { NO_ALERTS } from '../state/alert-state';
 import { NO_SERIES } from '../state/recorded-series';
 import { type Episode, Episodes } from './episodes';
-import { HistoryWriter } from './history-writer.client';
 import { RangeDatasource } from './range-datasource.client';
 
 export interface ReplayOptions {
@@ -32,7 +30,6 @@ export interface ReplayOptions {
   readonly externalLabels: Labels;
   /** Maximum number of points per query. Default of the flag 1 000. */
   readonly maxPoints: number;
-  readonly build: BuildInfo;
   readonly http: HttpClientOptions;
   readonly signal: AbortSignal;
   /** Called after evaluations with their number and the total. */
@@ -60,12 +57,14 @@ export interface ReplayFailure {
 const VISIBLE_LIMIT_MS = 10_000;
 const VISIBLE_CHECK_MS = 200;
 
+/** How long to retry a failed request with samples, ms. */
+const RETRY_LIMIT_MS = 60_000;
+
 /** Evaluates rules for evaluation times in the past, with the code for regular evaluations. */
 export class ReplayRulesService {
   private readonly servers: DatasourceServers;
   private readonly instant: PrometheusClient;
-  private readonly writers: readonly HistoryWriter[];
-  private readonly metrics: EvaluatorMetrics;
+  private readonly targets: readonly RemoteWriteTarget[];
   private readonly episodes = new Episodes();
   private readonly failures = new Map<string, ReplayFailure>();
   private samples = 0;
@@ -73,12 +72,16 @@ export class ReplayRulesService {
 
   /** Throws if a TLS file is missing or invalid. */
   constructor(private readonly options: ReplayOptions) {
-    const { datasource, remotes, externalLabels, http, build } = options;
+    const { datasource, remotes, externalLabels, http } = options;
     this.servers = new DatasourceServers(datasource, http);
     this.instant = new PrometheusClient(this.servers);
-    this.writers = remotes.map((remote) => new HistoryWriter(remote, externalLabels, http));
     // Nothing reads this registry.
-    this.metrics = new EvaluatorMetrics(new MetricsRegistry(false), build);
+    const metrics = new RemoteWriteMetrics(new MetricsRegistry(false));
+    this.targets = remotes.map((remote) => {
+      // All samples are old.
+      const config = { ...remote, queue: { ...remote.queue, sampleAgeLimitMs: 0 } };
+      return new RemoteWriteTarget(config, externalLabels, http, metrics, nullLog);
+    });
   }
 
   async run(): Promise<ReplayReport> {
@@ -95,19 +98,14 @@ export class ReplayRulesService {
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.instant.close(), ...this.writers.map((writer) => writer.close())]);
+    await Promise.all([this.servers.close(), ...this.targets.map((target) => target.close())]);
   }
 
   private evaluationTimesOf(group: RuleGroup): number[] {
     const { fromMs, toMs } = this.options;
     const schedule = scheduleOf(group);
     const times: number[] = [];
-    for (
-      let evaluationTimeMs = nextEvaluationTime(schedule, fromMs - 1);
-      evaluationTimeMs <= toMs;
-      evaluationTimeMs += group.intervalMs
-    )
-      times.push(evaluationTimeMs);
+    for (let atMs = nextEvaluationTime(schedule, fromMs - 1); atMs <= toMs; atMs += group.intervalMs) times.push(atMs);
     return times;
   }
 
@@ -115,16 +113,7 @@ export class ReplayRulesService {
   private async replayGroup(group: RuleGroup, times: readonly number[], total: number): Promise<void> {
     const { datasource, http, signal, maxPoints, externalLabels } = this.options;
     const source = new RangeDatasource(this.servers, group.intervalMs, http.clock);
-    const rules = new EvaluateRuleService({
-      datasource: source,
-      dataCheck: new DataCheckService(source),
-      ends: AS_PROMETHEUS,
-      external: () => ({ labels: externalLabels, url: datasource.urls[0] ?? '' }),
-      settings: { resendDelayMs: 60_000, forOutageToleranceMs: 0, findsMissingSeries: false },
-      metrics: this.metrics,
-      clock: http.clock,
-      log: nullLog,
-    });
+    const rules = trialEvaluator(source, { labels: externalLabels, url: datasource.urls[0] ?? '' }, http.clock);
     const order = orderRules(group.rules);
     const alerts = new Map(group.rules.map(({ id }) => [id, NO_ALERTS]));
     const series = new Map(group.rules.map(({ id }) => [id, NO_SERIES]));
@@ -152,20 +141,33 @@ export class ReplayRulesService {
     }
   }
 
+  /** One request after the other, because the samples of a series must arrive in order. */
   private async write(group: RuleGroup, rule: Rule, samples: readonly SeriesSample[]): Promise<void> {
+    const { signal, http } = this.options;
     this.samples += samples.length;
-    for (const writer of this.writers) {
-      const rejected = await writer.write(samples, this.options.signal);
-      if (rejected === null) continue;
-      this.samples -= rejected.count;
-      this.failed(group, rule, rejected.reason, rejected.count);
+    for (const target of this.targets) {
+      const encoded = samples.flatMap(({ labels, value, atMs }) => {
+        const sent = target.encoded(labels);
+        return sent === null ? [] : [{ bytes: writeRequest([{ labels: sent, value }], atMs), atMs }];
+      });
+      let firstReason = '';
+      for (let from = 0; from < encoded.length && !signal.aborted; from += target.maxSamplesPerSend) {
+        const part = encoded.slice(from, from + target.maxSamplesPerSend);
+        const untilMs = http.clock.nowMs() + RETRY_LIMIT_MS;
+        const limits = { maySend: () => http.clock.nowMs() < untilMs, stopping: signal, cancelling: signal };
+        const rejected = await target.write(part, limits);
+        for (const one of rejected ?? [{ samples: part, reason: target.problem ?? 'remote write took too long' }]) {
+          this.samples -= one.samples.length;
+          this.failed(group, rule, (firstReason ||= one.reason), one.samples.length);
+        }
+      }
     }
   }
 
   /** Waits until a written sample can be queried, because later rules read it. VictoriaMetrics needs a second. */
   private async untilVisible(sample: SeriesSample | undefined): Promise<void> {
     const { signal, http } = this.options;
-    if (sample === undefined || this.writers.length === 0) return;
+    if (sample === undefined || this.targets.length === 0) return;
     const expr = `last_over_time(${seriesText(sample.labels)}[1m])`;
     const untilMs = http.clock.nowMs() + VISIBLE_LIMIT_MS;
     while (!signal.aborted && http.clock.nowMs() < untilMs) {

@@ -5,7 +5,6 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { RuleGroup } from '../rules/rule-group';
 import { aDatasource } from '../testing/a-datasource';
 import { aRuleGroup } from '../testing/a-rule-group';
-import { A_BUILD } from '../testing/an-evaluator';
 import { type ReplayOptions, ReplayRulesService } from './replay-rules.service';
 
 const MINUTE = 60_000;
@@ -64,7 +63,6 @@ async function replay(group: RuleGroup, more: Partial<ReplayOptions> = {}) {
     remotes: [],
     externalLabels: {},
     maxPoints: 4,
-    build: A_BUILD,
     http: HTTP,
     signal: new AbortController().signal,
     onProgress: (done, total) => progress.push(`${done}/${total}`),

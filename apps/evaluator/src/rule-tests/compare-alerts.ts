@@ -1,6 +1,6 @@
 import { compareSeriesLabels, type Labels, labelSetsEqual } from '@tocsin/labels/label-set';
-import type { AlertTexts } from './rule-test';
 import type { AlertDifference, AlertPair } from './rule-test-failure';
+import type { AlertTexts } from './rule-test.schema';
 
 /** Null if the same alerts fire as expected, in any order. */
 export function compareAlerts(expected: readonly AlertTexts[], firing: readonly AlertTexts[]): AlertDifference | null {

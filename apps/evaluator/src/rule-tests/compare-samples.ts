@@ -3,8 +3,8 @@ import { compareSeriesLabels, labelSetsEqual } from '@tocsin/labels/label-set';
 import { numberOfSample } from '@tocsin/promql/native-histogram';
 import { parseMetric } from '@tocsin/promql/parse-series';
 import type { Sample } from '../datasource/datasource';
-import type { ExpressionTest } from './rule-test';
 import type { ComparedSample, SampleDifference } from './rule-test-failure';
+import type { ExpressionTest } from './rule-test.schema';
 
 /** Null if the samples are as expected, in any order. A text: why the expected samples cannot be read. */
 export function compareSamples(

@@ -7,8 +7,8 @@ import type { Datasource } from '../datasource/datasource';
 import type { AlertingRule } from '../rules/rule-group';
 import { labelsKey, type RuleAlerts } from '../state/alert-state';
 import { conditionsOf } from './conditions';
-import type { AlertTexts } from './rule-test';
 import type { ConditionHistory, MissingAlertReason } from './rule-test-failure';
+import type { AlertTexts } from './rule-test.schema';
 
 export interface ExplanationContext {
   readonly startMs: number;

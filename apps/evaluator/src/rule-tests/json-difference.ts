@@ -1,6 +1,6 @@
 import { compareBytes } from '@tocsin/go/text/strings';
 import { NO_LABELS } from '@tocsin/labels/label-set';
-import type { AlertTexts } from './rule-test';
+import type { AlertTexts } from './rule-test.schema';
 
 /** A JSON value of objects, lists and texts. */
 type Json = string | readonly Json[] | { readonly [key: string]: Json };

@@ -1,5 +1,5 @@
 import type { Labels } from '@tocsin/labels/label-set';
-import type { AlertTexts } from './rule-test';
+import type { AlertTexts } from './rule-test.schema';
 
 /** Why a test failed. `evalTimeMs` counts from the start of the test. */
 export type RuleTestFailure =

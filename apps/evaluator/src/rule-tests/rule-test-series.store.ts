@@ -57,8 +57,6 @@ export class RuleTestSeries implements SeriesWriter {
     return null;
   }
 
-  async close(): Promise<void> {}
-
   /** Another rule may write the same series, so a stale marker can come too late. Source: Prometheus. */
   private writeSample(labels: Labels, atMs: number, value: number | 'stale'): string | null {
     const reason = append(this.all.samplesOf(labels), atMs, value);

@@ -6,7 +6,6 @@ import { type Labels, labelSetText, labelsOf, sortedNames } from '@tocsin/labels
 import { seriesText } from '../datasource/series-text';
 import { differingParts } from './differing-parts';
 import { alertsAsJson, jsonDifference } from './json-difference';
-import type { AlertTexts } from './rule-test';
 import type {
   AlertPair,
   ComparedSample,
@@ -14,6 +13,7 @@ import type {
   RuleTestFailure,
   SampleDifference,
 } from './rule-test-failure';
+import type { AlertTexts } from './rule-test.schema';
 
 /** Formats a failure like promtool, followed by what differs, side by side, and why an alert does not fire. `name`: of
  *  the test, '' if it has none. `asDiff`: for `--diff`. */

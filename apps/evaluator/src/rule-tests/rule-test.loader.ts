@@ -6,8 +6,7 @@ import { filesMatching } from '@tocsin/config/file-pattern.loader';
 import type { LoadedRules } from '../rules/parse-rule-files';
 import { RuleFiles, type RuleLoadOptions } from '../rules/rule-files.service';
 import type { RuleGroup } from '../rules/rule-group';
-import type { RuleTestFile } from './rule-test';
-import { parseRuleTests } from './rule-test.schema';
+import { parseRuleTests, type RuleTestFile } from './rule-test.schema';
 
 export type LoadedRuleTests =
   | {

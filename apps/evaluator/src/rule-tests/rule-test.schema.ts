@@ -19,10 +19,10 @@ import { compileRegex } from '@tocsin/go/text/regex';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
 import type { Labels } from '@tocsin/labels/label-set';
 import { isScalar } from 'yaml';
-import type { RuleTestFile } from './rule-test';
 
 const text = withDefault(string, '');
 const texts = withDefault(map(string), {});
+const names = withDefault(list(string), [] as readonly string[]);
 const time = withDefault(duration, 0);
 
 /** Seconds since 1970, or RFC 3339. */
@@ -92,9 +92,9 @@ const ruleTest = object(
 
 const ruleTestFile = object(
   {
-    rule_files: withDefault(list(string), []),
+    rule_files: names,
     evaluation_interval: time,
-    group_eval_order: withDefault(list(string), []),
+    group_eval_order: names,
     fuzzy_compare: withDefault(bool, false),
     alertmanager_config: text,
     tests: withDefault(list(ruleTest), []),
@@ -114,40 +114,66 @@ export function parseRuleTests(content: string): ParsedRuleTests {
 
 const DEFAULT_INTERVAL_MS = 60_000;
 
-function fileOf(written: Decoded<typeof ruleTestFile>): RuleTestFile {
+/** A file for `tocsin test rules`. */
+export type RuleTestFile = ReturnType<typeof fileOf>;
+export type RuleTest = ReturnType<typeof testOf>;
+export type AlertTest = RuleTest['alerts'][number];
+export type ExpressionTest = RuleTest['expressions'][number];
+
+export interface AlertTexts {
+  readonly labels: Labels;
+  readonly annotations: Labels;
+}
+
+function fileOf(written: Decoded<typeof ruleTestFile>) {
   const intervalMs = written.evaluation_interval || DEFAULT_INTERVAL_MS;
   return {
+    /** Patterns, relative to the file. */
     ruleFiles: written.rule_files,
+    /** Replaces the interval of every group. */
     intervalMs,
+    /** Names of groups in the order of their evaluation. Others are evaluated with the first one. */
     groupOrder: written.group_eval_order,
+    /** Whether the last digit of a value may differ. */
     isFuzzy: written.fuzzy_compare,
+    /** Path of the notifier's configuration, relative to the file. Null: none. */
     alertmanagerConfig: written.alertmanager_config || null,
-    tests: written.tests.map((test, at) => ({
-      name: test.name,
-      title: test.name || `unnamed#${at}`,
-      sampleIntervalMs: test.interval || intervalMs,
-      startMs: test.start_timestamp,
-      inputs: test.input_series,
-      alerts: test.alert_rule_test.map((one) => ({
-        evalTimeMs: one.eval_time,
-        alertname: one.alertname,
-        expected: one.exp_alerts.map(({ exp_labels: labels, exp_annotations: annotations }) => {
-          return { labels: { ...labels, alertname: one.alertname }, annotations };
-        }),
-      })),
-      expressions: test.promql_expr_test.map((one) => ({
-        evalTimeMs: one.eval_time,
-        expression: one.expr,
-        expected: one.exp_samples,
-      })),
-      notifications: test.exp_notifications.map((one) => ({
-        evalTimeMs: one.eval_time,
-        receiver: one.receiver,
-        firing: one.firing,
-        resolved: one.resolved,
-        textPattern: one.text_matches || null,
-      })),
-      external: { labels: test.external_labels, url: test.external_url },
-    })),
+    tests: written.tests.map((test, at) => testOf(test, at, intervalMs)),
   };
+}
+
+function testOf(test: Decoded<typeof ruleTest>, at: number, intervalMs: number) {
+  return {
+    /** '' if it has none. */
+    name: test.name,
+    title: test.name || `unnamed#${at}`,
+    /** Distance of the values in `inputs`. */
+    sampleIntervalMs: test.interval || intervalMs,
+    /** The first evaluation, epoch ms. All other times of the test count from here. */
+    startMs: test.start_timestamp,
+    inputs: test.input_series,
+    alerts: test.alert_rule_test.map(({ eval_time: evalTimeMs, alertname, exp_alerts: alerts }) => ({
+      evalTimeMs,
+      alertname,
+      /** All alerts with this name that fire. */
+      expected: alerts.map(({ exp_labels: labels, exp_annotations: annotations }): AlertTexts => {
+        return { labels: { ...labels, alertname }, annotations };
+      }),
+    })),
+    expressions: test.promql_expr_test.map((one) => ({
+      evalTimeMs: one.eval_time,
+      expression: one.expr,
+      expected: one.exp_samples,
+    })),
+    /** What a receiver is notified of at a time. Without alerts: that it is not notified. */
+    notifications: test.exp_notifications.map(({ eval_time: evalTimeMs, text_matches: pattern, ...expected }) => {
+      return { ...expected, evalTimeMs, textPattern: pattern || null };
+    }),
+    external: { labels: test.external_labels, url: test.external_url },
+  };
+}
+
+/** The last time that a test looks at, ms since its start. */
+export function lastEvalTime({ alerts, expressions, notifications }: RuleTest): number {
+  return Math.max(0, ...[...alerts, ...expressions, ...notifications].map(({ evalTimeMs }) => evalTimeMs));
 }

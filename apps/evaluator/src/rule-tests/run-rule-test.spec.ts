@@ -1,13 +1,8 @@
-import { NO_BUILD } from '@tocsin/common/testing/no-build';
-import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { describe, expect, it } from 'vitest';
-import { EvaluatorMetrics } from '../metrics/evaluator.metrics';
 import { parseRuleFile } from '../rules/parse-rule-files';
-import { parseRuleTests } from './rule-test.schema';
 import { failureText } from './rule-test-text';
+import { parseRuleTests } from './rule-test.schema';
 import { runRuleTest } from './run-rule-test.service';
-
-const metrics = new EvaluatorMetrics(new MetricsRegistry(false), NO_BUILD);
 
 /** Runs one test; returns the run and the texts of its failures. */
 async function run(rules: unknown[], test: object, file: object = {}) {
@@ -19,7 +14,7 @@ async function run(rules: unknown[], test: object, file: object = {}) {
   if (!parsed.ok) throw new Error(parsed.errors.join('\n'));
   const tests = parseRuleTests(JSON.stringify({ ...file, tests: [test] }));
   if (!tests.ok) throw new Error(tests.findings.map(({ message }) => message).join('\n'));
-  const result = await runRuleTest(tests.file.tests[0]!, tests.file, parsed.groups, metrics);
+  const result = await runRuleTest(tests.file.tests[0]!, tests.file, parsed.groups);
   return { ...result, texts: result.failures.map((failure) => failureText(failure, '', false)) };
 }
 

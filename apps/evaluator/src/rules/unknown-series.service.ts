@@ -11,7 +11,7 @@ const ALERT_SERIES: ReadonlySet<string> = new Set(['ALERTS', 'ALERTS_FOR_STATE']
  *  records are accepted. A failed query is reported, too. */
 export async function unknownSeries(
   rules: readonly LocatedRule[],
-  datasource: Pick<Datasource, 'query'>,
+  datasource: Datasource,
   nowMs: number,
 ): Promise<string[]> {
   const recorded = new Set(rules.filter(({ kind }) => kind === 'recording').map(({ name }) => name));
@@ -30,11 +30,7 @@ export async function unknownSeries(
   return [...new Set(problems)];
 }
 
-async function problemOf(
-  selector: string,
-  datasource: Pick<Datasource, 'query'>,
-  nowMs: number,
-): Promise<string | null> {
+async function problemOf(selector: string, datasource: Datasource, nowMs: number): Promise<string | null> {
   const query = `count(last_over_time(${selector}[1h]))`;
   const result = await datasource.query(query, nowMs, new AbortController().signal);
   if (result.kind === 'failed') return `cannot check series for ${selector}: ${result.reason}`;

@@ -10,7 +10,6 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { EvaluatorMetrics } from '../metrics/evaluator.metrics';
 import type { RuleGroup } from '../rules/rule-group';
 import { aRuleGroup } from '../testing/a-rule-group';
-import { A_BUILD } from '../testing/an-evaluator';
 import { memoryStore } from '../testing/memory-store';
 import { nextEvaluationTime, preferredInstance, scheduleOf } from './group-schedule';
 import { GroupSchedulerService } from './group-scheduler.service';
@@ -66,7 +65,7 @@ function anInstance(name: string, takesMs: (group: RuleGroup) => number = () => 
       },
       forget: (group) => void forgotten.push(`${name} ${group.name}`),
     },
-    new EvaluatorMetrics(registry, A_BUILD),
+    new EvaluatorMetrics(registry),
     wall,
     nullLog,
   );

@@ -43,7 +43,7 @@ export class AlertBacklog {
   }
 
   /** Returns the oldest alerts, without removing them. */
-  oldest(max: number): WaitingAlert[] {
+  oldest(max = Infinity): WaitingAlert[] {
     const batch: WaitingAlert[] = [];
     for (const waiting of this.alerts.values()) {
       if (batch.length === max) break;

@@ -51,7 +51,7 @@ export class AlertmanagerSet {
    *  the next set. */
   handOver(next: AlertmanagerSet | undefined, isGone: (endpoint: AlertmanagerEndpoint) => boolean): void {
     const waiting = dropEndpoints([...this.all], isGone);
-    next?.sendWaiting([...this.backlog.oldest(QUEUE_CAPACITY), ...waiting]);
+    next?.sendWaiting([...this.backlog.oldest(), ...waiting]);
   }
 
   send(alerts: readonly AlertMessage[], evaluationTimeMs: number): void {
@@ -71,7 +71,7 @@ export class AlertmanagerSet {
     this.backlog.add(alerts);
     if (this.endpoints.size > 0) {
       this.noneDiscovered.recovered('Alertmanager discovered, sending waiting alerts');
-      const backlog = this.backlog.oldest(QUEUE_CAPACITY);
+      const backlog = this.backlog.oldest();
       this.backlog.remove(backlog);
       for (const endpoint of this.endpoints.values()) endpoint.add(backlog);
     } else if (alerts.length > 0) {

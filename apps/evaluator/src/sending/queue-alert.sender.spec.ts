@@ -4,7 +4,6 @@ import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
 import type { QueueProducer } from '@tocsin/state/queue/queue';
 import { describe, expect, it } from 'vitest';
 import { EvaluatorMetrics } from '../metrics/evaluator.metrics';
-import { A_BUILD } from '../testing/an-evaluator';
 import { alertSenderContract, message } from './alert-sender.contract';
 import { QueueAlertSender } from './queue-alert.sender';
 
@@ -25,7 +24,7 @@ class FakeProducer implements QueueProducer<AlertsMessage> {
 
 function aSender(producer: QueueProducer<AlertsMessage>) {
   const registry = new MetricsRegistry();
-  const sender = new QueueAlertSender(producer, new EvaluatorMetrics(registry, A_BUILD), new FakeClock());
+  const sender = new QueueAlertSender(producer, new EvaluatorMetrics(registry), new FakeClock());
   /** The counters of sent and failed alerts. */
   const counted = async () => {
     const text = await registry.metrics();

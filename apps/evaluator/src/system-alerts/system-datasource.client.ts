@@ -37,8 +37,6 @@ export class SystemDatasource implements Datasource {
     return { kind: 'vector', samples, isComplete: true, warnings: [] };
   }
 
-  async close(): Promise<void> {}
-
   private async knownGroups(): Promise<KnownGroup[]> {
     const groups = this.groups();
     this.updateSince(groups);

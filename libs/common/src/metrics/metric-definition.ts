@@ -6,6 +6,8 @@ export interface MetricDefinition {
   readonly labels: readonly string[];
   /** Upper bounds of a histogram. */
   readonly buckets?: readonly number[];
+  /** Of a summary, over the last five to ten minutes. */
+  readonly quantiles?: readonly number[];
 }
 
 type Definition<Type extends MetricDefinition['type'], Label extends string> = MetricDefinition & {
@@ -29,13 +31,14 @@ export function gauge<const Label extends string = never>(
   return { type: 'gauge', name, help, labels };
 }
 
-/** Without quantiles: only sum and count. */
+/** Without quantiles, it has only sum and count. */
 export function summary<const Label extends string = never>(
   name: string,
   help: string,
   labels: readonly Label[] = [],
+  quantiles: readonly number[] = [],
 ): Definition<'summary', Label> {
-  return { type: 'summary', name, help, labels };
+  return { type: 'summary', name, help, labels, quantiles };
 }
 
 /** The default buckets of Go's client library, seconds. */
@@ -51,7 +54,8 @@ export function histogram<const Label extends string = never>(
 }
 
 /** The row of a metric in `docs/metrics.md`. */
-export function documentedAs({ name, type, labels, help }: MetricDefinition): string {
-  const labelText = labels.length === 0 ? '–' : labels.map((label) => `\`${label}\``).join(', ');
-  return `| \`${name}\` | ${type} | ${labelText} | ${help} |`;
+export function documentedAs({ name, type, labels, help, quantiles = [] }: MetricDefinition): string {
+  const names = labels.map((label) => `\`${label}\``);
+  if (quantiles.length > 0) names.unshift(`\`quantile\` (${quantiles.join(', ')})`);
+  return `| \`${name}\` | ${type} | ${names.join(', ') || '–'} | ${help} |`;
 }

@@ -80,8 +80,11 @@ export function registerMetrics<const Definitions extends Readonly<Record<string
   return Object.fromEntries(metrics) as { readonly [Key in keyof Definitions]: MetricOf<Definitions[Key]> };
 }
 
+/** Each value is added to all buckets, so more of them cost more with each value. */
+const AGED = { maxAgeSeconds: 600, ageBuckets: 2, compressCount: 10_000 };
+
 function register(registry: Registry, definition: MetricDefinition): Counter | Gauge | Histogram | Summary {
-  const { name, help, labels, buckets } = definition;
+  const { name, help, labels, buckets, quantiles = [] } = definition;
   const options = { name, help, labelNames: [...labels], registers: [registry] };
   switch (definition.type) {
     case 'counter':
@@ -89,7 +92,7 @@ function register(registry: Registry, definition: MetricDefinition): Counter | G
     case 'gauge':
       return new Gauge(options);
     case 'summary':
-      return new Summary({ ...options, percentiles: [] });
+      return new Summary({ ...options, percentiles: [...quantiles], ...(quantiles.length > 0 && AGED) });
     case 'histogram':
       return new Histogram({ ...options, buckets: [...(buckets ?? [])] });
   }

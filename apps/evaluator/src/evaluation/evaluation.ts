@@ -1,0 +1,104 @@
+import type { Log } from '@tocsin/common/log/log';
+import type { Clock } from '@tocsin/common/time/clock';
+import type { RelabelConfig } from '@tocsin/labels/relabel/relabel';
+import type { AlertMessage } from '@tocsin/state/queue/alerts.queue';
+import type { Datasource, DatasourceResult } from '../datasource/datasource';
+import type { EvaluatorMetrics } from '../metrics/evaluator.metrics';
+import type { AlertEnds } from '../missing-data/alert-ends.service';
+import type { SeriesSample, SeriesWriter } from '../recording/series-writer';
+import type { Rule, RuleGroup } from '../rules/rule-group';
+import type { External } from '../rules/rule-template';
+import type { AlertSender } from '../sending/alert-sender';
+import type { SendContext } from '../sending/alerts-to-send';
+import type { RuleAlerts } from '../state/alert-state';
+import { GroupStatesService, type LatestEvaluation } from '../state/group-states.service';
+import type { RecordedSeries } from '../state/recorded-series';
+import type { RestoredAlerts } from '../state/restored-alerts';
+import type { RuleHealth, RuleProblem } from '../state/rule-state-codec';
+import { EvaluationHistory } from './evaluation-history';
+
+export interface GroupEvaluation {
+  readonly group: RuleGroup;
+  readonly evaluationTimeMs: number;
+  /** Absent: this is the first evaluation. */
+  readonly previous?: LatestEvaluation | undefined;
+  /** Time since the previous evaluation beyond the interval. It does not count towards `for`. */
+  readonly unevaluatedMs: number;
+  readonly signal: AbortSignal;
+  /** Whether there is a store for the series of rules. */
+  readonly storesSeries: boolean;
+  readonly restored?: RestoredAlerts;
+  /** Results that are already known. The other rules are queried one by one. */
+  readonly results?: ReadonlyMap<Rule, DatasourceResult>;
+}
+
+/** The result of evaluating a rule. Nothing has been sent, written or saved yet. */
+export interface EvaluatedRule {
+  readonly alerts: RuleAlerts;
+  readonly series: RecordedSeries;
+  /** False if the rule may have further alerts, because its result is unknown or partial. */
+  readonly isComplete: boolean;
+  /** What must be saved. `last-sent`: only the time changed at which alerts were sent. */
+  readonly changed: 'all' | 'last-sent' | null;
+  /** Alerts to send. */
+  readonly messages: readonly AlertMessage[];
+  readonly samplesToWrite: readonly SeriesSample[];
+  readonly error: string | null;
+  readonly problems: readonly RuleProblem[];
+  /** See `RuleHealth`. */
+  readonly kept?: RuleHealth['kept'];
+  readonly lastResult?: RuleHealth['lastResult'];
+  readonly sampleCount: number;
+  readonly evaluatedAtMs: number;
+  readonly durationMs: number;
+}
+
+/** The results of all rules except quiet ones, in order. */
+export type EvaluatedRules = ReadonlyMap<Rule, EvaluatedRule>;
+
+export interface RuleSettings {
+  /** Minimum time before an unchanged alert is sent again, ms. Default 60 000. */
+  readonly resendDelayMs: number;
+  /** Maximum time without evaluations after which pending alerts keep their `for` time, ms. Default 3 600 000. */
+  readonly forOutageToleranceMs: number;
+  /** Whether to look for rules that read no existing series. */
+  readonly findsMissingSeries: boolean;
+}
+
+export interface RuleEvaluationParts {
+  readonly datasource: Datasource;
+  readonly ends: AlertEnds;
+  /** As of the last reload. */
+  readonly external: () => External;
+  /** `alert_relabel_configs` as of the last reload. */
+  readonly relabelConfigs: () => readonly RelabelConfig[];
+  readonly settings: RuleSettings;
+  readonly metrics: EvaluatorMetrics;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** What the evaluation of a group needs in addition. */
+export interface EvaluationParts extends RuleEvaluationParts {
+  readonly states: GroupStatesService;
+  readonly sender: AlertSender;
+  /** Null if the series of rules are not stored. */
+  readonly writer: () => SeriesWriter | null;
+  /** The configured groups, as of the last reload. */
+  readonly groups: () => readonly RuleGroup[];
+  /** How far to look back for alerts of rules without stored state, ms; 0 restores nothing. */
+  readonly restoreToleranceMs: number;
+  readonly history: EvaluationHistory;
+}
+
+/** The time of the rule's query, and of the samples that it writes. */
+export function queryTime({ group, evaluationTimeMs }: GroupEvaluation): number {
+  return evaluationTimeMs - group.queryOffsetMs;
+}
+
+export function sendContext(
+  { evaluationTimeMs, group: { intervalMs } }: Pick<GroupEvaluation, 'group' | 'evaluationTimeMs'>,
+  { settings: { resendDelayMs }, external, relabelConfigs }: RuleEvaluationParts,
+): SendContext {
+  return { evaluationTimeMs, intervalMs, resendDelayMs, external: external(), relabelConfigs: relabelConfigs() };
+}
