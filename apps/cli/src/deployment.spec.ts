@@ -2,14 +2,14 @@ import { execFile, execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { type AddressInfo } from 'node:net';
+import type { AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { COMMANDS } from './commands';
 import { flagsOf } from './command-line/command';
 import { parseFlags } from './command-line/parse-flags';
 import { notifierOptions } from './options/notifier-options';
+import { COMMANDS } from './run';
 import { STOP_LIMIT_MS } from './servers/serve';
 import { parseCommandLine } from './testing/parse-command-line';
 

@@ -3,9 +3,8 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { deadLinks, leadsNowhere, linksOf, targetOf } from '../../../docs/.vitepress/links';
-import { COMMANDS } from './commands';
-import { flagsOf } from './command-line/command';
-import { environmentVariables } from './command-line/flag';
+import { environmentVariables, flagsOf } from './command-line/command';
+import { COMMANDS } from './run';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const read = (path: string) => readFileSync(root + path, 'utf8');

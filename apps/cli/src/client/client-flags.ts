@@ -1,4 +1,4 @@
-import { duration, type Flag, text } from '../command-line/flag';
+import { duration, type Flag, text } from '../command-line/command';
 
 /** Source: amtool. */
 const httpConfigFile = text(

@@ -1,3 +1,4 @@
+import { userInfo } from 'node:os';
 import { quote } from '@tocsin/go/text/quote';
 import { type Matcher, matcherText } from '@tocsin/labels/matchers/matcher';
 import { parseMatcher, parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
@@ -72,4 +73,13 @@ export async function forEachId(
     }
   }
   return code;
+}
+
+/** The user of the system. '' if the user has no name, as in some containers. */
+export function userName(): string {
+  try {
+    return userInfo().username;
+  } catch {
+    return '';
+  }
 }

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { COMMANDS } from '../commands';
+import { COMMANDS } from '../run';
 import { bashCompletion } from './bash-completion';
 
 /** What bash offers for the last word of a line. */

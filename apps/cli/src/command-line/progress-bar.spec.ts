@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { progressBar } from './progress-bar';
+import { progressBar } from '../rules/rules-replay';
 
 function drawn(isTTY: boolean): string[] {
   const written: string[] = [];

@@ -1,7 +1,6 @@
-import type { Command } from '../command-line/command';
-import { optOut, singleSection, text } from '../command-line/flag';
+import { type Command, optOut, singleSection, text } from '../command-line/command';
+import { LOOKBACK_FLAG, RETENTION_FLAG } from '../options/evaluator-flags';
 import { CONFIG_FLAGS } from '../options/local-config';
-import { LOOKBACK_FLAG, RETENTION_FLAG } from '../options/metrics-flags';
 
 export const CONFIG_COMMANDS: readonly Command[] = [
   {

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { DATASOURCE_FLAGS } from './datasource-flags';
-import { datasourceOptions } from './datasource-options';
 import { parseFlags } from '../command-line/parse-flags';
+import { datasourceOptions } from './datasource-options';
+import { DATASOURCE_FLAGS } from './evaluator-flags';
 
 let folder: string;
 

@@ -2,6 +2,7 @@ import { reasonOf } from '@tocsin/common/log/log';
 import { runAtOnce } from '@tocsin/common/time/slices';
 import { type TextInFile, textsInFile } from '@tocsin/config/manifests';
 import type { Datasource } from '@tocsin/evaluator/datasource/datasource';
+import type { ExpressionLanguage } from '@tocsin/evaluator/rules/check-rule-file';
 import {
   duplicateRules,
   duplicatesAcrossFiles,
@@ -12,11 +13,9 @@ import {
   RULE_MISTAKES,
   type RuleLint,
 } from '@tocsin/evaluator/rules/lint-rules';
-import { ruleFindingText } from '@tocsin/evaluator/rules/parse-rule-files';
+import { ruleFindingText, rulesInManifest } from '@tocsin/evaluator/rules/parse-rule-files';
 import { readRuleFile } from '@tocsin/evaluator/rules/read-rule-file';
-import type { ExpressionLanguage } from '@tocsin/evaluator/rules/rule-expression';
 import { readRuleText, type RuleText } from '@tocsin/evaluator/rules/rule-texts.loader';
-import { rulesInManifest } from '@tocsin/evaluator/rules/rules-in-manifest';
 import { unknownSeries } from '@tocsin/evaluator/rules/unknown-series.service';
 import type { LabelNameMode } from '@tocsin/labels/label-set';
 import { HTTP_OPTIONS } from '../client/call-api';

@@ -1,6 +1,5 @@
 import { ALERTMANAGER_FLAGS } from '../client/client-flags';
-import type { Command } from '../command-line/command';
-import { duration, type Flag, optIn, optOut, singleSection, text, texts } from '../command-line/flag';
+import { type Command, duration, type Flag, optIn, optOut, singleSection, text, texts } from '../command-line/command';
 import { outputFlag } from '../command-line/text-output';
 
 const LIST_FLAGS: readonly Flag[] = [{ ...optIn('quiet', 'Print ids only.'), short: 'q' }, outputFlag('table')];
@@ -76,7 +75,7 @@ export const SILENCE_COMMANDS: readonly Command[] = [
     details:
       'FILE: output of `silence query --output=json` of tocsin or amtool; - for the standard input. Prints the ids. Silences that the server does not have get new ids.',
     sections: singleSection(...ALERTMANAGER_FLAGS),
-    load: async () => (await import('./silence-import')).importSilences,
+    load: async () => (await import('./silences')).importSilences,
   },
   {
     ...QUERY,

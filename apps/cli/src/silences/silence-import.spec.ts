@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { userName } from '../command-line/user-name';
+import { userName } from '../command-line/arguments';
 import { FakeServer } from '../testing/fake-server';
 
 const silence = (id: string) => ({

@@ -1,12 +1,13 @@
 import type { PostableSilence, SavedSilence, Silence } from '@tocsin/api/silences';
-import { matcherToApi } from '@tocsin/labels/matchers/api-matcher';
+import { fileReason } from '@tocsin/common/errors/file-reason';
+import { matcherFromApi, matcherToApi } from '@tocsin/labels/matchers/api-matcher';
 import { matcherText } from '@tocsin/labels/matchers/matcher';
 import { callNotifier, callServer } from '../client/call-api';
-import { forEachId, matchersFromArguments, parsePairs, timeFromFlag } from '../command-line/arguments';
+import { forEachId, matchersFromArguments, parsePairs, timeFromFlag, userName } from '../command-line/arguments';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
-import { userName } from '../command-line/user-name';
-import { silencesText } from './silence-text';
+import { inputName, parseJson, readInput } from '../command-line/read-input';
+import { formatOutput, textTable, timeText } from '../command-line/text-output';
 
 /** Source: `amtool silence add`. */
 export const addSilence: RunCommand = async (flags, args, console) => {
@@ -135,4 +136,48 @@ function durationFlagMs(flags: FlagValues): number {
 
 function checkOrder(startMs: number, endMs: number): void {
   if (startMs > endMs) throw new UsageError('silence cannot start after it ends');
+}
+
+/** Updates the silences that the server has, and creates the others. Source: `amtool silence import`. */
+export const importSilences: RunCommand = async (flags, files, console) => {
+  const silences = new Map((await Promise.all(files.map(silencesIn))).flat().map((silence) => [silence.id, silence]));
+  const existing = await callNotifier<Silence[]>(flags, { method: 'GET', path: '/api/v2/silences' });
+  const known = new Set(existing.map(({ id }) => id));
+  return forEachId([...silences.keys()], console, async (id) => {
+    const { id: _, ...created } = postableSilence(silences.get(id)!);
+    console.out(`${await postSilence(flags, known.has(id) ? { ...created, id } : created, console)}\n`);
+  });
+};
+
+async function silencesIn(file: string): Promise<readonly Silence[]> {
+  const text = await readInput(file).catch((error: unknown) => {
+    throw new UsageError(`cannot read ${file}: ${fileReason(error)}`);
+  });
+  const silences = parseJson(text);
+  if (Array.isArray(silences) && silences.every(hasId)) return silences;
+  throw new UsageError(`${inputName(file)}: expected the output of 'tocsin silence query --output=json'`);
+}
+
+/** The server checks the other fields. */
+function hasId(value: unknown): value is Silence {
+  return typeof value === 'object' && value !== null && 'id' in value && typeof value.id === 'string';
+}
+
+/** In the form of `--quiet` and `--output`; the first to expire comes first. */
+export function silencesText(flags: FlagValues, silences: readonly Silence[]): string {
+  const sorted = [...silences].sort((a, b) => Date.parse(a.endsAt) - Date.parse(b.endsAt));
+  if (flags.isOn('quiet')) return sorted.map(({ id }) => `${id}\n`).join('');
+  return formatOutput(flags, sorted, silenceTable);
+}
+
+/** Source: amtool. */
+function silenceTable(silences: readonly Silence[]): string {
+  const rows = silences.map(({ id, matchers, endsAt, createdBy, comment }) => [
+    id,
+    matchers.map((matcher) => matcherText(matcherFromApi(matcher))).join(' '),
+    timeText(endsAt),
+    createdBy,
+    comment,
+  ]);
+  return textTable([['ID', 'Matchers', 'Ends At', 'Created By', 'Comment'], ...rows]);
 }

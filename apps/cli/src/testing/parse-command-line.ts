@@ -1,6 +1,6 @@
 import { flagsOf } from '../command-line/command';
 import { type FlagValues, parseFlags } from '../command-line/parse-flags';
-import { COMMANDS } from '../commands';
+import { COMMANDS } from '../run';
 
 /** Flags and arguments as the command gets them, without an environment. */
 export function parseCommandLine(

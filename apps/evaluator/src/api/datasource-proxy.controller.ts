@@ -5,10 +5,9 @@ import { pathPart } from '@tocsin/http/server/path-part';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { API_PARTS, type ApiParts } from './api-parts';
-import { READ_OR_FORM } from './body-limits';
-import { failure, NO_DATASOURCE, QUERIES_DISABLED } from './envelope';
-import { forwardToMetrics } from './forward-to-metrics.sender';
-import { closedSignal, JSON_HEADERS, sendEnvelope } from './send-envelope.sender';
+import { closedSignal, failure, JSON_HEADERS, NO_DATASOURCE, QUERIES_DISABLED, sendEnvelope } from './envelope.sender';
+import { forwardToMetrics } from './metrics-source.controller';
+import { READ_OR_FORM } from './paths';
 
 const inApi = (...paths: readonly string[]): string[] => paths.map((path) => `api/v1/${path}`);
 

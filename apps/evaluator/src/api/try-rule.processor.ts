@@ -11,7 +11,7 @@ import { parseRuleFile } from '../rules/parse-rule-files';
 import type { Rule } from '../rules/rule-group';
 import type { External } from '../rules/rule-template';
 import { NO_ALERTS } from '../state/alert-state';
-import { NO_SERIES } from '../state/recorded-series';
+import { NO_SERIES } from '../state/rule-series';
 import { activeAlerts } from './rule-view';
 import type * as api from '@tocsin/api/rules';
 

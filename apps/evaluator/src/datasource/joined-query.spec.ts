@@ -3,9 +3,8 @@ import { evaluateInstant } from '@tocsin/promql-engine/evaluate-query';
 import { minutely } from '@tocsin/promql-engine/testing/evaluate-text';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { describe, expect, it } from 'vitest';
-import type { Sample } from './datasource';
-import { joinExpressions, splitSamples } from './joined-query';
-import { ruleResult } from './query-samples';
+import { ruleResult, type Sample } from './datasource';
+import { type AloneOutcome, joinExpressions, JoinLimits, splitSamples } from './joined-query';
 
 const series = minutely('up{job="a"} 1x5', 'up{job="b"} 0x5', 'other{job="a"} 7x5');
 
@@ -38,5 +37,62 @@ describe('a joined query', () => {
     expect(splitSamples([{ labels: { job: 'a' }, value: 1 }], 1)).toBeNull();
     const [other] = evaluated(joinExpressions(['missing', 'sum(up)']));
     expect(splitSamples([other!], 1)).toBeNull();
+  });
+});
+
+const HOUR = 3_600_000;
+const all = ['a', 'b', 'c', 'd', 'e'];
+
+/** The limits of all expressions after a query with them failed and each was queried alone. */
+function limitsAfter(outcomes: readonly AloneOutcome[], nowMs = 0): number[] {
+  const limits = new JoinLimits();
+  limits.onJoinedQueryFailed(all, 0);
+  all.forEach((one, at) => limits.onQueriedAlone(one, outcomes[at]!, 0));
+  return all.map((one) => limits.maxJoined(one, nowMs));
+}
+
+describe('JoinLimits', () => {
+  it('queries all alone after a failure', () => {
+    const limits = new JoinLimits();
+    limits.onJoinedQueryFailed(['a', 'b'], 0);
+    expect(['a', 'b', 'c'].map((one) => limits.maxJoined(one, 0))).toEqual([1, 1, Infinity]);
+  });
+
+  it.each<[string, AloneOutcome[], number[]]>([
+    ['keeps only the cause alone', ['innocent', 'cause', 'innocent', 'innocent', 'innocent'], [5, 1, 5, 5, 5]],
+    [
+      'joins half as many if none is the cause',
+      ['innocent', 'innocent', 'innocent', 'innocent', 'innocent'],
+      [3, 3, 3, 3, 3],
+    ],
+    [
+      'joins half as many if most seem to be the cause',
+      ['cause', 'cause', 'innocent', 'cause', 'cause'],
+      [3, 3, 3, 3, 3],
+    ],
+    ['forgets the failure if the datasource was unavailable', all.map(() => 'unknown'), all.map(() => Infinity)],
+  ])('%s, for an hour', (_, outcomes, expected) => {
+    expect(limitsAfter(outcomes, HOUR - 1)).toEqual(expected);
+    expect(limitsAfter(outcomes, HOUR)).toEqual(all.map(() => Infinity));
+  });
+
+  it('forgets what happened while the clock was ahead', () => {
+    expect(limitsAfter(['cause', 'innocent', 'innocent', 'innocent', 'innocent'], -24 * HOUR)).toEqual(
+      all.map(() => Infinity),
+    );
+  });
+
+  it('forgets expressions that nobody queries any more', () => {
+    const limits = new JoinLimits();
+    limits.onJoinedQueryFailed(['edited', 'too'], 0);
+    limits.onJoinedQueryFailed(['a', 'b'], HOUR);
+    expect(limits.size).toBe(2);
+  });
+
+  it('does not judge expressions that were never joined', () => {
+    const limits = new JoinLimits();
+    limits.onQueriedAlone('a', 'cause', 0);
+    limits.keepAlone('b', 0);
+    expect(['a', 'b'].map((one) => limits.maxJoined(one, 1))).toEqual([Infinity, 1]);
   });
 });

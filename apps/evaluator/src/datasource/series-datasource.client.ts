@@ -1,10 +1,9 @@
-import { ALL_FEATURES } from '@tocsin/promql/features';
-import { parseExpression, type ParsedExpression } from '@tocsin/promql/parse-expression';
 import { evaluateInstant } from '@tocsin/promql-engine/evaluate-query';
 import type { QueryOptions } from '@tocsin/promql-engine/query-options';
 import type { SeriesSource } from '@tocsin/promql-engine/series-source';
-import type { Datasource, DatasourceResult } from './datasource';
-import { ruleResult } from './query-samples';
+import { ALL_FEATURES } from '@tocsin/promql/features';
+import { type ParsedExpression, parseExpression } from '@tocsin/promql/parse-expression';
+import { type Datasource, type DatasourceResult, ruleResult } from './datasource';
 
 /** Evaluates expressions in this thread, over series that it can read directly. */
 export class SeriesDatasource implements Datasource {

@@ -7,13 +7,12 @@ import {
   type PrometheusConfig,
 } from '@tocsin/prometheus-config/prometheus-config';
 import { type ConfigUse, loadPrometheusConfig } from '@tocsin/prometheus-config/prometheus-config.loader';
-import { NO_EXPRESSION } from '../rules/check-rule-file';
+import type { LoadedResources } from '../kubernetes/rule-resources.loader';
+import { type ExpressionLanguage, NO_EXPRESSION } from '../rules/check-rule-file';
 import type { RuleParseOptions } from '../rules/parse-rule-files';
-import type { ExpressionLanguage } from '../rules/rule-expression';
 import { RuleFiles } from '../rules/rule-files.service';
 import type { RuleGroup } from '../rules/rule-group';
-import { loadRuleTemplates } from '../rules/rule-templates.loader';
-import { isRuleUrl } from '../rules/rule-texts.loader';
+import { isRuleUrl, loadRuleTemplates } from '../rules/rule-texts.loader';
 
 export interface EvaluatorFiles {
   readonly config: PrometheusConfig;
@@ -88,4 +87,28 @@ export async function loadEvaluatorFiles(options: FileOptions): Promise<LoadedFi
       parsing,
     },
   };
+}
+
+/** The configuration and rules in use. Files and resources are replaced independently, so that an invalid file does not
+ *  keep a change of a resource from taking effect. */
+export class ActiveFiles {
+  /** Those of files and resources. The same list until one of them is replaced. */
+  groups: readonly RuleGroup[] = [];
+
+  constructor(
+    public files: EvaluatorFiles,
+    public resources: LoadedResources,
+  ) {
+    this.replace({});
+  }
+
+  get config(): PrometheusConfig {
+    return this.files.config;
+  }
+
+  replace({ files = this.files, resources = this.resources }): void {
+    this.files = files;
+    this.resources = resources;
+    this.groups = [...files.groups, ...resources.groups];
+  }
 }

@@ -7,17 +7,16 @@ import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-c
 import { RemoteWriteTarget } from '@tocsin/remote-write/remote-write-target.service';
 import { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import { writeRequest } from '@tocsin/remote-write/write-request';
+import { seriesText } from '../datasource/datasource';
 import { type DatasourceOptions, DatasourceServers } from '../datasource/datasource-servers.client';
 import { PrometheusClient } from '../datasource/prometheus.client';
-import { seriesText } from '../datasource/series-text';
 import { trialEvaluator } from '../evaluation/evaluate-rule.service';
 import { orderRules } from '../evaluation/rule-order';
 import type { SeriesSample } from '../recording/series-writer';
 import type { Rule, RuleGroup } from '../rules/rule-group';
 import { nextEvaluationTime, scheduleOf } from '../scheduling/group-schedule';
-import { NO_ALERTS } from '../state/alert-state';
-import { NO_SERIES } from '../state/recorded-series';
-import { type Episode, Episodes } from './episodes';
+import { labelsKey, NO_ALERTS, type RuleAlerts } from '../state/alert-state';
+import { NO_SERIES } from '../state/rule-series';
 import { RangeDatasource } from './range-datasource.client';
 
 export interface ReplayOptions {
@@ -181,5 +180,39 @@ export class ReplayRulesService {
     const key = `${file};${group};${id};${reason}`;
     const before = this.failures.get(key)?.count ?? 0;
     this.failures.set(key, { file, group, rule, reason, count: before + count });
+  }
+}
+
+/** One period in which an alert fired. Times are evaluation times, epoch ms. */
+export interface Episode {
+  readonly file: string;
+  readonly group: string;
+  readonly labels: Labels;
+  /** From the last time the alert was seen. */
+  readonly annotations: Labels;
+  readonly activeAtMs: number;
+  readonly firedAtMs: number;
+  /** Null if it is still firing. */
+  readonly resolvedAtMs: number | null;
+}
+
+/** Collects the periods in which alerts fired. */
+class Episodes {
+  private readonly known = new Map<string, Episode>();
+
+  /** Call it after every change of a rule's alerts. */
+  add({ file, name }: Pick<RuleGroup, 'file' | 'name'>, rule: Pick<Rule, 'id'>, alerts: RuleAlerts): void {
+    for (const { labels, annotations, state } of alerts.values()) {
+      if (state.phase === 'pending') continue;
+      const { activeAtMs, firedAtMs } = state;
+      const resolvedAtMs = state.phase === 'resolved' ? state.resolvedAtMs : null;
+      const key = `${file};${name};${rule.id};${firedAtMs};${labelsKey(labels)}`;
+      this.known.set(key, { file, group: name, labels, annotations, activeAtMs, firedAtMs, resolvedAtMs });
+    }
+  }
+
+  /** Sorted by start. */
+  all(): readonly Episode[] {
+    return [...this.known.values()].sort((a, b) => a.firedAtMs - b.firedAtMs);
   }
 }

@@ -3,11 +3,11 @@ import type { Expression } from '@tocsin/promql/ast';
 import { numberOfSample } from '@tocsin/promql/native-histogram';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { printExpression } from '@tocsin/promql/print-expression';
+import { valueTypeOf } from '@tocsin/promql/value-type';
 import type { Datasource } from '../datasource/datasource';
 import type { AlertingRule } from '../rules/rule-group';
 import { labelsKey, type RuleAlerts } from '../state/alert-state';
-import { conditionsOf } from './conditions';
-import type { ConditionHistory, MissingAlertReason } from './rule-test-failure';
+import type { ConditionHistory, MissingAlertReason } from './compare-results';
 import type { AlertTexts } from './rule-test.schema';
 
 export interface ExplanationContext {
@@ -72,4 +72,26 @@ async function historyOf(
     }
   }
   return [...series.values()];
+}
+
+/** A part of an expression that decides whether it has a result. */
+interface Condition {
+  /** Such as `disk_free < 10`. */
+  readonly text: string;
+  /** What is compared: `disk_free`. Without a comparison, the whole part. */
+  readonly compared: Expression;
+}
+
+const COMPARISONS: ReadonlySet<string> = new Set(['==', '!=', '<=', '<', '>=', '>']);
+const SET_OPERATORS: ReadonlySet<string> = new Set(['and', 'or', 'unless']);
+
+/** The conditions of a rule, in written order: the operands of `and`, `or` and `unless`. */
+export function conditionsOf(expression: Expression): Condition[] {
+  if (expression.kind === 'parentheses') return conditionsOf(expression.inner);
+  const text = printExpression(expression);
+  if (expression.kind !== 'binary') return [{ text, compared: expression }];
+  const { operator, left, right } = expression;
+  if (SET_OPERATORS.has(operator)) return [...conditionsOf(left), ...conditionsOf(right)];
+  if (!COMPARISONS.has(operator)) return [{ text, compared: expression }];
+  return [{ text, compared: valueTypeOf(left) === 'scalar' ? right : left }];
 }

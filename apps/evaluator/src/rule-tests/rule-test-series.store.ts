@@ -1,8 +1,11 @@
+import { runAtOnce } from '@tocsin/common/time/slices';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { type Labels, labelSetText } from '@tocsin/labels/label-set';
 import { MemorySeries } from '@tocsin/promql-engine/memory-series';
-import type { SampleColumns } from '@tocsin/promql-engine/sample-columns';
+import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
+import { sortByLabels } from '@tocsin/promql-engine/vectors/sort-by-labels';
 import type { SeriesDescription, SeriesValue } from '@tocsin/promql/parse-series';
+import { seriesText } from '../datasource/datasource';
 import type { SeriesBatch, SeriesWriter, WriteResult } from '../recording/series-writer';
 
 interface Input {
@@ -78,4 +81,19 @@ function append(samples: SampleColumns, timeMs: number, value: number | 'stale')
   if (value === 'stale' || (Object.is(existing, value) && !samples.isStale(last))) return null;
   const values = `existing ${formatFloat(existing, 'g', -1, 64)}, new value ${formatFloat(value, 'g', -1, 64)}`;
   return `duplicate sample for timestamp ${timeMs}; overrides not allowed: ${values}`;
+}
+
+/** All series with their samples, in the form of Prometheus' range vectors. */
+export function allSeriesText(series: MemorySeries): string {
+  const numbers = [...series.select([])].map((number) => ({ number, labels: series.labels(number) }));
+  return runAtOnce(sortByLabels(numbers))
+    .map(({ number, labels }) => {
+      const samples = new SampleColumns();
+      series.read(number, -Infinity, Infinity, samples);
+      const lines = Array.from({ length: samples.length }, (_, at) => at)
+        .filter((at) => !samples.isStale(at))
+        .map((at) => `${formatFloat(samples.values[at]!, 'g', -1, 64)} @[${samples.timesMs[at]}]`);
+      return [`${seriesText(labels)} =>`, ...lines].join('\n');
+    })
+    .join('\n');
 }

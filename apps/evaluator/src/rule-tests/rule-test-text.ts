@@ -1,18 +1,17 @@
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { quote } from '@tocsin/go/text/quote';
+import { compareBytes } from '@tocsin/go/text/strings';
 import { formatDurationMs } from '@tocsin/go/time/duration';
-import { type Labels, labelSetText, labelsOf, sortedNames } from '@tocsin/labels/label-set';
-import { seriesText } from '../datasource/series-text';
-import { differingParts } from './differing-parts';
-import { alertsAsJson, jsonDifference } from './json-difference';
+import { type Labels, labelSetText, labelsOf, NO_LABELS, sortedNames } from '@tocsin/labels/label-set';
+import { seriesText } from '../datasource/datasource';
 import type {
   AlertPair,
   ComparedSample,
   MissingAlertReason,
   RuleTestFailure,
   SampleDifference,
-} from './rule-test-failure';
+} from './compare-results';
 import type { AlertTexts } from './rule-test.schema';
 
 /** Formats a failure like promtool, followed by what differs, side by side, and why an alert does not fire. `name`: of
@@ -137,4 +136,67 @@ function reasonLines({ alert, pending, timesMs, conditions }: MissingAlertReason
     ...series.map(({ labels, values }) => [`  ${seriesText(labels)}`, ...values.map((value) => String(value ?? '-'))]),
   ]);
   return [`        ${alertText(alert)} ${state}`, ...columns(rows).map((line) => `  ${line}`)];
+}
+
+/** Texts up to this length are shown completely. */
+const MAX_LENGTH = 40;
+/** How much is shown around the difference in longer ones. */
+const AROUND = 12;
+
+/** Two different texts, quoted, to be shown side by side. What long texts have in common at their start and end is left out.
+ *  Null: the text is missing. */
+export function differingParts(a: string | null, b: string | null): [a: string, b: string] {
+  if (a === null || b === null || Math.max(a.length, b.length) <= MAX_LENGTH) return [shown(a), shown(b)];
+  const shorter = Math.min(a.length, b.length);
+  let start = 0;
+  while (start < shorter && a[start] === b[start]) start++;
+  let end = 0;
+  while (end < shorter - start && a.at(-1 - end) === b.at(-1 - end)) end++;
+  const from = Math.max(0, start - AROUND);
+  const left = Math.max(0, end - AROUND);
+  const part = (text: string): string => {
+    return `${from > 0 ? '…' : ''}${JSON.stringify(text.slice(from, text.length - left))}${left > 0 ? '…' : ''}`;
+  };
+  return [part(a), part(b)];
+}
+
+function shown(text: string | null): string {
+  return text === null ? '-' : JSON.stringify(text);
+}
+
+/** A JSON value of objects, lists and texts. */
+type Json = string | readonly Json[] | { readonly [key: string]: Json };
+
+const GREEN = '\x1b[0;32m';
+const RED = '\x1b[0;31m';
+const YELLOW = '\x1b[0;33m';
+const END = '\x1b[0m';
+
+/** promtool shows a missing alert as one without labels. */
+function alertsAsJson(alerts: readonly AlertTexts[]): Json {
+  const shown = alerts.length === 0 ? [{ labels: NO_LABELS, annotations: NO_LABELS }] : alerts;
+  return shown.map(({ labels, annotations }) => ({ Annotations: annotations, Labels: labels }));
+}
+
+/** Both values as one JSON text. Removed parts are red, added ones green, and changed texts yellow: `"a" => "b"`. */
+function jsonDifference(before: Json | undefined, after: Json | undefined, indent = ''): string {
+  if (before === undefined || after === undefined) {
+    const colour = before === undefined ? GREEN : RED;
+    return colour + JSON.stringify(before ?? after, null, 4).replaceAll('\n', `\n${indent}`) + END;
+  }
+  if (typeof before === 'string' || typeof after === 'string') {
+    return before === after
+      ? JSON.stringify(before)
+      : `${YELLOW}${JSON.stringify(before)} => ${JSON.stringify(after)}${END}`;
+  }
+  const inner = `${indent}    `;
+  const isList = Array.isArray(before);
+  const [left, right] = [new Map(Object.entries(before)), new Map(Object.entries(after))];
+  const keys = [...new Set([...left.keys(), ...right.keys()])];
+  if (!isList) keys.sort(compareBytes);
+  const lines = keys.map((key) => {
+    return `${inner}${isList ? '' : `${JSON.stringify(key)}: `}${jsonDifference(left.get(key), right.get(key), inner)}`;
+  });
+  const [open, close] = isList ? '[]' : '{}';
+  return lines.length === 0 ? `${open}${close}` : `${open}\n${lines.join(',\n')}\n${indent}${close}`;
 }

@@ -1,5 +1,5 @@
 import { committedIfPossible, type TableStore, type TextTable } from '@tocsin/state/disk/disk-table';
-import type { RuleTexts, ValidRulesStore } from './valid-rules.store';
+import type { RuleTexts, ValidRulesStore } from './valid-rules.service';
 
 /** Valid rules in LMDB. */
 export class DiskValidRules implements ValidRulesStore {

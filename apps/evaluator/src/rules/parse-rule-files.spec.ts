@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseRuleFile } from './parse-rule-files';
+import { parseRuleFile, splitGroups } from './parse-rule-files';
 import type { RuleGroup } from './rule-group';
 
 const options = {
@@ -249,5 +249,27 @@ describe('parseRuleFile, with nameMode classic,', () => {
     expect(parseRuleFile('rules.yml', text, options).ok).toBe(true);
     const legacy = parseRuleFile('rules.yml', text, { ...options, nameMode: 'classic' });
     expect(legacy).toMatchObject({ ok: false, errors: [expect.stringContaining('invalid label name: a-b')] });
+  });
+});
+
+describe('splitGroups', () => {
+  it.each([
+    ['groups:\n- name: a\n  rules: []\n- name: b\n', ['groups:\n- name: a\n  rules: []\n', 'groups:\n- name: b\n\n']],
+    [
+      '# Ours\n\ngroups:\n  # First\n  - name: a\n    rules:\n      - alert: A\n  - name: b',
+      ['groups:\n  - name: a\n    rules:\n      - alert: A\n', 'groups:\n  - name: b\n'],
+    ],
+    ['groups:\n- name: a\nnamespace: x\n', ['groups:\n- name: a\nnamespace: x\n\n']],
+  ])('splits %j', (text, parts) => {
+    expect(splitGroups(text)).toEqual(parts);
+  });
+
+  it.each([
+    'groups: [{name: a}]',
+    'namespace: x\ngroups:\n- name: a',
+    'groups:\n- name: a\n---\ngroups:\n- name: b',
+    '',
+  ])('does not split %j', (text) => {
+    expect(splitGroups(text)).toBeNull();
   });
 });

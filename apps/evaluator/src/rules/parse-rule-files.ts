@@ -1,15 +1,15 @@
 import { createHash } from 'node:crypto';
 import { runAtOnce, type Sliced } from '@tocsin/common/time/slices';
-import { type ReadableText, textsInFile } from '@tocsin/config/manifests';
+import { filesInManifest, specOfManifest } from '@tocsin/config/manifest-texts';
+import { type Manifest, type ReadableText, type TextInFile, textsInFile } from '@tocsin/config/manifests';
 import { messageOf, type YamlFinding } from '@tocsin/config/yaml-document';
+import { isSeq } from 'yaml';
 import { compileRules, type RuleDefaults } from './compile-rules';
 import { ruleMistakes } from './lint-rules';
 import { readRuleFileInSlices, type RuleReadOptions } from './read-rule-file';
 import { groupIdOf, type RuleGroup } from './rule-group';
 import { RuleTemplates } from './rule-template';
 import type { RuleText } from './rule-texts.loader';
-import { rulesInManifest } from './rules-in-manifest';
-import { splitGroups } from './split-groups';
 
 export type LoadedRules =
   { ok: true; groups: readonly RuleGroup[]; warnings: readonly string[] } | { ok: false; errors: readonly string[] };
@@ -151,4 +151,51 @@ function* parseText(
 /** Formats a finding like Prometheus does for rule files. */
 export function ruleFindingText(file: string, finding: YamlFinding): string {
   return `${file}: ${finding.line}:${finding.column}: ${messageOf(finding)}`;
+}
+
+/** The first line of the list of groups. Before it, only comments are allowed. */
+const START = /^(?:(?: *#.*)?\n)*groups:[ ]*\n(?:(?: *#.*)?\n)*( *)- /;
+
+/** Starts or ends a YAML document. */
+const DOCUMENT = /^(?:---|\.\.\.)/m;
+
+/**
+ * Splits a rule file into files with one group each. Null: it is not written in the usual way, as a list with one item
+ * on the first line of each group.
+ *
+ * The syntax tree of a file with thousands of rules needs more memory than all that is kept of them. That of one group
+ * can be released before the next one is read.
+ */
+export function splitGroups(text: string): readonly string[] | null {
+  const [start, indentation = ''] = START.exec(text) ?? [];
+  if (start === undefined || DOCUMENT.test(text)) return null;
+  // Texts of several lines are indented more than that.
+  const next = `\n${indentation}- `;
+  const parts: string[] = [];
+  for (let from = start.length - next.length; from >= 0;) {
+    const to = text.indexOf(next, from + 1);
+    parts.push(`groups:${text.slice(from, to < 0 ? undefined : to)}\n`);
+    from = to;
+  }
+  return parts;
+}
+
+/** The rule files in a manifest for Kubernetes. */
+export function rulesInManifest(manifest: Manifest): TextInFile[] {
+  const { kind } = manifest;
+  if (kind === 'PrometheusRule' || hasRules(manifest)) return [specOfManifest(manifest)];
+  const isHolder = kind === 'Secret' || kind === 'ConfigMap';
+  return isHolder ? filesInManifest(manifest, (_, text) => isRuleFile(text)) : [];
+}
+
+/** Other operators have resources with the same content, such as `VMRule` and `ClusterRules`. */
+function hasRules({ document, place }: Manifest): boolean {
+  const groups = document.at(place, 'spec', 'groups');
+  if (!isSeq(groups?.node)) return false;
+  return document.items(groups.node, groups.path).some((group) => isSeq(document.at(group, 'rules')?.node));
+}
+
+/** Also in JSON. */
+function isRuleFile(text: string): boolean {
+  return /^["']?groups["']?:/m.test(text) || /^\s*\{\s*["']?groups["']?\s*:/.test(text);
 }

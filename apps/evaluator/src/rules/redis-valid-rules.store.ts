@@ -1,6 +1,6 @@
 import type { RedisConnection } from '@tocsin/state/redis/redis-connection.client';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
-import type { RuleTexts, ValidRulesStore } from './valid-rules.store';
+import type { RuleTexts, ValidRulesStore } from './valid-rules.service';
 
 /** Valid rules in Redis, shared by all evaluators. */
 export class RedisValidRules implements ValidRulesStore {

@@ -1,4 +1,5 @@
 import { stat } from 'node:fs/promises';
+import { basename, normalize } from 'node:path';
 import { fileReason } from '@tocsin/common/errors/file-reason';
 import { reasonOf } from '@tocsin/common/log/log';
 import { alternatives, hasWildcard } from '@tocsin/config/file-pattern';
@@ -8,6 +9,7 @@ import { readTextFile } from '@tocsin/config/text-file.loader';
 import { quote } from '@tocsin/go/text/quote';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
+import { NO_SHARED_TEMPLATES, sharedTemplates, type SharedTemplates } from './rule-template';
 
 export type RuleText = { ok: true; text: string } | { ok: false; error: string };
 
@@ -97,4 +99,24 @@ async function fetchText(url: string, options: HttpClientOptions): Promise<RuleT
   } finally {
     await http.close();
   }
+}
+
+export type LoadedTemplates = { ok: true; templates: SharedTemplates } | { ok: false; errors: readonly string[] };
+
+/** Reads files with shared templates. Source: vmalert, flag `-rule.templates`. */
+export async function loadRuleTemplates(patterns: readonly string[]): Promise<LoadedTemplates> {
+  if (patterns.length === 0) return { ok: true, templates: NO_SHARED_TEMPLATES };
+  const found = await Promise.all(patterns.map((pattern) => filesMatchingDeep(normalize(pattern))));
+  const errors = patterns.flatMap((pattern, at) => (found[at]?.length ? [] : [`${pattern}: no such templates`]));
+  const files: { path: string; name: string; text: string }[] = [];
+  for (const path of new Set(found.flat())) {
+    await readTextFile(path).then(
+      (text) => files.push({ path, name: basename(path), text }),
+      (error: unknown) => errors.push(`${path}: ${fileReason(error)}`),
+    );
+  }
+  const shared = sharedTemplates(files);
+  return errors.length + shared.errors.length > 0
+    ? { ok: false, errors: [...errors, ...shared.errors] }
+    : { ok: true, templates: shared.templates };
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ValidRulesStore } from './valid-rules.store';
+import type { ValidRulesStore } from './valid-rules.service';
 
 /** The behaviour of every `ValidRulesStore`. `open`: each time with the same data. */
 export function validRulesContract(name: string, open: (source: string) => ValidRulesStore): void {

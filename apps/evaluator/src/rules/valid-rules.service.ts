@@ -1,7 +1,16 @@
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { Repeated } from '@tocsin/common/time/repeated';
-import type { RuleTexts, ValidRulesStore } from './valid-rules.store';
+
+/** Texts by the name of their rule file or resource. */
+export type RuleTexts = ReadonlyMap<string, string>;
+
+/** The texts of rules when all of them were last valid. */
+export interface ValidRulesStore {
+  get(name: string): Promise<string | null>;
+  all(): Promise<RuleTexts>;
+  change(written: RuleTexts, removed: readonly string[]): Promise<void>;
+}
 
 /** Pause after a failure, ms. */
 const RETRY_MS = 5_000;

@@ -1,6 +1,6 @@
 import type { AlertMessage, AlertsMessage } from '@tocsin/state/queue/alerts.queue';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { AlertSender } from './alert-sender';
+import type { AlertSender } from './alerts-to-send';
 
 export interface SenderSetUp {
   readonly sender: AlertSender;

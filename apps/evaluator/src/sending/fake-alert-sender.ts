@@ -1,5 +1,5 @@
 import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
-import type { AlertSender } from './alert-sender';
+import type { AlertSender } from './alerts-to-send';
 
 /** Records all messages. */
 export class FakeAlertSender implements AlertSender {

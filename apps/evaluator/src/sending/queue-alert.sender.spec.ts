@@ -5,7 +5,7 @@ import type { QueueProducer } from '@tocsin/state/queue/queue';
 import { describe, expect, it } from 'vitest';
 import { EvaluatorMetrics } from '../metrics/evaluator.metrics';
 import { alertSenderContract, message } from './alert-sender.contract';
-import { QueueAlertSender } from './queue-alert.sender';
+import { QueueAlertSender } from './combined-alert.sender';
 
 class FakeProducer implements QueueProducer<AlertsMessage> {
   readonly added: AlertsMessage[] = [];

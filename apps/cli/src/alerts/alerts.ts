@@ -1,0 +1,64 @@
+import type { Labels } from '@tocsin/api/labels';
+import { NO_DATA } from '@tocsin/labels/alert';
+import { matcherText } from '@tocsin/labels/matchers/matcher';
+import { callNotifier, callServer } from '../client/call-api';
+import { labelsFromArguments, matchersFromArguments, parsePairs, timeFromFlag } from '../command-line/arguments';
+import type { RunCommand } from '../command-line/command';
+import type { FlagValues } from '../command-line/parse-flags';
+import { formatOutput, textTable, timeText } from '../command-line/text-output';
+
+/** Source: `amtool alert add`. */
+export const alertAdd: RunCommand = async (flags, args) => {
+  const alert = alertFromArguments(flags, args);
+  await callServer(flags, { method: 'POST', path: '/api/v2/alerts', body: [alert] });
+  return 0;
+};
+
+/** An alert for `POST /api/v2/alerts`. */
+export function alertFromArguments(flags: FlagValues, args: readonly string[]) {
+  const startsAt = timeFromFlag(flags, 'start');
+  const endsAt = timeFromFlag(flags, 'end');
+  const generatorURL = flags.text('generator-url');
+  return {
+    labels: labelsFromArguments(args),
+    annotations: parsePairs(flags.texts('annotation'), 'annotations'),
+    ...(startsAt !== '' && { startsAt }),
+    ...(endsAt !== '' && { endsAt }),
+    ...(generatorURL !== '' && { generatorURL }),
+  };
+}
+
+/** What the table shows of an alert of Alertmanager's API v2. */
+interface ListedAlert {
+  readonly labels: Labels;
+  readonly annotations: Labels;
+  /** RFC 3339. */
+  readonly startsAt: string;
+  readonly status: { readonly state: string };
+}
+
+const STATES = ['active', 'silenced', 'inhibited'] as const;
+
+/** Source: `amtool alert query`. */
+export const queryAlerts: RunCommand = async (flags, args, console) => {
+  const isAnyChosen = STATES.some((state) => flags.isOn(state));
+  const query = new URLSearchParams();
+  for (const state of STATES) query.set(state, String(isAnyChosen ? flags.isOn(state) : state === 'active'));
+  if (flags.isSet('receiver')) query.set('receiver', flags.text('receiver'));
+  for (const matcher of matchersFromArguments(args)) query.append('filter', matcherText(matcher));
+  const alerts = await callNotifier<ListedAlert[]>(flags, { method: 'GET', path: `/api/v2/alerts?${query}` });
+  alerts.sort((a, b) => Date.parse(a.startsAt) - Date.parse(b.startsAt));
+  console.out(formatOutput(flags, alerts, alertTable));
+  return 0;
+};
+
+/** Source: amtool. */
+function alertTable(alerts: readonly ListedAlert[]): string {
+  const rows = alerts.map(({ labels, annotations, startsAt, status }) => [
+    labels['alertname'] ?? '',
+    timeText(startsAt),
+    annotations['summary'] ?? '',
+    annotations[NO_DATA] === undefined ? status.state : `${status.state}, in doubt: ${annotations[NO_DATA]}`,
+  ]);
+  return textTable([['Alertname', 'Starts At', 'Summary', 'State'], ...rows]);
+}

@@ -1,0 +1,27 @@
+import { describe, expect, it } from 'vitest';
+import { parseCommandLine } from '../testing/parse-command-line';
+import { redisOptions } from './addresses';
+
+const options = (...argv: string[]) => redisOptions(parseCommandLine('notifier', argv).flags);
+
+describe('redisOptions', () => {
+  it('has certificates for TLS', () => {
+    const files = ['--redis.tls-ca-file=ca.crt', '--redis.tls-cert-file=tls.crt', '--redis.tls-key-file=tls.key'];
+    expect(options('--redis.url=rediss+sentinel://r/main', ...files)).toEqual({
+      url: 'rediss+sentinel://r/main',
+      prefix: 'tocsin',
+      tls: { caFile: 'ca.crt', certFile: 'tls.crt', keyFile: 'tls.key' },
+    });
+  });
+
+  it.each([
+    [['--redis.url=rediss://r', '--redis.tls-cert-file=a'], /must be used together/],
+    [['--redis.url=redis://r', '--redis.tls-ca-file=a'], /^--redis\.tls-ca-file needs .* rediss/],
+  ])('refuses %j', (argv, reason) => {
+    expect(() => options(...argv)).toThrow(reason);
+  });
+
+  it('is null without Redis', () => {
+    expect(options()).toBeNull();
+  });
+});

@@ -1,0 +1,158 @@
+import type { Rule, RuleEvaluation, RuleEvaluations, RuleGroup, Rules, TriedRule } from '@tocsin/api/rules';
+import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { seriesText } from '@tocsin/evaluator/datasource/datasource';
+import { labelSetText } from '@tocsin/labels/label-set';
+import { callEvaluator } from '../client/call-api';
+import { type RunCommand, UsageError } from '../command-line/command';
+import type { FlagValues } from '../command-line/parse-flags';
+import { formatOutput, textTable } from '../command-line/text-output';
+
+interface ListedRule {
+  readonly group: Pick<RuleGroup, 'id' | 'name' | 'file' | 'interval'>;
+  readonly rule: Rule;
+}
+
+interface EvaluatedRule extends ListedRule {
+  /** The newest first. */
+  readonly evaluations: readonly RuleEvaluation[];
+}
+
+export const listRules: RunCommand = async (flags, names, console) => {
+  console.out(formatOutput(flags, await loadRules(flags, names), ruleTable));
+  return 0;
+};
+
+export const listEvaluations: RunCommand = async (flags, names, console) => {
+  const evaluated: EvaluatedRule[] = [];
+  for (const { group, rule } of await loadRules(flags, names)) {
+    const path = `/api/tocsin/v1/rules/${group.id}/${rule.id}/evaluations`;
+    const { evaluations } = await callEvaluator<RuleEvaluations>(flags, { method: 'GET', path });
+    evaluated.push({ group, rule, evaluations });
+  }
+  console.out(formatOutput(flags, evaluated, (rules) => rules.map(evaluationsText).join('\n')));
+  return 0;
+};
+
+/** Without names all rules. Throws a `UsageError` for an unknown name. */
+async function loadRules(flags: FlagValues, names: readonly string[]): Promise<ListedRule[]> {
+  const query = new URLSearchParams({ exclude_alerts: 'true' });
+  for (const name of names) query.append('rule_name[]', name);
+  const path = `/api/v1/rules?${query.toString()}`;
+  const { groups } = await callEvaluator<Rules>(flags, { method: 'GET', path });
+  const listed = groups.flatMap(({ rules, ...group }) => rules.map((rule) => ({ group, rule })));
+  const missing = names.find((name) => !listed.some(({ rule }) => rule.name === name));
+  if (missing !== undefined) throw new UsageError(`no rule is called '${missing}'`);
+  return listed;
+}
+
+/** In the order of the list. */
+const STATES = ['error', 'firing', 'pending', 'unknown', 'ok'] as const;
+
+/** Health and alert state in one word. */
+function stateOf(rule: Rule): (typeof STATES)[number] {
+  if (rule.health === 'err') return 'error';
+  if (rule.health === 'unknown') return 'unknown';
+  return rule.type === 'alerting' && (rule.state === 'firing' || rule.state === 'pending') ? rule.state : 'ok';
+}
+
+function ruleTable(rules: readonly ListedRule[]): string {
+  if (rules.length === 0) return 'No rules.\n';
+  const rows = STATES.flatMap((state) => rules.filter(({ rule }) => stateOf(rule) === state)).map(({ group, rule }) => [
+    rule.type === 'alerting' && rule.inDoubt ? `${stateOf(rule)}, ${rule.inDoubt.alerts} in doubt` : stateOf(rule),
+    rule.name,
+    group.name,
+    stateOf(rule) === 'unknown' ? '' : secondsText(rule.evaluationTime),
+    rule.lastError ?? rule.query,
+  ]);
+  return textTable([['STATE', 'RULE', 'GROUP', 'DURATION', 'ERROR OR EXPRESSION'], ...rows]);
+}
+
+function evaluationsText({ group, rule, evaluations }: EvaluatedRule): string {
+  const head = `${rule.name}, group ${group.name} of ${group.file}, every ${formatPrometheusDuration(group.interval * 1000)}\n`;
+  const query = `  ${rule.query}\n`;
+  const [last] = evaluations;
+  if (last === undefined) return `${head}${query}  Not evaluated yet by this evaluator.\n`;
+  const rows = evaluations.map(({ time, duration, samples, error = '' }) => {
+    return [time, secondsText(duration), String(samples), error];
+  });
+  return `${head}${query}${textTable([['TIME', 'DURATION', 'SAMPLES', 'ERROR'], ...rows])}Repeat the last query: ${last.curl}\n`;
+}
+
+/** `4ms`, `1.5s` */
+export function secondsText(seconds: number): string {
+  return seconds < 1 ? `${Math.round(seconds * 1000)}ms` : `${seconds.toFixed(1)}s`;
+}
+
+export const tryRule: RunCommand = async (flags, [expr = ''], console) => {
+  const body = ruleFromFlags(flags, expr);
+  const tried = await callEvaluator<TriedRule>(flags, {
+    method: 'POST',
+    path: '/api/tocsin/v1/rules/evaluate',
+    body,
+  });
+  console.out(formatOutput(flags, tried, (view) => triedRuleText(view, 'alert' in body || 'record' in body)));
+  return tried.error === undefined ? 0 : 1;
+};
+
+/** Fields of a rule file, and `time` for `--at`. */
+function ruleFromFlags(flags: FlagValues, expr: string): Readonly<Record<string, unknown>> {
+  const hasText = (name: string): boolean => flags.text(name) !== '';
+  const hasValues = (name: string): boolean => flags.texts(name).length > 0;
+  if (hasText('alert') && hasText('record')) throw new UsageError('--alert and --record cannot be used together');
+  const alertFlag = hasText('for') ? 'for' : hasValues('annotation') ? 'annotation' : undefined;
+  if (alertFlag !== undefined && !hasText('alert')) throw new UsageError(`--${alertFlag} requires --alert`);
+  return {
+    expr,
+    ...(hasText('alert') && { alert: flags.text('alert') }),
+    ...(hasText('record') && { record: flags.text('record') }),
+    ...(hasText('for') && { for: flags.text('for') }),
+    ...(hasValues('label') && { labels: pairsOf(flags, 'label') }),
+    ...(hasValues('annotation') && { annotations: pairsOf(flags, 'annotation') }),
+    ...(hasText('at') && { time: flags.text('at') }),
+  };
+}
+
+/** Values are templates, so they are taken literally, including quotes. */
+function pairsOf(flags: FlagValues, name: string): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    flags.texts(name).map((text) => {
+      const at = text.indexOf('=');
+      if (at < 1) throw new UsageError(`--${name}: expected name=value, got '${text}'`);
+      return [text.slice(0, at), text.slice(at + 1)];
+    }),
+  );
+}
+
+/** `hasName`: if false, only the result of the expression is shown. */
+function triedRuleText(view: TriedRule, hasName: boolean): string {
+  const { time, query, sampleCount, samples, warnings, error, evaluationTime } = view;
+  const lines = [
+    query,
+    `${sampleCount} ${sampleCount === 1 ? 'sample' : 'samples'} at ${time}, in ${secondsText(evaluationTime)}`,
+    ...samples.map(({ labels, value }) => `  ${seriesText(labels)}  ${numberText(value)}`),
+    ...(samples.length < sampleCount ? [`  and ${sampleCount - samples.length} more`] : []),
+    ...warnings.map((warning) => `warning: ${warning}`),
+    ...(hasName ? alertOrSeriesLines(view) : []),
+    ...(error === undefined ? [] : [`error: ${error}`]),
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+/** `1e+00`, as the API has it, becomes `1`. Histograms stay as they are. */
+function numberText(value: string): string {
+  return Number.isFinite(Number(value)) ? String(Number(value)) : value;
+}
+
+function alertOrSeriesLines(view: TriedRule): string[] {
+  if (view.type === 'recording') {
+    return ['', 'Recorded', ...view.series.map(({ labels, value }) => `  ${seriesText(labels)}  ${numberText(value)}`)];
+  }
+  return [
+    '',
+    view.alerts.length === 0 ? 'No alerts' : 'Alerts',
+    ...view.alerts.flatMap(({ state, labels, annotations }) => [
+      `  ${state}  ${labelSetText(labels)}`,
+      ...Object.entries(annotations).map(([name, value]) => `    ${name}: ${value}`),
+    ]),
+  ];
+}

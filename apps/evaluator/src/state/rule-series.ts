@@ -1,0 +1,114 @@
+import { type Labels, withoutEmpty } from '@tocsin/labels/label-set';
+import type { Sample } from '../datasource/datasource';
+import type { SeriesSample } from '../recording/series-writer';
+import type { RecordingRule } from '../rules/rule-group';
+import { isActive, labelsKey, type RuleAlerts } from './alert-state';
+
+/** The series of a recording rule at its last successful evaluation, by `labelsKey`. */
+export type RecordedSeries = ReadonlyMap<string, Labels>;
+
+export const NO_SERIES: RecordedSeries = new Map();
+
+export interface Recording {
+  readonly series: RecordedSeries;
+  /** Whether series appeared or ended, which must be saved. */
+  readonly isChanged: boolean;
+  /** Samples of the result, and stale markers for series that ended. */
+  readonly samples: readonly SeriesSample[];
+  /** Why the rule failed; null if it succeeded. If it failed, nothing is written. */
+  readonly error: string | null;
+}
+
+export interface RecordContext {
+  readonly atMs: number;
+  /** Maximum number of series; 0 is unlimited. */
+  readonly limit: number;
+  /** If false, missing series may still exist and do not end. */
+  readonly isComplete: boolean;
+}
+
+/** Records the result of a successful query. Source: Prometheus' recording rule. */
+export function recordSeries(
+  rule: RecordingRule,
+  prev: RecordedSeries,
+  result: readonly Sample[],
+  { atMs, limit, isComplete }: RecordContext,
+): Recording {
+  const failed = (error: string): Recording => ({ series: prev, isChanged: false, samples: [], error });
+  const series = new Map<string, Labels>();
+  const samples: SeriesSample[] = [];
+  let known = 0;
+  for (const { labels: given, value } of result) {
+    const made = recordedLabels(rule, given);
+    const key = labelsKey(made);
+    const before = prev.get(key);
+    if (before !== undefined) known++;
+    // Keeps the label object, so that its encoded form can be cached.
+    const labels = before ?? made;
+    series.set(key, labels);
+    samples.push({ labels, value, atMs });
+  }
+  if (series.size < result.length) {
+    return failed('vector contains metrics with the same labelset after applying rule labels');
+  }
+  if (limit > 0 && series.size > limit) return failed(`exceeded limit of ${limit} with ${series.size} series`);
+  const isChanged = known < prev.size || known < series.size;
+  if (known < prev.size) {
+    for (const [key, labels] of prev) {
+      if (series.has(key)) continue;
+      if (isComplete) samples.push({ labels, value: 'stale', atMs });
+      else series.set(key, labels);
+    }
+  }
+  return { series, isChanged, samples, error: null };
+}
+
+/** Stale markers for all series of a rule. */
+export function endedSeries(series: RecordedSeries, atMs: number): SeriesSample[] {
+  return Array.from(series.values(), (labels) => ({ labels, value: 'stale', atMs }));
+}
+
+function recordedLabels(rule: RecordingRule, given: Labels): Labels {
+  return withoutEmpty({ ...given, ...rule.labels, __name__: rule.name });
+}
+
+/** Labels of the series of an alert. Source: Prometheus' alerting rule. */
+interface SeriesLabels {
+  readonly pending: Labels;
+  readonly firing: Labels;
+  /** The value is the start of the alert in seconds, so that `for` can be restored from it. */
+  readonly forState: Labels;
+}
+
+/** By the labels of the alert, which are the same object as long as it exists. */
+const known = new WeakMap<Labels, SeriesLabels>();
+
+function seriesLabels(labels: Labels): SeriesLabels {
+  let series = known.get(labels);
+  if (series === undefined) {
+    const ofPhase = (alertstate: string): Labels => ({ ...labels, __name__: 'ALERTS', alertstate });
+    const forState = { ...labels, __name__: 'ALERTS_FOR_STATE' };
+    known.set(labels, (series = { pending: ofPhase('pending'), firing: ofPhase('firing'), forState }));
+  }
+  return series;
+}
+
+/** The samples of `ALERTS` and `ALERTS_FOR_STATE` after an evaluation, with stale markers for series that ended. */
+export function alertSeries(prev: RuleAlerts, next: RuleAlerts, atMs: number): SeriesSample[] {
+  const samples: SeriesSample[] = [];
+  for (const { labels, state } of next.values()) {
+    if (state.phase === 'resolved') continue;
+    const series = seriesLabels(labels);
+    samples.push({ labels: series[state.phase], value: 1, atMs });
+    samples.push({ labels: series.forState, value: Math.floor(state.activeAtMs / 1000), atMs });
+  }
+  for (const [key, { labels, state }] of prev) {
+    if (state.phase === 'resolved') continue;
+    const now = next.get(key);
+    if (now?.state.phase === state.phase) continue;
+    const series = seriesLabels(labels);
+    samples.push({ labels: series[state.phase], value: 'stale', atMs });
+    if (now === undefined || !isActive(now)) samples.push({ labels: series.forState, value: 'stale', atMs });
+  }
+  return samples;
+}
