@@ -3,7 +3,8 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { deadLinks, leadsNowhere, linksOf, targetOf } from '../../../docs/.vitepress/links';
-import { environmentVariables, flagsOf } from './command-line/command';
+import { flagsOf } from './command-line/command';
+import { environmentVariables } from './command-line/flag';
 import { COMMANDS } from './run';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));

@@ -1,4 +1,5 @@
 import { STATUS_CODES } from 'node:http';
+import { isRecord, parseJson } from '@tocsin/common/json';
 import { reasonOf } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
@@ -7,7 +8,6 @@ import { basicCredentialsIn } from '@tocsin/http/client/http-credentials.client'
 import { headerOf, type HttpResponse, statusText } from '@tocsin/http/client/http-result';
 import { UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
-import { parseJson } from '../command-line/read-input';
 import { VERSION } from '../command-line/version';
 
 export const HTTP_OPTIONS: HttpClientOptions = {
@@ -115,11 +115,7 @@ function problemOf(response: HttpResponse, { pathname }: URL): string {
 function errorMessage(response: string): string {
   const json = parseJson(response);
   if (typeof json === 'string') return json;
-  if (typeof json === 'object' && json !== null) {
-    if ('message' in json) return String(json.message);
-    if ('error' in json) return String(json.error);
-  }
-  return response.trim();
+  return isRecord(json) ? String(json['message'] ?? json['error'] ?? response.trim()) : response.trim();
 }
 
 /** Errors name the URL. As a header, the credentials are also sent after a redirect to HTTPS on the same host. */

@@ -1,4 +1,4 @@
-import { duration, type Flag, text } from '../command-line/command';
+import { duration, type Flag, text } from '../command-line/flag';
 
 /** Source: amtool. */
 const httpConfigFile = text(

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { singleSection } from './command';
+import { singleSection } from './flag';
 import { manPage } from './help';
 
 describe('manPage', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Flag } from './command';
+import type { Flag } from './flag';
 import { type FlagValues, parseFlags } from './parse-flags';
 
 const TABLE: readonly Flag[] = [

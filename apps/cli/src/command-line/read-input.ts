@@ -13,12 +13,3 @@ export async function readInput(file: string): Promise<string> {
 export function inputName(file: string): string {
   return file === STANDARD_INPUT ? 'standard input' : file;
 }
-
-/** Undefined if it is not JSON. */
-export function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}

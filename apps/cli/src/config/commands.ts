@@ -1,4 +1,5 @@
-import { type Command, optOut, singleSection, text } from '../command-line/command';
+import type { Command } from '../command-line/command';
+import { optOut, singleSection, text } from '../command-line/flag';
 import { LOOKBACK_FLAG, RETENTION_FLAG } from '../options/evaluator-flags';
 import { CONFIG_FLAGS } from '../options/local-config';
 

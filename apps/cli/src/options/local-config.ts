@@ -1,6 +1,7 @@
 import type { ConfigOptions } from '@tocsin/notifier/config/config.loader';
 import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
-import { type Flag, optIn, text, UsageError } from '../command-line/command';
+import { UsageError } from '../command-line/command';
+import { type Flag, optIn, text } from '../command-line/flag';
 import type { FlagValues } from '../command-line/parse-flags';
 
 /** A configuration that the command loads itself. `TOCSIN_CONFIG_FILE` is ignored: it names the file of a notifier. */

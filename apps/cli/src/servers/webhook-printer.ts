@@ -1,13 +1,13 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { parseJson } from '@tocsin/common/json';
 import { reasonOf } from '@tocsin/common/log/log';
 import { hostPort, type TcpAddress } from '@tocsin/http/server/listen-address';
 import { resolveHost } from '@tocsin/http/server/listener.client';
 import { NO_DATA } from '@tocsin/labels/alert';
 import { z } from 'zod';
 import { type RunCommand, UsageError } from '../command-line/command';
-import { parseJson } from '../command-line/read-input';
 import { onOneLine } from '../command-line/text-output';
 import { listenAddress } from '../options/addresses';
 import { serve } from './serve';

@@ -1,5 +1,6 @@
 import { ALERTMANAGER_FLAGS } from '../client/client-flags';
-import { type Command, duration, type Flag, optIn, optOut, singleSection, text, texts } from '../command-line/command';
+import type { Command } from '../command-line/command';
+import { duration, type Flag, optIn, optOut, singleSection, text, texts } from '../command-line/flag';
 import { outputFlag } from '../command-line/text-output';
 
 const LIST_FLAGS: readonly Flag[] = [{ ...optIn('quiet', 'Print ids only.'), short: 'q' }, outputFlag('table')];

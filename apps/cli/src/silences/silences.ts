@@ -1,12 +1,13 @@
 import type { PostableSilence, SavedSilence, Silence } from '@tocsin/api/silences';
 import { fileReason } from '@tocsin/common/errors/file-reason';
+import { isRecord, parseJson } from '@tocsin/common/json';
 import { matcherFromApi, matcherToApi } from '@tocsin/labels/matchers/api-matcher';
 import { matcherText } from '@tocsin/labels/matchers/matcher';
 import { callNotifier, callServer } from '../client/call-api';
 import { forEachId, matchersFromArguments, parsePairs, timeFromFlag, userName } from '../command-line/arguments';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
-import { inputName, parseJson, readInput } from '../command-line/read-input';
+import { inputName, readInput } from '../command-line/read-input';
 import { formatOutput, textTable, timeText } from '../command-line/text-output';
 
 /** Source: `amtool silence add`. */
@@ -160,7 +161,7 @@ async function silencesIn(file: string): Promise<readonly Silence[]> {
 
 /** The server checks the other fields. */
 function hasId(value: unknown): value is Silence {
-  return typeof value === 'object' && value !== null && 'id' in value && typeof value.id === 'string';
+  return isRecord(value) && typeof value['id'] === 'string';
 }
 
 /** In the form of `--quiet` and `--output`; the first to expire comes first. */

@@ -14,17 +14,15 @@ import type { GroupEvaluator } from '../scheduling/group-scheduler.service';
 import { SystemDatasource } from '../system-alerts/system-datasource.client';
 import { SYSTEM_FILE } from '../system-alerts/system-rules';
 
-export interface EvaluationSettings extends RuleSettings, MissingDataSettings {
-  /** Whether to restore alerts without stored state from `ALERTS_FOR_STATE`. */
-  readonly restoresFromSeries: boolean;
+export interface EvaluationSettings extends Omit<RuleSettings, 'findsMissingSeries'>, MissingDataSettings {
   /** See `RuleConcurrencyLimit`. */
   readonly maxConcurrentRules: number;
 }
 
-export interface GroupEvaluatorParts extends Omit<EvaluationParts, 'datasource' | 'ends' | 'restoreToleranceMs'> {
+export interface GroupEvaluatorParts extends Omit<EvaluationParts, 'datasource' | 'ends'> {
   /** Null: only system alerts are evaluated. */
   readonly datasource: Datasource | null;
-  readonly settings: EvaluationSettings;
+  readonly settings: EvaluationSettings & RuleSettings;
 }
 
 /** Creates the evaluators of configured groups and of system alerts, which have different datasources. */
@@ -37,9 +35,8 @@ export function createGroupEvaluator(parts: GroupEvaluatorParts): GroupEvaluator
   const silentJobs = datasource && new SilentJobsService(datasource);
   const systemDatasource = new SystemDatasource(groups, states, silentJobs, clock);
   const ofSystemAlerts = evaluatorOf(systemDatasource, silentJobs ? endsOfSystemAlerts(silentJobs) : AS_PROMETHEUS, 0);
-  const restoreToleranceMs = settings.restoresFromSeries ? settings.forOutageToleranceMs : 0;
   const ofFiles =
-    datasource && evaluatorOf(datasource, new AlertEndsService({ ...parts, datasource }), restoreToleranceMs);
+    datasource && evaluatorOf(datasource, new AlertEndsService({ ...parts, datasource }), parts.restoreToleranceMs);
   const evaluatorFor = ({ file }: RuleGroup): EvaluateGroupService => {
     return file === SYSTEM_FILE ? ofSystemAlerts : (ofFiles ?? ofSystemAlerts);
   };

@@ -2,7 +2,6 @@ import { AppError } from '@tocsin/common/errors/app-error';
 import { ShutdownService } from '@tocsin/common/lifecycle/shutdown.service';
 import { buildInfoLabels } from '@tocsin/common/metrics/build-info';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { parseExternalUrl } from '@tocsin/http/server/external-url';
 import { hostPort } from '@tocsin/http/server/listen-address';
 import { type Listener, listenOn } from '@tocsin/http/server/listener.client';
@@ -12,7 +11,6 @@ import { InProcessQueue } from '@tocsin/state/queue/in-process-queue';
 import type { QueueProducer } from '@tocsin/state/queue/queue';
 import { type OpenDatasource, openDatasource } from '../datasource/open-datasource.client';
 import { EvaluatorMetrics, prometheusVersion } from '../metrics/evaluator.metrics';
-import type { OutageModeService } from '../outage/outage-mode.service';
 import { ActiveFiles } from '../reload/evaluator-files.loader';
 import { RemoteWriteService } from '../remote-write/remote-write.service';
 import type { External } from '../rules/rule-template';
@@ -68,7 +66,7 @@ export async function openEvaluator(loaded: LoadedEvaluator): Promise<OpenEvalua
   const remoteWrite = new RemoteWriteService({ ...stores, http, registry, log });
   shutdown.add('queues', 'remote write', () => remoteWrite.stop());
   await remoteWrite.writer.prepare(files.config.remoteWrites, files.config.externalLabels).use();
-  const alerts = await openAlertSenders(options, { active, http, metrics, shutdown, mode: stores.mode });
+  const alerts = await openAlertSenders(options, { active, http, metrics, shutdown, stores });
   if (options.metricsSource) {
     registry.include(options.metricsSource);
     // The metrics source has it, too. Without labels, it must not appear twice.
@@ -117,21 +115,14 @@ interface AlertSenders {
   readonly alertmanagers: AlertmanagerAlertSender;
 }
 
-interface SenderParts {
-  readonly active: ActiveFiles;
-  readonly http: HttpClientOptions;
-  readonly metrics: EvaluatorMetrics;
-  readonly shutdown: ShutdownService;
-  /** Null without Redis. */
-  readonly mode: OutageModeService | null;
-}
+type SenderParts = Pick<OpenEvaluator, 'active' | 'http' | 'metrics' | 'shutdown' | 'stores'>;
 
 async function openAlertSenders(options: EvaluatorOptions, parts: SenderParts): Promise<AlertSenders> {
-  const { active, http, metrics, shutdown, mode } = parts;
+  const { active, http, metrics, shutdown, stores } = parts;
   const alertmanagers = new AlertmanagerAlertSender(http, metrics, options.log);
   alertmanagers.prepare(active.config.alertmanagers).use();
   const producer = await openProducer(options, parts);
-  const isCutOff = (): boolean => !options.notifier && mode !== null && mode.isAlone;
+  const isCutOff = (): boolean => !options.notifier && stores.mode?.isAlone === true;
   const sender = new CombinedAlertSender({
     alertmanagers,
     notifier: producer && new QueueAlertSender(producer, metrics, options.backend.clock, isCutOff),
@@ -146,7 +137,7 @@ async function openAlertSenders(options: EvaluatorOptions, parts: SenderParts): 
 /** Sends to the notifier of this installation; null if there is none. */
 async function openProducer(
   options: EvaluatorOptions,
-  { shutdown, mode }: SenderParts,
+  { shutdown, stores }: SenderParts,
 ): Promise<QueueProducer<AlertsMessage> | null> {
   const { backend, log } = options;
   const inProcess = openInProcess(options, shutdown);
@@ -155,7 +146,7 @@ async function openProducer(
   const { openBullmqProducer } = await import('@tocsin/state/queue/bullmq-queue');
   const queue = openBullmqProducer({ ...backend, definition: alertsQueue, log });
   return {
-    add: (message) => ((mode?.isAlone && inProcess) || queue).add(message),
+    add: (message) => ((stores.mode?.isAlone && inProcess) || queue).add(message),
     close: () => queue.close(),
   };
 }

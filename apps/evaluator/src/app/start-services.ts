@@ -2,6 +2,7 @@ import { displayUrl } from '@tocsin/http/client/message-text';
 import { HttpServer, type HttpServerOptions } from '@tocsin/http/server/http-server.service';
 import { readOwnHosts } from '@tocsin/http/server/own-hosts.loader';
 import { redactedConfig } from '@tocsin/prometheus-config/redacted-config';
+import type { ApiParts } from '../api/api-parts';
 import { BODY_LIMITS, isMetricsInput } from '../api/paths';
 import { TryRuleClient } from '../api/try-rule.client';
 import { EvaluationHistory } from '../evaluation/evaluation-history';
@@ -15,8 +16,7 @@ import { sentLabels } from '../sending/alerts-to-send';
 import { GroupStatesService } from '../state/group-states.service';
 import { systemGroup } from '../system-alerts/system-rules';
 import { EvaluatorModule, PushModule } from './app.module';
-import type { EvaluatorOptions } from './evaluator-options';
-import { createGroupEvaluator, type EvaluationSettings } from './group-evaluator';
+import { createGroupEvaluator } from './group-evaluator';
 import type { OpenEvaluator } from './open-evaluator';
 
 export interface EvaluatorServices {
@@ -45,7 +45,8 @@ export async function startServices(opened: OpenEvaluator): Promise<EvaluatorSer
     groups: () => active.groups,
     external: opened.external,
     relabelConfigs: () => active.config.alertRelabelConfigs,
-    settings: settingsOf(options),
+    settings: { ...options, findsMissingSeries: options.systemAlerts?.includes('TocsinRuleReadsNothing') ?? false },
+    restoreToleranceMs: options.forOutageToleranceMs,
     history,
     metrics,
     clock,
@@ -109,12 +110,7 @@ function createReloader(
   });
 }
 
-interface ServedParts {
-  readonly states: GroupStatesService;
-  readonly history: EvaluationHistory;
-  readonly reloader: RuleReloadService;
-  readonly groups: () => readonly RuleGroup[];
-}
+type ServedParts = Pick<ApiParts, 'states' | 'history' | 'groups'> & { readonly reloader: RuleReloadService };
 
 function createServer(opened: OpenEvaluator, { reloader, ...parts }: ServedParts): Promise<HttpServer> {
   const { options, active, stores, alerts, datasource, external, registry, shutdown } = opened;
@@ -172,17 +168,5 @@ function serverOptions({ options, guard, external }: OpenEvaluator): Omit<HttpSe
     takesTokens: isMetricsInput,
     allowedOrigins: () => [external().url, ...(options.allowedOrigins ?? [])],
     hosts: readOwnHosts(options.externalUrl, options.hostname),
-  };
-}
-
-function settingsOf(options: EvaluatorOptions): EvaluationSettings {
-  return {
-    onNoData: options.onNoData ?? null,
-    noDataGraceMs: options.noDataGraceMs ?? 3_600_000,
-    maxConcurrentRules: options.maxConcurrentRules ?? 0,
-    restoresFromSeries: true,
-    findsMissingSeries: options.systemAlerts?.includes('TocsinRuleReadsNothing') ?? false,
-    resendDelayMs: options.resendDelayMs,
-    forOutageToleranceMs: options.forOutageToleranceMs,
   };
 }

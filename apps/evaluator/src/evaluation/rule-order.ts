@@ -1,6 +1,6 @@
 import { labelSetText } from '@tocsin/labels/label-set';
 import type { VectorSelector } from '@tocsin/promql/ast';
-import type { Rule } from '../rules/rule-group';
+import { ALERT_SERIES, type Rule } from '../rules/rule-group';
 
 /** The dependencies between the rules of a group. */
 export interface RuleOrder {
@@ -51,7 +51,7 @@ function selectsFrom({ matchers }: VectorSelector, writer: Rule): boolean {
   const series = equal('__name__');
   if (series === undefined) return true;
   if (writer.kind === 'recording') return series === writer.name;
-  if (series !== 'ALERTS' && series !== 'ALERTS_FOR_STATE') return false;
+  if (!ALERT_SERIES.has(series)) return false;
   const alert = equal('alertname');
   return alert === undefined || alert === writer.name;
 }

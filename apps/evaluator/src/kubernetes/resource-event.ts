@@ -1,3 +1,5 @@
+import { parseJson } from '@tocsin/common/json';
+
 /** What Tocsin reads of a resource. */
 export interface Resource {
   readonly metadata: {
@@ -18,7 +20,7 @@ export type ResourceEvent =
 
 /** Source: "Efficient detection of changes" in the concepts of the Kubernetes API. */
 export function readResourceEvent(line: string): ResourceEvent {
-  const event = readJson(line) as { type?: string; object?: Resource & ApiStatus } | undefined;
+  const event = parseJson(line) as { type?: string; object?: Resource & ApiStatus } | undefined;
   const { type, object } = event ?? {};
   if (type === 'ERROR' && object?.code === 410) return { kind: 'expired' };
   if (type === 'ERROR') return { kind: 'error', reason: object?.message ?? 'unknown error' };
@@ -52,7 +54,7 @@ export interface ResourceList {
 
 /** Null if it is none. */
 export function readResourceList(body: string): ResourceList | null {
-  const list = readJson(body) as
+  const list = parseJson(body) as
     { items?: Resource[]; metadata?: { resourceVersion?: string; continue?: string } } | undefined;
   const version = list?.metadata?.resourceVersion;
   if (version === undefined || !Array.isArray(list?.items)) return null;
@@ -61,13 +63,4 @@ export function readResourceList(body: string): ResourceList | null {
 
 export function resourceKey({ metadata: { namespace = '', name } }: Resource): string {
   return namespace === '' ? name : `${namespace}/${name}`;
-}
-
-/** Undefined if it is no JSON. */
-export function readJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

@@ -1,16 +1,10 @@
 import type { Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
+import { parseJson } from '@tocsin/common/json';
 import { reasonOf } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import type { HttpClient } from '@tocsin/http/client/http-client.client';
-import {
-  type ApiStatus,
-  readJson,
-  readResourceEvent,
-  readResourceList,
-  type Resource,
-  resourceKey,
-} from './resource-event';
+import { type ApiStatus, readResourceEvent, readResourceList, type Resource, resourceKey } from './resource-event';
 
 /** Resources in each part of a list. */
 const PAGE_SIZE = 500;
@@ -180,7 +174,7 @@ export class ResourceWatch {
 
 /** The status with the message of the API. */
 function statusReason(status: number, body: string): string {
-  const { message } = (readJson(body) ?? {}) as ApiStatus;
+  const { message } = (parseJson(body) ?? {}) as ApiStatus;
   // The body is no JSON then.
   if (status === 404) return 'the cluster has no such resources: install their definition, or prometheus-operator';
   return message === undefined ? `unexpected response with status ${status}` : `status ${status}: ${message}`;

@@ -2,7 +2,7 @@ import { runInSlices } from '@tocsin/common/time/slices';
 import { messageOf, type YamlFinding } from '@tocsin/config/yaml-document';
 import { ParsedRuleFiles, type RuleParseOptions } from '../rules/parse-rule-files';
 import type { RuleGroup } from '../rules/rule-group';
-import type { ValidRulesService } from '../rules/valid-rules.service';
+import type { RuleTexts, ValidRulesService } from '../rules/valid-rules.service';
 
 /** The rules of a resource of Kubernetes, as the text of a rule file. */
 export interface RuleResource {
@@ -36,7 +36,7 @@ export class RuleResources {
   constructor(
     /** Null while the Kubernetes API was never available: those that were saved before the start are used. */
     private readonly current: () => readonly RuleResource[] | null,
-    private readonly saved: Pick<ValidRulesService, 'get' | 'all' | 'save'>,
+    private readonly saved: Pick<ValidRulesService, 'all' | 'save'>,
   ) {}
 
   async load(options: RuleParseOptions): Promise<LoadedResources> {
@@ -45,10 +45,13 @@ export class RuleResources {
     const invalid = new Set<string>();
     const errors: ResourceError[] = [];
     const warnings = new Set<string>();
-    const resources = this.current() ?? Array.from(await this.saved.all(), ([name, text]) => ({ name, text }));
+    // Read only if it is needed, so that a start does not wait for Redis.
+    let saved: Promise<RuleTexts> | undefined;
+    const savedTexts = () => (saved ??= this.saved.all());
+    const resources = this.current() ?? Array.from(await savedTexts(), ([name, text]) => ({ name, text }));
     for (const { name, text } of resources) {
       const rules = await runInSlices(this.parsed.parse(name, text, options));
-      const groups = rules.ok ? rules.groups : await this.lastValidRules(name, options);
+      const groups = rules.ok ? rules.groups : await this.lastValidRules(name, savedTexts, options);
       if (groups !== undefined) inUse.set(name, groups);
       if (rules.ok) {
         valid.set(name, text);
@@ -66,10 +69,10 @@ export class RuleResources {
     return { groups: [...inUse.values()].flat(), errors, newWarnings };
   }
 
-  private async lastValidRules(name: string, options: RuleParseOptions): Promise<readonly RuleGroup[] | undefined> {
+  private async lastValidRules(name: string, saved: () => Promise<RuleTexts>, options: RuleParseOptions) {
     if (this.lastValid !== null) return this.lastValid.get(name);
-    const text = await this.saved.get(name);
-    const rules = text === null ? null : await runInSlices(this.parsed.parse(name, text, options));
+    const text = (await saved()).get(name);
+    const rules = text === undefined ? null : await runInSlices(this.parsed.parse(name, text, options));
     return rules?.ok ? rules.groups : undefined;
   }
 }

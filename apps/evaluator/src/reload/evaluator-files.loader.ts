@@ -27,7 +27,8 @@ export interface EvaluatorFiles {
 
 export type LoadedFiles = { ok: true; files: EvaluatorFiles } | { ok: false; errors: readonly string[] };
 
-export interface FileOptions extends Pick<ConfigUse, 'scraping' | 'lookbackMs' | 'lateMs' | 'retentionMs'> {
+/** Where rules come from, and how they are read. */
+export interface RuleSources {
   /** Prometheus configuration file; null for defaults. */
   readonly configFile: string | null;
   /** Rule files and patterns, in addition to those of the configuration. */
@@ -36,12 +37,16 @@ export interface FileOptions extends Pick<ConfigUse, 'scraping' | 'lookbackMs' |
   readonly ruleTemplates: readonly string[];
   /** Whether alerts get the label `alertgroup` with the name of their rule group. Default of the flag false. */
   readonly addsGroupLabel: boolean;
+  /** Default of the flag `promql`. */
+  readonly ruleLanguage: ExpressionLanguage;
+}
+
+export interface FileOptions
+  extends RuleSources, Pick<ConfigUse, 'scraping' | 'lookbackMs' | 'lateMs' | 'retentionMs'> {
   /** Alertmanagers in addition to those of the configuration. */
   readonly alertmanagers: readonly AlertmanagerConfig[];
   /** Includes the environment variables that files can use. */
   readonly http: HttpClientOptions;
-  /** Default of the flag `promql`. */
-  readonly ruleLanguage: ExpressionLanguage;
   /** Shared by several loads. Default: every rule file is parsed, and must be valid. */
   readonly files?: RuleFiles;
 }

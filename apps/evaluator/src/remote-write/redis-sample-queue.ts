@@ -53,10 +53,6 @@ export class RedisSampleQueue implements SampleQueue {
     await this.options.redis.subscribe(this.options.keys.samplesSettled(), this.onMessage);
   }
 
-  async stop(): Promise<void> {
-    this.options.redis.unsubscribe(this.options.keys.samplesSettled(), this.onMessage);
-  }
-
   async add(additions: readonly Addition[]): Promise<readonly Added[]> {
     const added: Added[] = [];
     for (let from = 0; from < additions.length;) {

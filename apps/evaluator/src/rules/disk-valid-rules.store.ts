@@ -12,10 +12,6 @@ export class DiskValidRules implements ValidRulesStore {
     this.table = store.textTable(`valid-rules-${source}`);
   }
 
-  async get(name: string): Promise<string | null> {
-    return this.table.get(name) ?? null;
-  }
-
   async all(): Promise<RuleTexts> {
     return new Map(Array.from(this.table.entries(), ({ key, value }) => [key, value]));
   }

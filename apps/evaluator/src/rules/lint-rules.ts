@@ -77,12 +77,7 @@ function problemsOf(rule: LocatedRule, isWanted: (lint: RuleLint) => boolean, re
 }
 
 function byIdentity(rules: readonly LocatedRule[]): Map<string, LocatedRule[]> {
-  const same = new Map<string, LocatedRule[]>();
-  for (const rule of rules) {
-    const key = `${rule.name}${labelSetText(rule.labels)}`;
-    same.set(key, [...(same.get(key) ?? []), rule]);
-  }
-  return same;
+  return Map.groupBy(rules, ({ name, labels }) => `${name}${labelSetText(labels)}`);
 }
 
 function lacksSeverity({ kind, labels }: LocatedRule): boolean {

@@ -14,10 +14,6 @@ export class RedisValidRules implements ValidRulesStore {
     this.key = keys.validRules(source);
   }
 
-  async get(name: string): Promise<string | null> {
-    return this.redis.commands.hget(this.key, name);
-  }
-
   async all(): Promise<RuleTexts> {
     return new Map(Object.entries(await this.redis.commands.hgetall(this.key)));
   }

@@ -3,9 +3,7 @@ import { printExpression } from '@tocsin/promql/print-expression';
 import { selectorsOf } from '@tocsin/promql/selectors-of';
 import type { Datasource } from '../datasource/datasource';
 import type { LocatedRule } from './lint-rules';
-
-/** Series that alerting rules write. */
-const ALERT_SERIES: ReadonlySet<string> = new Set(['ALERTS', 'ALERTS_FOR_STATE']);
+import { ALERT_SERIES } from './rule-group';
 
 /** Finds rules that select series without data in the last hour, such as misspelt names. Series that one of these rules
  *  records are accepted. A failed query is reported, too. */

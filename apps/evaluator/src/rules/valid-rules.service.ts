@@ -7,7 +7,6 @@ export type RuleTexts = ReadonlyMap<string, string>;
 
 /** The texts of rules when all of them were last valid. */
 export interface ValidRulesStore {
-  get(name: string): Promise<string | null>;
   all(): Promise<RuleTexts>;
   change(written: RuleTexts, removed: readonly string[]): Promise<void>;
 }
@@ -41,11 +40,7 @@ export class ValidRulesService {
     this.checks = new Repeated({ clock, delayMs: () => CHECK_INTERVAL_MS, round: () => this.saveIfLost() });
   }
 
-  /** The last valid text of a file or resource; null if there is none. */
-  get(name: string): Promise<string | null> {
-    return this.store.get(name);
-  }
-
+  /** The last valid texts of files or resources. */
   all(): Promise<RuleTexts> {
     return this.store.all();
   }

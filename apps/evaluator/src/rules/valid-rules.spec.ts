@@ -19,7 +19,6 @@ describe('ValidRulesService', () => {
       return result();
     };
     const unstable = {
-      get: (name: string) => store.get(name),
       all: () => available(() => store.all()),
       change: (...change: Parameters<typeof store.change>) => store.change(...change),
     };

@@ -3,21 +3,9 @@ import { templatesOf } from '../rules/compile-rules';
 import { type AlertingRule, emptyGroup, groupIdOf, type RuleGroup, ruleIds } from '../rules/rule-group';
 import { RuleTemplates } from '../rules/rule-template';
 
-/** Built-in series that system alerts query: see `system-series.ts`. */
-export const SYSTEM_SERIES_NAMES = [
-  'tocsin_rule_failing',
-  'tocsin_rule_in_doubt',
-  'tocsin_rule_over_limit',
-  'tocsin_rule_reads_nothing',
-  'tocsin_rule_group_overrunning',
-  'tocsin_rule_group_not_evaluated',
-  'tocsin_datasource_without_data',
-] as const;
-
-export type SystemSeriesName = (typeof SYSTEM_SERIES_NAMES)[number];
-
 interface SystemAlert {
-  readonly series: SystemSeriesName;
+  /** The built-in series that it queries: see `system-series.ts`. */
+  readonly series: string;
   readonly forMs: number;
   readonly summary: string;
   readonly description: string;
@@ -84,6 +72,10 @@ const SYSTEM_ALERTS = {
 } as const satisfies Readonly<Record<string, SystemAlert>>;
 
 export type SystemAlertName = keyof typeof SYSTEM_ALERTS;
+
+export type SystemSeriesName = (typeof SYSTEM_ALERTS)[SystemAlertName]['series'];
+
+export const SYSTEM_SERIES_NAMES = Object.values(SYSTEM_ALERTS).map(({ series }) => series);
 
 export const SYSTEM_ALERT_NAMES = Object.keys(SYSTEM_ALERTS) as SystemAlertName[];
 

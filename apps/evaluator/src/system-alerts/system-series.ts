@@ -50,13 +50,12 @@ const MAX_SEPARATE = 10;
 
 /** Replaces rules that fail for a common reason by one sample. Its value is their number. */
 function combineCommonReasons(samples: readonly Sample[]): Sample[] {
-  const counts = new Map<string, number>();
-  const reasonOf = ({ labels }: Sample): string => labels['reason'] ?? '';
-  for (const sample of samples) counts.set(reasonOf(sample), (counts.get(reasonOf(sample)) ?? 0) + 1);
-  const shared = [...counts].filter(([, count]) => count > MAX_SEPARATE).sort(([, a], [, b]) => b - a);
-  const [most] = shared;
+  const byReason = Map.groupBy(samples, ({ labels }) => labels['reason'] ?? '');
+  const [most] = [...byReason]
+    .filter(([, same]) => same.length > MAX_SEPARATE)
+    .sort(([, a], [, b]) => b.length - a.length);
   if (most === undefined) return [...samples];
-  const separate = samples.filter((sample) => (counts.get(reasonOf(sample)) ?? 0) <= MAX_SEPARATE);
+  const separate = [...byReason.values()].filter((same) => same.length <= MAX_SEPARATE).flat();
   return [...separate, { labels: { reason: most[0] }, value: samples.length - separate.length }];
 }
 
