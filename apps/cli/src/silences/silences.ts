@@ -1,5 +1,5 @@
 import type { PostableSilence, SavedSilence, Silence } from '@tocsin/api/silences';
-import { fileReason } from '@tocsin/common/errors/file-reason';
+import { fileReason } from '@tocsin/common/errors/input-errors';
 import { isRecord, parseJson } from '@tocsin/common/json';
 import { matcherFromApi, matcherToApi } from '@tocsin/labels/matchers/api-matcher';
 import { matcherText } from '@tocsin/labels/matchers/matcher';

@@ -1,6 +1,6 @@
 import { machineClock } from '@tocsin/common/time/clock';
-import { serveTasks } from '@tocsin/common/worker/serve-tasks.processor';
-import type { CallMain } from '@tocsin/common/worker/tasks';
+import type { CallMain } from '@tocsin/common/worker/messages.client';
+import { serveTasks } from '@tocsin/common/worker/serve.processor';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { formatRfc3339Nano } from '@tocsin/go/time/rfc3339';
 import { histogramText, type NativeHistogram } from '@tocsin/promql/native-histogram';
