@@ -12,7 +12,7 @@ import { encodeLabels } from './write-request';
 const REQUESTS_PER_GROUP = 4;
 
 /** A series with its sample, encoded for a request: see `writeRequest`. */
-interface EncodedSeries {
+export interface EncodedSeries {
   readonly bytes: Uint8Array;
   /** The time of its sample, epoch ms. */
   readonly atMs: number;

@@ -10,7 +10,7 @@ import { loadLocalConfig, refuseAddedFiles } from '../options/local-config';
 /** Needs no server. Source: `amtool template render`. */
 export const renderTemplate: RunCommand = async (flags, _args, console) => {
   if (!flags.isSet('template.text')) throw new UsageError('--template.text is required');
-  const language = flags.text('template.language');
+  const language = flags.choice<TemplateLanguage | ''>('template.language');
   const globs = flags.texts('template.glob');
   const configFile = flags.text('config.file');
   if (configFile !== '' && globs.length > 0) {
@@ -19,9 +19,9 @@ export const renderTemplate: RunCommand = async (flags, _args, console) => {
   if (configFile === '') refuseAddedFiles(flags);
   const chosen =
     configFile === ''
-      ? await templatesOfGlobs(globs, asLanguage(language))
-      : await templatesOfConfig(configFile, flags);
-  const form = flags.text('template.type') === 'html' ? 'html' : 'text';
+      ? await templatesOfGlobs(globs, language || 'go')
+      : await templatesOfConfig(configFile, language, flags);
+  const form = flags.choice<'text' | 'html'>('template.type');
   const rendered = chosen.templates[chosen.language].once(await dataOf(flags))[form](flags.text('template.text'));
   if (!rendered.ok) throw new UsageError(rendered.error);
   console.out(rendered.text);
@@ -33,10 +33,9 @@ interface Chosen {
   readonly language: TemplateLanguage;
 }
 
-async function templatesOfConfig(file: string, flags: FlagValues): Promise<Chosen> {
+async function templatesOfConfig(file: string, chosen: TemplateLanguage | '', flags: FlagValues): Promise<Chosen> {
   const config = await loadLocalConfig(file, flags);
-  const languageFlag = flags.text('template.language');
-  const language = languageFlag === '' ? config.templateLanguage : asLanguage(languageFlag);
+  const language = chosen || config.templateLanguage;
   const { withHandlebars } = await import('@tocsin/notifier/receivers/templates/open-templates.loader');
   return { templates: language === 'go' ? config.templates : await withHandlebars(config.templates), language };
 }
@@ -46,11 +45,6 @@ async function templatesOfGlobs(globs: readonly string[], language: TemplateLang
   const opened = await openTemplates(globs, language === 'handlebars');
   if (opened.ok) return { templates: opened.templates, language };
   throw new UsageError(opened.errors.map(({ at, message }) => `${globs[at] ?? ''}: ${message}`).join('\n'));
-}
-
-/** '' means Go. Other values are refused when the flag is parsed. */
-function asLanguage(text: string): TemplateLanguage {
-  return text === 'handlebars' ? 'handlebars' : 'go';
 }
 
 async function dataOf(flags: FlagValues): Promise<TemplateData> {

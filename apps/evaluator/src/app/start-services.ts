@@ -19,15 +19,12 @@ import { EvaluatorModule, PushModule } from './app.module';
 import { createGroupEvaluator } from './group-evaluator';
 import type { OpenEvaluator } from './open-evaluator';
 
-export interface EvaluatorServices {
-  readonly server: HttpServer;
-  readonly reloader: RuleReloadService;
-}
-
 const HOME_LINKS = ['-/ready', 'metrics', 'api/v1/rules', 'api/v1/alerts'];
 
 /** Starts the HTTP server, remote write and the evaluation of rules. */
-export async function startServices(opened: OpenEvaluator): Promise<EvaluatorServices> {
+export async function startServices(
+  opened: OpenEvaluator,
+): Promise<{ server: HttpServer; reloader: RuleReloadService }> {
   const { options, active, stores, remoteWrite, alerts, datasource, metrics, shutdown } = opened;
   const { backend, log } = options;
   const { clock } = backend;

@@ -33,11 +33,10 @@ export class ReplicaOrder {
 
   /** Indexes of all replicas. */
   at(nowMs: number): readonly number[] {
-    const demoted = this.failedAtMs.map((failedAtMs) =>
-      hasPassed(DEMOTED_MS, failedAtMs, nowMs) ? -Infinity : failedAtMs,
-    );
-    const order = demoted.map((_, index) => index);
-    return order.sort((a, b) => compare(demoted[a], demoted[b]) || a - b);
+    const indexes = [...this.failedAtMs.keys()];
+    const isDemoted = (index: number): boolean => !hasPassed(DEMOTED_MS, this.failedAtMs[index]!, nowMs);
+    const demoted = indexes.filter(isDemoted).sort((a, b) => this.failedAtMs[a]! - this.failedAtMs[b]!);
+    return [...indexes.filter((index) => !isDemoted(index)), ...demoted];
   }
 
   failed(index: number, nowMs: number): void {
@@ -47,8 +46,4 @@ export class ReplicaOrder {
   succeeded(index: number): void {
     this.failedAtMs[index] = -Infinity;
   }
-}
-
-function compare(a = 0, b = 0): number {
-  return a === b ? 0 : a < b ? -1 : 1;
 }

@@ -59,11 +59,6 @@ export class EvaluationReportService {
     this.failureOf(this.saveFailures, group).failed('Rule states could not be saved', error, logFields(group));
   }
 
-  /** `alerts`: the number of resolved alerts. */
-  cleanedUp(group: RuleGroup, alerts: number): void {
-    this.log.info('Removed rule group: its alerts are resolved', { ...logFields(group), alerts });
-  }
-
   /** Removes a group from memory. */
   forget(group: RuleGroup): void {
     this.history.forget(group.id);

@@ -32,8 +32,8 @@ export class GroupSeriesWriter {
 
   /** Adds to `problems` that samples of the rule were rejected since its last evaluation. */
   collectRejection(ruleId: string): void {
-    const rejection = this.writer.takeRejection(this.evaluation.group.id, ruleId);
-    if (rejection !== null) this.problems.set(ruleId, rejection);
+    const rejection = this.writer.takeRejection?.(this.evaluation.group.id, ruleId);
+    if (rejection != null) this.problems.set(ruleId, rejection);
   }
 
   /** Series that are read can be queried when it resolves. */

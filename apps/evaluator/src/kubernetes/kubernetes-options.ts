@@ -19,10 +19,8 @@ export interface KubernetesOptions {
 /** Files that Kubernetes adds to each container. */
 const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 
-type Environment = Readonly<Record<string, string | undefined>>;
-
 /** The API of the cluster that this process runs in, with its service account; null if it runs in none. */
-export function clusterApi(environment: Environment): Pick<KubernetesOptions, 'url' | 'http'> | null {
+export function clusterApi(environment: NodeJS.ProcessEnv): Pick<KubernetesOptions, 'url' | 'http'> | null {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = '443' } = environment;
   if (!host) return null;
   const authorization = { type: 'Bearer', credentials: new Secret(''), credentialsFile: `${SERVICE_ACCOUNT}/token` };

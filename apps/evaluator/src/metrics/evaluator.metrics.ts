@@ -198,20 +198,18 @@ export class EvaluatorMetrics {
     const { evaluatedAtMs, durationMs, quiet = NO_QUIET_RULES } = evaluated;
     const rules = Object.values(evaluated.rules);
     const labels = groupLabel(group);
-    let ruleSumMs = quiet.ids.size * quiet.durationMs;
-    let failed = 0;
-    for (const rule of rules) {
-      ruleSumMs += rule.durationMs;
-      if (rule.health === 'err') failed++;
-      metrics.ruleDuration.observe(rule.durationMs / 1000);
-      metrics.ruleDurationHistogram.observe(rule.durationMs / 1000);
+    const durationsMs = [
+      ...rules.map((rule) => rule.durationMs),
+      ...Array<number>(quiet.ids.size).fill(quiet.durationMs),
+    ];
+    let ruleSumMs = 0;
+    for (const ruleMs of durationsMs) {
+      ruleSumMs += ruleMs;
+      metrics.ruleDuration.observe(ruleMs / 1000);
+      metrics.ruleDurationHistogram.observe(ruleMs / 1000);
     }
-    for (let count = quiet.ids.size; count > 0; count--) {
-      metrics.ruleDuration.observe(quiet.durationMs / 1000);
-      metrics.ruleDurationHistogram.observe(quiet.durationMs / 1000);
-    }
-    metrics.evaluations.inc(labels, rules.length + quiet.ids.size);
-    metrics.failures.inc(labels, failed);
+    metrics.evaluations.inc(labels, durationsMs.length);
+    metrics.failures.inc(labels, rules.filter(({ health }) => health === 'err').length);
     metrics.samples.set(labels, sampleCount);
     metrics.evaluatedAt.set(labels, evaluatedAtMs / 1000);
     metrics.duration.set(labels, durationMs / 1000);

@@ -18,11 +18,6 @@ export class BuiltInSeriesWriter implements SeriesWriter {
     );
     return { kind: 'failed', reasons: new Map(reasons) };
   }
-
-  /** `write` has reported all of them. */
-  takeRejection(): null {
-    return null;
-  }
 }
 
 /** The source evaluates queries, too, and its results have no histograms. */

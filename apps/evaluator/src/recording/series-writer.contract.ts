@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { SeriesSample, SeriesWriter } from './series-writer';
 
 export interface WriterSetup {
-  readonly writer: SeriesWriter;
+  readonly writer: Required<SeriesWriter>;
   /** Written values of the series with this name, in order. */
   values(name: string): SeriesSample['value'][];
   /** Rejects all further samples. */

@@ -9,8 +9,8 @@ export interface SeriesWriter {
    * exceptions.
    */
   write(batch: SeriesBatch, mode: 'queued' | 'written', signal: AbortSignal): Promise<WriteResult>;
-  /** Why queued samples of this rule were rejected later. Returns it once, then null. */
-  takeRejection(groupId: string, ruleId: string): string | null;
+  /** Why queued samples of this rule were rejected later. Returns it once, then null. Absent: `write` reports all. */
+  takeRejection?(groupId: string, ruleId: string): string | null;
 }
 
 /** Series of several rules of a group, which are sent together. */

@@ -1,4 +1,5 @@
 import type { Labels } from '@tocsin/labels/label-set';
+import type { EncodedSeries } from '@tocsin/remote-write/remote-write-target.service';
 import { type EncodedSample, seriesOf, writeRequest } from '@tocsin/remote-write/write-request';
 import type { SeriesBatch } from '../recording/series-writer';
 import type { Addition } from './sample-queue';
@@ -15,12 +16,7 @@ export interface SampleRecord {
 /** A rule and the number of its consecutive series. */
 export type SeriesOfRule = readonly [ruleId: string, series: number];
 
-/** A series with its sample, encoded for a request. */
-export interface EncodedSeries {
-  readonly ruleId: string;
-  readonly bytes: Uint8Array;
-  readonly atMs: number;
-}
+type EncodedSeriesOfRule = EncodedSeries & { readonly ruleId: string };
 
 /** Encodes a record with one character for each byte. Nearly all are ASCII, so UTF-8 takes no more space. */
 export function encodeRecord({ atMs, seriesPerRule, request }: SampleRecord): string {
@@ -44,10 +40,10 @@ export function decodeRecord(text: string): SampleRecord {
 }
 
 /** Splits the request of a record into series. */
-export function encodedSeries({ atMs, seriesPerRule, request }: SampleRecord): EncodedSeries[] {
+export function encodedSeries({ atMs, seriesPerRule, request }: SampleRecord): EncodedSeriesOfRule[] {
   let rule = 0;
   let before = 0;
-  return seriesOf(request).map((bytes, at): EncodedSeries => {
+  return seriesOf(request).map((bytes, at) => {
     while (at - before >= (seriesPerRule[rule]?.[1] ?? Infinity)) before += seriesPerRule[rule++]![1];
     return { ruleId: seriesPerRule[rule]?.[0] ?? '', bytes, atMs };
   });

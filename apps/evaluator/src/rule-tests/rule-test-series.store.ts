@@ -1,6 +1,6 @@
 import { runAtOnce } from '@tocsin/common/time/slices';
 import { formatFloat } from '@tocsin/go/number/format-float';
-import { type Labels, labelSetText } from '@tocsin/labels/label-set';
+import { labelSetText } from '@tocsin/labels/label-set';
 import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { sortByLabels } from '@tocsin/promql-engine/vectors/sort-by-labels';
@@ -49,21 +49,12 @@ export class RuleTestSeries implements SeriesWriter {
   async write({ rules }: SeriesBatch): Promise<WriteResult> {
     for (const { ruleId, samples } of rules) {
       for (const { labels, value, atMs } of samples) {
-        const reason = this.writeSample(labels, atMs, value as number | 'stale');
-        if (reason !== null) this.refused.set(ruleId, reason);
+        const reason = append(this.all.samplesOf(labels), atMs, value as number | 'stale');
+        // Another rule may write the same series, so a stale marker can come too late. Source: Prometheus.
+        if (reason !== null && value !== 'stale') this.refused.set(ruleId, reason);
       }
     }
     return { kind: 'accepted' };
-  }
-
-  takeRejection(): null {
-    return null;
-  }
-
-  /** Another rule may write the same series, so a stale marker can come too late. Source: Prometheus. */
-  private writeSample(labels: Labels, atMs: number, value: number | 'stale'): string | null {
-    const reason = append(this.all.samplesOf(labels), atMs, value);
-    return value === 'stale' ? null : reason;
   }
 }
 

@@ -74,28 +74,22 @@ export function isRuleUrl(file: string): boolean {
 
 /** The text of a rule file, with `%{NAME}` replaced by environment variables, as in vmalert. */
 export async function readRuleText(file: string, http: HttpClientOptions): Promise<RuleText> {
-  const read = isRuleUrl(file) ? await fetchText(file, http) : await readText(file);
-  if (!read.ok) return read;
-  const text = read.text.replace(/%\{([^{}\n]+)\}/g, (all, name: string) => http.environment[name] ?? all);
-  return { ok: true, text };
-}
-
-async function readText(file: string): Promise<RuleText> {
   try {
-    return { ok: true, text: await readTextFile(file) };
+    const text = await (isRuleUrl(file) ? fetchText(file, http) : readTextFile(file));
+    return { ok: true, text: text.replace(/%\{([^{}\n]+)\}/g, (all, name: string) => http.environment[name] ?? all) };
   } catch (error) {
-    return { ok: false, error: fileReason(error) };
+    return { ok: false, error: isRuleUrl(file) ? reasonOf(error) : fileReason(error) };
   }
 }
 
-async function fetchText(url: string, options: HttpClientOptions): Promise<RuleText> {
+async function fetchText(url: string, options: HttpClientOptions): Promise<string> {
   const http = new HttpClient(DEFAULT_HTTP_CONFIG, options);
   try {
     const response = await http.request('GET', url, { timeoutMs: TIMEOUT_MS, maxBodyBytes: MAX_BYTES });
-    if (response.kind === 'error') return { ok: false, error: response.message };
-    if (response.status !== 200) return { ok: false, error: `bad response status ${response.status}` };
-    if (response.truncated) return { ok: false, error: `longer than ${MAX_BYTES} bytes` };
-    return { ok: true, text: response.body };
+    if (response.kind === 'error') throw new Error(response.message);
+    if (response.status !== 200) throw new Error(`bad response status ${response.status}`);
+    if (response.truncated) throw new Error(`longer than ${MAX_BYTES} bytes`);
+    return response.body;
   } finally {
     await http.close();
   }
