@@ -1,7 +1,7 @@
 import { fileReason } from '@tocsin/common/errors/input-errors';
 import { machineClock } from '@tocsin/common/time/clock';
 import { readTextFile } from '@tocsin/config/text-file.loader';
-import type { TemplateData } from '@tocsin/notifier/receivers/templates/template-data';
+import type { TemplateData } from '@tocsin/notifier/receivers/templates/go-template-data';
 import type { TemplateLanguage, TemplateLibrary } from '@tocsin/notifier/receivers/templates/templates';
 import { type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
@@ -50,7 +50,7 @@ async function templatesOfGlobs(globs: readonly string[], language: TemplateLang
 async function dataOf(flags: FlagValues): Promise<TemplateData> {
   const file = flags.text('template.data');
   if (file === '') {
-    const { amtoolSample } = await import('@tocsin/notifier/receivers/templates/amtool-sample');
+    const { amtoolSample } = await import('@tocsin/notifier/receivers/templates/examples');
     return amtoolSample(machineClock.nowMs());
   }
   const { parseTemplateData } = await import('@tocsin/notifier/explain/templates/template-data.schema');

@@ -5,7 +5,7 @@ import type { NotifierConfig } from '../config/notifier-config';
 import { NotifierMetrics } from '../pipeline/notifier.metrics';
 import { configFileSource, type ConfigSource } from '../pipeline/reload/config-reload.service';
 import type { IntegrationRegistry } from '../receivers/integration-registry';
-import type { OutgoingContext } from '../receivers/sending/integration-context';
+import type { OutgoingContext } from '../receivers/sending/sender';
 import type { NotifierOptions } from './notifier-options';
 import { CONFIG_INVALID } from './notifier.errors';
 import { ServerUrls } from './server-urls';

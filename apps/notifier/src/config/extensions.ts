@@ -1,4 +1,5 @@
 import { didYouMean } from '@tocsin/common/errors/input-errors';
+import { type Decoder, list, object, string, withDefault } from '@tocsin/config/decode';
 import { sourceText, startOf, type YamlDocument, type YamlFinding, type YamlPlace } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { compareMatchers, type Matcher, matcherText } from '@tocsin/labels/matchers/matcher';
@@ -6,7 +7,8 @@ import { type MatcherMode, parseMatchers } from '@tocsin/labels/matchers/parse-m
 import { isMap, isScalar, isSeq, type Pair } from 'yaml';
 import { tocsinKinds } from '../receivers/integration-kinds';
 import { sectionOf } from '../receivers/receiver.schema';
-import { allMatchers } from '../routing/matchers.schema';
+import { allMatchers, type MatcherOptions } from '../routing/matchers.schema';
+import { configDecoder } from './notifier-config.schema';
 
 const TOCSIN_SECTIONS: ReadonlySet<string> = new Set(tocsinKinds.map(sectionOf));
 
@@ -45,12 +47,9 @@ class Merge {
   ) {}
 
   addToReceivers(list: YamlPlace | undefined): void {
-    const receivers = new Map(
-      this.items(this.main.at(this.main.root, 'receivers')).map(
-        (place) => [this.main.textAt(place, 'name'), place] as const,
-      ),
-    );
-    for (const entry of this.items(list)) {
+    const places = this.main.itemsAt(this.main.root, 'receivers');
+    const receivers = new Map(places.map((place) => [this.main.textAt(place, 'name'), place]));
+    for (const entry of this.main.itemsAt(list)) {
       const name = this.main.textAt(entry, 'name');
       const receiver = receivers.get(name);
       if (receiver === undefined) {
@@ -68,7 +67,7 @@ class Merge {
   /** A map has settings for all integrations of a kind. Only kinds that Alertmanager does not have can be lists of new integrations. */
   private addIntegrations(receiver: YamlPlace, setting: Pair, settings: YamlPlace | undefined): void {
     const key = nameOf(setting);
-    const integrations = this.items(this.main.at(receiver, key));
+    const integrations = this.main.itemsAt(receiver, key);
     if (settings === undefined) return;
     if (integrations.length === 0 && TOCSIN_SECTIONS.has(key) && isSeq(settings.node))
       this.addSettings([receiver], [setting]);
@@ -78,13 +77,8 @@ class Merge {
   }
 
   addToRoutes(list: YamlPlace | undefined): void {
-    const routes = new Map<string, WrittenRoute[]>();
-    for (const route of this.routesBelow(this.main.at(this.main.root, 'route'))) {
-      const same = routes.get(route.receiver);
-      if (same === undefined) routes.set(route.receiver, [route]);
-      else same.push(route);
-    }
-    for (const entry of this.items(list)) {
+    const routes = Map.groupBy(this.routesBelow(this.main.at(this.main.root, 'route')), ({ receiver }) => receiver);
+    for (const entry of this.main.itemsAt(list)) {
       const { receiver, matchers } = this.written(entry);
       const hasMatchers = this.main.at(entry, 'matchers') !== undefined;
       const found = (routes.get(receiver) ?? []).filter((route) => !hasMatchers || isSame(route.matchers, matchers));
@@ -101,7 +95,7 @@ class Merge {
   addSettings(targets: readonly YamlPlace[], settings: readonly Pair[]): void {
     for (const target of targets) {
       if (!isMap(target.node)) continue;
-      const present = new Map(this.entriesOf(target).map((entry) => [entry.key, entry.keyOffset]));
+      const present = new Map(this.main.entriesAt(target).map((entry) => [entry.key, entry.keyOffset]));
       for (const setting of settings) {
         const other = present.get(nameOf(setting));
         if (other === undefined) target.node.items.push(setting);
@@ -114,26 +108,18 @@ class Merge {
     }
   }
 
-  private entriesOf(place: YamlPlace | undefined) {
-    return isMap(place?.node) ? this.main.entries(place.node, place.path) : [];
-  }
-
-  private items(place: YamlPlace | undefined): YamlPlace[] {
-    return isSeq(place?.node) ? this.main.items(place.node, place.path) : [];
-  }
-
   private *routesBelow(place: YamlPlace | undefined): Generator<WrittenRoute> {
     if (place === undefined) return;
     yield this.written(place);
-    for (const child of this.items(this.main.at(place, 'routes'))) yield* this.routesBelow(child);
+    for (const child of this.main.itemsAt(place, 'routes')) yield* this.routesBelow(child);
   }
 
   private written(place: YamlPlace): WrittenRoute {
     const pairs = (key: string) =>
-      Object.fromEntries(this.entriesOf(this.main.at(place, key)).map((entry) => [entry.key, textOf(entry.value)]));
-    const lists = this.items(this.main.at(place, 'matchers')).map((item) =>
-      parseMatchers(textOf(item), this.matcherMode),
-    );
+      Object.fromEntries(this.main.entriesAt(place, key).map((entry) => [entry.key, this.main.textAt(entry.value)]));
+    const lists = this.main
+      .itemsAt(place, 'matchers')
+      .map((item) => parseMatchers(this.main.textAt(item), this.matcherMode));
     const matchers = lists.flatMap((parsed) => (parsed.ok ? parsed.matchers : []));
     const receiver = this.main.textAt(place, 'receiver');
     try {
@@ -153,10 +139,6 @@ class Merge {
   }
 }
 
-function textOf({ node }: YamlPlace): string {
-  return isScalar(node) ? sourceText(node) : '';
-}
-
 function isSame(a: readonly Matcher[], b: readonly Matcher[]): boolean {
   return a.length === b.length && a.every((matcher, at) => compareMatchers(matcher, b[at]!) === 0);
 }
@@ -167,4 +149,40 @@ function nameOf({ key }: Pair): string {
 
 function settingsOf(place: YamlPlace | undefined, except: readonly string[] = []): Pair[] {
   return isMap(place?.node) ? place.node.items.filter((setting) => !except.includes(nameOf(setting))) : [];
+}
+
+type Fields = Readonly<Record<string, Decoder<unknown>>>;
+
+/** The form of the file with extensions, for its JSON Schema. `addExtensions` reads the file. */
+export function extensionsForm(options: MatcherOptions): Decoder<unknown> {
+  const { route, receivers, ...others } = fieldsOf(configDecoder(options));
+  const ofReceiver = Object.entries(fieldsOf(receivers)).map(([key, field]): [string, Decoder<unknown>] => {
+    if (!key.endsWith('_configs')) return [key, field];
+    // Settings of integrations apply to all entries of the list.
+    const settings = withoutRequired(fieldsOf(field));
+    const canBeAdded = tocsinKinds.some((kind) => sectionOf(kind) === key);
+    return [
+      key,
+      canBeAdded ? withDefault({ ...settings, shape: { kind: 'one of', of: [settings, field] } }, null) : settings,
+    ];
+  });
+  const ofRoute = Object.entries(fieldsOf(route)).filter(([key]) => !['match', 'match_re', 'routes'].includes(key));
+  return withoutRequired({
+    ...others,
+    receivers: list(object({ ...Object.fromEntries(ofReceiver), name: string }, '')),
+    routes: list(object({ ...Object.fromEntries(ofRoute), receiver: string }, '')),
+  });
+}
+
+/** The fields of an object, or of the objects in a list. */
+function fieldsOf(decoder: Decoder<unknown> | undefined): Fields {
+  const shape = decoder?.shape;
+  if (shape?.kind === 'object') return shape.fields;
+  if (shape?.kind === 'list') return fieldsOf(shape.of);
+  return shape?.kind === 'later' ? fieldsOf(shape.of()) : {};
+}
+
+function withoutRequired(fields: Fields): Decoder<unknown> {
+  const optional = Object.entries(fields).map(([key, field]) => [key, withDefault(field, null)] as const);
+  return withDefault(object(Object.fromEntries(optional), ''), null);
 }

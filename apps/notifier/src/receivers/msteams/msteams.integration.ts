@@ -1,23 +1,43 @@
+import type { HttpResponse } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery';
-import { sendJson } from '../sending/json.sender';
-import { readSetting } from '../sending/secret-file.loader';
-import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { msteamsMessage } from './msteams-message';
-import { msteamsResponseOutcome } from './msteams-response';
+import { httpOutcome, RETRY_429 } from '../sending/http-outcome';
+import { sendJson } from '../sending/http.sender';
+import { settingOf } from '../sending/secret-file.loader';
+import { DELIVERED, type HttpAttempt } from '../sending/sender';
+import { renderField, TEAMS_RULES } from '../templates/field-rules';
+import type { Rendering } from '../templates/rendering';
 import type { MsteamsConfig } from './msteams.schema';
 
 /** Posts messages to a connector of Microsoft Teams. */
-export class MsteamsSender implements Sender<HttpAttempt> {
-  constructor(private readonly config: MsteamsConfig) {}
+export async function send(config: MsteamsConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
+  const url = await settingOf(config, 'webhookUrl');
+  const message = attempt.render((rendering) => msteamsMessage(config, rendering));
+  return sendJson(attempt, url, message, {
+    successOutcome: (response) => msteamsResponseOutcome(response, attempt.nowMs()),
+  });
+}
 
-  async send(attempt: HttpAttempt): Promise<DeliveryOutcome> {
-    const { webhookUrl, webhookUrlFile } = this.config;
-    const url = await readSetting(webhookUrl, webhookUrlFile, 'webhook_url_file');
-    if (!url.ok) return url.outcome;
-    const rendered = attempt.render((rendering) => msteamsMessage(this.config, rendering));
-    if (!rendered.ok) return rejected(rendered.error);
-    return sendJson(attempt, url.text, rendered.message, {
-      successOutcome: (response) => msteamsResponseOutcome(response, attempt.nowMs()),
-    });
-  }
+const RED = '8C1A1A';
+const GREEN = '2DC72D';
+const GREY = '808080';
+
+/** The request body. Source: Alertmanager, `msteams`. */
+export function msteamsMessage({ title, summary, text }: MsteamsConfig, rendering: Rendering): object {
+  const { facts } = rendering;
+  return {
+    '@context': 'http://schema.org/extensions',
+    type: 'MessageCard',
+    title: renderField(rendering, title, TEAMS_RULES.title, 'subject'),
+    summary: renderField(rendering, summary, TEAMS_RULES.title, 'subject'),
+    text: renderField(rendering, text, TEAMS_RULES.text, 'body'),
+    themeColor: facts.status === 'firing' ? RED : facts.state === 'resolved' ? GREEN : GREY,
+  };
+}
+
+/** The outcome of a response with status 2xx: connectors report errors of Teams only in the body.
+ *  Source: Microsoft, rate limiting for connectors. */
+export function msteamsResponseOutcome(response: HttpResponse, nowMs: number): DeliveryOutcome {
+  const [, status] = /Microsoft Teams endpoint returned HTTP error (\d{3})/.exec(response.body) ?? [];
+  if (status === undefined) return DELIVERED;
+  return httpOutcome({ ...response, status: Number(status) }, nowMs, RETRY_429);
 }

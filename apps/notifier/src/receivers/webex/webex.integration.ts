@@ -1,17 +1,28 @@
+import { omitEmpty } from '@tocsin/go/encoding/json';
 import type { DeliveryOutcome } from '../../notifications/delivery';
 import { RETRY_429 } from '../sending/http-outcome';
-import { sendJson } from '../sending/json.sender';
-import { type HttpAttempt, rejected, type Sender } from '../sending/sender';
-import { webexMessage } from './webex-message';
+import { sendJson } from '../sending/http.sender';
+import type { HttpAttempt } from '../sending/sender';
+import { subjectOf } from '../templates/fallback-message';
+import { type FieldRules, markdownText, plainField, renderField, truncateBytes } from '../templates/field-rules';
+import type { Rendering } from '../templates/rendering';
 import type { WebexConfig } from './webex.schema';
 
 /** Posts messages to a room of Webex. `http_config` contains the token. */
-export class WebexSender implements Sender<HttpAttempt> {
-  constructor(private readonly config: WebexConfig) {}
+export async function send(config: WebexConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
+  const message = attempt.render((rendering) => webexMessage(config, rendering));
+  return sendJson(attempt, config.apiUrl, message, { retryCodes: RETRY_429 });
+}
 
-  async send(attempt: HttpAttempt): Promise<DeliveryOutcome> {
-    const rendered = attempt.render((rendering) => webexMessage(this.config, rendering));
-    if (!rendered.ok) return rejected(rendered.error);
-    return sendJson(attempt, this.config.apiUrl, rendered.message, { retryCodes: RETRY_429 });
-  }
+/** Bytes. Source: limit of Webex, as in Alertmanager. */
+const MARKDOWN: FieldRules = { max: 7439, cut: truncateBytes, escape: markdownText };
+
+/** The request body. Source: Alertmanager, `webex`. */
+export function webexMessage({ message, roomId }: WebexConfig, rendering: Rendering): object {
+  const markdown = renderField(rendering, message, MARKDOWN, 'body');
+  return {
+    // Webex rejects empty messages.
+    markdown: markdown.trim() === '' ? plainField(subjectOf(rendering.facts), MARKDOWN) : markdown,
+    roomId: omitEmpty(rendering.required(roomId, 'room_id')),
+  };
 }
