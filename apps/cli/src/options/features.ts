@@ -1,6 +1,6 @@
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { UsageError } from '../command-line/command';
-import { FlagValues } from '../command-line/parse-flags';
+import { type FlagValues } from '../command-line/parse-flags';
 
 /** Node.js has no counterpart of Go's memory limit, and Tocsin has a timeline instead of the event recorder. */
 const WITHOUT_EFFECT: readonly string[] = ['auto-gomemlimit', 'event-recorder'];

@@ -11,11 +11,11 @@ import type { MissingDataPolicies, Rule, RuleGroup } from '../rules/rule-group';
 import type { External } from '../rules/rule-template';
 import type { AlertSender, SendContext } from '../sending/alerts-to-send';
 import type { RuleAlerts, Verdicts } from '../state/alert-state';
-import { GroupStatesService, type LatestEvaluation } from '../state/group-states.service';
+import type { GroupStatesService, LatestEvaluation } from '../state/group-states.service';
 import type { RestoredAlerts } from '../state/restored-alerts';
 import type { RecordedSeries } from '../state/rule-series';
 import type { KeptAlerts, RuleHealth, RuleProblem } from '../state/rule-state-codec';
-import { EvaluationHistory } from './evaluation-history';
+import type { EvaluationHistory } from './evaluation-history';
 
 export interface GroupEvaluation {
   readonly group: RuleGroup;
