@@ -1,4 +1,5 @@
 import { STATUS_CODES } from 'node:http';
+import { isRecord, parseJson } from '@tocsin/common/json';
 import { reasonOf } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
@@ -7,7 +8,6 @@ import { basicCredentialsIn } from '@tocsin/http/client/http-credentials.client'
 import { headerOf, type HttpResponse, statusText } from '@tocsin/http/client/http-result';
 import { UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
-import { parseJson } from '../command-line/read-input';
 import { VERSION } from '../command-line/version';
 
 export const HTTP_OPTIONS: HttpClientOptions = {
@@ -28,13 +28,6 @@ export interface CallOptions {
   readonly timeoutMs: number;
   /** File with an `http_config`; '' for none. */
   readonly httpConfigFile: string;
-}
-
-interface HttpRequest {
-  readonly method: string;
-  readonly url: URL;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body: string | null;
 }
 
 /** Like amtool, it uses the proxy of the environment. */
@@ -78,36 +71,29 @@ export async function callApi(baseUrl: string, call: ApiCall, options: CallOptio
   const [path = '', query = ''] = call.path.split('?', 2);
   url.pathname = url.pathname.replace(/(?<!\/)\/+$/, '') + path;
   url.search = query;
+  const client = await openClient(options.httpConfigFile);
   const hasBody = call.body !== undefined;
-  const response = await send(
-    {
-      method: call.method,
-      url,
-      headers: { ...headers, ...(hasBody && { 'content-type': 'application/json' }) },
-      body: hasBody ? JSON.stringify(call.body) : null,
-    },
-    options,
-  );
+  const response = await client.request(call.method, url.href, {
+    headers: { ...headers, ...(hasBody && { 'content-type': 'application/json' }) },
+    ...(hasBody && { body: JSON.stringify(call.body) }),
+    timeoutMs: options.timeoutMs,
+    maxBodyBytes: MAX_RESPONSE_BYTES,
+  });
+  await client.close();
+  if (response.kind === 'error') throw new UsageError(`cannot reach ${url.origin}: ${response.message}`);
   if (isSuccess(response) && !isPage(response)) return response.body;
   throw new UsageError(`${url.origin}: ${statusText(response)}: ${problemOf(response, url)}`);
 }
 
-async function send({ url, method, headers, body }: HttpRequest, options: CallOptions): Promise<HttpResponse> {
+async function openClient(file: string) {
   // Imported only if needed, so that other commands start faster.
   const { HttpClient } = await import('@tocsin/http/client/http-client.client');
-  const file = options.httpConfigFile;
   const config = file === '' ? BY_DEFAULT : (await import('./load-http-config')).loadHttpConfig(file);
-  let client;
   try {
-    client = new HttpClient(config, HTTP_OPTIONS);
+    return new HttpClient(config, HTTP_OPTIONS);
   } catch (error) {
     throw new UsageError(`--http.config.file ${file}: ${reasonOf(error)}`);
   }
-  const limits = { timeoutMs: options.timeoutMs, maxBodyBytes: MAX_RESPONSE_BYTES };
-  const result = await client.request(method, url.href, { headers, ...limits, ...(body !== null && { body }) });
-  await client.close();
-  if (result.kind === 'error') throw new UsageError(`cannot reach ${url.origin}: ${result.message}`);
-  return result;
 }
 
 function isSuccess({ status }: HttpResponse): boolean {
@@ -129,11 +115,7 @@ function problemOf(response: HttpResponse, { pathname }: URL): string {
 function errorMessage(response: string): string {
   const json = parseJson(response);
   if (typeof json === 'string') return json;
-  if (typeof json === 'object' && json !== null) {
-    if ('message' in json) return String(json.message);
-    if ('error' in json) return String(json.error);
-  }
-  return response.trim();
+  return isRecord(json) ? String(json['message'] ?? json['error'] ?? response.trim()) : response.trim();
 }
 
 /** Errors name the URL. As a header, the credentials are also sent after a redirect to HTTPS on the same host. */

@@ -1,7 +1,15 @@
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { Repeated } from '@tocsin/common/time/repeated';
-import type { RuleTexts, ValidRulesStore } from './valid-rules.store';
+
+/** Texts by the name of their rule file or resource. */
+export type RuleTexts = ReadonlyMap<string, string>;
+
+/** The texts of rules when all of them were last valid. */
+export interface ValidRulesStore {
+  all(): Promise<RuleTexts>;
+  change(written: RuleTexts, removed: readonly string[]): Promise<void>;
+}
 
 /** Pause after a failure, ms. */
 const RETRY_MS = 5_000;
@@ -32,11 +40,7 @@ export class ValidRulesService {
     this.checks = new Repeated({ clock, delayMs: () => CHECK_INTERVAL_MS, round: () => this.saveIfLost() });
   }
 
-  /** The last valid text of a file or resource; null if there is none. */
-  get(name: string): Promise<string | null> {
-    return this.store.get(name);
-  }
-
+  /** The last valid texts of files or resources. */
   all(): Promise<RuleTexts> {
     return this.store.all();
   }
