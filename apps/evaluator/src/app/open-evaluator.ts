@@ -1,21 +1,25 @@
 import { AppError } from '@tocsin/common/errors/app-error';
 import { ShutdownService } from '@tocsin/common/lifecycle/shutdown.service';
+import { buildInfoLabels } from '@tocsin/common/metrics/build-info';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { parseExternalUrl } from '@tocsin/http/server/external-url';
 import { hostPort } from '@tocsin/http/server/listen-address';
 import { type Listener, listenOn } from '@tocsin/http/server/listener.client';
 import { remoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
+import { type AlertsMessage, alertsQueue } from '@tocsin/state/queue/alerts.queue';
+import { InProcessQueue } from '@tocsin/state/queue/in-process-queue';
+import type { QueueProducer } from '@tocsin/state/queue/queue';
 import { type OpenDatasource, openDatasource } from '../datasource/open-datasource.client';
-import { EvaluatorMetrics } from '../metrics/evaluator.metrics';
-import { ActiveFiles } from '../reload/active-files';
+import { EvaluatorMetrics, prometheusVersion } from '../metrics/evaluator.metrics';
+import { ActiveFiles } from '../reload/evaluator-files.loader';
 import { RemoteWriteService } from '../remote-write/remote-write.service';
 import type { External } from '../rules/rule-template';
 import { METRICS_SINCE } from '../scheduling/group-schedule';
+import { AlertmanagerAlertSender } from '../sending/alertmanager-alert.sender';
+import { CombinedAlertSender, QueueAlertSender } from '../sending/combined-alert.sender';
 import { systemGroup } from '../system-alerts/system-rules';
 import type { EvaluatorOptions } from './evaluator-options';
-import { EVALUATOR_URL_INVALID } from './evaluator.errors';
 import type { LoadedEvaluator } from './load-evaluator';
-import { type AlertSenders, openAlertSenders } from './open-alert-senders';
 import { type EvaluatorStores, openStores } from './open-stores';
 
 export interface OpenEvaluator extends LoadedEvaluator {
@@ -43,13 +47,10 @@ export async function openEvaluator(loaded: LoadedEvaluator): Promise<OpenEvalua
   const { backend, log } = options;
   const shutdown = new ShutdownService(backend.clock, log);
   const registry = new MetricsRegistry();
-  const metrics = new EvaluatorMetrics(registry, options.build);
+  const metrics = new EvaluatorMetrics(registry);
   const active = new ActiveFiles(files, resources);
   const { kubernetes } = loaded;
-  if (kubernetes !== null) {
-    shutdown.add('intake', 'rules of the Kubernetes API', () => kubernetes.stop());
-    metrics.observeKubernetes(kubernetes, () => active.resourceErrors);
-  }
+  if (kubernetes !== null) shutdown.add('intake', 'rules of the Kubernetes API', () => kubernetes.stop());
 
   const listeners = await listenOn(options.listen);
   const pushListeners = await listenOn(options.metricsSource ? options.listenForPushes : []);
@@ -60,23 +61,33 @@ export async function openEvaluator(loaded: LoadedEvaluator): Promise<OpenEvalua
   const datasource = openDatasource(options, http);
   const self = { name: options.instance, address, details: detailsOf(datasource) };
   const stores = openStores(backend, self, outageOptions(options, active), log);
-  metrics.observeState(stores.unreadable, () => stores.mode?.isAlone ?? false);
   shutdown.add('stores', 'state', () => stores.stop());
   for (const rules of loaded.validRules) shutdown.add('queues', 'valid rules', () => rules.stop());
   const remoteWrite = new RemoteWriteService({ ...stores, http, registry, log });
   shutdown.add('queues', 'remote write', () => remoteWrite.stop());
   await remoteWrite.writer.prepare(files.config.remoteWrites, files.config.externalLabels).use();
-  const alerts = await openAlertSenders(options, { active, http, metrics, shutdown, mode: stores.mode });
+  const alerts = await openAlertSenders(options, { active, http, metrics, shutdown, stores });
   if (options.metricsSource) {
     registry.include(options.metricsSource);
     // The metrics source has it, too. Without labels, it must not appear twice.
     registry.removeSingleMetric(remoteWriteMetrics.highest.name);
   }
-  if (datasource !== null) shutdown.add('queues', 'datasource', () => datasource.client.close());
+  if (datasource?.kind === 'remote') shutdown.add('queues', 'datasource', () => datasource.servers.close());
 
   const external = (): External => ({ labels: active.config.externalLabels, url });
   const connections = { listeners, pushListeners, address, stores, remoteWrite, alerts, datasource };
-  return { ...loaded, ...connections, active, external, registry, metrics, shutdown };
+  const opened = { ...loaded, ...connections, active, external, registry, metrics, shutdown };
+  registry.beforeScrape(() => setGauges(opened));
+  return opened;
+}
+
+function setGauges({ options: { build }, metrics: { all }, stores, kubernetes, active, alerts }: OpenEvaluator): void {
+  all.buildInfo.set(buildInfoLabels({ ...build, version: prometheusVersion(build.version) }), 1);
+  all.unreadableRows.set(stores.unreadable.count);
+  all.alone.set(stores.mode?.isAlone ? 1 : 0);
+  all.kubernetesUnavailable.set(kubernetes?.isCurrent === false ? 1 : 0);
+  all.resourceErrors.set(active.resources.errors.length);
+  all.alertmanagers.set(alerts.sender.alertmanagers);
 }
 
 function outageOptions(options: EvaluatorOptions, active: ActiveFiles) {
@@ -94,6 +105,60 @@ function detailsOf(datasource: OpenDatasource | null): Readonly<Record<string, s
 
 function externalUrlOf({ externalUrl, hostname }: EvaluatorOptions, port: number, isSecure: boolean): string {
   const parsed = parseExternalUrl({ externalUrl, routePrefix: undefined, hostname, port, isSecure });
-  if (!parsed.ok) throw new AppError(EVALUATOR_URL_INVALID, parsed.error);
+  if (!parsed.ok) throw new AppError('evaluator.external-url-invalid', parsed.error);
   return parsed.externalUrl;
+}
+
+interface AlertSenders {
+  /** Sends to the Alertmanagers and the notifier. */
+  readonly sender: CombinedAlertSender;
+  readonly alertmanagers: AlertmanagerAlertSender;
+}
+
+type SenderParts = Pick<OpenEvaluator, 'active' | 'http' | 'metrics' | 'shutdown' | 'stores'>;
+
+async function openAlertSenders(options: EvaluatorOptions, parts: SenderParts): Promise<AlertSenders> {
+  const { active, http, metrics, shutdown, stores } = parts;
+  const alertmanagers = new AlertmanagerAlertSender(http, metrics, options.log);
+  alertmanagers.prepare(active.config.alertmanagers).use();
+  const producer = await openProducer(options, parts);
+  const isCutOff = (): boolean => !options.notifier && stores.mode?.isAlone === true;
+  const sender = new CombinedAlertSender({
+    alertmanagers,
+    notifier: producer && new QueueAlertSender(producer, metrics, options.backend.clock, isCutOff),
+    // Who starts a notifier in this process wants it to notify, also if prometheus.yml still names the old Alertmanager.
+    queueUse: options.notifier && options.notifierQueue === 'auto' ? 'always' : options.notifierQueue,
+    relabelConfigs: () => active.config.alertRelabelConfigs,
+  });
+  shutdown.add('queues', 'alerts', () => sender.close());
+  return { sender, alertmanagers };
+}
+
+/** Sends to the notifier of this installation; null if there is none. */
+async function openProducer(
+  options: EvaluatorOptions,
+  { shutdown, stores }: SenderParts,
+): Promise<QueueProducer<AlertsMessage> | null> {
+  const { backend, log } = options;
+  const inProcess = openInProcess(options, shutdown);
+  if (backend.kind !== 'redis') return inProcess;
+  // Imported only if needed, because loading BullMQ takes as long as half of the start.
+  const { openBullmqProducer } = await import('@tocsin/state/queue/bullmq-queue');
+  const queue = openBullmqProducer({ ...backend, definition: alertsQueue, log });
+  return {
+    add: (message) => ((stores.mode?.isAlone && inProcess) || queue).add(message),
+    close: () => queue.close(),
+  };
+}
+
+function openInProcess(
+  { backend, notifier, log }: EvaluatorOptions,
+  shutdown: ShutdownService,
+): QueueProducer<AlertsMessage> | null {
+  if (!notifier) return null;
+  const queue = new InProcessQueue({ definition: alertsQueue, clock: backend.clock, log });
+  queue.consume((message) => notifier.receive(message));
+  // In the same phase as the evaluations, because they wait until this queue ends its retries.
+  shutdown.add('workers', 'alerts in process', () => queue.close());
+  return queue;
 }

@@ -1,4 +1,5 @@
 import type { Labels } from '@tocsin/labels/label-set';
+import type { EncodedSeries } from '@tocsin/remote-write/remote-write-target.service';
 import { type EncodedSample, seriesOf, writeRequest } from '@tocsin/remote-write/write-request';
 import type { SeriesBatch } from '../recording/series-writer';
 import type { Addition } from './sample-queue';
@@ -15,12 +16,7 @@ export interface SampleRecord {
 /** A rule and the number of its consecutive series. */
 export type SeriesOfRule = readonly [ruleId: string, series: number];
 
-/** A series with its sample, encoded for a request. */
-export interface EncodedSeries {
-  readonly ruleId: string;
-  readonly bytes: Uint8Array;
-  readonly atMs: number;
-}
+type EncodedSeriesOfRule = EncodedSeries & { readonly ruleId: string };
 
 /** Encodes a record with one character for each byte. Nearly all are ASCII, so UTF-8 takes no more space. */
 export function encodeRecord({ atMs, seriesPerRule, request }: SampleRecord): string {
@@ -44,10 +40,10 @@ export function decodeRecord(text: string): SampleRecord {
 }
 
 /** Splits the request of a record into series. */
-export function encodedSeries({ atMs, seriesPerRule, request }: SampleRecord): EncodedSeries[] {
+export function encodedSeries({ atMs, seriesPerRule, request }: SampleRecord): EncodedSeriesOfRule[] {
   let rule = 0;
   let before = 0;
-  return seriesOf(request).map((bytes, at): EncodedSeries => {
+  return seriesOf(request).map((bytes, at) => {
     while (at - before >= (seriesPerRule[rule]?.[1] ?? Infinity)) before += seriesPerRule[rule++]![1];
     return { ruleId: seriesPerRule[rule]?.[0] ?? '', bytes, atMs };
   });
@@ -63,6 +59,7 @@ export interface SeriesEncoder {
 
 interface SampleOfRule extends EncodedSample {
   readonly ruleId: string;
+  readonly atMs: number;
 }
 
 /** Converts a batch to records for one target, oldest timestamp first. `dropped`: number of series that relabelling
@@ -71,22 +68,17 @@ export function samplesToQueue(
   target: SeriesEncoder,
   { groupId, rules }: SeriesBatch,
 ): { readonly additions: readonly Addition[]; readonly dropped: number } {
-  const byTimestamp = new Map<number, SampleOfRule[]>();
+  const sent: SampleOfRule[] = [];
   let dropped = 0;
   for (const { ruleId, samples } of rules) {
     for (const { labels, value, atMs } of samples) {
       const encoded = target.encoded(labels);
-      if (encoded === null) {
-        dropped++;
-        continue;
-      }
-      let others = byTimestamp.get(atMs);
-      if (others === undefined) byTimestamp.set(atMs, (others = []));
-      others.push({ ruleId, labels: encoded, value });
+      if (encoded === null) dropped++;
+      else sent.push({ ruleId, labels: encoded, value, atMs });
     }
   }
   const additions: Addition[] = [];
-  for (const [atMs, all] of [...byTimestamp].sort(([a], [b]) => a - b)) {
+  for (const [atMs, all] of [...Map.groupBy(sent, ({ atMs }) => atMs)].sort(([a], [b]) => a - b)) {
     for (let from = 0; from < all.length; from += target.maxSamplesPerSend) {
       const part = all.slice(from, from + target.maxSamplesPerSend);
       const text = encodeRecord({ atMs, seriesPerRule: seriesPerRuleOf(part), request: writeRequest(part, atMs) });

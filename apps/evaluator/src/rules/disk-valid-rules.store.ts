@@ -1,5 +1,5 @@
 import { committedIfPossible, type TableStore, type TextTable } from '@tocsin/state/disk/disk-table';
-import type { RuleTexts, ValidRulesStore } from './valid-rules.store';
+import type { RuleTexts, ValidRulesStore } from './valid-rules.service';
 
 /** Valid rules on disk. */
 export class DiskValidRules implements ValidRulesStore {
@@ -10,10 +10,6 @@ export class DiskValidRules implements ValidRulesStore {
     source: string,
   ) {
     this.table = store.textTable(`valid-rules-${source}`);
-  }
-
-  async get(name: string): Promise<string | null> {
-    return this.table.get(name) ?? null;
   }
 
   async all(): Promise<RuleTexts> {

@@ -1,3 +1,7 @@
+import { loadZone, UTC, type Zone } from '@tocsin/go/time/zone';
+import type { TimeMute } from '../notifications/suppression';
+import type { Route } from '../routing/route';
+
 /** Includes both ends. */
 export interface Range {
   readonly begin: number;
@@ -23,29 +27,70 @@ export interface TimeInterval {
 /** The elements of each named interval. The interval contains a time if one of its elements does. */
 export type TimeIntervals = ReadonlyMap<string, readonly TimeInterval[]>;
 
-/** Index 0 is Sunday. */
-export const WEEKDAYS: readonly string[] = [
-  'sunday',
-  'monday',
-  'tuesday',
-  'wednesday',
-  'thursday',
-  'friday',
-  'saturday',
-];
+/** Whether the time is in one range of each field that is not null. */
+export function containsTime(interval: TimeInterval, nowMs: number): boolean {
+  const { times, weekdays, daysOfMonth, months, years, location } = interval;
+  const time = new Date(localMsAt(nowMs, zoneOf(location)));
+  const minute = time.getUTCHours() * 60 + time.getUTCMinutes();
+  return (
+    isInOne(times, ({ begin, end }) => minute >= begin && minute < end) &&
+    isInOne(daysOfMonth, (range) => containsDay(range, time)) &&
+    isInOne(months, containing(time.getUTCMonth() + 1)) &&
+    isInOne(weekdays, (range) => containsWeekday(range, time.getUTCDay())) &&
+    isInOne(years, containing(time.getUTCFullYear()))
+  );
+}
 
-/** Index 0 is January. */
-export const MONTHS: readonly string[] = [
-  'january',
-  'february',
-  'march',
-  'april',
-  'may',
-  'june',
-  'july',
-  'august',
-  'september',
-  'october',
-  'november',
-  'december',
-];
+/** Null contains every value, an empty list none. */
+function isInOne(ranges: readonly Range[] | null, contains: (range: Range) => boolean): boolean {
+  return ranges === null || ranges.some(contains);
+}
+
+function containing(value: number): (range: Range) => boolean {
+  return ({ begin, end }) => value >= begin && value <= end;
+}
+
+/** A range that begins after its end goes beyond the end of the week. */
+function containsWeekday({ begin, end }: Range, day: number): boolean {
+  return begin <= end ? day >= begin && day <= end : day >= begin || day <= end;
+}
+
+/** Negative days count from the end of the month. */
+function containsDay({ begin, end }: Range, time: Date): boolean {
+  const length = new Date(Date.UTC(time.getUTCFullYear(), time.getUTCMonth() + 1, 0)).getUTCDate();
+  const inMonth = (day: number): number => (day < 0 ? length + day + 1 : day);
+  return time.getUTCDate() >= inMonth(begin) && time.getUTCDate() <= inMonth(end);
+}
+
+/** The names of intervals that contain the time. As in Alertmanager, a name is repeated for each element that contains it. */
+export function intervalsContaining(names: readonly string[], intervals: TimeIntervals, nowMs: number): string[] {
+  return names.flatMap((name) =>
+    (intervals.get(name) ?? []).filter((interval) => containsTime(interval, nowMs)).map(() => name),
+  );
+}
+
+/** Null: the route is not muted at this time. Active intervals are checked before mute intervals. Source: Alertmanager, stages
+ *  TimeActive and TimeMute. */
+export function timeMute(
+  route: Pick<Route, 'activeTimeIntervals' | 'muteTimeIntervals'>,
+  intervals: TimeIntervals,
+  nowMs: number,
+): TimeMute | null {
+  const { activeTimeIntervals: active, muteTimeIntervals: mute } = route;
+  if (active.length > 0 && intervalsContaining(active, intervals, nowMs).length === 0) {
+    return { kind: 'active_time_interval', names: active };
+  }
+  const names = intervalsContaining(mute, intervals, nowMs);
+  return names.length > 0 ? { kind: 'mute_time_interval', names } : null;
+}
+
+/** Null: UTC. The name was checked with the configuration. */
+export function zoneOf(location: string | null): Zone {
+  const loaded = loadZone(location ?? '');
+  return loaded.ok ? loaded.zone : UTC;
+}
+
+/** The local time in ms since 1970-01-01 00:00, as if all days had 24 hours: 09:00 is always 9 hours after midnight. */
+export function localMsAt(atMs: number, zone: Zone): number {
+  return atMs + zone.at(Math.floor(atMs / 1000)).offsetSec * 1000;
+}

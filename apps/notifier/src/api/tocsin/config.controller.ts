@@ -1,21 +1,34 @@
 import { Controller, Get, Inject, Res } from '@nestjs/common';
-import type * as api from '@tocsin/api/config';
+import type { ConfigLint, RunningConfig } from '@tocsin/api/config';
+import type * as api from '@tocsin/api/routes';
+import type { Schedule as ShownSchedule, Schedules } from '@tocsin/api/schedules';
+import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { sendJson } from '@tocsin/http/server/error.filter';
+import { matcherText } from '@tocsin/labels/matchers/matcher';
 import type { FastifyReply } from 'fastify';
-import { API_PARTS, type ApiParts } from '../v2/api-parts';
+import type { NotifierConfig } from '../../config/notifier-config';
+import { type Schedule, shiftsBetween } from '../../on-call/schedule';
+import type { GroupIndex } from '../../pipeline/groups';
+import type { Route } from '../../routing/route';
+import { spansOf } from '../../time-intervals/interval-spans';
+import { intervalsContaining, type TimeIntervals, timeMute } from '../../time-intervals/time-interval';
+import { intervalView } from '../../time-intervals/time-interval.schema';
+import { API_PARTS, type ApiParts } from '../api-parts';
 
-/** `/api/tocsin/v1/config`: the running configuration and its warnings. */
-@Controller('api/tocsin/v1/config')
+/** The running configuration. */
+@Controller('api/tocsin/v1')
 export class ConfigController {
-  constructor(@Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'active'>) {}
+  constructor(@Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'active' | 'clock'>) {}
 
-  @Get()
+  @Get('config')
   get(@Res() reply: FastifyReply): void {
     const { original, hash } = this.parts.active.config;
-    sendJson(reply, { config: original(), hash: String(hash) } satisfies api.RunningConfig);
+    sendJson(reply, { config: original(), hash: String(hash) } satisfies RunningConfig);
   }
 
-  @Get('lint')
+  @Get('config/lint')
   lint(@Res() reply: FastifyReply): void {
     const { lint } = this.parts.active.config;
     const findings = lint.map(({ code, file, line, column, message }) => ({
@@ -25,6 +38,88 @@ export class ConfigController {
       column,
       message,
     }));
-    sendJson(reply, { findings } satisfies api.ConfigLint);
+    sendJson(reply, { findings } satisfies ConfigLint);
   }
+
+  /** The routing tree with its numbers of groups and alerts, and the time intervals. */
+  @Get('routes')
+  routes(@Res() reply: FastifyReply): void {
+    const { active, clock } = this.parts;
+    sendJson(reply, routesJson(active.config, active.groups, clock.nowMs()));
+  }
+
+  /** Who is on call, now and in the next weeks. */
+  @Get('schedules')
+  async schedules(@Res() reply: FastifyReply): Promise<void> {
+    const { active, clock } = this.parts;
+    sendJson(reply, await runInSlices(schedulesJson(active.config.schedules, clock.nowMs())));
+  }
+}
+
+const DAY_MS = 24 * 3_600_000;
+const HOUR_MS = 3_600_000;
+
+function routesJson(
+  { routes, timeIntervals }: Pick<NotifierConfig, 'routes' | 'timeIntervals'>,
+  groups: Pick<GroupIndex, 'groups' | 'members'>,
+  nowMs: number,
+): api.Routes {
+  const counts = new Map<string, { groups: number; alerts: number }>();
+  for (const { id, route } of groups.groups()) {
+    const count = counts.get(route.id) ?? { groups: 0, alerts: 0 };
+    counts.set(route.id, { groups: count.groups + 1, alerts: count.alerts + groups.members(id).size });
+  }
+  const routeJson = (route: Route): api.Route => ({
+    id: route.id,
+    receiver: route.receiver,
+    matchers: route.matchers.map(matcherText),
+    continue: route.continue,
+    groupBy: route.groupBy === 'all' ? ['...'] : route.groupBy,
+    groupWait: formatPrometheusDuration(route.groupWaitMs),
+    groupInterval: formatPrometheusDuration(route.groupIntervalMs),
+    repeatInterval: formatPrometheusDuration(route.repeatIntervalMs),
+    muteTimeIntervals: route.muteTimeIntervals,
+    activeTimeIntervals: route.activeTimeIntervals,
+    isMutedByTime: timeMute(route, timeIntervals, nowMs) !== null,
+    groups: counts.get(route.id)?.groups ?? 0,
+    alerts: counts.get(route.id)?.alerts ?? 0,
+    routes: route.children.map(routeJson),
+  });
+  return { route: routeJson(routes.root), timeIntervals: intervalsJson(timeIntervals, nowMs) };
+}
+
+function intervalsJson(intervals: TimeIntervals, nowMs: number): api.TimeInterval[] {
+  const fromMs = Math.floor(nowMs / HOUR_MS) * HOUR_MS - DAY_MS;
+  return Array.from(intervals, ([name, elements]) => ({
+    name,
+    isActive: intervalsContaining([name], intervals, nowMs).length > 0,
+    elements: elements.map(intervalView),
+    spans: spansOf(elements, fromMs, fromMs + 9 * DAY_MS).map((span) => ({
+      from: formatRfc3339Millis(span.fromMs),
+      to: formatRfc3339Millis(span.toMs),
+    })),
+  }));
+}
+
+/** Clients may be in another time zone. */
+const LOCAL_NAME = new Intl.DateTimeFormat().resolvedOptions().timeZone;
+
+const SHOWN_MS = 28 * 24 * 3_600_000;
+
+function* schedulesJson(schedules: readonly Schedule[], nowMs: number): Sliced<Schedules> {
+  const shown: ShownSchedule[] = [];
+  const endMs = nowMs + SHOWN_MS;
+  for (const schedule of schedules) {
+    const shifts = yield* shiftsBetween(schedule, nowMs, endMs);
+    shown.push({
+      name: schedule.name,
+      location: schedule.zone.name === 'Local' ? LOCAL_NAME : schedule.zone.name,
+      shifts: shifts.map((shift) => ({
+        person: shift.person,
+        from: formatRfc3339Millis(shift.startMs),
+        until: shift.endMs === endMs ? null : formatRfc3339Millis(shift.endMs),
+      })),
+    });
+  }
+  return { schedules: shown };
 }
