@@ -1,9 +1,9 @@
-import { BUILD_INFO_LABELS, type BuildInfo, buildInfoLabels } from '@tocsin/common/metrics/build-info';
+import { BUILD_INFO_LABELS } from '@tocsin/common/metrics/build-info';
 import { counter, gauge, histogram, type MetricDefinition, summary } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import { DiscoveryMetrics } from '@tocsin/prometheus-config/discovery/discovery.metrics';
-import { type UnreadableRows, unreadableRowsGauge } from '@tocsin/state/stored/unreadable-rows';
-import { type Gauge, Summary } from 'prom-client';
+import { unreadableRowsGauge } from '@tocsin/state/stored/unreadable-rows';
+import type { Gauge } from 'prom-client';
 import { groupKey, type RuleGroup } from '../rules/rule-group';
 
 const DURATION_BUCKETS = [0.01, 0.1, 1, 10, 100] as const;
