@@ -1,4 +1,4 @@
-// The syntax tree of a template. It is immutable: `editTree` creates changed copies that share unchanged nodes.
+// The syntax tree of a template. It is immutable: the escaper for HTML makes changed copies.
 
 /** The text of a template. Positions of nodes are UTF-16 offsets in it. */
 export interface Source {
@@ -132,7 +132,6 @@ export interface NumberNode {
   /** Source text. */
   readonly text: string;
   readonly int: bigint | null;
-  readonly uint: bigint | null;
   readonly float: number | null;
 }
 

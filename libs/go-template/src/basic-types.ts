@@ -1,20 +1,14 @@
 // Go's built-in types, and functions that create other types.
-import type { Budget } from './budget';
 import {
-  type ErrorType,
   EntryMap,
-  type Failure,
   type Field,
-  type FuncType,
-  GoError,
-  GoFunc,
+  type GoFunc,
   GoList,
   type GoMap,
   GoStruct,
   type GoType,
   type InterfaceType,
   type ListType,
-  type MapKey,
   type MapType,
   type Method,
   Scalar,
@@ -34,24 +28,13 @@ export function scalarType(name: string, kind: ScalarType['kind'], methods: Meth
 export const BOOL = scalarType('bool', 'bool');
 export const STRING = scalarType('string', 'string');
 export const INT = scalarType('int', 'int');
-export const INT8 = scalarType('int8', 'int8');
-export const INT16 = scalarType('int16', 'int16');
-/** Also `rune`. */
-export const INT32 = scalarType('int32', 'int32');
 export const INT64 = scalarType('int64', 'int64');
-export const UINT = scalarType('uint', 'uint');
 /** Also `byte`. */
 export const UINT8 = scalarType('uint8', 'uint8');
-export const UINT16 = scalarType('uint16', 'uint16');
-export const UINT32 = scalarType('uint32', 'uint32');
-export const UINT64 = scalarType('uint64', 'uint64');
-export const FLOAT32 = scalarType('float32', 'float32');
 export const FLOAT64 = scalarType('float64', 'float64');
 
 /** `interface {}`. */
 export const ANY: InterfaceType = { kind: 'interface', name: 'interface {}', isNamed: false, methods: new Map() };
-/** `error`. */
-export const ERROR: InterfaceType = { kind: 'interface', name: 'error', isNamed: true, methods: new Map() };
 /** A parameter of type `reflect.Value`, as in Go's built-in functions. Accepts any value including nil. */
 export const REFLECT: InterfaceType = { kind: 'interface', name: 'reflect.Value', isNamed: true, methods: new Map() };
 
@@ -65,17 +48,10 @@ export function listType(elem: GoType, name?: string, methods: Methods<GoList> =
   return { kind: 'slice', name: name ?? `[]${elem.name}`, isNamed, elem, methods: methodTable(methods) };
 }
 
-/** `map[key]elem`, or a named type declared as that. */
-export function mapType(key: ScalarType, elem: GoType, name?: string, methods: Methods<GoMap> = {}): MapType {
+/** `map[string]elem`, or a named type declared as that. */
+export function mapType(elem: GoType, name?: string, methods: Methods<GoMap> = {}): MapType {
   const isNamed = name !== undefined;
-  return {
-    kind: 'map',
-    name: name ?? `map[${key.name}]${elem.name}`,
-    isNamed,
-    key,
-    elem,
-    methods: methodTable(methods),
-  };
+  return { kind: 'map', name: name ?? `map[string]${elem.name}`, isNamed, elem, methods: methodTable(methods) };
 }
 
 /** A struct type. If its name starts with `*`, values are pointers. Fields are printed in this order. */
@@ -98,51 +74,22 @@ export function structType<Self>(
   };
 }
 
-/** A type of errors. */
-export function errorType(name: string): ErrorType {
-  const message: Method<GoError> = { ...signature([], STRING), call: (error) => error.message };
-  return { kind: 'error', name, isNamed: true, methods: new Map([['Error', message]]) };
-}
-
-const ERROR_STRING = errorType('*errors.errorString');
-
-/** Creates an error value. */
-export function goError(message: string, type = ERROR_STRING): GoError {
-  return new GoError(type, message);
-}
-
 export const STRINGS = listType(STRING);
 export const ANYS = listType(ANY);
-export const STRING_MAP = mapType(STRING, STRING);
-export const ANY_MAP = mapType(STRING, ANY);
-
-type SignatureOptions = Partial<Pick<Signature, 'isVariadic' | 'mayFail'>>;
+export const STRING_MAP = mapType(STRING);
+export const ANY_MAP = mapType(ANY);
 
 /** With `isVariadic`, the last parameter can be repeated. */
-export function signature(params: readonly GoType[], result: GoType, options: SignatureOptions = {}): Signature {
-  return { params, result, isVariadic: options.isVariadic ?? false, mayFail: options.mayFail ?? false };
+export function signature(params: readonly GoType[], result: GoType, { isVariadic = false } = {}): Signature {
+  return { params, result, isVariadic };
 }
 
 /** Creates a function for templates. */
-export function goFunc(of: Signature, call: (args: readonly Value[], budget: Budget) => Value | Failure): GoFunc {
-  const params = of.params.map(({ name }, place) =>
-    of.isVariadic && place === of.params.length - 1 ? `...${name}` : name,
-  );
-  const result = of.mayFail ? `(${of.result.name}, error)` : of.result.name;
-  const type: FuncType = {
-    ...of,
-    kind: 'func',
-    name: `func(${params.join(', ')}) ${result}`,
-    isNamed: false,
-    methods: new Map(),
-  };
-  return new GoFunc(type, call);
+export function goFunc(of: Signature, call: GoFunc['call']): GoFunc {
+  return { ...of, call };
 }
 
-export function method<Self>(
-  of: Signature,
-  call: (self: Self, args: readonly Value[], budget: Budget) => Value | Failure,
-): Method<Self> {
+export function method<Self>(of: Signature, call: Method<Self>['call']): Method<Self> {
   return { ...of, call };
 }
 
@@ -171,11 +118,6 @@ export function scalar(type: ScalarType, value: bigint | number | string | boole
   return type === STRING || type === INT || type === FLOAT64 || type === BOOL ? value : new Scalar(type, value);
 }
 
-/** Converts the key of a map to a value. */
-export function keyValue(type: MapType, key: MapKey): Value {
-  return scalar(type.key, key);
-}
-
 /** The zero value of a type. */
 export function zeroOf(type: GoType): Value {
   switch (type.kind) {
@@ -183,7 +125,6 @@ export function zeroOf(type: GoType): Value {
       return scalar(type, '');
     case 'bool':
       return scalar(type, false);
-    case 'float32':
     case 'float64':
       return scalar(type, 0);
     case 'slice':
@@ -192,9 +133,7 @@ export function zeroOf(type: GoType): Value {
       return new EntryMap(type, new Map(), true);
     case 'struct':
       return type.isPointer ? null : zeroStruct(type);
-    case 'func':
     case 'interface':
-    case 'error':
       return null;
     default:
       return scalar(type, 0n);
@@ -211,23 +150,10 @@ function zeroStruct({ name, fields }: StructType): GoStruct {
 /** Whether a value of type `from` can be assigned to type `to`. */
 export function isAssignable(from: GoType, to: GoType): boolean {
   if (from === to || to === ANY || to === REFLECT) return true;
-  if (to === ERROR) return from.methods.has('Error');
   if (from.isNamed && to.isNamed) return false;
-  if (from.kind === 'slice' && to.kind === 'slice') return from.elem === to.elem;
-  if (from.kind === 'map' && to.kind === 'map') return from.key === to.key && from.elem === to.elem;
-  return from.kind === 'func' && to.kind === 'func' && from.name === to.name;
+  return 'elem' in from && 'elem' in to && from.kind === to.kind && from.elem === to.elem;
 }
 
 function methodTable<Self>(methods: Methods<Self>): ReadonlyMap<string, Method<Self>> {
   return new Map(Object.entries(methods));
-}
-
-export function isIntKind(kind: string): boolean {
-  return /^u?int/.test(kind);
-}
-
-/** Converts an integer to a type. Higher bits are lost. */
-export function wrapInt(value: bigint, kind: string): bigint {
-  const bits = Number(/[0-9]+$/.exec(kind)?.[0] ?? 64);
-  return kind.startsWith('u') ? BigInt.asUintN(bits, value) : BigInt.asIntN(bits, value);
 }

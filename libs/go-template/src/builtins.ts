@@ -1,48 +1,19 @@
 // The built-in functions of templates. Source: Go `text/template`.
-import {
-  ANY,
-  BOOL,
-  goFunc,
-  INT,
-  isAssignable,
-  pointeeName,
-  REFLECT,
-  scalar,
-  signature,
-  STRING,
-  typeOf,
-  zeroOf,
-  isIntKind,
-  wrapInt,
-} from './basic-types';
+import { queryEscape } from '@tocsin/go/net/url';
+import { escapeHtml, escapeJs } from '@tocsin/go/text/escape';
+import { byteLength } from '@tocsin/go/text/strings';
+import { ANY, BOOL, goFunc, INT, pointeeName, REFLECT, signature, STRING, typeOf } from './basic-types';
 import type { Budget } from './budget';
 import { isAtMost, isEqual, isLess, negated } from './compare';
 import { indirect } from './fmt/print-value';
 import { sprint, sprintln } from './fmt/sprint';
 import { sprintf } from './fmt/sprintf';
-import { escapeHtml, escapeJs } from '@tocsin/go/text/escape';
-import { queryEscape } from '@tocsin/go/net/url';
-import { byteLength } from '@tocsin/go/text/strings';
 import { indexValue } from './index-slice';
-import {
-  Boxed,
-  type Slot,
-  isTrue,
-  Failure,
-  GoFunc,
-  GoList,
-  GoMap,
-  type GoType,
-  Scalar,
-  type ScalarType,
-  textOf,
-  type Value,
-} from './value';
-import { canBeNil } from './validate-arg';
+import { Boxed, Failure, type GoFunc, GoList, GoMap, isTrue, Scalar, type Slot, textOf, type Value } from './value';
 
-const variadic = { isVariadic: true, mayFail: true };
+const variadic = { isVariadic: true };
 const anyNumber = signature([REFLECT, REFLECT], REFLECT, variadic);
-const compared = signature([REFLECT, REFLECT], BOOL, { mayFail: true });
+const compared = signature([REFLECT, REFLECT], BOOL);
 const printed = signature([ANY], STRING, { isVariadic: true });
 
 /** By name. `and`, `or`, `call`, `len` and `slice` are implemented by `PipelineCompiler` and have only types here. */
@@ -50,7 +21,7 @@ export const BUILTINS: ReadonlyMap<string, GoFunc> = new Map([
   ['and', goFunc(anyNumber, unreachable)],
   ['or', goFunc(anyNumber, unreachable)],
   ['call', goFunc(anyNumber, unreachable)],
-  ['len', goFunc(signature([REFLECT], INT, { mayFail: true }), unreachable)],
+  ['len', goFunc(signature([REFLECT], INT), unreachable)],
   ['not', goFunc(signature([REFLECT], BOOL), ([value = null]) => !isTrue(value))],
   ['index', goFunc(anyNumber, indexValue)],
   ['slice', goFunc(anyNumber, unreachable)],
@@ -100,38 +71,7 @@ export function lengthOf(slot: Slot): Value | Failure {
   return typeof plain === 'string' ? BigInt(byteLength(plain)) : new Failure(`len of type ${pointeeName(value)}`);
 }
 
-/** Calls a function value. `name`: its name in the template. */
-export function callValue(name: string, [func = null, ...args]: readonly Value[], budget: Budget): Value | Failure {
-  if (func === null) return new Failure('call of nil');
-  if (!(func instanceof GoFunc)) return new Failure(`non-function ${name} of type ${typeOf(func).name}`);
-  const { params, isVariadic } = func.type;
-  if (isVariadic && args.length < params.length - 1) {
-    return new Failure(`wrong number of args for ${name}: got ${args.length} want at least ${params.length - 1}`);
-  }
-  if (!isVariadic && args.length !== params.length) {
-    return new Failure(`wrong number of args for ${name}: got ${args.length} want ${params.length}`);
-  }
-  const prepared: Value[] = [];
-  for (const [place, arg] of args.entries()) {
-    const type = params[isVariadic ? Math.min(place, params.length - 1) : place] ?? ANY;
-    const value = prepareArg(arg, type);
-    if (value instanceof Failure) return new Failure(`arg ${place}: ${value.message}`);
-    prepared.push(value);
-  }
-  return func.call(prepared, budget);
-}
-
-function prepareArg(value: Value, type: GoType): Value | Failure {
-  if (value === null) {
-    return canBeNil(type) ? zeroOf(type) : new Failure(`value is nil; should be of type ${type.name}`);
-  }
-  const from = typeOf(value);
-  if (isAssignable(from, type)) return value;
-  const plain = value instanceof Scalar ? value.value : value;
-  if (typeof plain === 'bigint' && isIntType(type)) return scalar(type, wrapInt(plain, type.kind));
-  return new Failure(`value has type ${from.name}; should be ${type.name}`);
-}
-
-function isIntType(type: GoType): type is ScalarType {
-  return isIntKind(type.kind);
+/** `call` always fails, because no value is a function. `name`: that of the value in the template. */
+export function callValue(name: string, [value = null]: readonly Value[]): Failure {
+  return new Failure(value === null ? 'call of nil' : `non-function ${name} of type ${typeOf(value).name}`);
 }

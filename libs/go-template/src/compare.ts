@@ -1,21 +1,12 @@
 // `eq`, `ne`, `lt`, `le`, `gt`, `ge`. Source: Go `text/template`.
+import { compareBytes } from '@tocsin/go/text/strings';
 import { typeOf } from './basic-types';
 import type { Budget } from './budget';
 import { sprintf } from './fmt/sprintf';
-import { compareBytes } from '@tocsin/go/text/strings';
-import { Failure, GoError, GoFunc, GoList, GoMap, GoStruct, Scalar, type Value } from './value';
+import { Failure, GoList, GoMap, GoStruct, Scalar, type Value } from './value';
 
 /** A value of a basic type. */
-type Comparable =
-  | { readonly kind: 'bool'; readonly value: boolean }
-  | Whole
-  | { readonly kind: 'float'; readonly value: number }
-  | { readonly kind: 'string'; readonly value: string };
-
-interface Whole {
-  readonly kind: 'int' | 'uint';
-  readonly value: bigint;
-}
+type Comparable = boolean | bigint | number | string;
 
 /** Whether the first equals any of the others. */
 export function isEqual([first = null, ...others]: readonly Value[], budget: Budget): boolean | Failure {
@@ -36,10 +27,9 @@ export function isLess([first = null, second = null]: readonly Value[]): boolean
   const left = comparable(first);
   const right = comparable(second);
   if (left === null || right === null) return BAD_TYPE;
-  if (isWhole(left) && isWhole(right)) return left.value < right.value;
-  if (left.kind !== right.kind) return incompatible(first, second);
-  if (left.kind === 'string' && right.kind === 'string') return compareBytes(left.value, right.value) < 0;
-  return left.kind === 'float' && right.kind === 'float' ? left.value < right.value : BAD_TYPE;
+  if (typeof left !== typeof right) return incompatible(first, second);
+  if (typeof left === 'string' && typeof right === 'string') return compareBytes(left, right) < 0;
+  return typeof left === 'boolean' ? BAD_TYPE : left < right;
 }
 
 /** `<=`: less or equal. */
@@ -56,27 +46,11 @@ const BAD_TYPE = new Failure('invalid type for comparison');
 
 function comparable(value: Value): Comparable | null {
   const plain = value instanceof Scalar ? value.value : value;
-  switch (typeof plain) {
-    case 'boolean':
-      return { kind: 'bool', value: plain };
-    case 'bigint':
-      return { kind: value instanceof Scalar && value.type.kind.startsWith('u') ? 'uint' : 'int', value: plain };
-    case 'number':
-      return { kind: 'float', value: plain };
-    case 'string':
-      return { kind: 'string', value: plain };
-    default:
-      return null;
-  }
-}
-
-function isWhole(value: Comparable): value is Whole {
-  return value.kind === 'int' || value.kind === 'uint';
+  return typeof plain === 'object' ? null : plain;
 }
 
 function sameBasic(left: Comparable, right: Comparable): boolean | null {
-  if (left.kind !== right.kind && !(isWhole(left) && isWhole(right))) return null;
-  return left.value === right.value;
+  return typeof left === typeof right ? left === right : null;
 }
 
 /** Compares two values that are not both of basic types; null if that is impossible. */
@@ -104,15 +78,14 @@ function isNil(value: Value): boolean {
 }
 
 function isComparable(value: Value): boolean {
-  if (value instanceof GoList || value instanceof GoMap || value instanceof GoFunc) return false;
+  if (value instanceof GoList || value instanceof GoMap) return false;
   if (!(value instanceof GoStruct) || value.type.isPointer) return true;
-  return value.type.fields.every((field) => !/^(?:slice|map|func)$/.test(field.type.kind));
+  return value.type.fields.every((field) => !/^(?:slice|map)$/.test(field.type.kind));
 }
 
 /** Go's `==` of two values of interface type. */
 function identical(left: Value, right: Value): boolean {
   if (left instanceof Scalar && right instanceof Scalar) return left.type === right.type && left.value === right.value;
-  if (left instanceof GoError || right instanceof GoError) return left === right;
   if (!(left instanceof GoStruct) || !(right instanceof GoStruct)) return left === right;
   if (left.type !== right.type) return false;
   if (left.self === right.self) return true;

@@ -163,7 +163,7 @@ export class PipelineCompiler {
     return (execution, dot, piped) => {
       execution.node = node;
       execution.budget.spend(1);
-      checkCount(execution, func.type, site, piped !== undefined);
+      checkCount(execution, func, site, piped !== undefined);
       return call(execution, dot, piped);
     };
   }
@@ -175,9 +175,9 @@ export class PipelineCompiler {
         return shortCircuit(site, site.name === 'or');
       case 'call':
         return (execution, dot, piped) => {
-          const args = callArgs(execution, dot, func.type, site, piped);
+          const args = callArgs(execution, dot, func, site, piped);
           const callee = rest[0] === undefined ? calleeText(piped ?? null) : nodeText(rest[0]);
-          return invoke(execution, func.type, site, () => callValue(callee, args, execution.budget));
+          return invoke(execution, func, site, () => callValue(callee, args));
         };
       case 'len':
         return this.slotCall(func, site, rest, ([value = null]) => lengthOf(value));
@@ -200,7 +200,7 @@ export class PipelineCompiler {
       const args = slots.map((slot) => slot(execution, dot));
       if (piped !== undefined) args.push(piped);
       spendReading(execution.budget, args);
-      return invoke(execution, func.type, site, () => call(args));
+      return invoke(execution, func, site, () => call(args));
     };
   }
 
@@ -246,8 +246,8 @@ export class PipelineCompiler {
 
 function plainCall(func: GoFunc, site: CallSite): CommandEval {
   return (execution, dot, piped) => {
-    const args = callArgs(execution, dot, func.type, site, piped);
-    return invoke(execution, func.type, site, () => func.call(args, execution.budget));
+    const args = callArgs(execution, dot, func, site, piped);
+    return invoke(execution, func, site, () => func.call(args, execution.budget));
   };
 }
 

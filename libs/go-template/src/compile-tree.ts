@@ -1,14 +1,13 @@
 // Compiles syntax trees to programs. Source: Go `text/template`.
+import { quote } from '@tocsin/go/text/quote';
 import type { ActionNode, BranchNode, ListNode, Node, TemplateNode, Tree } from './ast';
-import { keyValue, scalar, typeOf } from './basic-types';
-import type { PipelineCompiler, PipeEval } from './compile-pipeline';
+import { scalar } from './basic-types';
+import type { PipeEval, PipelineCompiler } from './compile-pipeline';
 import type { Execution, Program, Signal } from './execution';
 import { slotOf } from './fields';
 import { indirect } from './fmt/print-value';
 import { sprint } from './fmt/sprint';
-import { quote } from '@tocsin/go/text/quote';
-import { sortedKeys, type Slot, isTrue, GoError, GoFunc, GoList, GoMap, Scalar, type Value } from './value';
-import { nodeText } from './print-node';
+import { GoList, GoMap, isTrue, Scalar, type Slot, sortedKeys, type Value } from './value';
 
 type Statement = (execution: Execution, dot: Slot) => Signal;
 
@@ -127,7 +126,6 @@ function print(execution: Execution, node: ActionNode, value: Value): void {
   execution.node = node;
   if (typeof value === 'string') return execution.write(value);
   if (value === null) return execution.write('<no value>');
-  if (value instanceof GoFunc) execution.fail(`can't print ${nodeText(node)} of type ${typeOf(value).name}`);
   execution.write(sprint([indirect(value)], execution.budget));
 }
 
@@ -173,14 +171,13 @@ function eachItem(execution: Execution, node: BranchNode, value: Value, iterate:
     const keys = sortedKeys(value);
     execution.budget.spend(keys.length);
     for (const key of keys) {
-      if (!iterate(keyValue(value.type, key), slotOf(value.type.elem, value.get(key) ?? null))) break;
+      if (!iterate(key, slotOf(value.type.elem, value.get(key) ?? null))) break;
     }
     return keys.length > 0;
   }
   const count = value instanceof Scalar ? value.value : value;
   if (typeof count !== 'bigint') {
-    const shown = value instanceof GoError ? `{${value.message}}` : sprint([indirect(value)], execution.budget);
-    return execution.fail(`range can't iterate over ${shown}`);
+    return execution.fail(`range can't iterate over ${sprint([indirect(value)], execution.budget)}`);
   }
   if (node.pipe.decl.length > 1) {
     execution.fail(`can't use ${sprint([value], execution.budget)} to iterate over more than one variable`);

@@ -1,10 +1,10 @@
+import { quote } from '@tocsin/go/text/quote';
+import { wellFormed } from '@tocsin/go/text/strings';
 import type { AnyNode, Tree } from './ast';
 import { type Budget, LimitExceeded } from './budget';
-import { byteLength, wellFormed } from '@tocsin/go/text/strings';
-import { quote } from '@tocsin/go/text/quote';
 import { nodeText } from './print-node';
+import { placeOf, type TemplateError } from './template-error';
 import type { Slot } from './value';
-import type { TemplateError } from './template-error';
 
 /** Thrown to end an execution with an error, and caught where it started. */
 export class ExecutionFailure extends Error {
@@ -121,9 +121,7 @@ export class Execution {
   /** Creates an error at the current node. */
   errorAt(reason: string): TemplateError {
     const { name, source } = this.program.tree;
-    const before = source.text.slice(0, this.node?.pos ?? 0);
-    const line = 1 + before.split('\n').length - 1;
-    const column = byteLength(before.slice(before.lastIndexOf('\n') + 1));
+    const { line, column } = placeOf(source, this.node?.pos ?? 0);
     const context = this.node === null ? '' : nodeText(this.node);
     const place = `${source.name}:${line}:${column}`;
     const message = `template: ${place}: executing ${quote(name)} at <${context}>: ${reason}`;

@@ -1,13 +1,12 @@
 // Fields, keys and methods of values. Source: Go `text/template`.
 import type { AnyNode } from './ast';
-import { STRING, typeOf, zeroOf } from './basic-types';
+import { typeOf, zeroOf } from './basic-types';
 import { type ArgEval, callArgs, checkCount, invoke, spendReading } from './call';
 import type { Execution } from './execution';
-import { quote } from '@tocsin/go/text/quote';
-import { Boxed, type Slot, GoList, GoMap, GoStruct, type GoType, type Method, receiverOf, type Value } from './value';
+import { Boxed, GoList, GoMap, GoStruct, type GoType, type Method, receiverOf, type Slot, type Value } from './value';
 
-/** What a missing key of a map returns: no value, the zero value of its elements, or an error. */
-export type MissingKey = 'default' | 'zero' | 'error';
+/** What a missing key of a map returns: no value, or the zero value of its elements. */
+export type MissingKey = 'default' | 'zero';
 
 /** The arguments of the last field of a chain. */
 export interface FieldCall {
@@ -25,10 +24,7 @@ export function fieldOf(
   site: FieldCall,
   piped: Value | undefined,
 ): Slot {
-  if (receiver === null) {
-    if (site.missingKey === 'error') execution.fail(`nil data; no entry for key ${quote(name)}`);
-    return null;
-  }
+  if (receiver === null) return null;
   const value = receiver instanceof Boxed ? receiver.value : receiver;
   if (value === null) return execution.fail(`nil pointer evaluating interface {}.${name}`);
   const type = typeOf(value);
@@ -54,18 +50,17 @@ export function fieldOf(
       return slotOf(value.type.fields[place]?.type, field);
     }
   }
-  if (value instanceof GoMap && value.type.key === STRING) {
+  if (value instanceof GoMap) {
     if (hasArgs) execution.fail(`${name} is not a method but has arguments`);
-    return entryOf(execution, value, name, site.missingKey);
+    return entryOf(value, name, site.missingKey);
   }
   const shown = receiver instanceof Boxed ? 'interface {}' : type.name;
   return execution.fail(`can't evaluate field ${name} in type ${shown}`);
 }
 
-function entryOf(execution: Execution, map: GoMap, name: string, missingKey: MissingKey): Slot {
+function entryOf(map: GoMap, name: string, missingKey: MissingKey): Slot {
   const entry = map.get(name);
   if (entry !== undefined) return slotOf(map.type.elem, entry);
-  if (missingKey === 'error') execution.fail(`map has no entry for key ${quote(name)}`);
   return missingKey === 'zero' ? slotOf(map.type.elem, zeroOf(map.type.elem)) : null;
 }
 

@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { goFunc, INT, signature, STRING_MAP } from './basic-types';
 import { BUILTINS } from './builtins';
+import { TemplateSet } from './template-set';
 import { caseFunctions, caseValue } from './testing/case-values';
 import { randomTemplate, seededRandom } from './testing/random-template';
-import { TemplateSet } from './template-set';
-import { EntryMap, GoMap, type MapKey, RecordMap, type Value } from './value';
+import { EntryMap, GoMap, RecordMap, type Value } from './value';
 
 /** How many templates a run tries, and the seed of the first: TOCSIN_SEED tries only that one. */
 const SEED = process.env['TOCSIN_SEED'];
@@ -19,13 +19,11 @@ let ticks = 0;
 const tick = goFunc(signature([], INT), () => BigInt(++ticks));
 const functions = { ...caseFunctions, tick };
 const names = {
-  fields: ['tick', 'guarded', ...dataNames()],
+  fields: ['guarded', ...dataNames()],
   functions: [...BUILTINS.keys(), ...Object.keys(functions)],
 };
-const sets = ['default', 'zero', 'error'].flatMap((missingKey) =>
-  missingKey === 'default' || missingKey === 'zero' || missingKey === 'error'
-    ? [new TemplateSet({ functions, missingKey, limits: LIMITS })]
-    : [],
+const sets = (['default', 'zero'] as const).map(
+  (missingKey) => new TemplateSet({ functions, missingKey, limits: LIMITS }),
 );
 
 describe('random templates', () => {
@@ -75,11 +73,10 @@ function guardedData(touched: string[]): Value {
     },
   );
   const data = caseValue(sharedData());
-  const entries = new Map<MapKey, Value>(
+  const entries = new Map<string, Value>(
     data instanceof GoMap ? [...data.keys()].map((key) => [key, data.get(key) ?? null]) : [],
   );
   entries.set('guarded', new RecordMap(STRING_MAP, record));
-  entries.set('tick', tick);
   return data instanceof GoMap ? new EntryMap(data.type, entries) : data;
 }
 

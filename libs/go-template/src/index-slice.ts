@@ -1,18 +1,7 @@
 // `index` and `slice`. Source: Go `text/template`.
-import { isAssignable, pointeeName, scalar, typeOf, UINT8, zeroOf, isIntKind, wrapInt } from './basic-types';
 import { byteAt, byteLength, sliceBytes } from '@tocsin/go/text/strings';
-import {
-  Boxed,
-  type Slot,
-  unbox,
-  Failure,
-  GoList,
-  GoMap,
-  type MapKey,
-  Scalar,
-  type ScalarType,
-  type Value,
-} from './value';
+import { pointeeName, scalar, typeOf, UINT8, zeroOf } from './basic-types';
+import { Boxed, Failure, GoList, GoMap, Scalar, type Slot, unbox, type Value } from './value';
 
 /** Source: Go `index`. Several indexes are applied one after another. */
 export function indexValue([item = null, ...indexes]: readonly Value[]): Value | Failure {
@@ -41,23 +30,10 @@ function indexOnce(item: Value, index: Value): Value | Failure {
   return scalar(UINT8, BigInt(byteAt(text ?? '', place)));
 }
 
-function mapItem(map: GoMap, index: Value): Value | Failure {
-  const key = keyOf(index, map.type.key);
-  if (key instanceof Failure) return key;
+function mapItem(map: GoMap, key: Value): Value | Failure {
+  if (key === null) return new Failure('value is nil; should be of type string');
+  if (typeof key !== 'string') return new Failure(`value has type ${typeOf(key).name}; should be string`);
   return map.get(key) ?? zeroOf(map.type.elem);
-}
-
-function keyOf(index: Value, type: ScalarType): MapKey | Failure {
-  if (index === null) return new Failure(`value is nil; should be of type ${type.name}`);
-  const plain = index instanceof Scalar ? index.value : index;
-  const from = typeOf(index);
-  if (isBasic(plain) && isAssignable(from, type)) return plain;
-  if (typeof plain === 'bigint' && isIntKind(type.kind)) return wrapInt(plain, type.kind);
-  return new Failure(`value has type ${from.name}; should be ${type.name}`);
-}
-
-function isBasic(value: Value): value is MapKey {
-  return typeof value !== 'object';
 }
 
 /** Source: Go `slice`. As there, indexes of type `interface {}` are errors. A third index only matters for errors. */
@@ -87,8 +63,7 @@ function placeOf(index: Value, length: number): number | Failure {
   if (index === null) return new Failure('cannot index slice/array with nil');
   const plain = index instanceof Scalar ? index.value : index;
   if (typeof plain !== 'bigint') return badIndex(typeOf(index).name);
-  const signed = BigInt.asIntN(64, plain);
-  return signed < 0n || signed > length ? new Failure(`index out of range: ${signed}`) : Number(signed);
+  return plain < 0n || plain > length ? new Failure(`index out of range: ${plain}`) : Number(plain);
 }
 
 function badIndex(type: string): Failure {

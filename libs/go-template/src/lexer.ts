@@ -3,6 +3,22 @@ import { formatUnicode } from './fmt/format-number';
 import { PLAIN } from './fmt/format-spec';
 import { quote } from '@tocsin/go/text/quote';
 
+const KEYWORDS = [
+  'block',
+  'break',
+  'continue',
+  'define',
+  'else',
+  'end',
+  'if',
+  'range',
+  'nil',
+  'template',
+  'with',
+] as const;
+
+type Keyword = (typeof KEYWORDS)[number];
+
 /** Each keyword has its own kind. */
 export type TokenKind =
   | 'error'
@@ -29,9 +45,6 @@ export type TokenKind =
   | '.'
   | Keyword;
 
-type Keyword =
-  'block' | 'break' | 'continue' | 'define' | 'else' | 'end' | 'if' | 'range' | 'nil' | 'template' | 'with';
-
 export interface Token {
   readonly kind: TokenKind;
   /** Source text; for errors, the message. */
@@ -41,19 +54,6 @@ export interface Token {
   readonly line: number;
 }
 
-const KEYWORDS: readonly Keyword[] = [
-  'block',
-  'break',
-  'continue',
-  'define',
-  'else',
-  'end',
-  'if',
-  'range',
-  'nil',
-  'template',
-  'with',
-];
 const keywords: ReadonlyMap<string, Keyword> = new Map(KEYWORDS.map((word) => [word, word]));
 
 /** Characters of names. */

@@ -5,7 +5,6 @@ import { quote, unquoteRune } from '@tocsin/go/text/quote';
 /** A number in all types that can represent it. */
 export interface ParsedNumber {
   readonly int: bigint | null;
-  readonly uint: bigint | null;
   readonly float: number | null;
 }
 
@@ -20,9 +19,8 @@ export function parseNumber(text: string): NumberResult {
   if (whole !== null) {
     const isSigned = /^[-+]/.test(text);
     const int = whole <= MAX_INT && whole >= -MAX_INT - 1n ? whole : null;
-    // `strconv.ParseUint` does not accept signs, except for 0.
-    const uint = whole >= 0n && whole <= MAX_UINT && (!isSigned || whole === 0n) ? whole : null;
-    if (int !== null || uint !== null) return { ok: true, number: { int, uint, float: Number(int ?? uint) } };
+    // `strconv.ParseUint` does not accept signs.
+    if (int !== null || (whole <= MAX_UINT && !isSigned)) return { ok: true, number: { int, float: Number(whole) } };
   }
   const read = parseFloat64(text);
   if (!read.ok) return wrong(`illegal number syntax: ${quote(text)}`);
@@ -30,14 +28,13 @@ export function parseNumber(text: string): NumberResult {
   if (!/[.eEpP]/.test(text)) return wrong(`integer overflow: ${quote(text)}`);
   const exact = Number.isInteger(float) ? BigInt(float) : null;
   const int = exact !== null && exact <= MAX_INT && exact >= -MAX_INT - 1n ? exact : null;
-  const uint = exact !== null && exact >= 0n && exact <= MAX_UINT ? exact : null;
-  return { ok: true, number: { int, uint, float } };
+  return { ok: true, number: { int, float } };
 }
 
 /** Parses a character in single quotes, which is also a number. */
 export function parseCharConstant(text: string): NumberResult {
   const code = unquoteRune(text);
-  if (code !== null) return { ok: true, number: { int: BigInt(code), uint: BigInt(code), float: code } };
+  if (code !== null) return { ok: true, number: { int: BigInt(code), float: code } };
   const first = firstChar.exec(text)?.[1];
   const isLonger = first !== undefined && unquoteRune(`'${first}'`) !== null;
   return wrong(isLonger ? `malformed character constant: ${text}` : 'invalid syntax');

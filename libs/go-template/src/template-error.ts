@@ -1,3 +1,6 @@
+import { byteLength } from '@tocsin/go/text/strings';
+import { type Source } from './ast';
+
 /** Why a template cannot be parsed, escaped or executed. */
 export interface TemplateError {
   /** Go's whole message: `template: NAME:LINE:COLUMN: executing "NAME" at <EXPR>: REASON`. */
@@ -19,4 +22,18 @@ export class ParseFailure extends Error {
   ) {
     super(reason);
   }
+}
+
+/** A position in a template file or in a single template. The column counts bytes from 0. */
+export interface Place {
+  readonly name: string;
+  readonly line: number;
+  readonly column: number;
+}
+
+/** Converts an index in a template's text to a line and column. */
+export function placeOf({ name, text }: Source, pos: number): Place {
+  const before = text.slice(0, pos);
+  const lines = before.split('\n');
+  return { name, line: lines.length, column: byteLength(lines.at(-1) ?? '') };
 }

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ANY_MAP, goFunc, listType, signature, STRING, STRINGS, structType } from './basic-types';
 import type { Limits } from './budget';
-import { editTree } from './edit-tree';
 import type { Escaper } from './escaper';
 import { TemplateSet, type TemplateSetOptions } from './template-set';
 import { EntryMap, Failure, GoList, GoStruct, type Value } from './value';
@@ -172,22 +171,14 @@ describe('TemplateSet', () => {
       functions: new Map([['loud', goFunc(signature([STRING], STRING), ([text]) => `${String(text)}!`)]]),
       escape(entry) {
         made++;
-        const edited = editTree(entry, {
-          action: (node) => ({
-            ...node,
-            pipe: {
-              ...node.pipe,
-              cmds: [
-                ...node.pipe.cmds,
-                { kind: 'command', pos: node.pos, args: [{ kind: 'identifier', pos: node.pos, name: 'loud' }] },
-              ],
-            },
-          }),
+        const loud = { kind: 'command', pos: 0, args: [{ kind: 'identifier', pos: 0, name: 'loud' }] } as const;
+        const nodes = entry.root.nodes.map((node) => {
+          return node.kind === 'action' ? { ...node, pipe: { ...node.pipe, cmds: [...node.pipe.cmds, loud] } } : node;
         });
-        return { ok: true, entry: edited, called: new Map() };
+        return { ok: true, entry: { ...entry, root: { ...entry.root, nodes } }, called: new Map() };
       },
     };
-    const compiled = new TemplateSet({ escaper }).compile('{{if true}}{{.}}{{end}} {{"b" | loud}}');
+    const compiled = new TemplateSet({ escaper }).compile('{{.}} {{"b" | loud}}');
     const runs = [1, 2].map(() => compiled.ok && compiled.template.execute('a'));
     expect(runs).toEqual([
       { ok: true, text: 'a! b!!' },
@@ -221,21 +212,14 @@ describe('values', () => {
 
   it.each([
     ['complex numbers are not supported', '{{1i}}', 'template: t:1: complex numbers are not supported: "1i"'],
-    ['all pointers print the same address', '{{printf "%p %v" .f .f}}', '0xc000010000 0xc000010000'],
+    ['all pointers print the same address', '{{printf "%p %p" . .l}}', '0xc000010000 0xc000010000'],
     [
       'a list has the capacity of its length',
       '{{slice .l 2}}',
       'template: t:1:2: executing "t" at <slice .l 2>: error calling slice: index out of range: 2',
     ],
   ])('differ from Go: %s', (_, text, expected) => {
-    const f = goFunc(signature([], STRING), () => '');
-    const data = new EntryMap(
-      ANY_MAP,
-      new Map<string, Value>([
-        ['f', f],
-        ['l', new GoList(STRINGS, ['a'])],
-      ]),
-    );
+    const data = new EntryMap(ANY_MAP, new Map<string, Value>([['l', new GoList(STRINGS, ['a'])]]));
     expect(render(text, data)).toBe(expected);
   });
 });

@@ -1,9 +1,9 @@
 // Converts arguments to the types of parameters. Source: Go `text/template`.
 import type { BoolNode, NumberNode, StringNode } from './ast';
-import { ANY, isAssignable, REFLECT, scalar, STRING, typeOf, zeroOf, wrapInt } from './basic-types';
+import { ANY, isAssignable, REFLECT, scalar, STRING, typeOf, zeroOf } from './basic-types';
 import type { Execution } from './execution';
 import { nodeText } from './print-node';
-import { Boxed, type Slot, type GoType, type Value } from './value';
+import { Boxed, type GoType, type Slot, type Value } from './value';
 
 /** Converts a value to the type of a parameter. Fails if that is impossible. */
 export function validateArg(execution: Execution, slot: Slot, type: GoType): Value {
@@ -22,7 +22,7 @@ export function validateArg(execution: Execution, slot: Slot, type: GoType): Val
 
 /** Whether nil is valid for a type. */
 export function canBeNil(type: GoType): boolean {
-  return /^(?:interface|error|map|slice|func)$/.test(type.kind) || (type.kind === 'struct' && type.isPointer);
+  return /^(?:interface|map|slice)$/.test(type.kind) || (type.kind === 'struct' && type.isPointer);
 }
 
 /** Converts a literal to the type of a parameter. */
@@ -33,32 +33,15 @@ export function literalArg(execution: Execution, node: BoolNode | NumberNode | S
       return node.kind === 'bool' ? scalar(type, node.value) : wanted(execution, 'bool', node);
     case 'string':
       return node.kind === 'string' ? scalar(type, node.text) : wanted(execution, 'string', node);
-    case 'float32':
     case 'float64':
       return node.kind === 'number' && node.float !== null
-        ? scalar(type, type.kind === 'float32' ? Math.fround(node.float) : node.float)
+        ? scalar(type, node.float)
         : wanted(execution, 'float', node);
+    case 'int':
+    case 'int64':
+      return node.kind === 'number' && node.int !== null ? scalar(type, node.int) : wanted(execution, 'integer', node);
     case 'interface':
-      if (type !== ANY && type !== REFLECT) break;
       return literal(execution, node);
-    case 'slice':
-    case 'map':
-    case 'struct':
-    case 'func':
-    case 'error':
-      break;
-    case 'uint':
-    case 'uint8':
-    case 'uint16':
-    case 'uint32':
-    case 'uint64':
-      return node.kind === 'number' && node.uint !== null
-        ? scalar(type, wrapInt(node.uint, type.kind))
-        : wanted(execution, 'unsigned integer', node);
-    default:
-      return node.kind === 'number' && node.int !== null
-        ? scalar(type, wrapInt(node.int, type.kind))
-        : wanted(execution, 'integer', node);
   }
   return execution.fail(`can't handle ${nodeText(node)} for arg of type ${type.name}`);
 }

@@ -1,6 +1,7 @@
 // Go values in templates. Strings can contain invalid UTF-8, see `@tocsin/go/text/strings`. A number is a `float64`, a bigint an `int`.
 // Values of other number types, and of named types such as `time.Duration`, are a `Scalar`. Properties of prototypes are never used.
-// Types are compared by identity; `basic-types.ts` contains the built-in ones.
+// There are only the kinds of values that the data and functions of Alertmanager and Prometheus give to templates: no functions, errors
+// or channels, and maps only with strings as keys. Types are compared by identity; `basic-types.ts` contains the built-in ones.
 import { compareBytes } from '@tocsin/go/text/strings';
 import type { Budget } from './budget';
 
@@ -8,9 +9,7 @@ import type { Budget } from './budget';
 export type Value = null | boolean | string | number | bigint | TypedValue;
 
 /** A value with an explicit type. */
-export type TypedValue = Scalar | GoList | GoMap | GoStruct | GoFunc | GoError;
-
-export type MapKey = string | bigint | number | boolean;
+export type TypedValue = Scalar | GoList | GoMap | GoStruct;
 
 /** The error of a function. The template fails with `error calling NAME: MESSAGE`. */
 export class Failure {
@@ -22,8 +21,6 @@ export interface Signature {
   /** Whether the last parameter can be repeated. Its type is that of one element. */
   readonly isVariadic: boolean;
   readonly result: GoType;
-  /** Whether the function has an `error` as second result. Only for printing the type. */
-  readonly mayFail: boolean;
 }
 
 /** `self`: the value, or the data of a struct. */
@@ -38,11 +35,9 @@ interface Type {
   readonly isNamed: boolean;
 }
 
-export type IntKind = 'int' | 'int8' | 'int16' | 'int32' | 'int64' | 'uint' | 'uint8' | 'uint16' | 'uint32' | 'uint64';
-
 /** A basic type, or one declared from it. */
 export interface ScalarType extends Type {
-  readonly kind: IntKind | 'bool' | 'float32' | 'float64' | 'string';
+  readonly kind: 'int' | 'int64' | 'uint8' | 'bool' | 'float64' | 'string';
   readonly methods: ReadonlyMap<string, Method<Scalar>>;
 }
 
@@ -52,9 +47,9 @@ export interface ListType extends Type {
   readonly methods: ReadonlyMap<string, Method<GoList>>;
 }
 
+/** Keys are strings. */
 export interface MapType extends Type {
   readonly kind: 'map';
-  readonly key: ScalarType;
   readonly elem: GoType;
   readonly methods: ReadonlyMap<string, Method<GoMap>>;
 }
@@ -81,23 +76,13 @@ export interface StructType<Self = unknown> extends Type {
   equals?(left: Self, right: Self): boolean;
 }
 
-export interface FuncType extends Type, Signature {
-  readonly kind: 'func';
-  readonly methods: ReadonlyMap<string, Method<GoFunc>>;
-}
-
-/** `interface {}` and `error`. */
+/** `interface {}`, and `reflect.Value` of built-in functions. */
 export interface InterfaceType extends Type {
   readonly kind: 'interface';
   readonly methods: ReadonlyMap<string, Method<Value>>;
 }
 
-export interface ErrorType extends Type {
-  readonly kind: 'error';
-  readonly methods: ReadonlyMap<string, Method<GoError>>;
-}
-
-export type GoType = ScalarType | ListType | MapType | StructType | FuncType | InterfaceType | ErrorType;
+export type GoType = ScalarType | ListType | MapType | StructType | InterfaceType;
 
 /** A value of a type such as `int64`, `time.Duration` or `template.HTML`. */
 export class Scalar {
@@ -123,9 +108,9 @@ export abstract class GoMap {
     readonly isNil = false,
   ) {}
   abstract get size(): number;
-  abstract get(key: MapKey): Value | undefined;
+  abstract get(key: string): Value | undefined;
   /** Unordered. */
-  abstract keys(): Iterable<MapKey>;
+  abstract keys(): Iterable<string>;
 }
 
 /** A map backed by the own properties of an object. */
@@ -139,8 +124,8 @@ export class RecordMap extends GoMap {
   override get size(): number {
     return Object.keys(this.record).length;
   }
-  override get(key: MapKey): Value | undefined {
-    return typeof key === 'string' && Object.hasOwn(this.record, key) ? this.record[key] : undefined;
+  override get(key: string): Value | undefined {
+    return Object.hasOwn(this.record, key) ? this.record[key] : undefined;
   }
   override keys(): string[] {
     return Object.keys(this.record);
@@ -151,7 +136,7 @@ export class RecordMap extends GoMap {
 export class EntryMap extends GoMap {
   constructor(
     type: MapType,
-    readonly entries: ReadonlyMap<MapKey, Value>,
+    readonly entries: ReadonlyMap<string, Value>,
     isNil = false,
   ) {
     super(type, isNil);
@@ -159,10 +144,10 @@ export class EntryMap extends GoMap {
   override get size(): number {
     return this.entries.size;
   }
-  override get(key: MapKey): Value | undefined {
+  override get(key: string): Value | undefined {
     return this.entries.get(key);
   }
-  override keys(): Iterable<MapKey> {
+  override keys(): Iterable<string> {
     return this.entries.keys();
   }
 }
@@ -192,18 +177,8 @@ export class GoStruct<Self = unknown> {
 }
 
 /** A function. Arguments are checked before it is called. */
-export class GoFunc {
-  constructor(
-    readonly type: FuncType,
-    readonly call: (args: readonly Value[], budget: Budget) => Value | Failure,
-  ) {}
-}
-
-export class GoError {
-  constructor(
-    readonly type: ErrorType,
-    readonly message: string,
-  ) {}
+export interface GoFunc extends Signature {
+  readonly call: (args: readonly Value[], budget: Budget) => Value | Failure;
 }
 
 /** The text of a string value; '' for others. */
@@ -221,6 +196,11 @@ export function numberOf(value: Value | undefined): number {
 /** The items of a list; empty for others. */
 export function itemsOf(value: Value | undefined): readonly Value[] {
   return value instanceof GoList ? value.items : [];
+}
+
+/** The content of a `[]byte`. */
+export function bytesOf(list: GoList): Uint8Array {
+  return Uint8Array.from(list.items, (item) => Number(item instanceof Scalar ? item.value : item));
 }
 
 /** The first argument of methods. */
@@ -259,14 +239,6 @@ export function isTrue(value: Value): boolean {
 }
 
 /** The keys of a map in the order of `{{range}}` and of printed maps. */
-export function sortedKeys(map: GoMap): MapKey[] {
-  return [...map.keys()].sort(compareKeys);
-}
-
-function compareKeys(left: MapKey, right: MapKey): number {
-  if (typeof left === 'string' && typeof right === 'string') return compareBytes(left, right);
-  if (typeof left === 'boolean' || typeof right === 'boolean') return Number(left) - Number(right);
-  if (Number.isNaN(left)) return Number.isNaN(right) ? 0 : -1;
-  if (Number.isNaN(right)) return 1;
-  return left < right ? -1 : left > right ? 1 : 0;
+export function sortedKeys(map: GoMap): string[] {
+  return [...map.keys()].sort(compareBytes);
 }

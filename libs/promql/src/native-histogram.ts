@@ -51,5 +51,5 @@ function bucketOf(value: unknown, numberIn: (text: unknown) => number | null): H
 }
 
 function textOf(value: number): string {
-  return formatFloat(value, 'g', -1, 64);
+  return formatFloat(value);
 }

@@ -80,7 +80,7 @@ function parseTime(tokens: TokenStream, operand: Expression): EvaluationTime {
   const { value } = numberLiteral(tokens, tokens.take());
   const seconds = sign?.kind === '-' ? -value : value;
   if (!(Math.abs(seconds) < 2 ** 63)) {
-    const written = formatFloat(seconds, 'f', 6, 64);
+    const written = formatFloat(seconds, 'f', 6);
     tokens.fail(operand, `timestamp out of bounds for @ modifier: ${written}`);
   }
   return { timestampMs: roundHalfAway(seconds * 1000) };

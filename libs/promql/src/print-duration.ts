@@ -6,7 +6,7 @@ import type { DurationOperand, NumberLiteral, TimeSpan } from './ast';
 export function printNumber({ value, isDuration }: NumberLiteral): string {
   if (isDuration) return printMs(Math.trunc(value * 1e9) / 1e6);
   const text = String(value);
-  return /^-?[1-9][0-9.]*$/.test(text) ? text : formatFloat(value, 'f', -1, 64);
+  return /^-?[1-9][0-9.]*$/.test(text) ? text : formatFloat(value, 'f');
 }
 
 /** Prints a range, step or offset. */

@@ -75,7 +75,7 @@ function printMatching({ by, labels, group, fillLeft, fillRight }: VectorMatchin
 }
 
 function printFill(value: number): string {
-  return formatFloat(value, 'g', -1, 64);
+  return formatFloat(value);
 }
 
 function printNames(labels: readonly string[]): string {
@@ -103,7 +103,7 @@ function printMatcher({ name, operator, value }: LabelMatcher): string {
 
 function printTime(at: EvaluationTime): string {
   if (at === null) return '';
-  return typeof at === 'string' ? ` @ ${at}()` : ` @ ${formatFloat(at.timestampMs / 1000, 'f', 3, 64)}`;
+  return typeof at === 'string' ? ` @ ${at}()` : ` @ ${formatFloat(at.timestampMs / 1000, 'f', 3)}`;
 }
 
 function printEdges(edges: VectorSelector['edges']): string {

@@ -194,7 +194,7 @@ export function activeAlerts(
         state: state.phase,
         activeAt: formatRfc3339Nano(state.activeAtMs),
         ...(sinceMs !== null && { keepFiringSince: formatRfc3339Nano(sinceMs) }),
-        value: formatFloat(value, 'e', -1, 64),
+        value: formatFloat(value, 'e', -1),
       },
     ];
   });

@@ -35,5 +35,5 @@ export function triedRuleView(
 }
 
 function valueText(value: number | NativeHistogram): string {
-  return typeof value === 'number' ? formatFloat(value, 'e', -1, 64) : histogramText(value);
+  return typeof value === 'number' ? formatFloat(value, 'e', -1) : histogramText(value);
 }

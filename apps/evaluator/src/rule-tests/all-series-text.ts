@@ -14,7 +14,7 @@ export function allSeriesText(series: MemorySeries): string {
       series.read(number, -Infinity, Infinity, samples);
       const lines = Array.from({ length: samples.length }, (_, at) => at)
         .filter((at) => !samples.isStale(at))
-        .map((at) => `${formatFloat(samples.values[at]!, 'g', -1, 64)} @[${samples.timesMs[at]}]`);
+        .map((at) => `${formatFloat(samples.values[at]!)} @[${samples.timesMs[at]}]`);
       return [`${seriesText(labels)} =>`, ...lines].join('\n');
     })
     .join('\n');

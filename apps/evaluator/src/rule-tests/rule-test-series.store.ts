@@ -78,6 +78,6 @@ function append(samples: SampleColumns, timeMs: number, value: number | 'stale')
   }
   const existing = samples.values[last]!;
   if (value === 'stale' || (Object.is(existing, value) && !samples.isStale(last))) return null;
-  const values = `existing ${formatFloat(existing, 'g', -1, 64)}, new value ${formatFloat(value, 'g', -1, 64)}`;
+  const values = `existing ${formatFloat(existing)}, new value ${formatFloat(value)}`;
   return `duplicate sample for timestamp ${timeMs}; overrides not allowed: ${values}`;
 }

@@ -66,7 +66,7 @@ function alertsText(alerts: readonly AlertTexts[]): string {
 
 function samplesText(samples: readonly ComparedSample[]): string {
   if (samples.length === 0) return 'nil';
-  return samples.map(({ labels, value }) => `${labelSetText(labels)} ${formatFloat(value, 'E', -1, 64)}`).join(', ');
+  return samples.map(({ labels, value }) => `${labelSetText(labels)} ${formatFloat(value, 'E', -1)}`).join(', ');
 }
 
 /** Rows of a table: what, expected, actual. */

@@ -58,6 +58,6 @@ export function floatLabel(text: string): string {
   const read = parseFloat64(text);
   if (!read.ok) return text;
   // Adding 0 makes -0 positive.
-  const float = formatFloat(read.value + 0, 'g', -1, 64);
+  const float = formatFloat(read.value + 0);
   return /[.eIN]/.test(float) ? float : `${float}.0`;
 }

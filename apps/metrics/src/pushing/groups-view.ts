@@ -45,7 +45,7 @@ function mapOf(labels: Readonly<Record<string, string>>): ReadonlyMap<string, st
 }
 
 function float(value: number): string {
-  return formatFloat(value, 'g', -1, 64);
+  return formatFloat(value);
 }
 
 /** Counts are whole numbers, except those of float histograms. */

@@ -74,7 +74,7 @@ function* page(samples: readonly Sample[], added: Labels): Sliced<readonly Uint8
       ...sortedNames(labels).flatMap((label) => (label === '__name__' ? [] : pair(label, labels[label]!))),
       ...sortedNames(added).flatMap((label) => (label in labels ? [] : pair(label, added[label]!))),
     ];
-    text.write(`${shownName ?? ''}{${pairs.join(',')}} ${formatFloat(value, 'g', -1, 64)} ${timeMs}\n`);
+    text.write(`${shownName ?? ''}{${pairs.join(',')}} ${formatFloat(value)} ${timeMs}\n`);
   }
   return text.end();
 }

@@ -13,7 +13,7 @@ export function* resultJson(value: QueryValue): Sliced<readonly Uint8Array[]> {
   json.write(`{"resultType":"${value.type}","result":`);
   switch (value.type) {
     case 'scalar':
-      json.write(`[${value.timeMs / 1000},"${formatFloat(value.value, 'f', -1, 64)}"]`);
+      json.write(`[${value.timeMs / 1000},"${formatFloat(value.value, 'f')}"]`);
       break;
     case 'string':
       json.write(`[${value.timeMs / 1000},${jsonText(value.value)}]`);

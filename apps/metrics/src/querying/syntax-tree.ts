@@ -14,7 +14,7 @@ import { valueTypeOf } from '@tocsin/promql/value-type';
 export function syntaxTree(expression: Expression): unknown {
   switch (expression.kind) {
     case 'number':
-      return { type: 'numberLiteral', val: formatFloat(expression.value, 'f', -1, 64) };
+      return { type: 'numberLiteral', val: formatFloat(expression.value, 'f') };
     case 'string':
       return { type: 'stringLiteral', val: expression.value };
     case 'parentheses':
@@ -116,7 +116,7 @@ function durationTree(duration: DurationOperand): object {
   switch (duration.kind) {
     case 'number': {
       const { value, isDuration } = duration;
-      return { type: 'numberLiteral', val: formatFloat(value, 'f', -1, 64), duration: isDuration };
+      return { type: 'numberLiteral', val: formatFloat(value, 'f'), duration: isDuration };
     }
     case 'durationParentheses': {
       const { inner } = duration;

@@ -53,9 +53,9 @@ export function formatQuotedChar(bits: bigint, spec: Spec): string {
 }
 
 /** Formats a float. `precision` is the verb's default; a precision in the spec overrides it. */
-export function formatFloatVerb(value: number, bits: 32 | 64, verb: FloatVerb, usual: number, spec: Spec): string {
+export function formatFloatVerb(value: number, verb: FloatVerb, usual: number, spec: Spec): string {
   const precision = spec.precision ?? usual;
-  const text = formatFloat(value, verb, precision, bits);
+  const text = formatFloat(value, verb, precision);
   const body = text.replace(/^[-+]/, '');
   const sign = text.startsWith('-') ? '-' : spec.plus ? '+' : spec.space ? ' ' : '';
   if (body === 'Inf') return padPlain((sign || '+') + body, spec);

@@ -1,27 +1,26 @@
 // Prints one value for one verb, like Go's package fmt.
-import { keyValue, pointeeName, STRING, typeOf, UINT8 } from '../basic-types';
-import { type Budget, LimitExceeded } from '../budget';
 import { fromBytes } from '@tocsin/go/text/strings';
+import { STRING, typeOf, UINT8 } from '../basic-types';
+import { type Budget, LimitExceeded } from '../budget';
 import {
-  sortedKeys,
+  bytesOf,
   Failure,
-  GoFunc,
   GoList,
   GoMap,
   GoStruct,
   type GoType,
-  type IntKind,
   type Method,
   receiverOf,
   Scalar,
+  sortedKeys,
   type StructType,
   textOf,
   type TypedValue,
   type Value,
 } from '../value';
 import { formatChar, formatFloatVerb, formatInteger, formatQuotedChar, formatUnicode } from './format-number';
-import { formatHex, formatQuoted, formatText } from './format-text';
 import { pad, type Spec } from './format-spec';
+import { formatHex, formatQuoted, formatText } from './format-text';
 
 /** Printed for every pointer. Go prints memory addresses there, which have no meaning here. */
 const ADDRESS = 0xc000010000n;
@@ -62,42 +61,19 @@ class Printer {
   }
 
   private value(value: Exclude<Value, null>, depth: number): string {
-    switch (typeof value) {
+    const plain = value instanceof Scalar ? value.value : value;
+    switch (typeof plain) {
       case 'string':
-        return this.text(value);
+        return this.text(plain, value);
       case 'bigint':
-        return this.integer(value, 'int', value);
+        return this.integer(plain, value);
       case 'number':
-        return this.float(value, 64, value);
+        return this.float(plain, value);
       case 'boolean':
-        return this.boolean(value, value);
-      default:
-        return this.composed(value, depth);
+        return this.verb === 't' || this.verb === 'v' ? pad(String(plain), this.spec) : this.bad(value);
     }
-  }
-
-  private composed(value: TypedValue, depth: number): string {
-    if (value instanceof Scalar) return this.scalar(value);
-    if (value instanceof GoMap) return this.map(value, depth);
-    if (value instanceof GoList) return this.list(value, depth);
-    if (value instanceof GoStruct) return this.struct(value, depth);
-    if (depth > 0 || value instanceof GoFunc) return this.pointer(value);
-    const name = this.spec.sharpV ? pointeeName(value) : '';
-    return `&${name}{${this.spec.sharpV || this.spec.plusV ? 's:' : ''}${this.text(value.message)}}`;
-  }
-
-  private scalar(scalar: Scalar): string {
-    const { value, type } = scalar;
-    switch (typeof value) {
-      case 'string':
-        return this.text(value, scalar);
-      case 'boolean':
-        return this.boolean(value, scalar);
-      case 'number':
-        return this.float(value, type.kind === 'float32' ? 32 : 64, scalar);
-      case 'bigint':
-        return this.integer(value, type.kind, scalar);
-    }
+    if (plain instanceof GoMap) return this.map(plain, depth);
+    return plain instanceof GoList ? this.list(plain, depth) : this.struct(plain, depth);
   }
 
   private text(text: string, value: Value = text): string {
@@ -120,15 +96,11 @@ class Printer {
     }
   }
 
-  private boolean(isTrue: boolean, value: Value): string {
-    return this.verb === 't' || this.verb === 'v' ? pad(String(isTrue), this.spec) : this.bad(value);
-  }
-
-  private integer(value: bigint, kind: IntKind | string, whole: Value): string {
+  private integer(value: bigint, whole: Exclude<Value, null>): string {
     const { verb, spec } = this;
     switch (verb) {
       case 'v':
-        if (spec.sharpV && kind.startsWith('u')) return formatInteger(value, 16, { ...spec, sharp: true }, 'x');
+        if (spec.sharpV && typeOf(whole) === UINT8) return formatInteger(value, 16, { ...spec, sharp: true }, 'x');
         return formatInteger(value, 10, spec);
       case 'd':
         return formatInteger(value, 10, spec);
@@ -151,22 +123,22 @@ class Printer {
     }
   }
 
-  private float(value: number, bits: 32 | 64, whole: Value): string {
+  private float(value: number, whole: Value): string {
     const { verb, spec } = this;
     switch (verb) {
       case 'v':
-        return formatFloatVerb(value, bits, 'g', -1, spec);
+        return formatFloatVerb(value, 'g', -1, spec);
       case 'b':
       case 'g':
       case 'G':
       case 'x':
       case 'X':
-        return formatFloatVerb(value, bits, verb, -1, spec);
+        return formatFloatVerb(value, verb, -1, spec);
       case 'f':
       case 'F':
       case 'e':
       case 'E':
-        return formatFloatVerb(value, bits, verb === 'F' ? 'f' : verb, 6, spec);
+        return formatFloatVerb(value, verb === 'F' ? 'f' : verb, 6, spec);
       default:
         return this.bad(whole);
     }
@@ -177,14 +149,14 @@ class Printer {
     if (sharpV && map.isNil) return `${map.type.name}(nil)`;
     const entries = sortedKeys(map).map((key) => {
       const value = this.nested(map.get(key) ?? null, map.type.elem, depth + 1);
-      return `${this.nested(keyValue(map.type, key), map.type.key, depth + 1)}:${value}`;
+      return `${this.nested(key, STRING, depth + 1)}:${value}`;
     });
     return sharpV ? `${map.type.name}{${this.joined(entries)}}` : `map[${this.joined(entries)}]`;
   }
 
   private list(list: GoList, depth: number): string {
     const { verb, spec } = this;
-    if (list.type.elem.kind === 'uint8' && /^[sqxX]$/.test(verb)) return this.text(bytesText(list), list);
+    if (list.type.elem.kind === 'uint8' && /^[sqxX]$/.test(verb)) return this.text(fromBytes(bytesOf(list)), list);
     if (spec.sharpV && list.isNil) return `${list.type.name}(nil)`;
     const items = list.items.map((item) => this.nested(item, list.type.elem, depth + 1));
     return spec.sharpV ? `${list.type.name}{${this.joined(items)}}` : `[${this.joined(items)}]`;
@@ -223,10 +195,10 @@ class Printer {
   private pointer(value: Exclude<Value, null>): string {
     const { verb, spec } = this;
     const type = typeOf(value);
-    const isReference = /^(map|slice|func|error)$/.test(type.kind) || (type.kind === 'struct' && type.isPointer);
+    const isReference = type.kind === 'map' || type.kind === 'slice' || (type.kind === 'struct' && type.isPointer);
     if (!isReference) return this.bad(value);
     if (verb === 'p') return formatInteger(ADDRESS, 16, { ...spec, sharp: !spec.sharp }, 'x');
-    if (verb !== 'v') return /^[bodxX]$/.test(verb) ? this.integer(ADDRESS, 'uint64', value) : this.bad(value);
+    if (verb !== 'v') return /^[bodxX]$/.test(verb) ? this.integer(ADDRESS, value) : this.bad(value);
     const address = formatInteger(ADDRESS, 16, { ...spec, sharp: true }, 'x');
     return spec.sharpV ? `(${type.name})(${address})` : address;
   }
@@ -238,7 +210,7 @@ class Printer {
     return `%!${this.verb}(${typeOf(value).name}=${inner.arg(value)})`;
   }
 
-  /** The result of the value's method `Error` or `String`; null if there is none or the verb does not use it. */
+  /** The result of the value's method `String`; null if there is none or the verb does not use it. */
   private byMethod(value: Exclude<Value, null>): string | null {
     if (this.isErroring || typeof value !== 'object') return null;
     const { verb, spec } = this;
@@ -248,9 +220,8 @@ class Printer {
       return typeof source === 'string' ? formatText(source, spec) : null;
     }
     if (!/^[vsxXq]$/.test(verb)) return null;
-    const name = value.type.methods.has('Error') ? 'Error' : 'String';
-    const text = this.called(value, name);
-    if (text instanceof Failure) return `%!${verb}(PANIC=${name} method: ${text.message})`;
+    const text = this.called(value, 'String');
+    if (text instanceof Failure) return `%!${verb}(PANIC=String method: ${text.message})`;
     return text === null ? null : this.text(text);
   }
 
@@ -264,10 +235,6 @@ class Printer {
 
 function isByteSlice(value: Value): value is GoList {
   return value instanceof GoList && !value.type.isNamed && value.type.elem === UINT8;
-}
-
-function bytesText(list: GoList): string {
-  return fromBytes(Uint8Array.from(list.items, (item) => Number(item instanceof Scalar ? item.value : item)));
 }
 
 const pointedTo = new WeakMap<StructType, StructType>();

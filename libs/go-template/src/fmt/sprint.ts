@@ -8,27 +8,23 @@ import { PLAIN } from './format-spec';
 export function sprint(args: readonly Value[], budget: Budget): string {
   const [first] = args;
   if (args.length === 1 && typeof first === 'string') return first;
-  let text = '';
-  args.forEach((arg, place) => {
-    if (place > 0 && !isText(arg) && !isText(args[place - 1])) text += ' ';
-    text += printArg(arg, 'v', PLAIN, budget);
-    budget.spend(1);
-    budget.checkLength(text.length);
-  });
-  budget.spend(text.length >> 6);
-  return joinBytes(text);
+  return joinBytes(printAll(args, budget, (place) => !isText(args[place]) && !isText(args[place - 1])));
 }
 
 /** Go's `fmt.Sprintln`: puts spaces between all operands and a newline at the end. */
 export function sprintln(args: readonly Value[], budget: Budget): string {
+  return joinBytes(`${printAll(args, budget, () => true)}\n`);
+}
+
+function printAll(args: readonly Value[], budget: Budget, hasSpaceBefore: (place: number) => boolean): string {
   let text = '';
   args.forEach((arg, place) => {
-    text += (place > 0 ? ' ' : '') + printArg(arg, 'v', PLAIN, budget);
+    text += (place > 0 && hasSpaceBefore(place) ? ' ' : '') + printArg(arg, 'v', PLAIN, budget);
     budget.spend(1);
     budget.checkLength(text.length);
   });
   budget.spend(text.length >> 6);
-  return joinBytes(`${text}\n`);
+  return text;
 }
 
 function isText(value: Value | undefined): boolean {

@@ -91,28 +91,11 @@ class Formatting {
   }
 
   private flags(): Spec {
-    let { plus, minus, sharp, space, zero } = PLAIN;
-    for (; ; this.at++) {
-      switch (this.format[this.at]) {
-        case '#':
-          sharp = true;
-          break;
-        case '0':
-          zero = true;
-          break;
-        case '+':
-          plus = true;
-          break;
-        case '-':
-          minus = true;
-          break;
-        case ' ':
-          space = true;
-          break;
-        default:
-          return { ...PLAIN, plus, minus, sharp, space, zero };
-      }
-    }
+    const start = this.at;
+    while (this.at < this.format.length && '#0+- '.includes(this.format.charAt(this.at))) this.at++;
+    const flags = this.format.slice(start, this.at);
+    const has = (flag: string): boolean => flags.includes(flag);
+    return { ...PLAIN, plus: has('+'), minus: has('-'), sharp: has('#'), space: has(' '), zero: has('0') };
   }
 
   private precision(): { precision: number | null; problem: string } {

@@ -169,7 +169,7 @@ describe('alertmanagerFunctions', () => {
       '[1e+21,100000000000000000000,1e-7,0.000001,1.5,100000000,-0]',
     ],
     ['{{ toJson (dict "b" (stringSlice) "a" (list)) }}', '{"a":[],"b":[]}'],
-    ['{{ toJson .I64 }} {{ toJson .F32 }} {{ toJson .U }} {{ toJson true }}', '7 1.5 8 true'],
+    ['{{ toJson .I64 }} {{ toJson true }}', '7 true'],
     ['{{ toJson (dict "t" .T "m" .T.Month "d" .D) }}', '{"d":90000000000,"m":6,"t":"2015-06-23T13:19:44.128Z"}'],
     ['{{ toJson "\\u2028\\x00\\x1f\\"\\\\/" }}', '"\\u2028\\u0000\\u001f\\"\\\\/"'],
     ['{{ toJson (base64decode "_w==") }}', '"\\ufffd"'],
@@ -226,20 +226,12 @@ describe('alertmanagerFunctions', () => {
       '0s 1s 1d 2h 3m 4s -1h 0m 0s 12.3ms 12.35s',
     ],
     [
-      '{{ humanizeDuration "899.99" }} {{ humanizeDuration .D }} {{ humanizeDuration .I64 }} {{ humanizeDuration .U }} {{ humanizeDuration .U64 }} {{ humanizeDuration .F }}',
-      '14m 59s 1m 30s 7s 8s 9s 14d 6h 56m 7s',
+      '{{ humanizeDuration "899.99" }} {{ humanizeDuration .D }} {{ humanizeDuration .I64 }}  {{ humanizeDuration .F }}',
+      '14m 59s 1m 30s 7s  14d 6h 56m 7s',
     ],
     [
       '{{ humanizeDuration "x" }}',
       'error: template: :1:3: executing "" at <humanizeDuration "x">: error calling humanizeDuration: strconv.ParseFloat: parsing "x": invalid syntax',
-    ],
-    [
-      '{{ humanizeDuration .F32 }}',
-      'error: template: :1:3: executing "" at <humanizeDuration .F32>: error calling humanizeDuration: can\'t convert float32 to float',
-    ],
-    [
-      '{{ humanizeDuration .I32 }}',
-      'error: template: :1:3: executing "" at <humanizeDuration .I32>: error calling humanizeDuration: can\'t convert int32 to float',
     ],
     [
       '{{ humanizeDuration .L }}',

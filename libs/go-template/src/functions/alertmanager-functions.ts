@@ -1,3 +1,4 @@
+import { floorDivided } from './time-type';
 import { ANY, ANY_MAP, ANYS, goFunc, INT64, signature, STRING, STRINGS, typeOf, URL } from '../basic-types';
 import type { Budget } from '../budget';
 import { sprint } from '../fmt/sprint';
@@ -24,7 +25,6 @@ export interface AlertmanagerInputs {
 }
 
 const variadic = { isVariadic: true };
-const mayFail = { mayFail: true };
 
 /** The functions of Alertmanager's templates. Source: Alertmanager `template.DefaultFuncs`. */
 export function alertmanagerFunctions({ now, routeLabel }: AlertmanagerInputs): Functions {
@@ -33,7 +33,7 @@ export function alertmanagerFunctions({ now, routeLabel }: AlertmanagerInputs): 
     ...STATIC_FUNCTIONS,
     now: goFunc(signature([], TIME), () => timeValue(now())),
     since: goFunc(signature([TIME], DURATION), ([time]) => durationValue(subtract(now(), instantOf(time)))),
-    routeLabels: goFunc(signature([STRING], STRING, mayFail), ([name]) => routeLabel(textOf(name))),
+    routeLabels: goFunc(signature([STRING], STRING), ([name]) => routeLabel(textOf(name))),
   };
 }
 
@@ -43,23 +43,23 @@ const STATIC_FUNCTIONS: Functions = {
     return allowed(titleWords(textOf(text), true), budget);
   }),
   trimSpace: textFunction(trimSpace),
-  join: goFunc(signature([STRING, ANY], STRING, mayFail), joinArgs),
+  join: goFunc(signature([STRING, ANY], STRING), joinArgs),
   safeUrl: goFunc(signature([STRING], URL), ([text]) => new Scalar(URL, textOf(text))),
   urlUnescape: readFunction(queryUnescape),
   base64encode: textFunction(encodeBase64Url),
   base64decode: readFunction(decodeBase64Url),
   stringSlice: goFunc(signature([STRING], STRINGS, variadic), (args) => new GoList(STRINGS, args)),
-  list: goFunc(signature([ANY], ANYS, { ...variadic, ...mayFail }), (args) => new GoList(ANYS, args)),
+  list: goFunc(signature([ANY], ANYS, variadic), (args) => new GoList(ANYS, args)),
   append: goFunc(signature([ANYS, ANY], ANYS, variadic), appendArgs),
-  dict: goFunc(signature([ANY], ANY_MAP, { ...variadic, ...mayFail }), dictOf),
-  toJson: goFunc(signature([ANY], STRING, mayFail), ([value = null], budget) => {
+  dict: goFunc(signature([ANY], ANY_MAP, variadic), dictOf),
+  toJson: goFunc(signature([ANY], STRING), ([value = null], budget) => {
     const marshalled = marshalJson(value, budget);
     return marshalled.ok ? marshalled.json : new Failure(marshalled.error);
   }),
   date: goFunc(signature([STRING, TIME], STRING), ([layout, time], budget) =>
     allowed(formatTime(instantOf(time), textOf(layout)), budget),
   ),
-  tz: goFunc(signature([STRING, TIME], TIME, mayFail), ([name, time]) => {
+  tz: goFunc(signature([STRING, TIME], TIME), ([name, time]) => {
     const loaded = loadZone(textOf(name));
     return loaded.ok ? timeValue(inZone(instantOf(time), loaded.zone)) : new Failure(loaded.error);
   }),
@@ -67,21 +67,20 @@ const STATIC_FUNCTIONS: Functions = {
     const read = parseTime(textOf(layout), textOf(text));
     return timeValue(read.ok ? read.instant : ZERO_TIME);
   }),
-  mustToDate: goFunc(signature([STRING, STRING], TIME, mayFail), ([layout, text]) => {
+  mustToDate: goFunc(signature([STRING, STRING], TIME), ([layout, text]) => {
     const read = parseTime(textOf(layout), textOf(text));
     return read.ok ? timeValue(read.instant) : new Failure(read.error);
   }),
-  addDuration: goFunc(signature([STRING, TIME], INT64, mayFail), ([duration, time]) => {
+  addDuration: goFunc(signature([STRING, TIME], INT64), ([duration, time]) => {
     const read = parseDuration(textOf(duration));
     if (!read.ok) return new Failure(read.error);
     const ns = epochNsOf(addDuration(instantOf(time), read.ns));
-    const rest = ((ns % 1_000_000n) + 1_000_000n) % 1_000_000n;
-    return new Scalar(INT64, BigInt.asIntN(64, (ns - rest) / 1_000_000n));
+    return new Scalar(INT64, BigInt.asIntN(64, floorDivided(ns, 1_000_000n)));
   }),
 };
 
 function readFunction(read: (text: string) => TextRead) {
-  return goFunc(signature([STRING], STRING, mayFail), ([text], budget) => {
+  return goFunc(signature([STRING], STRING), ([text], budget) => {
     budget.spend(textOf(text).length >> 2);
     const result = read(textOf(text));
     return result.ok ? result.text : new Failure(result.error);

@@ -1,18 +1,18 @@
-import { INT64, typeOf, UINT, UINT64, ANY, BOOL, goFunc, HTML, signature, STRING } from '../basic-types';
-import { inUnits, SECOND } from '@tocsin/go/time/duration';
 import { parseFloat64 } from '@tocsin/go/number/parse-number';
-import { Failure, Scalar, type Value, type GoFunc, textOf } from '../value';
-import { DURATION, nsOf } from './duration-type';
-import type { Budget } from '../budget';
 import { toLower, toUpper } from '@tocsin/go/text/letter-case';
-import { humanizeDuration } from './humanize';
 import { matchString, replaceAllString } from '@tocsin/go/text/regex';
+import { inUnits, SECOND } from '@tocsin/go/time/duration';
+import { ANY, BOOL, goFunc, HTML, INT64, signature, STRING, typeOf } from '../basic-types';
+import type { Budget } from '../budget';
+import { Failure, type GoFunc, Scalar, textOf, type Value } from '../value';
+import { DURATION, nsOf } from './duration-type';
+import { humanizeDuration } from './humanize';
 
 /** Functions by the name used in templates. */
 export type Functions = Readonly<Record<string, GoFunc>>;
 
 const oneText = signature([STRING], STRING);
-const numberToText = signature([ANY], STRING, { mayFail: true });
+const numberToText = signature([ANY], STRING);
 
 /** A function that takes one text and cannot fail. */
 export function textFunction(of: (text: string) => string): GoFunc {
@@ -37,7 +37,7 @@ export function allowed(text: string, budget: Budget): string {
 export const COMMON_FUNCTIONS: Functions = {
   toUpper: textFunction(toUpper),
   toLower: textFunction(toLower),
-  match: goFunc(signature([STRING, STRING], BOOL, { mayFail: true }), matchArgs),
+  match: goFunc(signature([STRING, STRING], BOOL), matchArgs),
   reReplaceAll: goFunc(signature([STRING, STRING, STRING], STRING), replaceArgs),
   safeHtml: goFunc(signature([STRING], HTML), ([text]) => new Scalar(HTML, textOf(text))),
   humanizeDuration: numberFunction(humanizeDuration),
@@ -56,7 +56,7 @@ function replaceArgs([pattern, replacement, text]: readonly Value[], budget: Bud
   return result.ok ? result.text : new Failure(result.error);
 }
 
-/** Converts floats, `int`, `int64`, `uint`, `uint64`, durations (to seconds) and numeric texts to a number. Source:
+/** Converts floats, `int`, `int64`, durations (to seconds) and numeric texts to a number. Source:
  *  prometheus/common `ConvertToFloat`. */
 export function convertToFloat(value: Value): number | Failure {
   if (typeof value === 'number') return value;
@@ -67,7 +67,7 @@ export function convertToFloat(value: Value): number | Failure {
   }
   if (value instanceof Scalar) {
     if (value.type === DURATION) return inUnits(nsOf(value), SECOND);
-    if (value.type === INT64 || value.type === UINT || value.type === UINT64) return Number(value.value);
+    if (value.type === INT64) return Number(value.value);
   }
   return new Failure(`can't convert ${value === null ? '<nil>' : typeOf(value).name} to float`);
 }

@@ -55,7 +55,7 @@ export function instantOfSeconds(seconds: number): InstantResult {
   if (!Number.isFinite(seconds)) return { ok: false, error: 'value is NaN or Inf' };
   const ns = seconds * 1e9;
   if (Math.abs(ns) > 2 ** 63) {
-    const value = formatFloat(seconds, 'g', -1, 64);
+    const value = formatFloat(seconds);
     return {
       ok: false,
       error: `${value} cannot be represented as a nanoseconds timestamp since it overflows int64`,
@@ -69,7 +69,7 @@ const binaryPrefixes = ['ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei', 'Zi', 'Yi'];
 const smallPrefixes = ['m', 'u', 'n', 'p', 'f', 'a', 'z', 'y'];
 
 function fourDigits(value: number): string {
-  return formatFloat(value, 'g', 4, 64);
+  return formatFloat(value, 'g', 4);
 }
 
 function scaledDown(value: number, step: number, prefixes: readonly string[]): string {

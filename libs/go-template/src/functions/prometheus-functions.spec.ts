@@ -124,10 +124,6 @@ describe('prometheusFunctions', () => {
       '{{ humanize .N }}',
       'error: template: t:1:3: executing "t" at <humanize .N>: error calling humanize: can\'t convert <nil> to float',
     ],
-    [
-      '{{ humanize .F32 }}',
-      'error: template: t:1:3: executing "t" at <humanize .F32>: error calling humanize: can\'t convert float32 to float',
-    ],
     ['{{ humanize1024 1048576 }} {{ humanize1024 "1000" }} {{ humanize1024 0.5 }}', '1Mi 1000 0.5'],
     [
       '{{ humanizePercentage 0.959 }} {{ humanizePercentage "0.1234567" }} {{ humanizePercentage 1234567 }}',

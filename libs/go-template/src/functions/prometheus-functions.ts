@@ -31,8 +31,6 @@ export interface PrometheusInputs {
   readonly pathPrefix: string;
 }
 
-const mayFail = { mayFail: true };
-
 const SAMPLE = structType<Sample>('*template.sample', {
   Labels: { type: STRING_MAP, get: ({ labels }) => new RecordMap(STRING_MAP, labels) },
   Value: { type: ANY, get: ({ value }) => value },
@@ -44,7 +42,7 @@ export function prometheusFunctions(inputs: PrometheusInputs): Functions {
   return {
     ...COMMON_FUNCTIONS,
     ...STATIC_FUNCTIONS,
-    query: goFunc(signature([STRING], QUERY_RESULT, mayFail), ([expression], budget) => {
+    query: goFunc(signature([STRING], QUERY_RESULT), ([expression], budget) => {
       const samples = inputs.query(textOf(expression));
       return samples instanceof Failure ? samples : resultOf(samples, budget);
     }),
@@ -56,7 +54,7 @@ export function prometheusFunctions(inputs: PrometheusInputs): Functions {
 
 const STATIC_FUNCTIONS: Functions = {
   first: goFunc(
-    signature([QUERY_RESULT], SAMPLE, mayFail),
+    signature([QUERY_RESULT], SAMPLE),
     ([list]) => itemsOf(list)[0] ?? new Failure('first() called on vector with no elements'),
   ),
   label: goFunc(signature([STRING, SAMPLE], STRING), ([name, sample]) => labelOf(sample, textOf(name))),
@@ -84,17 +82,17 @@ const STATIC_FUNCTIONS: Functions = {
     return result.ok ? result.text : new Failure(result.error);
   }),
   // Go returns pointers here. They print like the values they point to.
-  toTime: goFunc(signature([ANY], TIME, mayFail), ([value = null]) => {
+  toTime: goFunc(signature([ANY], TIME), ([value = null]) => {
     const seconds = convertToFloat(value);
     if (seconds instanceof Failure) return seconds;
     const result = instantOfSeconds(seconds);
     return result.ok ? timeValue(result.instant) : new Failure(result.error);
   }),
-  toDuration: goFunc(signature([ANY], DURATION, mayFail), ([value = null]) => {
+  toDuration: goFunc(signature([ANY], DURATION), ([value = null]) => {
     const seconds = convertToFloat(value);
     return seconds instanceof Failure ? seconds : durationValue(floatToInt64(seconds * 1e9));
   }),
-  parseDuration: goFunc(signature([STRING], FLOAT64, mayFail), ([text]) => {
+  parseDuration: goFunc(signature([STRING], FLOAT64), ([text]) => {
     const read = parseSignedPrometheusDuration(textOf(text));
     return read.ok ? read.ms / 1e3 : new Failure(read.error);
   }),
@@ -109,12 +107,7 @@ function resultOf(samples: readonly Sample[], budget: Budget): GoList {
 }
 
 function sampleOf(value: Value | undefined): Sample | null {
-  return value instanceof GoStruct && value.type === SAMPLE ? sampleWithin(value) : null;
-}
-
-/** Reads a value that must be a sample. */
-function sampleWithin(value: GoStruct): Sample {
-  return value.self as Sample;
+  return value instanceof GoStruct && value.type === SAMPLE ? (value.self as Sample) : null;
 }
 
 function nilPointer(): Failure {
@@ -123,22 +116,20 @@ function nilPointer(): Failure {
 
 function labelOf(value: Value | undefined, name: string): string | Failure {
   const sample = sampleOf(value);
-  if (sample === null) return nilPointer();
-  return Object.hasOwn(sample.labels, name) ? (sample.labels[name] ?? '') : '';
+  return sample === null ? nilPointer() : sampleLabel(sample, name);
+}
+
+function sampleLabel(sample: Sample | null, name: string): string {
+  return sample !== null && Object.hasOwn(sample.labels, name) ? (sample.labels[name] ?? '') : '';
 }
 
 function sortArgs([name, list]: readonly Value[], budget: Budget): GoList {
   const items = itemsOf(list);
   budget.spend(items.length);
-  const keyed = items.map((item) => ({ item, key: textOf(keyValue(item, textOf(name))) }));
+  const keyed = items.map((item) => ({ item, key: sampleLabel(sampleOf(item), textOf(name)) }));
   keyed.sort((left, right) => compareBytes(left.key, right.key));
   return new GoList(
     QUERY_RESULT,
     keyed.map(({ item }) => item),
   );
-}
-
-function keyValue(item: Value, name: string): Value {
-  const key = labelOf(item, name);
-  return key instanceof Failure ? '' : key;
 }

@@ -1,3 +1,4 @@
+import { type GoType } from '../value';
 import { BOOL, INT, INT64, listType, method, scalarType, signature, STRING, structType, UINT8 } from '../basic-types';
 import { toBytes } from '@tocsin/go/text/strings';
 import { monthNames, weekdayNames } from '@tocsin/go/time/civil';
@@ -55,12 +56,7 @@ export function timeValue(instant: Instant): GoStruct<Instant> {
 
 /** The instant of a `time.Time`; Go's zero time for other values. */
 export function instantOf(value: Value | undefined): Instant {
-  return value instanceof GoStruct && value.type.methods === methods ? instantWithin(value) : ZERO_TIME;
-}
-
-/** Reads a value that must be a `time.Time`. */
-function instantWithin(value: GoStruct): Instant {
-  return value.self as Instant;
+  return value instanceof GoStruct && value.type.methods === methods ? (value.self as Instant) : ZERO_TIME;
 }
 
 /** Go's `==`: also compares the zones. */
@@ -74,14 +70,7 @@ function enumeration(name: string, nameOf: (value: number) => string | undefined
   });
 }
 
-type Call = Method<Instant>['call'];
-
-function add(
-  name: string,
-  params: Parameters<typeof signature>[0],
-  result: Parameters<typeof signature>[1],
-  call: Call,
-) {
+function add(name: string, params: readonly GoType[], result: GoType, call: Method<Instant>['call']): void {
   methods.set(name, method(signature(params, result), call));
 }
 
@@ -97,7 +86,7 @@ function addEpoch(name: string, unitNs: bigint): void {
   add(name, [], INT64, (instant) => new Scalar(INT64, BigInt.asIntN(64, floorDivided(epochNsOf(instant), unitNs))));
 }
 
-function floorDivided(value: bigint, by: bigint): bigint {
+export function floorDivided(value: bigint, by: bigint): bigint {
   const rest = value % by;
   return (value - rest) / by - (rest < 0n ? 1n : 0n);
 }
@@ -179,10 +168,5 @@ function byteValues(text: string): Scalar[] {
 }
 
 function zoneOf(value: Value | undefined): Zone {
-  return value instanceof GoStruct && value.type.methods === LOCATION.methods ? zoneWithin(value) : UTC;
-}
-
-/** Reads a value that must be a `*time.Location`. */
-function zoneWithin(value: GoStruct): Zone {
-  return value.self as Zone;
+  return value instanceof GoStruct && value.type.methods === LOCATION.methods ? (value.self as Zone) : UTC;
 }

@@ -16,11 +16,11 @@ export const VMALERT_FUNCTIONS: Functions = {
   quotesEscape: textFunction(escapeJson),
   jsonEscape: textFunction((text) => `"${escapeJson(text)}"`),
   crlfEscape: textFunction((text) => text.replaceAll('\n', '\\n').replaceAll('\r', '\\r')),
-  parseDurationTime: goFunc(signature([STRING], DURATION, { mayFail: true }), ([value]) => {
+  parseDurationTime: goFunc(signature([STRING], DURATION), ([value]) => {
     const read = parseSignedPrometheusDuration(textOf(value));
     return read.ok ? durationValue(BigInt(read.ms) * MILLISECOND) : new Failure(read.error);
   }),
-  formatTime: goFunc(signature([STRING, ANY], STRING, { mayFail: true }), ([layout, value = null], budget) => {
+  formatTime: goFunc(signature([STRING, ANY], STRING), ([layout, value = null], budget) => {
     const seconds = convertToFloat(value);
     if (seconds instanceof Failure) return seconds;
     const result = instantOfSeconds(seconds);

@@ -1,31 +1,8 @@
-import type { ActionNode, TemplateNode, TextNode, Tree } from '../ast';
-import { editTree } from '../edit-tree';
+import type { ListNode, Node, Tree } from '../ast';
 import type { Context } from './context';
 
-/** The changes to one template for one start context. */
-class Edits {
-  readonly texts = new Map<TextNode, TextNode>();
-  readonly actions = new Map<ActionNode, ActionNode>();
-  readonly templates = new Map<TemplateNode, TemplateNode>();
-
-  addAll(others: Edits): void {
-    for (const [node, edited] of others.texts) this.texts.set(node, edited);
-    for (const [node, edited] of others.actions) this.actions.set(node, edited);
-    for (const [node, edited] of others.templates) this.templates.set(node, edited);
-  }
-
-  applyTo(tree: Tree, name: string): Tree {
-    return editTree(
-      tree,
-      {
-        text: (node) => this.texts.get(node) ?? node,
-        action: (node) => this.actions.get(node) ?? node,
-        template: (node) => this.templates.get(node) ?? node,
-      },
-      name,
-    );
-  }
-}
+/** The replacements of nodes in one template for one start context. */
+type Edits = Map<Node, Node>;
 
 /** The results of walking the templates, by mangled template name. */
 export class Findings {
@@ -49,7 +26,9 @@ export class Findings {
     for (const [name, output] of trial.outputs) this.outputs.set(name, output);
     for (const name of trial.called) this.called.add(name);
     for (const [name, tree] of trial.trees) this.trees.set(name, tree);
-    for (const [name, edits] of trial.edits) this.editsOf(name).addAll(edits);
+    for (const [name, edits] of trial.edits) {
+      for (const [node, edited] of edits) this.editsOf(name).set(node, edited);
+    }
   }
 
   /** Stores the tree of a mangled name. */
@@ -59,15 +38,21 @@ export class Findings {
 
   /** The changes of a template, for adding more. */
   editsOf(name: string): Edits {
-    const known = this.edits.get(name);
-    if (known !== undefined) return known;
-    const edits = new Edits();
-    this.edits.set(name, edits);
-    return edits;
+    if (!this.edits.has(name)) this.edits.set(name, new Map());
+    return this.edits.get(name)!;
   }
 
   /** The changed templates. */
   editedTrees(): Map<string, Tree> {
-    return new Map([...this.trees].map(([name, tree]) => [name, this.editsOf(name).applyTo(tree, name)]));
+    const edit = (name: string, tree: Tree): Tree => ({ ...tree, name, root: editList(tree.root, this.editsOf(name)) });
+    return new Map([...this.trees].map(([name, tree]) => [name, edit(name, tree)]));
   }
+}
+
+function editList(list: ListNode, edits: Edits): ListNode {
+  const nodes = list.nodes.map((node) => {
+    if (!('list' in node)) return edits.get(node) ?? node;
+    return { ...node, list: editList(node.list, edits), elseList: node.elseList && editList(node.elseList, edits) };
+  });
+  return { ...list, nodes };
 }

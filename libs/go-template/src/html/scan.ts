@@ -8,11 +8,6 @@ export function indexOfAny(text: string, characters: string, from = 0): number {
   return -1;
 }
 
-/** Whether the text contains one of the characters. */
-export function containsAny(text: string, characters: string): boolean {
-  return indexOfAny(text, characters) !== -1;
-}
-
 /** White space in tags and in CSS. */
 export const htmlSpaces = ' \t\n\f\r';
 
@@ -20,13 +15,6 @@ export const htmlSpaces = ' \t\n\f\r';
 export function skipSpaces(text: string, from: number): number {
   let i = from;
   while (i < text.length && htmlSpaces.includes(text.charAt(i))) i++;
-  return i;
-}
-
-/** Moves `end` back over white space. */
-export function skipSpacesBack(text: string, end: number): number {
-  let i = end;
-  while (i > 0 && htmlSpaces.includes(text.charAt(i - 1))) i--;
   return i;
 }
 
@@ -38,16 +26,6 @@ export function hasWordAt(text: string, word: string, at: number): boolean {
 /** Lower case of ASCII letters only; others must not turn into ASCII letters. */
 function asciiLower(text: string): string {
   return text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
-}
-
-/** ASCII letters. */
-export function isAsciiLetter(character: string): boolean {
-  return /^[A-Za-z]$/.test(character);
-}
-
-/** ASCII letters and digits. */
-export function isAsciiAlnum(character: string): boolean {
-  return /^[A-Za-z0-9]$/.test(character);
 }
 
 const shown = 32;

@@ -22,30 +22,25 @@ function percentEncoded(character: string): string {
   return encodeURIComponent(/\p{Surrogate}/u.test(character) ? '\ufffd' : character).toLowerCase();
 }
 
-/** Encodes all characters that are not allowed in URLs. Keeps existing percent codes. */
-function normalize(text: string): string {
+/** Encodes all characters that are not allowed in URLs. Keeps reserved characters and existing percent codes. */
+export function normalizeUrl(text: string): string {
   return text.replace(/%[0-9a-fA-F]{2}|[^-A-Za-z0-9._~]/gu, (found) =>
     found.length === 3 || reserved.includes(found) ? found : percentEncoded(found),
   );
 }
 
-/** Encodes a text in the path of a URL. Reserved characters keep their meaning. */
-export function normalizeUrl(text: string): string {
-  return normalize(text);
-}
-
 /** Encodes a text in the query of a URL, including reserved characters, unless its type is `url`. */
 export function escapeUrl(text: string, type: ContentType): string {
-  return type === 'url' ? normalize(text) : text.replace(/[^-A-Za-z0-9._~]/gu, percentEncoded);
+  return type === 'url' ? normalizeUrl(text) : text.replace(/[^-A-Za-z0-9._~]/gu, percentEncoded);
 }
 
 /** Filters the URLs of a `srcset`: they are separated by commas and may have a width or density. */
 export function filterSrcset(text: string, type: ContentType): string {
-  return type === 'url' ? normalize(text).replaceAll(',', '%2c') : text.split(',').map(filterSource).join(',');
+  return type === 'url' ? normalizeUrl(text).replaceAll(',', '%2c') : text.split(',').map(filterSource).join(',');
 }
 
 function filterSource(source: string): string {
   const [, before = '', url = '', after = ''] = /^([\t\n\f\r ]*)([^\t\n\f\r ]*)([^]*)$/.exec(source) ?? [];
   const isSafe = isSafeUrl(url) && /^[\t\n\f\r 0-9A-Za-z]*$/.test(after);
-  return isSafe ? before + normalize(url) + after : `#${failsafe}`;
+  return isSafe ? before + normalizeUrl(url) + after : `#${failsafe}`;
 }

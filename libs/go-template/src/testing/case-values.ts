@@ -1,20 +1,15 @@
 // The values and functions for the cases in testdata/. The expected texts were produced by a Go program with types of the
 // same names.
+import { toBytes } from '@tocsin/go/text/strings';
 import {
   ANY,
   ANY_MAP,
   ANYS,
   BOOL,
-  ERROR,
-  FLOAT32,
   FLOAT64,
-  goError,
   goFunc,
   INT,
-  INT16,
-  INT32,
   INT64,
-  INT8,
   listType,
   mapType,
   method,
@@ -24,17 +19,11 @@ import {
   STRING_MAP,
   STRINGS,
   structType,
-  UINT,
-  UINT16,
-  UINT32,
-  UINT64,
   UINT8,
 } from '../basic-types';
-import { toBytes } from '@tocsin/go/text/strings';
 import {
   EntryMap,
   Failure,
-  GoError,
   type GoFunc,
   GoList,
   GoMap,
@@ -43,8 +32,8 @@ import {
   numberOf,
   RecordMap,
   Scalar,
-  textOf,
   type ScalarType,
+  textOf,
   type Value,
 } from '../value';
 
@@ -55,10 +44,10 @@ const LEVEL = scalarType('main.Level', 'int', {
 const WORD = scalarType('main.Word', 'string');
 const FLAG = scalarType('main.Flag', 'bool');
 
-const LABELS = mapType(STRING, STRING, 'main.Labels', {
+const LABELS = mapType(STRING, 'main.Labels', {
   Names: method(signature([], STRINGS), (labels) => new GoList(STRINGS, [...labels.keys()].map(String).sort())),
   Get: method(signature([STRING], STRING), (labels, [key]) => labels.get(textOf(key)) ?? ''),
-  Fail: method(signature([], STRING, { mayFail: true }), () => new Failure('no labels')),
+  Fail: method(signature([], STRING), () => new Failure('no labels')),
 });
 
 const PAIRS = listType(STRING, 'main.Pairs', {
@@ -88,7 +77,7 @@ const pointMethods = {
   Greet: method<Point>(signature([STRING, INT], STRING), ({ name }, [greeting, times]) =>
     Array.from({ length: numberOf(times) }, () => `${textOf(greeting)} ${name}`).join(','),
   ),
-  Fails: method<Point>(signature([], STRING, { mayFail: true }), () => new Failure('point fails')),
+  Fails: method<Point>(signature([], STRING), () => new Failure('point fails')),
   Vary: method<Point>(signature([STRING, ANY], STRING, { isVariadic: true }), ({ name }, [text, ...rest]) => {
     return `${name}:${textOf(text)}:${rest.length}`;
   }),
@@ -111,14 +100,9 @@ const BYTES = listType(UINT8);
 const POINTS = listType(POINT);
 const LEVELS = listType(LEVEL);
 const NESTED = listType(STRINGS);
-const INT_MAP = mapType(INT, STRING);
-const UINT8_MAP = mapType(UINT8, INT);
-const BOOL_MAP = mapType(BOOL, STRING);
-const FLOAT_MAP = mapType(FLOAT64, INT);
-const WORD_MAP = mapType(WORD, INT);
-const INT_BY_NAME = mapType(STRING, INT);
-const POINT_BY_NAME = mapType(STRING, POINT);
-const LIST_BY_NAME = mapType(STRING, STRINGS);
+const INT_BY_NAME = mapType(INT);
+const POINT_BY_NAME = mapType(POINT);
+const LIST_BY_NAME = mapType(STRINGS);
 
 const point: Point = { x: 3n, y: 0.5, name: 'pt', tags: ['a', 'b'], inner: 'in' };
 const addition = goFunc(signature([INT, INT], INT), ([a, b]) => BigInt(numberOf(a)) + BigInt(numberOf(b)));
@@ -139,61 +123,6 @@ const named: ReadonlyMap<string, Value> = new Map<string, Value>([
   ['nested', new GoList(NESTED, [new GoList(STRINGS, ['a', 'b']), new GoList(STRINGS, ['c'])])],
   ['nilstrings', new GoList(STRINGS, [], true)],
   ['nilmap', new EntryMap(STRING_MAP, new Map(), true)],
-  ['error', goError('boom')],
-  ['add', addition],
-  [
-    'intmap',
-    new EntryMap(
-      INT_MAP,
-      new Map([
-        [2n, 'two'],
-        [1n, 'one'],
-        [-3n, 'minus'],
-      ]),
-    ),
-  ],
-  [
-    'uint8map',
-    new EntryMap(
-      UINT8_MAP,
-      new Map([
-        [2n, 20n],
-        [1n, 10n],
-      ]),
-    ),
-  ],
-  [
-    'boolmap',
-    new EntryMap(
-      BOOL_MAP,
-      new Map([
-        [true, 'yes'],
-        [false, 'no'],
-      ]),
-    ),
-  ],
-  [
-    'floatmap',
-    new EntryMap(
-      FLOAT_MAP,
-      new Map([
-        [1.5, 1n],
-        [-0.5, 2n],
-      ]),
-    ),
-  ],
-  [
-    'wordmap',
-    new EntryMap(
-      WORD_MAP,
-      new Map([
-        ['w', 1n],
-        ['é', 2n],
-        ['\u{1f600}', 3n],
-        ['\uffee', 4n],
-      ]),
-    ),
-  ],
   ['counts', new RecordMap(INT_BY_NAME, { one: 1n, two: 2n })],
   ['pointmap', new RecordMap(POINT_BY_NAME, { p: new GoStruct(POINT, point) })],
   ['listmap', new RecordMap(LIST_BY_NAME, { l: new GoList(STRINGS, ['x']) })],
@@ -210,14 +139,12 @@ const named: ReadonlyMap<string, Value> = new Map<string, Value>([
   ],
 ]);
 
-const scalars: ReadonlyMap<string, ScalarType> = new Map(
-  [INT8, INT16, INT32, INT64, UINT, UINT8, UINT16, UINT32, UINT64].map((type) => [type.name, type]),
-);
+const scalars: ReadonlyMap<string, ScalarType> = new Map([INT64, UINT8].map((type) => [type.name, type]));
 
 /** Functions for the cases. */
 export const caseFunctions: Readonly<Record<string, GoFunc>> = {
   add: addition,
-  fails: goFunc(signature([], STRING, { mayFail: true }), () => new Failure('it failed')),
+  fails: goFunc(signature([], STRING), () => new Failure('it failed')),
   panics: goFunc(signature([STRING], STRING), ([why]) => {
     throw new Error(textOf(why));
   }),
@@ -228,14 +155,10 @@ export const caseFunctions: Readonly<Record<string, GoFunc>> = {
   }),
   same: goFunc(signature([ANY], ANY), ([value = null]) => value),
   join: goFunc(signature([STRING, STRINGS], STRING), ([by, items]) => itemsOf(items).map(textOf).join(textOf(by))),
-  byte: goFunc(signature([UINT8], UINT8), ([value = null]) => value),
-  small: goFunc(signature([FLOAT32], FLOAT32), ([value = null]) => value),
   negate: goFunc(signature([BOOL], BOOL), ([value]) => value !== true),
   float: goFunc(signature([FLOAT64], FLOAT64), ([value = null]) => value),
   size: goFunc(signature([STRING_MAP], INT), ([map]) => BigInt(map instanceof GoMap ? map.size : 0)),
-  reason: goFunc(signature([ERROR], STRING), ([error]) => (error instanceof GoError ? error.message : 'none')),
   leveled: goFunc(signature([LEVEL], STRING), ([level]) => `at ${numberOf(level)}`),
-  adder: goFunc(signature([INT], addition.type), () => addition),
   nothing: goFunc(signature([], ANY), () => null),
 };
 
@@ -263,8 +186,6 @@ function typedValue(kind: string, given: unknown): Value {
       return BigInt(String(given));
     case 'float':
       return Number(given);
-    case 'float32':
-      return new Scalar(FLOAT32, Math.fround(Number(given)));
     case 'strings':
       return new GoList(STRINGS, list.map(String));
     case 'ints':

@@ -2,39 +2,38 @@
 export type FloatVerb = 'e' | 'E' | 'f' | 'F' | 'g' | 'G' | 'b' | 'x' | 'X';
 
 /** Formats a float. A negative precision means the fewest digits that identify the number. Source: Go `strconv.FormatFloat`. */
-export function formatFloat(value: number, verb: FloatVerb, precision: number, bits: 32 | 64): string {
-  const rounded = bits === 32 ? Math.fround(value) : value;
-  if (Number.isNaN(rounded)) return 'NaN';
-  const sign = rounded < 0 || Object.is(rounded, -0) ? '-' : '';
-  const size = Math.abs(rounded);
+export function formatFloat(value: number, verb: FloatVerb = 'g', precision = -1): string {
+  if (Number.isNaN(value)) return 'NaN';
+  const sign = value < 0 || Object.is(value, -0) ? '-' : '';
+  const size = Math.abs(value);
   if (size === Infinity) return sign === '-' ? '-Inf' : '+Inf';
-  return sign + formatSize(size, verb, precision, bits);
+  return sign + formatSize(size, verb, precision);
 }
 
-function formatSize(size: number, verb: FloatVerb, precision: number, bits: 32 | 64): string {
+function formatSize(size: number, verb: FloatVerb, precision: number): string {
   switch (verb) {
     case 'b':
-      return binaryForm(size, bits);
+      return binaryForm(size);
     case 'x':
-      return hexForm(size, precision, bits);
+      return hexForm(size, precision);
     case 'X':
-      return hexForm(size, precision, bits).toUpperCase();
+      return hexForm(size, precision).toUpperCase();
     case 'e':
     case 'E': {
-      const decimal = precision < 0 ? shortest(size, bits) : roundedDigits(size, precision + 1);
+      const decimal = precision < 0 ? shortest(size) : roundedDigits(size, precision + 1);
       return exponentForm(decimal, precision < 0 ? decimal.digits.length - 1 : precision, verb);
     }
     case 'f':
     case 'F': {
       if (precision < 0) {
-        const decimal = shortest(size, bits);
+        const decimal = shortest(size);
         return pointForm(decimal, Math.max(decimal.digits.length - decimal.point, 0));
       }
       return pointForm(roundAtPoint(exactDecimal(size), precision), precision);
     }
     case 'g':
     case 'G':
-      return generalForm(size, verb === 'g' ? 'e' : 'E', precision, bits);
+      return generalForm(size, verb === 'g' ? 'e' : 'E', precision);
   }
 }
 
@@ -46,10 +45,10 @@ interface Decimal {
 
 const zero: Decimal = { digits: '', point: 0 };
 
-function generalForm(size: number, letter: 'e' | 'E', precision: number, bits: 32 | 64): string {
+function generalForm(size: number, letter: 'e' | 'E', precision: number): string {
   const isShortest = precision < 0;
   const wanted = precision === 0 ? 1 : precision;
-  const decimal = isShortest ? shortest(size, bits) : roundedDigits(size, wanted);
+  const decimal = isShortest ? shortest(size) : roundedDigits(size, wanted);
   const count = decimal.digits.length;
   const exponent = count === 0 ? -1 : decimal.point - 1;
   // The exponent form is used for exponents below -4 or from the precision on, which is 6 for the shortest form.
@@ -73,34 +72,8 @@ function pointForm({ digits, point }: Decimal, precision: number): string {
   return `${whole}.${fraction.slice(0, precision).padEnd(precision, '0')}`;
 }
 
-function shortest(size: number, bits: 32 | 64): Decimal {
-  if (size === 0) return zero;
-  return bits === 64 ? fromExponential(size.toExponential()) : shortestSingle(size);
-}
-
-/** Node only finds the shortest digits of doubles. Those of a float32 are the fewest between the midpoints to its neighbours. */
-function shortestSingle(size: number): Decimal {
-  const { mantissa, exponent } = parts(size, 32);
-  const isLowestOfBinade = mantissa === 1n << 23n && exponent > -149;
-  const lower = (isLowestOfBinade ? 4n : 2n) * mantissa - 1n;
-  const lowerExponent = exponent - (isLowestOfBinade ? 2 : 1);
-  const mayTouch = mantissa % 2n === 0n;
-  for (let count = 1; count < 9; count++) {
-    const decimal = roundedDigits(size, count);
-    const low = compare(decimal, lower, lowerExponent);
-    const high = compare(decimal, 2n * mantissa + 1n, exponent - 1);
-    if (mayTouch ? low >= 0 && high <= 0 : low > 0 && high < 0) return decimal;
-  }
-  return roundedDigits(size, 9);
-}
-
-/** Compares a decimal with mantissa × 2^exponent. */
-function compare({ digits, point }: Decimal, mantissa: bigint, exponent: number): number {
-  const tens = point - digits.length;
-  const left = BigInt(digits) * (tens > 0 ? 10n ** BigInt(tens) : 1n) * (exponent < 0 ? 2n ** BigInt(-exponent) : 1n);
-  const right = mantissa * (exponent > 0 ? 2n ** BigInt(exponent) : 1n) * (tens < 0 ? 10n ** BigInt(-tens) : 1n);
-  if (left === right) return 0;
-  return left < right ? -1 : 1;
+function shortest(size: number): Decimal {
+  return size === 0 ? zero : fromExponential(size.toExponential());
 }
 
 function fromExponential(text: string): Decimal {
@@ -122,7 +95,7 @@ function roundedDigits(size: number, count: number): Decimal {
 /** Whether the exact value may end with a 5 after `count` digits. Up to 15 digits, such a value is its own shortest form. Node
  *  finds that much faster than more than 17 digits. */
 function mayBeTie(size: number, count: number): boolean {
-  const { digits } = count < 15 ? shortest(size, 64) : fromExponential(size.toExponential(count + 20));
+  const { digits } = count < 15 ? shortest(size) : fromExponential(size.toExponential(count + 20));
   return digits.length === count + 1 && digits.endsWith('5');
 }
 
@@ -155,28 +128,14 @@ function trimZeros(digits: string): string {
 /** All decimal digits of a float. */
 function exactDecimal(size: number): Decimal {
   if (size === 0) return zero;
-  const { mantissa, exponent } = parts(size, 64);
+  const { mantissa, exponent } = parts(size);
   const digits = String(exponent >= 0 ? mantissa << BigInt(exponent) : mantissa * 5n ** BigInt(-exponent));
   return { digits: trimZeros(digits), point: digits.length + Math.min(exponent, 0) };
 }
 
-interface Binary {
-  readonly mantissa: bigint;
-  readonly exponent: number;
-}
-
-/** A float as mantissa × 2^exponent, with the mantissa of its format. */
-function parts(size: number, bits: 32 | 64): Binary {
+/** A float as mantissa × 2^exponent. */
+function parts(size: number): { readonly mantissa: bigint; readonly exponent: number } {
   const view = new DataView(new ArrayBuffer(8));
-  if (bits === 32) {
-    view.setFloat32(0, size);
-    const raw = view.getUint32(0);
-    const biased = raw >>> 23;
-    const fraction = BigInt(raw & 0x7f_ffff);
-    return biased === 0
-      ? { mantissa: fraction, exponent: -149 }
-      : { mantissa: fraction | (1n << 23n), exponent: biased - 150 };
-  }
   view.setFloat64(0, size);
   const raw = view.getBigUint64(0);
   const biased = Number(raw >> 52n);
@@ -186,13 +145,13 @@ function parts(size: number, bits: 32 | 64): Binary {
     : { mantissa: fraction | (1n << 52n), exponent: biased - 1075 };
 }
 
-function binaryForm(size: number, bits: 32 | 64): string {
-  const { mantissa, exponent } = parts(size, bits);
+function binaryForm(size: number): string {
+  const { mantissa, exponent } = parts(size);
   return `${mantissa}p${exponent < 0 ? '' : '+'}${exponent}`;
 }
 
-function hexForm(size: number, precision: number, bits: 32 | 64): string {
-  const { mantissa: raw, exponent: rawExponent } = parts(size, bits);
+function hexForm(size: number, precision: number): string {
+  const { mantissa: raw, exponent: rawExponent } = parts(size);
   let mantissa = raw;
   let exponent = rawExponent;
   if (mantissa !== 0n) {

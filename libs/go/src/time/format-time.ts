@@ -1,7 +1,7 @@
+import { quote } from '../text/quote';
 import { monthNames, weekdayNames } from './civil';
 import { type Instant, type WallTime, wallTimeOf } from './instant';
-import { type LayoutPart, layoutParts } from './layout';
-import { quote } from '../text/quote';
+import { isFraction, layoutParts } from './layout';
 import type { ZoneReading } from './zone';
 
 /** Source: Go `time.RFC3339Nano`. */
@@ -12,7 +12,7 @@ export function formatTime(instant: Instant, layout: string): string {
   const wall = wallTimeOf(instant);
   const zone = instant.zone.at(instant.epochSec);
   let text = '';
-  for (const part of layoutParts(layout)) text += part.prefix + elementText(part, wall, zone);
+  for (const { prefix, element } of layoutParts(layout)) text += prefix + elementText(element, wall, zone);
   return text;
 }
 
@@ -30,62 +30,38 @@ export function timeGoString(instant: Instant): string {
   return `time.Date(${year}, time.${monthNames[month - 1]}, ${numbers}, ${zone})`;
 }
 
-function elementText({ element, text }: LayoutPart, wall: WallTime, zone: ZoneReading): string {
-  switch (element) {
-    case 'January':
-      return monthNames[wall.month - 1] ?? '';
-    case 'Jan':
-      return monthNames[wall.month - 1]?.slice(0, 3) ?? '';
-    case '1':
-      return String(wall.month);
-    case '01':
-      return padded(wall.month, 2);
-    case 'Monday':
-      return weekdayNames[wall.weekday] ?? '';
-    case 'Mon':
-      return weekdayNames[wall.weekday]?.slice(0, 3) ?? '';
-    case '2':
-      return String(wall.day);
-    case '_2':
-      return String(wall.day).padStart(2);
-    case '02':
-      return padded(wall.day, 2);
-    case '__2':
-      return String(wall.yearDay).padStart(3);
-    case '002':
-      return padded(wall.yearDay, 3);
-    case '15':
-      return padded(wall.hour, 2);
-    case '3':
-      return String(wall.hour % 12 || 12);
-    case '03':
-      return padded(wall.hour % 12 || 12, 2);
-    case '4':
-      return String(wall.minute);
-    case '04':
-      return padded(wall.minute, 2);
-    case '5':
-      return String(wall.second);
-    case '05':
-      return padded(wall.second, 2);
-    case '2006':
-      return padded(wall.year, 4);
-    case '06':
-      return padded(Math.abs(wall.year) % 100, 2);
-    case 'PM':
-      return wall.hour >= 12 ? 'PM' : 'AM';
-    case 'pm':
-      return wall.hour >= 12 ? 'pm' : 'am';
-    case 'MST':
-      return zone.abbreviation === '' ? offsetText(zone.offsetSec, '-0700') : zone.abbreviation;
-    case 'fraction':
-    case 'short-fraction':
-      return fractionText(wall.nanosecond, text, element === 'short-fraction');
-    case null:
-      return '';
-    default:
-      return element.startsWith('Z') && zone.offsetSec === 0 ? 'Z' : offsetText(zone.offsetSec, element);
-  }
+const WALL_TEXTS: Readonly<Record<string, (wall: WallTime) => string>> = {
+  '': () => '',
+  '2006': ({ year }) => padded(year, 4),
+  '06': ({ year }) => padded(Math.abs(year) % 100, 2),
+  January: ({ month }) => monthNames[month - 1] ?? '',
+  Jan: ({ month }) => monthNames[month - 1]?.slice(0, 3) ?? '',
+  '1': ({ month }) => String(month),
+  '01': ({ month }) => padded(month, 2),
+  Monday: ({ weekday }) => weekdayNames[weekday] ?? '',
+  Mon: ({ weekday }) => weekdayNames[weekday]?.slice(0, 3) ?? '',
+  '2': ({ day }) => String(day),
+  _2: ({ day }) => String(day).padStart(2),
+  '02': ({ day }) => padded(day, 2),
+  __2: ({ yearDay }) => String(yearDay).padStart(3),
+  '002': ({ yearDay }) => padded(yearDay, 3),
+  '15': ({ hour }) => padded(hour, 2),
+  '3': ({ hour }) => String(hour % 12 || 12),
+  '03': ({ hour }) => padded(hour % 12 || 12, 2),
+  PM: ({ hour }) => (hour >= 12 ? 'PM' : 'AM'),
+  pm: ({ hour }) => (hour >= 12 ? 'pm' : 'am'),
+  '4': ({ minute }) => String(minute),
+  '04': ({ minute }) => padded(minute, 2),
+  '5': ({ second }) => String(second),
+  '05': ({ second }) => padded(second, 2),
+};
+
+function elementText(element: string, wall: WallTime, zone: ZoneReading): string {
+  const textOfWall = WALL_TEXTS[element];
+  if (textOfWall !== undefined) return textOfWall(wall);
+  if (isFraction(element)) return fractionText(wall.nanosecond, element);
+  if (element === 'MST') return zone.abbreviation || offsetText(zone.offsetSec, '-0700');
+  return element.startsWith('Z') && zone.offsetSec === 0 ? 'Z' : offsetText(zone.offsetSec, element);
 }
 
 /** Pads with zeros. `width` does not include a minus sign. */
@@ -105,10 +81,10 @@ function offsetText(offsetSec: number, form: string): string {
   return (offsetSec <= -60 ? '-' : '+') + fields.slice(0, count).join(colon);
 }
 
-function fractionText(nanosecond: number, form: string, isShort: boolean): string {
+function fractionText(nanosecond: number, form: string): string {
   const separator = form.charAt(0);
   const digits = padded(nanosecond, 9).slice(0, form.length - 1);
-  if (!isShort) return separator + digits;
+  if (form.endsWith('0')) return separator + digits;
   const short = digits.replace(/(?<!0)0+$/, '');
   return short === '' ? '' : separator + short;
 }

@@ -1,49 +1,8 @@
-/** An element of a layout, such as `2006` for the year. */
-export type LayoutElement =
-  | 'January'
-  | 'Jan'
-  | '1'
-  | '01'
-  | 'Monday'
-  | 'Mon'
-  | '2'
-  | '_2'
-  | '02'
-  | '__2'
-  | '002'
-  | '15'
-  | '3'
-  | '03'
-  | '4'
-  | '04'
-  | '5'
-  | '05'
-  | '2006'
-  | '06'
-  | 'PM'
-  | 'pm'
-  | 'MST'
-  | 'Z0700'
-  | 'Z070000'
-  | 'Z07'
-  | 'Z07:00'
-  | 'Z07:00:00'
-  | '-0700'
-  | '-070000'
-  | '-07'
-  | '-07:00'
-  | '-07:00:00'
-  /** Such as `.000`: this number of digits. */
-  | 'fraction'
-  /** Such as `.999`: without trailing zeros. */
-  | 'short-fraction';
-
 /** Text, followed by an element. The last part has no element. */
 export interface LayoutPart {
   readonly prefix: string;
-  readonly element: LayoutElement | null;
-  /** The element in the layout. */
-  readonly text: string;
+  /** Such as `2006` for the year; '' in the last part. */
+  readonly element: string;
 }
 
 // In the order of Go. `Janus` and `Month` do not contain `Jan` and `Mon`.
@@ -69,19 +28,14 @@ function split(layout: string): LayoutPart[] {
   for (const { 0: text, index } of layout.matchAll(elements)) {
     // In `_2006`, the underscore is text.
     if (text === '_') continue;
-    parts.push({ prefix: layout.slice(start, index), element: elementOf(text), text });
+    parts.push({ prefix: layout.slice(start, index), element: text });
     start = index + text.length;
   }
-  parts.push({ prefix: layout.slice(start), element: null, text: '' });
+  parts.push({ prefix: layout.slice(start), element: '' });
   return parts;
 }
 
-function elementOf(text: string): LayoutElement {
-  if (/^[.,]0/.test(text)) return 'fraction';
-  return /^[.,]9/.test(text) ? 'short-fraction' : asElement(text);
-}
-
-/** The pattern matches nothing else. */
-function asElement(text: string): LayoutElement {
-  return text as LayoutElement;
+/** Whether an element is a fraction of a second: `.000` has this number of digits, `.999` has no trailing zeros. */
+export function isFraction(element: string): boolean {
+  return element.startsWith('.') || element.startsWith(',');
 }

@@ -1,9 +1,8 @@
-import { type LayoutPart, layoutParts } from './layout';
-import { instantOfFields, type TimeFields } from './time-fields';
 import { quoteTime } from '../text/quote';
-import { readOffset, readZoneName } from './parse-zone';
 import { monthNames, weekdayNames } from './civil';
 import type { Instant } from './instant';
+import { isFraction, layoutParts } from './layout';
+import { instantOfFields, type TimeFields } from './time-fields';
 
 export type TimeRead = { ok: true; instant: Instant } | { ok: false; error: string };
 
@@ -16,9 +15,9 @@ export function parseTime(layout: string, text: string): TimeRead {
     const skipped = skipText(rest, part.prefix);
     rest = skipped.rest;
     if (!skipped.ok) return cannotParse(text, layout, rest, part.prefix);
-    if (part.element === null) break;
-    const read = readElement(part, rest, parts[place + 1]);
-    if (read === null) return cannotParse(text, layout, rest, part.text);
+    if (part.element === '') break;
+    const read = readElement(part.element, rest, parts[place + 1]?.element ?? '');
+    if (read === null) return cannotParse(text, layout, rest, part.element);
     if ('outOfRange' in read) return refused(text, `${read.outOfRange} out of range`);
     fields = { ...fields, ...read.fields };
     rest = read.rest;
@@ -55,64 +54,53 @@ function skipText(text: string, prefix: string): { ok: boolean; rest: string } {
 /** The fields of an element, or the name of a field that is out of range; null if the element is missing. */
 type ElementRead = { fields: TimeFields; rest: string } | { outOfRange: string } | null;
 
-function readElement({ element, text }: LayoutPart, rest: string, next: LayoutPart | undefined): ElementRead {
+/** A field with the fewest and the most digits, and the lowest and the highest value. */
+type NumberForm = readonly [field: keyof TimeFields, fewest: number, most: number, lowest: number, highest: number];
+
+/** Days are checked later, when the month is known. */
+const NUMBERS: Readonly<Record<string, NumberForm>> = {
+  '1': ['month', 1, 2, 1, 12],
+  '01': ['month', 2, 2, 1, 12],
+  '2': ['day', 1, 2, 0, 99],
+  '02': ['day', 2, 2, 0, 99],
+  '002': ['yearDay', 3, 3, 0, 999],
+  '15': ['hour', 1, 2, 0, 23],
+  '3': ['hour', 1, 2, 0, 12],
+  '03': ['hour', 2, 2, 0, 12],
+  '4': ['minute', 1, 2, 0, 59],
+  '04': ['minute', 2, 2, 0, 59],
+};
+
+/** `next`: the element that follows in the layout. */
+function readElement(element: string, rest: string, next: string): ElementRead {
+  const form = NUMBERS[element];
+  if (form !== undefined) return readNumber(rest, form);
   switch (element) {
     case 'January':
-      return readName(rest, monthNames, (place) => ({ month: place + 1 }));
     case 'Jan':
-      return readName(rest, shortNames(monthNames), (place) => ({ month: place + 1 }));
+      return readName(rest, element === 'Jan' ? shortNames(monthNames) : monthNames, (place) => ({ month: place + 1 }));
     case 'Monday':
-      return readName(rest, weekdayNames, () => ({}));
     case 'Mon':
-      return readName(rest, shortNames(weekdayNames), () => ({}));
-    case '1':
-      return readNumber(rest, 1, 2, 'month', 1, 12, (month) => ({ month }));
-    case '01':
-      return readNumber(rest, 2, 2, 'month', 1, 12, (month) => ({ month }));
-    // Days are checked later, when the month is known.
-    case '2':
-      return readNumber(rest, 1, 2, 'day', 0, 99, (day) => ({ day }));
+      return readName(rest, element === 'Mon' ? shortNames(weekdayNames) : weekdayNames, () => ({}));
     case '_2':
-      return readNumber(rest.replace(/^ /, ''), 1, 2, 'day', 0, 99, (day) => ({ day }));
-    case '02':
-      return readNumber(rest, 2, 2, 'day', 0, 99, (day) => ({ day }));
+      return readNumber(rest.replace(/^ /, ''), ['day', 1, 2, 0, 99]);
     case '__2':
-      return readNumber(rest.replace(/^ {1,2}/, ''), 1, 3, 'day', 0, 999, (yearDay) => ({ yearDay }));
-    case '002':
-      return readNumber(rest, 3, 3, 'day', 0, 999, (yearDay) => ({ yearDay }));
-    case '15':
-      return readNumber(rest, 1, 2, 'hour', 0, 23, (hour) => ({ hour }));
-    case '3':
-      return readNumber(rest, 1, 2, 'hour', 0, 12, (hour) => ({ hour }));
-    case '03':
-      return readNumber(rest, 2, 2, 'hour', 0, 12, (hour) => ({ hour }));
-    case '4':
-      return readNumber(rest, 1, 2, 'minute', 0, 59, (minute) => ({ minute }));
-    case '04':
-      return readNumber(rest, 2, 2, 'minute', 0, 59, (minute) => ({ minute }));
+      return readNumber(rest.replace(/^ {1,2}/, ''), ['yearDay', 1, 3, 0, 999]);
     case '5':
-      return readSecond(rest, 1, next);
     case '05':
-      return readSecond(rest, 2, next);
+      return readSecond(rest, element.length, next);
     case '2006':
       return readDigits(rest, /^\d{4}/, (digits) => ({ year: Number(digits) }));
     case '06':
       return readDigits(rest, /^(?:\d{2}|[+-]\d)/, (digits) => ({ year: yearOfTwoDigits(Number(digits)) }));
     case 'PM':
-      return readDigits(rest, /^[AP]M/, (half) => ({ isAfternoon: half === 'PM' }));
     case 'pm':
-      return readDigits(rest, /^[ap]m/, (half) => ({ isAfternoon: half === 'pm' }));
+      return readDigits(rest, element === 'PM' ? /^[AP]M/ : /^[ap]m/, (half) => ({ isAfternoon: half === element }));
     case 'MST':
       return readZone(rest);
-    case 'fraction':
-      return readFraction(rest, text.length);
-    case 'short-fraction':
-      return readFraction(rest, /^[.,]\d+/.exec(rest)?.[0].length ?? 0);
-    case null:
-      return null;
-    default:
-      return readOffsetElement(rest, element);
   }
+  if (!isFraction(element)) return readOffset(rest, element);
+  return readFraction(rest, element.endsWith('0') ? element.length : (/^[.,]\d+/.exec(rest)?.[0].length ?? 0));
 }
 
 function readName(rest: string, names: readonly string[], fieldsOf: (place: number) => TimeFields): ElementRead {
@@ -124,22 +112,12 @@ function shortNames(names: readonly string[]): readonly string[] {
   return names.map((name) => name.slice(0, 3));
 }
 
-type FieldsOfNumber = (value: number) => TimeFields;
-
-function readNumber(
-  rest: string,
-  fewest: number,
-  most: number,
-  what: string,
-  lowest: number,
-  highest: number,
-  fieldsOf: FieldsOfNumber,
-): ElementRead {
+function readNumber(rest: string, [field, fewest, most, lowest, highest]: NumberForm): ElementRead {
   const digits = /^\d+/.exec(rest.slice(0, most))?.[0] ?? '';
   if (digits.length < fewest) return null;
   const value = Number(digits);
-  if (value < lowest || value > highest) return { outOfRange: what };
-  return { fields: fieldsOf(value), rest: rest.slice(digits.length) };
+  if (value < lowest || value > highest) return { outOfRange: field };
+  return { fields: { [field]: value }, rest: rest.slice(digits.length) };
 }
 
 function readDigits(rest: string, form: RegExp, fieldsOf: (text: string) => TimeFields): ElementRead {
@@ -153,11 +131,11 @@ function yearOfTwoDigits(year: number): number {
 }
 
 /** Seconds can have a fraction that is not in the layout. */
-function readSecond(rest: string, fewest: number, next: LayoutPart | undefined): ElementRead {
-  const read = readNumber(rest, fewest, 2, 'second', 0, 59, (second) => ({ second }));
+function readSecond(rest: string, fewest: number, next: string): ElementRead {
+  const read = readNumber(rest, ['second', fewest, 2, 0, 59]);
   if (read === null || 'outOfRange' in read) return read;
   const fraction = /^[.,]\d+/.exec(read.rest)?.[0];
-  if (fraction === undefined || next?.element === 'fraction' || next?.element === 'short-fraction') return read;
+  if (fraction === undefined || isFraction(next)) return read;
   const both = readFraction(read.rest, fraction.length);
   return both === null || 'outOfRange' in both ? both : { ...both, fields: { ...read.fields, ...both.fields } };
 }
@@ -179,9 +157,57 @@ function readZone(rest: string): ElementRead {
   return zoneName === null ? null : { fields: { zoneName }, rest: rest.slice(zoneName.length) };
 }
 
-function readOffsetElement(rest: string, element: string): ElementRead {
-  if (element.startsWith('Z') && rest.startsWith('Z')) return { fields: { isUtc: true }, rest: rest.slice(1) };
-  const read = readOffset(rest, element);
-  if (read === null || 'outOfRange' in read) return read;
-  return { fields: { offsetSec: read.offsetSec }, rest: rest.slice(read.length) };
+/** Reads an offset in the format of a layout element such as `-07:00` or `Z070000`; null if it is invalid. */
+function readOffset(text: string, element: string): ElementRead {
+  if (element.startsWith('Z') && text.startsWith('Z')) return { fields: { isUtc: true }, rest: text.slice(1) };
+  const written = text.slice(0, element.length);
+  if (written.length < element.length) return null;
+  const digits = [...written].filter((_, place) => place > 0 && element.charAt(place) !== ':').join('');
+  if ([...element].some((char, place) => char === ':' && written.charAt(place) !== ':')) return null;
+  const [hours = 0, minutes = 0, seconds = 0] = pairsOf(digits);
+  // Go checks ranges before it checks for invalid digits.
+  if (hours > 24) return { outOfRange: 'time zone offset hour' };
+  if (minutes > 60) return { outOfRange: 'time zone offset minute' };
+  if (seconds > 60) return { outOfRange: 'time zone offset second' };
+  const sign = written.charAt(0);
+  if (!/^[+-]$/.test(sign) || !/^\d+$/.test(digits)) return null;
+  const size = hours * 3600 + minutes * 60 + seconds;
+  return { fields: { offsetSec: sign === '-' ? -size : size }, rest: text.slice(element.length) };
+}
+
+/** Pairs of digits up to the first invalid one. */
+function pairsOf(digits: string): number[] {
+  const read: number[] = [];
+  for (const [pair] of digits.matchAll(/../gs)) {
+    if (!/^\d\d$/.test(pair)) break;
+    read.push(Number(pair));
+  }
+  return read;
+}
+
+/** The zone abbreviation at the start of a text: three to five capitals, `GMT+3` or `+03`; null if there is none. Source: Go
+ *  `time.Parse`. */
+function readZoneName(text: string): string | null {
+  if (text.length < 3) return null;
+  const special = /^(?:ChST|MeST)/.exec(text)?.[0];
+  if (special !== undefined) return special;
+  if (text.startsWith('GMT')) return `GMT${signedHours(text.slice(3))}`;
+  if (/^[+-]/.test(text)) return signedHours(text) || null;
+  const capitals = /^[A-Z]{0,6}/.exec(text)?.[0] ?? '';
+  switch (capitals.length) {
+    case 3:
+      return capitals;
+    case 4:
+      return capitals.endsWith('T') || capitals === 'WITA' ? capitals : null;
+    case 5:
+      return capitals.endsWith('T') ? capitals : null;
+    default:
+      return null;
+  }
+}
+
+/** A number from -23 to +23 with its sign; '' if there is none. */
+function signedHours(text: string): string {
+  const [written = '', digits = ''] = /^[+-](\d+)/.exec(text) ?? [];
+  return Number(digits) <= 23 ? written : '';
 }

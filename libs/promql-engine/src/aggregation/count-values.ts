@@ -16,7 +16,7 @@ export function* countValues(vector: StepVector, { grouping, labels }: Aggregati
   const withValue = { grouping, labels: grouping === 'by' ? [...labels, name] : labels };
   const counts = new VectorBuilder(vector.budget, vector.steps, 1);
   const count = (row: number, step: number, value: number): void => {
-    const written = formatFloat(value, 'f', -1, 64);
+    const written = formatFloat(value, 'f');
     const to = counts.rowOf(groupLabels(vector.list.get(row).with(name, written), withValue));
     counts.vector.set(to, step, counts.vector.has(to, step) ? counts.vector.get(to, step) + 1 : 1);
   };

@@ -46,7 +46,7 @@ function checkCounts(k: Float64Array): boolean {
 }
 
 function shown(value: number): string {
-  return formatFloat(value, 'g', -1, 64);
+  return formatFloat(value);
 }
 
 /** The best rows of one group at one step. */

@@ -74,8 +74,8 @@ export class AnnotationList {
 
 function describeCorrections(corrections: Corrections): string {
   const { lowestBound, highestBound, largestDifference, count, firstMs, lastMs } = corrections;
-  const bounds = `from buckets ${formatFloat(lowestBound, 'g', -1, 64)} to ${formatFloat(highestBound, 'g', -1, 64)}`;
-  const difference = `with a max diff of ${formatFloat(largestDifference, 'g', 2, 64)}`;
+  const bounds = `from buckets ${formatFloat(lowestBound)} to ${formatFloat(highestBound)}`;
+  const difference = `with a max diff of ${formatFloat(largestDifference, 'g', 2)}`;
   return `, ${bounds}, ${difference}, over ${count} samples from ${wholeSecond(firstMs)} to ${wholeSecond(lastMs)}`;
 }
 

@@ -48,7 +48,7 @@ export function* histogramQuantiles(context: Context, { args }: Call, steps: Ste
 
 /** A number with a point or an exponent, as the label `le` has it. Source: Prometheus `FormatOpenMetricsFloat`. */
 function floatLabel(value: number): string {
-  const written = formatFloat(value, 'g', -1, 64);
+  const written = formatFloat(value);
   return /^-?[0-9]+$/.test(written) ? `${written}.0` : written;
 }
 

@@ -34,7 +34,7 @@ export function* warnOfParameters(
       const value = values[step]!;
       if (isValid(value) || Object.is(value, last) || usedSteps?.[step] === 0) continue;
       last = value;
-      context.annotations.warn(`${problem}, got ${formatFloat(value, 'g', -1, 64)}`, place);
+      context.annotations.warn(`${problem}, got ${formatFloat(value)}`, place);
     }
   });
 }

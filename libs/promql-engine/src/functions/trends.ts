@@ -55,6 +55,6 @@ export function smoothExponentially({ values, from, to }: Window, smoothing: num
 
 function checkFactor(name: string, symbol: string, value: number): void {
   if (value > 0 && value < 1) return;
-  const written = formatFloat(value, 'f', 6, 64);
+  const written = formatFloat(value, 'f', 6);
   throw new EvaluationError(`invalid ${name} factor. Expected: 0 < ${symbol} < 1, got: ${written}`);
 }

@@ -49,7 +49,7 @@ const PAIRS: ListType = listType(PAIR, 'template.Pairs', {
 });
 
 /** Source: Alertmanager, `template.KV`. */
-export const KV: MapType = mapType(STRING, STRING, 'template.KV', {
+export const KV: MapType = mapType(STRING, 'template.KV', {
   SortedPairs: method(signature([], PAIRS), (self) => pairsOf(self).list),
   Names: method(signature([], STRINGS_TYPE), (self) => pairsOf(self).names),
   Values: method(signature([], STRINGS_TYPE), (self) => pairsOf(self).values),

@@ -1,6 +1,6 @@
 // What the cases of the functions are run on; the expected texts were printed by the peers' packages with the same data.
-import { ANY_MAP, ANYS, FLOAT32, INT32, INT64, STRING_MAP, STRINGS, UINT, UINT64 } from '../../basic-types';
 import { instantOfMs, ZERO_TIME } from '@tocsin/go/time/instant';
+import { ANY_MAP, ANYS, INT64, STRING_MAP, STRINGS } from '../../basic-types';
 import { TemplateSet } from '../../template-set';
 import { GoList, RecordMap, Scalar, type Value } from '../../value';
 import type { Functions } from '../common-functions';
@@ -13,10 +13,6 @@ const data: Readonly<Record<string, Value>> = {
   D: durationValue(90_000_000_000n),
   I: 5n,
   I64: new Scalar(INT64, 7n),
-  U: new Scalar(UINT, 8n),
-  U64: new Scalar(UINT64, 9n),
-  F32: new Scalar(FLOAT32, 1.5),
-  I32: new Scalar(INT32, 3n),
   F: 1_234_567.891,
   S: "it's <b>É</b> & co",
   L: new GoList(STRINGS, ['b', 'a', 'c']),

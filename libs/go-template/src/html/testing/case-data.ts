@@ -1,9 +1,14 @@
 // The data of the cases in testdata/: JSON, in which {"$type": NAME, "value": …} is a value of a type that JSON has not.
 // The expected texts were made by Go's html/template with types of the same names.
+import { fromBytes } from '@tocsin/go/text/strings';
+import { formatDuration, inUnits, parseDuration, SECOND } from '@tocsin/go/time/duration';
+import { formatTime, RFC3339_NANO, timeString } from '@tocsin/go/time/format-time';
+import type { Instant } from '@tocsin/go/time/instant';
+import { parseTime } from '@tocsin/go/time/parse-time';
 import {
   ANY_MAP,
   ANYS,
-  goError,
+  FLOAT64,
   goFunc,
   HTML,
   INT,
@@ -16,15 +21,8 @@ import {
   STRINGS,
   structType,
   URL,
-  FLOAT64,
 } from '../../basic-types';
-import { fromBytes } from '@tocsin/go/text/strings';
-import { formatDuration, inUnits, parseDuration, SECOND } from '@tocsin/go/time/duration';
-import { formatTime, RFC3339_NANO, timeString } from '@tocsin/go/time/format-time';
-import type { Instant } from '@tocsin/go/time/instant';
-import { parseTime } from '@tocsin/go/time/parse-time';
 import {
-  sortedKeys,
   type GoFunc,
   GoList,
   GoStruct,
@@ -32,6 +30,7 @@ import {
   RecordMap,
   Scalar,
   type ScalarType,
+  sortedKeys,
   textOf,
   type Value,
 } from '../../value';
@@ -39,7 +38,7 @@ import {
 /** Data of a case. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
-const KV = mapType(STRING, STRING, 'main.KV', {
+const KV = mapType(STRING, 'main.KV', {
   String: method(signature([], STRING), (kv) =>
     sortedKeys(kv)
       .map((key) => `${String(key)}=${textOf(kv.get(key))}`)
@@ -112,8 +111,6 @@ function typedValue(type: string, json: Json): Value {
       return new GoList(STRINGS, isList(json) ? json.map(String) : []);
     case 'Bytes':
       return fromBytes(Uint8Array.from(isList(json) ? json.map(Number) : []));
-    case 'Error':
-      return goError(text);
     case 'Duration':
       return new Scalar(DURATION, durationOf(text));
     case 'Time':
