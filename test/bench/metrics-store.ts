@@ -1,12 +1,13 @@
-import { type Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/common/labels/label-set';
+import { evaluateInstant, type Query } from '@tocsin/promql-engine/evaluate-query';
+import { evaluateRange } from '@tocsin/promql-engine/testing/evaluate-text';
 import { parseExpression } from '@tocsin/promql/parse-expression';
-import { evaluateInstant, evaluateRange, type Query } from '@tocsin/promql-engine/evaluate-query';
 import { MemorySeriesStore } from '@tocsin/series-store/memory-series-store';
 import { SampleBatch } from '@tocsin/series-store/sample-batch';
 import { appendSamples } from '@tocsin/series-store/testing/append-samples';
-import { type BenchRun } from './bench-case';
+import type { BenchRun } from './bench-case';
 import { cpuOfCalls, percentile } from './measure';
-import { type Values } from './report';
+import type { Values } from './report';
 
 const SERIES = 100_000;
 /** Samples in a batch, as in a request of remote write. */

@@ -1,12 +1,13 @@
-import { parseExpression } from '@tocsin/promql/parse-expression';
-import { evaluateInstant, evaluateRange, type Query } from '@tocsin/promql-engine/evaluate-query';
+import { evaluateInstant, type Query } from '@tocsin/promql-engine/evaluate-query';
 import { MemorySeries } from '@tocsin/promql-engine/memory-series';
-import { type QueryResult } from '@tocsin/promql-engine/query-result';
+import type { QueryResult } from '@tocsin/promql-engine/query-result';
+import { evaluateRange } from '@tocsin/promql-engine/testing/evaluate-text';
+import { parseExpression } from '@tocsin/promql/parse-expression';
 import { Prometheus } from '../support/prometheus';
-import { type WrittenSeries, writeSeries } from '../support/write-series';
-import { type BenchContext } from './bench-case';
+import { writeSeries, type WrittenSeries } from '../support/write-series';
+import type { BenchContext } from './bench-case';
 import { cpuOfCalls, percentile } from './measure';
-import { type CaseResult, type Values } from './report';
+import type { CaseResult, Values } from './report';
 
 const INTERVAL_MS = 15_000;
 const MINUTE_MS = 60_000;

@@ -1,14 +1,15 @@
 import { type Labels, labelSetText } from '@tocsin/common/labels/label-set';
-import { parseExpression } from '@tocsin/promql/parse-expression';
-import { evaluateInstant, evaluateRange } from '@tocsin/promql-engine/evaluate-query';
+import { evaluateInstant } from '@tocsin/promql-engine/evaluate-query';
 import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import type { QueryResult } from '@tocsin/promql-engine/query-result';
+import { evaluateRange } from '@tocsin/promql-engine/testing/evaluate-text';
+import { parseExpression } from '@tocsin/promql/parse-expression';
 import { afterAll, describe, expect, it } from 'vitest';
 import { Prometheus } from '../support/prometheus';
 import { type Random, randomFrom, seededRandom } from '../support/random';
 import { COUNTERS, GAUGES, RandomPromql } from '../support/random-promql';
 import { Started } from '../support/started';
-import { type WrittenSeries, writeSeries } from '../support/write-series';
+import { writeSeries, type WrittenSeries } from '../support/write-series';
 
 const started = new Started();
 afterAll(() => started.stopAll());

@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { selectorsOf } from '@tocsin/promql/operands-of';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { printExpression } from '@tocsin/promql/print-expression';
-import { selectorsOf } from '@tocsin/promql/selectors-of';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { FakeReceivers } from '../saved-state/fake-receivers';
 import { Started } from '../support/started';
-import { startStandalone, type Tocsin } from '../support/tocsin';
 import { TempFolder } from '../support/temp-folder';
+import { startStandalone, type Tocsin } from '../support/tocsin';
 
 /** `examples/monitoring/` on the metrics of a running Tocsin that scrapes itself, and in which some things fail. */
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { evaluateInstant, evaluateRange } from './evaluate-query';
-import { minutely, queryOf, resultAt, resultOver } from './testing/evaluate-text';
+import { evaluateInstant, startRange } from './evaluate-query';
+import { evaluateRange, minutely, queryOf, resultAt, resultOver } from './testing/evaluate-text';
 
 const series = minutely('a_total{x="1"} 0+60x9', 'b_total{x="1"} 0+60x9', 'b_total{x="2"} 1x9');
 
@@ -54,13 +54,6 @@ describe('a range query', () => {
     ],
     ['"text"', 'invalid: invalid expression type "string" for range query, must be Scalar or instant Vector'],
   ])('refuses %s', (text, expected) => expect(resultOver(series, text, [0, 1, 1])).toEqual([expected]));
-
-  it('refuses more steps than allowed', () => {
-    expect(resultOver(series, '1', [0, 10, 1], { maxPoints: 11 })).toHaveLength(1);
-    expect(resultOver(series, '1', [0, 11, 1], { maxPoints: 11 })).toEqual([
-      'invalid: exceeded maximum resolution of 11 points per timeseries. Try decreasing the query resolution (?step=XX)',
-    ]);
-  });
 });
 
 describe('the limit on samples', () => {
@@ -97,9 +90,7 @@ describe('the limit on samples', () => {
   it('is checked before memory is reserved', () => {
     // Nobody has memory for that.
     const days = 1e6;
-    expect(resultOver(series, 'b_total @ 540', [0, days * 1440, 1 / 60_000], { maxPoints: Infinity })).toEqual([
-      tooMany,
-    ]);
+    expect(resultOver(series, 'b_total @ 540', [0, days * 1440, 1 / 60_000])).toEqual([tooMany]);
   });
 });
 
@@ -181,5 +172,30 @@ describe('annotations', () => {
     expect(result.ok && result.annotations.warnings).toEqual([
       'PromQL warning: sort is ineffective for range queries since results are always ordered by labels (1:1)',
     ]);
+  });
+});
+
+describe('startRange', () => {
+  it('pauses during a long query', () => {
+    const series = minutely(...Array.from({ length: 100 }, (_, at) => `x{at="${at}"} 0+1x100`));
+    const long = startRange(queryOf('sum(x)'), series, { startMs: 0, endMs: 6_000_000, stepMs: 6000 });
+    let pauses = 0;
+    while (!long.next().done) pauses++;
+    expect(pauses).toBeGreaterThan(4);
+  });
+
+  it('pauses within a series whose windows have many samples, with the same result', () => {
+    const range = { startMs: 0, endMs: 1000, stepMs: 1 };
+    const long = startRange(queryOf('sum_over_time(vector(time())[1m:10ms])'), minutely(), range);
+    let pauses = 0;
+    let step = long.next();
+    for (; step.done !== true; step = long.next()) pauses++;
+    expect(pauses).toBeGreaterThan(20);
+    const [series] = step.value.ok && step.value.value.type === 'matrix' ? step.value.value.series : [];
+    expect(series?.values).toHaveLength(1001);
+    // The sums of -59.99, …, 0 and of -58.99, …, 1.
+    expect([series?.values[0], series?.values[1000]]).toEqual(
+      [-179_970, -173_970].map((sum) => expect.closeTo(sum, 6)),
+    );
   });
 });

@@ -1,9 +1,9 @@
 import { runAtOnce, type Sliced } from '@tocsin/common/time/slices';
-import type { Expression, ValueType } from '@tocsin/promql/ast';
-import { valueTypeOf } from '@tocsin/promql/value-type';
-import { Evaluator } from './evaluation/evaluator';
-import { withoutParentheses } from './evaluation/step-invariant';
+import type { Expression } from '@tocsin/promql/ast';
+import { withoutParentheses } from '@tocsin/promql/operands-of';
+import { typeName, valueTypeOf } from '@tocsin/promql/value-type';
 import { EvaluationError } from './evaluation-error';
+import { Evaluator } from './evaluation/evaluator';
 import { appendWithEnds } from './functions/extended-rates';
 import { DEFAULT_QUERY_OPTIONS, type QueryOptions } from './query-options';
 import type { QueryResult, QueryValue } from './query-result';
@@ -21,14 +21,6 @@ export interface Query {
   readonly expression: Expression;
 }
 
-/** The evaluation times of a range query: `startMs`, `startMs + stepMs`, … up to `endMs`. Epoch ms; `stepMs` is at
- *  least 1. */
-export interface TimeRange {
-  readonly startMs: number;
-  readonly endMs: number;
-  readonly stepMs: number;
-}
-
 /** Pauses about once a millisecond, and can be abandoned at any pause. */
 export type Evaluation = Sliced<QueryResult>;
 
@@ -43,16 +35,6 @@ export function evaluateInstant(
   return runAtOnce(startInstant(query, source, atMs, options));
 }
 
-/** Evaluates a query for a scalar or an instant vector at each step of a time range. The result is always a matrix. */
-export function evaluateRange(
-  query: Query,
-  source: SeriesSource,
-  range: TimeRange,
-  options: Partial<QueryOptions> = {},
-): QueryResult {
-  return runAtOnce(startRange(query, source, range, options));
-}
-
 /** Like `evaluateInstant`, with pauses. */
 export function startInstant(
   query: Query,
@@ -60,19 +42,16 @@ export function startInstant(
   atMs: number,
   options: Partial<QueryOptions> = {},
 ): Evaluation {
-  const evaluator = new Evaluator(
-    source,
-    { startMs: atMs, endMs: atMs, stepMs: 0 },
-    { ...DEFAULT_QUERY_OPTIONS, ...options },
-  );
+  const times = { startMs: atMs, endMs: atMs, stepMs: 0 };
+  const evaluator = new Evaluator(source, times, { ...DEFAULT_QUERY_OPTIONS, ...options });
   return evaluate(query, evaluator, instantValue(evaluator, query.expression, atMs));
 }
 
-/** Like `evaluateRange`, with pauses. */
+/** Evaluates a query for a scalar or an instant vector at each step of a time range. Its step is at least 1 ms. The result is always a matrix. */
 export function startRange(
   query: Query,
   source: SeriesSource,
-  range: TimeRange,
+  range: QueryTimes,
   options: Partial<QueryOptions> = {},
 ): Evaluation {
   const evaluator = new Evaluator(source, range, { ...DEFAULT_QUERY_OPTIONS, ...options });
@@ -131,22 +110,8 @@ function textOf(expression: Expression): string {
   return inner.kind === 'string' ? inner.value : '';
 }
 
-/** The names of types in Prometheus' error messages. */
-const TYPE_NAMES: Readonly<Record<ValueType, string>> = {
-  matrix: 'range vector',
-  scalar: 'scalar',
-  string: 'string',
-  vector: 'instant vector',
-};
-
 function* rangeValue(evaluator: Evaluator, expression: Expression, range: QueryTimes): Sliced<QueryValue> {
   const steps = stepsBetween(range.startMs, range.endMs, range.stepMs);
-  const { maxPoints } = evaluator.options;
-  if (steps.count > maxPoints) {
-    const limit = maxPoints.toLocaleString('en-US');
-    const advice = 'Try decreasing the query resolution (?step=XX)';
-    throw new EvaluationError(`exceeded maximum resolution of ${limit} points per timeseries. ${advice}`, 'invalid');
-  }
   const type = valueTypeOf(expression);
   if (type === 'scalar') return matrixOfScalar(yield* evaluator.scalar(expression, steps), steps);
   if (type === 'vector') {
@@ -154,5 +119,5 @@ function* rangeValue(evaluator: Evaluator, expression: Expression, range: QueryT
     return yield* matrixOfVector(vector.list.hasMarked() ? yield* dropMarkedMetadata(vector) : vector, steps);
   }
   const expected = 'must be Scalar or instant Vector';
-  throw new EvaluationError(`invalid expression type "${TYPE_NAMES[type]}" for range query, ${expected}`, 'invalid');
+  throw new EvaluationError(`invalid expression type "${typeName(type)}" for range query, ${expected}`, 'invalid');
 }

@@ -1,10 +1,9 @@
+import { METRIC_NAME } from './vectors/series-labels';
 import { type Labels, labelValue, sortedNames } from '@tocsin/common/labels/label-set';
 import type { LabelMatcher } from '@tocsin/promql/ast';
 import { SampleColumns } from './sample-columns';
 import { compileSeriesMatcher } from './series-matcher';
 import type { SeriesSource } from './series-source';
-
-const METRIC_NAME = '__name__';
 
 /** Series in memory, for tests of rules. Numbers of series start at 0 and never change. */
 export class MemorySeries implements SeriesSource {

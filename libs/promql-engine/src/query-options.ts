@@ -6,10 +6,8 @@ export interface QueryOptions {
   readonly subqueryStepMs: number;
   /** The most samples that a query may hold in memory. Default 50 million. */
   readonly maxSamples: number;
-  /** The most steps of a range query. Default 11,000. */
-  readonly maxPoints: number;
   /** Removes metric names at the end of the query instead of in each function. Source: Prometheus, feature
-   *  `promql-delayed-name-removal`. Default false. */
+   *  `promql-delayed-name-removal`. Default false. No flag sets it, but Prometheus' test scripts are written for it. */
   readonly delayedNameRemoval: boolean;
 }
 
@@ -17,6 +15,5 @@ export const DEFAULT_QUERY_OPTIONS: QueryOptions = {
   lookbackMs: 300_000,
   subqueryStepMs: 60_000,
   maxSamples: 50_000_000,
-  maxPoints: 11_000,
   delayedNameRemoval: false,
 };

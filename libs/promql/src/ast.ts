@@ -73,21 +73,24 @@ export interface VectorMatching {
   readonly fillRight: number | null;
 }
 
-export type AggregationOperator =
-  | 'avg'
-  | 'bottomk'
-  | 'count'
-  | 'count_values'
-  | 'group'
-  | 'limit_ratio'
-  | 'limitk'
-  | 'max'
-  | 'min'
-  | 'quantile'
-  | 'stddev'
-  | 'stdvar'
-  | 'sum'
-  | 'topk';
+export const AGGREGATION_OPERATORS = [
+  'avg',
+  'bottomk',
+  'count',
+  'count_values',
+  'group',
+  'limit_ratio',
+  'limitk',
+  'max',
+  'min',
+  'quantile',
+  'stddev',
+  'stdvar',
+  'sum',
+  'topk',
+] as const;
+
+export type AggregationOperator = (typeof AGGREGATION_OPERATORS)[number];
 
 export interface Aggregation extends Place {
   readonly kind: 'aggregation';

@@ -12,8 +12,9 @@ import type {
 } from './ast';
 import { FUNCTIONS } from './functions';
 import { matchesEmpty } from './label-regex';
+import { isComparison, isSetOperator } from './operands-of';
 import type { ParseError } from './parse-error';
-import { valueTypeOf } from './value-type';
+import { typeName, valueTypeOf } from './value-type';
 
 /** Checks types, numbers of arguments and selectors of a parsed expression. Returns the errors in Prometheus' order. Source:
  *  Prometheus `promql/parser/parse.go`, `checkAST`. */
@@ -124,10 +125,10 @@ class Checker {
     const leftType = this.check(left);
     const rightType = this.check(right);
     const areScalars = leftType === 'scalar' && rightType === 'scalar';
-    const isComparison = comparisons.has(operator);
-    if (returnsBool && !isComparison)
+    const compares = isComparison(operator);
+    if (returnsBool && !compares)
       this.add(this.operatorPlace(operation), 'bool modifier can only be used on comparison operators');
-    if (isComparison && !returnsBool && areScalars)
+    if (compares && !returnsBool && areScalars)
       this.add(this.operatorPlace(operation), 'comparisons between scalars must use BOOL modifier');
     const shared =
       matching?.by === 'on' ? matching.labels.filter((label) => matching.group?.include.includes(label)) : [];
@@ -137,7 +138,7 @@ class Checker {
     if (!isOperand(leftType)) this.add(left, mustBeOperand);
     if (!isOperand(rightType)) this.add(right, mustBeOperand);
     if (matching !== null) this.matching(operation, matching, leftType === 'vector' && rightType === 'vector');
-    if (setOperators.has(operator) && (leftType === 'scalar' || rightType === 'scalar'))
+    if (isSetOperator(operator) && (leftType === 'scalar' || rightType === 'scalar'))
       this.add(operation, `set operator "${operator}" not allowed in binary scalar expression`);
     return areScalars ? 'scalar' : 'vector';
   }
@@ -148,7 +149,7 @@ class Checker {
     if (!areVectors) {
       if (labels.length > 0) this.add(operation, 'vector matching only allowed between instant vectors');
       if (isFilled) this.add(operation, 'filling in missing series only allowed between instant vectors');
-    } else if (setOperators.has(operation.operator)) {
+    } else if (isSetOperator(operation.operator)) {
       if (group !== null) this.add(operation, `no grouping allowed for "${operation.operator}" operation`);
       if (isFilled) this.add(operation, 'filling in missing series not allowed for set operators');
     }
@@ -165,16 +166,8 @@ class Checker {
   }
 }
 
-const comparisons: ReadonlySet<string> = new Set(['==', '!=', '<=', '<', '>=', '>']);
-const setOperators: ReadonlySet<string> = new Set(['and', 'or', 'unless']);
-
 function isOperand(type: ValueType): boolean {
   return type === 'scalar' || type === 'vector';
-}
-
-/** The name of a type in Prometheus' documentation. */
-function typeName(type: ValueType): string {
-  return type === 'vector' ? 'instant vector' : type === 'matrix' ? 'range vector' : type;
 }
 
 /** Whether a matcher matches series without the label. */

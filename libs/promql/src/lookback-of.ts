@@ -1,4 +1,5 @@
-import type { Expression, TimeSpan, VectorSelector } from './ast';
+import type { Expression, VectorSelector } from './ast';
+import { lengthOf } from './inputs-of';
 import { operandsOf } from './operands-of';
 
 /** How old the sample of an instant selector may be by default, ms. Source: Prometheus, `--query.lookback-delta`. */
@@ -25,8 +26,4 @@ export function lookbackOf(expression: Expression, subqueryMs = 0): number {
 
 function offsetOf({ at, offset }: Pick<VectorSelector, 'at' | 'offset'>): number {
   return typeof at === 'object' && at !== null ? -Infinity : lengthOf(offset);
-}
-
-function lengthOf(span: TimeSpan): number {
-  return typeof span === 'number' ? span : 0;
 }

@@ -1,4 +1,4 @@
-import type { Expression } from './ast';
+import type { ComparisonOperator, Expression, SetOperator, VectorSelector } from './ast';
 
 /** The expressions directly inside an expression, in written order. */
 export function operandsOf(expression: Expression): readonly Expression[] {
@@ -21,4 +21,30 @@ export function operandsOf(expression: Expression): readonly Expression[] {
     case 'call':
       return expression.args;
   }
+}
+
+export function withoutParentheses(expression: Expression): Expression {
+  return expression.kind === 'parentheses' ? withoutParentheses(expression.inner) : expression;
+}
+
+/** All selectors of an expression in written order, including those inside range selectors. */
+export function selectorsOf(expression: Expression): readonly VectorSelector[] {
+  return expression.kind === 'vectorSelector' ? [expression] : operandsOf(expression).flatMap(selectorsOf);
+}
+
+export const COMPARISONS: Readonly<Record<ComparisonOperator, (left: number, right: number) => boolean>> = {
+  '==': (left, right) => left === right,
+  '!=': (left, right) => left !== right,
+  '<': (left, right) => left < right,
+  '<=': (left, right) => left <= right,
+  '>': (left, right) => left > right,
+  '>=': (left, right) => left >= right,
+};
+
+export function isComparison(operator: string): operator is ComparisonOperator {
+  return Object.hasOwn(COMPARISONS, operator);
+}
+
+export function isSetOperator(operator: string): operator is SetOperator {
+  return operator === 'and' || operator === 'or' || operator === 'unless';
 }

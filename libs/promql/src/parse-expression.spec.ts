@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { ALL_FEATURES } from './features';
+import { selectorsOf } from './operands-of';
 import { parseExpression, parseMetricSelector } from './parse-expression';
 import { printExpression } from './print-expression';
-import { selectorsOf } from './selectors-of';
 import { valueTypeOf } from './value-type';
 
 describe('parseExpression', () => {

@@ -1,5 +1,5 @@
 import type { VectorMatching } from './ast';
-import { numberLiteral } from './literals';
+import { signedNumber } from './literals';
 import { parseLabels } from './parse-labels';
 import type { TokenStream } from './token-stream';
 import { startsExpression } from './tokens';
@@ -40,10 +40,7 @@ function parseFill(tokens: TokenStream): Pick<VectorMatching, 'fillLeft' | 'fill
 
 function parseFillValue(tokens: TokenStream): number {
   tokens.expect('(');
-  const sign = tokens.takeIf('-') ?? tokens.takeIf('+');
-  const { kind } = tokens.peek();
-  if (kind !== 'number' && kind !== 'duration') return tokens.unexpected();
-  const { value } = numberLiteral(tokens, tokens.take());
+  const value = signedNumber(tokens);
   tokens.expect(')');
-  return sign?.kind === '-' ? -value : value;
+  return value;
 }

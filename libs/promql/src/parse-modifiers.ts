@@ -1,6 +1,6 @@
 import { formatFloat } from '@tocsin/go/number/format-float';
 import type { EvaluationTime, Expression, MatrixSelector, Place, Subquery, VectorSelector } from './ast';
-import { numberLiteral, roundHalfAway } from './literals';
+import { roundHalfAway, signedNumber } from './literals';
 import { parseOffset, parseRange } from './parse-duration';
 import type { ErrorContext, TokenStream } from './token-stream';
 
@@ -74,11 +74,7 @@ function parseTime(tokens: TokenStream, operand: Expression): EvaluationTime {
     tokens.expect(')');
     return kind;
   }
-  const sign = tokens.takeIf('-') ?? tokens.takeIf('+');
-  const next = tokens.peek().kind;
-  if (next !== 'number' && next !== 'duration') return tokens.unexpected();
-  const { value } = numberLiteral(tokens, tokens.take());
-  const seconds = sign?.kind === '-' ? -value : value;
+  const seconds = signedNumber(tokens);
   if (!(Math.abs(seconds) < 2 ** 63)) {
     const written = formatFloat(seconds, 'f', 6);
     tokens.fail(operand, `timestamp out of bounds for @ modifier: ${written}`);

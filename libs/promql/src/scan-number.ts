@@ -7,17 +7,9 @@ export interface ScannedNumber {
 const DECIMAL = '0123456789';
 const HEXADECIMAL = '0123456789abcdefABCDEF';
 
-/** Fast path for common forms. The code below gives the same results for them. */
-const plainNumber = /[0-9]+(?:\.[0-9]+)?(?![0-9a-zA-Z_.])/y;
-const plainDuration = /[0-9]+(?:ms|[smhdwy])(?:[0-9]+(?:ms|[smhdw]))*(?![0-9a-zA-Z_])/y;
-
 /** Finds the end of a number or duration. Its value may still be invalid (`1.2s`, `.1.2`); parsing it reports that.
  *  Source: Prometheus `promql/parser/lex.go`, `scanNumber` and `acceptRemainingDuration`. */
 export function scanNumber(text: string, start: number): ScannedNumber {
-  plainNumber.lastIndex = start;
-  if (plainNumber.test(text)) return { kind: 'number', end: plainNumber.lastIndex };
-  plainDuration.lastIndex = start;
-  if (plainDuration.test(text)) return { kind: 'duration', end: plainDuration.lastIndex };
   const cursor = new Cursor(text, start);
   if (isNumber(cursor)) return { kind: 'number', end: cursor.at };
   const isDuration = endsAsDuration(cursor);

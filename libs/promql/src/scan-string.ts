@@ -1,21 +1,9 @@
 import { ParseFailure } from './parse-error';
 
-/** Fast path: texts without escapes and invalid characters, by quote. */
-const plain: Readonly<Record<string, RegExp>> = {
-  '"': /[^"\\\n\ufffd\p{Surrogate}]*"/uy,
-  "'": /[^'\\\n\ufffd\p{Surrogate}]*'/uy,
-  '`': /[^`\ufffd\p{Surrogate}]*`/uy,
-};
-
 /** Finds the end of a quoted text, after the closing quote. Throws if the text is invalid. Source: Prometheus
  *  `promql/parser/lex.go`, `lexString`, `lexRawString`, `lexEscape`. */
 export function scanString(text: string, start: number): number {
   const mark = text.charAt(start);
-  const isPlain = plain[mark];
-  if (isPlain !== undefined) {
-    isPlain.lastIndex = start + 1;
-    if (isPlain.test(text)) return isPlain.lastIndex;
-  }
   const fail = (message: string): never => {
     throw new ParseFailure(start, text.length, message);
   };

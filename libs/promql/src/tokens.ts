@@ -1,23 +1,6 @@
-import { byteLength, firstRunes } from '@tocsin/go/text/strings';
 import { quote } from '@tocsin/go/text/quote';
-import type { AggregationOperator, BinaryOperator, Place } from './ast';
-
-const AGGREGATION_OPERATORS = [
-  'avg',
-  'bottomk',
-  'count',
-  'count_values',
-  'group',
-  'limit_ratio',
-  'limitk',
-  'max',
-  'min',
-  'quantile',
-  'stddev',
-  'stdvar',
-  'sum',
-  'topk',
-] as const satisfies readonly AggregationOperator[];
+import { byteLength, firstRunes } from '@tocsin/go/text/strings';
+import { AGGREGATION_OPERATORS, type AggregationOperator, type BinaryOperator, type Place } from './ast';
 
 const MODIFIERS = [
   'anchored',

@@ -26,3 +26,8 @@ export function valueTypeOf(expression: Expression): ValueType {
       return FUNCTIONS.get(expression.name)?.returns ?? 'vector';
   }
 }
+
+/** The name of a type in Prometheus' documentation and errors. */
+export function typeName(type: ValueType): string {
+  return type === 'vector' ? 'instant vector' : type === 'matrix' ? 'range vector' : type;
+}

@@ -1,9 +1,9 @@
-import { labelSetText, type Labels, sortedNames } from '@tocsin/common/labels/label-set';
-import { type SeriesDescription, type SeriesValue } from '@tocsin/promql/parse-series';
-import { type TimeRange } from '@tocsin/promql-engine/evaluate-query';
-import { type MatrixSeries, type QueryResult, type QueryValue } from '@tocsin/promql-engine/query-result';
+import { type Labels, labelSetText, sortedNames } from '@tocsin/common/labels/label-set';
 import { compareBytes } from '@tocsin/go/text/strings';
-import { type Expected, type ExpectedTexts, type TextPattern } from './parse-script';
+import type { MatrixSeries, QueryResult, QueryValue } from '@tocsin/promql-engine/query-result';
+import type { SeriesDescription, SeriesValue } from '@tocsin/promql/parse-series';
+import type { TimeRange } from '../../../apps/ui/src/graph/time-range';
+import type { Expected, ExpectedTexts, TextPattern } from './parse-script';
 
 /** How a result differs from the expected one; null: not at all. */
 export function findDifference(expected: Expected, result: QueryResult, range: TimeRange): string | null {

@@ -1,8 +1,8 @@
-import { type Labels } from '@tocsin/common/labels/label-set';
+import type { Labels } from '@tocsin/common/labels/label-set';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { parseSeries, readSigned, type SeriesDescription } from '@tocsin/promql/parse-series';
-import { type TimeRange } from '@tocsin/promql-engine/evaluate-query';
+import type { TimeRange } from '../../../apps/ui/src/graph/time-range';
 
 /** A command of Prometheus' script language for PromQL tests. `line` counts from 1. */
 export type Command = { readonly kind: 'clear' } | Load | Evaluation;

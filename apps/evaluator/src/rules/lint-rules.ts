@@ -6,7 +6,7 @@ import { quote } from '@tocsin/go/text/quote';
 import { compareBytes } from '@tocsin/go/text/strings';
 import type { Expression } from '@tocsin/promql/ast';
 import { lookbackOf } from '@tocsin/promql/lookback-of';
-import { selectorsOf } from '@tocsin/promql/selectors-of';
+import { selectorsOf } from '@tocsin/promql/operands-of';
 import { valueTypeOf } from '@tocsin/promql/value-type';
 import type { CheckedRuleFile } from './read-rule-file';
 

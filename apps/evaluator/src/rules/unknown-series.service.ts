@@ -1,6 +1,6 @@
 import type { VectorSelector } from '@tocsin/promql/ast';
+import { selectorsOf } from '@tocsin/promql/operands-of';
 import { printExpression } from '@tocsin/promql/print-expression';
-import { selectorsOf } from '@tocsin/promql/selectors-of';
 import type { Datasource } from '../datasource/datasource';
 import type { LocatedRule } from './lint-rules';
 

@@ -20,22 +20,12 @@ export interface Failure {
   readonly error: string;
 }
 
-/** A checked request. */
-export type Job = Query | Search;
-
-/** Evaluates PromQL. */
-export interface Query {
+/** A checked request. A `query` evaluates PromQL; a `search` finds series or their labels. */
+export interface Job {
   readonly ok: true;
-  readonly kind: 'query';
-  /** Limit of the client, ms; null: none. */
-  readonly timeoutMs: number | null;
-  readonly work: Sliced<Answer>;
-}
-
-/** Finds series or their labels. */
-export interface Search {
-  readonly ok: true;
-  readonly kind: 'search';
+  readonly kind: 'query' | 'search';
+  /** Limit of the client for a query, ms; null or absent: none. */
+  readonly timeoutMs?: number | null;
   readonly work: Sliced<Answer>;
 }
 

@@ -46,8 +46,7 @@ export function rangeQuery(parameters: RequestParameters, context: QueryContext)
   }
   const range = { startMs: start.value, endMs: end.value, stepMs: Math.max(1, Math.floor(step.value)) };
   return queryJob(parameters, context, limit.value, (query, options) => {
-    // One point more than steps: both ends count.
-    return startRange(query, context.source, range, { ...options, maxPoints: MAX_POINTS + 1 });
+    return startRange(query, context.source, range, options);
   });
 }
 

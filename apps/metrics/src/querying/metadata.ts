@@ -1,14 +1,14 @@
-import { parseInteger } from '@tocsin/go/number/parse-number';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import type { RequestParameters } from '../requests/request-parameters';
 import { type Answer, badData, success } from './answer';
+import { readOptionalInteger } from './parameter-values';
 import type { QueryContext } from './query-context';
 
 /** `metadata`: types and descriptions of metrics. */
 export function metadata(parameters: RequestParameters, context: QueryContext): Answer {
-  const limit = readCount(parameters.text('limit'));
+  const limit = readOptionalInteger(parameters.text('limit'), -1);
   if (limit === null) return badData('limit must be a number');
-  const limitPerMetric = readCount(parameters.text('limit_per_metric'));
+  const limitPerMetric = readOptionalInteger(parameters.text('limit_per_metric'), -1);
   if (limitPerMetric === null) return badData('limit_per_metric must be a number');
   const { entries } = context.metadata;
   const metric = parameters.text('metric');
@@ -18,11 +18,4 @@ export function metadata(parameters: RequestParameters, context: QueryContext): 
     if (all.length > 0) found.push([name, limitPerMetric > 0 ? all.slice(0, limitPerMetric) : all]);
   }
   return success(Object.fromEntries(found));
-}
-
-/** -1: no limit; null: not a number. */
-function readCount(text: string): number | null {
-  if (text === '') return -1;
-  const read = parseInteger(text);
-  return read.ok ? read.value : null;
 }

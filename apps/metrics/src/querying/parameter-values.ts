@@ -1,10 +1,11 @@
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { parseFloat64, parseInteger } from '@tocsin/go/number/parse-number';
 import { quote } from '@tocsin/go/text/quote';
+import { RFC3339_NANO } from '@tocsin/go/time/format-time';
 import { parseTime } from '@tocsin/go/time/parse-time';
+import { compileSeriesMatcher } from '@tocsin/promql-engine/series-matcher';
 import type { LabelMatcher } from '@tocsin/promql/ast';
 import { parseMetricSelector } from '@tocsin/promql/parse-expression';
-import { compileSeriesMatcher } from '@tocsin/promql-engine/series-matcher';
 
 /** All errors read as in Prometheus' `web/api/v1/api.go`. */
 export type Read<Value> = { readonly ok: true; readonly value: Value } | { readonly ok: false; readonly error: string };
@@ -23,13 +24,11 @@ const TIME_LIMITS: ReadonlyMap<string, number> = new Map([
   ['292277025-08-18T07:12:54.999999999Z', MAX_TIME_MS],
 ]);
 
-const RFC3339 = '2006-01-02T15:04:05.999999999Z07:00';
-
 /** Unix seconds or RFC 3339, as epoch ms. */
 export function readTime(text: string): Read<number> {
   const seconds = parseFloat64(text);
   if (seconds.ok) return { ok: true, value: clamp(Math.round(seconds.value * 1000)) };
-  const time = parseTime(RFC3339, text);
+  const time = parseTime(RFC3339_NANO, text);
   if (time.ok) {
     const { epochSec, nanosecond } = time.instant;
     return { ok: true, value: epochSec * 1000 + Math.floor(nanosecond / 1e6) };
@@ -89,4 +88,11 @@ export function readNarrowSelectors(texts: readonly string[]): ReturnType<typeof
   if (!selectors.ok) return selectors;
   const isNarrow = selectors.value.every((matchers) => matchers.some((matcher) => !compileSeriesMatcher(matcher)('')));
   return isNarrow ? selectors : failed('match[] must contain at least one non-empty matcher');
+}
+
+/** An integer, or `missing` for the empty text; null if it is something else. */
+export function readOptionalInteger(text: string, missing: number): number | null {
+  if (text === '') return missing;
+  const read = parseInteger(text);
+  return read.ok ? read.value : null;
 }

@@ -70,7 +70,7 @@ export class QueryApiHandler {
     if (!('work' in prepared)) return prepared;
     const answer =
       prepared.kind === 'query'
-        ? await this.runner.run(prepared.work, prepared.timeoutMs, signal)
+        ? await this.runner.run(prepared.work, prepared.timeoutMs ?? null, signal)
         : await this.runner.runSearch(prepared.work, signal);
     return 'reason' in answer ? failureOf(answer) : answer;
   }

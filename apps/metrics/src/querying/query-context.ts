@@ -1,10 +1,9 @@
-import type { ScrapePools, TargetMetadata, Targets } from '@tocsin/api/targets';
 import type { Labels } from '@tocsin/common/labels/label-set';
-import type { LabelMatcher } from '@tocsin/promql/ast';
-import type { Features } from '@tocsin/promql/features';
 import type { QueryOptions } from '@tocsin/promql-engine/query-options';
 import type { SeriesSource } from '@tocsin/promql-engine/series-source';
+import type { Features } from '@tocsin/promql/features';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
+import type { ScrapeService } from '../scraping/scrape.service';
 
 /** The series of the store, and the labels of all of them together, in no order. */
 export interface QueriedSeries extends SeriesSource {
@@ -13,14 +12,7 @@ export interface QueriedSeries extends SeriesSource {
 }
 
 /** What is scraped. */
-export interface ScrapedTargets {
-  targets(query: { readonly state: string; readonly scrapePool: string; readonly hostname: string }): Targets;
-  scrapePools(): ScrapePools;
-  targetMetadata(
-    source: SeriesSource,
-    query: { readonly matchers: readonly LabelMatcher[]; readonly metric: string; readonly limit: number },
-  ): readonly TargetMetadata[];
-}
+export type ScrapedTargets = Pick<ScrapeService, 'targets' | 'scrapePools' | 'targetMetadata'>;
 
 /** What requests are answered from. */
 export interface QueryContext {

@@ -1,11 +1,5 @@
 import type { Clock } from '@tocsin/common/time/clock';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
-import {
-  runEvaluation,
-  stoppable,
-  stoppedBecause,
-  type StoppedEvaluation,
-} from '@tocsin/promql-engine/run-evaluation.service';
 import { Turns } from './turns.service';
 
 export interface QueryLimits {
@@ -91,7 +85,8 @@ export class QueryRunner {
     work: Sliced<Result>,
     signal: AbortSignal,
   ): Promise<Result | StoppedEvaluation> {
-    return runEvaluation(work, this.clock, deadlineMs, signal, () => this.turns.wait(false));
+    const pacing = { nowMs: () => this.clock.nowMs(), pause: () => this.turns.wait(false) };
+    return runInSlices(stoppable(work, this.clock, deadlineMs, signal), pacing);
   }
 
   /** Resolves when another query has ended, at the deadline, or when the signal is aborted. */
@@ -108,4 +103,39 @@ export class QueryRunner {
       this.waiting.add(end);
     });
   }
+}
+
+/** An evaluation that was not completed. */
+export interface StoppedEvaluation {
+  readonly ok: false;
+  readonly reason: 'canceled' | 'timeout';
+  readonly error: string;
+}
+
+/** Ends an evaluation at its deadline (epoch ms), or when the signal is aborted. */
+function* stoppable<Result>(
+  evaluation: Sliced<Result>,
+  clock: Clock,
+  deadlineMs: number,
+  signal: AbortSignal,
+): Sliced<Result | StoppedEvaluation> {
+  for (;;) {
+    const stopped = stoppedBecause('expression evaluation', clock, deadlineMs, signal);
+    if (stopped !== null) return stopped;
+    const step = evaluation.next();
+    if (step.done === true) return step.value;
+    yield;
+  }
+}
+
+/** Null if the evaluation may go on. `phase`: what it does. Source: Prometheus, `promql/engine.go`. */
+function stoppedBecause(
+  phase: string,
+  clock: Clock,
+  deadlineMs: number,
+  signal: AbortSignal,
+): StoppedEvaluation | null {
+  if (signal.aborted) return { ok: false, reason: 'canceled', error: `query was canceled in ${phase}` };
+  if (clock.nowMs() < deadlineMs) return null;
+  return { ok: false, reason: 'timeout', error: `query timed out in ${phase}` };
 }

@@ -52,6 +52,17 @@ describe('QueryRunner', () => {
     expect(steps.indexOf('other')).toBeLessThanOrEqual(11);
   });
 
+  it('stops a running query at its deadline, or when it is canceled', async () => {
+    expect(await runner(1).run(endless(), 20, never)).toEqual(
+      stopped('timeout', 'query timed out in expression evaluation'),
+    );
+    expect(clock.nowMs()).toBe(20);
+    const canceling = new AbortController();
+    const running = runner(1).run(endless(), null, canceling.signal);
+    canceling.abort();
+    expect(await running).toEqual(stopped('canceled', 'query was canceled in expression evaluation'));
+  });
+
   it('lets further queries wait', async () => {
     const queries = runner(1);
     const all = ['a', 'b', 'c'].map((name) => queries.run(work(name, 2), null, never));

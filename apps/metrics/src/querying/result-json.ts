@@ -1,6 +1,6 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { formatFloat } from '@tocsin/go/number/format-float';
-import type { MatrixResult, MatrixSeries, QueryValue, VectorResult } from '@tocsin/promql-engine/query-result';
+import type { MatrixResult, QueryValue, VectorResult } from '@tocsin/promql-engine/query-result';
 import { TextWriter } from './text-writer';
 import { floatText, jsonText } from './value-text';
 
@@ -51,42 +51,21 @@ function* writeVector({ timeMs, labels, values }: VectorResult, json: TextWriter
 }
 
 function* writeMatrix({ series }: MatrixResult, json: TextWriter): Sliced<void> {
-  let times: Times = { of: new Float64Array(), texts: null };
   json.write('[');
-  for (const [at, one] of series.entries()) {
-    if (times.of !== one.timesMs) times = { of: one.timesMs, texts: null };
-    else times.texts ??= Array.from(one.timesMs, timeText);
-    json.write(`${at === 0 ? '' : ','}{"metric":${jsonText(one.labels)},"values":[`);
-    yield* writeSamples(one, times.texts, json);
+  for (const [row, { labels, timesMs, values }] of series.entries()) {
+    json.write(`${row === 0 ? '' : ','}{"metric":${jsonText(labels)},"values":[`);
+    for (let from = 0; from < values.length; from += SAMPLES) {
+      json.write(samplesJson(timesMs, values, from, Math.min(from + SAMPLES, values.length)));
+      yield;
+    }
     json.write(']}');
   }
   json.write(']');
 }
 
-/** The series of a range query often share their times, whose texts are then created once. */
-interface Times {
-  readonly of: Float64Array;
-  /** Null for the first series with these times. */
-  texts: readonly string[] | null;
-}
-
-function timeText(ms: number): string {
-  return `[${ms / 1000},"`;
-}
-
-function* writeSamples(
-  { timesMs, values }: MatrixSeries,
-  times: readonly string[] | null,
-  json: TextWriter,
-): Sliced<void> {
-  for (let from = 0; from < values.length; from += SAMPLES) {
-    const to = Math.min(from + SAMPLES, values.length);
-    let text = '';
-    for (let at = from; at < to; at++) {
-      const time = times === null ? timeText(timesMs[at]!) : times[at]!;
-      text += `${at === 0 ? '' : ','}${time}${floatText(values[at]!)}"]`;
-    }
-    json.write(text);
-    yield;
-  }
+function samplesJson(timesMs: Float64Array, values: Float64Array, from: number, to: number): string {
+  let text = '';
+  for (let at = from; at < to; at++)
+    text += `${at === 0 ? '' : ','}[${timesMs[at]! / 1000},"${floatText(values[at]!)}"]`;
+  return text;
 }

@@ -8,6 +8,7 @@ import type {
   VectorSelector,
 } from '@tocsin/promql/ast';
 import { FUNCTIONS } from '@tocsin/promql/functions';
+import { isSetOperator } from '@tocsin/promql/operands-of';
 import { valueTypeOf } from '@tocsin/promql/value-type';
 
 /** An expression as `parse_query` shows it. Source: Prometheus, `web/api/v1/translate_ast.go`. */
@@ -54,10 +55,8 @@ export function syntaxTree(expression: Expression): unknown {
   }
 }
 
-const SET_OPERATORS: ReadonlySet<string> = new Set(['and', 'or', 'unless']);
-
 function binaryTree({ operator, left, right, matching, returnsBool }: BinaryOperation): unknown {
-  const isSet = SET_OPERATORS.has(operator);
+  const isSet = isSetOperator(operator);
   const many = matching?.group?.many;
   const card = isSet
     ? 'many-to-many'

@@ -1,7 +1,7 @@
-import { parseInteger } from '@tocsin/go/number/parse-number';
 import { parseMetricSelector } from '@tocsin/promql/parse-expression';
 import type { RequestParameters } from '../requests/request-parameters';
 import { type Answer, badData, badParameter, success } from './answer';
+import { readOptionalInteger } from './parameter-values';
 import type { QueryContext } from './query-context';
 
 /** `targets`: what is scraped, and how the last scrapes went. */
@@ -17,12 +17,11 @@ export function scrapePools(_: RequestParameters, { scraped }: QueryContext): An
 
 /** `targets/metadata`: types and descriptions of the metrics of each target. */
 export function targetMetadata(parameters: RequestParameters, { scraped, source }: QueryContext): Answer {
-  const limitText = parameters.text('limit');
-  const limit = limitText === '' ? ({ ok: true, value: -1 } as const) : parseInteger(limitText);
-  if (!limit.ok) return badData('limit must be a number');
+  const limit = readOptionalInteger(parameters.text('limit'), -1);
+  if (limit === null) return badData('limit must be a number');
   const selector = parameters.text('match_target');
   const parsed = selector === '' ? ({ ok: true, matchers: [] } as const) : parseMetricSelector(selector);
   if (!parsed.ok) return badParameter('match_target', parsed.error);
   const query = { matchers: parsed.matchers, metric: parameters.text('metric') };
-  return success(scraped.targetMetadata(source, { ...query, limit: limit.value < 0 ? Infinity : limit.value }));
+  return success(scraped.targetMetadata(source, { ...query, limit: limit < 0 ? Infinity : limit }));
 }

@@ -22,10 +22,7 @@ class StandardDeviation extends Variance {
 }
 
 /** The aggregations that compute one value for each group. */
-const ACCUMULATORS: ReadonlyMap<AggregationOperator, new () => Accumulator> = new Map<
-  AggregationOperator,
-  new () => Accumulator
->([
+const ACCUMULATORS = new Map<AggregationOperator, new () => Accumulator>([
   ['avg', Mean],
   ['count', Count],
   ['group', Presence],
@@ -37,7 +34,7 @@ const ACCUMULATORS: ReadonlyMap<AggregationOperator, new () => Accumulator> = ne
   ['sum', Sum],
 ]);
 
-/** Steps that are computed together. Each has an accumulator, which all groups use one after the other. */
+/** Steps that are computed together. Each has an accumulator. */
 const STEPS = 1_000;
 
 /** Computes one value for each group at each step. `parameter`: the parameter at each step, if there is one. */
@@ -50,12 +47,13 @@ export function* aggregate(
   const groups = yield* groupSeries(vector.list, aggregation);
   const result = new StepVector(budget, steps, groups.length);
   const Operator = ACCUMULATORS.get(aggregation.operator)!;
-  const accumulators = Array.from({ length: Math.min(steps, STEPS) }, () => new Operator());
-  const series = Math.ceil(SAMPLES_BETWEEN_PAUSES / accumulators.length);
+  const series = Math.ceil(SAMPLES_BETWEEN_PAUSES / Math.min(steps, STEPS));
   for (const { labels, rows } of groups) {
     const group = result.add(labels);
     for (let first = 0; first < steps; first += STEPS) {
       const end = Math.min(first + STEPS, steps);
+      const accumulators: Accumulator[] = [];
+      for (let step = first; step < end; step++) accumulators.push(new Operator());
       for (let from = 0; from < rows.length; from += series) {
         const to = Math.min(from + series, rows.length);
         for (let at = from; at < to; at++) addSeries(vector, rows[at]!, first, end, accumulators, result, group);
@@ -65,7 +63,6 @@ export function* aggregate(
         if (!result.has(group, step)) continue;
         const accumulator = accumulators[step - first]!;
         result.set(group, step, accumulator.result(parameter === null ? 0 : parameter[step]!));
-        accumulator.reset();
       }
     }
   }

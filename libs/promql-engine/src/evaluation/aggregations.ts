@@ -1,5 +1,6 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { Aggregation } from '@tocsin/promql/ast';
+import { withoutParentheses } from '@tocsin/promql/operands-of';
 import { aggregate } from '../aggregation/aggregate';
 import { countValues } from '../aggregation/count-values';
 import { selectTop } from '../aggregation/select-top';
@@ -7,7 +8,6 @@ import { EvaluationError } from '../evaluation-error';
 import type { StepVector } from '../vectors/step-vector';
 import type { Steps } from '../vectors/steps';
 import type { Context } from './context';
-import { withoutParentheses } from './step-invariant';
 import { QUANTILE, warnOfParameters } from './warn-of-parameters';
 
 export function* evaluateAggregation(context: Context, aggregation: Aggregation, steps: Steps): Sliced<StepVector> {

@@ -1,10 +1,11 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { BinaryOperation } from '@tocsin/promql/ast';
+import { isComparison, isSetOperator } from '@tocsin/promql/operands-of';
 import { valueTypeOf } from '@tocsin/promql/value-type';
 import { EvaluationError } from '../evaluation-error';
 import { mapValues } from '../functions/map-values';
 import { combineVectors } from '../operators/match-vectors';
-import { isArithmetic, isComparison, type PairFunction, pairFunction } from '../operators/pair-function';
+import { isArithmetic, type PairFunction, pairFunction } from '../operators/pair-function';
 import { combineSets } from '../operators/set-operators';
 import { dropMetadata } from '../vectors/drop-metadata';
 import type { StepVector } from '../vectors/step-vector';
@@ -34,9 +35,7 @@ export function* evaluateBinary(context: Context, operation: BinaryOperation, st
     return losesName(operation) ? yield* dropMetadata(vector, context.removal) : vector;
   }
   const other = yield* context.vector(right, steps);
-  if (operator === 'and' || operator === 'or' || operator === 'unless') {
-    return yield* combineSets(vector, other, operation);
-  }
+  if (isSetOperator(operator)) return yield* combineSets(vector, other, operation);
   return yield* combineVectors(vector, other, operation, functionOf(context, operation), context.removal);
 }
 

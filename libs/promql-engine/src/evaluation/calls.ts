@@ -1,16 +1,16 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { quote } from '@tocsin/go/text/quote';
 import type { Call, Expression, Place } from '@tocsin/promql/ast';
+import { withoutParentheses } from '@tocsin/promql/operands-of';
 import { valueTypeOf } from '@tocsin/promql/value-type';
 import { inParts } from '../budget';
 import { EvaluationError } from '../evaluation-error';
 import { absent } from '../functions/absent';
 import { DATE_FUNCTIONS } from '../functions/dates';
+import { EXTENDED_FUNCTIONS } from '../functions/extended-rates';
 import { joinLabels, replaceLabel } from '../functions/labels';
 import { mapValues } from '../functions/map-values';
 import { MATH_FUNCTIONS, type ValueFunction } from '../functions/math';
-import { presentOverTime } from '../functions/over-time';
-import { EXTENDED_FUNCTIONS } from '../functions/extended-rates';
 import type { RangeFunction } from '../functions/range-function';
 import { KEEPS_NAME, RANGE_FUNCTIONS } from '../functions/range-functions';
 import { sortByLabelValues, sortByValue } from '../functions/sorting';
@@ -18,11 +18,10 @@ import { dropMetadata } from '../vectors/drop-metadata';
 import { METRIC_NAME } from '../vectors/series-labels';
 import { StepVector, vectorOfScalar } from '../vectors/step-vector';
 import { secondsOf, type Steps } from '../vectors/steps';
-import { histogramFraction, histogramQuantile, histogramQuantiles } from './histograms';
 import type { Context } from './context';
+import { histogramFraction, histogramQuantile, histogramQuantiles } from './histograms';
 import { evaluateInfo } from './info';
 import { selectInstant } from './selectors';
-import { withoutParentheses } from './step-invariant';
 import { INTEGRAL_STRATEGY, QUANTILE, warnOfParameters } from './warn-of-parameters';
 import { evaluateWindows } from './windows';
 
@@ -114,7 +113,7 @@ function* callOverRange(context: Context, call: Call, compute: RangeFunction, st
 
 function* absentOverTime(context: Context, call: Call, argument: Expression, steps: Steps): Sliced<StepVector> {
   const range = yield* context.range(argument, steps);
-  const isPresent = extendedFunction(call, argument) ?? presentOverTime;
+  const isPresent = extendedFunction(call, argument) ?? (() => 1);
   return yield* absent(yield* evaluateWindows(context, range, steps, isPresent), argument);
 }
 

@@ -1,6 +1,7 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import type { Call, Expression } from '@tocsin/promql/ast';
+import { withoutParentheses } from '@tocsin/promql/operands-of';
 import { LABELS_COST } from '../budget';
 import { bucketFraction, bucketQuantile, makeMonotonic } from '../functions/classic-histogram';
 import { overHistograms } from '../functions/histograms';
@@ -11,7 +12,6 @@ import { type Steps, timeOf } from '../vectors/steps';
 import { VectorBuilder } from '../vectors/vector-builder';
 import { forMetric } from './annotations';
 import type { Context } from './context';
-import { withoutParentheses } from './step-invariant';
 import { QUANTILE, warnOfParameters } from './warn-of-parameters';
 
 /** `histogram_quantile(phi, buckets)`: see `bucketQuantile`. */

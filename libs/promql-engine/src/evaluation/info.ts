@@ -1,7 +1,8 @@
 import type { Sliced } from '@tocsin/common/time/slices';
+import { quoteMeta } from '@tocsin/go/text/quote';
 import type { Expression, LabelMatcher, VectorSelector } from '@tocsin/promql/ast';
-import { addInfoLabels, IDENTIFYING_LABELS, identifyingKey } from '../functions/info-labels';
 import { inParts, LABELS_COST } from '../budget';
+import { addInfoLabels, IDENTIFYING_LABELS, identifyingKey } from '../functions/info-labels';
 import { compileSeriesMatcher } from '../series-matcher';
 import { METRIC_NAME, type SeriesLabels } from '../vectors/series-labels';
 import { StepVector } from '../vectors/step-vector';
@@ -64,7 +65,7 @@ function identifyingMatchers(all: Iterable<readonly string[]>): LabelMatcher[] {
   const found = [...all];
   return IDENTIFYING_LABELS.map((name, at) => {
     const values = new Set(found.map((values) => values[at]!));
-    const value = [...values].map((one) => one.replace(/[\\.+*?()|[\]{}^$]/g, '\\$&')).join('|');
+    const value = [...values].map(quoteMeta).join('|');
     return { name, operator: '=~', value };
   });
 }

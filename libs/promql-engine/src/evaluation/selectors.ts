@@ -1,8 +1,8 @@
 import type { Sliced } from '@tocsin/common/time/slices';
-import type { Expression, MatrixSelector, Subquery, VectorSelector } from '@tocsin/promql/ast';
+import type { Expression, Subquery, VectorSelector } from '@tocsin/promql/ast';
 import { smoothedValue } from '../functions/extended-rates';
 import { rangeOfSeries, rangeOfSubquery } from '../selectors/range-selector';
-import { type RangeVector, samplesOfWindows, type WindowTimes, windowEnd } from '../selectors/range-vector';
+import { type RangeVector, samplesOfWindows, windowEnd, type WindowTimes } from '../selectors/range-vector';
 import { addNewest, type SampleField } from '../selectors/select-instant';
 import { fixedTime, lengthMs, offsetMs } from '../selectors/time-spans';
 import { StepVector } from '../vectors/step-vector';
@@ -18,7 +18,9 @@ export function* selectInstant(
   field: SampleField = 'value',
 ): Sliced<StepVector> {
   const { source, samples, options } = context;
-  if (selector.edges === 'smoothed') return yield* selectSmoothed(context, selector, steps);
+  if (selector.edges === 'smoothed') {
+    return yield* evaluateWindows(context, selectSamples(context, selector, 0, steps), steps, smoothedValue);
+  }
   const window = windowOf(context, selector, options.lookbackMs);
   const numbers = matchingSeries(context, selector, window, steps);
   const vector = new StepVector(context, steps.count, numbers.length, source);
@@ -29,27 +31,18 @@ export function* selectInstant(
   return vector;
 }
 
-function* selectSmoothed(context: Context, selector: VectorSelector, steps: Steps): Sliced<StepVector> {
-  const range = selectSamples(context, selector, 0, steps);
-  return yield* evaluateWindows(context, range, steps, smoothedValue);
-}
-
 /** Prepares the samples of a range selector or a subquery. */
 export function* selectRange(context: Context, expression: Expression, steps: Steps): Sliced<RangeVector> {
   switch (expression.kind) {
     case 'parentheses':
       return yield* selectRange(context, expression.inner, steps);
     case 'matrixSelector':
-      return selectMatrix(context, expression, steps);
+      return selectSamples(context, expression.selector, lengthMs(expression.range, context.times), steps);
     case 'subquery':
       return yield* evaluateSubquery(context, expression, steps);
     default:
       throw new Error(`${expression.kind} is no range vector`);
   }
-}
-
-function selectMatrix(context: Context, { selector, range }: MatrixSelector, steps: Steps): RangeVector {
-  return selectSamples(context, selector, lengthMs(range, context.times), steps);
 }
 
 function selectSamples(context: Context, selector: VectorSelector, rangeMs: number, steps: Steps): RangeVector {

@@ -1,4 +1,5 @@
 import type { Call, Expression } from '@tocsin/promql/ast';
+import { operandsOf, withoutParentheses } from '@tocsin/promql/operands-of';
 import type { QueryTimes } from '../selectors/time-spans';
 import { infoTime } from './info-times';
 
@@ -22,25 +23,16 @@ const DEPENDS_ON_TIME: ReadonlySet<string> = new Set([
  *  evaluated once. */
 export function isStepInvariant(expression: Expression, times: QueryTimes): boolean {
   switch (expression.kind) {
-    case 'number':
-    case 'string':
-      return true;
     case 'vectorSelector':
     case 'subquery':
       return expression.at !== null;
-    case 'matrixSelector':
-      return expression.selector.at !== null;
-    case 'parentheses':
-      return isStepInvariant(expression.inner, times);
-    case 'unary':
-      return isStepInvariant(expression.operand, times);
-    case 'binary':
-      return isStepInvariant(expression.left, times) && isStepInvariant(expression.right, times);
     // As in Prometheus, the parameter does not count.
     case 'aggregation':
       return isStepInvariant(expression.body, times);
     case 'call':
       return isInvariantCall(expression, times);
+    default:
+      return operandsOf(expression).every((operand) => isStepInvariant(operand, times));
   }
 }
 
@@ -55,8 +47,4 @@ function isInvariantCall({ name, args }: Call, times: QueryTimes): boolean {
 
 function isFixedSelector(expression: Expression): boolean {
   return expression.kind === 'vectorSelector' && expression.at !== null;
-}
-
-export function withoutParentheses(expression: Expression): Expression {
-  return expression.kind === 'parentheses' ? withoutParentheses(expression.inner) : expression;
 }

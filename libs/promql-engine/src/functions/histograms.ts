@@ -2,6 +2,7 @@ import type { Sliced } from '@tocsin/common/time/slices';
 import { parseFloat64 } from '@tocsin/go/number/parse-number';
 import { quote } from '@tocsin/go/text/quote';
 import { inParts, LABELS_COST } from '../budget';
+import { compareNumbers } from '../numbers/arithmetic';
 import type { SeriesLabels } from '../vectors/series-labels';
 import { StepVector } from '../vectors/step-vector';
 import type { Buckets } from './classic-histogram';
@@ -62,19 +63,11 @@ function* findHistograms(
   };
   yield* inParts(budget, list.length, addPart, LABELS_COST);
   const histograms = [...byKey.values()];
-  yield* inParts(
-    budget,
-    histograms.length,
-    (from, to) => {
-      for (const { buckets } of histograms.slice(from, to)) buckets.sort(compareBounds);
-    },
-    LABELS_COST,
-  );
+  const sortPart = (from: number, to: number): void => {
+    for (const { buckets } of histograms.slice(from, to)) buckets.sort((a, b) => compareNumbers(a.bound, b.bound, 1));
+  };
+  yield* inParts(budget, histograms.length, sortPart, LABELS_COST);
   return histograms;
-}
-
-function compareBounds({ bound: a }: { readonly bound: number }, { bound: b }: { readonly bound: number }): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }
 
 /** Buckets with equal bounds, such as `1` and `1.0`, are added. */

@@ -38,11 +38,6 @@ export function varianceOverTime({ values, from, to }: Window): number {
   return variance.result();
 }
 
-/** `stddev_over_time`: the population standard deviation of the values. */
-export function deviationOverTime(window: Window): number {
-  return Math.sqrt(varianceOverTime(window));
-}
-
 /** `quantile_over_time(phi, …)`: a quantile of the values. */
 export function quantileOverTime({ values, from, to }: Window, phi: number): number {
   return quantile(phi, values.slice(from, to));
@@ -81,36 +76,6 @@ function addMean(area: Sum, first: number, second: number, seconds: number): voi
   mean.add(second / 2);
   area.error += mean.error * seconds;
   area.add(mean.total * seconds);
-}
-
-/** `count_over_time`: the number of samples. */
-export function countOverTime({ from, to }: Window): number {
-  return to - from;
-}
-
-/** `present_over_time`: 1. */
-export function presentOverTime(): number {
-  return 1;
-}
-
-/** `first_over_time`: the oldest value. */
-export function firstOverTime({ values, from }: Window): number {
-  return values[from]!;
-}
-
-/** `last_over_time`: the newest value. */
-export function lastOverTime({ values, to }: Window): number {
-  return values[to - 1]!;
-}
-
-/** `ts_of_first_over_time`: the time of the oldest sample in seconds. */
-export function timeOfFirst({ timesMs, from }: Window): number {
-  return timesMs[from]! / 1000;
-}
-
-/** `ts_of_last_over_time`: the time of the newest sample in seconds. */
-export function timeOfLast({ timesMs, to }: Window): number {
-  return timesMs[to - 1]! / 1000;
 }
 
 /** `ts_of_min_over_time`: the time of the last of the smallest values in seconds. */

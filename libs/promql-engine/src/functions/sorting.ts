@@ -1,8 +1,9 @@
+import { compareSeriesLabels } from '@tocsin/common/labels/label-set';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { sortedInSlices } from '@tocsin/common/time/sorted-in-slices';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { compareNumbers } from '../numbers/arithmetic';
-import { compareSeries, type SeriesLabels } from '../vectors/series-labels';
+import type { SeriesLabels } from '../vectors/series-labels';
 import { pickRows, type StepVector } from '../vectors/step-vector';
 
 /** `sort`, `sort_desc`: orders the series of an instant query by value. NaN is last in both. */
@@ -27,7 +28,7 @@ export function* sortByLabelValues(
       const order = compareNaturally(a.get(name), b.get(name));
       if (order !== 0) return order;
     }
-    return compareSeries(a, b);
+    return compareSeriesLabels(a.toLabels(), b.toLabels());
   };
   const series = yield* vector.list.toArray();
   const rows = yield* sortedInSlices([...series.keys()], (a, b) => sign * compare(series[a]!, series[b]!));

@@ -3,8 +3,6 @@ export interface Accumulator {
   add(value: number): void;
   /** `parameter`: phi of a quantile. */
   result(parameter: number): number;
-  /** Forgets all numbers, so that it can be used again. */
-  reset(): void;
 }
 
 /** The sum, with the rounding errors of the additions added at the end. Source: Prometheus `sum`,
@@ -23,11 +21,6 @@ export class Sum implements Accumulator {
 
   result(): number {
     return this.total + this.error;
-  }
-
-  reset(): void {
-    this.total = 0;
-    this.error = 0;
   }
 }
 
@@ -59,12 +52,6 @@ export class Mean implements Accumulator {
     if (this.mean !== null) return this.mean.result();
     return this.sum.total / this.count + this.sum.error / this.count;
   }
-
-  reset(): void {
-    this.count = 0;
-    this.sum.reset();
-    this.mean = null;
-  }
 }
 
 /** The population variance. Source: Welford's algorithm, Prometheus `stdvar`. */
@@ -83,12 +70,6 @@ export class Variance implements Accumulator {
 
   result(): number {
     return this.squares / this.count;
-  }
-
-  reset(): void {
-    this.count = 0;
-    this.mean = 0;
-    this.squares = 0;
   }
 }
 
@@ -121,10 +102,6 @@ export class Minimum implements Accumulator {
   result(): number {
     return this.smallest;
   }
-
-  reset(): void {
-    this.smallest = NaN;
-  }
 }
 
 /** The largest value. NaN only if there are no numbers. */
@@ -138,10 +115,6 @@ export class Maximum implements Accumulator {
   result(): number {
     return this.largest;
   }
-
-  reset(): void {
-    this.largest = NaN;
-  }
 }
 
 export class Count implements Accumulator {
@@ -154,10 +127,6 @@ export class Count implements Accumulator {
   result(): number {
     return this.count;
   }
-
-  reset(): void {
-    this.count = 0;
-  }
 }
 
 /** 1, whatever the values are. */
@@ -167,8 +136,6 @@ export class Presence implements Accumulator {
   result(): number {
     return 1;
   }
-
-  reset(): void {}
 }
 
 /** A quantile of all values. */
@@ -181,10 +148,6 @@ export class Quantile implements Accumulator {
 
   result(phi: number): number {
     return quantile(phi, Float64Array.from(this.values));
-  }
-
-  reset(): void {
-    this.values = [];
   }
 }
 

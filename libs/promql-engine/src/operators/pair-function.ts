@@ -1,21 +1,9 @@
 import type { ArithmeticOperator, BinaryOperator, ComparisonOperator } from '@tocsin/promql/ast';
+import { COMPARISONS } from '@tocsin/promql/operands-of';
 import { ARITHMETIC } from '../numbers/arithmetic';
-
-export const COMPARISONS: Readonly<Record<ComparisonOperator, (left: number, right: number) => boolean>> = {
-  '==': (left, right) => left === right,
-  '!=': (left, right) => left !== right,
-  '<': (left, right) => left < right,
-  '<=': (left, right) => left <= right,
-  '>': (left, right) => left > right,
-  '>=': (left, right) => left >= right,
-};
 
 export function isArithmetic(operator: BinaryOperator): operator is ArithmeticOperator {
   return Object.hasOwn(ARITHMETIC, operator);
-}
-
-export function isComparison(operator: BinaryOperator): operator is ComparisonOperator {
-  return Object.hasOwn(COMPARISONS, operator);
 }
 
 /** Computes the result of an operator for two numbers; null if a comparison removes the series. */

@@ -1,11 +1,13 @@
 import type { Labels } from '@tocsin/common/labels/label-set';
+import { runAtOnce } from '@tocsin/common/time/slices';
 import { ALL_FEATURES } from '@tocsin/promql/features';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { parseSeries } from '@tocsin/promql/parse-series';
-import { evaluateInstant, evaluateRange, type Query } from '../evaluate-query';
+import { evaluateInstant, type Query, startRange } from '../evaluate-query';
 import { MemorySeries } from '../memory-series';
 import type { QueryOptions } from '../query-options';
 import type { QueryResult, QueryValue } from '../query-result';
+import type { QueryTimes } from '../selectors/time-spans';
 import type { SeriesSource } from '../series-source';
 import { labelsText, METRIC_NAME, SeriesLabels } from '../vectors/series-labels';
 
@@ -72,4 +74,14 @@ function describeValue(value: QueryValue): readonly string[] {
 
 function metricText({ [METRIC_NAME]: name = '', ...labels }: Labels): string {
   return name + (Object.keys(labels).length === 0 && name !== '' ? '' : labelsText(SeriesLabels.of(labels)));
+}
+
+/** Like `startRange`, without pauses. */
+export function evaluateRange(
+  query: Query,
+  source: SeriesSource,
+  range: QueryTimes,
+  options: Partial<QueryOptions> = {},
+): QueryResult {
+  return runAtOnce(startRange(query, source, range, options));
 }

@@ -1,10 +1,4 @@
-import {
-  compareSeriesLabels,
-  isValidLabelName,
-  type Labels,
-  labelValue,
-  sortedNames,
-} from '@tocsin/common/labels/label-set';
+import { isValidLabelName, type Labels, labelValue, sortedNames } from '@tocsin/common/labels/label-set';
 import { quote } from '@tocsin/go/text/quote';
 import { EvaluationError } from '../evaluation-error';
 import type { SeriesSource } from '../series-source';
@@ -23,19 +17,15 @@ type Metadata = 'kept' | 'removed at the end' | 'removed';
 
 /** The labels of one series. Those of a source are read from it only when they are needed. Never changes. */
 export class SeriesLabels {
-  private readonly source: SeriesSource | null;
-  private readonly series: number;
-  private readonly metadata: Metadata;
-  /** Null until all labels are needed. */
-  private labels: Labels | null;
   private knownKey: string | null = null;
 
-  private constructor(source: SeriesSource | null, series: number, labels: Labels | null, metadata: Metadata) {
-    this.source = source;
-    this.series = series;
-    this.labels = labels;
-    this.metadata = metadata;
-  }
+  private constructor(
+    private readonly source: SeriesSource | null,
+    private readonly series: number,
+    /** Null until all labels are needed. */
+    private labels: Labels | null,
+    private readonly metadata: Metadata,
+  ) {}
 
   static of(labels: Labels): SeriesLabels {
     return new SeriesLabels(null, -1, labels, 'kept');
@@ -152,11 +142,6 @@ export function keyOfValues(series: SeriesLabels, names: readonly string[]): str
  *  parts. */
 function keyOfTexts(texts: readonly string[]): string {
   return JSON.stringify(texts);
-}
-
-/** Source: Prometheus `labels.Compare`. */
-export function compareSeries(a: SeriesLabels, b: SeriesLabels): number {
-  return compareSeriesLabels(a.toLabels(), b.toLabels());
 }
 
 /** `{name="value", …}`; unusual names are quoted. Source: Prometheus `Labels.String`. */

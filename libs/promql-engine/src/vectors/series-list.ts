@@ -6,7 +6,7 @@ import { SeriesLabels } from './series-labels';
 /** The labels of the series of a vector. Series of a source are kept as numbers until something needs their labels as
  *  objects: an aggregation of 100,000 series only needs a few labels of a few of them. */
 export class SeriesList {
-  /** The series by their numbers in the source, while `#labels` is null. */
+  /** The series by their numbers in the source, while `labels` is null. */
   private readonly numbers: number[] = [];
   private hasMetadata = true;
   private labels: SeriesLabels[] | null;
