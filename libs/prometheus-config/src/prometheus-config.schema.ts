@@ -1,12 +1,11 @@
 import {
   any,
   custom,
-  type Decoded,
   DecodeContext,
+  type Decoded,
   type Decoder,
   duration,
   list,
-  map,
   object,
   orEmpty,
   shapeOf,
@@ -14,9 +13,10 @@ import {
   withDefault,
 } from '@tocsin/common/config/decode';
 import type { YamlFinding, YamlPlace } from '@tocsin/common/config/yaml-document';
-import { isValidLabelName, type Labels, labelsOf } from '@tocsin/common/labels/label-set';
+import { type Labels, labelsOf } from '@tocsin/common/labels/label-set';
 import { quote } from '@tocsin/go/text/quote';
 import { alertingSection } from './alerting.schema';
+import { labelSet } from './discovery/discovery.schema';
 import { nameMode } from './name-mode.schema';
 import type { PrometheusConfig } from './prometheus-config';
 import { remoteWriteSection } from './remote-write.schema';
@@ -73,18 +73,12 @@ interface ExternalLabels {
 }
 
 function externalLabels(environment: Environment): Decoder<ExternalLabels> {
-  const labels = custom(map(string), (written, report) => {
-    for (const name of Object.keys(written)) {
-      if (!isValidLabelName(name, 'utf8')) report(`${quote(name)} is not a valid label name`, [name]);
-    }
-    return written;
-  });
   return {
-    typeName: labels.typeName,
-    ...shapeOf(labels),
+    typeName: labelSet.typeName,
+    ...shapeOf(labelSet),
     decode: (place, context) => {
       const warnings: YamlFinding[] = [];
-      const pairs = Object.entries(labels.decode(place, context) ?? {}).map(([name, value]): [string, string] => {
+      const pairs = Object.entries(labelSet.decode(place, context) ?? {}).map(([name, value]): [string, string] => {
         const expanded = expandVariables(value, environment);
         for (const variable of expanded.missing) {
           const message = `environment variable ${variable} is empty or not set, so label ${quote(name)} lacks it`;

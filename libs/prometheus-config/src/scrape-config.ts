@@ -12,14 +12,10 @@ export interface ScrapingConfig {
 }
 
 /** An entry of `scrape_configs`, with the defaults of `global`. */
-export interface ScrapeConfig extends ScrapeLimits {
+export interface ScrapeConfig extends ScrapeDefaults {
   /** Changes with any setting of the entry, secrets included. */
   readonly revision: string;
   readonly jobName: string;
-  /** Default 60 000. */
-  readonly intervalMs: number;
-  /** Not longer than the interval. Default 10 000. */
-  readonly timeoutMs: number;
   /** Default `/metrics`. */
   readonly metricsPath: string;
   /** Default `http`. */
@@ -33,16 +29,8 @@ export interface ScrapeConfig extends ScrapeLimits {
   readonly trackTimestampsStaleness: boolean;
   /** Whether to ask for compressed answers. Default true. */
   readonly enableCompression: boolean;
-  /** The most wanted first. */
-  readonly protocols: readonly ScrapeProtocol[];
   /** For answers without a known `Content-Type`; null: they are errors. */
   readonly fallbackProtocol: ScrapeProtocol | null;
-  /** Valid names of metrics and labels. */
-  readonly nameMode: LabelNameMode;
-  /** How targets should write other names: `allow-utf-8`, `underscores`, `dots` or `values`. */
-  readonly escaping: string;
-  /** Whether to store further series about each scrape, such as its limits. Default false. */
-  readonly extraMetrics: boolean;
   readonly discoveries: readonly Discovery[];
   readonly relabelConfigs: readonly RelabelConfig[];
   readonly metricRelabelConfigs: readonly RelabelConfig[];
@@ -79,10 +67,16 @@ export const SCRAPE_PROTOCOLS = {
 
 /** What entries of `scrape_configs` inherit from `global`. */
 export interface ScrapeDefaults extends ScrapeLimits {
+  /** Default 60 000. */
   readonly intervalMs: number;
+  /** Not longer than the interval. Default 10 000. */
   readonly timeoutMs: number;
+  /** The most wanted first. */
   readonly protocols: readonly ScrapeProtocol[];
+  /** Valid names of metrics and labels. */
   readonly nameMode: LabelNameMode;
+  /** How targets should write other names: `allow-utf-8`, `underscores`, `dots` or `values`. */
   readonly escaping: string;
+  /** Whether to store further series about each scrape, such as its limits. Default false. */
   readonly extraMetrics: boolean;
 }

@@ -99,11 +99,11 @@ function writeValue(view: DataView, at: number, value: number | 'stale'): void {
   view.setUint32(at + 4, high, true);
 }
 
-function fieldSize(length: number): number {
+export function fieldSize(length: number): number {
   return 1 + varintSize(length) + length;
 }
 
-function writeTag(bytes: Uint8Array, at: number, tag: number, length: number): number {
+export function writeTag(bytes: Uint8Array, at: number, tag: number, length: number): number {
   bytes[at] = tag;
   return writeVarint(bytes, at + 1, length);
 }

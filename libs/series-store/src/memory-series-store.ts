@@ -277,7 +277,7 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'series
     const lastMs = this.samples.lastMs(row);
     const isOld = lastMs === -Infinity ? this.index.seriesIn(row) < checked : lastMs < oldestMs;
     if (!isOld) return this.samples.mergeLate(row);
-    this.samples.remove(row);
+    this.samples.reset(row);
     this.index.remove(row);
   }
 }

@@ -43,12 +43,29 @@ export function isDistribution(type: MetricType): boolean {
   return type === 'SUMMARY' || isHistogram(type);
 }
 
-/** The points that become series: a histogram always has a bucket for all values. */
-export function allPoints({ points, count }: Distribution, type: MetricType): readonly Point[] {
-  const isComplete = !isHistogram(type) || points.some(([at]) => at === Infinity);
-  return isComplete ? points : [...points, [Infinity, count]];
-}
-
 export function isHistogram(type: MetricType): boolean {
   return type === 'HISTOGRAM' || type === 'GAUGE_HISTOGRAM';
+}
+
+/** A line of the text format. */
+export interface MetricSample {
+  /** Follows the name of the family. */
+  readonly suffix: string;
+  /** The label `le` or `quantile` with its value; absent: it has none. */
+  readonly point?: readonly [label: string, at: number];
+  readonly value: number;
+}
+
+/** The samples that a metric consists of. A histogram always has a bucket for all values. */
+export function samplesOf(metric: Metric, type: MetricType): MetricSample[] {
+  if (!('points' in metric)) return [{ suffix: '', value: metric.value }];
+  const { points, sum, count } = metric;
+  const isComplete = !isHistogram(type) || points.some(([at]) => at === Infinity);
+  const all: readonly Point[] = isComplete ? points : [...points, [Infinity, count]];
+  const [suffix, label] = isHistogram(type) ? ['_bucket', 'le'] : ['', 'quantile'];
+  return [
+    ...all.map(([at, value]): MetricSample => ({ suffix, point: [label, at], value })),
+    { suffix: '_sum', value: sum },
+    { suffix: '_count', value: count },
+  ];
 }

@@ -1,10 +1,9 @@
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import { type FormatRules, PageReader } from './page-reader';
-import type { ExpectedKeys, MetadataSink } from './sample-reader';
 import { readValue } from './sample-value';
 import { BLANK, BRACE_OPEN, HASH, LINE_FEED, lineEnd, startsWith, unescapeLabel, wordEnd } from './tokens';
 
-const RULES: FormatRules = {
+export const OPENMETRICS_RULES: FormatRules = {
   types: ['counter', 'gauge', 'histogram', 'summary', 'info', 'stateset', 'gaugehistogram', 'unknown'],
   metadataText: (field, text) => (field === 'help' ? unescapeLabel(text) : text),
   isStrict: true,
@@ -19,10 +18,6 @@ const FIELDS: readonly (readonly [string, keyof MetadataEntry])[] = [
 /** Reads OpenMetrics 0.0.1 and 1.0.0 as Prometheus does. Exemplars are skipped: the store has none. */
 export class OpenMetricsReader extends PageReader {
   private hasEnded = false;
-
-  constructor(bytes: Uint8Array, metadata?: MetadataSink, keys?: ExpectedKeys) {
-    super(bytes, RULES, metadata, keys);
-  }
 
   next(): boolean {
     const { bytes } = this;

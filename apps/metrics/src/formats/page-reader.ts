@@ -2,7 +2,7 @@ import type { Labels } from '@tocsin/common/labels/label-set';
 import { quote } from '@tocsin/go/text/quote';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import { type MetadataLine, passOn } from './metadata-lines';
-import type { ExpectedKeys, MetadataSink, SampleReader } from './sample-reader';
+import type { ExpectedKeys, MetadataSink } from './sample-reader';
 import { readValue } from './sample-value';
 import { readSeriesName } from './series-name';
 import {
@@ -33,12 +33,22 @@ export interface FormatRules {
 /** Longest part of a page in an error. */
 const MAX_EXCERPT = 80;
 
-/** What the readers of both formats have in common. Its methods return false after an error. */
-export abstract class PageReader implements SampleReader {
+/**
+ * Reads a page of metrics from sample to sample. The bytes from `keyStart` to `keyEnd` (exclusive) are the key
+ * of a sample's series: they name it in this page, as `up{job="x"}` does. Ask for its `labels` only if they are not known.
+ *
+ *     while (reader.next()) { … }
+ *     if (reader.error !== null) { … }
+ *
+ * The protected methods are what both formats have in common. They return false after an error.
+ */
+export abstract class PageReader {
+  /** Why the page cannot be read, with the line; null if it can. Then none of its samples count. */
   error: string | null = null;
   keyStart = 0;
   keyEnd = 0;
   value = 0;
+  /** Whether the page contains the time of the sample: `timeMs`. */
   hasTime = false;
   timeMs = 0;
   /** What is not read yet starts here. */
@@ -55,8 +65,10 @@ export abstract class PageReader implements SampleReader {
     private readonly keys: ExpectedKeys | undefined,
   ) {}
 
+  /** Goes to the next sample. False at the end, and at a line that cannot be read. */
   abstract next(): boolean;
 
+  /** With `__name__`, and with `le` and `quantile` as floats. Null if they are not valid: see `error`. */
   labels(): Labels | null {
     const { isStrict } = this.rules;
     const read = readSeriesName(this.bytes, this.keyStart, this.keyEnd, { isStrict, type: this.type });

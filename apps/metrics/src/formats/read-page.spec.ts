@@ -2,8 +2,9 @@ import type { Labels } from '@tocsin/common/labels/label-set';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import type { PageReader } from './page-reader';
 import { readPage } from './read-page';
-import type { PageFormat, SampleReader } from './sample-reader';
+import type { PageFormat } from './sample-reader';
 
 interface Sample {
   readonly labels: Labels;
@@ -11,7 +12,7 @@ interface Sample {
   readonly timeMs: number | null;
 }
 
-function samplesOf(reader: SampleReader): Sample[] {
+function samplesOf(reader: PageReader): Sample[] {
   const samples: Sample[] = [];
   while (reader.next()) {
     const labels = reader.labels();

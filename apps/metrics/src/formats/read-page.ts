@@ -1,6 +1,7 @@
-import { OpenMetricsReader } from './openmetrics-reader';
-import type { ExpectedKeys, MetadataSink, PageFormat, SampleReader } from './sample-reader';
-import { TextReader } from './text-reader';
+import { OPENMETRICS_RULES, OpenMetricsReader } from './openmetrics-reader';
+import type { PageReader } from './page-reader';
+import type { ExpectedKeys, MetadataSink, PageFormat } from './sample-reader';
+import { TEXT_RULES, TextReader } from './text-reader';
 
 /** Reads a scraped page. `keys`: the series that are known of the target, which read from the same page. They only make it
  *  faster. */
@@ -9,7 +10,7 @@ export function readPage(
   format: PageFormat,
   metadata?: MetadataSink,
   keys?: ExpectedKeys,
-): SampleReader {
-  const Reader = format === 'text' ? TextReader : OpenMetricsReader;
-  return new Reader(bytes, metadata, keys);
+): PageReader {
+  if (format === 'text') return new TextReader(bytes, TEXT_RULES, metadata, keys);
+  return new OpenMetricsReader(bytes, OPENMETRICS_RULES, metadata, keys);
 }

@@ -1,8 +1,7 @@
 import { type FormatRules, PageReader } from './page-reader';
-import type { ExpectedKeys, MetadataSink } from './sample-reader';
 import { HASH, LINE_FEED, lineEnd, skipBlanks, startsWith, unescapeHelp, wordEnd } from './tokens';
 
-const RULES: FormatRules = {
+export const TEXT_RULES: FormatRules = {
   types: ['counter', 'gauge', 'histogram', 'summary', 'untyped'],
   metadataText: (field, text) => (field === 'help' ? unescapeHelp(text) : text === 'untyped' ? 'unknown' : text),
   isStrict: false,
@@ -10,10 +9,6 @@ const RULES: FormatRules = {
 
 /** Reads Prometheus' text format 0.0.4 and 1.0.0, as Prometheus reads what it scrapes: more leniently than what is pushed. */
 export class TextReader extends PageReader {
-  constructor(bytes: Uint8Array, metadata?: MetadataSink, keys?: ExpectedKeys) {
-    super(bytes, RULES, metadata, keys);
-  }
-
   next(): boolean {
     const { bytes } = this;
     while (this.error === null) {

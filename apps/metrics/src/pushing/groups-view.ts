@@ -1,7 +1,7 @@
 import { encodeJson } from '@tocsin/go/encoding/json';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { compareBytes } from '@tocsin/go/text/strings';
-import { allPoints, isHistogram, type Metric, type MetricType } from '../formats/metric-family';
+import { isHistogram, type Metric, type MetricType, samplesOf } from '../formats/metric-family';
 import { quotedLabel } from '../formats/tokens';
 import { familiesOf, labelsIn, type PushedFamily, type PushedGroup } from './pushed-group';
 
@@ -29,13 +29,13 @@ function familyView(group: PushedGroup, { type, help, pushedAtMs, metrics }: Pus
 
 function metricView(group: PushedGroup, metric: Metric, type: MetricType): ReadonlyMap<string, unknown> {
   const labels = ['labels', mapOf(labelsIn(group, metric))] as const;
-  if (!('points' in metric)) return new Map<string, unknown>([labels, ['value', float(metric.value)]]);
-  const valueText = isHistogram(type) ? count : float;
-  const points = metric.points.map(([at, value]) => [float(at), valueText(value)] as const);
+  if (!('points' in metric)) return new Map<string, unknown>([labels, ['value', formatFloat(metric.value)]]);
+  const valueText = isHistogram(type) ? count : formatFloat;
+  const points = metric.points.map(([at, value]) => [formatFloat(at), valueText(value)] as const);
   return new Map<string, unknown>([
     labels,
     ['count', count(metric.count)],
-    ['sum', float(metric.sum)],
+    ['sum', formatFloat(metric.sum)],
     [isHistogram(type) ? 'buckets' : 'quantiles', new Map<string, string>(points)],
   ]);
 }
@@ -44,13 +44,9 @@ function mapOf(labels: Readonly<Record<string, string>>): ReadonlyMap<string, st
   return new Map(Object.entries(labels));
 }
 
-function float(value: number): string {
-  return formatFloat(value);
-}
-
 /** Counts are whole numbers, except those of float histograms. */
 function count(value: number): string {
-  return Number.isInteger(value) ? String(BigInt(value)) : float(value);
+  return Number.isInteger(value) ? String(BigInt(value)) : formatFloat(value);
 }
 
 /** All groups in the text format, for a Prometheus that scrapes them with `honor_labels: true`. */
@@ -74,17 +70,9 @@ export function groupsPage(groups: readonly PushedGroup[]): string {
 
 function metricLines(group: PushedGroup, { name, type }: PushedFamily, metric: Metric): string[] {
   const labels = Object.entries(labelsIn(group, metric)).sort(([a], [b]) => compareBytes(a, b));
-  const line = (suffix: string, value: number, more: readonly (readonly [string, string])[] = []): string => {
-    const texts = [...labels, ...more].map(([label, text]) => `${label}=${quotedLabel(text)}`);
-    return `${name}${suffix}{${texts.join(',')}} ${float(value)}\n`;
-  };
-  if (!('points' in metric)) return [line('', metric.value)];
-  const isBuckets = isHistogram(type);
-  return [
-    ...allPoints(metric, type).map(([at, value]) =>
-      line(isBuckets ? '_bucket' : '', value, [[isBuckets ? 'le' : 'quantile', float(at)]]),
-    ),
-    line('_sum', metric.sum),
-    line('_count', metric.count),
-  ];
+  return samplesOf(metric, type).map(({ suffix, point, value }) => {
+    const texts = labels.map(([label, text]) => `${label}=${quotedLabel(text)}`);
+    if (point) texts.push(`${point[0]}="${formatFloat(point[1])}"`);
+    return `${name}${suffix}{${texts.join(',')}} ${formatFloat(value)}\n`;
+  });
 }

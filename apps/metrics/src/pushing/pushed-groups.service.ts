@@ -144,7 +144,7 @@ export class PushedGroupsService {
       for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
         const known = this.known.get(id);
         const { group, metrics, outcome } = decide(known);
-        const series = findOrCreateSeries(metrics, known?.series, this.options.sink);
+        const series = findOrCreateSeries(metrics, this.options.sink);
         // If new groups were stored without any of their series, nothing would limit their number.
         const isRefused = known === undefined && !series.isComplete && series.values.size === 0;
         if (isRefused) return outcome.kind === 'accepted' ? FULL : outcome;
@@ -197,7 +197,7 @@ export class PushedGroupsService {
     if (text === null) return this.replace(id, undefined);
     const group = this.unreadable.read('pushed-groups', id, () => decodePushedGroup(text)) ?? undefined;
     const metrics = group ? metricsOf(group) : [];
-    const series = findOrCreateSeries(metrics, this.known.get(id)?.series, this.options.sink);
+    const series = findOrCreateSeries(metrics, this.options.sink);
     this.replace(id, { revision, group, metrics, series });
   }
 
@@ -216,7 +216,7 @@ export class PushedGroupsService {
     const { sink, clock } = this.options;
     const series: PushedSeries[] = [];
     for (const [id, known] of this.known) {
-      const found = hasAll(sink, known.series) ? known.series : findOrCreateSeries(known.metrics, undefined, sink);
+      const found = hasAll(sink, known.series) ? known.series : findOrCreateSeries(known.metrics, sink);
       if (found !== known.series) this.known.set(id, { ...known, series: found });
       series.push(found);
     }

@@ -6,7 +6,7 @@ export type KnownFormat = { readonly ok: true; readonly format: PageFormat } | {
 
 /** The format of an answer. Source: Prometheus `textparse.New`. */
 export function formatOf(contentType: string, fallback: ScrapeProtocol | null): KnownFormat {
-  const format = formatIn(contentType) ?? FORMATS.get(mediaTypeOf(fallbackType(fallback)));
+  const format = formatIn(contentType) ?? FORMATS.get(mediaTypeOf(fallback ? SCRAPE_PROTOCOLS[fallback] : ''));
   if (format !== undefined) return { ok: true, format };
   const what = contentType === '' ? 'answer without Content-Type' : `unsupported Content-Type ${quote(contentType)}`;
   const advice = 'check metrics_path, or set fallback_scrape_protocol if the answer is metrics';
@@ -29,10 +29,6 @@ function mediaTypeOf(contentType: string): string {
     .replace(/;[^]*$/, '')
     .trim()
     .toLowerCase();
-}
-
-function fallbackType(protocol: ScrapeProtocol | null): string {
-  return protocol === null ? '' : SCRAPE_PROTOCOLS[protocol];
 }
 
 /** The `Accept` header: the formats by preference, then anything. Source: Prometheus `scrape.acceptHeader`. */

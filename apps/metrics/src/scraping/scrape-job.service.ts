@@ -24,23 +24,17 @@ export class ScrapeJob implements JobScraping {
   /** Why no target is scraped: there are too many. */
   refusal: string | null = null;
   found: JobTargets = { active: [], dropped: [], problems: [] };
-  private currentConfig: ScrapeConfig;
   private pages: PageSource;
   private groups: readonly TargetGroup[] | null = null;
   private loopsById: ReadonlyMap<string, TargetLoop> = new Map();
   private readonly invalid: RepeatedFailure;
 
   constructor(
-    config: ScrapeConfig,
+    public config: ScrapeConfig,
     private readonly context: JobContext,
   ) {
-    this.currentConfig = config;
     this.pages = this.open(config);
     this.invalid = onReasonChange(context.log.child({ job: config.jobName }));
-  }
-
-  get config(): ScrapeConfig {
-    return this.currentConfig;
   }
 
   get loops(): Iterable<TargetLoop> {
@@ -53,8 +47,8 @@ export class ScrapeJob implements JobScraping {
 
   /** Uses a changed entry of the configuration. */
   use(config: ScrapeConfig): void {
-    if (config.revision === this.currentConfig.revision) return;
-    this.currentConfig = config;
+    if (config.revision === this.config.revision) return;
+    this.config = config;
     void this.pages.close();
     this.pages = this.open(config);
     this.groups = null;
@@ -64,7 +58,7 @@ export class ScrapeJob implements JobScraping {
   follow(groups: readonly TargetGroup[]): void {
     if (this.groups !== null && isSameList(groups, this.groups)) return;
     this.groups = groups;
-    const found = targetsOf(groups, this.currentConfig);
+    const found = targetsOf(groups, this.config);
     this.found = found;
     this.replaceLoops(found.active);
     this.checkLimit(found.active.length);
@@ -74,7 +68,7 @@ export class ScrapeJob implements JobScraping {
   /** Ends the series of all targets after a while: the job is gone. */
   remove(): void {
     this.replaceLoops([]);
-    this.context.metrics.jobRemoved(this.currentConfig.jobName);
+    this.context.metrics.jobRemoved(this.config.jobName);
     void this.pages.close();
   }
 
@@ -104,16 +98,15 @@ export class ScrapeJob implements JobScraping {
 
   private continued(known: TargetLoop | undefined, target: ScrapeTarget): TargetLoop {
     const { store, ended } = this.context;
-    const series =
-      known?.series ?? ended.resume(target.seriesKey) ?? new TargetSeries(target, this.currentConfig, store);
-    series.use(target, this.currentConfig);
+    const series = known?.series ?? ended.resume(target.seriesKey) ?? new TargetSeries(target, this.config, store);
+    series.use(target, this.config);
     if (known === undefined) return new TargetLoop(target, series, this, this.context);
     known.target = target;
     return known;
   }
 
   private checkLimit(count: number): void {
-    const { targetLimit } = this.currentConfig;
+    const { targetLimit } = this.config;
     const isExceeded = targetLimit > 0 && count > targetLimit;
     this.refusal = isExceeded ? `target_limit exceeded (number of targets: ${count}, limit: ${targetLimit})` : null;
     if (isExceeded) this.context.metrics.exceeded('targets');
@@ -121,7 +114,7 @@ export class ScrapeJob implements JobScraping {
 
   private reportProblems(found: JobTargets): void {
     const { problems } = found;
-    this.context.metrics.discovered(this.currentConfig.jobName, found);
+    this.context.metrics.discovered(this.config.jobName, found);
     if (problems.length === 0) this.invalid.recovered('All targets of the job can be scraped');
     else this.invalid.failed('Some targets of the job cannot be scraped', problems.join('; '));
   }

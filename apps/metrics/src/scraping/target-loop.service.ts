@@ -44,7 +44,8 @@ export class TargetLoop {
   /** When the second scrape began, epoch ms, once it has ended; also if it failed. Infinity: there were fewer. */
   scrapedTwiceMs = Infinity;
   private scrapes = 0;
-  private nextPlannedMs: number;
+  /** When the next scrape would be. */
+  plannedMs: number;
   private timer: Timer | null = null;
   private readonly stopping = new AbortController();
   private readonly failure: RepeatedFailure;
@@ -60,17 +61,12 @@ export class TargetLoop {
   ) {
     const { clock, log, seed } = context;
     const { id, intervalMs, url } = target;
-    this.nextPlannedMs = firstScrapeMs(phaseOf(id, intervalMs, seed), intervalMs, clock.nowMs());
+    this.plannedMs = firstScrapeMs(phaseOf(id, intervalMs, seed), intervalMs, clock.nowMs());
     const ownLog = log.child({ target: hideUrlSecrets(url) });
     this.failure = onReasonChange(ownLog);
     this.refusedSeries = onReasonChange(ownLog);
     this.refusedSamples = onReasonChange(ownLog);
     this.wait();
-  }
-
-  /** When the next scrape would be. */
-  get plannedMs(): number {
-    return this.nextPlannedMs;
   }
 
   /** The result of a running scrape is not stored. */
@@ -80,7 +76,7 @@ export class TargetLoop {
   }
 
   private wait(): void {
-    const delayMs = Math.max(0, this.nextPlannedMs - this.context.clock.nowMs());
+    const delayMs = Math.max(0, this.plannedMs - this.context.clock.nowMs());
     this.timer = this.context.clock.setTimer(delayMs, () => void this.run());
   }
 
@@ -90,14 +86,14 @@ export class TargetLoop {
     await this.scrape().catch((error: unknown) => this.failure.failed('Scraping failed unexpectedly', error));
     if (this.stopping.signal.aborted) return;
     if (++this.scrapes === 2) this.scrapedTwiceMs = startMs;
-    this.nextPlannedMs = nextScrapeMs(this.nextPlannedMs, this.target.intervalMs, this.context.clock.nowMs());
+    this.plannedMs = nextScrapeMs(this.plannedMs, this.target.intervalMs, this.context.clock.nowMs());
     this.wait();
   }
 
   private async scrape(): Promise<void> {
     const { clock } = this.context;
     const startMs = clock.nowMs();
-    const timeMs = sampleTimeMs(this.nextPlannedMs, this.target.intervalMs, startMs);
+    const timeMs = sampleTimeMs(this.plannedMs, this.target.intervalMs, startMs);
     const page = await this.page();
     if (this.stopping.signal.aborted) return;
     const elapsedMs = (): number => Math.max(0, clock.nowMs() - startMs);

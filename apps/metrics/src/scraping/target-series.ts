@@ -1,15 +1,15 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import { OUTCOME } from '@tocsin/series-store/series-sink';
+import type { PageReader } from '../formats/page-reader';
 import { readPage } from '../formats/read-page';
-import type { SampleReader } from '../formats/sample-reader';
 import { DROPPED, KnownSeries, UNKNOWN } from '../ingesting/known-series';
+import { countOthers, NO_SERIES, sameSeries, withoutPositions } from './page-series';
 import { ReportSeries } from './report-series';
 import { storedLabels } from './sample-labels';
-import type { ScrapedPage } from './scrape.client';
 import { type ScrapeError, scrapeError } from './scrape-error';
 import type { ScrapeStore } from './scrape-store';
-import { countOthers, NO_SERIES, sameSeries, withoutPositions } from './page-series';
+import type { ScrapedPage } from './scrape.client';
 import type { ScrapeTarget } from './target-labels';
 
 export interface ScrapeOutcome {
@@ -51,8 +51,6 @@ const NO_PAGE = { refusedSeries: 0, stored: 0, scraped: 0, kept: 0, added: 0 };
 
 /** The series of a target: which there are, and which have ended. */
 export class TargetSeries {
-  private target: ScrapeTarget;
-  private settings: ScrapeConfig;
   private known: KnownSeries;
   /** Series that get a stale marker when a scrape does not have them. */
   private present = NO_SERIES;
@@ -64,12 +62,10 @@ export class TargetSeries {
   private lookUpAllMs = -Infinity;
 
   constructor(
-    target: ScrapeTarget,
-    settings: ScrapeConfig,
+    private target: ScrapeTarget,
+    private settings: ScrapeConfig,
     private readonly store: ScrapeStore,
   ) {
-    this.target = target;
-    this.settings = settings;
     this.known = new KnownSeries(store.sink);
     this.reports = new ReportSeries(store);
   }
@@ -191,7 +187,7 @@ export class TargetSeries {
 
   /** The number of the series of a line that is not known, `DROPPED`, or why the scrape fails. `UNKNOWN`: it does not
    *  exist, and there is no room for it. */
-  private findOrCreate(reader: SampleReader, mayCreate: boolean): number | ScrapeError {
+  private findOrCreate(reader: PageReader, mayCreate: boolean): number | ScrapeError {
     const labels = reader.labels();
     if (labels === null) return scrapeError(reader.error ?? 'invalid labels');
     const stored = storedLabels(labels, this.target.labels, this.settings);

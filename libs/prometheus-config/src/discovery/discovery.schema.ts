@@ -25,7 +25,7 @@ import {
   type TargetGroup,
 } from './target-group';
 
-const groupLabels = custom(map(string), (labels, report) => {
+export const labelSet = custom(map(string), (labels, report) => {
   for (const name of Object.keys(labels)) {
     if (!isValidLabelName(name, 'utf8')) report(`${quote(name)} is not a valid label name`, [name]);
   }
@@ -34,7 +34,7 @@ const groupLabels = custom(map(string), (labels, report) => {
 
 const targetGroup: Decoder<TargetGroup> = custom(
   object(
-    { targets: withDefault(list(string), []), labels: withDefault(groupLabels, {}) },
+    { targets: withDefault(list(string), []), labels: withDefault(labelSet, {}) },
     'struct { Targets []string "yaml:\\"targets\\""; Labels model.LabelSet "yaml:\\"labels\\"" }',
   ),
   ({ targets, labels }) => ({ targets: targets.map((address) => ({ [ADDRESS]: address })), labels }),

@@ -1,3 +1,5 @@
+import { writeVarint, withoutSign, withSign } from '../chunks/whole-numbers';
+
 /** Writes numbers and texts into a buffer that grows and is used again. */
 export class ByteWriter {
   bytes: Buffer;
@@ -37,15 +39,12 @@ export class ByteWriter {
   /** A whole number from 0 to 2⁵³, in one byte for each seven bits. */
   varint(value: number): void {
     this.reserve(8);
-    let rest = value;
-    for (; rest >= 0x80000000; rest = Math.floor(rest / 128)) this.bytes[this.length++] = (rest % 128) | 0x80;
-    for (; rest >= 0x80; rest >>>= 7) this.bytes[this.length++] = (rest & 0x7f) | 0x80;
-    this.bytes[this.length++] = rest;
+    this.length = writeVarint(this.bytes, this.length, value);
   }
 
   /** A whole number. Small ones take one byte, negative or not. */
   signed(value: number): void {
-    this.varint(value < 0 ? -2 * value - 1 : 2 * value);
+    this.varint(withoutSign(value));
   }
 
   text(value: string): void {
@@ -107,8 +106,7 @@ export class ByteReader {
   }
 
   signed(): number {
-    const value = this.varint();
-    return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
+    return withSign(this.varint());
   }
 
   text(): string {

@@ -1,3 +1,4 @@
+import { withLength } from '../columns';
 import type { SampleBatch } from '../sample-batch';
 import type { ByteReader, ByteWriter } from './bytes';
 import type { SeriesTable } from './series-table';
@@ -35,14 +36,9 @@ export class LastValues {
   /** Makes room for series up to this number. */
   reserve(series: number): void {
     if (series < this.values.length) return;
-    const length = Math.max(series + 1, this.values.length * 2);
-    const { buffer } = this.values;
-    this.values = new Float64Array(length);
-    this.values.set(new Float64Array(buffer));
+    this.values = withLength(this.values, series + 1);
     this.halves = new Uint32Array(this.values.buffer);
-    const decimals = new Uint8Array(length).fill(UNKNOWN);
-    decimals.set(this.decimals);
-    this.decimals = decimals;
+    this.decimals = withLength(this.decimals, series + 1, UNKNOWN);
   }
 
   /** The next value of each series is written with all bits. */

@@ -33,7 +33,7 @@ export class SeriesSamples {
   private chunkSizes = new Uint8Array(0);
   private readonly late = new Map<number, SampleColumns>();
   private readonly waiting = new Map<number, Waiting>();
-  /** The key in `#waiting` for each row; 0: all its samples are here. */
+  /** The key in `waiting` for each row; 0: all its samples are here. */
   private waitingOf = new Uint32Array(0);
   private lastWaiting = 0;
   private readonly head = new SampleColumns(HEAD_SAMPLES);
@@ -152,10 +152,6 @@ export class SeriesSamples {
     this.rewrite(row, timeMs);
   }
 
-  remove(row: number): void {
-    this.reset(row);
-  }
-
   /** Releases the memory of older samples. Some of them can still be read. */
   removeBefore(timeMs: number): void {
     this.chunks.removeBefore(timeMs);
@@ -175,7 +171,8 @@ export class SeriesSamples {
     waiting.add();
   }
 
-  private reset(row: number): void {
+  /** Removes all samples. */
+  reset(row: number): void {
     this.heads.clear(row);
     this.lastMsOf[row] = -Infinity;
     this.lastChunks[row] = NO_CHUNK;
