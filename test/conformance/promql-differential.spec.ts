@@ -1,4 +1,4 @@
-import { type Labels, labelSetText } from '@tocsin/common/labels/label-set';
+import { type Labels, labelSetText } from '@tocsin/labels/label-set';
 import { evaluateInstant } from '@tocsin/promql-engine/evaluate-query';
 import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import type { QueryResult } from '@tocsin/promql-engine/query-result';

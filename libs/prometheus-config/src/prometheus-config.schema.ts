@@ -6,15 +6,16 @@ import {
   type Decoder,
   duration,
   list,
+  map,
   object,
   orEmpty,
   shapeOf,
   string,
   withDefault,
-} from '@tocsin/common/config/decode';
-import type { YamlFinding, YamlPlace } from '@tocsin/common/config/yaml-document';
-import { type Labels, labelsOf } from '@tocsin/common/labels/label-set';
+} from '@tocsin/config/decode';
+import type { YamlFinding, YamlPlace } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
+import { isValidLabelName, type Labels, labelsOf } from '@tocsin/labels/label-set';
 import { alertingSection } from './alerting.schema';
 import { labelSet } from './discovery/discovery.schema';
 import { nameMode } from './name-mode.schema';

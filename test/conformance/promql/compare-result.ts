@@ -1,5 +1,5 @@
-import { type Labels, labelSetText, sortedNames } from '@tocsin/common/labels/label-set';
 import { compareBytes } from '@tocsin/go/text/strings';
+import { type Labels, labelSetText, sortedNames } from '@tocsin/labels/label-set';
 import type { MatrixSeries, QueryResult, QueryValue } from '@tocsin/promql-engine/query-result';
 import type { SeriesDescription, SeriesValue } from '@tocsin/promql/parse-series';
 import type { TimeRange } from '../../../apps/ui/src/graph/time-range';

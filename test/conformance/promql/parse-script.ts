@@ -1,5 +1,5 @@
-import type { Labels } from '@tocsin/common/labels/label-set';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import type { Labels } from '@tocsin/labels/label-set';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { parseSeries, readSigned, type SeriesDescription } from '@tocsin/promql/parse-series';
 import type { TimeRange } from '../../../apps/ui/src/graph/time-range';

@@ -1,4 +1,4 @@
-import { type Labels, labelSetText, labelsOf, labelValue } from '@tocsin/common/labels/label-set';
+import { type Labels, labelSetText, labelsOf, labelValue } from '@tocsin/labels/label-set';
 import { evaluateInstant, type Query } from '@tocsin/promql-engine/evaluate-query';
 import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import type { QueryOptions } from '@tocsin/promql-engine/query-options';

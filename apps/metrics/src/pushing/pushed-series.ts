@@ -1,5 +1,6 @@
+import type { Labels } from '@tocsin/labels/label-set';
 import type { SeriesSink } from '@tocsin/series-store/series-sink';
-import { samplesOf } from '../formats/metric-family';
+import { allPoints, isHistogram, type Metric, samplesOf } from '../formats/metric-family';
 import { floatLabel } from '../formats/sample-value';
 import type { GroupMetric } from './pushed-group';
 

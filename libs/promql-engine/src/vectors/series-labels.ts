@@ -1,5 +1,5 @@
-import { isValidLabelName, type Labels, labelValue, sortedNames } from '@tocsin/common/labels/label-set';
 import { quote } from '@tocsin/go/text/quote';
+import { compareSeriesLabels, isValidLabelName, type Labels, labelValue, sortedNames } from '@tocsin/labels/label-set';
 import { EvaluationError } from '../evaluation-error';
 import type { SeriesSource } from '../series-source';
 
