@@ -3,7 +3,7 @@ import { evaluateInstant, type Query } from '@tocsin/promql-engine/evaluate-quer
 import { evaluateRange } from '@tocsin/promql-engine/testing/evaluate-text';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { MemorySeriesStore } from '@tocsin/series-store/memory-series-store';
-import { SampleBatch } from '@tocsin/series-store/sample-batch';
+import { SampleBatch } from '@tocsin/series-store/series-sink';
 import { appendSamples } from '@tocsin/series-store/testing/append-samples';
 import type { BenchRun } from './bench-case';
 import { cpuOfCalls, percentile } from './measure';

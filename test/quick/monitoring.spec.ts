@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { selectorsOf } from '@tocsin/promql/operands-of';
+import { selectorsOf } from '@tocsin/promql/expressions';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { printExpression } from '@tocsin/promql/print-expression';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { labelSetText } from '@tocsin/labels/label-set';
+import type { PageFormat } from '@tocsin/metrics/formats/page-reader';
 import { readPage } from '@tocsin/metrics/formats/read-page';
-import type { PageFormat } from '@tocsin/metrics/formats/sample-reader';
 import { afterAll, expect, it } from 'vitest';
 import { portOf } from '../support/port-of';
 import { Prometheus } from '../support/prometheus';

@@ -1,17 +1,25 @@
 import { AppError } from '@tocsin/common/errors/app-error';
 import { fileReason } from '@tocsin/common/errors/file-reason';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
+import { counter } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { ServiceThread } from '@tocsin/common/worker/service-thread.client';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import type { ApiResponse } from '@tocsin/http/server/api-handler';
 import type { MetricsSource } from '@tocsin/promql-engine/metrics-source';
-import { REPEAT_LATER } from './requests/plain-answer';
+import { REPEAT_LATER } from './requests/requests';
 import type { MetricsOptions } from './thread/metrics-options';
 import type { MetricsMethods } from './thread/metrics.processor';
 import type { ThreadData } from './thread/start-thread.service';
-import { THREAD_METRICS } from './thread/thread.metrics';
+
+/** Counted by the main thread. */
+export const THREAD_METRICS = {
+  crashes: counter(
+    'tocsin_metrics_thread_crashes_total',
+    'How often the thread of the metrics source ended unexpectedly and was started again.',
+  ),
+} as const;
 
 /** A server of this process. */
 export interface OwnServer {

@@ -1,15 +1,24 @@
 // Compiles pipelines to functions. Source: Go `text/template`.
-import type { CommandNode, IdentifierNode, Operand, PipeNode } from './ast';
-import { REFLECT, typeOf } from './basic-types';
-import { BUILTINS, callValue, lengthOf } from './builtins';
-import { type ArgEval, callArgs, type CallSite, checkCount, invoke, spendReading } from './call';
-import type { Execution } from './execution';
-import { fieldOf, type MissingKey } from './fields';
 import { quote } from '@tocsin/go/text/quote';
-import { sliceValue } from './index-slice';
-import { nodeText } from './print-node';
-import { type Slot, unbox, isTrue, type Failure, type GoFunc, Scalar, type Value } from './value';
-import { canBeNil, literal, literalArg, validateArg } from './validate-arg';
+import { type CommandNode, type IdentifierNode, nodeText, type Operand, type PipeNode } from './ast';
+import { REFLECT, typeOf } from './basic-types';
+import { BUILTINS, callValue, lengthOf, sliceValue } from './builtins';
+import {
+  type ArgEval,
+  callArgs,
+  type CallSite,
+  canBeNil,
+  checkCount,
+  fieldOf,
+  invoke,
+  literal,
+  literalArg,
+  type MissingKey,
+  spendReading,
+  validateArg,
+} from './call';
+import type { Execution } from './execution';
+import { type Failure, type GoFunc, isTrue, Scalar, type Slot, unbox, type Value } from './value';
 
 /** Evaluates a pipeline. */
 export type PipeEval = (execution: Execution, dot: Slot) => Value;

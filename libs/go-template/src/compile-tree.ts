@@ -2,11 +2,11 @@
 import { quote } from '@tocsin/go/text/quote';
 import type { ActionNode, BranchNode, ListNode, Node, TemplateNode, Tree } from './ast';
 import { scalar } from './basic-types';
+import { slotOf } from './call';
 import type { PipeEval, PipelineCompiler } from './compile-pipeline';
 import type { Execution, Program, Signal } from './execution';
-import { slotOf } from './fields';
 import { indirect } from './fmt/print-value';
-import { sprint } from './fmt/sprint';
+import { sprint } from './fmt/sprintf';
 import { GoList, GoMap, isTrue, Scalar, type Slot, sortedKeys, type Value } from './value';
 
 type Statement = (execution: Execution, dot: Slot) => Signal;

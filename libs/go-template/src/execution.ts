@@ -1,8 +1,7 @@
 import { quote } from '@tocsin/go/text/quote';
 import { wellFormed } from '@tocsin/go/text/strings';
-import type { AnyNode, Tree } from './ast';
+import { type AnyNode, nodeText, type Tree } from './ast';
 import { type Budget, LimitExceeded } from './budget';
-import { nodeText } from './print-node';
 import { placeOf, type TemplateError } from './template-error';
 import type { Slot } from './value';
 

@@ -1,11 +1,9 @@
 // Parses pipelines, commands and operands. Source: Go `text/template/parse`.
-import type { CommandNode, NumberNode, Operand, PipeNode, VariableNode } from './ast';
-import { quote, unquote } from '@tocsin/go/text/quote';
-import type { Token } from './lexer';
-import { parseCharConstant, parseNumber } from './parse-number';
+import { integerLiteral, parseFloat64 } from '@tocsin/go/number/parse-number';
+import { quote, unquote, unquoteRune } from '@tocsin/go/text/quote';
+import { type CommandNode, nodeText, type NumberNode, type Operand, type PipeNode, type VariableNode } from './ast';
+import { type Token, type TokenStream, tokenText } from './lexer';
 import { ParseFailure } from './template-error';
-import { type TokenStream, tokenText } from './token-stream';
-import { nodeText } from './print-node';
 
 /** Maximum nesting depth of parentheses and of control actions. Limits the use of the stack. */
 export const MAX_NESTING = 500;
@@ -185,4 +183,50 @@ export class PipelineParser {
 /** Whether an operand can neither be called nor have fields. */
 function isConstant(operand: Operand | undefined): boolean {
   return operand !== undefined && /^(?:bool|dot|nil|number|string)$/.test(operand.kind);
+}
+
+// Parses numbers in templates. Source: Go `text/template/parse`.
+
+/** A number in all types that can represent it. */
+interface ParsedNumber {
+  readonly int: bigint | null;
+  readonly float: number | null;
+}
+
+type NumberResult = { ok: true; number: ParsedNumber } | { ok: false; message: string };
+
+const MAX_INT = 2n ** 63n - 1n;
+const MAX_UINT = 2n ** 64n - 1n;
+
+function parseNumber(text: string): NumberResult {
+  if (/i$/.test(text)) return wrong(`complex numbers are not supported: ${quote(text)}`);
+  const whole = integerLiteral(text);
+  if (whole !== null) {
+    const isSigned = /^[-+]/.test(text);
+    const int = whole <= MAX_INT && whole >= -MAX_INT - 1n ? whole : null;
+    // `strconv.ParseUint` does not accept signs.
+    if (int !== null || (whole <= MAX_UINT && !isSigned)) return { ok: true, number: { int, float: Number(whole) } };
+  }
+  const read = parseFloat64(text);
+  if (!read.ok) return wrong(`illegal number syntax: ${quote(text)}`);
+  const float = read.value;
+  if (!/[.eEpP]/.test(text)) return wrong(`integer overflow: ${quote(text)}`);
+  const exact = Number.isInteger(float) ? BigInt(float) : null;
+  const int = exact !== null && exact <= MAX_INT && exact >= -MAX_INT - 1n ? exact : null;
+  return { ok: true, number: { int, float } };
+}
+
+/** Parses a character in single quotes, which is also a number. */
+function parseCharConstant(text: string): NumberResult {
+  const code = unquoteRune(text);
+  if (code !== null) return { ok: true, number: { int: BigInt(code), float: code } };
+  const first = firstChar.exec(text)?.[1];
+  const isLonger = first !== undefined && unquoteRune(`'${first}'`) !== null;
+  return wrong(isLonger ? `malformed character constant: ${text}` : 'invalid syntax');
+}
+
+const firstChar = /^'(\\(?:x[\da-fA-F]{2}|u[\da-fA-F]{4}|U[\da-fA-F]{8}|[0-7]{3}|[^xuU0-7])|[^'\\])/u;
+
+function wrong(message: string): NumberResult {
+  return { ok: false, message };
 }

@@ -1,11 +1,10 @@
 // Parses a template to syntax trees. Source: Go `text/template/parse`.
-import type { BranchNode, BreakNode, ListNode, Node, PipeNode, Source, TemplateNode, Tree } from './ast';
-import { wellFormed } from '@tocsin/go/text/strings';
 import { quote } from '@tocsin/go/text/quote';
-import { lex, type Token, type TokenKind } from './lexer';
-import { ParseFailure, type TemplateError } from './template-error';
+import { wellFormed } from '@tocsin/go/text/strings';
+import type { BranchNode, BreakNode, ListNode, Node, PipeNode, Source, TemplateNode, Tree } from './ast';
+import { lex, type Token, type TokenKind, TokenStream } from './lexer';
 import { MAX_NESTING, PipelineParser } from './parse-pipeline';
-import { TokenStream } from './token-stream';
+import { ParseFailure, type TemplateError } from './template-error';
 
 /** The trees of a text by name, including those of `{{define}}`. */
 export type ParseResult =

@@ -1,12 +1,12 @@
+import { wellFormed } from '@tocsin/go/text/strings';
 import type { Tree } from './ast';
-import { BUILTINS } from './builtins';
 import { Budget, type Limits } from './budget';
+import { BUILTINS } from './builtins';
+import type { MissingKey } from './call';
 import { PipelineCompiler } from './compile-pipeline';
 import { compileTree } from './compile-tree';
 import type { Escaped, Escaper, Lookup } from './escaper';
 import { Execution, type Program } from './execution';
-import type { MissingKey } from './fields';
-import { wellFormed } from '@tocsin/go/text/strings';
 import { isEmptyTree, parse } from './parser';
 import type { TemplateError } from './template-error';
 import type { GoFunc, Value } from './value';

@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import type { MissingKey } from './fields';
-import { caseFunctions, caseValue } from './testing/case-values';
+import type { MissingKey } from './call';
 import { TemplateSet } from './template-set';
+import { caseFunctions, caseValue } from './testing/case-values';
 
 /** A template and what Go's text/template makes of it: testdata/*.jsonl, one case a line. */
 interface Case {

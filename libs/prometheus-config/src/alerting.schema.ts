@@ -4,13 +4,11 @@ import { quote } from '@tocsin/go/text/quote';
 import { type LabelNameMode, labelValue } from '@tocsin/labels/label-set';
 import type { RelabelConfig } from '@tocsin/labels/relabel/relabel';
 import { relabelConfigs } from '@tocsin/labels/relabel/relabel.schema';
+import { unsupported, withInlineHttp } from './decoders';
 import { alertsPathBelow, invalidAddress, isTargetAddress } from './discovery/discovered-endpoints';
-import { discoveriesOf, discoveryFields } from './discovery/discovery.schema';
+import { discoveriesOf, discoveryFields, discoveryWarnings, unknownDiscoveries } from './discovery/discovery.schema';
 import { ADDRESS } from './discovery/target-group';
-import { discoveryWarnings, unknownDiscoveries } from './discovery/unknown-discoveries.schema';
-import { withInlineHttp } from './inline-http';
 import type { AlertmanagerConfig } from './prometheus-config';
-import { unsupported } from './unsupported';
 
 /** The section `alerting`. */
 export interface AlertingConfig {

@@ -7,13 +7,13 @@ import { readTextFile } from '@tocsin/config/text-file.loader';
 import { byPosition, findingText, type YamlDocument, type YamlFinding } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { type HttpConfig, resolveFile, resolveHttpFiles } from '@tocsin/http/client/http-config';
+import type { Refusal } from './decoders';
 import type { Discovery } from './discovery/target-group';
 import { type LintOptions, lintPrometheusConfig } from './lint-prometheus-config.loader';
 import type { PrometheusConfig } from './prometheus-config';
 import { type Environment, prometheusConfig, refusalFor, type Scraping } from './prometheus-config.schema';
 import type { ScrapingConfig } from './scrape-config';
 import { scrapeConfigFile } from './scrape.schema';
-import type { Refusal } from './unsupported';
 
 export type LoadedConfig = { ok: true; config: PrometheusConfig } | { ok: false; errors: readonly string[] };
 

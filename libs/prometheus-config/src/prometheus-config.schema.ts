@@ -6,7 +6,6 @@ import {
   type Decoder,
   duration,
   list,
-  map,
   object,
   orEmpty,
   shapeOf,
@@ -15,15 +14,14 @@ import {
 } from '@tocsin/config/decode';
 import type { YamlFinding, YamlPlace } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
-import { isValidLabelName, type Labels, labelsOf } from '@tocsin/labels/label-set';
+import { type Labels, labelsOf } from '@tocsin/labels/label-set';
 import { alertingSection } from './alerting.schema';
+import { type Refusal, unsupported } from './decoders';
 import { labelSet } from './discovery/discovery.schema';
-import { nameMode } from './name-mode.schema';
 import type { PrometheusConfig } from './prometheus-config';
 import { remoteWriteSection } from './remote-write.schema';
-import { ignoring, scrapeDefaultFields, scrapeDefaultsOf } from './scrape-defaults.schema';
+import { ignoring, nameMode, scrapeDefaultFields, scrapeDefaultsOf } from './scrape-defaults.schema';
 import { scrapeSection } from './scrape.schema';
-import { type Refusal, unsupported } from './unsupported';
 
 /** Values of environment variables. */
 export type Environment = Readonly<Record<string, string | undefined>>;

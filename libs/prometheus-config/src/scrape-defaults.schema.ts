@@ -12,9 +12,35 @@ import {
   withDefault,
 } from '@tocsin/config/decode';
 import type { LabelNameMode } from '@tocsin/labels/label-set';
-import { byteSize } from './byte-size.schema';
+import { type Refusal, refused, unsupported } from './decoders';
 import { SCRAPE_PROTOCOLS, type ScrapeDefaults, type ScrapeLimits, type ScrapeProtocol } from './scrape-config';
-import { type Refusal, refused, unsupported } from './unsupported';
+
+const PREFIXES = ['', 'K', 'M', 'G', 'T', 'P', 'E'];
+
+/** A number of bytes with a unit, such as `10MB`. `MB` and `MiB` are both 1024² bytes. Source: Prometheus, which uses
+ *  `units.Base2Bytes`. */
+const byteSize: Decoder<number> = custom(string, (text, report) => {
+  if (text === '' || text === '0') return 0;
+  const terms = [...text.matchAll(/([0-9]+(?:\.[0-9]*)?|\.[0-9]+)([^0-9.]*)/g)];
+  if (terms.map(([term]) => term).join('') !== text) return report(`units: invalid ${text}`);
+  let bytes = 0;
+  for (const [, count = '', unit = ''] of terms) {
+    if (unit === '') return report(`units: missing unit in ${text}`);
+    const power = PREFIXES.findIndex((prefix) => unit === `${prefix}B` || (prefix !== '' && unit === `${prefix}iB`));
+    if (power < 0) return report(`units: unknown unit ${unit} in ${text}`);
+    bytes += Number(count) * 1024 ** power;
+  }
+  return Math.trunc(bytes);
+});
+
+/** Source: `metric_name_validation_scheme`. */
+export const nameMode = custom(string, (scheme, report) => {
+  if (scheme === '' || scheme === 'utf8') return 'utf8' as const;
+  if (scheme === 'legacy') return 'classic' as const;
+  return report(
+    `unknown global name validation method specified, must be either '', 'legacy' or 'utf8', got ${scheme}`,
+  );
+});
 
 const number = withDefault(uint, 0);
 

@@ -15,24 +15,21 @@ import type { YamlFinding } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { type LabelNameMode, labelValue } from '@tocsin/labels/label-set';
 import { relabelConfigs } from '@tocsin/labels/relabel/relabel.schema';
-import { discoveriesOf, discoveryFields } from './discovery/discovery.schema';
+import { type Refusal, refused, withInlineHttp, withRevision } from './decoders';
+import { discoveriesOf, discoveryFields, discoveryWarnings, unknownDiscoveries } from './discovery/discovery.schema';
 import { ADDRESS, type TargetGroup } from './discovery/target-group';
-import { discoveryWarnings, unknownDiscoveries } from './discovery/unknown-discoveries.schema';
-import { withInlineHttp } from './inline-http';
-import { nameMode } from './name-mode.schema';
 import type { ScrapeConfig, ScrapeDefaults } from './scrape-config';
 import {
   escapingScheme,
   isUsedProtocol,
   limitFields,
   limitsOf,
+  nameMode,
   nativeHistogramFields,
   scrapeFailureLogFile,
   scrapeProtocol,
   scrapeProtocols,
 } from './scrape-defaults.schema';
-import { type Refusal, refused } from './unsupported';
-import { withRevision } from './with-revision';
 
 const KNOWN_DISCOVERIES = 'use static_configs, file_sd_configs, http_sd_configs or dns_sd_configs';
 

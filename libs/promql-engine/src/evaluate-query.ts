@@ -1,19 +1,27 @@
 import { runAtOnce, type Sliced } from '@tocsin/common/time/slices';
+import type { Labels } from '@tocsin/labels/label-set';
 import type { Expression } from '@tocsin/promql/ast';
-import { withoutParentheses } from '@tocsin/promql/operands-of';
-import { typeName, valueTypeOf } from '@tocsin/promql/value-type';
-import { EvaluationError } from './evaluation-error';
+import { typeName, valueTypeOf, withoutParentheses } from '@tocsin/promql/expressions';
+import { type Budget, inParts, LABELS_COST } from './budget';
 import { Evaluator } from './evaluation/evaluator';
 import { appendWithEnds } from './functions/extended-rates';
 import { DEFAULT_QUERY_OPTIONS, type QueryOptions } from './query-options';
-import type { QueryResult, QueryValue } from './query-result';
-import { matrixOfRange, matrixOfScalar, matrixOfVector, resultOfVector } from './query-value';
+import {
+  EvaluationError,
+  type MatrixResult,
+  type MatrixSeries,
+  type QueryResult,
+  type QueryValue,
+  type VectorResult,
+} from './query-result';
 import { SampleColumns } from './sample-columns';
 import { type RangeVector, windowEnd } from './selectors/range-vector';
 import type { QueryTimes } from './selectors/time-spans';
 import type { SeriesSource } from './series-source';
-import { dropMarkedMetadata } from './vectors/drop-metadata';
-import { type Steps, stepsBetween } from './vectors/steps';
+import { sortByLabels } from './vectors/series-labels';
+import type { StepVector } from './vectors/step-vector';
+import { type Steps, stepsBetween, timeOf } from './vectors/steps';
+import { dropMarkedMetadata } from './vectors/vector-builder';
 
 /** An expression that `parseExpression` accepted, and its text, from which positions in annotations are computed. */
 export interface Query {
@@ -120,4 +128,70 @@ function* rangeValue(evaluator: Evaluator, expression: Expression, range: QueryT
   }
   const expected = 'must be Scalar or instant Vector';
   throw new EvaluationError(`invalid expression type "${typeName(type)}" for range query, ${expected}`, 'invalid');
+}
+
+/** The only step of a vector as a result. */
+function* resultOfVector(vector: StepVector, timeMs: number): Sliced<VectorResult> {
+  const labels: Labels[] = [];
+  const values = new Float64Array(vector.length);
+  const add = (row: number, _: number, value: number): void => {
+    values[labels.push(vector.list.get(row).toLabels()) - 1] = value;
+  };
+  yield* vector.forEach(add, LABELS_COST);
+  return {
+    type: 'vector',
+    timeMs,
+    labels,
+    values: labels.length < values.length ? values.slice(0, labels.length) : values,
+  };
+}
+
+function matrixOfScalar(values: Float64Array, steps: Steps): MatrixResult {
+  return { type: 'matrix', series: [{ labels: {}, timesMs: timesOf(steps), values }] };
+}
+
+function* matrixOfVector(vector: StepVector, steps: Steps): Sliced<MatrixResult> {
+  const allTimes = timesOf(steps);
+  const series: MatrixSeries[] = [];
+  const addPart = (from: number, to: number): void => {
+    for (let row = from; row < to; row++) {
+      const values = vector.values.subarray(row * steps.count, (row + 1) * steps.count);
+      const present = vector.present.subarray(row * steps.count, (row + 1) * steps.count);
+      const isPresent = (_: number, step: number): boolean => present[step] === 1;
+      if (!present.includes(1)) continue;
+      const isComplete = !present.includes(0);
+      series.push({
+        labels: vector.list.get(row).toLabels(),
+        timesMs: isComplete ? allTimes : allTimes.filter(isPresent),
+        values: isComplete ? values : values.filter(isPresent),
+      });
+    }
+  };
+  yield* inParts(vector.budget, vector.length, addPart, LABELS_COST + steps.count);
+  return { type: 'matrix', series: yield* sortByLabels(series) };
+}
+
+function timesOf(steps: Steps): Float64Array {
+  return Float64Array.from({ length: steps.count }, (_, step) => timeOf(steps, step));
+}
+
+/** The samples of a range vector, for a query that consists of a range selector or a subquery. `samples`: a buffer for
+ *  those of one series. */
+function* matrixOfRange(range: RangeVector, budget: Budget, samples: SampleColumns): Sliced<MatrixResult> {
+  const series: MatrixSeries[] = [];
+  for (let row = 0; row < range.series.length; row++) {
+    samples.clear();
+    range.read(row, samples);
+    const { length } = samples;
+    if (length > 0) {
+      budget.hold(length);
+      series.push({
+        labels: range.series.get(row).toLabels(),
+        timesMs: samples.timesMs.slice(0, length),
+        values: samples.values.slice(0, length),
+      });
+    }
+    if (budget.needsPause(LABELS_COST + length)) yield;
+  }
+  return { type: 'matrix', series: yield* sortByLabels(series) };
 }

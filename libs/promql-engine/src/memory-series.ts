@@ -1,8 +1,7 @@
 import { type Labels, labelValue, sortedNames } from '@tocsin/labels/label-set';
 import type { LabelMatcher } from '@tocsin/promql/ast';
 import { SampleColumns } from './sample-columns';
-import { compileSeriesMatcher } from './series-matcher';
-import type { SeriesSource } from './series-source';
+import { compileSeriesMatcher, type SeriesSource } from './series-source';
 import { METRIC_NAME } from './vectors/series-labels';
 
 /** Series in memory, for tests of rules. Numbers of series start at 0 and never change. */

@@ -1,4 +1,6 @@
+import { compileRegex } from '@tocsin/go/text/regex';
 import type { Labels } from '@tocsin/labels/label-set';
+import { compileLabelRegex } from '@tocsin/labels/matchers/label-regex';
 import type { LabelMatcher } from '@tocsin/promql/ast';
 import type { SampleColumns } from './sample-columns';
 
@@ -18,4 +20,53 @@ export interface SeriesSource {
 
   /** All labels including `__name__`. Only called for series that are part of a result. */
   labels(series: number): Labels;
+}
+
+/** The only values that a matcher accepts, if it names them all; otherwise null. */
+export function namedValues({ operator, value }: LabelMatcher): ReadonlySet<string> | null {
+  if (operator === '=') return new Set([value]);
+  return operator === '=~' ? knownPattern(value).literals : null;
+}
+
+/** Returns whether a series with this value of the matcher's label matches. The value of a missing label is ''. */
+export function compileSeriesMatcher({ operator, value }: LabelMatcher): (value: string) => boolean {
+  if (operator === '=') return (actual) => actual === value;
+  if (operator === '!=') return (actual) => actual !== value;
+  const { test } = knownPattern(value);
+  return operator === '=~' ? test : (actual) => !test(actual);
+}
+
+const MAX_CACHED = 1_000;
+const cache = new Map<string, SeriesPattern>();
+
+interface SeriesPattern {
+  readonly test: (value: string) => boolean;
+  /** All values, if the pattern consists of literal alternatives; otherwise null. */
+  readonly literals: ReadonlySet<string> | null;
+}
+
+/** Rules select with the same patterns at each evaluation. */
+function knownPattern(pattern: string): SeriesPattern {
+  let known = cache.get(pattern);
+  if (known !== undefined) return known;
+  if (cache.size >= MAX_CACHED) cache.clear();
+  cache.set(pattern, (known = compileDotAll(pattern)));
+  return known;
+}
+
+/** In PromQL `.` matches a line break. Values with one are rare, so the faster regexes of `libs/labels` decide about
+ *  the others. */
+function compileDotAll(pattern: string): SeriesPattern {
+  const compiled = compileLabelRegex(pattern);
+  if (!compiled.ok) throw new Error(compiled.error);
+  const { regex } = compiled;
+  return {
+    test: (value) => (value.includes('\n') ? matchesLines(pattern, value) : regex.test(value)),
+    literals: regex.literals,
+  };
+}
+
+function matchesLines(pattern: string, value: string): boolean {
+  const compiled = compileRegex(`^(?s:${pattern})$`);
+  return compiled.ok && compiled.regex.matches(value);
 }

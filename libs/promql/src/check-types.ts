@@ -10,11 +10,10 @@ import type {
   VectorMatching,
   VectorSelector,
 } from './ast';
+import { isComparison, isSetOperator, typeName, valueTypeOf } from './expressions';
 import { FUNCTIONS } from './functions';
-import { matchesEmpty } from './label-regex';
-import { isComparison, isSetOperator } from './operands-of';
 import type { ParseError } from './parse-error';
-import { typeName, valueTypeOf } from './value-type';
+import { matchesEmpty } from './parse-selector';
 
 /** Checks types, numbers of arguments and selectors of a parsed expression. Returns the errors in Prometheus' order. Source:
  *  Prometheus `promql/parser/parse.go`, `checkAST`. */

@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { valueTypeOf } from './expressions';
 import { ALL_FEATURES, NO_FEATURES } from './features';
 import { parseExpression } from './parse-expression';
 import { printExpression } from './print-expression';
-import { valueTypeOf } from './value-type';
 
 const folder = new URL('testdata/', import.meta.url);
 

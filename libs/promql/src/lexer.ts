@@ -1,7 +1,6 @@
 import { quote, quoteRune } from '@tocsin/go/text/quote';
 import { ParseFailure } from './parse-error';
-import { scanNumber } from './scan-number';
-import { scanString } from './scan-string';
+import { scanNumber, scanString } from './scan-literals';
 import { KEYWORDS, type Token, type TokenKind } from './tokens';
 
 const spaces = /[ \t\r\n]*/y;

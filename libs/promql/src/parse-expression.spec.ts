@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { selectorsOf, valueTypeOf } from './expressions';
 import { ALL_FEATURES } from './features';
-import { selectorsOf } from './operands-of';
 import { parseExpression, parseMetricSelector } from './parse-expression';
 import { printExpression } from './print-expression';
-import { valueTypeOf } from './value-type';
 
 describe('parseExpression', () => {
   it('returns the position of each part', () => {

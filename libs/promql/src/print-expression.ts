@@ -1,17 +1,20 @@
-import { compareBytes } from '@tocsin/go/text/strings';
+import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { quote } from '@tocsin/go/text/quote';
+import { byteLength, compareBytes } from '@tocsin/go/text/strings';
 import type {
   Aggregation,
   BinaryOperation,
+  DurationOperand,
   EvaluationTime,
   Expression,
   LabelMatcher,
+  NumberLiteral,
   Subquery,
+  TimeSpan,
   VectorMatching,
   VectorSelector,
 } from './ast';
-import { printNumber, printSpan } from './print-duration';
 
 /** Prints an expression in Prometheus' normal form, as used in its API and links. Source: Prometheus
  *  `promql/parser/printer.go`. */
@@ -112,4 +115,78 @@ function printEdges(edges: VectorSelector['edges']): string {
 
 function printOffset(offset: VectorSelector['offset']): string {
   return offset === 0 ? '' : ` offset ${printSpan(offset)}`;
+}
+
+/** Prints a number without an exponent, or as a duration if it was written as one. */
+function printNumber({ value, isDuration }: NumberLiteral): string {
+  if (isDuration) return printMs(Math.trunc(value * 1e9) / 1e6);
+  const text = String(value);
+  return /^-?[1-9][0-9.]*$/.test(text) ? text : formatFloat(value, 'f');
+}
+
+/** Prints a range, step or offset. */
+export function printSpan(span: TimeSpan): string {
+  return typeof span === 'number' ? printMs(span) : printDuration(span);
+}
+
+function printDuration(duration: DurationOperand): string {
+  switch (duration.kind) {
+    case 'number':
+      return printNumber(duration);
+    case 'queryDuration':
+      return `${duration.name}()`;
+    case 'durationExtreme':
+      return `${duration.name}(${printDuration(duration.left)}, ${printDuration(duration.right)})`;
+    case 'durationNegation':
+      return `-${printDuration(duration.operand)}`;
+    case 'durationParentheses':
+      return `(${printDuration(duration.inner)})`;
+    case 'durationArithmetic':
+      return `${printDuration(duration.left)} ${duration.operator} ${printDuration(duration.right)}`;
+  }
+}
+
+/** Prints whole ms; fractions are cut off. */
+function printMs(ms: number): string {
+  return (ms < 0 ? '-' : '') + formatPrometheusDuration(Math.trunc(Math.abs(ms)));
+}
+
+/** Longer expressions are split. */
+const MAX_LINE_BYTES = 100;
+
+/** Prints an expression with line breaks and indentation. Source: Prometheus `promql/parser/prettier.go`. */
+export function formatExpression(expression: Expression, level = 0): string {
+  const indent = '  '.repeat(level);
+  const line = printExpression(expression);
+  const isShort = byteLength(line) <= MAX_LINE_BYTES;
+  switch (expression.kind) {
+    case 'unary':
+      return indent + expression.operator + formatExpression(expression.operand, level).trim();
+    case 'subquery':
+      // Source: a short subquery is not indented.
+      return isShort ? line : formatExpression(expression.inner, level) + printSubqueryTimes(expression);
+    case 'binary': {
+      if (isShort) return indent + line;
+      const { left, right } = expression;
+      const operands = [left, right].map((operand) => formatExpression(operand, level + 1));
+      return operands.join(`\n${indent}${printOperator(expression)}\n`);
+    }
+    case 'parentheses':
+      return isShort ? indent + line : indent + inParentheses([expression.inner], level);
+    case 'call':
+      return isShort ? indent + line : indent + expression.name + inParentheses(expression.args, level);
+    case 'aggregation': {
+      if (isShort) return indent + line;
+      const { operator, parameter, body } = expression;
+      const inner = parameter === null ? [body] : [parameter, body];
+      return indent + operator + printGrouping(expression) + inParentheses(inner, level);
+    }
+    default:
+      return indent + line;
+  }
+}
+
+function inParentheses(expressions: readonly Expression[], level: number): string {
+  const lines = expressions.map((expression) => formatExpression(expression, level + 1));
+  return `(\n${lines.join(',\n')}\n${'  '.repeat(level)})`;
 }

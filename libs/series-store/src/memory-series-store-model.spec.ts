@@ -4,7 +4,7 @@ import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MemorySeriesStore } from './memory-series-store';
-import { SampleBatch } from './sample-batch';
+import { SampleBatch } from './series-sink';
 import { appendSamples } from './testing/append-samples';
 import { bitsOf, ModelStore } from './testing/model-store';
 

@@ -3,12 +3,10 @@ import type { Labels } from '@tocsin/labels/label-set';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { seriesSourceContract } from '@tocsin/promql-engine/series-source.contract';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { Chunk } from './chunks/chunk';
-import { encodeChunk } from './chunks/chunk-codec';
+import { type Chunk, encodeChunk } from './chunks/chunk-codec';
 import { ChunkLog } from './chunks/chunk-log';
 import { MemorySeriesStore, type StoreOptions } from './memory-series-store';
-import { SampleBatch } from './sample-batch';
-import { type Origin, OUTCOME } from './series-sink';
+import { type Origin, OUTCOME, SampleBatch } from './series-sink';
 import { appendSamples } from './testing/append-samples';
 
 const MINUTE_MS = 60_000;

@@ -3,14 +3,13 @@ import { type Labels, NO_LABELS } from '@tocsin/labels/label-set';
 import type { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import type { SeriesSource } from '@tocsin/promql-engine/series-source';
 import type { LabelMatcher } from '@tocsin/promql/ast';
-import type { Chunk } from './chunks/chunk';
+import type { Chunk } from './chunks/chunk-codec';
 import { selectSeries } from './index/select-series';
 import { NO_PAIR, SeriesIndex } from './index/series-index';
-import { NO_ROW } from './index/series-numbers';
-import type { SampleBatch } from './sample-batch';
+import { NO_ROW } from './index/series-rows';
 import { BatchWriter } from './samples/batch-writer';
 import { SeriesSamples } from './samples/series-samples';
-import type { Origin, SeriesSink } from './series-sink';
+import type { Origin, SampleBatch, SeriesSink } from './series-sink';
 
 /** How long series are kept that have left the window, because a running query may still read them. */
 const KEPT_MS = 15 * 60_000;

@@ -10,10 +10,8 @@ import { pause } from '@tocsin/common/time/slices';
 import { AppendedFile } from '@tocsin/state/disk/appended-file.store';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { openSeriesStore, type SeriesStoreOptions } from './open-series-store.service';
-import { SampleBatch } from './sample-batch';
-import { type Origin, OUTCOME } from './series-sink';
-import type { SeriesStore } from './series-store.service';
+import { type Origin, OUTCOME, SampleBatch } from './series-sink';
+import { openSeriesStore, type SeriesStore, type SeriesStoreOptions } from './series-store.service';
 import { type SamplesOfSeries, storedSamples } from './testing/stored-samples';
 
 const MINUTE_MS = 60_000;

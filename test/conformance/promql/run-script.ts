@@ -3,11 +3,11 @@ import { evaluateInstant, type Query } from '@tocsin/promql-engine/evaluate-quer
 import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import type { QueryOptions } from '@tocsin/promql-engine/query-options';
 import type { QueryResult } from '@tocsin/promql-engine/query-result';
-import { compileSeriesMatcher } from '@tocsin/promql-engine/series-matcher';
+import { compileSeriesMatcher } from '@tocsin/promql-engine/series-source';
 import { evaluateRange } from '@tocsin/promql-engine/testing/evaluate-text';
 import type { Expression } from '@tocsin/promql/ast';
+import { selectorsOf } from '@tocsin/promql/expressions';
 import { ALL_FEATURES } from '@tocsin/promql/features';
-import { selectorsOf } from '@tocsin/promql/operands-of';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import type { SeriesValue } from '@tocsin/promql/parse-series';
 import { printExpression } from '@tocsin/promql/print-expression';

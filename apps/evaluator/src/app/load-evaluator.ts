@@ -2,7 +2,7 @@ import { AppError } from '@tocsin/common/errors/app-error';
 import type { Log } from '@tocsin/common/log/log';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { openWebGuard, type WebGuard } from '@tocsin/http/server/web-guard.service';
-import { alertmanagerAt } from '@tocsin/prometheus-config/alertmanager-at';
+import { alertmanagerAt } from '@tocsin/prometheus-config/discovery/discovered-endpoints';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 import { withRemoteWriteUrls } from '@tocsin/prometheus-config/remote-write.schema';
 import type { KubernetesRulesService } from '../kubernetes/kubernetes-rules.service';

@@ -1,9 +1,9 @@
-import { machineClock } from '@tocsin/common/time/clock';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { machineClock } from '@tocsin/common/time/clock';
+import { alertmanagerAt } from '@tocsin/prometheus-config/discovery/discovered-endpoints';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { alertmanagerAt } from '@tocsin/prometheus-config/alertmanager-at';
 import { type FileOptions, loadEvaluatorFiles } from './evaluator-files.loader';
 
 let folder: string;

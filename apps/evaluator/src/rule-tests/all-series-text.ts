@@ -2,7 +2,7 @@ import { runAtOnce } from '@tocsin/common/time/slices';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import type { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
-import { sortByLabels } from '@tocsin/promql-engine/vectors/sort-by-labels';
+import { sortByLabels } from '@tocsin/promql-engine/vectors/series-labels';
 import { seriesText } from '../datasource/series-text';
 
 /** All series with their samples, in the form of Prometheus' range vectors. */

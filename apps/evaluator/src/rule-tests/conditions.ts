@@ -1,6 +1,6 @@
 import type { Expression } from '@tocsin/promql/ast';
+import { valueTypeOf } from '@tocsin/promql/expressions';
 import { printExpression } from '@tocsin/promql/print-expression';
-import { valueTypeOf } from '@tocsin/promql/value-type';
 
 /** A part of an expression that decides whether it has a result. */
 export interface Condition {

@@ -5,9 +5,8 @@ import { quote } from '@tocsin/go/text/quote';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { compareLabelSets, type Labels, labelSetText, labelValue, sortedNames } from '@tocsin/labels/label-set';
 import type { Expression } from '@tocsin/promql/ast';
-import { lookbackOf } from '@tocsin/promql/lookback-of';
-import { selectorsOf } from '@tocsin/promql/operands-of';
-import { valueTypeOf } from '@tocsin/promql/value-type';
+import { selectorsOf, valueTypeOf } from '@tocsin/promql/expressions';
+import { lookbackOf } from '@tocsin/promql/inputs-of';
 import type { CheckedRuleFile } from './read-rule-file';
 
 /** Checks for valid but suspicious rules. `duplicate-rules` is promtool's. */

@@ -1,5 +1,5 @@
 import type { VectorSelector } from '@tocsin/promql/ast';
-import { selectorsOf } from '@tocsin/promql/operands-of';
+import { selectorsOf } from '@tocsin/promql/expressions';
 import { printExpression } from '@tocsin/promql/print-expression';
 import type { Datasource } from '../datasource/datasource';
 import type { LocatedRule } from './lint-rules';

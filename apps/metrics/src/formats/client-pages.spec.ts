@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { Counter, Gauge, Histogram, Registry, type RegistryContentType, Summary } from 'prom-client';
 import { describe, expect, it } from 'vitest';
+import type { PageFormat } from './page-reader';
 import { readPage } from './read-page';
-import type { PageFormat } from './sample-reader';
 
 /** Samples as `name{label=value} value`, and the types of the metrics. */
 function read(page: string | Uint8Array, format: PageFormat) {

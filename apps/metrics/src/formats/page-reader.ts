@@ -1,8 +1,6 @@
 import { quote } from '@tocsin/go/text/quote';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
-import { type MetadataLine, passOn } from './metadata-lines';
-import type { ExpectedKeys, MetadataSink } from './sample-reader';
 import { readValue } from './sample-value';
 import { readSeriesName } from './series-name';
 import {
@@ -17,8 +15,25 @@ import {
   quotedEnd,
   startsWith,
   textOf,
+  unescapeLabel,
   wordEnd,
 } from './tokens';
+
+/** `text`: versions 0.0.4 and 1.0.0. `openmetrics`: 0.0.1 and 1.0.0. */
+export type PageFormat = 'text' | 'openmetrics';
+
+/** Takes what a page says about its metrics. */
+export interface MetadataSink {
+  /** Whether these bytes were asked for before. Then what they say is not read again. */
+  isKnown(bytes: Uint8Array, start: number, end: number): boolean;
+  add(name: string, entry: MetadataEntry): void;
+}
+
+/** Knows which key probably comes next, so that a reader need not look for its end. */
+export interface ExpectedKeys {
+  /** The end of the expected key if it starts here; -1 if it does not. More of another key may follow. */
+  endOfExpected(start: number): number;
+}
 
 /** How the formats differ. */
 export interface FormatRules {
@@ -169,4 +184,37 @@ function bracesEnd(bytes: Uint8Array, open: number): number {
     if (at < 0) return -1;
   }
   return -1;
+}
+
+/** A TYPE, HELP or UNIT line: places in the page. */
+interface MetadataLine {
+  readonly field: keyof MetadataEntry;
+  readonly start: number;
+  readonly nameStart: number;
+  readonly nameEnd: number;
+  readonly textStart: number;
+  readonly end: number;
+}
+
+/** Passes on what some lines say about metrics, unless they were passed on before. */
+function passOn(
+  lines: readonly MetadataLine[],
+  bytes: Uint8Array,
+  read: (field: keyof MetadataEntry, text: string) => string,
+  sink: MetadataSink,
+): void {
+  const [first] = lines;
+  if (first === undefined || sink.isKnown(bytes, first.start, lines.at(-1)!.end)) return;
+  const byName = new Map<string, MetadataEntry>();
+  for (const line of lines) {
+    const name = nameOf(line, bytes);
+    const entry = byName.get(name) ?? { type: 'unknown', help: '', unit: '' };
+    byName.set(name, { ...entry, [line.field]: read(line.field, textOf(bytes, line.textStart, line.end) ?? '') });
+  }
+  for (const [name, entry] of byName) sink.add(name, entry);
+}
+
+function nameOf({ nameStart, nameEnd }: MetadataLine, bytes: Uint8Array): string {
+  if (bytes[nameStart] !== QUOTE) return textOf(bytes, nameStart, nameEnd) ?? '';
+  return unescapeLabel(textOf(bytes, nameStart + 1, nameEnd - 1) ?? '');
 }

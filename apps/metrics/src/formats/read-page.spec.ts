@@ -2,9 +2,8 @@ import type { Labels } from '@tocsin/labels/label-set';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { PageReader } from './page-reader';
+import type { PageFormat, PageReader } from './page-reader';
 import { readPage } from './read-page';
-import type { PageFormat } from './sample-reader';
 
 interface Sample {
   readonly labels: Labels;

@@ -8,9 +8,8 @@ import type { RemoteWriteLimits } from '@tocsin/prometheus-config/remote-write-c
 import { remoteWriteTo } from '@tocsin/prometheus-config/remote-write.schema';
 import { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import { RemoteStore } from '@tocsin/remote-write/testing/remote-store';
-import { openSeriesStore } from '@tocsin/series-store/open-series-store.service';
-import { SampleBatch } from '@tocsin/series-store/sample-batch';
-import type { SeriesStore } from '@tocsin/series-store/series-store.service';
+import { SampleBatch } from '@tocsin/series-store/series-sink';
+import { openSeriesStore, type SeriesStore } from '@tocsin/series-store/series-store.service';
 import { MemoryStore } from '@tocsin/state/disk/memory.store';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { ForwardingService, LOG_POSITION } from './forwarding.service';

@@ -5,7 +5,6 @@ import type { Labels } from '@tocsin/labels/label-set';
 import type { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import type { SeriesSink } from '@tocsin/series-store/series-sink';
 import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
-import { GroupWriter } from './group-writer';
 import { MetricIndex } from './metric-index';
 import {
   groupId,
@@ -21,7 +20,7 @@ import {
 } from './pushed-group';
 import { decodePushedGroup, encodePushedGroup } from './pushed-group-codec';
 import type { GroupWriteResult, PushedGroupRow, PushedGroupStore } from './pushed-group.store';
-import { findOrCreateSeries, hasAll, type PushedSeries } from './pushed-series';
+import { findOrCreateSeries, GroupWriter, hasAll, type PushedSeries } from './pushed-series';
 
 export interface PushedGroupsOptions {
   readonly store: PushedGroupStore;

@@ -1,6 +1,6 @@
-import type { Labels } from '@tocsin/labels/label-set';
-import type { SeriesSink } from '@tocsin/series-store/series-sink';
-import { allPoints, isHistogram, type Metric, samplesOf } from '../formats/metric-family';
+import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import { OUTCOME, type Outcome, SampleBatch, type SeriesSink } from '@tocsin/series-store/series-sink';
+import { samplesOf } from '../formats/metric-family';
 import { floatLabel } from '../formats/sample-value';
 import type { GroupMetric } from './pushed-group';
 
@@ -33,4 +33,60 @@ export function hasAll(sink: SeriesSink, { values, isComplete }: PushedSeries): 
   if (!isComplete) return false;
   for (const series of values.keys()) if (!sink.has(series)) return false;
   return true;
+}
+
+/** Writes the values of pushed groups to the series store. What fails is written again at the next interval. */
+export class GroupWriter {
+  private readonly batch = new SampleBatch();
+  private readonly failure;
+
+  constructor(
+    private readonly sink: SeriesSink,
+    log: Log,
+  ) {
+    this.failure = onReasonChange(log);
+  }
+
+  /** Writes the values of a group that changed, and stale markers for the series that it no longer has. */
+  replace(before: PushedSeries | undefined, after: PushedSeries | undefined, nowMs: number): void {
+    this.batch.clear();
+    for (const series of before?.values.keys() ?? []) {
+      if (!after?.values.has(series) && this.sink.has(series)) this.batch.addStale(series, nowMs);
+    }
+    if (after) this.add(after, nowMs);
+    this.append();
+  }
+
+  writeAll(groups: Iterable<PushedSeries>, nowMs: number): void {
+    this.batch.clear();
+    for (const group of groups) this.add(group, nowMs);
+    this.append();
+  }
+
+  private add({ values }: PushedSeries, nowMs: number): void {
+    for (const [series, value] of values) this.batch.add(series, nowMs, value);
+  }
+
+  private append(): void {
+    const batch = this.batch;
+    if (batch.length === 0) return;
+    const result = this.sink.append(batch, 'own');
+    if (!result.ok) return this.failure.failed('Pushed metrics cannot be written to the series store', result.reason);
+    this.failure.recovered('Pushed metrics are written to the series store again');
+    const late = laterDuplicates(batch, result.outcomes);
+    if (late !== null) this.sink.append(late, 'own');
+  }
+}
+
+/** The samples of series that changed before in the same millisecond, one millisecond later; null if there are none. */
+function laterDuplicates({ series, samples, length }: SampleBatch, outcomes: ArrayLike<Outcome>): SampleBatch | null {
+  let late: SampleBatch | null = null;
+  for (let at = 0; at < length; at++) {
+    if (outcomes[at] !== OUTCOME.duplicate) continue;
+    late ??= new SampleBatch();
+    const timeMs = samples.timesMs[at]! + 1;
+    if (samples.isStale(at)) late.addStale(series[at]!, timeMs);
+    else late.add(series[at]!, timeMs, samples.values[at]!);
+  }
+  return late;
 }

@@ -1,7 +1,7 @@
 import type { PrometheusErrorType } from '@tocsin/api/rules';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { PROMETHEUS_STATUSES } from '@tocsin/http/server/prometheus-statuses';
-import { jsonText } from './value-text';
+import { jsonText } from './result-json';
 
 /** The answer of the query API. */
 export type Answer = Success | Failure;

@@ -1,10 +1,10 @@
 import type { PrometheusErrorType } from '@tocsin/api/rules';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { formatDuration } from '@tocsin/go/time/duration';
-import { parseExpression } from '@tocsin/promql/parse-expression';
 import { type Evaluation, startInstant, startRange } from '@tocsin/promql-engine/evaluate-query';
 import type { FailureReason, QueryResult, QueryValue } from '@tocsin/promql-engine/query-result';
-import type { RequestParameters } from '../requests/request-parameters';
+import { parseExpression } from '@tocsin/promql/parse-expression';
+import type { RequestParameters } from '../requests/requests';
 import { type Answer, badData, badParameter, failure, type Failure, type Job } from './answer';
 import { readDuration, readLimit, readOptionalTime, readTime } from './parameter-values';
 import type { QueryContext } from './query-context';

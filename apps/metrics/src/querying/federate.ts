@@ -5,12 +5,12 @@ import { compareBytes } from '@tocsin/go/text/strings';
 import { isValidLabelName, isValidMetricName, type Labels, labelsOf, sortedNames } from '@tocsin/labels/label-set';
 import { DEFAULT_QUERY_OPTIONS } from '@tocsin/promql-engine/query-options';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
-import { sortByLabels } from '@tocsin/promql-engine/vectors/sort-by-labels';
+import { sortByLabels } from '@tocsin/promql-engine/vectors/series-labels';
 import { quotedLabel } from '../formats/tokens';
-import type { RequestParameters } from '../requests/request-parameters';
+import type { RequestParameters } from '../requests/requests';
 import { type Read, readSelectors } from './parameter-values';
 import type { QueryContext } from './query-context';
-import { TextWriter } from './text-writer';
+import { TextWriter } from './result-json';
 
 interface Sample {
   readonly labels: Labels;

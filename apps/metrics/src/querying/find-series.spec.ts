@@ -1,6 +1,6 @@
 import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import { describe, expect, it } from 'vitest';
-import { RequestParameters } from '../requests/request-parameters';
+import { RequestParameters } from '../requests/requests';
 import { findLabelValues, findSeries } from './find-series';
 import type { QueryContext } from './query-context';
 import { queried } from './testing/tested-api';

@@ -5,13 +5,12 @@ import { compareBytes } from '@tocsin/go/text/strings';
 import type { Labels } from '@tocsin/labels/label-set';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import type { SeriesSource } from '@tocsin/promql-engine/series-source';
-import type { RequestParameters } from '../requests/request-parameters';
+import type { RequestParameters } from '../requests/requests';
 import { type Answer, badData, badParameter, type Failure, type Job } from './answer';
 import { TRUNCATED } from './evaluate-request';
 import { MAX_TIME_MS, MIN_TIME_MS, readLimit, readNarrowSelectors, readOptionalTime } from './parameter-values';
 import type { QueryContext } from './query-context';
 import { listJson } from './result-json';
-import { unescapeName } from './unescape-name';
 
 /** Series between two pauses. */
 const SERIES = 500;
@@ -114,4 +113,20 @@ function sampleSearch(source: SeriesSource, fromMs: number, toMs: number, nowMs:
     return samples.length > 0;
   };
   return (series) => isFoundIn(series, recentMs, toMs) || isFoundIn(series, fromMs, recentMs - 1);
+}
+
+/** A label name of a path, in which `U__` announces escapes: `__` is an underscore, `_2e_` the character U+002E. A name
+ *  with another escape is returned unchanged. Source: Prometheus `model.UnescapeName`. */
+function unescapeName(name: string): string {
+  if (!name.startsWith('U__')) return name;
+  const escaped = name.slice(3);
+  if (!/^(?:[^_]|__|_[0-9a-f]{1,6}_)*$/i.test(escaped)) return name;
+  const codes: number[] = [];
+  const unescaped = escaped.replace(/__|_([0-9a-f]+)_/gi, (_, hex: string | undefined) => {
+    if (hex === undefined) return '_';
+    const code = Number.parseInt(hex, 16);
+    codes.push(code);
+    return code <= 0x10ffff ? String.fromCodePoint(code) : '';
+  });
+  return codes.every((code) => code <= 0x10ffff) && unescaped.isWellFormed() ? unescaped : name;
 }

@@ -3,7 +3,7 @@ import { parseFloat64, parseInteger } from '@tocsin/go/number/parse-number';
 import { quote } from '@tocsin/go/text/quote';
 import { RFC3339_NANO } from '@tocsin/go/time/format-time';
 import { parseTime } from '@tocsin/go/time/parse-time';
-import { compileSeriesMatcher } from '@tocsin/promql-engine/series-matcher';
+import { compileSeriesMatcher } from '@tocsin/promql-engine/series-source';
 import type { LabelMatcher } from '@tocsin/promql/ast';
 import { parseMetricSelector } from '@tocsin/promql/parse-expression';
 

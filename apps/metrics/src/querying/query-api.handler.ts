@@ -3,19 +3,15 @@ import { gzip } from 'node:zlib';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import { acceptsGzip } from '@tocsin/http/server/negotiation';
-import { plainAnswer } from '../requests/plain-answer';
-import { RequestParameters } from '../requests/request-parameters';
+import { plainAnswer, RequestParameters } from '../requests/requests';
 import { type Answer, badData, bodyOf, type Job, statusOf } from './answer';
+import { metadata, queryExemplars, scrapePools, storeStatus, targetMetadata, targets } from './describe-metrics';
 import { failureOf, instantQuery, rangeQuery } from './evaluate-request';
-import { queryExemplars } from './exemplars';
 import { federate } from './federate';
 import { findLabelNames, findLabelValues, findSeries } from './find-series';
-import { metadata } from './metadata';
 import type { QueryContext } from './query-context';
 import type { QueryRunner } from './query-runner.service';
-import { storeStatus } from './store-status';
-import { formatQuery, parseQuery } from './syntax';
-import { scrapePools, targetMetadata, targets } from './targets';
+import { formatQuery, parseQuery } from './syntax-tree';
 
 type Endpoint = (parameters: RequestParameters, context: QueryContext) => Answer | Job;
 

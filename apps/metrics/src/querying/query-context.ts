@@ -1,8 +1,6 @@
-import type { ScrapePools, TargetMetadata, Targets } from '@tocsin/api/targets';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { QueryOptions } from '@tocsin/promql-engine/query-options';
 import type { SeriesSource } from '@tocsin/promql-engine/series-source';
-import type { LabelMatcher } from '@tocsin/promql/ast';
 import type { Features } from '@tocsin/promql/features';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import type { ScrapeService } from '../scraping/scrape.service';

@@ -1,6 +1,7 @@
+import { gauge } from '@tocsin/common/metrics/metric-definition';
+import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import type { Clock } from '@tocsin/common/time/clock';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
-import { Turns } from './turns.service';
 
 export interface QueryLimits {
   /** Time of a query, ms. Default of the flag 120 000. */
@@ -138,4 +139,41 @@ function stoppedBecause(
   if (signal.aborted) return { ok: false, reason: 'canceled', error: `query was canceled in ${phase}` };
   if (clock.nowMs() < deadlineMs) return null;
   return { ok: false, reason: 'timeout', error: `query timed out in ${phase}` };
+}
+
+/** Lets long work take turns, so that messages and timers are handled after each slice, and not only after a slice of
+ *  every query. */
+class Turns {
+  private readonly rules: (() => void)[] = [];
+  private readonly others: (() => void)[] = [];
+  private isScheduled = false;
+
+  /** Resolves when it is this work's turn. Rules come before everything else. */
+  wait(isRule: boolean): Promise<void> {
+    return new Promise((resolve) => {
+      (isRule ? this.rules : this.others).push(resolve);
+      this.schedule();
+    });
+  }
+
+  private schedule(): void {
+    if (this.isScheduled || this.rules.length + this.others.length === 0) return;
+    this.isScheduled = true;
+    setImmediate(() => {
+      this.isScheduled = false;
+      (this.rules.shift() ?? this.others.shift())?.();
+      this.schedule();
+    });
+  }
+}
+
+export const queryingMetrics = {
+  active: gauge('prometheus_engine_queries', 'Queries of clients that run or wait.'),
+  limit: gauge('prometheus_engine_queries_concurrent_max', 'Queries of clients that can run at the same time.'),
+} as const;
+
+export function registerQueryingMetrics(registry: MetricsRegistry, runner: QueryRunner): void {
+  const metrics = registerMetrics(registry, queryingMetrics);
+  metrics.limit.set(runner.maxConcurrency);
+  registry.beforeScrape(() => metrics.active.set(runner.active));
 }

@@ -3,8 +3,7 @@ import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { describe, expect, it } from 'vitest';
-import { QueryRunner } from './query-runner.service';
-import { queryingMetrics, registerQueryingMetrics } from './querying.metrics';
+import { queryingMetrics, QueryRunner, registerQueryingMetrics } from './query-runner.service';
 
 describe('metrics of queries', () => {
   it('are documented in docs/metrics.md', () => {

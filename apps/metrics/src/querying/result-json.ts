@@ -1,8 +1,6 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import type { MatrixResult, QueryValue, VectorResult } from '@tocsin/promql-engine/query-result';
-import { TextWriter } from './text-writer';
-import { floatText, jsonText } from './value-text';
 
 /** Samples between two pauses: less than a millisecond. */
 const SAMPLES = 1000;
@@ -68,4 +66,53 @@ function samplesJson(timesMs: Float64Array, values: Float64Array, from: number, 
   for (let at = from; at < to; at++)
     text += `${at === 0 ? '' : ','}[${timesMs[at]! / 1000},"${floatText(values[at]!)}"]`;
   return text;
+}
+
+/** A float in the JSON of instant vectors and matrices, where it is a string. Source: Prometheus, `MarshalFloat`. */
+function floatText(value: number): string {
+  const size = Math.abs(value);
+  if (size >= 1e-6 && size < 1e21) return `${value}`;
+  if (value === 0) return Object.is(value, -0) ? '-0' : '0';
+  if (Number.isFinite(value)) return withLongExponent(`${value}`);
+  return Number.isNaN(value) ? 'NaN' : value > 0 ? '+Inf' : '-Inf';
+}
+
+/** Go writes at least two digits. */
+function withLongExponent(text: string): string {
+  return text.replace(/(?<=e[-+])(?=\d$)/, '0');
+}
+
+/** JSON in UTF-8. Bytes of strings that are not UTF-8 are lone surrogates here, and become U+FFFD as in Go: strict parsers refuse
+ *  the whole answer otherwise. */
+export function jsonText(value: unknown): string {
+  const json = JSON.stringify(value);
+  return json.includes('\\ud') ? JSON.stringify(value, wellFormed) : json;
+}
+
+function wellFormed(_: string, value: unknown): unknown {
+  return typeof value === 'string' ? value.toWellFormed() : value;
+}
+
+/** Texts are encoded in parts of this length, because V8 limits the length of a text. */
+const PART_LENGTH = 1 << 20;
+
+/** Collects a long text as bytes. */
+export class TextWriter {
+  private text = '';
+  private readonly parts: Uint8Array[] = [];
+
+  write(text: string): void {
+    this.text += text;
+    if (this.text.length >= PART_LENGTH) this.encode();
+  }
+
+  end(): readonly Uint8Array[] {
+    this.encode();
+    return this.parts;
+  }
+
+  private encode(): void {
+    this.parts.push(Buffer.from(this.text));
+    this.text = '';
+  }
 }

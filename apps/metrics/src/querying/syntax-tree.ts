@@ -7,9 +7,25 @@ import type {
   TimeSpan,
   VectorSelector,
 } from '@tocsin/promql/ast';
+import { isSetOperator, valueTypeOf } from '@tocsin/promql/expressions';
 import { FUNCTIONS } from '@tocsin/promql/functions';
-import { isSetOperator } from '@tocsin/promql/operands-of';
-import { valueTypeOf } from '@tocsin/promql/value-type';
+import { parseExpression } from '@tocsin/promql/parse-expression';
+import { formatExpression } from '@tocsin/promql/print-expression';
+import type { RequestParameters } from '../requests/requests';
+import { type Answer, badParameter, success } from './answer';
+import type { QueryContext } from './query-context';
+
+/** `format_query`: the expression with line breaks. */
+export function formatQuery(parameters: RequestParameters, { features }: QueryContext): Answer {
+  const parsed = parseExpression(parameters.text('query'), features);
+  return parsed.ok ? success(formatExpression(parsed.expression)) : badParameter('query', parsed.error);
+}
+
+/** `parse_query`: the syntax tree of an expression. */
+export function parseQuery(parameters: RequestParameters, { features }: QueryContext): Answer {
+  const parsed = parseExpression(parameters.text('query'), features);
+  return parsed.ok ? success(syntaxTree(parsed.expression)) : badParameter('query', parsed.error);
+}
 
 /** An expression as `parse_query` shows it. Source: Prometheus, `web/api/v1/translate_ast.go`. */
 export function syntaxTree(expression: Expression): unknown {

@@ -1,6 +1,6 @@
 import { counter } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
-import { type Refusals, REFUSALS } from './refusals';
+import { type Refusals, REFUSALS } from './sample-writer';
 
 export const remoteWriteReceiverMetrics = {
   stored: counter('tocsin_remote_write_samples_stored_total', 'Samples received by remote write and stored.'),

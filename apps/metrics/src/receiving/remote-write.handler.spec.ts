@@ -11,7 +11,7 @@ import { OUTCOME, type Outcome, type SeriesSink } from '@tocsin/series-store/ser
 import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { NewMetadata } from '../ingesting/new-metadata';
+import { NewMetadata } from '../ingesting/known-series';
 import { RemoteWriteReceiverMetrics, remoteWriteReceiverMetrics } from './receiving.metrics';
 import { RemoteWriteHandler } from './remote-write.handler';
 import { packed, proto } from './testing/proto';

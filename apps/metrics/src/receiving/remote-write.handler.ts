@@ -4,9 +4,8 @@ import { uncompressedLength } from '@tocsin/common/snappy/snappy-block';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { ApiHandler } from '@tocsin/http/server/api-handler';
 import type { SeriesSink } from '@tocsin/series-store/series-sink';
-import type { MetadataSink } from '../formats/sample-reader';
-import { MAX_BODY_BYTES, plainAnswer, REPEAT_LATER } from '../requests/plain-answer';
-import { messageType } from './message-type';
+import type { MetadataSink } from '../formats/page-reader';
+import { MAX_BODY_BYTES, plainAnswer, REPEAT_LATER } from '../requests/requests';
 import type { RemoteWriteReceiverMetrics } from './receiving.metrics';
 import { SampleWriter } from './sample-writer';
 import type { WriteRequest } from './write-request';
@@ -85,4 +84,29 @@ function writtenHeaders(samples: number): Record<string, string> {
     'x-prometheus-remote-write-histograms-written': '0',
     'x-prometheus-remote-write-exemplars-written': '0',
   };
+}
+
+/** What the headers of a request say. `refused`: another message or encoding, which senders may replace. */
+type MessageType = { readonly version: 1 | 2 } | { readonly refused: string };
+
+const MEDIA_TYPE = 'application/x-protobuf';
+
+const VERSIONS: ReadonlyMap<string, 1 | 2> = new Map([
+  ['prometheus.WriteRequest', 1],
+  ['io.prometheus.write.v2.Request', 2],
+]);
+
+/** Finds the message by the headers. What is missing counts as version 1.0, compressed. */
+function messageType(headers: Readonly<Record<string, string>>): MessageType {
+  const encoding = headers['content-encoding'] || 'snappy';
+  if (encoding.toLowerCase() !== 'snappy') {
+    return { refused: `Content-Encoding ${encoding} is not supported, only snappy (block format)` };
+  }
+  const header = headers['content-type'] || MEDIA_TYPE;
+  const [type = '', ...parameters] = header.split(';').map((part) => part.trim());
+  const message = parameters.find((parameter) => /^proto=/i.test(parameter))?.slice('proto='.length);
+  const version = VERSIONS.get(message?.replaceAll('"', '') ?? 'prometheus.WriteRequest');
+  if (type.toLowerCase() === MEDIA_TYPE && version !== undefined) return { version };
+  const known = [...VERSIONS.keys()].map((name) => `${MEDIA_TYPE};proto=${name}`);
+  return { refused: `Content-Type ${header} is not supported, only ${known.join(' and ')}` };
 }

@@ -2,7 +2,13 @@ import { compress, uncompress } from '@tocsin/common/snappy/snappy';
 import { oldestKeptId } from '@tocsin/state/redis/oldest-kept-id';
 import type { RedisConnection } from '@tocsin/state/redis/redis-connection.client';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
-import type { RuleSeriesStream } from './rule-series-stream';
+
+/** Shares the series of rules between evaluators, as remote write requests of version 1.0 without compression. */
+export interface RuleSeriesStream {
+  add(request: Uint8Array): Promise<void>;
+  /** The next requests of the others. The first call starts about a minute ago. Null: there are no further ones yet. */
+  next(): Promise<readonly Uint8Array[] | null>;
+}
 
 /** Entries are kept for at least this time, ms. An instance that did not read for longer has a gap. */
 const KEPT_MS = 60_000;

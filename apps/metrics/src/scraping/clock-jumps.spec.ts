@@ -6,7 +6,7 @@ import { testFolder } from '@tocsin/common/testing/test-folder';
 import { evaluateInstant } from '@tocsin/promql-engine/evaluate-query';
 import { queryOf } from '@tocsin/promql-engine/testing/evaluate-text';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
-import { openSeriesStore } from '@tocsin/series-store/open-series-store.service';
+import { openSeriesStore } from '@tocsin/series-store/series-store.service';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { RecordingService } from '../recording/recording.service';
 import { ScrapeService } from './scrape.service';

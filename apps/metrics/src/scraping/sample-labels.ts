@@ -9,7 +9,7 @@ import {
 } from '@tocsin/labels/label-set';
 import { relabel } from '@tocsin/labels/relabel/relabel';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
-import { type ScrapeError, scrapeError } from './scrape-error';
+import { type ScrapeError, scrapeError } from './scrape.client';
 
 const NAME = '__name__';
 const EXPORTED = 'exported_';

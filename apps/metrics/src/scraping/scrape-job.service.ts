@@ -1,8 +1,8 @@
 import { onReasonChange, type RepeatedFailure } from '@tocsin/common/log/log';
+import type { Clock, Timer } from '@tocsin/common/time/clock';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import type { TargetGroup } from '@tocsin/prometheus-config/discovery/target-group';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
-import type { EndedTargets } from './ended-targets.service';
 import type { ScrapeStore } from './scrape-store';
 import type { PageSource, ScrapedPage } from './scrape.client';
 import { type JobTargets, type ScrapeTarget, targetsOf } from './target-labels';
@@ -123,4 +123,45 @@ export class ScrapeJob implements JobScraping {
 /** Discovery returns the same groups as long as nothing changes. */
 function isSameList(a: readonly TargetGroup[], b: readonly TargetGroup[]): boolean {
   return a.length === b.length && a.every((group, at) => group === b[at]);
+}
+
+/** Targets that are gone. Their series end a little later, so that they continue without a gap if the targets come back,
+ *  for example after a reload or with another URL. */
+export class EndedTargets {
+  private readonly waiting = new Map<string, { readonly series: TargetSeries; readonly timer: Timer }[]>();
+
+  constructor(private readonly clock: Clock) {}
+
+  /** `nextMs`: when the target would have been scraped again. That will be the time of the stale markers. */
+  add(key: string, series: TargetSeries, nextMs: number, intervalMs: number): void {
+    const entries = this.waiting.get(key) ?? [];
+    this.waiting.set(key, entries);
+    const delayMs = Math.max(0, nextMs - this.clock.nowMs()) + 1.1 * intervalMs;
+    const timer = this.clock.setTimer(delayMs, () => {
+      this.remove(key, series);
+      series.end(nextMs);
+    });
+    entries.push({ series, timer });
+  }
+
+  /** The series of a target that has come back; null if there are none. */
+  resume(key: string): TargetSeries | null {
+    const [entry] = this.waiting.get(key) ?? [];
+    if (entry === undefined) return null;
+    entry.timer.cancel();
+    this.remove(key, entry.series);
+    return entry.series;
+  }
+
+  /** Ends nothing: after a restart the targets are scraped again. */
+  stop(): void {
+    for (const { timer } of [...this.waiting.values()].flat()) timer.cancel();
+    this.waiting.clear();
+  }
+
+  private remove(key: string, series: TargetSeries): void {
+    const others = (this.waiting.get(key) ?? []).filter((entry) => entry.series !== series);
+    if (others.length === 0) this.waiting.delete(key);
+    else this.waiting.set(key, others);
+  }
 }

@@ -1,6 +1,7 @@
-import type { SampleBatch } from '@tocsin/series-store/sample-batch';
-import type { SeriesSink } from '@tocsin/series-store/series-sink';
-import type { MetadataSink } from '../formats/sample-reader';
+import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
+import type { SampleBatch, SeriesSink } from '@tocsin/series-store/series-sink';
+import type { MetadataSink } from '../formats/page-reader';
+import type { ScrapeTarget } from './target-labels';
 
 /** Where scrapes are stored. All targets share it. */
 export interface ScrapeStore {
@@ -8,4 +9,66 @@ export interface ScrapeStore {
   /** Used for one scrape after the other. */
   readonly batch: SampleBatch;
   readonly metadata: MetadataSink;
+}
+
+/** What is stored about a scrape. */
+export interface ScrapeReport {
+  readonly isUp: boolean;
+  readonly durationMs: number;
+  /** Number of samples in the page. */
+  readonly scraped: number;
+  /** The same after relabelling. */
+  readonly kept: number;
+  /** Number of series that the last page did not have. */
+  readonly added: number;
+  /** Length of the page after decompression; 0 if there is none, -1 if it was too long. */
+  readonly bytes: number;
+}
+
+/** The series about the scrapes of a target, such as `up`. Source: Prometheus `scrapeLoop.report`. */
+export class ReportSeries {
+  private readonly series = new Map<string, number>();
+
+  constructor(private readonly store: Pick<ScrapeStore, 'sink' | 'batch'>) {}
+
+  /** Whether there are any. */
+  get isEmpty(): boolean {
+    return this.series.size === 0;
+  }
+
+  /** Adds their samples to the batch. */
+  add(report: ScrapeReport, { labels, timeoutMs }: ScrapeTarget, settings: ScrapeConfig, timeMs: number): void {
+    const values = {
+      up: report.isUp ? 1 : 0,
+      scrape_duration_seconds: report.durationMs / 1_000,
+      scrape_samples_scraped: report.scraped,
+      scrape_samples_post_metric_relabeling: report.kept,
+      scrape_series_added: report.added,
+      ...(settings.extraMetrics && {
+        scrape_timeout_seconds: timeoutMs / 1_000,
+        scrape_sample_limit: settings.sampleLimit,
+        scrape_body_size_bytes: report.bytes,
+      }),
+    };
+    for (const [name, value] of Object.entries(values)) {
+      const series = this.seriesOf(name, labels);
+      if (series !== null) this.store.batch.add(series, timeMs, value);
+    }
+  }
+
+  /** Adds stale markers to the batch. */
+  end(timeMs: number): void {
+    const { batch, sink } = this.store;
+    for (const series of this.series.values()) if (sink.has(series)) batch.addStale(series, timeMs);
+  }
+
+  /** Null: there have been too many series since the start. */
+  private seriesOf(name: string, labels: ScrapeTarget['labels']): number | null {
+    const { sink } = this.store;
+    const known = this.series.get(name);
+    if (known !== undefined && sink.has(known)) return known;
+    const series = sink.seriesOf({ ...labels, __name__: name }, true);
+    if (series !== null) this.series.set(name, series);
+    return series;
+  }
 }

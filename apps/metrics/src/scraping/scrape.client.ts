@@ -2,13 +2,24 @@ import { STATUS_CODES } from 'node:http';
 import { promisify } from 'node:util';
 import { gunzip, gunzipSync } from 'node:zlib';
 import { reasonOf } from '@tocsin/common/log/log';
+import type { CallMain } from '@tocsin/common/worker/tasks';
+import { quote } from '@tocsin/go/text/quote';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { headerOf, type HttpResponse, statusText } from '@tocsin/http/client/http-result';
-import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
-import type { PageFormat } from '../formats/sample-reader';
-import { acceptHeader, formatOf } from './page-format';
-import { type ScrapeError, scrapeError } from './scrape-error';
+import { SCRAPE_PROTOCOLS, type ScrapeConfig, type ScrapeProtocol } from '@tocsin/prometheus-config/scrape-config';
+import type { PageFormat } from '../formats/page-reader';
 import type { ScrapeTarget } from './target-labels';
+
+/** Why a scrape failed. */
+export interface ScrapeError {
+  readonly reason: string;
+  /** The kind of limit that it exceeded; null if it was something else. */
+  readonly limit: 'body size' | 'samples' | 'labels' | null;
+}
+
+export function scrapeError(reason: string, limit: ScrapeError['limit'] = null): ScrapeError {
+  return { reason, limit };
+}
 
 /** What a target answered. */
 export type ScrapedPage =
@@ -102,4 +113,59 @@ async function unpacked(bytes: Uint8Array, maxBytes: number): Promise<Uint8Array
 /** Pages become about ten times as long. Most then need only one buffer. */
 function chunkSizeFor(packedBytes: number): number {
   return Math.min(Math.max(16 * 1024, 16 * packedBytes), 4 * 1024 * 1024);
+}
+
+type KnownFormat = { readonly ok: true; readonly format: PageFormat } | { readonly ok: false; reason: string };
+
+/** The format of an answer. Source: Prometheus `textparse.New`. */
+function formatOf(contentType: string, fallback: ScrapeProtocol | null): KnownFormat {
+  const format = formatIn(contentType) ?? FORMATS.get(mediaTypeOf(fallback ? SCRAPE_PROTOCOLS[fallback] : ''));
+  if (format !== undefined) return { ok: true, format };
+  const what = contentType === '' ? 'answer without Content-Type' : `unsupported Content-Type ${quote(contentType)}`;
+  const advice = 'check metrics_path, or set fallback_scrape_protocol if the answer is metrics';
+  return { ok: false, reason: `${what}: ${advice}` };
+}
+
+function formatIn(contentType: string): PageFormat | undefined {
+  const format = FORMATS.get(mediaTypeOf(contentType));
+  // Version 2.0 writes a histogram as one sample, which the reader of 1.0 does not know.
+  return format === 'openmetrics' && /;\s*version="?2\./i.test(contentType) ? undefined : format;
+}
+
+const FORMATS: ReadonlyMap<string, PageFormat> = new Map([
+  ['text/plain', 'text'],
+  ['application/openmetrics-text', 'openmetrics'],
+]);
+
+function mediaTypeOf(contentType: string): string {
+  return contentType
+    .replace(/;[^]*$/, '')
+    .trim()
+    .toLowerCase();
+}
+
+/** The `Accept` header: the formats by preference, then anything. Source: Prometheus `scrape.acceptHeader`. */
+function acceptHeader({ protocols, escaping }: Pick<ScrapeConfig, 'protocols' | 'escaping'>): string {
+  // Prometheus starts there, because it also knows protobuf and OpenMetrics 2.0.
+  const highest = 7;
+  const types = protocols.map((protocol, at) => {
+    const parameter = protocol.endsWith('1.0.0') ? `;escaping=${escaping}` : '';
+    return `${SCRAPE_PROTOCOLS[protocol]}${parameter};q=0.${highest - at}`;
+  });
+  return [...types, `*/*;q=0.${highest - protocols.length}`].join(',');
+}
+
+/** Gets the metrics of this process from its main thread. So they need neither a password nor a certificate. */
+export function selfPages(callMain: CallMain): PageSource {
+  return {
+    scrape: async ({ url }) => {
+      try {
+        const text = String(await callMain('metricsAt', new URL(url).host));
+        return { ok: true, bytes: Buffer.from(text), format: 'text' };
+      } catch (error) {
+        return { ok: false, error: scrapeError(reasonOf(error)) };
+      }
+    },
+    close: async () => {},
+  };
 }

@@ -1,6 +1,6 @@
 import { counter, gauge } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
-import type { ScrapeError } from './scrape-error';
+import type { ScrapeError } from './scrape.client';
 import type { JobTargets } from './target-labels';
 import type { RefusedSamples } from './target-series';
 

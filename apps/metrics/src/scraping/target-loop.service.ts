@@ -2,11 +2,9 @@ import { type Log, onReasonChange, type RepeatedFailure } from '@tocsin/common/l
 import type { Clock, Timer } from '@tocsin/common/time/clock';
 import { runInSlices } from '@tocsin/common/time/slices';
 import { hideUrlSecrets } from '@tocsin/config/secret';
-import { REFUSED_SAMPLES } from '../ingesting/refused-samples';
-import { STORE_IS_FULL } from '../ingesting/store-is-full';
-import { scrapeError } from './scrape-error';
+import { REFUSED_SAMPLES, STORE_IS_FULL } from '../ingesting/refused-samples';
 import { firstScrapeMs, nextScrapeMs, phaseOf, sampleTimeMs } from './scrape-phase';
-import type { ScrapedPage } from './scrape.client';
+import { type ScrapedPage, scrapeError } from './scrape.client';
 import type { ScrapeMetrics } from './scrape.metrics';
 import type { ScrapeTarget } from './target-labels';
 import type { RefusedSamples, ScrapeOutcome, TargetSeries } from './target-series';

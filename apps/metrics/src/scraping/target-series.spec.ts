@@ -1,15 +1,15 @@
 import { randomRuns } from '@tocsin/common/testing/random-runs';
 import { runAtOnce } from '@tocsin/common/time/slices';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
-import { SampleBatch } from '@tocsin/series-store/sample-batch';
+import { SampleBatch } from '@tocsin/series-store/series-sink';
 import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { NewMetadata } from '../ingesting/new-metadata';
+import { NewMetadata } from '../ingesting/known-series';
 import type { ScrapeTarget } from './target-labels';
 import { TargetSeries } from './target-series';
-import { scrapeConfig } from './testing/scrape-configs';
 import { sampleTexts } from './testing/sample-texts';
+import { scrapeConfig } from './testing/scrape-configs';
 
 const TARGET: ScrapeTarget = {
   ...{ id: '', url: 'http://a/metrics', socketPath: '', labels: { job: 'a' }, seriesKey: '', discoveredLabels: {} },

@@ -4,12 +4,9 @@ import { OUTCOME } from '@tocsin/series-store/series-sink';
 import type { PageReader } from '../formats/page-reader';
 import { readPage } from '../formats/read-page';
 import { DROPPED, KnownSeries, UNKNOWN } from '../ingesting/known-series';
-import { countOthers, NO_SERIES, sameSeries, withoutPositions } from './page-series';
-import { ReportSeries } from './report-series';
 import { storedLabels } from './sample-labels';
-import { type ScrapeError, scrapeError } from './scrape-error';
-import type { ScrapeStore } from './scrape-store';
-import type { ScrapedPage } from './scrape.client';
+import { ReportSeries, type ScrapeStore } from './scrape-store';
+import { type ScrapedPage, type ScrapeError, scrapeError } from './scrape.client';
 import type { ScrapeTarget } from './target-labels';
 
 export interface ScrapeOutcome {
@@ -233,4 +230,30 @@ function refusedOf(outcomes: ArrayLike<number>, length: number): RefusedSamples 
     else if (outcome === OUTCOME.tooOld || outcome === OUTCOME.tooNew) outOfBounds++;
   }
   return { duplicate, outOfOrder, outOfBounds };
+}
+
+/** The numbers of the series of a page, in its order. */
+type PageSeries = Uint32Array;
+
+const NO_SERIES: PageSeries = new Uint32Array();
+
+function sameSeries(a: PageSeries, b: PageSeries): boolean {
+  if (a.length !== b.length) return false;
+  for (let at = 0; at < a.length; at++) if (a[at] !== b[at]) return false;
+  return true;
+}
+
+/** How many of the series are not among the others. */
+function countOthers(series: PageSeries, others: PageSeries): number {
+  const known = new Set(others);
+  let count = 0;
+  for (const one of new Set(series)) if (!known.has(one)) count++;
+  return count;
+}
+
+/** `positions`: ascending. */
+function withoutPositions(series: PageSeries, positions: readonly number[]): PageSeries {
+  if (positions.length === series.length) return NO_SERIES;
+  const removed = new Set(positions);
+  return series.filter((_, at) => !removed.has(at));
 }

@@ -9,8 +9,7 @@ import { DiskPushedGroupStore } from '../pushing/disk-pushed-group.store';
 import { decodePushedGroup } from '../pushing/pushed-group-codec';
 import type { PushedGroupStore } from '../pushing/pushed-group.store';
 import { RedisPushedGroupStore } from '../pushing/redis-pushed-group.store';
-import { RedisRuleSeriesStream } from '../recording/redis-rule-series.store';
-import type { RuleSeriesStream } from '../recording/rule-series-stream';
+import { RedisRuleSeriesStream, type RuleSeriesStream } from '../recording/redis-rule-series.store';
 import type { MetricsOptions } from './metrics-options';
 
 /** Longest time until a push is in the table, ms. */

@@ -5,37 +5,33 @@ import { type Clock, machineClock } from '@tocsin/common/time/clock';
 import type { CallMain } from '@tocsin/common/worker/tasks';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import type { ApiHandler, ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
-import type { PrometheusConfig } from '@tocsin/prometheus-config/prometheus-config';
+import { DEFAULT_PROMETHEUS_CONFIG, type PrometheusConfig } from '@tocsin/prometheus-config/prometheus-config';
+import { type LoadedConfig, readPrometheusConfig } from '@tocsin/prometheus-config/prometheus-config.loader';
 import { withRemoteWriteUrls } from '@tocsin/prometheus-config/remote-write.schema';
 import { scrapeDefaultsOf } from '@tocsin/prometheus-config/scrape-defaults.schema';
-import type { RuleSample } from '@tocsin/promql-engine/metrics-source';
+import type { RuleResult, RuleSample } from '@tocsin/promql-engine/metrics-source';
 import { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
-import { openSeriesStore } from '@tocsin/series-store/open-series-store.service';
-import type { SeriesStore } from '@tocsin/series-store/series-store.service';
+import { openSeriesStore, type SeriesStore } from '@tocsin/series-store/series-store.service';
 import { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { ForwardingService, LOG_POSITION } from '../forwarding/forwarding.service';
 import { MetadataForwardingService } from '../forwarding/metadata-forwarding.service';
-import { NewMetadata } from '../ingesting/new-metadata';
+import { NewMetadata } from '../ingesting/known-series';
 import { PushHandler } from '../pushing/push.handler';
 import { PushedGroupsService } from '../pushing/pushed-groups.service';
 import { PushingMetrics } from '../pushing/pushing.metrics';
 import { QueryApiHandler } from '../querying/query-api.handler';
 import type { QueryContext } from '../querying/query-context';
-import { QueryRunner } from '../querying/query-runner.service';
-import { registerQueryingMetrics } from '../querying/querying.metrics';
+import { QueryRunner, registerQueryingMetrics } from '../querying/query-runner.service';
 import { RuleExpressions } from '../querying/rule-expressions';
 import { RemoteWriteReceiverMetrics } from '../receiving/receiving.metrics';
 import { REMOTE_WRITE_PATHS, RemoteWriteHandler } from '../receiving/remote-write.handler';
 import { RecordingService } from '../recording/recording.service';
-import { ScrapeClient } from '../scraping/scrape.client';
+import { ScrapeClient, selfPages } from '../scraping/scrape.client';
 import { LISTED_TARGETS, ScrapeService } from '../scraping/scrape.service';
 import { withSelfJob } from '../scraping/self-job';
-import { selfPages } from '../scraping/self-pages.client';
 import type { MetricsOptions } from './metrics-options';
 import { openSharedState, type SharedState } from './open-shared-state.service';
-import { type PackedResult, packResult } from './packed-result';
-import { ThreadConfig } from './thread-config.loader';
 
 /** What the thread gets from the main thread. */
 export interface ThreadData extends MetricsOptions {
@@ -224,4 +220,49 @@ function queriesOf({ options, config, store, metadata, registry, clock }: Parts,
   const runner = new QueryRunner(clock, options.queries);
   registerQueryingMetrics(registry, runner);
   return { context, runner };
+}
+
+/** The configuration in use. */
+class ThreadConfig {
+  private constructor(
+    private readonly file: string | null,
+    private config: PrometheusConfig,
+  ) {}
+
+  /** `text`: that of the file. Throws if it is invalid. */
+  static async open(file: string | null, text: string): Promise<ThreadConfig> {
+    const loaded = await load(file, text);
+    if (!loaded.ok) throw new Error(loaded.errors.join('\n'));
+    return new ThreadConfig(file, loaded.config);
+  }
+
+  get current(): PrometheusConfig {
+    return this.config;
+  }
+
+  /** Uses a new text of the file, unless `apply` throws. Returns an error; null if there is none. */
+  async replace(text: string, apply: (next: PrometheusConfig) => Promise<void>): Promise<string | null> {
+    const loaded = await load(this.file, text);
+    if (!loaded.ok) return loaded.errors.join('\n');
+    await apply(loaded.config);
+    this.config = loaded.config;
+    return null;
+  }
+}
+
+async function load(file: string | null, text: string): Promise<LoadedConfig> {
+  if (file === null) return { ok: true, config: DEFAULT_PROMETHEUS_CONFIG };
+  return readPrometheusConfig(text, file, process.env, { scraping: 'scrapes' });
+}
+
+/** The result of a rule as it crosses threads. Null: the rule has found nothing, in less than a millisecond. That is so
+ *  for most rules, and copying such a result would cost more than evaluating the rule. */
+type PackedResult = RuleResult | null;
+
+export function packResult(whole: RuleResult): PackedResult {
+  const { result, durationMs, isPartial } = whole;
+  if (durationMs > 0 || isPartial || !result.ok) return whole;
+  if (result.value.type !== 'vector' || result.value.labels.length > 0) return whole;
+  const { warnings, infos } = result.annotations;
+  return warnings.length + infos.length === 0 ? null : whole;
 }

@@ -1,7 +1,7 @@
 import { documentedAs } from '@tocsin/common/metrics/metric-definition';
 import { documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { describe, expect, it } from 'vitest';
-import { THREAD_METRICS } from './thread.metrics';
+import { THREAD_METRICS } from '../main';
 
 describe('THREAD_METRICS', () => {
   it('are documented in docs/metrics.md', () => {

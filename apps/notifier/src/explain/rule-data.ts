@@ -2,9 +2,9 @@
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { LabelMatcher, VectorSelector } from '@tocsin/promql/ast';
 import { comparedValue } from '@tocsin/promql/compared-value';
+import { replaceSelectors } from '@tocsin/promql/expressions';
 import { ALL_FEATURES } from '@tocsin/promql/features';
 import { type Input, inputsOf } from '@tocsin/promql/inputs-of';
-import { replaceSelectors } from '@tocsin/promql/map-operands';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { printExpression } from '@tocsin/promql/print-expression';
 import type { EvaluatedRule } from './rule-lookup';

@@ -18,9 +18,18 @@ import {
   type TypedValue,
   type Value,
 } from '../value';
-import { formatChar, formatFloatVerb, formatInteger, formatQuotedChar, formatUnicode } from './format-number';
-import { pad, type Spec } from './format-spec';
-import { formatHex, formatQuoted, formatText } from './format-text';
+import {
+  formatChar,
+  formatFloatVerb,
+  formatHex,
+  formatInteger,
+  formatQuoted,
+  formatQuotedChar,
+  formatText,
+  formatUnicode,
+  pad,
+  type Spec,
+} from './format-verbs';
 
 /** Printed for every pointer. Go prints memory addresses there, which have no meaning here. */
 const ADDRESS = 0xc000010000n;

@@ -1,20 +1,19 @@
-import { floorDivided } from './time-type';
-import { ANY, ANY_MAP, ANYS, goFunc, INT64, signature, STRING, STRINGS, typeOf, URL } from '../basic-types';
-import type { Budget } from '../budget';
-import { sprint } from '../fmt/sprint';
 import { decodeBase64Url, encodeBase64Url } from '@tocsin/go/encoding/base64-url';
+import { queryUnescape, type TextRead } from '@tocsin/go/net/url';
+import { titleWords, trimSpace } from '@tocsin/go/text/letter-case';
 import { parseDuration } from '@tocsin/go/time/duration';
 import { formatTime } from '@tocsin/go/time/format-time';
 import { addDuration, epochNsOf, type Instant, inZone, subtract, ZERO_TIME } from '@tocsin/go/time/instant';
-import { trimSpace, titleWords } from '@tocsin/go/text/letter-case';
 import { parseTime } from '@tocsin/go/time/parse-time';
-import { queryUnescape, type TextRead } from '@tocsin/go/net/url';
 import { loadZone } from '@tocsin/go/time/zone';
+import { ANY, ANY_MAP, ANYS, goFunc, INT64, signature, STRING, STRINGS, typeOf, URL } from '../basic-types';
+import type { Budget } from '../budget';
 import { marshalJson } from '../fmt/marshal-json';
+import { sprint } from '../fmt/sprintf';
 import { EntryMap, Failure, GoList, itemsOf, Scalar, textOf, type Value } from '../value';
 import { allowed, COMMON_FUNCTIONS, type Functions, textFunction } from './common-functions';
 import { DURATION, durationValue } from './duration-type';
-import { instantOf, TIME, timeValue } from './time-type';
+import { floorDivided, instantOf, TIME, timeValue } from './time-type';
 
 /** Values that Alertmanager's functions need from the caller. */
 export interface AlertmanagerInputs {

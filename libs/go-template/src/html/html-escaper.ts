@@ -3,8 +3,7 @@ import type { Escaped, Escaper, Lookup } from '../escaper';
 import type { TemplateError } from '../template-error';
 import { type Context, type EscapeError, printContext } from './context';
 import { escapeFunctions } from './escape-functions';
-import { walkEntry } from './escape-tree';
-import { Findings } from './findings';
+import { Findings, walkEntry } from './escape-tree';
 
 /** Makes templates print safe HTML: escapes every value for its context. Source: Go `html/template`. */
 export const htmlEscaper: Escaper = { functions: escapeFunctions, escape: escapeEntry };

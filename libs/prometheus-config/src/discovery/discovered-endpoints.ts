@@ -1,8 +1,10 @@
 import { posix } from 'node:path';
 import { quote } from '@tocsin/go/text/quote';
+import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
 import { whyNoAddress } from '@tocsin/http/client/plain-reason';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { relabel, type RelabelConfig } from '@tocsin/labels/relabel/relabel';
+import type { AlertmanagerConfig } from '../prometheus-config';
 import { ADDRESS, type TargetGroup } from './target-group';
 
 /** The endpoints of an entry of `alerting.alertmanagers`. */
@@ -61,4 +63,19 @@ function urlOf(labels: Labels): string | null {
   const scheme = labelValue(labels, SCHEME) ?? '';
   if (!isTargetAddress(address) || !/^https?$/.test(scheme)) return null;
   return `${scheme}://${address}${posix.join('/', labelValue(labels, ALERTS_PATH) ?? '')}`;
+}
+
+/** The configuration of a single Alertmanager by its base URL, which may contain user and password. */
+export function alertmanagerAt(address: string, http: HttpConfig = DEFAULT_HTTP_CONFIG): AlertmanagerConfig {
+  const { protocol, username, password, host, pathname } = new URL(address);
+  const user = username === '' ? '' : `${username}${password === '' ? '' : `:${password}`}@`;
+  return {
+    discoveries: [{ kind: 'static', groups: [{ targets: [{ [ADDRESS]: user + host }], labels: {} }] }],
+    scheme: protocol === 'https:' ? 'https' : 'http',
+    alertsPath: alertsPathBelow(pathname),
+    timeoutMs: 10_000,
+    http,
+    relabelConfigs: [],
+    alertRelabelConfigs: [],
+  };
 }

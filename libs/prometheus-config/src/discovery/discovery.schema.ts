@@ -10,11 +10,11 @@ import {
   string,
   withDefault,
 } from '@tocsin/config/decode';
+import type { YamlFinding } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { checkHttpUrl } from '@tocsin/http/client/url.schema';
 import { isValidLabelName, labelsOf } from '@tocsin/labels/label-set';
-import { withInlineHttp } from '../inline-http';
-import { withRevision } from '../with-revision';
+import { withInlineHttp, withRevision } from '../decoders';
 import {
   ADDRESS,
   type Discovery,
@@ -118,4 +118,37 @@ export function discoveriesOf(raw: {
 }) {
   const groups: Discovery = { kind: 'static', groups: raw.static_configs };
   return [groups, ...raw.file_sd_configs, ...raw.http_sd_configs, ...raw.dns_sd_configs];
+}
+
+/** Mechanisms of Prometheus that are not supported. */
+const UNKNOWN = [
+  ...(['aws', 'azure', 'consul', 'digitalocean', 'docker', 'dockerswarm', 'ec2', 'ecs', 'elasticache'] as const),
+  ...(['eureka', 'gce', 'hetzner', 'ionos', 'kubernetes', 'kuma', 'lightsail', 'linode', 'marathon'] as const),
+  ...([
+    'msk',
+    'nerve',
+    'nomad',
+    'oci',
+    'openstack',
+    'outscale',
+    'ovhcloud',
+    'puppetdb',
+    'rds',
+    'scaleway',
+    'serverset',
+  ] as const),
+  ...(['stackit', 'triton', 'uyuni', 'vultr'] as const),
+] as const;
+
+type UnknownDiscoveries = Record<`${(typeof UNKNOWN)[number]}_sd_configs`, Decoder<readonly YamlFinding[]>>;
+
+/** The fields of these mechanisms. They decode to warnings. */
+export function unknownDiscoveries(fieldFor: (name: string) => Decoder<readonly YamlFinding[]>): UnknownDiscoveries {
+  return Object.fromEntries(
+    UNKNOWN.map((name) => [`${name}_sd_configs`, fieldFor(`${name}_sd_configs`)]),
+  ) as UnknownDiscoveries;
+}
+
+export function discoveryWarnings(raw: Record<keyof UnknownDiscoveries, readonly YamlFinding[]>): YamlFinding[] {
+  return UNKNOWN.flatMap((name) => raw[`${name}_sd_configs`]);
 }

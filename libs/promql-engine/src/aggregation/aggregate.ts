@@ -1,6 +1,10 @@
 import type { Sliced } from '@tocsin/common/time/slices';
+import { sortedInSlices } from '@tocsin/common/time/sorted-in-slices';
+import { formatFloat } from '@tocsin/go/number/format-float';
+import { quote } from '@tocsin/go/text/quote';
+import { isValidLabelName } from '@tocsin/labels/label-set';
 import type { Aggregation, AggregationOperator } from '@tocsin/promql/ast';
-import { SAMPLES_BETWEEN_PAUSES } from '../budget';
+import { inParts, LABELS_COST, SAMPLES_BETWEEN_PAUSES } from '../budget';
 import {
   type Accumulator,
   Count,
@@ -12,8 +16,12 @@ import {
   Sum,
   Variance,
 } from '../numbers/accumulators';
-import { StepVector } from '../vectors/step-vector';
-import { groupSeries } from './group-series';
+import { compareNumbers } from '../numbers/arithmetic';
+import { EvaluationError } from '../query-result';
+import { keyOfValues, keyWithout, METADATA, NO_SERIES_LABELS, type SeriesLabels } from '../vectors/series-labels';
+import type { SeriesList } from '../vectors/series-list';
+import { pickRows, StepVector } from '../vectors/step-vector';
+import { VectorBuilder } from '../vectors/vector-builder';
 
 class StandardDeviation extends Variance {
   override result(): number {
@@ -86,5 +94,141 @@ function addSeries(
     if (present[start + step] === 0) continue;
     accumulators[step - first]!.add(values[start + step]!);
     used[groupStart + step] = 1;
+  }
+}
+
+type Grouping = Pick<Aggregation, 'grouping' | 'labels'>;
+
+/** The series that an aggregation combines. */
+interface Group {
+  labels: SeriesLabels;
+  /** Their rows in the vector, ascending. */
+  readonly rows: number[];
+}
+
+function* groupSeries(series: SeriesList, grouping: Grouping): Sliced<readonly Group[]> {
+  const groups = new Map<string, Group>();
+  const isSingle = grouping.grouping === 'by' && grouping.labels.length === 0;
+  const addPart = (from: number, to: number): void => {
+    for (let row = from; row < to; row++) {
+      const key = isSingle ? '' : groupKey(series, row, grouping);
+      let group = groups.get(key);
+      if (group === undefined) {
+        group = { labels: groupLabels(series.get(row), grouping), rows: [] };
+        groups.set(key, group);
+      } else if (series.losesMetadata(row) && !group.labels.losesMetadata) {
+        group.labels = group.labels.losingMetadata();
+      }
+      group.rows.push(row);
+    }
+  };
+  yield* inParts(series.budget, series.length, addPart, LABELS_COST);
+  return [...groups.values()];
+}
+
+function groupKey(series: SeriesList, row: number, { grouping, labels }: Grouping): string {
+  if (grouping === 'without') return keyWithout(series.get(row), [...METADATA, ...labels]);
+  return labels.length === 1 ? series.label(row, labels[0]!) : keyOfValues(series.get(row), labels);
+}
+
+/** `by` keeps the listed labels, `without` all others except the metadata. */
+function groupLabels(series: SeriesLabels, { grouping, labels }: Grouping): SeriesLabels {
+  if (grouping === 'without') return series.without([...METADATA, ...labels]);
+  return labels.length === 0 ? NO_SERIES_LABELS : series.only(labels);
+}
+
+/** `count_values("name", …)`: for each group and each value, how many series have it. The value becomes the label
+ *  `name`. */
+export function* countValues(vector: StepVector, { grouping, labels }: Aggregation, name: string): Sliced<StepVector> {
+  if (!isValidLabelName(name, 'utf8')) throw new EvaluationError(`invalid label name ${quote(name)}`);
+  const withValue = { grouping, labels: grouping === 'by' ? [...labels, name] : labels };
+  const counts = new VectorBuilder(vector.budget, vector.steps, 1);
+  const count = (row: number, step: number, value: number): void => {
+    const written = formatFloat(value, 'f');
+    const to = counts.rowOf(groupLabels(vector.list.get(row).with(name, written), withValue));
+    counts.vector.set(to, step, counts.vector.has(to, step) ? counts.vector.get(to, step) + 1 : 1);
+  };
+  yield* vector.forEach(count, LABELS_COST);
+  return counts.vector;
+}
+
+/** `topk`, `bottomk`, `limitk`: at each step the `k` largest, smallest or first series of each group. In instant
+ *  queries, the result of `topk` and `bottomk` is ordered by value. */
+export function* selectTop(vector: StepVector, aggregation: Aggregation, k: Float64Array): Sliced<StepVector> {
+  const { budget, steps } = vector;
+  if (!checkCounts(k)) return new StepVector(budget, steps, 0);
+  const selected: number[] = [];
+  const kept = new Uint8Array(vector.present.length);
+  for (const { rows } of yield* groupSeries(vector.list, aggregation)) {
+    for (let step = 0; step < steps; step++) {
+      const count = Math.trunc(k[step]!);
+      if (count < 1) continue;
+      const selection = new Selection(vector, step, count, aggregation.operator);
+      for (const row of rows) {
+        if (vector.has(row, step) && selection.add(row)) yield* selection.cut();
+        if (budget.needsPause(1)) yield;
+      }
+      for (const row of yield* selection.cut()) {
+        kept[row * steps + step] = 1;
+        if (steps === 1) selected.push(row);
+      }
+    }
+  }
+  if (steps === 1) return yield* pickRows(vector, selected);
+  vector.present = kept;
+  return vector;
+}
+
+/** Whether at least one count selects something. Fails if one is not a number or beyond 64 bits. */
+function checkCounts(k: Float64Array): boolean {
+  const largest = k.reduce((a, b) => Math.max(a, b));
+  const smallest = k.reduce((a, b) => Math.min(a, b));
+  if (largest < 1) return false;
+  if (Number.isNaN(largest)) throw new EvaluationError('Parameter value is NaN');
+  if (smallest <= -(2 ** 63)) throw new EvaluationError(`Scalar value ${shown(smallest)} underflows int64`);
+  if (largest >= 2 ** 63 - 1024) throw new EvaluationError(`Scalar value ${shown(largest)} overflows int64`);
+  return true;
+}
+
+function shown(value: number): string {
+  return formatFloat(value);
+}
+
+/** The best rows of one group at one step. */
+class Selection {
+  private rows: number[] = [];
+  /** The worst of the best `count` rows when they were last sorted. */
+  private worst: number | null = null;
+  private readonly sign: number;
+
+  constructor(
+    readonly vector: StepVector,
+    readonly step: number,
+    readonly count: number,
+    operator: Aggregation['operator'],
+  ) {
+    this.sign = operator === 'topk' ? -1 : operator === 'bottomk' ? 1 : 0;
+  }
+
+  /** Returns whether there are so many rows that they should be cut. Doing that only now and then is as fast as a
+   *  heap. */
+  add(row: number): boolean {
+    if (this.worst !== null && this.compare(row, this.worst) >= 0) return false;
+    this.rows.push(row);
+    return this.rows.length >= 2 * this.count + 16;
+  }
+
+  /** Keeps the best `count` rows, and returns them, the best one first. */
+  *cut(): Sliced<readonly number[]> {
+    if (this.sign !== 0) this.rows = yield* sortedInSlices(this.rows, (a, b) => this.compare(a, b));
+    this.rows.length = Math.min(this.rows.length, this.count);
+    if (this.rows.length === this.count) this.worst = this.rows.at(-1)!;
+    return this.rows;
+  }
+
+  /** Negative if `a` is better. */
+  private compare(a: number, b: number): number {
+    const { vector, step } = this;
+    return this.sign === 0 ? a - b : compareNumbers(vector.get(a, step), vector.get(b, step), this.sign);
   }
 }

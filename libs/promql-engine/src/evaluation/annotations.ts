@@ -3,7 +3,7 @@ import { quote } from '@tocsin/go/text/quote';
 import { formatRfc3339Nano } from '@tocsin/go/time/rfc3339';
 import type { Place } from '@tocsin/promql/ast';
 import { lineAndColumn } from '@tocsin/promql/parse-error';
-import type { Correction } from '../functions/classic-histogram';
+import type { Correction } from '../functions/histograms';
 import type { Annotations } from '../query-result';
 
 interface Annotation {

@@ -1,29 +1,22 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { quote } from '@tocsin/go/text/quote';
 import type { Call, Expression, Place } from '@tocsin/promql/ast';
-import { withoutParentheses } from '@tocsin/promql/operands-of';
-import { valueTypeOf } from '@tocsin/promql/value-type';
+import { valueTypeOf, withoutParentheses } from '@tocsin/promql/expressions';
 import { inParts } from '../budget';
-import { EvaluationError } from '../evaluation-error';
-import { absent } from '../functions/absent';
-import { DATE_FUNCTIONS } from '../functions/dates';
 import { EXTENDED_FUNCTIONS } from '../functions/extended-rates';
-import { joinLabels, replaceLabel } from '../functions/labels';
-import { mapValues } from '../functions/map-values';
-import { MATH_FUNCTIONS, type ValueFunction } from '../functions/math';
-import type { RangeFunction } from '../functions/range-function';
+import type { RangeFunction } from '../functions/over-range';
 import { KEEPS_NAME, RANGE_FUNCTIONS } from '../functions/range-functions';
-import { sortByLabelValues, sortByValue } from '../functions/sorting';
-import { dropMetadata } from '../vectors/drop-metadata';
+import { absent, joinLabels, replaceLabel, sortByLabelValues, sortByValue } from '../functions/series-functions';
+import { DATE_FUNCTIONS, mapValues, MATH_FUNCTIONS, type ValueFunction } from '../functions/value-functions';
+import { EvaluationError } from '../query-result';
 import { METRIC_NAME } from '../vectors/series-labels';
 import { StepVector, vectorOfScalar } from '../vectors/step-vector';
 import { secondsOf, type Steps } from '../vectors/steps';
-import type { Context } from './context';
+import { dropMetadata } from '../vectors/vector-builder';
+import { type Context, INTEGRAL_STRATEGY, QUANTILE, warnOfParameters } from './context';
 import { histogramFraction, histogramQuantile, histogramQuantiles } from './histograms';
 import { evaluateInfo } from './info';
-import { selectInstant } from './selectors';
-import { INTEGRAL_STRATEGY, QUANTILE, warnOfParameters } from './warn-of-parameters';
-import { evaluateWindows } from './windows';
+import { evaluateWindows, selectInstant } from './selectors';
 
 /** Evaluates a function that returns an instant vector. */
 export function* evaluateCall(context: Context, call: Call, steps: Steps): Sliced<StepVector> {

@@ -1,25 +1,24 @@
 import type { Sliced } from '@tocsin/common/time/slices';
-import type { Aggregation, Expression } from '@tocsin/promql/ast';
+import type { Aggregation, Call, Expression } from '@tocsin/promql/ast';
+import { operandsOf, withoutParentheses } from '@tocsin/promql/expressions';
+import { aggregate, countValues, selectTop } from '../aggregation/aggregate';
 import { SAMPLES_BETWEEN_PAUSES } from '../budget';
-import { TooManySamples } from '../evaluation-error';
-import { mapValues } from '../functions/map-values';
+import { mapValues } from '../functions/value-functions';
 import type { QueryOptions } from '../query-options';
+import { EvaluationError, TooManySamples } from '../query-result';
 import { SampleColumns } from '../sample-columns';
 import type { RangeVector } from '../selectors/range-vector';
 import type { QueryTimes } from '../selectors/time-spans';
 import type { SeriesSource } from '../series-source';
-import { dropMetadata, type NameRemoval } from '../vectors/drop-metadata';
 import { repeatStep, StepVector } from '../vectors/step-vector';
 import { halvesOf, type Steps } from '../vectors/steps';
-import { joinSteps } from '../vectors/vector-builder';
-import { evaluateAggregation } from './aggregations';
+import { dropMetadata, joinSteps, type NameRemoval } from '../vectors/vector-builder';
 import { AnnotationList } from './annotations';
-import { evaluateBinary } from './binary-operations';
 import { evaluateCall } from './calls';
-import type { Context } from './context';
-import { evaluateScalar } from './scalars';
+import { type Context, QUANTILE, warnOfParameters } from './context';
+import { infoTime } from './info';
+import { evaluateBinary, evaluateScalar } from './operations';
 import { selectInstant, selectRange } from './selectors';
-import { isStepInvariant } from './step-invariant';
 
 /** Shared by all evaluations, because its content is only needed until the next pause. Creating one takes as long as
  *  evaluating a small query. */
@@ -121,4 +120,66 @@ export class Evaluator implements Context {
     this.sincePause = 0;
     return true;
   }
+}
+
+/** Functions whose result depends on the evaluation time even if their arguments do not. Source: Prometheus
+ *  `AtModifierUnsafeFunctions`. */
+const DEPENDS_ON_TIME: ReadonlySet<string> = new Set([
+  'day_of_month',
+  'day_of_week',
+  'day_of_year',
+  'days_in_month',
+  'hour',
+  'minute',
+  'month',
+  'predict_linear',
+  'time',
+  'timestamp',
+  'year',
+]);
+
+/** Whether an expression has the same value at each step, because all its selectors have a fixed time. It is then
+ *  evaluated once. */
+function isStepInvariant(expression: Expression, times: QueryTimes): boolean {
+  switch (expression.kind) {
+    case 'vectorSelector':
+    case 'subquery':
+      return expression.at !== null;
+    // As in Prometheus, the parameter does not count.
+    case 'aggregation':
+      return isStepInvariant(expression.body, times);
+    case 'call':
+      return isInvariantCall(expression, times);
+    default:
+      return operandsOf(expression).every((operand) => isStepInvariant(operand, times));
+  }
+}
+
+function isInvariantCall({ name, args }: Call, times: QueryTimes): boolean {
+  const [first] = args;
+  // The time of a sample is fixed, that of a computed value is the evaluation time.
+  if (name === 'timestamp') return first !== undefined && isFixedSelector(withoutParentheses(first));
+  // If the selectors have different fixed times, info series are read at the evaluation time.
+  if (name === 'info') return isStepInvariant(first!, times) && infoTime(first!, times).fixedMs !== null;
+  return !DEPENDS_ON_TIME.has(name) && args.every((arg) => isStepInvariant(arg, times));
+}
+
+function isFixedSelector(expression: Expression): boolean {
+  return expression.kind === 'vectorSelector' && expression.at !== null;
+}
+
+function* evaluateAggregation(context: Context, aggregation: Aggregation, steps: Steps): Sliced<StepVector> {
+  const { operator } = aggregation;
+  const parameter = aggregation.parameter === null ? null : withoutParentheses(aggregation.parameter);
+  if (operator === 'count_values') {
+    const name = parameter?.kind === 'string' ? parameter.value : '';
+    return yield* countValues(yield* context.vector(aggregation.body, steps), aggregation, name);
+  }
+  if (operator === 'limit_ratio') throw new EvaluationError('aggregation limit_ratio is not supported');
+  const parameters = parameter === null ? null : yield* context.scalar(parameter, steps);
+  const vector = yield* context.vector(aggregation.body, steps);
+  if (parameter === null || parameters === null) return yield* aggregate(vector, aggregation, null);
+  if (operator !== 'quantile') return yield* selectTop(vector, aggregation, parameters);
+  yield* warnOfParameters(context, QUANTILE, parameters, parameter);
+  return yield* aggregate(vector, aggregation, parameters);
 }

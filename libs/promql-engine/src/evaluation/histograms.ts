@@ -1,18 +1,15 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import type { Call, Expression } from '@tocsin/promql/ast';
-import { withoutParentheses } from '@tocsin/promql/operands-of';
+import { withoutParentheses } from '@tocsin/promql/expressions';
 import { LABELS_COST } from '../budget';
-import { bucketFraction, bucketQuantile, makeMonotonic } from '../functions/classic-histogram';
-import { overHistograms } from '../functions/histograms';
-import { dropMetadata } from '../vectors/drop-metadata';
+import { bucketFraction, bucketQuantile, makeMonotonic, overHistograms } from '../functions/histograms';
 import { METRIC_NAME, type SeriesLabels } from '../vectors/series-labels';
 import type { StepVector } from '../vectors/step-vector';
 import { type Steps, timeOf } from '../vectors/steps';
-import { VectorBuilder } from '../vectors/vector-builder';
+import { dropMetadata, VectorBuilder } from '../vectors/vector-builder';
 import { forMetric } from './annotations';
-import type { Context } from './context';
-import { QUANTILE, warnOfParameters } from './warn-of-parameters';
+import { type Context, QUANTILE, warnOfParameters } from './context';
 
 /** `histogram_quantile(phi, buckets)`: see `bucketQuantile`. */
 export function* histogramQuantile(

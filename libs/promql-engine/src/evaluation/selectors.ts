@@ -1,14 +1,21 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { Expression, Subquery, VectorSelector } from '@tocsin/promql/ast';
 import { smoothedValue } from '../functions/extended-rates';
-import { rangeOfSeries, rangeOfSubquery } from '../selectors/range-selector';
-import { type RangeVector, samplesOfWindows, windowEnd, type WindowTimes } from '../selectors/range-vector';
-import { addNewest, type SampleField } from '../selectors/select-instant';
+import { addOverRange, type RangeFunction } from '../functions/over-range';
+import {
+  addNewest,
+  rangeOfSeries,
+  rangeOfSubquery,
+  type RangeVector,
+  type SampleField,
+  samplesOfWindows,
+  windowEnd,
+  type WindowTimes,
+} from '../selectors/range-vector';
 import { fixedTime, lengthMs, offsetMs } from '../selectors/time-spans';
 import { StepVector } from '../vectors/step-vector';
 import { type Steps, stepsBetween, timeOf } from '../vectors/steps';
 import type { Context } from './context';
-import { evaluateWindows } from './windows';
 
 /** Evaluates an instant selector. */
 export function* selectInstant(
@@ -82,4 +89,22 @@ function matchingSeries(
 ): ArrayLike<number> {
   const { fromMs, toMs } = samplesOfWindows(window, steps);
   return source.select(matchers, fromMs, toMs);
+}
+
+/** Computes a function over the windows of all series. `first` and `second` are its scalar arguments. */
+export function* evaluateWindows(
+  context: Context,
+  range: RangeVector,
+  steps: Steps,
+  compute: RangeFunction,
+  [first, second]: readonly Float64Array[] = [],
+): Sliced<StepVector> {
+  const vector = new StepVector(context, steps.count, range.series.length, context.source);
+  const call = { compute, first, second };
+  for (let row = 0; row < range.series.length; row++) {
+    const progress = { step: 0, isFound: false };
+    while (!addOverRange(vector, range, row, call, steps, context.samples, progress)) yield;
+    if (context.needsPause(context.samples.length + steps.count)) yield;
+  }
+  return vector;
 }

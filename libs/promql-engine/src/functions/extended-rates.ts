@@ -1,6 +1,6 @@
 import type { VectorSelector } from '@tocsin/promql/ast';
 import type { SampleColumns } from '../sample-columns';
-import type { RangeFunction, Window } from './range-function';
+import type { RangeFunction, Window } from './over-range';
 import { changes, resets } from './rates';
 
 type Edges = NonNullable<VectorSelector['edges']>;

@@ -1,8 +1,8 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { LabelMatcher } from '@tocsin/promql/ast';
 import { inParts, LABELS_COST } from '../budget';
-import { EvaluationError } from '../evaluation-error';
-import { compileSeriesMatcher } from '../series-matcher';
+import { EvaluationError } from '../query-result';
+import { compileSeriesMatcher } from '../series-source';
 import { keyOfValues, labelsText, METADATA, METRIC_NAME, type SeriesLabels } from '../vectors/series-labels';
 import type { StepVector } from '../vectors/step-vector';
 import { VectorBuilder } from '../vectors/vector-builder';

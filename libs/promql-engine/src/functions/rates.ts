@@ -1,4 +1,4 @@
-import type { Window } from './range-function';
+import type { Window } from './over-range';
 
 /** `rate`: increase per second of a counter. The increase is divided by the range, not by the time between the
  *  samples. */

@@ -1,13 +1,28 @@
 import type { Sliced } from '@tocsin/common/time/slices';
-import type { BinaryOperation } from '@tocsin/promql/ast';
+import type { ArithmeticOperator, BinaryOperation, BinaryOperator, ComparisonOperator } from '@tocsin/promql/ast';
+import { COMPARISONS } from '@tocsin/promql/expressions';
 import { LABELS_COST } from '../budget';
-import { EvaluationError } from '../evaluation-error';
-import type { NameRemoval } from '../vectors/drop-metadata';
+import { ARITHMETIC } from '../numbers/arithmetic';
+import { EvaluationError } from '../query-result';
 import { labelsText, type SeriesLabels } from '../vectors/series-labels';
 import type { StepVector } from '../vectors/step-vector';
-import { VectorBuilder } from '../vectors/vector-builder';
-import { isArithmetic, type PairFunction } from './pair-function';
-import { matchedLabels, type MatchingLabels, matchingLabels, signaturesOf } from './signatures';
+import { type NameRemoval, VectorBuilder } from '../vectors/vector-builder';
+import { matchedLabels, type MatchingLabels, matchingLabels, signaturesOf } from './matching';
+
+export function isArithmetic(operator: BinaryOperator): operator is ArithmeticOperator {
+  return Object.hasOwn(ARITHMETIC, operator);
+}
+
+/** Computes the result of an operator for two numbers; null if a comparison removes the series. */
+export type PairFunction = (left: number, right: number) => number | null;
+
+/** `returnsBool`: comparisons give 0 or 1. Otherwise they give the left value where they are true. */
+export function pairFunction(operator: ArithmeticOperator | ComparisonOperator, returnsBool: boolean): PairFunction {
+  if (isArithmetic(operator)) return ARITHMETIC[operator];
+  const holds = COMPARISONS[operator];
+  if (returnsBool) return (left, right) => (holds(left, right) ? 1 : 0);
+  return (left, right) => (holds(left, right) ? left : null);
+}
 
 /** One operand of a matching. */
 interface Side {

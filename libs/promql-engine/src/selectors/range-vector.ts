@@ -1,5 +1,8 @@
+import type { Budget } from '../budget';
 import type { SampleColumns } from '../sample-columns';
-import type { SeriesList } from '../vectors/series-list';
+import type { SeriesSource } from '../series-source';
+import { SeriesList } from '../vectors/series-list';
+import type { StepVector } from '../vectors/step-vector';
 import { type Steps, timeOf } from '../vectors/steps';
 
 /** The series of a range selector or a subquery. */
@@ -32,4 +35,86 @@ export function samplesOfWindows(window: WindowTimes, steps: Steps): { fromMs: n
     fromMs: windowEnd(window, steps.startMs) - window.rangeMs - window.beforeMs + 1,
     toMs: windowEnd(window, timeOf(steps, steps.count - 1)) + window.afterMs,
   };
+}
+
+/** The series of a source with the samples that the windows of all steps contain. */
+export function rangeOfSeries(
+  budget: Budget,
+  source: SeriesSource,
+  numbers: ArrayLike<number>,
+  window: WindowTimes,
+  steps: Steps,
+): RangeVector {
+  const { fromMs, toMs } = samplesOfWindows(window, steps);
+  const series = new SeriesList(budget, source);
+  for (let at = 0; at < numbers.length; at++) series.addNumber(numbers[at]!);
+  return {
+    series,
+    window,
+    read(row, into) {
+      source.read(numbers[row]!, fromMs, toMs, into);
+      removeStale(into);
+    },
+  };
+}
+
+function removeStale(samples: SampleColumns): void {
+  const { timesMs, values, length } = samples;
+  let kept = 0;
+  for (let at = 0; at < length; at++) {
+    // Only a NaN can be a stale marker.
+    if (Number.isNaN(values[at]) && samples.isStale(at)) continue;
+    if (kept < at) {
+      timesMs[kept] = timesMs[at]!;
+      values[kept] = values[at]!;
+    }
+    kept++;
+  }
+  samples.length = kept;
+}
+
+/** The results of a subquery as samples, at the steps at which it was evaluated. */
+export function rangeOfSubquery(results: StepVector, innerSteps: Steps, window: WindowTimes): RangeVector {
+  return {
+    series: results.list,
+    window,
+    read(row, into) {
+      for (let step = 0; step < innerSteps.count; step++) {
+        if (results.has(row, step)) into.append(timeOf(innerSteps, step), results.get(row, step));
+      }
+    },
+  };
+}
+
+/** What an instant selector returns of a sample: its value, or its time in seconds (for `timestamp`). */
+export type SampleField = 'value' | 'time';
+
+/** Takes the newest sample of one series at each step, unless it is as old as `window.rangeMs`, the lookback, or a
+ *  stale marker. If there is one, adds the series to `vector`, which must have room for it. The samples are read once,
+ *  into `samples`. */
+export function addNewest(
+  vector: StepVector,
+  source: SeriesSource,
+  series: number,
+  window: WindowTimes,
+  steps: Steps,
+  field: SampleField,
+  samples: SampleColumns,
+): void {
+  samples.clear();
+  const { fromMs, toMs } = samplesOfWindows(window, steps);
+  source.read(series, fromMs, toMs, samples);
+  const { timesMs, values, length } = samples;
+  const start = vector.length * steps.count;
+  let newest = -1;
+  let found = false;
+  for (let step = 0; step < steps.count; step++) {
+    const endMs = windowEnd(window, timeOf(steps, step));
+    while (newest + 1 < length && timesMs[newest + 1]! <= endMs) newest++;
+    if (newest === -1 || timesMs[newest]! <= endMs - window.rangeMs || samples.isStale(newest)) continue;
+    vector.values[start + step] = field === 'value' ? values[newest]! : timesMs[newest]! / 1000;
+    vector.present[start + step] = 1;
+    found = true;
+  }
+  if (found) vector.list.addNumber(series);
 }

@@ -1,6 +1,6 @@
 import type { DurationOperand, EvaluationTime, TimeSpan } from '@tocsin/promql/ast';
-import { EvaluationError } from '../evaluation-error';
 import { ARITHMETIC, larger, smaller } from '../numbers/arithmetic';
+import { EvaluationError } from '../query-result';
 
 /** The times of a range query, to which modifiers can refer. In instant queries start and end are equal, and the step
  *  is 0. */

@@ -3,7 +3,7 @@ import type { Labels } from '@tocsin/labels/label-set';
 import { ALL_FEATURES } from '@tocsin/promql/features';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { parseSeries } from '@tocsin/promql/parse-series';
-import { evaluateInstant, evaluateRange, type Query, startRange } from '../evaluate-query';
+import { evaluateInstant, type Query, startRange } from '../evaluate-query';
 import { MemorySeries } from '../memory-series';
 import type { QueryOptions } from '../query-options';
 import type { QueryResult, QueryValue } from '../query-result';

@@ -1,6 +1,15 @@
+import type { Sliced } from '@tocsin/common/time/slices';
+import { sortedInSlices } from '@tocsin/common/time/sorted-in-slices';
 import { quote } from '@tocsin/go/text/quote';
-import { compareSeriesLabels, isValidLabelName, type Labels, labelValue, sortedNames } from '@tocsin/labels/label-set';
-import { EvaluationError } from '../evaluation-error';
+import {
+  compareLabelTexts,
+  isValidLabelName,
+  type Labels,
+  labelTexts,
+  labelValue,
+  sortedNames,
+} from '@tocsin/labels/label-set';
+import { EvaluationError } from '../query-result';
 import type { SeriesSource } from '../series-source';
 
 export const METRIC_NAME = '__name__';
@@ -151,4 +160,15 @@ export function labelsText(series: SeriesLabels): string {
     return `${isValidLabelName(name, 'classic') ? name : quote(name)}=${quote(labels[name]!)}`;
   });
   return `{${pairs.join(', ')}}`;
+}
+
+/** Series between two pauses. */
+const SERIES = 500;
+
+/** Sorts series in the order of `compareSeriesLabels`, and sorts the names of each label set only once. */
+export function* sortByLabels<T extends { readonly labels: Labels }>(series: readonly T[]): Sliced<T[]> {
+  const entries: { readonly entry: T; readonly texts: readonly string[] }[] = [];
+  for (const entry of series) if (entries.push({ entry, texts: labelTexts(entry.labels) }) % SERIES === 0) yield;
+  const sorted = yield* sortedInSlices(entries, (a, b) => compareLabelTexts(a.texts, b.texts));
+  return sorted.map(({ entry }) => entry);
 }

@@ -15,7 +15,7 @@ import type {
   VectorSelector,
 } from '../ast';
 import { FUNCTIONS } from '../functions';
-import { printSpan } from '../print-duration';
+import { printSpan } from '../print-expression';
 
 /** Random trees have no positions. */
 const nowhere = { start: 0, end: 0 };

@@ -1,9 +1,15 @@
 import type { SampleColumns } from '@tocsin/promql-engine/sample-columns';
-import type { Chunk } from './chunk';
-import { decimalsOf, removePoints, restorePoints } from './decimals';
-import { readDifferences, writeDifferences } from './differences';
-import { readBits, writeBits } from './value-bits';
 import { WholeNumberReader, WholeNumberWriter } from './whole-numbers';
+
+/** Compressed samples of one series, ordered by time. See `encodeChunk` and `decodeChunk`. */
+export interface Chunk {
+  /** Epoch ms of the first and of the last sample. */
+  readonly firstMs: number;
+  readonly lastMs: number;
+  /** The number of samples. */
+  readonly count: number;
+  readonly bytes: Uint8Array;
+}
 
 /** 8 for the time and 9 for the value. */
 const MAX_SAMPLE_BYTES = 17;
@@ -69,4 +75,127 @@ export function readChunk(bytes: Uint8Array, at: number, firstMs: number, count:
     restorePoints(values, from, to, decimals);
   }
   into.length = to;
+}
+
+const MAX_DECIMALS = 12;
+
+/** 10^0 to 10^12. These are exact, and so are whole numbers below 2^53. So dividing them gives the double that is next to
+ *  the decimal number: the one that was read from its text. */
+const POWERS_OF_TEN = Float64Array.from({ length: MAX_DECIMALS + 1 }, (_, exponent) => Number(`1e${exponent}`));
+
+/** Sums and differences of a few such numbers are still exact. */
+const MAX_WHOLE = 2 ** 49;
+
+/** How many decimals are enough for all these values. Null if a value has too many digits, or is −0, infinite or NaN. */
+function decimalsOf(values: Float64Array, from: number, to: number): number | null {
+  let decimals = 0;
+  for (let at = from; at < to; at++) {
+    while (!isWhole(values[at]!, decimals)) if (++decimals > MAX_DECIMALS) return null;
+  }
+  // With more decimals, the first values may be too large.
+  const max = MAX_WHOLE / POWERS_OF_TEN[decimals]!;
+  for (let at = from; at < to; at++) if (!(Math.abs(values[at]!) < max)) return null;
+  return decimals;
+}
+
+function isWhole(value: number, decimals: number): boolean {
+  const power = POWERS_OF_TEN[decimals]!;
+  return Math.round(value * power) / power === value && !Object.is(value, -0);
+}
+
+/** Writes the values without their decimal points to `into`. */
+function removePoints(values: Float64Array, from: number, to: number, decimals: number, into: Float64Array): void {
+  const power = POWERS_OF_TEN[decimals]!;
+  for (let at = from; at < to; at++) into[at - from] = Math.round(values[at]! * power);
+}
+
+/** Undoes `removePoints` in place. */
+function restorePoints(values: Float64Array, from: number, to: number, decimals: number): void {
+  if (decimals === 0) return;
+  const power = POWERS_OF_TEN[decimals]!;
+  for (let at = from; at < to; at++) values[at]! /= power;
+}
+
+/** The median is that of so many differences. With all of them, compressing would take half as long again. */
+const SAMPLED = 9;
+
+/** Used again by each call. */
+const sorted = new Float64Array(SAMPLED);
+
+/**
+ * Writes whole numbers `from` to `to` (exclusive) except for the first one: the median of their differences, and how much
+ * each difference is more than that. So regular times, steady counters and constant values become zeros.
+ */
+function writeDifferences(writer: WholeNumberWriter, numbers: Float64Array, from: number, to: number): void {
+  if (to - from < 2) return;
+  const median = medianDifference(numbers, from, to);
+  writer.write(median);
+  for (let at = from + 1; at < to; at++) writer.write(numbers[at]! - numbers[at - 1]! - median);
+}
+
+/** Reads what `writeDifferences` has written. The first number must be there. */
+function readDifferences(reader: WholeNumberReader, into: Float64Array, from: number, to: number): void {
+  if (to - from < 2) return;
+  const median = reader.read();
+  let number = into[from]!;
+  for (let at = from + 1; at < to; at++) into[at] = number += median + reader.read();
+}
+
+function medianDifference(numbers: Float64Array, from: number, to: number): number {
+  const distance = (to - from - 1) / SAMPLED;
+  for (let count = 0; count < SAMPLED; count++) {
+    const at = from + 1 + Math.floor((count + 0.5) * distance);
+    const difference = numbers[at]! - numbers[at - 1]!;
+    let place = count;
+    for (; place > 0 && sorted[place - 1]! > difference; place--) sorted[place] = sorted[place - 1]!;
+    sorted[place] = difference;
+  }
+  return sorted[SAMPLED >> 1]!;
+}
+
+/**
+ * Writes the bits of values, so that stale markers and every other NaN stay what they are. Each value takes a byte that
+ * says how many of its first and last bytes are as in the value before, and the bytes between them.
+ *
+ * `halves`: two numbers for each value, little-endian. Returns the end.
+ */
+function writeBits(halves: Uint32Array, from: number, to: number, bytes: Uint8Array, at: number): number {
+  let lowBefore = 0;
+  let highBefore = 0;
+  for (let value = from; value < to; value++) {
+    const low = halves[2 * value]!;
+    const high = halves[2 * value + 1]!;
+    const changedLow = low ^ lowBefore;
+    const changedHigh = high ^ highBefore;
+    lowBefore = low;
+    highBefore = high;
+    const end = changedHigh !== 0 ? 8 - (Math.clz32(changedHigh) >> 3) : 4 - (Math.clz32(changedLow) >> 3);
+    const start = changedLow !== 0 ? firstByte(changedLow) : changedHigh !== 0 ? 4 + firstByte(changedHigh) : 0;
+    bytes[at++] = (start << 4) | end;
+    for (let byte = start; byte < end; byte++) {
+      bytes[at++] = byte < 4 ? changedLow >>> (8 * byte) : changedHigh >>> (8 * byte - 32);
+    }
+  }
+  return at;
+}
+
+/** The lowest byte that is not 0. */
+function firstByte(half: number): number {
+  return (31 - Math.clz32(half & -half)) >> 3;
+}
+
+/** Reads what `writeBits` has written. */
+function readBits(bytes: Uint8Array, at: number, halves: Uint32Array, from: number, to: number): void {
+  let low = 0;
+  let high = 0;
+  for (let value = from; value < to; value++) {
+    const places = bytes[at++]!;
+    const end = places & 15;
+    for (let byte = places >> 4; byte < end; byte++) {
+      if (byte < 4) low ^= bytes[at++]! << (8 * byte);
+      else high ^= bytes[at++]! << (8 * byte - 32);
+    }
+    halves[2 * value] = low;
+    halves[2 * value + 1] = high;
+  }
 }

@@ -1,7 +1,5 @@
 import type { SampleColumns } from '@tocsin/promql-engine/sample-columns';
-import type { Chunk } from './chunk';
-import { maxChunkBytes, readChunk, writeChunk } from './chunk-codec';
-import { removeOutside } from './time-range';
+import { type Chunk, maxChunkBytes, readChunk, writeChunk } from './chunk-codec';
 import { WholeNumberReader, withoutSign, withSign, writeVarint } from './whole-numbers';
 
 const BLOCK_BYTES = 1 << 20;
@@ -154,4 +152,16 @@ export class ChunkLog {
     this.header.count = reader.readVarint();
     return reader.at;
   }
+}
+
+/** Removes the samples from index `start` on that are outside a time range. Both ends belong to the range. */
+function removeOutside(samples: SampleColumns, start: number, fromMs: number, toMs: number): void {
+  const { timesMs, values } = samples;
+  while (samples.length > start && timesMs[samples.length - 1]! > toMs) samples.length--;
+  let first = start;
+  while (first < samples.length && timesMs[first]! < fromMs) first++;
+  if (first === start) return;
+  timesMs.copyWithin(start, first, samples.length);
+  values.copyWithin(start, first, samples.length);
+  samples.length -= first - start;
 }

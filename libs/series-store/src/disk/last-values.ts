@@ -1,6 +1,6 @@
 import { withLength } from '../columns';
-import type { SampleBatch } from '../sample-batch';
-import type { ByteReader, ByteWriter } from './bytes';
+import type { SampleBatch } from '../series-sink';
+import type { ByteReader, ByteWriter } from './records';
 import type { SeriesTable } from './series-table';
 
 /** How a value is written. */

@@ -1,12 +1,12 @@
 import { crc32 } from 'node:zlib';
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { MemorySeriesStore } from '../memory-series-store';
-import type { SampleBatch } from '../sample-batch';
-import { readChunks, readTable, tableIn } from './chunk-block';
+import type { SampleBatch } from '../series-sink';
 import { LocalNumbers } from './local-numbers';
-import { readLog } from './log-samples';
+import { readLog } from './log-reader';
 import { firstOf, type LogState } from './log-writer';
-import { type FilePart, RECORD_OF, readRecord } from './records';
+import { readChunks, readTable, tableIn } from './pack-log';
+import { type FilePart, readRecord, RECORD_OF } from './records';
 import type { SeriesTable } from './series-table';
 
 /** What a file gave to the store. Times are epoch ms, or -Infinity if it has no samples. */

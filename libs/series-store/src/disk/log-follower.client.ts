@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { type Labels, labelsOf } from '@tocsin/labels/label-set';
-import type { SampleBatch } from '../sample-batch';
+import type { SampleBatch } from '../series-sink';
 import { LogReader } from './log-reader';
 import { type FilePart, readRecord, RECORD_OF } from './records';
 import type { StoredParts } from './stored-parts.store';

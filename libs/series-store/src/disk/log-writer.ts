@@ -1,10 +1,8 @@
 import { withLength } from '../columns';
-import type { SampleBatch } from '../sample-batch';
-import { OUTCOME } from '../series-sink';
-import { ByteWriter } from './bytes';
+import { OUTCOME, type SampleBatch } from '../series-sink';
 import { LastValues } from './last-values';
 import { LocalNumbers } from './local-numbers';
-import { RECORD_OF, writeRecord } from './records';
+import { ByteWriter, RECORD_OF, writeRecord } from './records';
 import { type LabelPairs, writeSeries } from './series-table';
 
 /** What a log has said so far, which its next records refer to. */

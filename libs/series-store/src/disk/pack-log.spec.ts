@@ -4,10 +4,9 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeChunk } from '../chunks/chunk-codec';
 import { OUTCOME } from '../series-sink';
-import { readChunks, readTable, tableIn } from './chunk-block';
 import { LogWriter } from './log-writer';
-import { packLog } from './pack-log';
-import { RECORD_OF, readRecord } from './records';
+import { packLog, readChunks, readTable, tableIn } from './pack-log';
+import { readRecord, RECORD_OF } from './records';
 import { LabelList } from './testing/label-list';
 import { batchOf, randomBatches, type Sample } from './testing/random-batches';
 

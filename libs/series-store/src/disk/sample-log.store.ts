@@ -1,8 +1,7 @@
 import { type Log, onReasonChange, reasonOf } from '@tocsin/common/log/log';
 import type { Clock, Timer } from '@tocsin/common/time/clock';
 import type { AppendedFile } from '@tocsin/state/disk/appended-file.store';
-import type { SampleBatch } from '../sample-batch';
-import { MAX_AHEAD_MS, OUTCOME } from '../series-sink';
+import { MAX_AHEAD_MS, OUTCOME, type SampleBatch } from '../series-sink';
 import type { LogPosition } from './log-follower.client';
 import { type LogState, LogWriter } from './log-writer';
 import type { LabelPairs } from './series-table';

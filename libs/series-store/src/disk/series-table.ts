@@ -1,6 +1,6 @@
 import { withLength } from '../columns';
-import type { ByteReader, ByteWriter } from './bytes';
 import type { LocalNumbers } from './local-numbers';
+import type { ByteReader, ByteWriter } from './records';
 
 /** The labels of series, each a list of pairs of name and value. */
 export interface LabelPairs {

@@ -1,8 +1,8 @@
-import { compileSeriesMatcher, namedValues } from '@tocsin/promql-engine/series-matcher';
+import { compileSeriesMatcher, namedValues } from '@tocsin/promql-engine/series-source';
 import type { LabelMatcher } from '@tocsin/promql/ast';
 import type { NumberLists } from './number-lists';
 import { NO_PAIR, type SeriesIndex } from './series-index';
-import { NO_ROW } from './series-numbers';
+import { NO_ROW } from './series-rows';
 
 type RowTest = (row: number) => boolean;
 

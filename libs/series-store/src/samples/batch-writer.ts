@@ -1,9 +1,8 @@
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { withLength } from '../columns';
 import type { SeriesIndex } from '../index/series-index';
-import { NO_ROW } from '../index/series-numbers';
-import type { SampleBatch } from '../sample-batch';
-import { MAX_AHEAD_MS, type Origin, OUTCOME, type Outcome } from '../series-sink';
+import { NO_ROW } from '../index/series-rows';
+import { MAX_AHEAD_MS, type Origin, OUTCOME, type Outcome, type SampleBatch } from '../series-sink';
 import type { SeriesSamples } from './series-samples';
 
 /** How much older than the newest sample of all series the next sample of a series may be. Source: Prometheus

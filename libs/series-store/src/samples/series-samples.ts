@@ -1,11 +1,9 @@
-import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import type { Sliced } from '@tocsin/common/time/slices';
-import type { Chunk } from '../chunks/chunk';
-import { decodeChunk } from '../chunks/chunk-codec';
+import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
+import { type Chunk, decodeChunk } from '../chunks/chunk-codec';
 import { ChunkLog, type ChunkPlace, NO_CHUNK } from '../chunks/chunk-log';
 import { withLength } from '../columns';
 import { HEAD_SAMPLES, Heads } from './heads';
-import { insertSample, mergeSamples } from './merge-samples';
 
 /** The newest samples stay in the head, so that most rules need no chunk: 5 minutes of samples every 15 seconds. */
 const RECENT_SAMPLES = 20;
@@ -222,4 +220,39 @@ export class SeriesSamples {
     this.read(row, timeMs, timeMs, this.found);
     return this.found.length > 0;
   }
+}
+
+/** Inserts a sample of other columns by its time. */
+function insertSample(into: SampleColumns, from: SampleColumns, at: number): void {
+  const { length } = into;
+  const timeMs = from.timesMs[at]!;
+  let place = length;
+  while (place > 0 && into.timesMs[place - 1]! > timeMs) place--;
+  into.reserve(1);
+  into.timesMs.copyWithin(place + 1, place, length);
+  into.values.copyWithin(place + 1, place, length);
+  into.length = place;
+  into.appendFrom(from, at, at + 1);
+  into.length = length + 1;
+}
+
+const merged = new SampleColumns();
+
+/** Inserts the samples of `others` in a time range, both ends included, among those of `into` from index `start` on.
+ *  Both are ordered by time. */
+function mergeSamples(into: SampleColumns, start: number, others: SampleColumns, fromMs: number, toMs: number): void {
+  merged.clear();
+  let rest = start;
+  for (let other = 0; other < others.length && others.timesMs[other]! <= toMs; other++) {
+    const timeMs = others.timesMs[other]!;
+    if (timeMs < fromMs) continue;
+    let end = rest;
+    while (end < into.length && into.timesMs[end]! < timeMs) end++;
+    merged.appendFrom(into, rest, end);
+    merged.appendFrom(others, other, other + 1);
+    rest = end;
+  }
+  merged.appendFrom(into, rest, into.length);
+  into.length = start;
+  into.appendFrom(merged, 0, merged.length);
 }

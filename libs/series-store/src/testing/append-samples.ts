@@ -1,6 +1,5 @@
 import type { MemorySeriesStore } from '../memory-series-store';
-import type { SampleBatch } from '../sample-batch';
-import type { Origin } from '../series-sink';
+import type { Origin, SampleBatch } from '../series-sink';
 
 /** Stores a batch in memory only. Returns the outcomes, which are valid until the next call. */
 export function appendSamples(

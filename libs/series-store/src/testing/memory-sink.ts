@@ -1,8 +1,7 @@
 import type { Labels } from '@tocsin/labels/label-set';
 import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import type { SampleColumns } from '@tocsin/promql-engine/sample-columns';
-import type { SampleBatch } from '../sample-batch';
-import { type AppendResult, OUTCOME, type Outcome, type SeriesSink } from '../series-sink';
+import { type AppendResult, OUTCOME, type Outcome, type SampleBatch, type SeriesSink } from '../series-sink';
 
 /** Keeps samples in memory, for tests of what writes them. Read them from `series`. */
 export class MemorySink implements SeriesSink {

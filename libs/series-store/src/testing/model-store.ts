@@ -1,6 +1,5 @@
 import type { SampleColumns } from '@tocsin/promql-engine/sample-columns';
-import type { SampleBatch } from '../sample-batch';
-import { OUTCOME, type Outcome } from '../series-sink';
+import { OUTCOME, type Outcome, type SampleBatch } from '../series-sink';
 
 const MINUTE_MS = 60_000;
 

@@ -1,7 +1,6 @@
 import type { Clock } from '@tocsin/common/time/clock';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
-import type { PageSource, ScrapedPage } from '../scrape.client';
-import { scrapeError } from '../scrape-error';
+import { type PageSource, type ScrapedPage, scrapeError } from '../scrape.client';
 
 /** Targets of a test, by URL. */
 export class FakeTargets {

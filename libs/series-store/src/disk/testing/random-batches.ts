@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { SampleBatch } from '../../sample-batch';
+import { SampleBatch } from '../../series-sink';
 
 /** Seldom, often, and in many series. */
 const VALUES = [0, -0, 1, 2, 129, 1e6, 0.25, 12.5, 12.75, -3.1, 1e300, 0.1 + 0.2, NaN, Infinity, -Infinity, 5e-324];

@@ -1,0 +1,110 @@
+import type { Sliced } from '@tocsin/common/time/slices';
+import { sortedInSlices } from '@tocsin/common/time/sorted-in-slices';
+import { byteLength } from '@tocsin/go/text/strings';
+import { parseExpression, parseMetricSelector } from '@tocsin/promql/parse-expression';
+import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
+import type { RequestParameters } from '../requests/requests';
+import { type Answer, badData, badParameter, type Failure, type Job, success } from './answer';
+import { MAX_TIME_MS, MIN_TIME_MS, readOptionalInteger, readOptionalTime } from './parameter-values';
+import type { QueryContext } from './query-context';
+
+/** `metadata`: types and descriptions of metrics. */
+export function metadata(parameters: RequestParameters, context: QueryContext): Answer {
+  const limit = readOptionalInteger(parameters.text('limit'), -1);
+  if (limit === null) return badData('limit must be a number');
+  const limitPerMetric = readOptionalInteger(parameters.text('limit_per_metric'), -1);
+  if (limitPerMetric === null) return badData('limit_per_metric must be a number');
+  const { entries } = context.metadata;
+  const metric = parameters.text('metric');
+  const found: [string, readonly MetadataEntry[]][] = [];
+  for (const [name, all] of metric === '' ? entries : [[metric, entries.get(metric) ?? []] as const]) {
+    if (limit >= 0 && found.length >= limit) break;
+    if (all.length > 0) found.push([name, limitPerMetric > 0 ? all.slice(0, limitPerMetric) : all]);
+  }
+  return success(Object.fromEntries(found));
+}
+
+/** `targets`: what is scraped, and how the last scrapes went. */
+export function targets(parameters: RequestParameters, { scraped, hostname }: QueryContext): Answer {
+  const [state, scrapePool] = [parameters.text('state'), parameters.text('scrapePool')];
+  return success(scraped.targets({ state, scrapePool, hostname }));
+}
+
+/** `scrape_pools`: the names of jobs. */
+export function scrapePools(_: RequestParameters, { scraped }: QueryContext): Answer {
+  return success(scraped.scrapePools());
+}
+
+/** `targets/metadata`: types and descriptions of the metrics of each target. */
+export function targetMetadata(parameters: RequestParameters, { scraped, source }: QueryContext): Answer {
+  const limit = readOptionalInteger(parameters.text('limit'), -1);
+  if (limit === null) return badData('limit must be a number');
+  const selector = parameters.text('match_target');
+  const parsed = selector === '' ? ({ ok: true, matchers: [] } as const) : parseMetricSelector(selector);
+  if (!parsed.ok) return badParameter('match_target', parsed.error);
+  const query = { matchers: parsed.matchers, metric: parameters.text('metric') };
+  return success(scraped.targetMetadata(source, { ...query, limit: limit < 0 ? Infinity : limit }));
+}
+
+/** `query_exemplars`: exemplars are not stored, so there are none for any valid request. */
+export function queryExemplars(parameters: RequestParameters, { features }: QueryContext): Answer {
+  const start = readOptionalTime('start', parameters.text('start'), MIN_TIME_MS);
+  if (!start.ok) return badParameter('start', start.error);
+  const end = readOptionalTime('end', parameters.text('end'), MAX_TIME_MS);
+  if (!end.ok) return badParameter('end', end.error);
+  if (end.value < start.value) return badData('end timestamp must not be before start timestamp');
+  const parsed = parseExpression(parameters.text('query'), features);
+  return parsed.ok ? success([]) : badData(parsed.error);
+}
+
+const MAX_LIMIT = 10_000;
+
+/** Series between two pauses. */
+const SERIES = 200;
+
+/** `status/tsdb`: the metrics, labels and values with the most series. */
+export function storeStatus(parameters: RequestParameters, context: QueryContext): Job | Failure {
+  const limit = readOptionalInteger(parameters.text('limit'), 10);
+  if (limit === null || limit < 1) return badData('limit must be a positive number');
+  if (limit > MAX_LIMIT) return badData(`limit must not exceed ${MAX_LIMIT}`);
+  return { ok: true, kind: 'search', work: countAll(context, limit) };
+}
+
+function* countAll({ source }: QueryContext, limit: number): Sliced<Answer> {
+  const byMetric = new Counts();
+  const byPair = new Counts();
+  const valuesByName = new Counts();
+  const bytesByName = new Counts();
+  const found = source.select([], MIN_TIME_MS, MAX_TIME_MS);
+  for (let at = 0; at < found.length; at++) {
+    for (const [name, value] of Object.entries(source.labels(found[at]!))) {
+      if (name === '__name__') byMetric.add(value, 1);
+      if (byPair.add(`${name}=${value}`, 1) === 1) valuesByName.add(name, 1);
+      bytesByName.add(name, byteLength(name) + byteLength(value));
+    }
+    if (at % SERIES === 0) yield;
+  }
+  return success({
+    headStats: { numSeries: found.length, numLabelPairs: byPair.counts.size },
+    seriesCountByMetricName: yield* byMetric.highest(limit),
+    labelValueCountByLabelName: yield* valuesByName.highest(limit),
+    memoryInBytesByLabelName: yield* bytesByName.highest(limit),
+    seriesCountByLabelValuePair: yield* byPair.highest(limit),
+  });
+}
+
+class Counts {
+  readonly counts = new Map<string, number>();
+
+  /** Returns the new count. */
+  add(name: string, count: number): number {
+    const next = (this.counts.get(name) ?? 0) + count;
+    this.counts.set(name, next);
+    return next;
+  }
+
+  *highest(limit: number): Sliced<readonly object[]> {
+    const names = yield* sortedInSlices([...this.counts.keys()], (a, b) => this.counts.get(b)! - this.counts.get(a)!);
+    return names.slice(0, limit).map((name) => ({ name, value: this.counts.get(name) }));
+  }
+}

@@ -1,0 +1,24 @@
+import { evaluateInstant } from '@tocsin/promql-engine/evaluate-query';
+import { minutely, queryOf } from '@tocsin/promql-engine/testing/evaluate-text';
+import { describe, expect, it } from 'vitest';
+import { packResult } from './start-thread.service';
+
+const series = minutely('up{job="a"} 1x5');
+
+describe('packResult', () => {
+  it.each([
+    ['missing', 0, true],
+    ['up > 1', 0, true],
+    ['up > 1', 3, false],
+    ['up', 0, false],
+    ['1', 0, false],
+    ['up[5m] offset 1h', 0, false],
+    ['quantile(2, up) > 1 unless up', 0, false],
+    ['topk(NaN, up)', 0, false],
+  ])('%s, after %i ms: found nothing: %s', (text, durationMs, isNothing) => {
+    const whole = { result: evaluateInstant(queryOf(text), series, 60_000), durationMs, isPartial: false };
+    expect(packResult(whole)).toEqual(isNothing ? null : whole);
+    const partial = { ...whole, isPartial: true };
+    expect(packResult(partial)).toEqual(partial);
+  });
+});

@@ -1,0 +1,106 @@
+import { any, type DecodeContext, type Decoder, notSupportedYet, type Shape, shapeOf } from '@tocsin/config/decode';
+import type { YamlFinding, YamlPlace } from '@tocsin/config/yaml-document';
+import type { HttpConfig } from '@tocsin/http/client/http-config';
+import { httpConfig } from '@tocsin/http/client/http-config.schema';
+import { fnv1a64Hex } from '@tocsin/labels/fingerprint';
+import { isMap, Pair, YAMLMap } from 'yaml';
+
+/** Keys of an `http_config` that are inlined among other settings. Source: prometheus/common
+ *  `config.HTTPClientConfig`. */
+const HTTP_KEYS: ReadonlySet<string | null> = new Set([
+  ...['basic_auth', 'authorization', 'oauth2', 'bearer_token', 'bearer_token_file', 'tls_config', 'follow_redirects'],
+  ...['enable_http2', 'proxy_url', 'no_proxy', 'proxy_from_environment', 'proxy_connect_header', 'http_headers'],
+]);
+
+/** Adds inlined HTTP client settings to an object, as `http`. */
+export function withInlineHttp<T extends object>(own: Decoder<T>): Decoder<T & { http: HttpConfig }> {
+  return {
+    typeName: own.typeName,
+    ...bothShapes(own.shape, httpConfig.shape),
+    decode: (place, context) => {
+      if (place.node !== null && !isMap(place.node)) {
+        own.decode(place, context);
+        return undefined;
+      }
+      const isHttp = (key: string | null): boolean => HTTP_KEYS.has(key);
+      const value = own.decode(
+        part(place, context, (key) => !isHttp(key)),
+        context,
+      );
+      const http = httpConfig.decode(part(place, context, isHttp), context);
+      return value && http && { ...value, http };
+    },
+  };
+}
+
+function bothShapes(own: Shape | undefined, http: Shape | undefined): { shape?: Shape } {
+  if (own?.kind !== 'object' || http?.kind !== 'object') return {};
+  return { shape: { kind: 'object', fields: { ...own.fields, ...http.fields } } };
+}
+
+/** The map with only some of its entries, including merged ones. */
+function part(place: YamlPlace, context: DecodeContext, isWanted: (key: string | null) => boolean): YamlPlace {
+  const map = new YAMLMap();
+  if (!isMap(place.node)) return place;
+  for (const { key, keyNode, value } of context.document.entries(place.node, place.path)) {
+    if (isWanted(key)) map.items.push(new Pair(keyNode, value.node));
+  }
+  map.range = place.node.range ?? null;
+  return { ...place, node: map };
+}
+
+/** Adds a hash of a section, with which a reload finds out whether it has changed. Comparing decoded values would miss
+ *  changes of secrets. `inherited`: settings from elsewhere that it depends on. */
+export function withRevision<T extends object>(
+  of: Decoder<T>,
+  inherited: unknown = null,
+): Decoder<T & { readonly revision: string }> {
+  return {
+    typeName: of.typeName,
+    ...shapeOf(of),
+    decode: (place, context) => {
+      const value = of.decode(place, context);
+      const revision = (): string => fnv1a64Hex(JSON.stringify([any.decode(place, context), inherited]));
+      return value && { ...value, revision: revision() };
+    },
+  };
+}
+
+/** A setting that Prometheus has and Tocsin does not support yet: decodes to a warning with its place in the file. */
+export function unsupported(name: string, consequence = 'and has no effect'): Decoder<readonly YamlFinding[]> {
+  return {
+    typeName: any.typeName,
+    decode: (place, context) => {
+      const value = any.decode(place, context);
+      if (value === null || (Array.isArray(value) && value.length === 0)) return [];
+      const message = `${notSupportedYet(name)} ${consequence}`;
+      return [{ ...context.document.position(place.offset), path: place.path, message }];
+    },
+    absent: () => [],
+  };
+}
+
+/** What follows from a setting that Tocsin cannot scrape with. `warning`: it is not known whether it will scrape. */
+export type Refusal = 'error' | 'warning';
+
+/** Such a setting. It decodes to warnings. */
+export function refused(
+  name: string,
+  refusal: Refusal,
+  advice: string,
+  of: Decoder<unknown> = any,
+): Decoder<readonly YamlFinding[]> {
+  return {
+    typeName: of.typeName,
+    ...shapeOf(of),
+    decode: (place, context) => {
+      const value = of.decode(place, context);
+      if (value === undefined) return undefined;
+      if (value === null || value === false || (Array.isArray(value) && value.length === 0)) return [];
+      if (refusal === 'error') return context.report(place.offset, place.path, `${notSupportedYet(name)}: ${advice}`);
+      const message = `${notSupportedYet(name)}: it starts with this file only if it does not scrape (--datasource.url)`;
+      return [{ ...context.document.position(place.offset), path: place.path, message }];
+    },
+    absent: () => [],
+  };
+}

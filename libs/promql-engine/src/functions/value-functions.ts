@@ -1,0 +1,110 @@
+import { civilFromDays, daysInMonth, weekdayOf, yearDayOf } from '@tocsin/go/time/civil';
+import { inParts } from '../budget';
+import { larger, smaller } from '../numbers/arithmetic';
+import type { StepVector } from '../vectors/step-vector';
+
+/** Computes a value from each value of an instant vector; null removes it. `first` and `second` are the scalar
+ *  arguments. */
+export type ValueFunction = (value: number, first: number, second: number) => number | null;
+
+/** The functions that compute each value of an instant vector from the old value, by name. */
+export const MATH_FUNCTIONS: ReadonlyMap<string, ValueFunction> = new Map<string, ValueFunction>([
+  ['abs', Math.abs],
+  ['acos', Math.acos],
+  ['acosh', Math.acosh],
+  ['asin', Math.asin],
+  ['asinh', Math.asinh],
+  ['atan', Math.atan],
+  ['atanh', Math.atanh],
+  ['ceil', Math.ceil],
+  ['clamp', clamp],
+  ['clamp_max', (value, maximum) => clamp(value, -Infinity, maximum)],
+  ['clamp_min', (value, minimum) => clamp(value, minimum, Infinity)],
+  ['cos', Math.cos],
+  ['cosh', Math.cosh],
+  ['deg', (value) => value * (180 / Math.PI)],
+  ['exp', Math.exp],
+  ['floor', Math.floor],
+  ['ln', Math.log],
+  ['log10', Math.log10],
+  ['log2', Math.log2],
+  ['rad', (value) => value * (Math.PI / 180)],
+  ['round', round],
+  ['sgn', (value) => (value < 0 ? -1 : value > 0 ? 1 : value)],
+  ['sin', Math.sin],
+  ['sinh', Math.sinh],
+  ['sqrt', Math.sqrt],
+  ['tan', Math.tan],
+  ['tanh', Math.tanh],
+]);
+
+/** `clamp(v, minimum, maximum)`: the value, or the bound that it exceeds. Nothing if the bounds contradict each
+ *  other. */
+function clamp(value: number, minimum: number, maximum: number): number | null {
+  return maximum < minimum ? null : larger(minimum, smaller(maximum, value));
+}
+
+/** `round(v, to)`: the nearest multiple of `to`; of two equally near ones the larger one. Source: floor(v·(1/to) + 0.5)
+ *  / (1/to). */
+function round(value: number, to: number): number {
+  const inverse = 1 / to;
+  return Math.floor(value * inverse + 0.5) / inverse;
+}
+
+const SECONDS_PER_DAY = 86_400;
+
+/** The functions that take a part of a time (seconds since 1970, UTC), by name. Without an argument, the time is that
+ *  of the evaluation. */
+export const DATE_FUNCTIONS: ReadonlyMap<string, ValueFunction> = new Map<string, ValueFunction>([
+  ['day_of_month', ofDay((days) => civilFromDays(days).day)],
+  ['day_of_week', ofDay(weekdayOf)],
+  ['day_of_year', ofDay(yearDayOf)],
+  ['days_in_month', ofDay((days) => daysInMonth(civilFromDays(days).year, civilFromDays(days).month))],
+  ['hour', ofSecond((second) => Math.floor(second / 3600))],
+  ['minute', ofSecond((second) => Math.floor(second / 60) % 60)],
+  ['month', ofDay((days) => civilFromDays(days).month)],
+  ['year', ofDay((days) => civilFromDays(days).year)],
+]);
+
+/** `compute` gets the number of days since 1970. */
+function ofDay(compute: (days: number) => number): ValueFunction {
+  return (seconds) => whenExact(seconds, (whole) => compute(Math.floor(whole / SECONDS_PER_DAY)));
+}
+
+/** `compute` gets the second of the day. */
+function ofSecond(compute: (second: number) => number): ValueFunction {
+  return (seconds) =>
+    whenExact(seconds, (whole) => compute(whole - Math.floor(whole / SECONDS_PER_DAY) * SECONDS_PER_DAY));
+}
+
+/** Fractions are cut off. Infinite, too large and missing numbers have no date. */
+function whenExact(seconds: number, compute: (whole: number) => number): number {
+  const whole = Math.trunc(seconds);
+  return Number.isSafeInteger(whole) ? compute(whole) : NaN;
+}
+
+/** Replaces each value of a vector. `first` and `second` are the scalar arguments at each step. A result of null removes
+ *  the value. Use it with `yield*`. */
+export function mapValues(
+  vector: StepVector,
+  compute: (value: number, first: number, second: number) => number | null,
+  first?: Float64Array,
+  second?: Float64Array,
+): Iterable<void> {
+  const { length, steps, values, present } = vector;
+  const mapPart = (from: number, to: number): void => {
+    for (let at = from, step = from % steps; at < to; at++) {
+      if (present[at] === 1) {
+        const value = compute(
+          values[at]!,
+          first === undefined ? 0 : first[step]!,
+          second === undefined ? 0 : second[step]!,
+        );
+        if (value === null) present[at] = 0;
+        else values[at] = value;
+      }
+      if (++step === steps) step = 0;
+    }
+  };
+  return inParts(vector.budget, length * steps, mapPart);
+}

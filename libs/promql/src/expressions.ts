@@ -1,0 +1,111 @@
+import type { ComparisonOperator, Expression, SetOperator, ValueType, VectorSelector } from './ast';
+import { FUNCTIONS } from './functions';
+
+/** The expressions directly inside an expression, in written order. */
+export function operandsOf(expression: Expression): readonly Expression[] {
+  switch (expression.kind) {
+    case 'number':
+    case 'string':
+    case 'vectorSelector':
+      return [];
+    case 'matrixSelector':
+      return [expression.selector];
+    case 'parentheses':
+    case 'subquery':
+      return [expression.inner];
+    case 'unary':
+      return [expression.operand];
+    case 'binary':
+      return [expression.left, expression.right];
+    case 'aggregation':
+      return expression.parameter === null ? [expression.body] : [expression.parameter, expression.body];
+    case 'call':
+      return expression.args;
+  }
+}
+
+export function withoutParentheses(expression: Expression): Expression {
+  return expression.kind === 'parentheses' ? withoutParentheses(expression.inner) : expression;
+}
+
+/** All selectors of an expression in written order, including those inside range selectors. */
+export function selectorsOf(expression: Expression): readonly VectorSelector[] {
+  return expression.kind === 'vectorSelector' ? [expression] : operandsOf(expression).flatMap(selectorsOf);
+}
+
+export const COMPARISONS: Readonly<Record<ComparisonOperator, (left: number, right: number) => boolean>> = {
+  '==': (left, right) => left === right,
+  '!=': (left, right) => left !== right,
+  '<': (left, right) => left < right,
+  '<=': (left, right) => left <= right,
+  '>': (left, right) => left > right,
+  '>=': (left, right) => left >= right,
+};
+
+export function isComparison(operator: string): operator is ComparisonOperator {
+  return Object.hasOwn(COMPARISONS, operator);
+}
+
+export function isSetOperator(operator: string): operator is SetOperator {
+  return operator === 'and' || operator === 'or' || operator === 'unless';
+}
+
+/** The expression with other operands: see `operandsOf`. The operand of a range selector stays a selector. */
+export function mapOperands(node: Expression, map: (operand: Expression) => Expression): Expression {
+  switch (node.kind) {
+    case 'number':
+    case 'string':
+    case 'vectorSelector':
+      return node;
+    case 'matrixSelector':
+      return { ...node, selector: map(node.selector) as VectorSelector };
+    case 'parentheses':
+    case 'subquery':
+      return { ...node, inner: map(node.inner) };
+    case 'unary':
+      return { ...node, operand: map(node.operand) };
+    case 'binary':
+      return { ...node, left: map(node.left), right: map(node.right) };
+    case 'aggregation':
+      return { ...node, parameter: node.parameter && map(node.parameter), body: map(node.body) };
+    case 'call':
+      return { ...node, args: node.args.map(map) };
+  }
+}
+
+/** The expression with other selectors. */
+export function replaceSelectors(node: Expression, replace: (selector: VectorSelector) => VectorSelector): Expression {
+  if (node.kind === 'vectorSelector') return replace(node);
+  return mapOperands(node, (operand) => replaceSelectors(operand, replace));
+}
+
+/** The type of the result of a parsed expression. */
+export function valueTypeOf(expression: Expression): ValueType {
+  switch (expression.kind) {
+    case 'aggregation':
+    case 'vectorSelector':
+      return 'vector';
+    case 'matrixSelector':
+    case 'subquery':
+      return 'matrix';
+    case 'number':
+      return 'scalar';
+    case 'string':
+      return 'string';
+    case 'parentheses':
+      return valueTypeOf(expression.inner);
+    case 'unary':
+      return valueTypeOf(expression.operand);
+    case 'binary': {
+      const areScalars = valueTypeOf(expression.left) === 'scalar' && valueTypeOf(expression.right) === 'scalar';
+      return areScalars ? 'scalar' : 'vector';
+    }
+    case 'call':
+      return FUNCTIONS.get(expression.name)?.returns ?? 'vector';
+  }
+}
+
+/** The name of a type in Prometheus' documentation and errors. */
+export function typeName(type: ValueType): string {
+  return type === 'vector' ? 'instant vector' : type === 'matrix' ? 'range vector' : type;
+}
