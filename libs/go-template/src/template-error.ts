@@ -1,5 +1,5 @@
 import { byteLength } from '@tocsin/go/text/strings';
-import { type Source } from './ast';
+import type { Source } from './ast';
 
 /** Why a template cannot be parsed, escaped or executed. */
 export interface TemplateError {

@@ -14,8 +14,8 @@ const run = useProgram(`
   import { nullLog } from '@tocsin/common/log/log';
   import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
   import { machineClock } from '@tocsin/common/time/clock';
-  import { openSeriesStore } from './series-store.service';
-  import { SampleBatch } from './series-sink';
+  import { openSeriesStore } from '@tocsin/series-store/series-store.service';
+  import { SampleBatch } from '@tocsin/series-store/series-sink';
   const [, , folder, rounds] = process.argv;
   const options = { folder, windowMs: 3_600_000, limits: {}, clock: machineClock, log: nullLog };
   const store = await openSeriesStore({ ...options, metrics: new MetricsRegistry(false) });

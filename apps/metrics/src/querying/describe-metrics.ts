@@ -1,5 +1,4 @@
-import type { Sliced } from '@tocsin/common/time/slices';
-import { sortedInSlices } from '@tocsin/common/time/sorted-in-slices';
+import { type Sliced, sortedInSlices } from '@tocsin/common/time/slices';
 import { byteLength } from '@tocsin/go/text/strings';
 import { parseExpression, parseMetricSelector } from '@tocsin/promql/parse-expression';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';

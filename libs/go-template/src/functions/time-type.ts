@@ -1,4 +1,4 @@
-import { type GoType } from '../value';
+import type { GoType } from '../value';
 import { BOOL, INT, INT64, listType, method, scalarType, signature, STRING, structType, UINT8 } from '../basic-types';
 import { toBytes } from '@tocsin/go/text/strings';
 import { monthNames, weekdayNames } from '@tocsin/go/time/civil';
