@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { buildRouteTree, groupId, groupKey, type Route, type RouteSpec } from '../routing/route';
 import { aRoute } from '../testing/a-config';
-import { GroupKeyLookup, parseLabelSet } from './group-key-lookup';
+import { GroupKeyLookup, parseLabelSet } from './plan-import';
 
 const tree = buildRouteTree(
   route('', { groupBy: ['alertname'] }, [

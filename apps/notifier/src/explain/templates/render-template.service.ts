@@ -1,11 +1,10 @@
 import type { Clock } from '@tocsin/common/time/clock';
 import type { Notification } from '../../notifications/integration';
 import type { ActiveConfig } from '../../pipeline/active-config';
-import { type ExampleGroup, exampleNotification } from '../../receivers/templates/example-notification';
+import { type ExampleGroup, exampleNotification, typicalGroups } from '../../receivers/templates/examples';
 import { NotificationFacts } from '../../receivers/templates/notification-facts';
 import { withHandlebars } from '../../receivers/templates/open-templates.loader';
 import type { Rendered, TemplateLanguage, TemplateLibrary } from '../../receivers/templates/templates';
-import { typicalGroups } from '../../receivers/templates/typical-groups';
 
 export interface TemplateRequest {
   readonly template: string;
@@ -42,21 +41,16 @@ export class RenderTemplateService {
     const { template, type, group, receiver: name } = request;
     const receiver = config.receivers.find((one) => one.name === name);
     if (name !== null && receiver === undefined) return 'unknown receiver';
+    const typical = typicalGroups('', '')[0]!.facts.notification;
     return this.preview.render({
       template,
       type,
       language: request.language ?? receiver?.templateLanguage ?? config.templateLanguage,
       receiver: name ?? 'receiver',
       externalUrl: this.externalUrl(),
-      notification: group === null ? typicalNotification() : exampleNotification(group, this.clock.nowMs()),
+      notification: group === null ? typical : exampleNotification(group, this.clock.nowMs()),
     });
   }
-}
-
-function typicalNotification(): Notification {
-  const [example] = typicalGroups('', '');
-  if (example === undefined) throw new Error('no typical groups');
-  return example.facts.notification;
 }
 
 /** `library`: the templates that it can call. */
