@@ -6,7 +6,6 @@ import {
   type Decoder,
   duration,
   list,
-  map,
   object,
   orEmpty,
   shapeOf,
@@ -15,14 +14,14 @@ import {
 } from '@tocsin/config/decode';
 import type { YamlFinding, YamlPlace } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
-import { isValidLabelName, type Labels, labelsOf } from '@tocsin/labels/label-set';
+import { type Labels, labelsOf } from '@tocsin/labels/label-set';
 import { alertingSection } from './alerting.schema';
-import { nameMode } from './name-mode.schema';
+import { type Refusal, unsupported } from './decoders';
+import { labelSet } from './discovery/discovery.schema';
 import type { PrometheusConfig } from './prometheus-config';
 import { remoteWriteSection } from './remote-write.schema';
-import { ignoring, scrapeDefaultFields, scrapeDefaultsOf } from './scrape-defaults.schema';
+import { ignoring, nameMode, scrapeDefaultFields, scrapeDefaultsOf } from './scrape-defaults.schema';
 import { scrapeSection } from './scrape.schema';
-import { type Refusal, unsupported } from './unsupported';
 
 /** Values of environment variables. */
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -73,18 +72,12 @@ interface ExternalLabels {
 }
 
 function externalLabels(environment: Environment): Decoder<ExternalLabels> {
-  const labels = custom(map(string), (written, report) => {
-    for (const name of Object.keys(written)) {
-      if (!isValidLabelName(name, 'utf8')) report(`${quote(name)} is not a valid label name`, [name]);
-    }
-    return written;
-  });
   return {
-    typeName: labels.typeName,
-    ...shapeOf(labels),
+    typeName: labelSet.typeName,
+    ...shapeOf(labelSet),
     decode: (place, context) => {
       const warnings: YamlFinding[] = [];
-      const pairs = Object.entries(labels.decode(place, context) ?? {}).map(([name, value]): [string, string] => {
+      const pairs = Object.entries(labelSet.decode(place, context) ?? {}).map(([name, value]): [string, string] => {
         const expanded = expandVariables(value, environment);
         for (const variable of expanded.missing) {
           const message = `environment variable ${variable} is empty or not set, so label ${quote(name)} lacks it`;

@@ -1,32 +1,32 @@
 import { runAtOnce, type Sliced } from '@tocsin/common/time/slices';
-import type { Expression, ValueType } from '@tocsin/promql/ast';
-import { valueTypeOf } from '@tocsin/promql/value-type';
+import type { Labels } from '@tocsin/labels/label-set';
+import type { Expression } from '@tocsin/promql/ast';
+import { typeName, valueTypeOf, withoutParentheses } from '@tocsin/promql/expressions';
+import { type Budget, inParts, LABELS_COST } from './budget';
 import { Evaluator } from './evaluation/evaluator';
-import { withoutParentheses } from './evaluation/step-invariant';
-import { EvaluationError } from './evaluation-error';
 import { appendWithEnds } from './functions/extended-rates';
 import { DEFAULT_QUERY_OPTIONS, type QueryOptions } from './query-options';
-import type { QueryResult, QueryValue } from './query-result';
-import { matrixOfRange, matrixOfScalar, matrixOfVector, resultOfVector } from './query-value';
+import {
+  EvaluationError,
+  type MatrixResult,
+  type MatrixSeries,
+  type QueryResult,
+  type QueryValue,
+  type VectorResult,
+} from './query-result';
 import { SampleColumns } from './sample-columns';
 import { type RangeVector, windowEnd } from './selectors/range-vector';
 import type { QueryTimes } from './selectors/time-spans';
 import type { SeriesSource } from './series-source';
-import { dropMarkedMetadata } from './vectors/drop-metadata';
-import { type Steps, stepsBetween } from './vectors/steps';
+import { sortByLabels } from './vectors/series-labels';
+import type { StepVector } from './vectors/step-vector';
+import { type Steps, stepsBetween, timeOf } from './vectors/steps';
+import { dropMarkedMetadata } from './vectors/vector-builder';
 
 /** An expression that `parseExpression` accepted, and its text, from which positions in annotations are computed. */
 export interface Query {
   readonly text: string;
   readonly expression: Expression;
-}
-
-/** The evaluation times of a range query: `startMs`, `startMs + stepMs`, … up to `endMs`. Epoch ms; `stepMs` is at
- *  least 1. */
-export interface TimeRange {
-  readonly startMs: number;
-  readonly endMs: number;
-  readonly stepMs: number;
 }
 
 /** Pauses about once a millisecond, and can be abandoned at any pause. */
@@ -43,16 +43,6 @@ export function evaluateInstant(
   return runAtOnce(startInstant(query, source, atMs, options));
 }
 
-/** Evaluates a query for a scalar or an instant vector at each step of a time range. The result is always a matrix. */
-export function evaluateRange(
-  query: Query,
-  source: SeriesSource,
-  range: TimeRange,
-  options: Partial<QueryOptions> = {},
-): QueryResult {
-  return runAtOnce(startRange(query, source, range, options));
-}
-
 /** Like `evaluateInstant`, with pauses. */
 export function startInstant(
   query: Query,
@@ -60,19 +50,16 @@ export function startInstant(
   atMs: number,
   options: Partial<QueryOptions> = {},
 ): Evaluation {
-  const evaluator = new Evaluator(
-    source,
-    { startMs: atMs, endMs: atMs, stepMs: 0 },
-    { ...DEFAULT_QUERY_OPTIONS, ...options },
-  );
+  const times = { startMs: atMs, endMs: atMs, stepMs: 0 };
+  const evaluator = new Evaluator(source, times, { ...DEFAULT_QUERY_OPTIONS, ...options });
   return evaluate(query, evaluator, instantValue(evaluator, query.expression, atMs));
 }
 
-/** Like `evaluateRange`, with pauses. */
+/** Evaluates a query for a scalar or an instant vector at each step of a time range. Its step is at least 1 ms. The result is always a matrix. */
 export function startRange(
   query: Query,
   source: SeriesSource,
-  range: TimeRange,
+  range: QueryTimes,
   options: Partial<QueryOptions> = {},
 ): Evaluation {
   const evaluator = new Evaluator(source, range, { ...DEFAULT_QUERY_OPTIONS, ...options });
@@ -131,22 +118,8 @@ function textOf(expression: Expression): string {
   return inner.kind === 'string' ? inner.value : '';
 }
 
-/** The names of types in Prometheus' error messages. */
-const TYPE_NAMES: Readonly<Record<ValueType, string>> = {
-  matrix: 'range vector',
-  scalar: 'scalar',
-  string: 'string',
-  vector: 'instant vector',
-};
-
 function* rangeValue(evaluator: Evaluator, expression: Expression, range: QueryTimes): Sliced<QueryValue> {
   const steps = stepsBetween(range.startMs, range.endMs, range.stepMs);
-  const { maxPoints } = evaluator.options;
-  if (steps.count > maxPoints) {
-    const limit = maxPoints.toLocaleString('en-US');
-    const advice = 'Try decreasing the query resolution (?step=XX)';
-    throw new EvaluationError(`exceeded maximum resolution of ${limit} points per timeseries. ${advice}`, 'invalid');
-  }
   const type = valueTypeOf(expression);
   if (type === 'scalar') return matrixOfScalar(yield* evaluator.scalar(expression, steps), steps);
   if (type === 'vector') {
@@ -154,5 +127,71 @@ function* rangeValue(evaluator: Evaluator, expression: Expression, range: QueryT
     return yield* matrixOfVector(vector.list.hasMarked() ? yield* dropMarkedMetadata(vector) : vector, steps);
   }
   const expected = 'must be Scalar or instant Vector';
-  throw new EvaluationError(`invalid expression type "${TYPE_NAMES[type]}" for range query, ${expected}`, 'invalid');
+  throw new EvaluationError(`invalid expression type "${typeName(type)}" for range query, ${expected}`, 'invalid');
+}
+
+/** The only step of a vector as a result. */
+function* resultOfVector(vector: StepVector, timeMs: number): Sliced<VectorResult> {
+  const labels: Labels[] = [];
+  const values = new Float64Array(vector.length);
+  const add = (row: number, _: number, value: number): void => {
+    values[labels.push(vector.list.get(row).toLabels()) - 1] = value;
+  };
+  yield* vector.forEach(add, LABELS_COST);
+  return {
+    type: 'vector',
+    timeMs,
+    labels,
+    values: labels.length < values.length ? values.slice(0, labels.length) : values,
+  };
+}
+
+function matrixOfScalar(values: Float64Array, steps: Steps): MatrixResult {
+  return { type: 'matrix', series: [{ labels: {}, timesMs: timesOf(steps), values }] };
+}
+
+function* matrixOfVector(vector: StepVector, steps: Steps): Sliced<MatrixResult> {
+  const allTimes = timesOf(steps);
+  const series: MatrixSeries[] = [];
+  const addPart = (from: number, to: number): void => {
+    for (let row = from; row < to; row++) {
+      const values = vector.values.subarray(row * steps.count, (row + 1) * steps.count);
+      const present = vector.present.subarray(row * steps.count, (row + 1) * steps.count);
+      const isPresent = (_: number, step: number): boolean => present[step] === 1;
+      if (!present.includes(1)) continue;
+      const isComplete = !present.includes(0);
+      series.push({
+        labels: vector.list.get(row).toLabels(),
+        timesMs: isComplete ? allTimes : allTimes.filter(isPresent),
+        values: isComplete ? values : values.filter(isPresent),
+      });
+    }
+  };
+  yield* inParts(vector.budget, vector.length, addPart, LABELS_COST + steps.count);
+  return { type: 'matrix', series: yield* sortByLabels(series) };
+}
+
+function timesOf(steps: Steps): Float64Array {
+  return Float64Array.from({ length: steps.count }, (_, step) => timeOf(steps, step));
+}
+
+/** The samples of a range vector, for a query that consists of a range selector or a subquery. `samples`: a buffer for
+ *  those of one series. */
+function* matrixOfRange(range: RangeVector, budget: Budget, samples: SampleColumns): Sliced<MatrixResult> {
+  const series: MatrixSeries[] = [];
+  for (let row = 0; row < range.series.length; row++) {
+    samples.clear();
+    range.read(row, samples);
+    const { length } = samples;
+    if (length > 0) {
+      budget.hold(length);
+      series.push({
+        labels: range.series.get(row).toLabels(),
+        timesMs: samples.timesMs.slice(0, length),
+        values: samples.values.slice(0, length),
+      });
+    }
+    if (budget.needsPause(LABELS_COST + length)) yield;
+  }
+  return { type: 'matrix', series: yield* sortByLabels(series) };
 }

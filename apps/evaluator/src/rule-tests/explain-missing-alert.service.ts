@@ -1,9 +1,9 @@
 import type { Labels } from '@tocsin/labels/label-set';
 import type { Expression } from '@tocsin/promql/ast';
+import { valueTypeOf } from '@tocsin/promql/expressions';
 import { numberOfSample } from '@tocsin/promql/native-histogram';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { printExpression } from '@tocsin/promql/print-expression';
-import { valueTypeOf } from '@tocsin/promql/value-type';
 import type { Datasource } from '../datasource/datasource';
 import type { AlertingRule } from '../rules/rule-group';
 import { labelsKey, type RuleAlerts } from '../state/alert-state';

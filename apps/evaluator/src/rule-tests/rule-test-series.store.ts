@@ -3,7 +3,7 @@ import { formatFloat } from '@tocsin/go/number/format-float';
 import { labelSetText } from '@tocsin/labels/label-set';
 import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
-import { sortByLabels } from '@tocsin/promql-engine/vectors/sort-by-labels';
+import { sortByLabels } from '@tocsin/promql-engine/vectors/series-labels';
 import type { SeriesDescription, SeriesValue } from '@tocsin/promql/parse-series';
 import { seriesText } from '../datasource/datasource';
 import type { SeriesBatch, SeriesWriter, WriteResult } from '../recording/series-writer';
@@ -70,7 +70,7 @@ function append(samples: SampleColumns, timeMs: number, value: number | 'stale')
   }
   const existing = samples.values[last]!;
   if (value === 'stale' || (Object.is(existing, value) && !samples.isStale(last))) return null;
-  const values = `existing ${formatFloat(existing, 'g', -1, 64)}, new value ${formatFloat(value, 'g', -1, 64)}`;
+  const values = `existing ${formatFloat(existing)}, new value ${formatFloat(value)}`;
   return `duplicate sample for timestamp ${timeMs}; overrides not allowed: ${values}`;
 }
 
@@ -83,7 +83,7 @@ export function allSeriesText(series: MemorySeries): string {
       series.read(number, -Infinity, Infinity, samples);
       const lines = Array.from({ length: samples.length }, (_, at) => at)
         .filter((at) => !samples.isStale(at))
-        .map((at) => `${formatFloat(samples.values[at]!, 'g', -1, 64)} @[${samples.timesMs[at]}]`);
+        .map((at) => `${formatFloat(samples.values[at]!)} @[${samples.timesMs[at]}]`);
       return [`${seriesText(labels)} =>`, ...lines].join('\n');
     })
     .join('\n');

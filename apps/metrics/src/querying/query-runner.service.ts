@@ -1,12 +1,7 @@
+import { gauge } from '@tocsin/common/metrics/metric-definition';
+import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import type { Clock } from '@tocsin/common/time/clock';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
-import {
-  runEvaluation,
-  stoppable,
-  stoppedBecause,
-  type StoppedEvaluation,
-} from '@tocsin/promql-engine/run-evaluation.service';
-import { Turns } from './turns.service';
 
 export interface QueryLimits {
   /** Time of a query, ms. Default of the flag 120 000. */
@@ -91,7 +86,8 @@ export class QueryRunner {
     work: Sliced<Result>,
     signal: AbortSignal,
   ): Promise<Result | StoppedEvaluation> {
-    return runEvaluation(work, this.clock, deadlineMs, signal, () => this.turns.wait(false));
+    const pacing = { nowMs: () => this.clock.nowMs(), pause: () => this.turns.wait(false) };
+    return runInSlices(stoppable(work, this.clock, deadlineMs, signal), pacing);
   }
 
   /** Resolves when another query has ended, at the deadline, or when the signal is aborted. */
@@ -108,4 +104,76 @@ export class QueryRunner {
       this.waiting.add(end);
     });
   }
+}
+
+/** An evaluation that was not completed. */
+export interface StoppedEvaluation {
+  readonly ok: false;
+  readonly reason: 'canceled' | 'timeout';
+  readonly error: string;
+}
+
+/** Ends an evaluation at its deadline (epoch ms), or when the signal is aborted. */
+function* stoppable<Result>(
+  evaluation: Sliced<Result>,
+  clock: Clock,
+  deadlineMs: number,
+  signal: AbortSignal,
+): Sliced<Result | StoppedEvaluation> {
+  for (;;) {
+    const stopped = stoppedBecause('expression evaluation', clock, deadlineMs, signal);
+    if (stopped !== null) return stopped;
+    const step = evaluation.next();
+    if (step.done === true) return step.value;
+    yield;
+  }
+}
+
+/** Null if the evaluation may go on. `phase`: what it does. Source: Prometheus, `promql/engine.go`. */
+function stoppedBecause(
+  phase: string,
+  clock: Clock,
+  deadlineMs: number,
+  signal: AbortSignal,
+): StoppedEvaluation | null {
+  if (signal.aborted) return { ok: false, reason: 'canceled', error: `query was canceled in ${phase}` };
+  if (clock.nowMs() < deadlineMs) return null;
+  return { ok: false, reason: 'timeout', error: `query timed out in ${phase}` };
+}
+
+/** Lets long work take turns, so that messages and timers are handled after each slice, and not only after a slice of
+ *  every query. */
+class Turns {
+  private readonly rules: (() => void)[] = [];
+  private readonly others: (() => void)[] = [];
+  private isScheduled = false;
+
+  /** Resolves when it is this work's turn. Rules come before everything else. */
+  wait(isRule: boolean): Promise<void> {
+    return new Promise((resolve) => {
+      (isRule ? this.rules : this.others).push(resolve);
+      this.schedule();
+    });
+  }
+
+  private schedule(): void {
+    if (this.isScheduled || this.rules.length + this.others.length === 0) return;
+    this.isScheduled = true;
+    setImmediate(() => {
+      this.isScheduled = false;
+      (this.rules.shift() ?? this.others.shift())?.();
+      this.schedule();
+    });
+  }
+}
+
+export const queryingMetrics = {
+  active: gauge('prometheus_engine_queries', 'Queries of clients that run or wait.'),
+  limit: gauge('prometheus_engine_queries_concurrent_max', 'Queries of clients that can run at the same time.'),
+} as const;
+
+export function registerQueryingMetrics(registry: MetricsRegistry, runner: QueryRunner): void {
+  const metrics = registerMetrics(registry, queryingMetrics);
+  metrics.limit.set(runner.maxConcurrency);
+  registry.beforeScrape(() => metrics.active.set(runner.active));
 }

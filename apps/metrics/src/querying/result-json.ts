@@ -1,8 +1,6 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { formatFloat } from '@tocsin/go/number/format-float';
-import type { MatrixResult, MatrixSeries, QueryValue, VectorResult } from '@tocsin/promql-engine/query-result';
-import { TextWriter } from './text-writer';
-import { floatText, jsonText } from './value-text';
+import type { MatrixResult, QueryValue, VectorResult } from '@tocsin/promql-engine/query-result';
 
 /** Samples between two pauses: less than a millisecond. */
 const SAMPLES = 1000;
@@ -13,7 +11,7 @@ export function* resultJson(value: QueryValue): Sliced<readonly Uint8Array[]> {
   json.write(`{"resultType":"${value.type}","result":`);
   switch (value.type) {
     case 'scalar':
-      json.write(`[${value.timeMs / 1000},"${formatFloat(value.value, 'f', -1, 64)}"]`);
+      json.write(`[${value.timeMs / 1000},"${formatFloat(value.value, 'f')}"]`);
       break;
     case 'string':
       json.write(`[${value.timeMs / 1000},${jsonText(value.value)}]`);
@@ -51,42 +49,70 @@ function* writeVector({ timeMs, labels, values }: VectorResult, json: TextWriter
 }
 
 function* writeMatrix({ series }: MatrixResult, json: TextWriter): Sliced<void> {
-  let times: Times = { of: new Float64Array(), texts: null };
   json.write('[');
-  for (const [at, one] of series.entries()) {
-    if (times.of !== one.timesMs) times = { of: one.timesMs, texts: null };
-    else times.texts ??= Array.from(one.timesMs, timeText);
-    json.write(`${at === 0 ? '' : ','}{"metric":${jsonText(one.labels)},"values":[`);
-    yield* writeSamples(one, times.texts, json);
+  for (const [row, { labels, timesMs, values }] of series.entries()) {
+    json.write(`${row === 0 ? '' : ','}{"metric":${jsonText(labels)},"values":[`);
+    for (let from = 0; from < values.length; from += SAMPLES) {
+      json.write(samplesJson(timesMs, values, from, Math.min(from + SAMPLES, values.length)));
+      yield;
+    }
     json.write(']}');
   }
   json.write(']');
 }
 
-/** The series of a range query often share their times, whose texts are then created once. */
-interface Times {
-  readonly of: Float64Array;
-  /** Null for the first series with these times. */
-  texts: readonly string[] | null;
+function samplesJson(timesMs: Float64Array, values: Float64Array, from: number, to: number): string {
+  let text = '';
+  for (let at = from; at < to; at++)
+    text += `${at === 0 ? '' : ','}[${timesMs[at]! / 1000},"${floatText(values[at]!)}"]`;
+  return text;
 }
 
-function timeText(ms: number): string {
-  return `[${ms / 1000},"`;
+/** A float in the JSON of instant vectors and matrices, where it is a string. Source: Prometheus, `MarshalFloat`. */
+function floatText(value: number): string {
+  const size = Math.abs(value);
+  if (size >= 1e-6 && size < 1e21) return `${value}`;
+  if (value === 0) return Object.is(value, -0) ? '-0' : '0';
+  if (Number.isFinite(value)) return withLongExponent(`${value}`);
+  return Number.isNaN(value) ? 'NaN' : value > 0 ? '+Inf' : '-Inf';
 }
 
-function* writeSamples(
-  { timesMs, values }: MatrixSeries,
-  times: readonly string[] | null,
-  json: TextWriter,
-): Sliced<void> {
-  for (let from = 0; from < values.length; from += SAMPLES) {
-    const to = Math.min(from + SAMPLES, values.length);
-    let text = '';
-    for (let at = from; at < to; at++) {
-      const time = times === null ? timeText(timesMs[at]!) : times[at]!;
-      text += `${at === 0 ? '' : ','}${time}${floatText(values[at]!)}"]`;
-    }
-    json.write(text);
-    yield;
+/** Go writes at least two digits. */
+function withLongExponent(text: string): string {
+  return text.replace(/(?<=e[-+])(?=\d$)/, '0');
+}
+
+/** JSON in UTF-8. Bytes of strings that are not UTF-8 are lone surrogates here, and become U+FFFD as in Go: strict parsers refuse
+ *  the whole answer otherwise. */
+export function jsonText(value: unknown): string {
+  const json = JSON.stringify(value);
+  return json.includes('\\ud') ? JSON.stringify(value, wellFormed) : json;
+}
+
+function wellFormed(_: string, value: unknown): unknown {
+  return typeof value === 'string' ? value.toWellFormed() : value;
+}
+
+/** Texts are encoded in parts of this length, because V8 limits the length of a text. */
+const PART_LENGTH = 1 << 20;
+
+/** Collects a long text as bytes. */
+export class TextWriter {
+  private text = '';
+  private readonly parts: Uint8Array[] = [];
+
+  write(text: string): void {
+    this.text += text;
+    if (this.text.length >= PART_LENGTH) this.encode();
+  }
+
+  end(): readonly Uint8Array[] {
+    this.encode();
+    return this.parts;
+  }
+
+  private encode(): void {
+    this.parts.push(Buffer.from(this.text));
+    this.text = '';
   }
 }

@@ -1,15 +1,12 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import { OUTCOME } from '@tocsin/series-store/series-sink';
+import type { PageReader } from '../formats/page-reader';
 import { readPage } from '../formats/read-page';
-import type { SampleReader } from '../formats/sample-reader';
 import { DROPPED, KnownSeries, UNKNOWN } from '../ingesting/known-series';
-import { ReportSeries } from './report-series';
 import { storedLabels } from './sample-labels';
-import type { ScrapedPage } from './scrape.client';
-import { type ScrapeError, scrapeError } from './scrape-error';
-import type { ScrapeStore } from './scrape-store';
-import { countOthers, NO_SERIES, sameSeries, withoutPositions } from './page-series';
+import { ReportSeries, type ScrapeStore } from './scrape-store';
+import { type ScrapedPage, type ScrapeError, scrapeError } from './scrape.client';
 import type { ScrapeTarget } from './target-labels';
 
 export interface ScrapeOutcome {
@@ -51,8 +48,6 @@ const NO_PAGE = { refusedSeries: 0, stored: 0, scraped: 0, kept: 0, added: 0 };
 
 /** The series of a target: which there are, and which have ended. */
 export class TargetSeries {
-  private target: ScrapeTarget;
-  private settings: ScrapeConfig;
   private known: KnownSeries;
   /** Series that get a stale marker when a scrape does not have them. */
   private present = NO_SERIES;
@@ -64,12 +59,10 @@ export class TargetSeries {
   private lookUpAllMs = -Infinity;
 
   constructor(
-    target: ScrapeTarget,
-    settings: ScrapeConfig,
+    private target: ScrapeTarget,
+    private settings: ScrapeConfig,
     private readonly store: ScrapeStore,
   ) {
-    this.target = target;
-    this.settings = settings;
     this.known = new KnownSeries(store.sink);
     this.reports = new ReportSeries(store);
   }
@@ -191,7 +184,7 @@ export class TargetSeries {
 
   /** The number of the series of a line that is not known, `DROPPED`, or why the scrape fails. `UNKNOWN`: it does not
    *  exist, and there is no room for it. */
-  private findOrCreate(reader: SampleReader, mayCreate: boolean): number | ScrapeError {
+  private findOrCreate(reader: PageReader, mayCreate: boolean): number | ScrapeError {
     const labels = reader.labels();
     if (labels === null) return scrapeError(reader.error ?? 'invalid labels');
     const stored = storedLabels(labels, this.target.labels, this.settings);
@@ -237,4 +230,30 @@ function refusedOf(outcomes: ArrayLike<number>, length: number): RefusedSamples 
     else if (outcome === OUTCOME.tooOld || outcome === OUTCOME.tooNew) outOfBounds++;
   }
   return { duplicate, outOfOrder, outOfBounds };
+}
+
+/** The numbers of the series of a page, in its order. */
+type PageSeries = Uint32Array;
+
+const NO_SERIES: PageSeries = new Uint32Array();
+
+function sameSeries(a: PageSeries, b: PageSeries): boolean {
+  if (a.length !== b.length) return false;
+  for (let at = 0; at < a.length; at++) if (a[at] !== b[at]) return false;
+  return true;
+}
+
+/** How many of the series are not among the others. */
+function countOthers(series: PageSeries, others: PageSeries): number {
+  const known = new Set(others);
+  let count = 0;
+  for (const one of new Set(series)) if (!known.has(one)) count++;
+  return count;
+}
+
+/** `positions`: ascending. */
+function withoutPositions(series: PageSeries, positions: readonly number[]): PageSeries {
+  if (positions.length === series.length) return NO_SERIES;
+  const removed = new Set(positions);
+  return series.filter((_, at) => !removed.has(at));
 }

@@ -1,11 +1,9 @@
-import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import type { Sliced } from '@tocsin/common/time/slices';
-import type { Chunk } from '../chunks/chunk';
-import { decodeChunk } from '../chunks/chunk-codec';
+import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
+import { type Chunk, decodeChunk } from '../chunks/chunk-codec';
 import { ChunkLog, type ChunkPlace, NO_CHUNK } from '../chunks/chunk-log';
 import { withLength } from '../columns';
 import { HEAD_SAMPLES, Heads } from './heads';
-import { insertSample, mergeSamples } from './merge-samples';
 
 /** The newest samples stay in the head, so that most rules need no chunk: 5 minutes of samples every 15 seconds. */
 const RECENT_SAMPLES = 20;
@@ -33,7 +31,7 @@ export class SeriesSamples {
   private chunkSizes = new Uint8Array(0);
   private readonly late = new Map<number, SampleColumns>();
   private readonly waiting = new Map<number, Waiting>();
-  /** The key in `#waiting` for each row; 0: all its samples are here. */
+  /** The key in `waiting` for each row; 0: all its samples are here. */
   private waitingOf = new Uint32Array(0);
   private lastWaiting = 0;
   private readonly head = new SampleColumns(HEAD_SAMPLES);
@@ -152,10 +150,6 @@ export class SeriesSamples {
     this.rewrite(row, timeMs);
   }
 
-  remove(row: number): void {
-    this.reset(row);
-  }
-
   /** Releases the memory of older samples. Some of them can still be read. */
   removeBefore(timeMs: number): void {
     this.chunks.removeBefore(timeMs);
@@ -175,7 +169,8 @@ export class SeriesSamples {
     waiting.add();
   }
 
-  private reset(row: number): void {
+  /** Removes all samples. */
+  reset(row: number): void {
     this.heads.clear(row);
     this.lastMsOf[row] = -Infinity;
     this.lastChunks[row] = NO_CHUNK;
@@ -225,4 +220,39 @@ export class SeriesSamples {
     this.read(row, timeMs, timeMs, this.found);
     return this.found.length > 0;
   }
+}
+
+/** Inserts a sample of other columns by its time. */
+function insertSample(into: SampleColumns, from: SampleColumns, at: number): void {
+  const { length } = into;
+  const timeMs = from.timesMs[at]!;
+  let place = length;
+  while (place > 0 && into.timesMs[place - 1]! > timeMs) place--;
+  into.reserve(1);
+  into.timesMs.copyWithin(place + 1, place, length);
+  into.values.copyWithin(place + 1, place, length);
+  into.length = place;
+  into.appendFrom(from, at, at + 1);
+  into.length = length + 1;
+}
+
+const merged = new SampleColumns();
+
+/** Inserts the samples of `others` in a time range, both ends included, among those of `into` from index `start` on.
+ *  Both are ordered by time. */
+function mergeSamples(into: SampleColumns, start: number, others: SampleColumns, fromMs: number, toMs: number): void {
+  merged.clear();
+  let rest = start;
+  for (let other = 0; other < others.length && others.timesMs[other]! <= toMs; other++) {
+    const timeMs = others.timesMs[other]!;
+    if (timeMs < fromMs) continue;
+    let end = rest;
+    while (end < into.length && into.timesMs[end]! < timeMs) end++;
+    merged.appendFrom(into, rest, end);
+    merged.appendFrom(others, other, other + 1);
+    rest = end;
+  }
+  merged.appendFrom(into, rest, into.length);
+  into.length = start;
+  into.appendFrom(merged, 0, merged.length);
 }
