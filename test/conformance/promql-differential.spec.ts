@@ -1,7 +1,8 @@
 import { type Labels, labelSetText } from '@tocsin/labels/label-set';
-import { evaluateInstant, evaluateRange } from '@tocsin/promql-engine/evaluate-query';
+import { evaluateInstant } from '@tocsin/promql-engine/evaluate-query';
 import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import type { QueryResult } from '@tocsin/promql-engine/query-result';
+import { evaluateRange } from '@tocsin/promql-engine/testing/evaluate-text';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { afterAll, describe, expect, it } from 'vitest';
 import { Prometheus } from '../support/prometheus';

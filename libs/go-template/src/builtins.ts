@@ -1,48 +1,42 @@
 // The built-in functions of templates. Source: Go `text/template`.
+import { queryEscape } from '@tocsin/go/net/url';
+import { escapeHtml, escapeJs } from '@tocsin/go/text/escape';
+import { byteAt, byteLength, sliceBytes } from '@tocsin/go/text/strings';
 import {
   ANY,
   BOOL,
   goFunc,
   INT,
-  isAssignable,
   pointeeName,
   REFLECT,
   scalar,
   signature,
   STRING,
   typeOf,
+  UINT8,
   zeroOf,
-  isIntKind,
-  wrapInt,
 } from './basic-types';
 import type { Budget } from './budget';
 import { isAtMost, isEqual, isLess, negated } from './compare';
 import { indirect } from './fmt/print-value';
-import { sprint, sprintln } from './fmt/sprint';
-import { sprintf } from './fmt/sprintf';
-import { escapeHtml, escapeJs } from '@tocsin/go/text/escape';
-import { queryEscape } from '@tocsin/go/net/url';
-import { byteLength } from '@tocsin/go/text/strings';
-import { indexValue } from './index-slice';
+import { sprint, sprintf, sprintln } from './fmt/sprintf';
 import {
   Boxed,
-  type Slot,
-  isTrue,
   Failure,
-  GoFunc,
+  type GoFunc,
   GoList,
   GoMap,
-  type GoType,
+  isTrue,
   Scalar,
-  type ScalarType,
+  type Slot,
   textOf,
+  unbox,
   type Value,
 } from './value';
-import { canBeNil } from './validate-arg';
 
-const variadic = { isVariadic: true, mayFail: true };
+const variadic = { isVariadic: true };
 const anyNumber = signature([REFLECT, REFLECT], REFLECT, variadic);
-const compared = signature([REFLECT, REFLECT], BOOL, { mayFail: true });
+const compared = signature([REFLECT, REFLECT], BOOL);
 const printed = signature([ANY], STRING, { isVariadic: true });
 
 /** By name. `and`, `or`, `call`, `len` and `slice` are implemented by `PipelineCompiler` and have only types here. */
@@ -50,7 +44,7 @@ export const BUILTINS: ReadonlyMap<string, GoFunc> = new Map([
   ['and', goFunc(anyNumber, unreachable)],
   ['or', goFunc(anyNumber, unreachable)],
   ['call', goFunc(anyNumber, unreachable)],
-  ['len', goFunc(signature([REFLECT], INT, { mayFail: true }), unreachable)],
+  ['len', goFunc(signature([REFLECT], INT), unreachable)],
   ['not', goFunc(signature([REFLECT], BOOL), ([value = null]) => !isTrue(value))],
   ['index', goFunc(anyNumber, indexValue)],
   ['slice', goFunc(anyNumber, unreachable)],
@@ -100,38 +94,82 @@ export function lengthOf(slot: Slot): Value | Failure {
   return typeof plain === 'string' ? BigInt(byteLength(plain)) : new Failure(`len of type ${pointeeName(value)}`);
 }
 
-/** Calls a function value. `name`: its name in the template. */
-export function callValue(name: string, [func = null, ...args]: readonly Value[], budget: Budget): Value | Failure {
-  if (func === null) return new Failure('call of nil');
-  if (!(func instanceof GoFunc)) return new Failure(`non-function ${name} of type ${typeOf(func).name}`);
-  const { params, isVariadic } = func.type;
-  if (isVariadic && args.length < params.length - 1) {
-    return new Failure(`wrong number of args for ${name}: got ${args.length} want at least ${params.length - 1}`);
-  }
-  if (!isVariadic && args.length !== params.length) {
-    return new Failure(`wrong number of args for ${name}: got ${args.length} want ${params.length}`);
-  }
-  const prepared: Value[] = [];
-  for (const [place, arg] of args.entries()) {
-    const type = params[isVariadic ? Math.min(place, params.length - 1) : place] ?? ANY;
-    const value = prepareArg(arg, type);
-    if (value instanceof Failure) return new Failure(`arg ${place}: ${value.message}`);
-    prepared.push(value);
-  }
-  return func.call(prepared, budget);
+/** `call` always fails, because no value is a function. `name`: that of the value in the template. */
+export function callValue(name: string, [value = null]: readonly Value[]): Failure {
+  return new Failure(value === null ? 'call of nil' : `non-function ${name} of type ${typeOf(value).name}`);
 }
 
-function prepareArg(value: Value, type: GoType): Value | Failure {
-  if (value === null) {
-    return canBeNil(type) ? zeroOf(type) : new Failure(`value is nil; should be of type ${type.name}`);
+// `index` and `slice`. Source: Go `text/template`.
+
+/** Source: Go `index`. Several indexes are applied one after another. */
+function indexValue([item = null, ...indexes]: readonly Value[]): Value | Failure {
+  if (item === null) return new Failure('index of untyped nil');
+  let found: Value = item;
+  for (const index of indexes) {
+    const next = indexOnce(found, index);
+    if (next instanceof Failure) return next;
+    found = next;
   }
-  const from = typeOf(value);
-  if (isAssignable(from, type)) return value;
-  const plain = value instanceof Scalar ? value.value : value;
-  if (typeof plain === 'bigint' && isIntType(type)) return scalar(type, wrapInt(plain, type.kind));
-  return new Failure(`value has type ${from.name}; should be ${type.name}`);
+  return found;
 }
 
-function isIntType(type: GoType): type is ScalarType {
-  return isIntKind(type.kind);
+function indexOnce(item: Value, index: Value): Value | Failure {
+  if (item === null) return new Failure('index of nil pointer');
+  const text = textIn(item);
+  if (item instanceof GoMap) return mapItem(item, index);
+  if (text === null && !(item instanceof GoList)) return new Failure(`can't index item of type ${pointeeName(item)}`);
+  const length = item instanceof GoList ? item.items.length : byteLength(text ?? '');
+  const place = placeOf(index, length);
+  if (place instanceof Failure) return place;
+  if (item instanceof GoList) {
+    return place < length ? (item.items[place] ?? null) : new Failure('reflect: slice index out of range');
+  }
+  if (place >= length) return new Failure('reflect: string index out of range');
+  return scalar(UINT8, BigInt(byteAt(text ?? '', place)));
+}
+
+function mapItem(map: GoMap, key: Value): Value | Failure {
+  if (key === null) return new Failure('value is nil; should be of type string');
+  if (typeof key !== 'string') return new Failure(`value has type ${typeOf(key).name}; should be string`);
+  return map.get(key) ?? zeroOf(map.type.elem);
+}
+
+/** Source: Go `slice`. As there, indexes of type `interface {}` are errors. A third index only matters for errors. */
+export function sliceValue([slot = null, ...indexes]: readonly Slot[]): Value | Failure {
+  const item = unbox(slot);
+  if (item === null) return new Failure('slice of untyped nil');
+  if (indexes.length > 3) return new Failure(`too many slice indexes: ${indexes.length}`);
+  const text = textIn(item);
+  if (text !== null && indexes.length === 3) return new Failure('cannot 3-index slice a string');
+  if (text === null && !(item instanceof GoList)) return new Failure(`can't slice item of type ${pointeeName(item)}`);
+  const length = item instanceof GoList ? item.items.length : byteLength(text ?? '');
+  const places = [0, length];
+  for (const [position, index] of indexes.entries()) {
+    const place = index instanceof Boxed ? badIndex('interface {}') : placeOf(index, length);
+    if (place instanceof Failure) return place;
+    places[position] = place;
+  }
+  const [from = 0, to = length, capacity] = places;
+  if (from > to) return new Failure(`invalid slice index: ${from} > ${to}`);
+  if (capacity !== undefined && to > capacity) return new Failure(`invalid slice index: ${to} > ${capacity}`);
+  if (item instanceof GoList) return new GoList(item.type, item.items.slice(from, to));
+  const part = sliceBytes(text ?? '', from, to);
+  return item instanceof Scalar ? scalar(item.type, part) : part;
+}
+
+function placeOf(index: Value, length: number): number | Failure {
+  if (index === null) return new Failure('cannot index slice/array with nil');
+  const plain = index instanceof Scalar ? index.value : index;
+  if (typeof plain !== 'bigint') return badIndex(typeOf(index).name);
+  return plain < 0n || plain > length ? new Failure(`index out of range: ${plain}`) : Number(plain);
+}
+
+function badIndex(type: string): Failure {
+  return new Failure(`cannot index slice/array with type ${type}`);
+}
+
+/** The text of a string value; null for others. */
+function textIn(item: Value): string | null {
+  const plain = item instanceof Scalar ? item.value : item;
+  return typeof plain === 'string' ? plain : null;
 }

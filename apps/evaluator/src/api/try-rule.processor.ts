@@ -86,5 +86,5 @@ function triedRuleView(rule: Rule, result: DatasourceResult, outcome: EvaluatedR
 }
 
 function valueText(value: number | NativeHistogram): string {
-  return typeof value === 'number' ? formatFloat(value, 'e', -1, 64) : histogramText(value);
+  return typeof value === 'number' ? formatFloat(value, 'e', -1) : histogramText(value);
 }

@@ -1,47 +1,31 @@
-import type { Labels } from '@tocsin/labels/label-set';
-import type { SeriesSink } from '@tocsin/series-store/series-sink';
-import { allPoints, isHistogram, type Metric } from '../formats/metric-family';
+import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import { OUTCOME, type Outcome, SampleBatch, type SeriesSink } from '@tocsin/series-store/series-sink';
+import { samplesOf } from '../formats/metric-family';
 import { floatLabel } from '../formats/sample-value';
 import type { GroupMetric } from './pushed-group';
 
 /** The series of a group in the store, with their current values. */
 export interface PushedSeries {
-  /** By the ids of the metrics. */
-  readonly byMetric: ReadonlyMap<string, MetricSeries>;
   /** By series. */
   readonly values: ReadonlyMap<number, number>;
   /** Whether the store had room for all series. Otherwise the new ones are missing. */
   readonly isComplete: boolean;
 }
 
-interface MetricSeries {
-  readonly metric: Metric;
-  readonly series: readonly number[];
-}
-
-/** The series of a group. Those of metrics that it had before are known. */
-export function findOrCreateSeries(
-  metrics: readonly GroupMetric[],
-  before: PushedSeries | undefined,
-  sink: SeriesSink,
-): PushedSeries {
-  const byMetric = new Map<string, MetricSeries>();
+/** The series of a group. */
+export function findOrCreateSeries(metrics: readonly GroupMetric[], sink: SeriesSink): PushedSeries {
   const values = new Map<number, number>();
   let isComplete = true;
-  for (const groupMetric of metrics) {
-    const { id, metric } = groupMetric;
-    const known = before?.byMetric.get(id);
-    const isKnown = known && haveSamePoints(known.metric, metric) && known.series.every((number) => sink.has(number));
-    const series = isKnown ? known.series : seriesLabels(groupMetric).map((labels) => sink.seriesOf(labels));
-    if (hasNoNull(series)) byMetric.set(id, { metric, series });
-    else isComplete = false;
-    for (const [at, value] of valuesOf(groupMetric).entries()) {
-      const number = series[at] ?? null;
+  for (const { name, type, labels, metric } of metrics) {
+    for (const { suffix, point, value } of samplesOf(metric, type)) {
+      const pointLabel = point && { [point[0]]: floatLabel(String(point[1])) };
+      const series = sink.seriesOf({ ...labels, __name__: name + suffix, ...pointLabel });
+      if (series === null) isComplete = false;
       // Metrics that differ only in labels without value are one series. The first counts.
-      if (number !== null && !values.has(number)) values.set(number, value);
+      else if (!values.has(series)) values.set(series, value);
     }
   }
-  return { byMetric, values, isComplete };
+  return { values, isComplete };
 }
 
 /** Whether the store has all series of a group. It removes those without recent samples. */
@@ -51,34 +35,58 @@ export function hasAll(sink: SeriesSink, { values, isComplete }: PushedSeries): 
   return true;
 }
 
-function hasNoNull(series: readonly (number | null)[]): series is readonly number[] {
-  return !series.includes(null);
+/** Writes the values of pushed groups to the series store. What fails is written again at the next interval. */
+export class GroupWriter {
+  private readonly batch = new SampleBatch();
+  private readonly failure;
+
+  constructor(
+    private readonly sink: SeriesSink,
+    log: Log,
+  ) {
+    this.failure = onReasonChange(log);
+  }
+
+  /** Writes the values of a group that changed, and stale markers for the series that it no longer has. */
+  replace(before: PushedSeries | undefined, after: PushedSeries | undefined, nowMs: number): void {
+    this.batch.clear();
+    for (const series of before?.values.keys() ?? []) {
+      if (!after?.values.has(series) && this.sink.has(series)) this.batch.addStale(series, nowMs);
+    }
+    if (after) this.add(after, nowMs);
+    this.append();
+  }
+
+  writeAll(groups: Iterable<PushedSeries>, nowMs: number): void {
+    this.batch.clear();
+    for (const group of groups) this.add(group, nowMs);
+    this.append();
+  }
+
+  private add({ values }: PushedSeries, nowMs: number): void {
+    for (const [series, value] of values) this.batch.add(series, nowMs, value);
+  }
+
+  private append(): void {
+    const batch = this.batch;
+    if (batch.length === 0) return;
+    const result = this.sink.append(batch, 'own');
+    if (!result.ok) return this.failure.failed('Pushed metrics cannot be written to the series store', result.reason);
+    this.failure.recovered('Pushed metrics are written to the series store again');
+    const late = laterDuplicates(batch, result.outcomes);
+    if (late !== null) this.sink.append(late, 'own');
+  }
 }
 
-/** The series of a metric. The order is that of `valuesOf`. */
-function seriesLabels({ name, type, labels, metric }: GroupMetric): Labels[] {
-  if (!('points' in metric)) return [{ ...labels, __name__: name }];
-  const isBuckets = isHistogram(type);
-  const pointName = isBuckets ? `${name}_bucket` : name;
-  return [
-    ...allPoints(metric, type).map(([at]) => ({
-      ...labels,
-      __name__: pointName,
-      [isBuckets ? 'le' : 'quantile']: floatLabel(String(at)),
-    })),
-    { ...labels, __name__: `${name}_sum` },
-    { ...labels, __name__: `${name}_count` },
-  ];
-}
-
-function valuesOf({ metric, type }: GroupMetric): number[] {
-  if (!('points' in metric)) return [metric.value];
-  const values = allPoints(metric, type).map(([, value]) => value);
-  values.push(metric.sum, metric.count);
-  return values;
-}
-
-function haveSamePoints(a: Metric, b: Metric): boolean {
-  if (!('points' in a) || !('points' in b)) return 'points' in a === 'points' in b;
-  return a.points.length === b.points.length && a.points.every(([at], index) => at === b.points[index]![0]);
+/** The samples of series that changed before in the same millisecond, one millisecond later; null if there are none. */
+function laterDuplicates({ series, samples, length }: SampleBatch, outcomes: ArrayLike<Outcome>): SampleBatch | null {
+  let late: SampleBatch | null = null;
+  for (let at = 0; at < length; at++) {
+    if (outcomes[at] !== OUTCOME.duplicate) continue;
+    late ??= new SampleBatch();
+    const timeMs = samples.timesMs[at]! + 1;
+    if (samples.isStale(at)) late.addStale(series[at]!, timeMs);
+    else late.add(series[at]!, timeMs, samples.values[at]!);
+  }
+  return late;
 }

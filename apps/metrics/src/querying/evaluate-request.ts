@@ -1,10 +1,10 @@
 import type { PrometheusErrorType } from '@tocsin/api/rules';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { formatDuration } from '@tocsin/go/time/duration';
-import { parseExpression } from '@tocsin/promql/parse-expression';
 import { type Evaluation, startInstant, startRange } from '@tocsin/promql-engine/evaluate-query';
 import type { FailureReason, QueryResult, QueryValue } from '@tocsin/promql-engine/query-result';
-import type { RequestParameters } from '../requests/request-parameters';
+import { parseExpression } from '@tocsin/promql/parse-expression';
+import type { RequestParameters } from '../requests/requests';
 import { type Answer, badData, badParameter, failure, type Failure, type Job } from './answer';
 import { readDuration, readLimit, readOptionalTime, readTime } from './parameter-values';
 import type { QueryContext } from './query-context';
@@ -46,8 +46,7 @@ export function rangeQuery(parameters: RequestParameters, context: QueryContext)
   }
   const range = { startMs: start.value, endMs: end.value, stepMs: Math.max(1, Math.floor(step.value)) };
   return queryJob(parameters, context, limit.value, (query, options) => {
-    // One point more than steps: both ends count.
-    return startRange(query, context.source, range, { ...options, maxPoints: MAX_POINTS + 1 });
+    return startRange(query, context.source, range, options);
   });
 }
 

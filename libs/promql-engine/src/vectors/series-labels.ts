@@ -1,6 +1,14 @@
+import { type Sliced, sortedInSlices } from '@tocsin/common/time/slices';
 import { quote } from '@tocsin/go/text/quote';
-import { compareSeriesLabels, isValidLabelName, type Labels, labelValue, sortedNames } from '@tocsin/labels/label-set';
-import { EvaluationError } from '../evaluation-error';
+import {
+  compareLabelTexts,
+  isValidLabelName,
+  type Labels,
+  labelTexts,
+  labelValue,
+  sortedNames,
+} from '@tocsin/labels/label-set';
+import { EvaluationError } from '../query-result';
 import type { SeriesSource } from '../series-source';
 
 export const METRIC_NAME = '__name__';
@@ -17,19 +25,15 @@ type Metadata = 'kept' | 'removed at the end' | 'removed';
 
 /** The labels of one series. Those of a source are read from it only when they are needed. Never changes. */
 export class SeriesLabels {
-  private readonly source: SeriesSource | null;
-  private readonly series: number;
-  private readonly metadata: Metadata;
-  /** Null until all labels are needed. */
-  private labels: Labels | null;
   private knownKey: string | null = null;
 
-  private constructor(source: SeriesSource | null, series: number, labels: Labels | null, metadata: Metadata) {
-    this.source = source;
-    this.series = series;
-    this.labels = labels;
-    this.metadata = metadata;
-  }
+  private constructor(
+    private readonly source: SeriesSource | null,
+    private readonly series: number,
+    /** Null until all labels are needed. */
+    private labels: Labels | null,
+    private readonly metadata: Metadata,
+  ) {}
 
   static of(labels: Labels): SeriesLabels {
     return new SeriesLabels(null, -1, labels, 'kept');
@@ -148,11 +152,6 @@ function keyOfTexts(texts: readonly string[]): string {
   return JSON.stringify(texts);
 }
 
-/** Source: Prometheus `labels.Compare`. */
-export function compareSeries(a: SeriesLabels, b: SeriesLabels): number {
-  return compareSeriesLabels(a.toLabels(), b.toLabels());
-}
-
 /** `{name="value", …}`; unusual names are quoted. Source: Prometheus `Labels.String`. */
 export function labelsText(series: SeriesLabels): string {
   const labels = series.toLabels();
@@ -160,4 +159,15 @@ export function labelsText(series: SeriesLabels): string {
     return `${isValidLabelName(name, 'classic') ? name : quote(name)}=${quote(labels[name]!)}`;
   });
   return `{${pairs.join(', ')}}`;
+}
+
+/** Series between two pauses. */
+const SERIES = 500;
+
+/** Sorts series in the order of `compareSeriesLabels`, and sorts the names of each label set only once. */
+export function* sortByLabels<T extends { readonly labels: Labels }>(series: readonly T[]): Sliced<T[]> {
+  const entries: { readonly entry: T; readonly texts: readonly string[] }[] = [];
+  for (const entry of series) if (entries.push({ entry, texts: labelTexts(entry.labels) }) % SERIES === 0) yield;
+  const sorted = yield* sortedInSlices(entries, (a, b) => compareLabelTexts(a.texts, b.texts));
+  return sorted.map(({ entry }) => entry);
 }
