@@ -9,7 +9,7 @@ import { testFolder } from '@tocsin/common/testing/test-folder';
 import { pause } from '@tocsin/common/time/slices';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { AppendedFile } from './disk/part-files.store';
+import { AppendedFile } from './disk/stored-parts.store';
 import { type Origin, OUTCOME, SampleBatch } from './series-sink';
 import { openSeriesStore, type SeriesStore, type SeriesStoreOptions } from './series-store.service';
 import { type SamplesOfSeries, storedSamples } from './testing/stored-samples';

@@ -3,9 +3,8 @@ import type { Clock, Timer } from '@tocsin/common/time/clock';
 import { MAX_AHEAD_MS, OUTCOME, type SampleBatch } from '../series-sink';
 import type { LogPosition } from './log-follower.client';
 import { type LogState, LogWriter } from './log-writer';
-import type { AppendedFile } from './part-files.store';
 import type { LabelPairs } from './series-table';
-import type { Part, StoredParts } from './stored-parts.store';
+import type { AppendedFile, Part, StoredParts } from './stored-parts.store';
 
 /** A full log is read into memory when it is compressed, bytes. */
 const MAX_LOG_BYTES = 128 * 1_024 * 1_024;

@@ -1,9 +1,22 @@
-import { closeSync, fsyncSync, openSync, readdirSync, renameSync, rmSync, statfsSync, statSync } from 'node:fs';
+import {
+  closeSync,
+  fdatasync,
+  fstatSync,
+  fsyncSync,
+  ftruncateSync,
+  openSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statfsSync,
+  statSync,
+  writeSync,
+} from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { runInSlices } from '@tocsin/common/time/slices';
 import { packLog } from './pack-log';
-import type { AppendedFile, PartFiles, PartKind } from './part-files.store';
 
 /** Samples that arrived in about 15 minutes, as a log, as chunks, or as both while somebody still reads the log. */
 export interface Part {
@@ -194,4 +207,55 @@ export class PartFiles {
 export function freeBytesOf(folder: string): number {
   const { bavail, bsize } = statfsSync(folder);
   return bavail * bsize;
+}
+
+const syncData = promisify(fdatasync);
+
+/** A file that only grows. */
+export class AppendedFile {
+  private readonly file: number;
+  private writtenBytes: number;
+  private synced = Promise.resolve();
+
+  constructor(path: string) {
+    this.file = openSync(path, 'a');
+    this.writtenBytes = statSync(path).size;
+  }
+
+  get size(): number {
+    return this.writtenBytes;
+  }
+
+  /** Appends all of it or nothing. Throws if the disk is full or fails. */
+  append(bytes: Buffer): void {
+    try {
+      for (let written = 0; written < bytes.length;) {
+        written += writeSync(this.file, bytes, written, bytes.length - written);
+      }
+      this.writtenBytes += bytes.length;
+    } catch (error) {
+      this.removeRest();
+      throw error;
+    }
+  }
+
+  /** Removes the half of a record, which readers would have to skip. */
+  private removeRest(): void {
+    try {
+      ftruncateSync(this.file, this.writtenBytes);
+    } catch {
+      this.writtenBytes = fstatSync(this.file).size;
+    }
+  }
+
+  /** Resolves when everything that was appended before is on disk, not only in the memory of the operating system. */
+  sync(): Promise<void> {
+    const next = (): Promise<void> => syncData(this.file);
+    // One after the other, so that none is running when the file is closed.
+    return (this.synced = this.synced.then(next, next));
+  }
+
+  close(): void {
+    closeSync(this.file);
+  }
 }
