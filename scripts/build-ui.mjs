@@ -1,10 +1,9 @@
 // Builds the web page into dist/ui/ and compresses each file once, instead of for each request.
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 import { build } from 'vite';
+import { root } from './lib/process.mjs';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
 const folder = `${root}dist/ui/`;
 
 await build({ configFile: `${root}apps/ui/vite.config.ts`, logLevel: 'warn' });

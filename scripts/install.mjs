@@ -1,7 +1,8 @@
 // Installs the packages, as far as that is needed. This is the only script that runs on an older Node.js, such as 20.
+// With `--build`, which needs Node.js 24, it also builds the program.
 import { rmSync } from 'node:fs';
 import { fail, root, run } from './lib/process.mjs';
-import { ensureInstalled } from './lib/setup.mjs';
+import { build, ensureInstalled } from './lib/setup.mjs';
 
 await ensureInstalled();
 
@@ -11,3 +12,5 @@ if ((await run(installedNode, ['--version'])).code !== 0) {
   rmSync(installedNode, { force: true });
   if (parseInt(process.versions.node) < 24) fail('Tocsin needs Node.js 24 or newer: please install it.');
 }
+
+if (process.argv[2] === '--build') await build();

@@ -5,9 +5,8 @@ import { join, relative } from 'node:path';
 import { root } from './lib/process.mjs';
 import { build } from './lib/setup.mjs';
 import { assembleApplication, ARCHITECTURES } from './package/application.mjs';
-import { buildArchive } from './package/archive.mjs';
+import { buildArchive, buildNpmPackage } from './package/archives.mjs';
 import { buildDebianPackage } from './package/debian.mjs';
-import { buildNpmPackage } from './package/npm.mjs';
 
 await build();
 

@@ -3,7 +3,7 @@
 set -eu
 checkout=$(cd "$(dirname "$0")/.." && pwd -P)
 
-sh "$checkout/scripts/run.sh" node "$checkout/scripts/prepare.mjs"
+sh "$checkout/scripts/run.sh" node "$checkout/scripts/install.mjs" --build
 
 # npm changes to the folder of the checkout. Relative paths in flags refer to the folder where npm was called.
 cd "${INIT_CWD:-.}"

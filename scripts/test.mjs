@@ -4,9 +4,8 @@
 import { chmodSync, mkdtempSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { endProcessesWith } from './lib/end-processes.mjs';
 import { run } from './lib/process.mjs';
-import { provideServers } from './lib/servers.mjs';
+import { endProcessesWith, provideServers } from './lib/servers.mjs';
 import { build } from './lib/setup.mjs';
 import { TestResults } from './lib/test-results.mjs';
 
@@ -82,7 +81,7 @@ async function runTests(files) {
   const report = join(scratch, 'report.json');
   rmSync(report, { force: true });
   const chosen = projects.flatMap((name) => ['--project', name]);
-  const reporters = ['--reporter=default', '--reporter=./scripts/lib/test-reporter.mjs'];
+  const reporters = ['--reporter=default', '--reporter=./scripts/lib/test-results.mjs'];
   const options = { show: true, env: { ...env, TOCSIN_TEST_REPORT: report } };
   const { code } = await vitest(['run', ...reporters, ...chosen, ...files], options);
   return new TestResults(readJson(report), code);

@@ -1,21 +1,22 @@
-// Finds, installs and starts the servers that tests need.
+// Finds, installs and starts the servers that tests need, and ends what they leave behind.
 import { spawn } from 'node:child_process';
-import { accessSync, constants, existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { connect, createServer } from 'node:net';
+import { accessSync, constants, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { run } from './process.mjs';
 
-/** `programs`: the names of each program, which differ between distributions. `package`: the Debian package. `files`: others that
- *  it installs. */
+/** Names of programs that differ between distributions. */
+const REDIS = ['redis-server', 'valkey-server'];
+const ALERTMANAGER = ['prometheus-alertmanager', 'alertmanager'];
+const CHROMIUM = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
+
+/** `programs`: the names of each program. `package`: the Debian package. `files`: others that it installs. */
 const needed = [
-  { what: 'Redis', package: 'redis-server', programs: [['redis-server', 'valkey-server']] },
+  { what: 'Redis', package: 'redis-server', programs: [REDIS] },
   { what: 'Prometheus', package: 'prometheus', programs: [['prometheus'], ['promtool']] },
-  {
-    what: 'Alertmanager',
-    package: 'prometheus-alertmanager',
-    programs: [['prometheus-alertmanager', 'alertmanager'], ['amtool']],
-  },
+  { what: 'Alertmanager', package: 'prometheus-alertmanager', programs: [ALERTMANAGER, ['amtool']] },
   { what: 'Pushgateway', package: 'prometheus-pushgateway', programs: [['prometheus-pushgateway']] },
   {
     what: "Prometheus' client for Python",
@@ -24,11 +25,7 @@ const needed = [
     files: ['/usr/lib/python3/dist-packages/prometheus_client/__init__.py'],
   },
   { what: 'VictoriaMetrics', package: 'victoria-metrics', programs: [['victoria-metrics']] },
-  {
-    what: 'Chromium',
-    package: 'chromium',
-    programs: [['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable']],
-  },
+  { what: 'Chromium', package: 'chromium', programs: [CHROMIUM] },
   // Makes the empty system on which packages are installed.
   { what: 'debootstrap', package: 'debootstrap', programs: [['debootstrap']] },
   { what: 'ip', package: 'iproute2', programs: [['ip']] },
@@ -51,15 +48,15 @@ export async function provideServers() {
   }
 
   const env = {};
-  const redisServer = find(['redis-server', 'valkey-server']);
+  const redisServer = find(REDIS);
   if (redisUrl) env.TOCSIN_TEST_REDIS_URL = redisUrl;
   else if (redisServer) env.TOCSIN_TEST_REDIS_URL = await startRedis(redisServer);
   for (const [name, programs] of [
     ['TOCSIN_TEST_PROMETHEUS', ['prometheus']],
     ['TOCSIN_TEST_PROMTOOL', ['promtool']],
-    ['TOCSIN_TEST_ALERTMANAGER', ['prometheus-alertmanager', 'alertmanager']],
+    ['TOCSIN_TEST_ALERTMANAGER', ALERTMANAGER],
     ['TOCSIN_TEST_AMTOOL', ['amtool']],
-    ['TOCSIN_TEST_CHROMIUM', ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable']],
+    ['TOCSIN_TEST_CHROMIUM', CHROMIUM],
   ]) {
     const path = find(programs);
     if (path) env[name] = path;
@@ -110,19 +107,16 @@ async function startRedis(program) {
   const folder = mkdtempSync(join(tmpdir(), 'tocsin-redis-'));
   const port = await freePort();
   const args = ['--port', `${port}`, '--bind', '127.0.0.1', '--save', '', '--appendonly', 'no', '--dir', folder];
-  const server = spawn(program, [...args, '--maxmemory-policy', 'noeviction'], { stdio: 'ignore' });
-  let exited = false;
-  server.on('error', () => (exited = true)).on('exit', () => (exited = true));
+  const server = spawn(program, [...args, '--maxmemory-policy', 'noeviction'], { stdio: ['ignore', 'pipe', 'ignore'] });
   process.on('exit', () => {
-    if (!exited) server.kill('SIGKILL');
+    server.kill('SIGKILL');
     rmSync(folder, { recursive: true, force: true });
   });
-  for (let tries = 0; tries < 100; tries++) {
-    if (exited) throw new Error(`${program} exited right after its start on port ${port}`);
-    if (await answers(port)) return `redis://127.0.0.1:${port}`;
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
-  throw new Error(`${program} does not answer on port ${port}`);
+  await new Promise((resolve, reject) => {
+    createInterface(server.stdout).on('line', (line) => line.includes('Ready to accept connections') && resolve());
+    server.on('error', reject).on('exit', () => reject(new Error(`${program} exited at its start on port ${port}`)));
+  });
+  return `redis://127.0.0.1:${port}`;
 }
 
 function freePort() {
@@ -135,13 +129,18 @@ function freePort() {
   });
 }
 
-function answers(port) {
-  return new Promise((resolve) => {
-    const socket = connect(port, '127.0.0.1', () => socket.write('PING\r\n'));
-    const end = (answer) => {
-      socket.destroy();
-      resolve(answer);
-    };
-    socket.on('data', (data) => end(data.toString().startsWith('+PONG'))).on('error', () => end(false));
-  });
+/**
+ * Kills every process that was started with this in its environment: a worker that is killed cannot end the servers and browsers it
+ * started. Works only on Linux; elsewhere it does nothing.
+ * @param {string} setting such as `TMPDIR=/tmp/tocsin-test-x1`
+ */
+export function endProcessesWith(setting) {
+  const pids = existsSync('/proc') ? readdirSync('/proc').map(Number).filter(Number.isInteger) : [];
+  for (const pid of pids) {
+    try {
+      if (readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0').includes(setting)) process.kill(pid, 'SIGKILL');
+    } catch {
+      // It has ended, or belongs to somebody else.
+    }
+  }
 }

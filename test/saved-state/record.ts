@@ -26,7 +26,7 @@ import {
   statusWhileRecording,
 } from './scenario';
 
-/** Records the state that a built program leaves behind. Run by `scripts/record-state.mjs` in the checkout's folder. */
+/** Records the state that a built program leaves behind. Run by `npm run record-state` in the checkout's folder. */
 async function main([program = 'bin/tocsin', version = '']: readonly string[]): Promise<void> {
   const folder = `test/saved-state/${version}`;
   mkdirSync(folder, { recursive: true });

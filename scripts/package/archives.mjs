@@ -1,8 +1,32 @@
+// The packages that are plain archives: the application for Linux, and the package for npm.
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../lib/process.mjs';
+import { commitTime } from '../lib/revision.mjs';
 import { copyProgram, manifest, runtimeDependencies } from './application.mjs';
+
+/** Options of GNU tar, so that the same files give the same archive. */
+const SAME_EACH_TIME = [
+  '--sort=name',
+  '--owner=0',
+  '--group=0',
+  '--numeric-owner',
+  '--mode=u+rw,go=rX',
+  `--mtime=@${commitTime()}`,
+];
+
+/** Packs the application into `tocsin-VERSION-linux-ARCHITECTURE.tar.gz`, whose folder contains the command `tocsin`. */
+export async function buildArchive(application, architecture, output) {
+  const name = `tocsin-${manifest.version}-linux-${architecture}`;
+  const path = `${output}/${name}.tar.gz`;
+  symlinkSync('bin/tocsin', `${application}/tocsin`);
+  // `flags=r`: links keep their targets.
+  const names = ['--transform', `flags=r;s,^\\.,${name},`];
+  const target = ['--use-compress-program=gzip -n', '-cf', path];
+  execFileSync('tar', [...SAME_EACH_TIME, ...names, ...target, '-C', application, '.']);
+  return path;
+}
 
 /** Packs the program into `tocsin-VERSION.tgz`. npm installs the packages that are not bundled, for any platform. */
 export async function buildNpmPackage(scratch, output) {

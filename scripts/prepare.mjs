@@ -1,4 +1,0 @@
-// Builds the program, as far as that is needed.
-import { build } from './lib/setup.mjs';
-
-await build();

@@ -1,0 +1,43 @@
+// `npm run bench`, `conformance`, `model` and `record-state`: bundles one of these programs in test/, and runs it.
+import { build } from 'esbuild';
+import { execFileSync } from 'node:child_process';
+import { basename } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { fail, root } from './lib/process.mjs';
+
+/** The file that runs, then those that it starts as processes. */
+const TOOLS = {
+  bench: ['main', 'counting-sink', 'stub-store', 'scrape-targets'].map((name) => `test/bench/${name}.ts`),
+  conformance: ['test/conformance/main.ts'],
+  model: ['test/model/main.ts'],
+  'record-state': ['test/saved-state/record.ts'],
+};
+
+// The other arguments are the tool's.
+const [name] = process.argv.splice(2, 1);
+const entryPoints = TOOLS[name];
+const outdir = `${root}node_modules/.cache/tocsin-${name}`;
+
+await build({
+  absWorkingDir: root,
+  entryPoints,
+  outdir,
+  outExtension: { '.js': '.mjs' },
+  bundle: true,
+  format: 'esm',
+  platform: 'node',
+  target: 'node24',
+  packages: 'external',
+  loader: { '.lua': 'text' },
+  sourcemap: 'inline',
+  logLevel: 'warning',
+});
+
+// A bundle cannot find the program relative to its own file.
+process.env.TOCSIN_PROGRAM ??= `${root}bin/tocsin`;
+if (name === 'record-state') {
+  const program = (process.argv[2] ??= process.env.TOCSIN_PROGRAM);
+  const [, version] = /version (\S+)/.exec(execFileSync(program, ['--version'], { encoding: 'utf8' })) ?? [];
+  process.argv[3] = version ?? fail(`${program} --version names no version`);
+}
+await import(pathToFileURL(`${outdir}/${basename(entryPoints[0], '.ts')}.mjs`).href);
