@@ -149,7 +149,7 @@ describe('evaluators that share a Redis', () => {
   it.each([2, 3])(
     'neither lose nor repeat alerts, and keep `for`, if one of %i is killed or hangs during any write',
     async (size) => {
-      const random = seededRandom(`cuts of ${size} evaluators`);
+      const random = seededRandom(`cuts of ${size} evaluators`, size);
       const redis = await started.add(startRedis());
       const datasource = await started.add(FakeQueryApi.start());
       const store = await started.add(RemoteStore.start());

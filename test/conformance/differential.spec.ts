@@ -2,7 +2,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { Alertmanager } from '../support/alertmanager';
 import { type Bundle, configOf, makeBundle } from '../support/differential/bundle';
 import { difference, logsOf, play, type Player, Unanswered } from '../support/differential/run-bundle';
-import { randomFrom, seededRandom } from '../support/random';
+import { seededRandom } from '../support/random';
 import { Started } from '../support/started';
 import { startNotifier } from '../support/tocsin';
 import { WebhookSink } from '../support/webhook-sink';
@@ -12,12 +12,7 @@ afterAll(() => started.stopAll());
 
 const IS_LONG = process.env['TOCSIN_LONG'] === '1';
 const SCRIPTS = 20;
-/** Short runs always use the same scripts; long runs use random ones. */
-const SHORT_SEED = 672_365_284;
-const random =
-  IS_LONG || process.env['TOCSIN_SEED'] !== undefined
-    ? seededRandom('scripts for Alertmanager and Tocsin')
-    : randomFrom(SHORT_SEED);
+const random = seededRandom('scripts for Alertmanager and Tocsin', 672_365_284);
 const bundles = Array.from({ length: IS_LONG ? 12 : 2 }, (_, index) => ({
   index,
   seed: random.integer(1, 2 ** 31),

@@ -12,7 +12,7 @@ import { FakeSeriesWriter } from '@tocsin/evaluator/recording/fake-series-writer
 import { afterAll, describe, expect, it } from 'vitest';
 import { RunningProcess } from '../support/process';
 import { Prometheus } from '../support/prometheus';
-import { randomFrom, seededRandom } from '../support/random';
+import { seededRandom } from '../support/random';
 import { COUNTERS, GAUGES, RandomPromql } from '../support/random-promql';
 import { Started } from '../support/started';
 import { TempFolder } from '../support/temp-folder';
@@ -27,7 +27,7 @@ const isLong = process.env['TOCSIN_LONG'] === '1';
 const GROUPS = isLong ? 500 : 25;
 const RULES = 40;
 const EVALUATIONS = 6;
-const random = isLong || process.env['TOCSIN_SEED'] !== undefined ? seededRandom('random rules') : randomFrom(42);
+const random = seededRandom('random rules', 42);
 
 const MINUTE = 60_000;
 const START_MS = 1_750_000_000_000;

@@ -5,7 +5,7 @@ import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import type { QueryResult } from '@tocsin/promql-engine/query-result';
 import { afterAll, describe, expect, it } from 'vitest';
 import { Prometheus } from '../support/prometheus';
-import { type Random, randomFrom, seededRandom } from '../support/random';
+import { type Random, seededRandom } from '../support/random';
 import { COUNTERS, GAUGES, RandomPromql } from '../support/random-promql';
 import { Started } from '../support/started';
 import { type WrittenSeries, writeSeries } from '../support/write-series';
@@ -15,8 +15,7 @@ afterAll(() => started.stopAll());
 
 const isLong = process.env['TOCSIN_LONG'] === '1';
 const EXPRESSIONS = isLong ? 20_000 : 1_500;
-const random =
-  isLong || process.env['TOCSIN_SEED'] !== undefined ? seededRandom('random PromQL') : randomFrom(481_516_234);
+const random = seededRandom('random PromQL', 481_516_234);
 
 /** The evaluation interval of the Prometheus that the test starts. */
 const OPTIONS = { subqueryStepMs: 1000 };

@@ -1,6 +1,7 @@
+import { testSeeds } from '@tocsin/common/testing/random-runs';
 import { explain, runSeed } from './run-trace';
 
-/** Number of traces in a run: `long` with TOCSIN_LONG=1, `all` in `npm run test:all`, else `quick`. */
+/** Number of traces in a run: `long` with TOCSIN_LONG=1, `quick` in `npm test`, else `all`. */
 export interface Extent {
   readonly long: number;
   readonly all: number;
@@ -16,28 +17,22 @@ const PROGRESS_EVERY = 500;
 /** Traces with faults that show a bug which is not mended yet. Remove a seed when its trace passes. */
 const KNOWN_BUGS: ReadonlyMap<number, string> = new Map();
 
-/** Consecutive seeds. TOCSIN_SEED selects a single one. Long runs start with a random seed, others with 1, so that their result is
- *  always the same. */
-export function seedsOf({ long, all, quick }: Extent): { first: number; count: number } {
-  const given = process.env['TOCSIN_SEED'];
-  const isLong = process.env['TOCSIN_LONG'] === '1';
-  const first = Number(given ?? (isLong ? Math.floor(Math.random() * 2 ** 30) : 1));
-  const count = given !== undefined ? 1 : isLong ? long : process.env['TOCSIN_TEST_ALL'] === '1' ? all : quick;
-  return { first, count };
+export function seedsOf({ long, all, quick }: Extent): number[] {
+  return testSeeds(process.env['TOCSIN_LONG'] === '1' ? long : process.env['TOCSIN_TEST_ALL'] === '1' ? all : quick);
 }
 
 /** Throws a report of the first trace that fails. */
 export async function playMany(isExact: boolean, extent: Extent): Promise<void> {
-  const { first, count } = seedsOf(extent);
-  for (let seed = first; seed < first + count; seed++) {
+  const seeds = seedsOf(extent);
+  for (const [at, seed] of seeds.entries()) {
     const verdict = await runSeed(seed, isExact);
     const bug = isExact ? undefined : KNOWN_BUGS.get(seed);
     if (bug !== undefined && verdict.found.length === 0) throw new Error(`trace ${seed} passes: it is no known bug`);
     if (bug !== undefined) console.log(`trace ${seed} fails, a known bug: ${bug}`);
     else if (verdict.found.length > 0) throw new Error(await reportOf(verdict));
-    if ((seed + 1 - first) % PROGRESS_EVERY === 0) console.log(`${seed + 1 - first} of ${count} traces passed`);
+    if ((at + 1) % PROGRESS_EVERY === 0) console.log(`${at + 1} of ${seeds.length} traces passed`);
   }
-  console.log(`${count} traces from seed ${first} on passed`);
+  console.log(`${seeds.length} traces from seed ${seeds[0]} on passed`);
 }
 
 /** The violations, the seed to reproduce them, and the events of a shorter trace that also fails. */

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** For `go install`, if there is no `helm` on the PATH. */
+/** For `go install`, if there is neither `helm` nor `micromamba` on the PATH. */
 const HELM = 'helm.sh/helm/v4/cmd/helm@v4.3.2';
 
 /** Types of all resources. */
@@ -12,19 +12,22 @@ const TYPES = ['kubernetes-models@5.1.0', '@kubernetes-models/prometheus-operato
 const CACHE = fileURLToPath(new URL('../../node_modules/.cache/tocsin-helm', import.meta.url));
 const TSC = fileURLToPath(new URL('../../node_modules/.bin/tsc', import.meta.url));
 
-const works = (program: string): boolean => spawnSync(program, ['version']).status === 0;
+const works = (program: string): boolean => spawnSync(program, ['--help']).status === 0;
 
 /** What is missing for tests with Helm; '' if nothing is. */
 export function whyNoHelm(): string {
-  return works('helm') || works('go') ? '' : 'helm or go';
+  return ['helm', 'micromamba', 'go'].some(works) ? '' : 'helm, micromamba or go';
 }
 
-/** The program. Building it from source takes some minutes, once. */
+/** The machine's program, else the one of conda-forge. The last resort is to build it from source, which takes five minutes, once. */
 export function provideHelm(): string {
   if (works('helm')) return 'helm';
-  const program = join(CACHE, 'helm');
+  const prefix = join(CACHE, 'program');
+  const program = join(prefix, 'bin/helm');
   if (works(program)) return program;
-  const env = { ...process.env, GOBIN: CACHE, GOFLAGS: '-mod=mod' };
+  const create = ['create', '--yes', '--quiet', '--prefix', prefix, '--channel', 'conda-forge', 'kubernetes-helm=4'];
+  if (spawnSync('micromamba', create, { stdio: 'inherit' }).status === 0) return program;
+  const env = { ...process.env, GOBIN: join(prefix, 'bin'), GOFLAGS: '-mod=mod' };
   execFileSync('go', ['install', HELM], { env, stdio: 'inherit' });
   return program;
 }

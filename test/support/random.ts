@@ -1,3 +1,5 @@
+import { testSeed } from '@tocsin/common/testing/random-runs';
+
 /** Reproducible random numbers. */
 export interface Random {
   readonly seed: number;
@@ -6,9 +8,9 @@ export interface Random {
   pick<T>(items: readonly T[]): T;
 }
 
-/** Uses the seed in TOCSIN_SEED, or a random one. Prints the seed, so that a failure can be reproduced. */
-export function seededRandom(what: string): Random {
-  const seed = Number(process.env['TOCSIN_SEED'] ?? Math.floor(Math.random() * 2 ** 31));
+/** Uses the seed of `testSeed` and prints it, so that a failure can be reproduced. */
+export function seededRandom(what: string, fixedSeed?: number): Random {
+  const seed = testSeed(fixedSeed);
   console.log(`${what}: seed ${seed} (replay with TOCSIN_SEED=${seed})`);
   return randomFrom(seed);
 }

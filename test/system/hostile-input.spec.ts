@@ -1,10 +1,11 @@
+import { isThorough } from '@tocsin/common/testing/random-runs';
 import { describe, it } from 'vitest';
 import { seededRandom } from '../support/random';
 import { attack } from '../support/hostile/attack';
 import { expectUnharmed } from '../support/hostile/expect-unharmed';
 
 const TEN_MINUTES = 600;
-const seconds = Number(process.env['TOCSIN_TEST_ATTACK_SECONDS'] ?? TEN_MINUTES);
+const seconds = Number(process.env['TOCSIN_TEST_ATTACK_SECONDS'] ?? (isThorough() ? TEN_MINUTES : 30));
 const run = seconds < TEN_MINUTES ? 'short' : 'long';
 
 describe('Tocsin', () => {

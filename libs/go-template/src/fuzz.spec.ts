@@ -1,3 +1,4 @@
+import { testSeed } from '@tocsin/common/testing/random-runs';
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { goFunc, INT, signature, STRING_MAP } from './basic-types';
@@ -11,7 +12,7 @@ import { EntryMap, GoMap, type MapKey, RecordMap, type Value } from './value';
 const SEED = process.env['TOCSIN_SEED'];
 const MOST = isLong() ? 1_000_000 : process.env['TOCSIN_TEST_ALL'] === '1' ? 2_000 : 500;
 const COUNT = SEED === undefined ? Number(process.env['TOCSIN_TEST_TEMPLATES'] ?? MOST) : 1;
-const FIRST = Number(SEED ?? (isLong() ? Date.now() % 2 ** 31 : 1));
+const FIRST = testSeed();
 
 const LIMITS = { maxSteps: 5_000, maxDepth: 30, maxLength: 20_000 };
 

@@ -6,9 +6,8 @@ describe('evaluators with shared state', () => {
   it(
     'go on evaluating, fire when "for" is met, and resolve nothing wrongly, under random faults',
     async () => {
-      const { first, count } = seedsOf({ long: 3_000, all: 40, quick: 6 });
-      console.log(`${count} traces from seed ${first} on`);
-      for (let seed = first; seed < first + count; seed++) expect(await reportOfEvaluators(seed)).toBeNull();
+      const seeds = seedsOf({ long: 3_000, all: 40, quick: 6 });
+ for (const seed of seeds) expect(await reportOfEvaluators(seed)).toBeNull();
     },
     LIMIT_MS,
   );

@@ -1,4 +1,9 @@
+import { testSeed } from '@tocsin/common/testing/random-runs';
+import fc from 'fast-check';
 import { afterAll, expect } from 'vitest';
+
+// A property that fails prints the seed.
+fc.configureGlobal({ seed: testSeed() });
 
 const { setTimeout } = globalThis;
 
