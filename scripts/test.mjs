@@ -18,7 +18,7 @@ const NODE_VERSIONS = ['26'];
 
 /** These tests start processes and depend on real time: a file that fails gets a second try. Not those about faults: what fails there only
  *  now and then is a notification that was lost or repeated. */
-const MAY_BE_FLAKY = /^test\/(quick|system(?!\/crash-recovery)|cluster\/upgrade|conformance|browser)/;
+const MAY_BE_FLAKY = /^test\/processes\/(quick|system(?!\/crash-recovery)|cluster\/upgrade|conformance|browser)/;
 
 /** If more files than this fail, there is a common cause, and no second try. */
 const MOST_SECOND_TRIES = 5;

@@ -8,7 +8,7 @@ import { fail, root } from './lib/process.mjs';
 /** The file that runs, then those that it starts as processes. */
 const TOOLS = {
   bench: ['main', 'counting-sink', 'stub-store', 'scrape-targets'].map((name) => `test/bench/${name}.ts`),
-  conformance: ['test/conformance/main.ts'],
+  conformance: ['test/processes/conformance/main.ts'],
   model: ['test/model/main.ts'],
   'record-state': ['test/saved-state/record.ts'],
 };

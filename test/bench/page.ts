@@ -1,11 +1,11 @@
-import { type Browser, type Page } from 'playwright-core';
-import { openPage, startBrowser } from '../browser/browser';
+import type { Browser, Page } from 'playwright-core';
+import { openPage, startBrowser } from '../processes/browser/browser';
 import { sleep } from '../support/wait-for';
 import { type BenchRun, onEachTarget } from './bench-case';
 import { aSilence, buildBatches, Sender } from './load';
 import { percentile } from './measure';
-import { type Values } from './report';
-import { type Server } from './target';
+import type { Values } from './report';
+import type { Server } from './target';
 
 const CONFIG = `
 route: { receiver: nobody, group_by: [alertname, cluster, severity], group_wait: 10m }

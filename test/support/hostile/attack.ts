@@ -1,8 +1,8 @@
-import { echoedConfig } from '../../acceptance/bug-classes/echoed-canaries';
+import { echoedConfig } from '../../in-process/bug-classes/echoed-canaries';
 import { postAlerts } from '../alertmanager-api';
 import { anAlert } from '../alerts';
 import { FakeQueryApi } from '../fake-query-api';
-import { type Random } from '../random';
+import type { Random } from '../random';
 import { Started } from '../started';
 import { TempFolder } from '../temp-folder';
 import { startStandalone } from '../tocsin';

@@ -1,0 +1,87 @@
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { postAlerts } from '../../support/alertmanager-api';
+import { anAlert, asResolved } from '../../support/alerts';
+import { startNotifier, type Tocsin } from '../../support/tocsin';
+import { openPage, startBrowser } from './browser';
+import { saveScreenshot } from './page-checks';
+
+const config = `
+route: { receiver: team, group_by: [alertname] }
+receivers: [{ name: team }]
+`;
+let notifier: Tocsin;
+let browser: Browser;
+
+beforeAll(async () => {
+  [notifier, browser] = await Promise.all([startNotifier({ config }), startBrowser()]);
+  await postAlerts(notifier.url, [alertNamed('DiskFull')]);
+});
+afterAll(async () => {
+  await browser.close();
+  await notifier.stop();
+});
+
+/** It has been firing for a while, so that it can resolve at once. */
+const alertNamed = (alertname: string) =>
+  anAlert({ alertname, severity: 'critical' }, { startsAtMs: Date.now() - 60_000 });
+const row = (page: Page, text: string) => page.locator('[data-row] [data-main]').filter({ hasText: text });
+const panel = (page: Page) => page.getByRole('complementary', { name: 'Alert' });
+
+async function fingerprintOf(alertname: string): Promise<string> {
+  const response = await fetch(`${notifier.url}/api/v2/alerts?filter=alertname=${alertname}`);
+  const [alert] = (await response.json()) as readonly { fingerprint: string }[];
+  return alert!.fingerprint;
+}
+
+describe('eight windows of a browser, which opens six connections to a server', () => {
+  it('all show new alerts', async () => {
+    const { page } = await openPage(browser, `${notifier.url}/#/alerts`);
+    const pages = [page];
+    while (pages.length < 8) {
+      const next = await page.context().newPage();
+      pages.push(next);
+      await next.goto(`${notifier.url}/#/alerts`);
+      await row(next, 'DiskFull').waitFor();
+    }
+    const later = alertNamed('Later');
+    await postAlerts(notifier.url, [later]);
+    await Promise.all(pages.map((one) => row(one, 'Later').waitFor()));
+    await postAlerts(notifier.url, asResolved([later]));
+    await page.context().close();
+  });
+});
+
+describe('a link to an alert that has resolved', () => {
+  it('works after failed requests', async () => {
+    const gone = alertNamed('Gone');
+    await postAlerts(notifier.url, [gone]);
+    const fingerprint = await fingerprintOf('Gone');
+    await postAlerts(notifier.url, asResolved([gone]));
+    const { page } = await openPage(browser, `${notifier.url}/#/status`);
+    // The page repeats a request once in any case.
+    await page.route('**/timeline?kind=received*', (route) => route.abort(), { times: 2 });
+    await page.goto(`${notifier.url}/#/alerts?alert=${fingerprint}`);
+    await panel(page).getByRole('heading', { name: 'Gone', exact: true }).waitFor();
+    await panel(page).getByText('Resolved').first().waitFor();
+    await page.context().close();
+  });
+});
+
+describe.each(['light', 'dark'] as const)('on a phone, %s', (colorScheme) => {
+  it('an open alert does not cover the warning that the connection is lost', async () => {
+    const options = { viewport: { width: 390, height: 844 }, colorScheme };
+    const { page } = await openPage(browser, `${notifier.url}/#/alerts`, options);
+    await row(page, 'DiskFull').click();
+    await panel(page).getByText('Firing since').first().waitFor();
+    await notifier.kill();
+    const banner = page.getByRole('alert').filter({ hasText: 'Disconnected' });
+    await banner.waitFor();
+    await saveScreenshot(page, `disconnected, a phone, ${colorScheme}`);
+    const [above, below] = await Promise.all([banner.boundingBox(), panel(page).boundingBox()]);
+    expect(below!.y).toBeGreaterThanOrEqual(above!.y + above!.height);
+    await notifier.restart();
+    await banner.waitFor({ state: 'detached' });
+    await page.context().close();
+  });
+});

@@ -1,0 +1,116 @@
+import type { PrometheusResponse, Rules } from '@tocsin/api/rules';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { postAlerts } from '../../support/alertmanager-api';
+import { anAlert } from '../../support/alerts';
+import { Started } from '../../support/started';
+import { startStandalone, type Tocsin } from '../../support/tocsin';
+import { WebhookSink } from '../../support/webhook-sink';
+import { openPage, startBrowser, type WatchedPage } from './browser';
+import { checkLayout } from './page-checks';
+
+const started = new Started();
+let busy: WebhookSink;
+let tocsin: Tocsin;
+let browser: Browser;
+let opened: WatchedPage;
+let page: Page;
+
+beforeAll(async () => {
+  busy = await started.add(WebhookSink.start());
+  const rejecting = await started.add(WebhookSink.start());
+  await busy.behave({ kind: 'status', status: 503 });
+  await rejecting.behave({ kind: 'status', status: 400 });
+  const config = `
+route:
+  { receiver: none, group_by: [alertname], group_wait: 0s, group_interval: 1h, routes: [
+    { matchers: [team="ledger"], receiver: busy },
+    { matchers: [team="web"], receiver: rejecting, group_interval: 1s }] }
+receivers:
+  - { name: none }
+  - { name: busy, webhook_configs: [{ url: '${busy.url}' }] }
+  - { name: rejecting, webhook_configs: [{ url: '${rejecting.url}' }] }
+schedules: { db: { rotations: [{ people: [busy], start: 2099-01-05 }] } }
+escalation_policies: { none: { steps: [{ notify: [schedule: db] }] } }
+`;
+  const rules = 'groups: [{ name: replication, rules: [{ alert: ReplicationLagHigh, expr: lag > 5 }] }]';
+  tocsin = await started.add(startStandalone({ config, rules }));
+  browser = await startBrowser();
+  await started.add({ stop: () => browser.close() });
+});
+afterAll(() => started.stopAll());
+afterEach(async () => {
+  expect(opened.errors).toEqual([]);
+  await page.context().close();
+});
+
+async function open(address: string): Promise<void> {
+  opened = await openPage(browser, `${tocsin.url}/${address}`);
+  page = opened.page;
+}
+
+describe('an alert whose notification is retried', () => {
+  it('is marked after the first failed attempt, and soon every page says that nobody was notified', async () => {
+    await open('#/alerts');
+    await postAlerts(tocsin.url, [anAlert({ alertname: 'LedgerDown', severity: 'critical', team: 'ledger' })]);
+    await page.getByRole('button', { name: /LedgerDown.*not delivered yet/ }).waitFor();
+    await checkLayout(page, 'not delivered yet');
+    await page.getByText('Nobody was notified').waitFor();
+    await page.getByRole('button', { name: /LedgerDown.*nobody notified/ }).waitFor();
+    await checkLayout(page, 'nobody notified');
+    await busy.behave({ kind: 'accept' });
+    await page.getByText('Nobody was notified').waitFor({ state: 'detached' });
+    await page.getByRole('button', { name: /LedgerDown.*(not delivered|nobody)/ }).waitFor({ state: 'detached' });
+  });
+});
+
+describe('a schedule in which nobody is on call', () => {
+  it('is named at the top of every page', async () => {
+    await open('#/history');
+    await page.getByRole('alert').getByText('Nobody is on call in schedule db.').waitFor();
+    await checkLayout(page, 'nobody on call');
+  });
+});
+
+describe('an alert about a failing rule', () => {
+  it('is counted in the menu, and leads to the rule', async () => {
+    const answer = await fetch(`${tocsin.evaluatorUrl}/api/v1/rules?rule_name[]=ReplicationLagHigh`);
+    const { data } = (await answer.json()) as Extract<PrometheusResponse<Rules>, { status: 'success' }>;
+    const [group] = data.groups;
+    // As the evaluator sends it after five minutes.
+    const place = {
+      rule: 'ReplicationLagHigh',
+      rule_group: `${group!.file};${group!.name}`,
+      rule_id: group!.rules[0]!.id,
+    };
+    await postAlerts(tocsin.url, [anAlert({ alertname: 'TocsinRuleFailing', ...place })]);
+    await open('#/alerts');
+    await page.getByRole('link', { name: 'Rules 1 failing rule' }).waitFor();
+    await page.getByRole('button', { name: /^TocsinRuleFailing rule/ }).click();
+    await page.getByRole('link', { name: 'Open rule' }).waitFor();
+    await checkLayout(page, 'failing rule');
+    await page.getByRole('link', { name: 'Open rule' }).click();
+    await page.getByRole('button', { name: /ReplicationLagHigh/, expanded: true }).waitFor();
+  });
+});
+
+describe('the history of a receiver that rejects everything', () => {
+  const failures = () => page.getByRole('listitem').filter({ hasText: /Failed.*PageSlow/ });
+
+  it('has one entry for equal failures, and can start from an earlier time', async () => {
+    await postAlerts(tocsin.url, [anAlert({ alertname: 'PageSlow', team: 'web' })]);
+    await open('#/history');
+    await failures()
+      .filter({ hasText: /\(\d+ times since/ })
+      .waitFor();
+    expect(await failures().count()).toBe(1);
+    await checkLayout(page, 'joined history');
+    await page.getByLabel('Until').fill('2026-01-01T12:00');
+    await page.getByText('No entries found').waitFor();
+    expect(page.url()).toContain('until=2026-01-01T');
+    await page.reload();
+    await page.getByText('No entries found').waitFor();
+    await page.getByLabel('Until').fill('');
+    await failures().waitFor();
+  });
+});

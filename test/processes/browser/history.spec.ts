@@ -1,0 +1,157 @@
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { postAlerts } from '../../support/alertmanager-api';
+import { anAlert, asResolved } from '../../support/alerts';
+import { Started } from '../../support/started';
+import { startNotifier, type Tocsin } from '../../support/tocsin';
+import { waitFor } from '../../support/wait-for';
+import { WebhookSink } from '../../support/webhook-sink';
+import { openPage, startBrowser, type WatchedPage } from './browser';
+import { accessibilityViolations, horizontalOverflow, saveScreenshot } from './page-checks';
+
+const started = new Started();
+const disk = {
+  ...anAlert({ alertname: 'DiskFull', severity: 'critical', node: 'db-3' }, { startsAtMs: Date.now() - 60_000 }),
+  annotations: { summary: 'Disk of db-3 is full' },
+};
+const load = anAlert({ alertname: 'HighLoad', severity: 'warning', node: 'web-1' });
+const rejected = anAlert({ alertname: 'Rejected', severity: 'critical', node: 'db-4' });
+
+let pager: WebhookSink;
+let notifier: Tocsin;
+let browser: Browser;
+let opened: WatchedPage;
+let page: Page;
+
+beforeAll(async () => {
+  const team = await started.add(WebhookSink.start());
+  pager = await started.add(WebhookSink.start());
+  await pager.behave({ kind: 'status', status: 400 });
+  const config = `
+route:
+  { receiver: team, group_by: [alertname], group_wait: 1s, group_interval: 2s, routes: [
+    { matchers: [alertname="Rejected"], receiver: pager, group_interval: 1h }] }
+receivers:
+  - { name: team, webhook_configs: [{ url: '${team.url}' }] }
+  - { name: pager, webhook_configs: [{ url: '${pager.url}' }] }
+`;
+  notifier = await started.add(startNotifier({ config }));
+  browser = await startBrowser();
+  await started.add({ stop: () => browser.close() });
+  await postAlerts(notifier.url, [disk, load, rejected]);
+  const isNotified = (name: string) => team.accepted.some(({ body }) => body.groupLabels['alertname'] === name);
+  await waitFor('the notifications', () => isNotified('DiskFull') && isNotified('HighLoad'));
+  await postAlerts(notifier.url, asResolved([disk]));
+  await waitFor('the resolved notification', () => team.accepted.some(({ body }) => body.status === 'resolved'));
+});
+afterAll(() => started.stopAll());
+
+beforeEach(async () => {
+  opened = await openPage(browser, `${notifier.url}/#/alerts`);
+  page = opened.page;
+});
+afterEach(async () => {
+  expect(opened.errors).toEqual([]);
+  await page.context().close();
+});
+
+/** Answers as if the minute after which resolved alerts are deleted had passed. */
+async function forgetAlerts(): Promise<void> {
+  await page.route('**/api/tocsin/v1/explain', async (route) => {
+    const response = await route.fetch();
+    await route.fulfill({ response, json: { ...((await response.json()) as object), alert: null } });
+  });
+}
+
+const entry = (text: string | RegExp) => page.getByRole('listitem').filter({ hasText: text });
+const panel = () => page.getByRole('complementary', { name: 'Alert' });
+
+describe('the history', () => {
+  it('lists notifications and past alerts with their outcome, by label and receiver', async () => {
+    await page.goto(`${notifier.url}/#/history`);
+    await entry(/Notified.*HighLoad/).waitFor();
+    await entry(/Failed.*pager.*Rejected/).waitFor();
+    await entry(/Resolved.*DiskFull.*was firing for/).waitFor();
+    await page.getByLabel('Filter history').fill('node="db-3"');
+    await page.keyboard.press('Enter');
+    await entry(/HighLoad/).waitFor({ state: 'detached' });
+    await entry(/Notified.*DiskFull.*1 firing/).waitFor();
+    await page.goto(`${notifier.url}/#/history?to=pager`);
+    await entry(/team/).first().waitFor({ state: 'detached' });
+    await expect.poll(() => entry('pager').count()).toBe(1);
+  });
+
+  it('leads to a resolved alert with its labels, annotations, duration and notifications', async () => {
+    await page.goto(`${notifier.url}/#/history?show=alerts`);
+    await page.getByRole('link', { name: 'DiskFull' }).click();
+    await panel()
+      .getByText(/Resolved at .*, was firing for 1m$/)
+      .waitFor();
+    await panel().getByText('Disk of db-3 is full').waitFor();
+    await panel().getByText('db-3', { exact: true }).waitFor();
+  });
+
+  it('has the notifications of an alert that the notifier has deleted', async () => {
+    await forgetAlerts();
+    await page.goto(`${notifier.url}/#/history?show=alerts`);
+    await page.getByRole('link', { name: 'DiskFull' }).click();
+    await panel()
+      .getByRole('listitem')
+      .filter({ hasText: /Notified.*team.*resolved$/ })
+      .waitFor();
+  });
+
+  it('shows the past alerts of a group to which a notification links', async () => {
+    await page.goto(`${notifier.url}/#/alerts?receiver=team&filter=%7Balertname%3D%22DiskFull%22%7D`);
+    await page.getByRole('heading', { name: 'Past alerts' }).waitFor();
+    await entry(/Resolved.*DiskFull/).waitFor();
+    await page.goto(`${notifier.url}/#/alerts?receiver=other&filter=%7Balertname%3D%22DiskFull%22%7D`);
+    await page.getByText('No entries found').waitFor();
+  });
+});
+
+describe('pages with a failed notification', () => {
+  it.each([
+    ['light', 1440, 900],
+    ['dark', 1440, 900],
+    ['light', 390, 844],
+    ['dark', 390, 844],
+  ] as const)('are accessible and fit the window: %s, %d × %d', async (colorScheme, width, height) => {
+    await page.emulateMedia({ colorScheme });
+    await page.setViewportSize({ width, height });
+    await forgetAlerts();
+    const list = (await (await fetch(`${notifier.url}/api/tocsin/v1/timeline?kind=received`)).json()) as {
+      events: { detail: { alerts?: { fingerprint: string }[] } }[];
+    };
+    const [resolved] = list.events.flatMap(({ detail }) => detail.alerts ?? []);
+    const addresses = {
+      alerts: '#/alerts',
+      history: '#/history',
+      'resolved alert': `#/alerts?alert=${resolved?.fingerprint}`,
+      'resolved group': '#/alerts?receiver=team&filter=%7Balertname%3D%22DiskFull%22%7D',
+    };
+    for (const [name, address] of Object.entries(addresses)) {
+      await page.goto(`${notifier.url}/${address}`);
+      await page.getByText('Nobody was notified').waitFor();
+      await page.getByText('Rejected').first().waitFor();
+      await waitFor('the content of the page', () =>
+        page.evaluate(`document.querySelector('main').textContent.length > 150`),
+      );
+      expect(await accessibilityViolations(page), name).toEqual([]);
+      expect(await horizontalOverflow(page), name).toBeLessThanOrEqual(0);
+      await saveScreenshot(page, `${name}, ${colorScheme}, ${width}`);
+    }
+  });
+
+  it('mark the alert and count the notification, until the alert reaches somebody', async () => {
+    await page.getByRole('button', { name: /Rejected.*nobody notified/ }).waitFor();
+    await page.getByRole('link', { name: 'Receivers 1 failed notification' }).waitFor();
+    await page.getByRole('button', { name: 'undelivered 1' }).click();
+    await expect.poll(() => page.locator('main [role=status] strong').textContent()).toBe('1');
+    await pager.behave({ kind: 'accept' });
+    await page.getByRole('link', { name: 'Receivers 1 failed notification' }).click();
+    await page.getByRole('button', { name: 'Retry' }).click();
+    await page.getByText('Nobody was notified').waitFor({ state: 'detached' });
+    await page.getByRole('link', { name: 'Receivers', exact: true }).waitFor();
+  });
+});

@@ -1,0 +1,46 @@
+import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http';
+import { portOf } from '../../support/port-of';
+
+/** A load balancer: each request goes to the next server, or to the one after it if that one is down. */
+export class RoundRobinProxy {
+  private next = 0;
+  private readonly server = createServer((incoming, response) => this.forward(incoming, response, this.urls.length));
+
+  private constructor(
+    private readonly urls: readonly string[],
+    /** Replaced by a server's URL: a path prefix that only clients see. */
+    private readonly path: string,
+  ) {}
+
+  static async start(urls: readonly string[], path: string): Promise<RoundRobinProxy> {
+    const proxy = new RoundRobinProxy(urls, path);
+    await new Promise<void>((resolve) => proxy.server.listen(0, '127.0.0.1', resolve));
+    return proxy;
+  }
+
+  get url(): string {
+    return `http://127.0.0.1:${portOf(this.server.address())}${this.path}`;
+  }
+
+  async stop(): Promise<void> {
+    this.server.closeAllConnections();
+    await new Promise((resolve) => this.server.close(resolve));
+  }
+
+  private forward(incoming: IncomingMessage, response: ServerResponse, triesLeft: number): void {
+    const target = this.urls[this.next++ % this.urls.length];
+    const path = (incoming.url ?? '').slice(this.path.length);
+    const { method = 'GET', headers } = incoming;
+    const outgoing = request(`${target}${path}`, { method, headers, agent: false }, (answer) => {
+      response.writeHead(answer.statusCode ?? 502, answer.headers);
+      answer.pipe(response);
+      answer.on('error', () => response.destroy());
+    });
+    response.on('close', () => outgoing.destroy());
+    outgoing.on('error', () => {
+      if (response.headersSent || triesLeft === 1 || method !== 'GET') response.destroy();
+      else this.forward(incoming, response, triesLeft - 1);
+    });
+    incoming.pipe(outgoing);
+  }
+}

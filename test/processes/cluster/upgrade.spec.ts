@@ -1,0 +1,149 @@
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { silenceOf } from '../../saved-state/scenario';
+import { getAlerts, postAlerts } from '../../support/alertmanager-api';
+import { anAlert, asResolved } from '../../support/alerts';
+import { webhookConfig } from '../../support/configs';
+import { FakeQueryApi } from '../../support/fake-query-api';
+import { startRedis } from '../../support/redis';
+import { buildRelease, LAST_RELEASE } from '../../support/released-program';
+import { Started } from '../../support/started';
+import { TempFolder } from '../../support/temp-folder';
+import { PROGRAM, startEvaluator, startNotifier, startStandalone, type Tocsin } from '../../support/tocsin';
+import { sleep, waitFor } from '../../support/wait-for';
+import { gist, WebhookSink } from '../../support/webhook-sink';
+
+/** The built program and the last release, one after the other and together. `test/in-process/saved-state.spec.ts` looks at every
+ *  kind of stored state. */
+
+const GROUP_INTERVAL_MS = 1_000;
+const BUILD_LIMIT_MS = 900_000;
+const release = LAST_RELEASE?.version ?? '(skipped: there is no git history)';
+
+const RULES = 'groups: [{ name: g, interval: 1s, rules: [{ alert: Down, expr: down, labels: { group: rule } }] }]';
+
+const started = new Started();
+let sink: WebhookSink;
+let config: string;
+
+/** One alert in each group. It has fired for a minute. */
+const alertIn = (group: string) => anAlert({ alertname: 'Down', group }, { startsAtMs: Date.now() - 60_000 });
+
+/** Notifications of a group. */
+const notified = (group: string) => sink.ofGroup(group).map((arrival) => gist(arrival));
+
+/** Posts an alert to these notifiers and waits until its receiver was notified. */
+async function fire(group: string, ...notifiers: readonly Tocsin[]): Promise<void> {
+  await Promise.all(notifiers.map(({ url }) => postAlerts(url, [alertIn(group)])));
+  await waitFor(`the notification of ${group}`, () => notified(group).length > 0);
+}
+
+async function resolve(group: string, ...notifiers: readonly Tocsin[]): Promise<void> {
+  const alerts = asResolved([alertIn(group)]);
+  await Promise.all(notifiers.map(({ url }) => postAlerts(url, alerts)));
+  await waitFor(`the resolved notification of ${group}`, () => notified(group).includes('resolved Down'));
+}
+
+async function silence(group: string, { url }: Tocsin): Promise<void> {
+  const body = JSON.stringify(silenceOf({ group }, Date.now(), Date.now() + 3_600_000));
+  const headers = { 'content-type': 'application/json' };
+  expect((await fetch(`${url}/api/v2/silences`, { method: 'POST', headers, body })).status).toBe(200);
+}
+
+/** Posts an alert and waits until the notifier suppresses it because of a silence. */
+async function expectSilenced(group: string, { url }: Tocsin): Promise<void> {
+  await postAlerts(url, [alertIn(group)]);
+  await waitFor(`${group} to be silenced`, async () => {
+    const [alert] = await getAlerts(url, `?filter=group="${group}"`);
+    return alert?.status.state === 'suppressed';
+  });
+}
+
+/** Also waits for notifications that should not come. */
+async function expectNotifiedOnce(firing: readonly string[], resolved: readonly string[]): Promise<void> {
+  await sleep(3 * GROUP_INTERVAL_MS);
+  const expected = [
+    ...firing.map((group) => [group, ['firing Down']] as const),
+    ...resolved.map((group) => [group, ['firing Down', 'resolved Down']] as const),
+  ];
+  expect(Object.fromEntries(sink.groupNames.map((group) => [group, notified(group)]))).toEqual(
+    Object.fromEntries(expected),
+  );
+}
+
+describe.skipIf(LAST_RELEASE === null)(`with the last release, ${release}`, () => {
+  let folder: TempFolder;
+  let released: string;
+
+  beforeAll(() => {
+    folder = new TempFolder();
+    released = buildRelease(LAST_RELEASE!, folder);
+  }, BUILD_LIMIT_MS);
+  afterEach(() => started.stopAll());
+  afterAll(() => folder.stop());
+
+  async function startSink(): Promise<void> {
+    sink = await started.add(WebhookSink.start());
+    config = webhookConfig(sink.url, { groupWaitMs: 200, groupIntervalMs: GROUP_INTERVAL_MS });
+  }
+
+  it('two notifiers on a Redis are upgraded one after the other, and rolled back', async () => {
+    await startSink();
+    const redis = await started.add(startRedis());
+    const a = await started.add(startNotifier({ config, redis, program: released }));
+    const b = await started.add(startNotifier({ config, redis, program: released }));
+    await fire('old', a, b);
+    await silence('silenced-by-old', b);
+
+    await a.replaceBy(PROGRAM);
+    await fire('new-and-old', a, b);
+    await fire('only-old', b);
+    await expectSilenced('silenced-by-old', a);
+    await silence('silenced-by-new', a);
+    await expectSilenced('silenced-by-new', b);
+    await resolve('only-old', a);
+
+    await b.replaceBy(PROGRAM);
+    await fire('new', a, b);
+    await resolve('new-and-old', a, b);
+
+    await a.replaceBy(released);
+    await resolve('new', b);
+    await fire('back', a);
+    await b.replaceBy(released);
+    await resolve('back', b);
+    await expectSilenced('silenced-by-new', b);
+    await expectNotifiedOnce(['old'], ['only-old', 'new-and-old', 'new', 'back']);
+  });
+
+  it.each(['notifier', 'evaluator'])('the last release of the %s works with this version of the other', async (old) => {
+    await startSink();
+    const redis = await started.add(startRedis());
+    const datasource = await started.add(FakeQueryApi.start());
+    datasource.answers(() => [{ labels: {}, value: 1 }]);
+    const [notifier, evaluator] = old === 'notifier' ? [released, PROGRAM] : [PROGRAM, released];
+    await started.add(startNotifier({ config, redis, program: notifier }));
+    const evaluating = { rules: RULES, datasourceUrl: datasource.url, redis, program: evaluator };
+    await started.add(startEvaluator(evaluating));
+    await waitFor('the notification of the rule', () => notified('rule').length > 0);
+    datasource.answers(() => []);
+    await waitFor('the resolved notification of the rule', () => notified('rule').length > 1);
+    await expectNotifiedOnce([], ['rule']);
+  });
+
+  it('one process is upgraded and rolled back on the same folder', async () => {
+    await startSink();
+    const tocsin = await started.add(startStandalone({ config, program: released }));
+    await fire('old', tocsin);
+    await silence('silenced-by-old', tocsin);
+
+    await tocsin.replaceBy(PROGRAM);
+    await expectSilenced('silenced-by-old', tocsin);
+    await fire('new', tocsin);
+    await silence('silenced-by-new', tocsin);
+
+    await tocsin.replaceBy(released);
+    await expectSilenced('silenced-by-new', tocsin);
+    await resolve('new', tocsin);
+    await expectNotifiedOnce(['old'], ['new']);
+  });
+});

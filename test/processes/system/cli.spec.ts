@@ -1,0 +1,393 @@
+import { execFile, execFileSync } from 'node:child_process';
+import { chmodSync, copyFileSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { fileURLToPath } from 'node:url';
+import { freePort } from '@tocsin/common/testing/free-port';
+import { afterEach, describe, expect, it } from 'vitest';
+import { webhookConfig } from '../../support/configs';
+import { RunningProcess } from '../../support/process';
+import { Started } from '../../support/started';
+import { TempFolder } from '../../support/temp-folder';
+import { waitFor } from '../../support/wait-for';
+
+const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+const PROGRAM = `${ROOT}bin/tocsin`;
+
+/** Runs a program until it exits. */
+function run(command: string, args: readonly string[], cwd = ROOT, more: Readonly<Record<string, string>> = {}) {
+  const env = { ...process.env, REDIS_URL: '', ...more };
+  return new Promise<{ code: number; out: string; err: string }>((resolve) => {
+    const child = execFile(command, args, { cwd, env }, (_error, out, err) => {
+      resolve({ code: child.exitCode ?? -1, out, err });
+    });
+  });
+}
+
+const tocsin = (...args: string[]) => run(PROGRAM, args);
+
+const started = new Started();
+afterEach(() => started.stopAll());
+
+const TIMERS = { groupWaitMs: 1_000, groupIntervalMs: 1_000 };
+
+/** A folder with an `alertmanager.yml`. */
+async function configured(text = webhookConfig('http://127.0.0.1:1/', TIMERS)): Promise<TempFolder> {
+  const folder = await started.add(new TempFolder());
+  folder.write('alertmanager.yml', text);
+  return folder;
+}
+
+describe('bin/tocsin', () => {
+  it('prints its help after less than a second of CPU time', async () => {
+    const folder = await started.add(new TempFolder());
+    // CPU time, because real time depends on other processes.
+    const hook = folder.write(
+      'hook.cjs',
+      `process.on('exit', () => {
+        const { user, system } = process.cpuUsage();
+        require('node:fs').writeFileSync(${JSON.stringify(folder.file('work'))}, String((user + system) / 1e6));
+      });`,
+    );
+    expect(await run(PROGRAM, ['--help'], ROOT, { NODE_OPTIONS: `--require=${hook}` })).toMatchObject({
+      code: 0,
+      err: '',
+      out: expect.stringContaining('usage: tocsin'),
+    });
+    const seconds = Number(readFileSync(folder.file('work'), 'utf8'));
+    expect(seconds).toBeGreaterThan(0);
+    expect(seconds).toBeLessThan(1);
+  });
+
+  it.each([
+    ['tools', ['--version']],
+    ['program', ['notifier', '--help']],
+  ])('starts faster the second time, with the compile cache of its bundle %s', async (bundle, args) => {
+    await tocsin(...args);
+    const { err } = await run(PROGRAM, args, ROOT, { NODE_DEBUG_NATIVE: 'COMPILE_CACHE' });
+    expect(err).toMatch(new RegExp(`cache for .*/${bundle}-\\w+\\.cjs was accepted`));
+  });
+
+  describe('on a machine with Node.js 20', () => {
+    async function oldMachine() {
+      const folder = await started.add(new TempFolder());
+      chmodSync(folder.write('node', '#!/bin/sh\necho v20.19.0\n'), 0o755);
+      return { folder, env: { PATH: `${folder.path}:${process.env['PATH']}` } };
+    }
+
+    it('runs with the Node.js that npm has installed', async () => {
+      const { folder, env } = await oldMachine();
+      symlinkSync(PROGRAM, folder.file('tocsin'));
+      const { code, out } = await run('./tocsin', ['--version'], folder.path, env);
+      expect([code, out]).toEqual([0, expect.stringContaining('node24.')]);
+    });
+
+    it('asks for Node.js 24 if there is none', async () => {
+      const { folder, env } = await oldMachine();
+      for (const name of ['bin', 'dist']) mkdirSync(folder.file(name));
+      folder.write('dist/tocsin.cjs', '');
+      copyFileSync(PROGRAM, folder.file('bin/tocsin'));
+      expect(await run('bin/tocsin', ['--version'], folder.path, env)).toEqual({
+        code: 1,
+        out: '',
+        err: 'tocsin: error: Tocsin needs Node.js 24 or newer: please install it\n',
+      });
+    });
+  });
+
+  it('has enough threads to look up names while DNS does not answer for others', async () => {
+    const folder = await started.add(new TempFolder());
+    // Half of the threads look up names. All are created when the first one is needed.
+    const hook = folder.write(
+      'hook.cjs',
+      `process.on('exit', () => {
+        const { readFileSync, stat } = require('node:fs');
+        stat('/', () => {});
+        console.log(/^Threads:.*/m.exec(readFileSync('/proc/self/status', 'utf8'))[0]);
+      });`,
+    );
+    const env = { NODE_OPTIONS: `--require=${hook}`, UV_THREADPOOL_SIZE: '' };
+    const { out } = await run(PROGRAM, ['--version'], ROOT, env);
+    expect(Number(/^Threads:\s+(\d+)$/m.exec(out)?.[1])).toBeGreaterThan(64);
+  });
+
+  it('runs from any folder and through symbolic links', async () => {
+    const folder = await started.add(new TempFolder());
+    symlinkSync(PROGRAM, folder.file('first'));
+    symlinkSync('first', folder.file('second'));
+    expect(await run('./second', ['--version'], folder.path)).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('tocsin, version'),
+    });
+  });
+
+  it.each([
+    ['the environment', { TOCSIN_BRANCH: 'release', TOCSIN_REVISION: 'abc' }, 'release abc\n'],
+    ['nothing without git', { GIT_DIR: '/nowhere', TOCSIN_BRANCH: '', TOCSIN_REVISION: '' }, ' \n'],
+  ])('is built with the revision of %s', (_, env, printed) => {
+    const options = { cwd: ROOT, env: { ...process.env, ...env }, encoding: 'utf8' as const };
+    expect(execFileSync('node', ['scripts/lib/revision.mjs'], options)).toBe(printed);
+  });
+
+  it('explains how to build it if that was not done', async () => {
+    const folder = await started.add(new TempFolder());
+    mkdirSync(folder.file('bin'));
+    copyFileSync(PROGRAM, folder.file('bin/tocsin'));
+    const { code, out, err } = await run(folder.file('bin/tocsin'), ['--help']);
+    expect([code, out]).toEqual([1, '']);
+    expect(err).toContain("run 'npm ci && npm run build'");
+  });
+
+  it.each([
+    [['notifier', '--nope'], "tocsin: error: unknown long flag '--nope', try --help\n"],
+    [['nope'], "tocsin: error: unknown command 'nope', try --help\n"],
+    [['notifier', '--cluster.peer=a:9094'], /^tocsin: error: --cluster.peer is not supported.*Set REDIS_URL/],
+    [['notifier', '--redis.url=nowhere'], /^tocsin: error: invalid Redis URL/],
+    [['notifier', '--config.file=/nowhere/alertmanager.yml'], /\/nowhere\/alertmanager\.yml/],
+    [
+      ['alert', 'add', 'X', '--notifier.url=http://127.0.0.1:9'],
+      /^tocsin: error: cannot reach http:\/\/127\.0\.0\.1:9/,
+    ],
+  ])('rejects %j with an error on stderr and exit code 1', async (args, error) => {
+    const folder = await started.add(new TempFolder());
+    const { code, out, err } = await run(PROGRAM, args, folder.path);
+    expect([code, out]).toEqual([1, '']);
+    expect(err).toMatch(error);
+    expect(err).not.toMatch(/^\s+at /m);
+  });
+});
+
+describe('tocsin check config', () => {
+  it('accepts the configurations of the examples', async () => {
+    const files = ['examples/quickstart/alertmanager.yml', 'examples/cluster/alertmanager.yml'];
+    const { code, out, err } = await tocsin('check', 'config', ...files);
+    expect([code, err]).toEqual([0, '']);
+    for (const file of files) expect(out).toContain(`Checking '${file}'  SUCCESS`);
+    expect(out).toContain(' - 1 receivers');
+  });
+
+  it('prints every error with its position', async () => {
+    const folder = await configured(
+      'route:\n  receiver: nobody\n  group_wiat: 5s\nreceivers:\n  - name: team\n    colour: red\n',
+    );
+    const file = folder.file('alertmanager.yml');
+    const { code, out, err } = await tocsin('check', 'config', file);
+    expect(code).toBe(1);
+    expect(out).toContain(`Checking '${file}'  FAILED`);
+    expect(err).toContain(`${file}:3:3: unknown field "group_wiat", did you mean "group_wait"?`);
+    expect(err).toContain(`${file}:6:5: unknown field "colour"`);
+  });
+
+  it('prints warnings, except with --no-lint', async () => {
+    const folder = await configured('route:\n  receiver: team\nreceivers:\n  - name: team\n  - name: spare\n');
+    const file = folder.file('alertmanager.yml');
+    expect(await tocsin('check', 'config', '--no-lint', file)).toMatchObject({ code: 0, err: '' });
+    const { code, out, err } = await tocsin('check', 'config', file);
+    expect([code, err]).toEqual([0, `${file}:5:11: warning: no route uses receiver "spare" (receiver-unused)\n`]);
+    expect(out).toContain(`Checking '${file}'  SUCCESS`);
+  });
+
+  it('reads matchers according to --enable-feature', async () => {
+    const matcher = 'route: { receiver: team, routes: [{ matchers: [\'"a b"=c\'] }] }';
+    const file = (await configured(`${matcher}\nreceivers: [{ name: team }]\n`)).file('alertmanager.yml');
+    const check = async (...flags: string[]) => tocsin('check', 'config', ...flags, file);
+    expect(await check()).toMatchObject({ code: 0, err: '' });
+    expect(await check('--enable-feature=utf8-strict-mode')).toMatchObject({ code: 0, err: '' });
+    const { code, err } = await check('--enable-feature=classic-mode');
+    expect([code, err]).toEqual([1, expect.stringContaining('bad matcher format: "a b"=c')]);
+    expect((await check('--enable-feature=nope')).err).toContain("unknown option 'nope' for --enable-feature");
+  });
+
+  it('checks the other files if one is missing', async () => {
+    const { code, out, err } = await tocsin('check', 'config', '/nowhere.yml', 'examples/quickstart/alertmanager.yml');
+    expect(code).toBe(1);
+    expect(err).toContain('/nowhere.yml');
+    expect(out).toContain("Checking 'examples/quickstart/alertmanager.yml'  SUCCESS");
+  });
+});
+
+describe('tocsin check rules', () => {
+  it('accepts the rules of the quick start', async () => {
+    expect(await tocsin('check', 'rules', 'examples/quickstart/rules.yml')).toEqual({
+      code: 0,
+      out: 'Checking examples/quickstart/rules.yml\n  SUCCESS: 6 rules found\n\n',
+      err: '',
+    });
+  });
+
+  it('prints every error with its position', async () => {
+    const folder = await started.add(new TempFolder());
+    const file = folder.write(
+      'rules.yml',
+      'groups:\n  - name: a\n    rules:\n      - alert: X\n        expr: up\n        fro: 5m\n      - alert: Y\n        expr: up\n        for: soon\n',
+    );
+    const { code, out, err } = await tocsin('check', 'rules', file);
+    expect(code).toBe(1);
+    expect(out).toContain(`Checking ${file}\n`);
+    expect(err).toContain('FAILED');
+    expect(err).toMatch(/rules\.yml: 6:9: unknown field "fro".*\n.*rules\.yml: 9:14: not a valid duration/);
+  });
+});
+
+/** Whether SIGHUP no longer ends a process. */
+function catchesSignals(pid: number): boolean {
+  const caught = /^SigCgt:\s*(\w+)$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? '0';
+  return (BigInt(`0x${caught}`) & 1n) === 1n;
+}
+
+describe('server', () => {
+  const flags = ['--web.listen-address=127.0.0.1:0', '--storage.path=data'];
+
+  it('exits with 0 on SIGTERM and SIGINT', async () => {
+    const folder = await configured();
+    for (const signal of ['SIGTERM', 'SIGINT'] as const) {
+      const server = await RunningProcess.start({
+        command: PROGRAM,
+        args: ['notifier', ...flags],
+        cwd: folder.path,
+        env: { REDIS_URL: '' },
+      });
+      server.signal(signal);
+      expect(await server.exited).toEqual({ code: 0, signal: null });
+    }
+  });
+
+  it('handles signals that arrive while the program is being loaded', async () => {
+    const folder = await configured();
+    const startAndSend = async (signal: NodeJS.Signals): Promise<RunningProcess> => {
+      const options = { command: PROGRAM, args: ['notifier', ...flags], cwd: folder.path, env: { REDIS_URL: '' } };
+      const server = await started.add(RunningProcess.spawn(options));
+      await waitFor('its first signal handler', () => catchesSignals(server.pid), { everyMs: 1 });
+      server.signal(signal);
+      return server;
+    };
+    expect(await (await startAndSend('SIGTERM')).exited).toEqual({ code: 0, signal: null });
+    const reloaded = await startAndSend('SIGHUP');
+    await waitFor('a reload after the start', () => {
+      return reloaded.output.split('msg="Completed loading of configuration file"').length === 3;
+    });
+  });
+
+  it('does not start with the storage path of another one', async () => {
+    const folder = await configured();
+    const first = await started.add(
+      RunningProcess.start({
+        command: PROGRAM,
+        args: ['notifier', ...flags],
+        cwd: folder.path,
+        env: { REDIS_URL: '' },
+      }),
+    );
+    const { code, err } = await run(PROGRAM, ['notifier', ...flags], folder.path);
+    expect(code).toBe(1);
+    expect(err).toMatch(
+      new RegExp(`tocsin: error: storage path .* is in use by another Tocsin process \\(pid ${first.pid}\\)`),
+    );
+  });
+
+  it('does not start on the port of another one', async () => {
+    const folder = await configured();
+    const other = await started.add(
+      RunningProcess.start({
+        command: PROGRAM,
+        args: ['notifier', ...flags],
+        cwd: folder.path,
+        env: { REDIS_URL: '' },
+      }),
+    );
+    const taken = [`--web.listen-address=${other.addresses[0]}`, '--storage.path=data2'];
+    const { code, err } = await run(PROGRAM, ['notifier', ...taken], folder.path);
+    expect(code).toBe(1);
+    expect(err).toContain('another program uses this port');
+  });
+
+  it('does not start with an invalid configuration', async () => {
+    const folder = await configured('route:\n  receiver: nobody\nreceivers: []\n');
+    const { code, err } = await run(PROGRAM, ['notifier', ...flags], folder.path);
+    expect(code).toBe(1);
+    expect(err).toContain('nobody');
+  });
+});
+
+describe('quick start', () => {
+  /** Uses a port, unless another program does. */
+  async function takePort(port: number): Promise<void> {
+    const other = createServer();
+    const listening = new Promise<void>(
+      (resolve) => void other.once('error', () => resolve()).once('listening', resolve),
+    );
+    other.listen(port, '127.0.0.1');
+    await listening;
+    await started.add({ stop: async () => void other.close() });
+  }
+
+  /** Waits until the evaluator has the metrics of both servers. */
+  async function scrapesItself(notifier: string, evaluator: string): Promise<void> {
+    const query = encodeURIComponent('up{job="tocsin"} == 1');
+    const instances = async (): Promise<string[]> => {
+      const response = await fetch(`http://${evaluator}/api/v1/query?query=${query}`);
+      const { data } = (await response.json()) as { data: { result: { metric: { instance: string } }[] } };
+      return data.result.map(({ metric }) => metric.instance).sort();
+    };
+    await expect.poll(instances, { timeout: 20_000 }).toEqual([notifier, evaluator].sort());
+  }
+
+  it.each([
+    ['', async () => undefined],
+    [', also if another program uses the port of its receiver', () => takePort(5001)],
+  ])('prints the notification of the example alert in its banner%s', async (_, prepare) => {
+    await prepare();
+    const folder = await started.add(new TempFolder());
+    const [port, evaluatorPort] = [await freePort(), await freePort()];
+    const server = await started.add(
+      RunningProcess.start({
+        command: 'sh',
+        args: [`${ROOT}scripts/start.sh`, `--web.listen-address=127.0.0.1:${port}`],
+        cwd: folder.path,
+        env: {
+          INIT_CWD: folder.path,
+          REDIS_URL: '',
+          TOCSIN_STORAGE_PATH: 'data',
+          TOCSIN_EVALUATOR_WEB_LISTEN_ADDRESS: `127.0.0.1:${evaluatorPort}`,
+        },
+        listeners: 2,
+        startLimitMs: 60_000,
+      }),
+    );
+    await waitFor('the banner', () => server.output.includes('/metrics/job/demo'));
+    const [, body = '', url = ''] =
+      /curl -H 'Content-Type: application\/json' -d '([^']*)' (\S+)\n/.exec(server.output) ?? [];
+    expect(url).toBe(`http://127.0.0.1:${port}/api/v2/alerts`);
+    const posted = await fetch(url, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body });
+    expect(posted.status).toBe(200);
+    await waitFor('the notification', () =>
+      /\[FIRING\] {2}1 firing {2}to console.*\n.*\n.*HelloTocsin/.test(server.output),
+    );
+    await scrapesItself(`127.0.0.1:${port}`, `127.0.0.1:${evaluatorPort}`);
+  });
+
+  it('takes other ports if another program uses the usual ones, and scrapes itself there', async () => {
+    for (const port of [9093, 8880]) await takePort(port);
+    const folder = await started.add(new TempFolder());
+    const env = { REDIS_URL: '' };
+    const server = await started.add(
+      RunningProcess.start({ command: PROGRAM, args: [], cwd: folder.path, env, listeners: 2 }),
+    );
+    await waitFor('the banner', () => server.output.includes('/metrics/job/demo'));
+    const [, notifier = '', evaluator = ''] =
+      /export TOCSIN_NOTIFIER_URL=http:\/\/(\S+) TOCSIN_EVALUATOR_URL=http:\/\/(\S+)\n/.exec(server.output) ?? [];
+    expect(server.output).toContain(`another program uses port 9093, so Tocsin uses http://${notifier}\n`);
+    expect(server.output).toContain(`another program uses port 8880, so Tocsin uses http://${evaluator}\n`);
+    await scrapesItself(notifier, evaluator);
+  });
+});
+
+describe('tocsin webhook-printer', () => {
+  it('listens until it is stopped', async () => {
+    const printer = await RunningProcess.spawn({
+      command: PROGRAM,
+      args: ['webhook-printer', '--web.listen-address=127.0.0.1:0'],
+    });
+    await waitFor('the printer', () => printer.output.includes('Printing webhooks sent to http://127.0.0.1:'));
+    expect(await printer.stop()).toEqual({ code: 0, signal: null });
+  });
+});

@@ -1,0 +1,50 @@
+import { afterAll, describe, expect, it } from 'vitest';
+import { webhookConfig } from '../../support/configs';
+import { crashRun } from '../../support/crash-run';
+import { FakeQueryApi } from '../../support/fake-query-api';
+import { expectForIsKept, expectResolvedIsSent, FOR_RULES } from '../../support/for-across-crash';
+import { seededRandom } from '../../support/random';
+import { Started } from '../../support/started';
+import { startStandalone } from '../../support/tocsin';
+import { WebhookSink } from '../../support/webhook-sink';
+
+const started = new Started();
+afterAll(() => started.stopAll());
+
+const LONG = process.env['TOCSIN_LONG'] === '1';
+
+describe('kill -9 of a standalone process', () => {
+  it.concurrent(
+    'loses no notification, repeats only those in flight, and keeps group timers',
+    { timeout: LONG ? 600_000 : 180_000 },
+    async () => {
+      const timers = { groupWaitMs: 3_000, groupIntervalMs: 3_000, repeatIntervalMs: 4_000 };
+      const sink = await started.add(WebhookSink.start());
+      const tocsin = await started.add(startStandalone({ config: webhookConfig(sink.url, timers) }));
+      const random = seededRandom('crashes of standalone');
+      const wrong = await crashRun({
+        random,
+        sink,
+        timers,
+        urls: [tocsin.url],
+        victims: [tocsin],
+        crashes: LONG ? 50 : 6,
+      });
+      expect(wrong.slice(0, 3), `${wrong.length} groups went wrong`).toEqual([]);
+    },
+  );
+
+  it.concurrent('keeps `for` and does not lose an alert that has just resolved', async () => {
+    const sink = await started.add(WebhookSink.start());
+    const datasource = await started.add(FakeQueryApi.start());
+    const config = webhookConfig(sink.url, { groupWaitMs: 100, groupIntervalMs: 1_000 });
+    const tocsin = await started.add(startStandalone({ config, rules: FOR_RULES, datasourceUrl: datasource.url }));
+    const random = seededRandom('crashes during for');
+    const crash = async () => {
+      await tocsin.kill();
+      await tocsin.restart();
+    };
+    await expectForIsKept({ sink, datasource, random, crash });
+    await expectResolvedIsSent({ sink, datasource, random, crash });
+  });
+});

@@ -1,0 +1,156 @@
+import { execFileSync } from 'node:child_process';
+import { readdirSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { TestAuthority } from '@tocsin/http/testing/certificates';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { EmptySystem, PACKAGES, whyNoEmptySystem } from '../../support/empty-system';
+import { TempFolder } from '../../support/temp-folder';
+
+const missing = whyNoEmptySystem();
+const isLeftOut = missing !== '' && !process.env['CI'];
+const MINUTES = 60_000;
+
+/** Runs the quick start in the current folder, posts an alert and prints the output until it was notified. */
+const quickStart = (tocsin: string) => `
+${tocsin} > output 2>&1 &
+wait_for() { until grep -q "$1" output; do kill -0 $! || { cat output; exit 1; }; sleep 0.2; done; }
+wait_for 'Post a first alert'
+${tocsin} alert add HelloTocsin
+wait_for 'firing   HelloTocsin'
+kill $!
+wait $!
+cat output
+`;
+
+/** TOCSIN_TEST_KEEP_PACKAGES=1 tests those that are there, such as the ones to be published. */
+function buildPackages(): void {
+  const cwd = fileURLToPath(new URL('../../..', import.meta.url));
+  const env = { ...process.env, TOCSIN_DOCS_URL: 'https://docs.example/tocsin/' };
+  execFileSync(process.execPath, ['scripts/package.mjs', `--arch=${process.arch}`], { cwd, env, stdio: 'inherit' });
+}
+
+describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${missing})`}`, () => {
+  let system: EmptySystem;
+
+  beforeAll(() => {
+    if (!process.env['TOCSIN_TEST_KEEP_PACKAGES']) buildPackages();
+    system = EmptySystem.create();
+  }, 15 * MINUTES);
+  afterAll(() => system?.stop());
+
+  it('the archive runs the quick start', async () => {
+    const output = await system.run(`
+      tar -xf /packages/tocsin-*-linux-*.tar.gz
+      cd tocsin-*
+      ./tocsin --version
+      grep --max-count=1 documentation: examples/monitoring/rules.yml
+      ${quickStart('./tocsin')}`);
+    expect(output).toContain('[FIRING]  1 firing  to console (first notification)');
+    expect(output).toContain('msg=Stopped');
+    expect(output).toMatch(/documentation: https:\/\/\S+\w\/docs\/operations\.html#processes/);
+  });
+
+  it("the archive notifies receivers whose certificate authority is among the machine's", async () => {
+    const authority = new TestAuthority();
+    try {
+      authority.issue('server', 'DNS:localhost');
+      const receiver = `const { readFileSync } = require('node:fs');
+      require('node:https').createServer(
+        { cert: readFileSync('/mnt/server.pem'), key: readFileSync('/mnt/server.key') },
+        (request, response) => response.end(() => { console.log('received a notification'); process.exit(); }),
+      ).listen(8443)`;
+      const config =
+        'route: {receiver: a, group_wait: 0s}\nreceivers: [{name: a, webhook_configs: [{url: "https://localhost:8443"}]}]\n';
+      writeFileSync(authority.file('receiver.cjs'), receiver);
+      writeFileSync(authority.file('alertmanager.yml'), config);
+      const output = await system.run(
+        `
+        mkdir -p /etc/ssl/certs
+        cp /mnt/ca.pem /etc/ssl/certs/company.crt
+        tar -xf /packages/tocsin-*-linux-*.tar.gz
+        cd tocsin-*
+        bin/node /mnt/receiver.cjs &
+        receiver=$!
+        ./tocsin notifier --config.file=/mnt/alertmanager.yml &
+        until ./tocsin alert add DiskFull 2> /dev/null; do sleep 0.2; done
+        timeout 60 tail --pid=$receiver -f /dev/null`,
+        authority.folder,
+      );
+      expect(output).toContain('received a notification');
+    } finally {
+      authority.remove();
+    }
+  });
+
+  it('the Debian package runs the quick start', async () => {
+    const output = await system.run(`
+      dpkg -i /packages/tocsin_*.deb
+      cd /tmp
+      ${quickStart('tocsin')}`);
+    expect(output).toContain('[FIRING]  1 firing  to console (first notification)');
+  });
+
+  it('the services of the Debian package survive reload, crash, upgrade and removal, and purging removes all files', async () => {
+    const output = await system.boot(`
+      send() { until tocsin alert add "$1" 2> /dev/null; do sleep 0.2; done; }
+      dpkg-deb --raw-extract /packages/tocsin_*.deb old
+      sed -i 's/^Version: .*/Version: 0.0.1/' old/DEBIAN/control
+      dpkg-deb -Znone --build old old.deb
+      dpkg -i old.deb
+      systemctl enable --now tocsin
+      send First
+      echo '# mine' >> /etc/tocsin/alertmanager.yml
+      systemctl reload tocsin
+      until [ $(journalctl --unit=tocsin | grep -c 'loading of configuration file') = 2 ]; do sleep 0.2; done
+      systemctl kill --signal=KILL --kill-who=main tocsin
+      send Second
+      systemctl show --property=NRestarts tocsin
+      dpkg -i /packages/tocsin_*.deb
+      systemctl reload tocsin
+      send Third
+      tail -n 1 /etc/tocsin/alertmanager.yml
+      stat --format='%U:%G %a' /etc/tocsin/alertmanager.yml /var/lib/tocsin /etc/default/tocsin
+      sed -i 's/^#TOCSIN_NOTIFIER_URL/TOCSIN_NOTIFIER_URL/' /etc/default/tocsin-evaluator
+      systemctl start tocsin-notifier tocsin-evaluator
+      send Fourth
+      until tocsin rules list; do sleep 0.2; done
+      journalctl --output=cat --unit='tocsin*'
+      systemctl is-active tocsin || true
+      dpkg --remove tocsin
+      ls /etc/tocsin
+      dpkg -i /packages/tocsin_*.deb
+      systemctl is-enabled tocsin
+      dpkg --purge tocsin
+      echo Left: $(find / -mount -name 'tocsin*' -not -path '/old*')`);
+    expect(output).toContain('file=/etc/tocsin/alertmanager.yml receivers=1');
+    expect(output).toContain('rules=6');
+    expect(output).not.toContain('Alerts are not sent');
+    for (const service of ['tocsin', 'tocsin-notifier', 'tocsin-evaluator'])
+      expect(output).toContain(`storagePath=/var/lib/${service}\n`);
+    const restored = output.matchAll(/msg="State restored" alerts=(\d+)/g);
+    // After the first start, the crash, the upgrade, and of `tocsin-notifier`.
+    expect(Array.from(restored, ([, alerts]) => Number(alerts) > 0)).toEqual([false, true, true, false]);
+    expect(output).toMatch(/NRestarts=1\n/);
+    expect(output).toMatch(/# mine\nroot:tocsin 640\ntocsin:tocsin 750\nroot:root 640\n/);
+    expect(output).toMatch(/\nalertmanager.yml\nprometheus.yml\nrules.yml\n[^]*\nenabled\n[^]*\nLeft:\n$/);
+  });
+
+  it('the npm package runs the quick start', async () => {
+    const folder = new TempFolder();
+    try {
+      const [file = ''] = readdirSync(PACKAGES).filter((name) => name.endsWith('.tgz'));
+      execFileSync('npm', ['install', '--ignore-scripts', '--prefix', folder.path, `${PACKAGES}/${file}`]);
+      const output = await system.run(
+        `
+        tar -xf /packages/tocsin-*-linux-*.tar.gz
+        ln -s /tocsin-*/bin/node /usr/bin/node
+        cd /tmp
+        ${quickStart('/mnt/node_modules/.bin/tocsin')}`,
+        folder.path,
+      );
+      expect(output).toContain('[FIRING]  1 firing  to console (first notification)');
+    } finally {
+      await folder.stop();
+    }
+  });
+});
