@@ -1,3 +1,4 @@
+import { anAlert } from '@tocsin/notifier/testing/an-alert';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import type { Alert } from '@tocsin/labels/alert';
@@ -320,8 +321,7 @@ export class Trace {
   private messageOf(index: number): Alert {
     const { startsAtMs = 0, endsAtMs = 0, isTimeout = false } = this.actual.last(index) ?? {};
     const { labels, fingerprint } = ALERTS[index] as (typeof ALERTS)[number];
-    return {
-      fingerprint,
+    return anAlert(fingerprint, {
       labels,
       annotations: {},
       startsAtMs,
@@ -329,9 +329,7 @@ export class Trace {
       updatedAtMs: this.world.nowMs,
       generatorURL: '',
       timeout: isTimeout,
-      startsAtOffsetMin: 0,
-      endsAtOffsetMin: 0,
-    };
+    });
   }
 
   private async sendNow(kind: string, message: readonly Alert[], alerts: readonly number[]): Promise<void> {

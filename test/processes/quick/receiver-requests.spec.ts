@@ -1,3 +1,4 @@
+import { aNotifiedAlert } from '@tocsin/notifier/notifications/integration.contract';
 import { type Answer, HttpPeer } from '@tocsin/http/testing/http-peer';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Notification } from '@tocsin/notifier/notifications/integration';
@@ -190,8 +191,8 @@ function requestsTo(peer: HttpPeer, kind: Kind): object[] {
 }
 
 function notification(endsAtMs: number): Notification {
-  const times = { startsAtMs: 1_000, startsAtOffsetMin: 0, endsAtMs, endsAtOffsetMin: 0 };
-  const alert = { fingerprint: fingerprint(labels), labels, annotations, generatorURL: '', version: 1, ...times };
+  const times = { startsAtMs: 1_000, endsAtMs };
+  const alert = aNotifiedAlert({ fingerprint: fingerprint(labels), labels, annotations, generatorURL: '', ...times });
   return {
     reason: 'first notification',
     sequence: 1,

@@ -1,3 +1,4 @@
+import { aNotifiedAlert } from '@tocsin/notifier/notifications/integration.contract';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { fingerprint } from '@tocsin/labels/fingerprint';
@@ -88,7 +89,7 @@ function freeze({ labels, annotations, startsAt = '', endsAt = '', generatorURL 
   const ends = parseRfc3339(endsAt);
   if (!starts.ok || !ends.ok) throw new Error('not a time');
   const isOver = ends.ms <= Date.now();
-  return {
+  return aNotifiedAlert({
     fingerprint: fingerprint(labels),
     labels,
     annotations,
@@ -97,8 +98,7 @@ function freeze({ labels, annotations, startsAt = '', endsAt = '', generatorURL 
     endsAtMs: isOver ? ends.ms : 0,
     endsAtOffsetMin: isOver ? ends.offsetMin : 0,
     generatorURL,
-    version: 1,
-  };
+  });
 }
 
 describe('webhook body', () => {

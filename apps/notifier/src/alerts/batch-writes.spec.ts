@@ -1,20 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { type AlertWrite } from './alert-store';
 import { batchWrites, MAX_BATCH_BYTES, MAX_BATCH_WRITES } from './batch-writes';
+import { anAlert } from '../testing/an-alert';
 
 function aStore(index: number, textLength: number): AlertWrite {
-  const alert = {
-    fingerprint: `f${index}`,
+  const alert = anAlert(`f${index}`, {
     labels: { alertname: 'A' },
     annotations: { summary: 'x'.repeat(textLength) },
     startsAtMs: 0,
     endsAtMs: 0,
     updatedAtMs: 0,
     generatorURL: '',
-    timeout: false,
-    startsAtOffsetMin: 0,
-    endsAtOffsetMin: 0,
-  };
+  });
   return { kind: 'store', expected: null, alert };
 }
 

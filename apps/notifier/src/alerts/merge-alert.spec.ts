@@ -1,5 +1,6 @@
 import type { Alert } from '@tocsin/labels/alert';
 import { describe, expect, it } from 'vitest';
+import { anAlert } from '../testing/an-alert';
 import { mergeAlert } from './merge-alert';
 
 const nowMs = 1_000;
@@ -8,8 +9,7 @@ const nowMs = 1_000;
 type Times = readonly [number, number, number];
 
 function sentAt(name: string, [startsAtMs, endsAtMs, updatedAtMs]: Times, timeout = false): Alert {
-  return {
-    fingerprint: 'f',
+  return anAlert('f', {
     labels: { from: name },
     annotations: { from: name },
     startsAtMs,
@@ -19,7 +19,7 @@ function sentAt(name: string, [startsAtMs, endsAtMs, updatedAtMs]: Times, timeou
     timeout,
     startsAtOffsetMin: name === 'old' ? 60 : 120,
     endsAtOffsetMin: name === 'old' ? 60 : 120,
-  };
+  });
 }
 
 /** A time keeps the UTC offset of its message; if both messages have the time, that of the younger one. */

@@ -2,20 +2,19 @@ import type { Alert } from '@tocsin/labels/alert';
 import { describe, expect, it } from 'vitest';
 import type { AlertView, StoredAlert } from './alert-store';
 import { planWrites } from './plan-writes';
+import { anAlert } from '../testing/an-alert';
 
 const nowMs = 100_000;
 
 const firing: StoredAlert = {
-  fingerprint: 'f',
-  labels: { alertname: 'A' },
-  annotations: { summary: 's', runbook: 'r' },
-  startsAtMs: 10_000,
-  endsAtMs: nowMs + 60_000,
-  updatedAtMs: nowMs - 60_000,
-  generatorURL: 'u',
-  timeout: false,
-  startsAtOffsetMin: 0,
-  endsAtOffsetMin: 0,
+  ...anAlert('f', {
+    labels: { alertname: 'A' },
+    annotations: { summary: 's', runbook: 'r' },
+    startsAtMs: 10_000,
+    endsAtMs: nowMs + 60_000,
+    updatedAtMs: nowMs - 60_000,
+    generatorURL: 'u',
+  }),
   version: 3,
   settledIn: [],
 };

@@ -21,6 +21,7 @@ import type { RouteTrace } from './route-trace';
 import { sentenceText } from './sentence';
 import { recordingIntegrations } from './simulation/recording-integrations';
 import { assembleSimulatedPipeline, type SimulatedPipeline } from './simulation/simulated-pipeline';
+import { anAlertWith } from '../testing/an-alert';
 
 const configText = `
 route:
@@ -100,18 +101,7 @@ const warning: Labels = { alertname: 'Slow', severity: 'warning', cluster: 'a' }
 
 async function receive(labels: Labels, endsAtMs = startMs + 3_600_000): Promise<void> {
   const nowMs = clock.nowMs();
-  const alert = {
-    fingerprint: fingerprint(labels),
-    labels,
-    annotations: {},
-    startsAtMs: nowMs,
-    endsAtMs,
-    updatedAtMs: nowMs,
-    generatorURL: '',
-    timeout: false,
-    startsAtOffsetMin: 0,
-    endsAtOffsetMin: 0,
-  };
+  const alert = anAlertWith(labels, { startsAtMs: nowMs, endsAtMs, updatedAtMs: nowMs, generatorURL: '' });
   await pipeline.ingest.ingest([alert], nowMs);
 }
 

@@ -8,19 +8,11 @@ import { buildRouteTree } from '../routing/route-tree';
 import { aNotifierConfig, aRoute } from '../testing/a-config';
 import type { RouteLabelsOf } from './groups';
 import { routeLabelsFor } from './route-labels.service';
+import { anAlert } from '../testing/an-alert';
 
 function firing(labels: Labels): StoredAlert {
   return {
-    fingerprint: JSON.stringify(labels),
-    labels,
-    annotations: {},
-    startsAtMs: 0,
-    endsAtMs: 1e15,
-    updatedAtMs: 0,
-    generatorURL: '',
-    timeout: false,
-    startsAtOffsetMin: 0,
-    endsAtOffsetMin: 0,
+    ...anAlert(JSON.stringify(labels), { labels, annotations: {}, startsAtMs: 0, endsAtMs: 1e15, updatedAtMs: 0 }),
     version: 1,
     settledIn: [],
   };

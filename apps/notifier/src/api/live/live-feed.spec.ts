@@ -19,6 +19,7 @@ import { NO_SUPPRESSION } from '../../testing/no-suppression';
 import { type LiveFailures, NO_FAILURES } from './live-failures.service';
 import { LiveFeedService, MAX_CLIENTS } from './live-feed.service';
 import { EventClient } from './testing/event-client';
+import { anAlert } from '../../testing/an-alert';
 
 let clock: FakeClock;
 let alerts: Map<string, StoredAlert>;
@@ -85,16 +86,15 @@ function receive(name: string, changes: Partial<StoredAlert> = {}): void {
   const before = alerts.get(name);
   const labels: Labels = before?.labels ?? { alertname: name };
   const alert: StoredAlert = {
-    fingerprint: name,
-    labels,
-    annotations: before?.annotations ?? {},
-    startsAtMs: before?.startsAtMs ?? clock.nowMs(),
-    endsAtMs: clock.nowMs() + 300_000,
-    updatedAtMs: clock.nowMs(),
-    generatorURL: '',
-    timeout: true,
-    startsAtOffsetMin: 0,
-    endsAtOffsetMin: 0,
+    ...anAlert(name, {
+      labels,
+      annotations: before?.annotations ?? {},
+      startsAtMs: before?.startsAtMs ?? clock.nowMs(),
+      endsAtMs: clock.nowMs() + 300_000,
+      updatedAtMs: clock.nowMs(),
+      generatorURL: '',
+      timeout: true,
+    }),
     version: before?.version ?? 1,
     settledIn: [],
     ...changes,

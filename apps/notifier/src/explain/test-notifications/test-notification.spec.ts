@@ -5,6 +5,7 @@ import {
   isResolvedAfterwards,
   type TestRequest,
 } from './test-notification';
+import { aNotifiedAlert } from '../../notifications/integration.contract';
 
 const nowMs = Date.UTC(2026, 0, 5, 12);
 const aRequest = (overrides: Partial<TestRequest> = {}): TestRequest => ({
@@ -31,7 +32,7 @@ describe('buildTestNotification', () => {
       previous: null,
     });
     expect(alerts).toEqual([
-      {
+      aNotifiedAlert({
         fingerprint: expect.stringMatching(/^[\da-f]{16}$/),
         labels: { alertname: 'TocsinTest', tocsin_drill: 'DRILL' },
         annotations: {
@@ -40,11 +41,8 @@ describe('buildTestNotification', () => {
         },
         startsAtMs: nowMs,
         endsAtMs: 0,
-        startsAtOffsetMin: 0,
-        endsAtOffsetMin: 0,
         generatorURL: '',
-        version: 1,
-      },
+      }),
     ]);
   });
 

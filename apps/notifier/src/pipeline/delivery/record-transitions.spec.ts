@@ -14,19 +14,11 @@ import {
   deliveryDueMs,
   deliveryStep,
 } from './record-transitions';
+import { aNotifiedAlert } from '../../notifications/integration.contract';
 
 const NOW = 500_000;
-const notifiedAlert = (fingerprint: string, endsAtMs = 0): NotifiedAlert => ({
-  fingerprint,
-  labels: {},
-  annotations: {},
-  startsAtMs: 1,
-  startsAtOffsetMin: 0,
-  endsAtMs,
-  endsAtOffsetMin: 0,
-  generatorURL: '',
-  version: 5,
-});
+const notifiedAlert = (fingerprint: string, endsAtMs = 0): NotifiedAlert =>
+  aNotifiedAlert({ fingerprint, labels: {}, annotations: {}, startsAtMs: 1, endsAtMs, generatorURL: '', version: 5 });
 const pendingOf = (sequence: number, ...alerts: NotifiedAlert[]): PendingNotification => ({
   sequence,
   reason: 'first notification',

@@ -12,21 +12,19 @@ import { anIntegration, aNotifierConfig, aRoute } from '../../testing/a-config';
 import type { TimelineEvent } from '../../timeline/timeline-event';
 import { GroupIndex } from '../groups';
 import { CloseRemovedGroupsService } from './close-removed-groups.service';
+import { anAlert } from '../../testing/an-alert';
 
 const HASH = 7;
 
 function stored(fingerprint: string): StoredAlert {
   return {
-    fingerprint,
-    labels: { alertname: fingerprint },
-    annotations: {},
-    startsAtMs: 0,
-    endsAtMs: 1e15,
-    updatedAtMs: 0,
-    generatorURL: '',
-    timeout: false,
-    startsAtOffsetMin: 0,
-    endsAtOffsetMin: 0,
+    ...anAlert(fingerprint, {
+      labels: { alertname: fingerprint },
+      annotations: {},
+      startsAtMs: 0,
+      endsAtMs: 1e15,
+      updatedAtMs: 0,
+    }),
     version: 3,
     settledIn: [],
   };

@@ -16,6 +16,7 @@ import { afterDelivery } from '../delivery/record-transitions';
 import { notifiedAlert } from '../notified-alert';
 import type { FlushContext, FlushedIntegration } from '../steps/flush-context';
 import { decideFlush } from './decide-flush';
+import { anAlert } from '../../testing/an-alert';
 
 const NOW = 1_000_000;
 const ONCE = { repeat: 0, repeatAfterMs: null };
@@ -31,16 +32,13 @@ const group: NotifiedGroup = {
 
 function stored(fingerprint: string, endsAtMs = NOW + 60_000): StoredAlert {
   return {
-    fingerprint,
-    labels: { alertname: fingerprint },
-    annotations: {},
-    startsAtMs: 0,
-    endsAtMs,
-    updatedAtMs: 0,
-    generatorURL: '',
-    timeout: false,
-    startsAtOffsetMin: 0,
-    endsAtOffsetMin: 0,
+    ...anAlert(fingerprint, {
+      labels: { alertname: fingerprint },
+      annotations: {},
+      startsAtMs: 0,
+      endsAtMs,
+      updatedAtMs: 0,
+    }),
     version: 3,
     settledIn: [],
   };

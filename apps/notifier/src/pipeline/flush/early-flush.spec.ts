@@ -7,22 +7,20 @@ import { anIntegration, aRoute } from '../../testing/a-config';
 import { NO_SUPPRESSION } from '../../testing/no-suppression';
 import { earlyFlushArm, readFlushId } from '../flush-id';
 import { type DueEarlyFlush, earlyFlushStep, planEarlyFlushes } from './early-flush';
+import { anAlert } from '../../testing/an-alert';
 
 const MINUTE = 60_000;
 const NOW = 1_000 * MINUTE;
 const HOUR_LATER = NOW + 60 * MINUTE;
 
 const stored = (fingerprint: string, endsAtMs = Infinity): StoredAlert => ({
-  fingerprint,
-  labels: { alertname: fingerprint },
-  annotations: {},
-  startsAtMs: 0,
-  endsAtMs,
-  updatedAtMs: 0,
-  generatorURL: '',
-  timeout: false,
-  startsAtOffsetMin: 0,
-  endsAtOffsetMin: 0,
+  ...anAlert(fingerprint, {
+    labels: { alertname: fingerprint },
+    annotations: {},
+    startsAtMs: 0,
+    endsAtMs,
+    updatedAtMs: 0,
+  }),
   version: 1,
   settledIn: [],
 });

@@ -8,6 +8,7 @@ import type { StoredSilence } from '../../silences/silence';
 import { aRoute } from '../../testing/a-config';
 import { GroupIndex } from '../groups';
 import { FlushEvents, IDS_ONLY, suppressorNames } from './flush-events';
+import { aNotifiedAlert } from '../../notifications/integration.contract';
 
 const [group] = new GroupIndex(buildRouteTree(aRoute())).groupsOf({ fingerprint: 'a', labels: { alertname: 'A' } });
 const silenced = (id: string): SuppressedBy => ({ kind: 'silence', ids: [id] });
@@ -27,24 +28,22 @@ function events(
     suppressed: new Map(suppressed),
     records: new Map([['default/webhook/0', { lastNotified }]]),
     verdicts: [verdict],
-    notified: new Map([['default/webhook/0', { alerts: ['a', 'b', 'c'].map((host) => aNotifiedAlert(host)) }]]),
+    notified: new Map([['default/webhook/0', { alerts: ['a', 'b', 'c'].map((host) => alertOf(host)) }]]),
     called: '',
     nowMs: 5,
   };
   return [...flushEvents.of(flush)];
 }
 
-const aNotifiedAlert = (host: string): NotifiedAlert => ({
-  fingerprint: host,
-  labels: { alertname: 'A', host },
-  annotations: {},
-  startsAtMs: 0,
-  startsAtOffsetMin: 0,
-  endsAtMs: host === 'c' ? 4 : 0,
-  endsAtOffsetMin: 0,
-  generatorURL: '',
-  version: 1,
-});
+const alertOf = (host: string): NotifiedAlert =>
+  aNotifiedAlert({
+    fingerprint: host,
+    labels: { alertname: 'A', host },
+    annotations: {},
+    startsAtMs: 0,
+    endsAtMs: host === 'c' ? 4 : 0,
+    generatorURL: '',
+  });
 
 describe('FlushEvents', () => {
   it('says which alerts are new', () => {

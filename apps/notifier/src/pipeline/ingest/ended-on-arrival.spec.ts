@@ -3,6 +3,7 @@ import type { Alert } from '@tocsin/labels/alert';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { StoredAlert } from '../../alerts/alert-store';
 import { EndedOnArrivalService } from './ended-on-arrival.service';
+import { anAlert } from '../../testing/an-alert';
 
 const MINUTE_MS = 60_000;
 const NOON_MS = Date.UTC(2026, 0, 5, 12);
@@ -27,19 +28,15 @@ beforeEach(() => {
 /** Receives an alert whose end is so many minutes after its arrival. */
 async function receive(name: string, atMinute: number, endsIn: number, more: Partial<Alert> = {}): Promise<void> {
   const nowMs = NOON_MS + atMinute * MINUTE_MS;
-  const alert: Alert = {
-    fingerprint: name,
+  const alert: Alert = anAlert(name, {
     labels: { alertname: 'DiskFull', pod: name },
     annotations: {},
     startsAtMs: NOON_MS - 60 * MINUTE_MS,
     endsAtMs: nowMs + endsIn * MINUTE_MS,
     updatedAtMs: nowMs,
     generatorURL: 'http://prometheus:9090/graph?x=1',
-    timeout: false,
-    startsAtOffsetMin: 0,
-    endsAtOffsetMin: 0,
     ...more,
-  };
+  });
   await service.inspect([alert], nowMs);
   stored.set(name, { ...alert, version: 1, settledIn: [] });
 }

@@ -2,6 +2,7 @@ import { fingerprint } from '@tocsin/labels/fingerprint';
 import { describe, expect, it } from 'vitest';
 import type { AlertWrite } from '../../alerts/alert-store';
 import { receivedEvents } from './received-events';
+import { anAlert } from '../../testing/an-alert';
 
 const nowMs = 1_000;
 
@@ -10,18 +11,13 @@ function store(name: string, endsAtMs: number, before: number | null, updatedAtM
   return {
     kind: 'store',
     expected: before === null ? null : { version: 1, endsAtMs: before, updatedAtMs, settledIn: [] },
-    alert: {
-      fingerprint: `fp-${name}`,
+    alert: anAlert(`fp-${name}`, {
       labels: name === '' ? {} : { alertname: name },
       annotations: {},
       startsAtMs: 0,
       endsAtMs,
       updatedAtMs: nowMs,
-      generatorURL: '',
-      timeout: false,
-      startsAtOffsetMin: 0,
-      endsAtOffsetMin: 0,
-    },
+    }),
   };
 }
 

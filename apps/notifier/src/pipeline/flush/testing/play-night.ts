@@ -14,6 +14,7 @@ import { NO_SUPPRESSION } from '../../../testing/no-suppression';
 import { afterDelivery } from '../../delivery/record-transitions';
 import { flushContext } from '../../steps/flush-context';
 import { decideFlush } from '../decide-flush';
+import { anAlert } from '../../../testing/an-alert';
 
 export const MINUTE_MS = 60_000;
 export const START_MS = Date.UTC(2026, 0, 5);
@@ -257,16 +258,13 @@ class Night {
 
 function firing(fingerprint: string, startsAtMs: number): StoredAlert {
   return {
-    fingerprint,
-    labels: { alertname: fingerprint },
-    annotations: {},
-    startsAtMs,
-    endsAtMs: START_MS + 48 * 60 * MINUTE_MS,
-    updatedAtMs: startsAtMs,
-    generatorURL: '',
-    timeout: false,
-    startsAtOffsetMin: 0,
-    endsAtOffsetMin: 0,
+    ...anAlert(fingerprint, {
+      labels: { alertname: fingerprint },
+      annotations: {},
+      startsAtMs,
+      endsAtMs: START_MS + 48 * 60 * MINUTE_MS,
+      updatedAtMs: startsAtMs,
+    }),
     version: 1,
     settledIn: [],
   };

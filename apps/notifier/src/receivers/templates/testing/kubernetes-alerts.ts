@@ -8,6 +8,7 @@ import {
   type SuppressionNote,
 } from '../../../notifications/notification-record';
 import { commonPairs, NotificationFacts } from '../notification-facts';
+import { aNotifiedAlert } from '../../../notifications/integration.contract';
 
 export const NOW_MS = Date.UTC(2026, 11, 20, 8, 30);
 const MINUTE_MS = 60_000;
@@ -21,17 +22,14 @@ interface Options {
 /** An alert as kube-prometheus sends it. */
 function alert(labels: Labels, annotations: Labels, { minutes = 15, isResolved = false }: Options = {}): NotifiedAlert {
   const all = { prometheus: 'monitoring/k8s', ...labels };
-  return {
+  return aNotifiedAlert({
     fingerprint: labelHash(all),
     labels: all,
     annotations,
     startsAtMs: NOW_MS - minutes * MINUTE_MS,
     endsAtMs: isResolved ? NOW_MS : 0,
-    startsAtOffsetMin: 0,
-    endsAtOffsetMin: 0,
     generatorURL: `https://prometheus.example.org/graph?g0.expr=${encodeURIComponent(`ALERTS{alertname="${labels['alertname']}"} > 0`)}&g0.tab=1`,
-    version: 1,
-  };
+  });
 }
 
 const runbook = (name: string): Labels => ({ runbook_url: `https://runbooks.example.org/kubernetes/${name}` });
