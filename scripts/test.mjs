@@ -1,6 +1,6 @@
 // `npm test [-- FILTERS]`: sets everything up, runs the quick suites, or those files of any suite that match a filter, and ends
-// with one line: `N passed, N failed[, N skipped]`. `--all` runs every suite, then the quick ones on each later version of
-// Node.js; `--rest` what is left out without it.
+// with one line: `N passed, N failed[, N skipped]`. `--rest` runs what is left out without it; `--all` every suite with new
+// seeds, then the quick ones on each later version of Node.js.
 import { chmodSync, mkdtempSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,14 +11,14 @@ import { TestResults } from './lib/test-results.mjs';
 
 /** Projects of `vitest.config.ts`. */
 const QUICK = ['together'];
-const LONG = ['system', 'browser'];
+const LONG = ['long', 'timed'];
 
 /** Supported versions with long-term support besides the one in package.json. */
 const NODE_VERSIONS = ['26'];
 
 /** These tests start processes and depend on real time: a file that fails gets a second try. Not those about faults: what fails there only
  *  now and then is a notification that was lost or repeated. */
-const MAY_BE_FLAKY = /^test\/processes\/(quick|system(?!\/crash-recovery)|cluster\/upgrade|conformance|browser)/;
+const MAY_BE_FLAKY = /^test\/processes\/(?!system\/crash-recovery|cluster\/(?!upgrade))/;
 
 /** If more files than this fail, there is a common cause, and no second try. */
 const MOST_SECOND_TRIES = 5;
@@ -32,8 +32,9 @@ const [{ env: servers, missing }] = await Promise.all([provideServers(), build()
 if (missing.length > 0) console.log(missing.join('\n'));
 if (missing.length > 0 && isTrue(process.env.CI)) finish({ passed: 0, failed: 1, skipped: 0 });
 
-const env = { ...withoutSettings(process.env), ...servers };
+const env = { ...withoutSettings(process.env), ...servers, TOCSIN_TEST_IS_BUILT: '1' };
 if (isAll || isRest) env.TOCSIN_TEST_ALL = '1';
+if (isAll) env.TOCSIN_TEST_THOROUGH = '1';
 
 // All that tests write goes there: what a killed process left behind is not to depend on how busy the disk was.
 const scratch = mkdtempSync(join(hasRoom('/dev/shm') ? '/dev/shm' : tmpdir(), 'tocsin-test-'));
@@ -47,7 +48,7 @@ process.on('exit', () => {
 
 // Suites that need a Redis altogether are left out and counted; others leave out single tests themselves.
 const unrunnable = servers.TOCSIN_TEST_REDIS_URL === undefined && !isRest ? await countTests('redis') : 0;
-const projects = isRest ? ['model', ...LONG] : isAll || filters.length > 0 ? [...QUICK, ...LONG] : QUICK;
+const projects = isRest ? LONG : isAll || filters.length > 0 ? [...QUICK, ...LONG] : QUICK;
 
 const results = await runTests(filters);
 const secondTries = results.failedFiles.filter((file) => MAY_BE_FLAKY.test(file));

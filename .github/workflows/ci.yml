@@ -20,7 +20,7 @@ jobs:
       image: node:24-bookworm
       # The tests of the packages mount file systems.
       options: --privileged
-    timeout-minutes: 90
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v5
         # A test builds the last release.

@@ -13,6 +13,8 @@ export async function ensureInstalled(folder = root) {
 
 /** Builds dist/. Nx does nothing if no source has changed. */
 export async function build() {
+  // Tests run `npm start` and `npm run package`. Nx would replace dist/ by its cached copy while other tests use it.
+  if (process.env.TOCSIN_TEST_IS_BUILT) return;
   const startedMs = Date.now();
   const { code, output } = await run('node_modules/.bin/nx', ['run-many', '-t', 'build'], {
     env: { ...process.env, NX_DAEMON: 'false', NX_TUI: 'false' },

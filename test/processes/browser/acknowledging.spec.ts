@@ -5,7 +5,7 @@ import { postAlerts } from '../../support/alertmanager-api';
 import { anAlert, asResolved } from '../../support/alerts';
 import { startNotifier, type Tocsin } from '../../support/tocsin';
 import { openPage, startBrowser, type WatchedPage } from './browser';
-import { accessibilityViolations, horizontalOverflow, saveScreenshot } from './page-checks';
+import { accessibilityViolations, horizontalOverflow, saveScreenshot, SCREENS } from './page-checks';
 
 const config = `
 route: { receiver: team, group_by: [alertname] }
@@ -62,14 +62,7 @@ const panel = () => page.getByRole('complementary', { name: 'Alert' });
 const row = (text: string, on = page) => on.locator('[data-row] [data-main]').filter({ hasText: text });
 const activeCount = (on = page) => on.locator('main [role=status] strong').first().textContent();
 
-const screens = [
-  ['a phone, light', { viewport: { width: 390, height: 844 }, colorScheme: 'light' }],
-  ['a phone, dark', { viewport: { width: 390, height: 844 }, colorScheme: 'dark' }],
-  ['a desktop, light', { viewport: { width: 1440, height: 900 }, colorScheme: 'light' }],
-  ['a desktop, dark', { viewport: { width: 1440, height: 900 }, colorScheme: 'dark' }],
-] as const;
-
-describe.each(screens)('on %s', (screen, options) => {
+describe.each(SCREENS)('on %s', (screen, options) => {
   async function check(name: string): Promise<void> {
     expect(await accessibilityViolations(page), name).toEqual([]);
     expect(await horizontalOverflow(page), name).toBeLessThanOrEqual(0);

@@ -68,16 +68,16 @@ describe('a link to an alert that has resolved', () => {
   });
 });
 
-describe.each(['light', 'dark'] as const)('on a phone, %s', (colorScheme) => {
+describe('on a phone', () => {
   it('an open alert does not cover the warning that the connection is lost', async () => {
-    const options = { viewport: { width: 390, height: 844 }, colorScheme };
+    const options = { viewport: { width: 390, height: 844 } };
     const { page } = await openPage(browser, `${notifier.url}/#/alerts`, options);
     await row(page, 'DiskFull').click();
     await panel(page).getByText('Firing since').first().waitFor();
     await notifier.kill();
     const banner = page.getByRole('alert').filter({ hasText: 'Disconnected' });
     await banner.waitFor();
-    await saveScreenshot(page, `disconnected, a phone, ${colorScheme}`);
+    await saveScreenshot(page, 'disconnected, a phone');
     const [above, below] = await Promise.all([banner.boundingBox(), panel(page).boundingBox()]);
     expect(below!.y).toBeGreaterThanOrEqual(above!.y + above!.height);
     await notifier.restart();

@@ -7,7 +7,7 @@ import { startNotifier, type Tocsin } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
 import { WebhookSink } from '../../support/webhook-sink';
 import { openPage, startBrowser, type WatchedPage } from './browser';
-import { accessibilityViolations, horizontalOverflow, saveScreenshot } from './page-checks';
+import { accessibilityViolations, horizontalOverflow, saveScreenshot, SCREENS } from './page-checks';
 
 const started = new Started();
 const disk = {
@@ -111,14 +111,9 @@ describe('the history', () => {
 });
 
 describe('pages with a failed notification', () => {
-  it.each([
-    ['light', 1440, 900],
-    ['dark', 1440, 900],
-    ['light', 390, 844],
-    ['dark', 390, 844],
-  ] as const)('are accessible and fit the window: %s, %d × %d', async (colorScheme, width, height) => {
+  it.each(SCREENS)('are accessible and fit the window: %s', async (screen, { colorScheme, viewport }) => {
     await page.emulateMedia({ colorScheme });
-    await page.setViewportSize({ width, height });
+    await page.setViewportSize(viewport);
     await forgetAlerts();
     const list = (await (await fetch(`${notifier.url}/api/tocsin/v1/timeline?kind=received`)).json()) as {
       events: { detail: { alerts?: { fingerprint: string }[] } }[];
@@ -139,7 +134,7 @@ describe('pages with a failed notification', () => {
       );
       expect(await accessibilityViolations(page), name).toEqual([]);
       expect(await horizontalOverflow(page), name).toBeLessThanOrEqual(0);
-      await saveScreenshot(page, `${name}, ${colorScheme}, ${width}`);
+      await saveScreenshot(page, `${name}, ${screen}`);
     }
   });
 

@@ -1,9 +1,23 @@
+import { isThorough } from '@tocsin/common/testing/random-runs';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { type Page } from 'playwright-core';
 import { expect } from 'vitest';
 
 const AXE = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
+
+const DESKTOP = { width: 1440, height: 900 };
+const PHONE = { width: 390, height: 844 };
+
+const ALL_SCREENS = [
+  ['a desktop, light', { viewport: DESKTOP, colorScheme: 'light' }],
+  ['a phone, dark', { viewport: PHONE, colorScheme: 'dark' }],
+  ['a desktop, dark', { viewport: DESKTOP, colorScheme: 'dark' }],
+  ['a phone, light', { viewport: PHONE, colorScheme: 'light' }],
+] as const;
+
+/** The first two show both sizes and both colour schemes. The others are for `npm run test:all`, and for screenshots. */
+export const SCREENS = ALL_SCREENS.slice(0, isThorough() || process.env['TOCSIN_TEST_PICTURES'] ? undefined : 2);
 
 interface Violation {
   readonly id: string;
@@ -40,19 +54,15 @@ export async function saveScreenshot(page: Page, name: string): Promise<void> {
   await page.screenshot({ path: `${folder}/${name}.png` });
 }
 
-/** Checks the page on a phone and on a desktop, light and dark. `name`: of what it shows. */
+/** Checks the page on each screen. `name`: of what it shows. */
 export async function checkLayout(page: Page, name: string): Promise<void> {
-  for (const colorScheme of ['light', 'dark'] as const) {
-    for (const [width, height] of [
-      [390, 844],
-      [1440, 900],
-    ] as const) {
-      await page.emulateMedia({ colorScheme });
-      await page.setViewportSize({ width, height });
-      expect(await accessibilityViolations(page), name).toEqual([]);
-      expect(await horizontalOverflow(page), name).toBeLessThanOrEqual(0);
-      await saveScreenshot(page, `${name}, ${colorScheme}, ${width}`);
-    }
+  // The desktop comes last, for the rest of the test.
+  for (const [screen, { colorScheme, viewport }] of SCREENS.toReversed()) {
+    await page.emulateMedia({ colorScheme });
+    await page.setViewportSize(viewport);
+    expect(await accessibilityViolations(page), name).toEqual([]);
+    expect(await horizontalOverflow(page), name).toBeLessThanOrEqual(0);
+    await saveScreenshot(page, `${name}, ${screen}`);
   }
 }
 

@@ -7,7 +7,7 @@ import { startNotifier, type Tocsin } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
 import { WebhookSink } from '../../support/webhook-sink';
 import { openPage, startBrowser, type WatchedPage } from './browser';
-import { accessibilityViolations, horizontalOverflow, saveScreenshot } from './page-checks';
+import { accessibilityViolations, horizontalOverflow, saveScreenshot, SCREENS } from './page-checks';
 
 const TEAMS = 80;
 
@@ -126,14 +126,9 @@ describe('the receivers page', () => {
 });
 
 describe('both pages', () => {
-  it.each([
-    ['light', 1440, 900],
-    ['dark', 1440, 900],
-    ['light', 390, 844],
-    ['dark', 390, 844],
-  ] as const)('are accessible and fit the window: %s, %d × %d', async (colorScheme, width, height) => {
+  it.each(SCREENS)('are accessible and fit the window: %s', async (screen, { colorScheme, viewport }) => {
     await page.emulateMedia({ colorScheme });
-    await page.setViewportSize({ width, height });
+    await page.setViewportSize(viewport);
     const shown = {
       '#/routing': 'Default route',
       [tested]: 'do not match',
@@ -144,7 +139,7 @@ describe('both pages', () => {
       await page.getByText(text).first().waitFor();
       expect(await accessibilityViolations(page), address).toEqual([]);
       expect(await horizontalOverflow(page), address).toBeLessThanOrEqual(0);
-      await saveScreenshot(page, `${text}, ${colorScheme}, ${width}`);
+      await saveScreenshot(page, `${text}, ${screen}`);
     }
   });
 });

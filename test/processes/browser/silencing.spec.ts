@@ -6,7 +6,7 @@ import { anAlert, asResolved } from '../../support/alerts';
 import { startNotifier, type Tocsin } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
 import { openPage, startBrowser, type WatchedPage } from './browser';
-import { accessibilityViolations, horizontalOverflow, saveScreenshot } from './page-checks';
+import { accessibilityViolations, horizontalOverflow, saveScreenshot, SCREENS } from './page-checks';
 
 const config = `
 route: { receiver: team, group_by: [alertname], routes: [{ matchers: [alertname="Nightly"], receiver: team, active_time_intervals: [never] }] }
@@ -85,14 +85,7 @@ async function saveSilence(silence: object): Promise<void> {
   expect((await fetch(`${notifier.url}/api/v2/silences`, { method: 'POST', headers, body })).status).toBe(200);
 }
 
-const screens = [
-  ['a desktop, light', { viewport: { width: 1440, height: 900 }, colorScheme: 'light' }],
-  ['a desktop, dark', { viewport: { width: 1440, height: 900 }, colorScheme: 'dark' }],
-  ['a phone, light', { viewport: { width: 390, height: 844 }, colorScheme: 'light' }],
-  ['a phone, dark', { viewport: { width: 390, height: 844 }, colorScheme: 'dark' }],
-] as const;
-
-describe.each(screens)('on %s', (screen, options) => {
+describe.each(SCREENS)('on %s', (screen, options) => {
   async function check(name: string): Promise<void> {
     expect(await accessibilityViolations(page), name).toEqual([]);
     expect(await horizontalOverflow(page), name).toBeLessThanOrEqual(0);

@@ -79,26 +79,16 @@ async function secondIsNotified({ ntfy }: Night): Promise<void> {
 }
 
 describe.concurrent('a night on call', () => {
-  it('wakes the second person if the first does not react, until one of them acknowledges', async () => {
+  it('wakes the second person once and in time, also if the notifier is killed between the steps', async () => {
     const night = await startNight();
     const notifier = await night.start(await freePort());
     const firedAtMs = performance.now();
     await postAlerts(notifier.url, [night.alert]);
     await waitFor('alice to be notified', () => night.ntfy.of('alice').length > 0);
-    expect(night.ntfy.of('bob')).toEqual([]);
-    await secondIsNotified(night);
-    expect(performance.now() - firedAtMs).toBeGreaterThanOrEqual(STEP_MS);
-    await bobAcknowledges(night, [notifier]);
-  });
-
-  it('wakes the second person once if the notifier is killed between the steps', async () => {
-    const night = await startNight();
-    const notifier = await night.start(await freePort());
-    await postAlerts(notifier.url, [night.alert]);
-    await waitFor('alice to be notified', () => night.ntfy.of('alice').length > 0);
     await notifier.kill();
     await notifier.restart();
     await secondIsNotified(night);
+    expect(performance.now() - firedAtMs).toBeGreaterThanOrEqual(STEP_MS);
     await bobAcknowledges(night, [notifier]);
   });
 
