@@ -17,6 +17,7 @@ function store(name: string, endsAtMs: number, before: number | null, updatedAtM
       startsAtMs: 0,
       endsAtMs,
       updatedAtMs: nowMs,
+      generatorURL: '',
     }),
   };
 }
