@@ -124,7 +124,7 @@ describe.skipIf(missing !== '' && !process.env['CI'])(`the Helm chart${missing &
       expect(out).not.toMatch(/\[(?:WARNING|ERROR)\]/);
     });
 
-    it('gives valid resources', () => expect(typeErrorsIn(render(values))).toBe(''), MINUTES);
+    it('gives valid resources', () => expect(typeErrorsIn(render(values))).toBe(''));
 
     it('gives valid command lines', () => {
       for (const { spec } of workloadsIn(render(values))) {

@@ -98,16 +98,18 @@ it('reads scraped pages as Prometheus does', async () => {
   await waitFor('all pages to be scraped', async () => (await query('up{page!=""}')).length === PAGES, {
     limitMs: 30_000,
   });
-  // On a busy machine, a scrape may also take too long.
-  const failed = new Set((await query('max_over_time(up{page!=""}[1m]) == 0')).map(({ page }) => page));
-  const found = new Map<string, string[]>();
-  for (const { page = '', ...labels } of await query('{page!="",__name__!~"up|scrape_.*"}')) {
-    found.set(page, [...(found.get(page) ?? []), labelSetText(labels)]);
-  }
-  const differences = pages.flatMap((page, number) => {
-    const ours = seriesOf(page);
-    const theirs = failed.has(`${number}`) ? null : (found.get(`${number}`) ?? []).sort();
-    return JSON.stringify(ours) === JSON.stringify(theirs) ? [] : [{ ...page, ours, theirs }];
-  });
-  expect(differences).toEqual([]);
+  const differences = async () => {
+    const failed = new Set((await query('max_over_time(up{page!=""}[1m]) == 0')).map(({ page }) => page));
+    const found = new Map<string, string[]>();
+    for (const { page = '', ...labels } of await query('{page!="",__name__!~"up|scrape_.*"}')) {
+      found.set(page, [...(found.get(page) ?? []), labelSetText(labels)]);
+    }
+    return pages.flatMap((page, number) => {
+      const ours = seriesOf(page);
+      const theirs = failed.has(`${number}`) ? null : (found.get(`${number}`) ?? []).sort();
+      return JSON.stringify(ours) === JSON.stringify(theirs) ? [] : [{ ...page, ours, theirs }];
+    });
+  };
+  // On a busy machine, a scrape may take too long. A later one then has the series.
+  await expect.poll(differences, { timeout: 60_000, interval: 1_000 }).toEqual([]);
 });
