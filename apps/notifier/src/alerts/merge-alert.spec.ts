@@ -1,7 +1,7 @@
 import type { Alert } from '@tocsin/labels/alert';
 import { describe, expect, it } from 'vitest';
 import { anAlert } from '../testing/an-alert';
-import { mergeAlert } from './merge-alert';
+import { mergeAlert } from './plan-writes';
 
 const nowMs = 1_000;
 
