@@ -1,18 +1,20 @@
 import { describe, expect, it } from 'vitest';
+import { anAlert } from '../testing/an-alert';
 import { type StoredAlert } from './alert-store';
 import { decodeAlert, decodeMeta, decodeSettled, encodeBody, encodeMeta, encodeSettled, metaText } from './alert-codec';
 
 const alert: StoredAlert = {
-  fingerprint: '00ff',
-  labels: { alertname: 'ü "x"\n' },
-  annotations: Object.fromEntries([['__proto__', 'y']]),
-  startsAtMs: 1,
-  endsAtMs: 2_000_000_000_000,
-  updatedAtMs: -3,
-  generatorURL: 'http://x',
-  timeout: true,
-  startsAtOffsetMin: 60,
-  endsAtOffsetMin: -30,
+  ...anAlert('00ff', {
+    labels: { alertname: 'ü "x"\n' },
+    annotations: Object.fromEntries([['__proto__', 'y']]),
+    startsAtMs: 1,
+    endsAtMs: 2_000_000_000_000,
+    updatedAtMs: -3,
+    generatorURL: 'http://x',
+    timeout: true,
+    startsAtOffsetMin: 60,
+    endsAtOffsetMin: -30,
+  }),
   version: 1_767_225_600_000_001,
   settledIn: ['g1', 'g2'],
 };

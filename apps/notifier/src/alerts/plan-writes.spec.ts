@@ -149,18 +149,14 @@ describe('planWrites', () => {
 });
 
 function aStore(index: number, textLength: number): AlertWrite {
-  const alert = {
-    fingerprint: `f${index}`,
+  const alert = anAlert(`f${index}`, {
     labels: { alertname: 'A' },
     annotations: { summary: 'x'.repeat(textLength) },
     startsAtMs: 0,
     endsAtMs: 0,
     updatedAtMs: 0,
     generatorURL: '',
-    timeout: false,
-    startsAtOffsetMin: 0,
-    endsAtOffsetMin: 0,
-  };
+  });
   return { kind: 'store', expected: null, alert };
 }
 
