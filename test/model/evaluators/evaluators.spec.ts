@@ -7,7 +7,7 @@ describe('evaluators with shared state', () => {
     'go on evaluating, fire when "for" is met, and resolve nothing wrongly, under random faults',
     async () => {
       const seeds = seedsOf({ long: 3_000, all: 40, quick: 6 });
- for (const seed of seeds) expect(await reportOfEvaluators(seed)).toBeNull();
+      for (const seed of seeds) expect(await reportOfEvaluators(seed)).toBeNull();
     },
     LIMIT_MS,
   );
