@@ -1,15 +1,24 @@
 // Compiles pipelines to functions. Source: Go `text/template`.
-import type { CommandNode, IdentifierNode, Operand, PipeNode } from './ast';
-import { REFLECT, typeOf } from './basic-types';
-import { BUILTINS, callValue, lengthOf } from './builtins';
-import { type ArgEval, callArgs, type CallSite, checkCount, invoke, spendReading } from './call';
-import type { Execution } from './execution';
-import { fieldOf, type MissingKey } from './fields';
 import { quote } from '@tocsin/go/text/quote';
-import { sliceValue } from './index-slice';
-import { nodeText } from './print-node';
-import { type Slot, unbox, isTrue, type Failure, type GoFunc, Scalar, type Value } from './value';
-import { canBeNil, literal, literalArg, validateArg } from './validate-arg';
+import { type CommandNode, type IdentifierNode, nodeText, type Operand, type PipeNode } from './ast';
+import { REFLECT, typeOf } from './basic-types';
+import { BUILTINS, callValue, lengthOf, sliceValue } from './builtins';
+import {
+  type ArgEval,
+  callArgs,
+  type CallSite,
+  canBeNil,
+  checkCount,
+  fieldOf,
+  invoke,
+  literal,
+  literalArg,
+  type MissingKey,
+  spendReading,
+  validateArg,
+} from './call';
+import type { Execution } from './execution';
+import { type Failure, type GoFunc, isTrue, Scalar, type Slot, unbox, type Value } from './value';
 
 /** Evaluates a pipeline. */
 export type PipeEval = (execution: Execution, dot: Slot) => Value;
@@ -163,7 +172,7 @@ export class PipelineCompiler {
     return (execution, dot, piped) => {
       execution.node = node;
       execution.budget.spend(1);
-      checkCount(execution, func.type, site, piped !== undefined);
+      checkCount(execution, func, site, piped !== undefined);
       return call(execution, dot, piped);
     };
   }
@@ -175,9 +184,9 @@ export class PipelineCompiler {
         return shortCircuit(site, site.name === 'or');
       case 'call':
         return (execution, dot, piped) => {
-          const args = callArgs(execution, dot, func.type, site, piped);
+          const args = callArgs(execution, dot, func, site, piped);
           const callee = rest[0] === undefined ? calleeText(piped ?? null) : nodeText(rest[0]);
-          return invoke(execution, func.type, site, () => callValue(callee, args, execution.budget));
+          return invoke(execution, func, site, () => callValue(callee, args));
         };
       case 'len':
         return this.slotCall(func, site, rest, ([value = null]) => lengthOf(value));
@@ -200,7 +209,7 @@ export class PipelineCompiler {
       const args = slots.map((slot) => slot(execution, dot));
       if (piped !== undefined) args.push(piped);
       spendReading(execution.budget, args);
-      return invoke(execution, func.type, site, () => call(args));
+      return invoke(execution, func, site, () => call(args));
     };
   }
 
@@ -246,8 +255,8 @@ export class PipelineCompiler {
 
 function plainCall(func: GoFunc, site: CallSite): CommandEval {
   return (execution, dot, piped) => {
-    const args = callArgs(execution, dot, func.type, site, piped);
-    return invoke(execution, func.type, site, () => func.call(args, execution.budget));
+    const args = callArgs(execution, dot, func, site, piped);
+    return invoke(execution, func, site, () => func.call(args, execution.budget));
   };
 }
 

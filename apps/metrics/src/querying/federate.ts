@@ -4,12 +4,12 @@ import { compareBytes } from '@tocsin/go/text/strings';
 import { isValidLabelName, isValidMetricName, type Labels, labelsOf, sortedNames } from '@tocsin/labels/label-set';
 import { DEFAULT_QUERY_OPTIONS } from '@tocsin/promql-engine/query-options';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
-import { sortByLabels } from '@tocsin/promql-engine/vectors/sort-by-labels';
+import { sortByLabels } from '@tocsin/promql-engine/vectors/series-labels';
 import { quotedLabel } from '../formats/tokens';
-import type { RequestParameters } from '../requests/request-parameters';
+import type { RequestParameters } from '../requests/requests';
 import { type Read, readSelectors } from './parameter-values';
 import type { QueryContext } from './query-context';
-import { TextWriter } from './text-writer';
+import { TextWriter } from './result-json';
 
 interface Sample {
   readonly labels: Labels;
@@ -67,7 +67,7 @@ function* page(samples: readonly Sample[], added: Labels): Sliced<readonly Uint8
       ...sortedNames(labels).flatMap((label) => (label === '__name__' ? [] : pair(label, labels[label]!))),
       ...sortedNames(added).flatMap((label) => (label in labels ? [] : pair(label, added[label]!))),
     ];
-    text.write(`${shownName ?? ''}{${pairs.join(',')}} ${formatFloat(value, 'g', -1, 64)} ${timeMs}\n`);
+    text.write(`${shownName ?? ''}{${pairs.join(',')}} ${formatFloat(value)} ${timeMs}\n`);
   }
   return text.end();
 }

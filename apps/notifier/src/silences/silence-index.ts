@@ -1,6 +1,6 @@
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
-import { LabelIndex } from './label-index';
-import { type LazyMatcher, MatcherPool } from './lazy-matcher';
+import { type RegexShape, regexShape } from '@tocsin/labels/matchers/label-regex';
+import { createMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
 import type { SilenceMatcher } from './silence';
 
 /** A matcher set of a silence. */
@@ -14,9 +14,7 @@ export interface IndexedSet<Owner> {
 
 /** The part of one matcher under which a set is stored. */
 type IndexKey =
-  | { readonly kind: 'values'; readonly name: string; readonly texts: Iterable<string> }
-  | { readonly kind: 'prefixes'; readonly name: string; readonly texts: Iterable<string> }
-  | { readonly kind: 'suffix'; readonly name: string; readonly text: string }
+  | { readonly kind: 'values' | 'prefixes' | 'suffixes'; readonly name: string; readonly texts: Iterable<string> }
   | { readonly kind: 'tested'; readonly name: string; readonly matcher: LazyMatcher };
 
 /** A regex is tested only if every look-up key returns at least this many sets. */
@@ -42,16 +40,23 @@ export class SilenceIndex<Owner> {
 
   add(owner: Owner, written: readonly SilenceMatcher[]): IndexedSet<Owner> {
     const matchers = written.map((matcher) => this.pool.acquire(matcher)).sort((a, b) => a.cost - b.cost);
-    const set = { owner, matchers, key: this.bestKey(matchers) };
-    if (set.key === null) this.notIndexed.add(set);
-    else this.addUnder(set.key, set);
+    const key = this.bestKey(matchers);
+    const set = { owner, matchers, key };
+    if (key === null) this.notIndexed.add(set);
+    else {
+      let index = this.labels.get(key.name);
+      if (index === undefined) this.labels.set(key.name, (index = new LabelIndex()));
+      index.add(key, set);
+    }
     return set;
   }
 
   remove(set: IndexedSet<Owner>): void {
     for (const matcher of set.matchers) this.pool.release(matcher);
-    if (set.key === null) this.notIndexed.delete(set);
-    else this.removeUnder(set.key, set);
+    if (set.key === null) return void this.notIndexed.delete(set);
+    const index = this.labels.get(set.key.name);
+    index?.remove(set.key, set);
+    if (index?.isEmpty) this.labels.delete(set.key.name);
   }
 
   /** The owners of matching sets. */
@@ -69,44 +74,10 @@ export class SilenceIndex<Owner> {
   private bestKey(matchers: readonly LazyMatcher[]): IndexKey | null {
     let best: { key: IndexKey; load: number } | null = null;
     for (const key of matchers.flatMap(possibleKeys)) {
-      const load = this.loadOf(key);
+      const load = (key.kind === 'tested' ? TEST_PENALTY : 0) + (this.labels.get(key.name)?.loadOf(key) ?? 0);
       if (best === null || load < best.load) best = { key, load };
     }
     return best?.key ?? null;
-  }
-
-  /** Estimated cost of a look-up if the set is stored under this key. */
-  private loadOf(key: IndexKey): number {
-    const index = this.labels.get(key.name);
-    switch (key.kind) {
-      case 'values':
-        return index?.loadOfValues(key.texts) ?? 0;
-      case 'prefixes':
-        return index?.loadOfPrefixes(key.texts) ?? 0;
-      case 'suffix':
-        return index?.loadOfSuffix(key.text) ?? 0;
-      case 'tested':
-        return TEST_PENALTY + (index?.loadOfTests ?? 0) * TEST_COST;
-    }
-  }
-
-  private addUnder(key: IndexKey, set: IndexedSet<Owner>): void {
-    let index = this.labels.get(key.name);
-    if (index === undefined) this.labels.set(key.name, (index = new LabelIndex()));
-    if (key.kind === 'values') index.addValues(key.texts, set);
-    else if (key.kind === 'prefixes') index.addPrefixes(key.texts, set);
-    else if (key.kind === 'suffix') index.addSuffix(key.text, set);
-    else index.addTested(key.matcher, set);
-  }
-
-  private removeUnder(key: IndexKey, set: IndexedSet<Owner>): void {
-    const index = this.labels.get(key.name);
-    if (index === undefined) return;
-    if (key.kind === 'values') index.removeValues(key.texts, set);
-    else if (key.kind === 'prefixes') index.removePrefixes(key.texts, set);
-    else if (key.kind === 'suffix') index.removeSuffix(key.text, set);
-    else index.removeTested(key.matcher, set);
-    if (index.isEmpty) this.labels.delete(key.name);
   }
 }
 
@@ -126,6 +97,198 @@ function possibleKeys(matcher: LazyMatcher): IndexKey[] {
     return literals.has('') ? [] : [{ kind: 'values', name, texts: literals }];
   }
   const tested: IndexKey[] = matcher.test('') ? [] : [{ kind: 'tested', name, matcher }];
-  if (suffix !== '') tested.push({ kind: 'suffix', name, text: suffix });
+  if (suffix !== '') tested.push({ kind: 'suffixes', name, texts: [suffix] });
   return prefix === '' ? tested : [{ kind: 'prefixes', name, texts: [prefix] }, ...tested];
+}
+
+/** Maximum number of label values with cached results. */
+const MAX_CACHED_VALUES = 50_000;
+
+/**
+ * Finds entries by the value of one label.
+ *
+ * Entries are stored under a value, a prefix or a suffix. Those that have none of these are found by testing their matcher, once
+ * for each distinct value.
+ */
+class LabelIndex<Entry> {
+  private readonly values = new TextIndex<Entry>();
+  private readonly prefixes = new TextIndex<Entry>();
+  private readonly suffixes = new TextIndex<Entry>();
+  private tested: Tested<Entry>[] = [];
+  private readonly testedBy = new Map<LazyMatcher, Tested<Entry>>();
+  private removed = 0;
+  /** Results by label value. `upTo`: how many of `tested` they include. */
+  private results = new Map<string, { upTo: number; hits: Tested<Entry>[] }>();
+
+  get isEmpty(): boolean {
+    return this.values.isEmpty && this.prefixes.isEmpty && this.suffixes.isEmpty && this.testedBy.size === 0;
+  }
+
+  /** Estimated cost of a look-up for the entries that are stored under this key. */
+  loadOf(key: IndexKey): number {
+    return key.kind === 'tested' ? this.tested.length * TEST_COST : this[key.kind].loadOf(key.texts);
+  }
+
+  add(key: IndexKey, entry: Entry): void {
+    if (key.kind === 'tested') this.addTested(key.matcher, entry);
+    else for (const text of key.texts) this[key.kind].add(text, entry);
+  }
+
+  remove(key: IndexKey, entry: Entry): void {
+    if (key.kind === 'tested') this.removeTested(key.matcher, entry);
+    else for (const text of key.texts) this[key.kind].remove(text, entry);
+  }
+
+  private addTested(matcher: LazyMatcher, entry: Entry): void {
+    const known = this.testedBy.get(matcher);
+    if (known !== undefined) {
+      known.entries.push(entry);
+      return;
+    }
+    const tested = { matcher, entries: [entry] };
+    this.testedBy.set(matcher, tested);
+    this.tested.push(tested);
+  }
+
+  private removeTested(matcher: LazyMatcher, entry: Entry): void {
+    const known = this.testedBy.get(matcher);
+    if (known === undefined) return;
+    known.entries = known.entries.filter((other) => other !== entry);
+    if (known.entries.length > 0) return;
+    this.testedBy.delete(matcher);
+    if (++this.removed * 2 <= this.tested.length) return;
+    this.tested = [...this.testedBy.values()];
+    this.removed = 0;
+    this.results = new Map();
+  }
+
+  /** Calls `found` with the entries that may match an alert with this label value. */
+  find(value: string, found: (entries: readonly Entry[]) => void): void {
+    this.values.find(value, found);
+    for (const length of this.prefixes.lengths.keys()) {
+      if (length <= value.length) this.prefixes.find(value.slice(0, length), found);
+    }
+    for (const length of this.suffixes.lengths.keys()) {
+      if (length <= value.length) this.suffixes.find(value.slice(value.length - length), found);
+    }
+    if (this.testedBy.size > 0) for (const { entries } of this.hits(value)) found(entries);
+  }
+
+  private hits(value: string): readonly Tested<Entry>[] {
+    let result = this.results.get(value);
+    if (result === undefined) {
+      if (this.results.size >= MAX_CACHED_VALUES) this.results.clear();
+      this.results.set(value, (result = { upTo: 0, hits: [] }));
+    }
+    for (; result.upTo < this.tested.length; result.upTo++) {
+      const tested = this.tested[result.upTo]!;
+      if (tested.matcher.test(value)) result.hits.push(tested);
+    }
+    return result.hits;
+  }
+}
+
+interface Tested<Entry> {
+  readonly matcher: LazyMatcher;
+  entries: Entry[];
+}
+
+class TextIndex<Entry> {
+  private readonly byText = new Map<string, Entry[]>();
+  /** Number of entries by the length of their text. */
+  readonly lengths = new Map<number, number>();
+
+  get isEmpty(): boolean {
+    return this.byText.size === 0;
+  }
+
+  /** How many entries a look-up of one of these texts returns at most. */
+  loadOf(texts: Iterable<string>): number {
+    return Math.max(0, ...Array.from(texts, (text) => this.byText.get(text)?.length ?? 0));
+  }
+
+  add(text: string, entry: Entry): void {
+    const entries = this.byText.get(text);
+    if (entries !== undefined) entries.push(entry);
+    else this.byText.set(text, [entry]);
+    this.count(text.length, 1);
+  }
+
+  remove(text: string, entry: Entry): void {
+    const left = this.byText.get(text)?.filter((other) => other !== entry) ?? [];
+    if (left.length > 0) this.byText.set(text, left);
+    else this.byText.delete(text);
+    this.count(text.length, -1);
+  }
+
+  find(text: string, found: (entries: readonly Entry[]) => void): void {
+    const entries = this.byText.get(text);
+    if (entries !== undefined) found(entries);
+  }
+
+  private count(length: number, more: number): void {
+    const left = (this.lengths.get(length) ?? 0) + more;
+    if (left > 0) this.lengths.set(length, left);
+    else this.lengths.delete(length);
+  }
+}
+
+/** A matcher whose regex is compiled at its first use: compiling those of thousands of silences at once takes noticeable time. */
+export class LazyMatcher {
+  readonly name: string;
+  readonly op: SilenceMatcher['op'];
+  readonly value: string;
+  /** Null for other operators than `=~`. */
+  readonly shape: RegexShape | null;
+  /** Matchers with lower cost are tested first: equality, then prefixes and suffixes, then regexes. */
+  readonly cost: number;
+  /** Undefined: not compiled yet. Null: the regex is invalid and matches nothing. */
+  private compiled: Matcher | null | undefined;
+
+  constructor({ name, op, value }: SilenceMatcher) {
+    this.name = name;
+    this.op = op;
+    this.value = value;
+    this.shape = op === '=~' ? regexShape(value) : null;
+    this.cost = this.shape === null ? (op === '!~' ? 3 : 0) : this.shape.literals === null ? 2 : 1;
+  }
+
+  /** An absent label has the value ''. */
+  test(value: string): boolean {
+    if (this.op === '=') return value === this.value;
+    if (this.op === '!=') return value !== this.value;
+    const { shape } = this;
+    if (shape !== null) {
+      if (shape.literals !== null) return shape.literals.has(value);
+      if (!value.endsWith(shape.suffix) || !value.startsWith(shape.prefix)) return false;
+    }
+    if (this.compiled === undefined) {
+      const created = createMatcher(this.name, this.op, this.value, 'silence');
+      this.compiled = created.ok ? created.matcher : null;
+    }
+    return this.compiled?.matches(value) ?? false;
+  }
+}
+
+/** Shares equal matchers between silences. */
+class MatcherPool {
+  private readonly byText = new Map<string, { matcher: LazyMatcher; uses: number }>();
+
+  acquire(written: SilenceMatcher): LazyMatcher {
+    const text = textOf(written);
+    let known = this.byText.get(text);
+    if (known === undefined) this.byText.set(text, (known = { matcher: new LazyMatcher(written), uses: 0 }));
+    known.uses++;
+    return known.matcher;
+  }
+
+  release(matcher: LazyMatcher): void {
+    const text = textOf(matcher);
+    const known = this.byText.get(text);
+    if (known !== undefined && --known.uses === 0) this.byText.delete(text);
+  }
+}
+
+function textOf({ name, op, value }: SilenceMatcher): string {
+  return `${name}\0${op}\0${value}`;
 }

@@ -1,8 +1,9 @@
 import { custom, type Decoder, list, named, object, optional, string, withDefault } from '@tocsin/config/decode';
 import { parseInteger } from '@tocsin/go/number/parse-number';
 import { quote } from '@tocsin/go/text/quote';
+import { monthNames, weekdayNames } from '@tocsin/go/time/civil';
 import { loadZone } from '@tocsin/go/time/zone';
-import { MONTHS, type Range, type TimeInterval, WEEKDAYS } from './time-interval';
+import type { Range, TimeInterval } from './time-interval';
 
 /** A named interval as written in the file. */
 export interface NamedInterval {
@@ -35,6 +36,10 @@ const timeRange: Decoder<Range> = custom(
     return { begin: begin.value, end: end.value };
   },
 );
+
+/** Index 0 is Sunday, and January. */
+const WEEKDAYS = weekdayNames.map((name) => name.toLowerCase());
+const MONTHS = monthNames.map((name) => name.toLowerCase());
 
 function parseWeekday(text: string): Parsed<number> {
   const value = WEEKDAYS.indexOf(text);
@@ -137,4 +142,26 @@ export function namedInterval(kind: 'time interval' | 'mute time interval'): Dec
     custom(fields, (raw) => ({ name: raw.name, elements: raw.time_intervals })),
     goName,
   );
+}
+
+/** An element of a named interval in the format of Alertmanager's status API, where months are numbers. */
+export function intervalView(interval: TimeInterval): Record<string, unknown> {
+  const { times, weekdays, daysOfMonth, months, years, location } = interval;
+  return {
+    ...(times && { times: times.map(({ begin, end }) => ({ start_time: clock(begin), end_time: clock(end) })) }),
+    ...(weekdays && { weekdays: weekdays.map((range) => rangeText(range, (day) => WEEKDAYS[day] ?? '')) }),
+    ...(daysOfMonth && { days_of_month: daysOfMonth.map((range) => rangeText(range, String)) }),
+    ...(months && { months: months.map((range) => rangeText(range, String)) }),
+    ...(years && { years: years.map((range) => rangeText(range, String)) }),
+    ...(location !== null && { location }),
+  };
+}
+
+function clock(minute: number): string {
+  const two = (number: number): string => String(number).padStart(2, '0');
+  return `${two(Math.floor(minute / 60))}:${two(minute % 60)}`;
+}
+
+function rangeText({ begin, end }: Range, text: (value: number) => string): string {
+  return begin === end ? text(begin) : `${text(begin)}:${text(end)}`;
 }

@@ -1,7 +1,6 @@
+import { quote } from '../text/quote';
 import { monthNames, weekdayNames } from './civil';
 import { type Instant, type WallTime, wallTimeOf } from './instant';
-import { type LayoutPart, layoutParts } from './layout';
-import { quote } from '../text/quote';
 import type { ZoneReading } from './zone';
 
 /** Source: Go `time.RFC3339Nano`. */
@@ -12,7 +11,7 @@ export function formatTime(instant: Instant, layout: string): string {
   const wall = wallTimeOf(instant);
   const zone = instant.zone.at(instant.epochSec);
   let text = '';
-  for (const part of layoutParts(layout)) text += part.prefix + elementText(part, wall, zone);
+  for (const { prefix, element } of layoutParts(layout)) text += prefix + elementText(element, wall, zone);
   return text;
 }
 
@@ -30,62 +29,38 @@ export function timeGoString(instant: Instant): string {
   return `time.Date(${year}, time.${monthNames[month - 1]}, ${numbers}, ${zone})`;
 }
 
-function elementText({ element, text }: LayoutPart, wall: WallTime, zone: ZoneReading): string {
-  switch (element) {
-    case 'January':
-      return monthNames[wall.month - 1] ?? '';
-    case 'Jan':
-      return monthNames[wall.month - 1]?.slice(0, 3) ?? '';
-    case '1':
-      return String(wall.month);
-    case '01':
-      return padded(wall.month, 2);
-    case 'Monday':
-      return weekdayNames[wall.weekday] ?? '';
-    case 'Mon':
-      return weekdayNames[wall.weekday]?.slice(0, 3) ?? '';
-    case '2':
-      return String(wall.day);
-    case '_2':
-      return String(wall.day).padStart(2);
-    case '02':
-      return padded(wall.day, 2);
-    case '__2':
-      return String(wall.yearDay).padStart(3);
-    case '002':
-      return padded(wall.yearDay, 3);
-    case '15':
-      return padded(wall.hour, 2);
-    case '3':
-      return String(wall.hour % 12 || 12);
-    case '03':
-      return padded(wall.hour % 12 || 12, 2);
-    case '4':
-      return String(wall.minute);
-    case '04':
-      return padded(wall.minute, 2);
-    case '5':
-      return String(wall.second);
-    case '05':
-      return padded(wall.second, 2);
-    case '2006':
-      return padded(wall.year, 4);
-    case '06':
-      return padded(Math.abs(wall.year) % 100, 2);
-    case 'PM':
-      return wall.hour >= 12 ? 'PM' : 'AM';
-    case 'pm':
-      return wall.hour >= 12 ? 'pm' : 'am';
-    case 'MST':
-      return zone.abbreviation === '' ? offsetText(zone.offsetSec, '-0700') : zone.abbreviation;
-    case 'fraction':
-    case 'short-fraction':
-      return fractionText(wall.nanosecond, text, element === 'short-fraction');
-    case null:
-      return '';
-    default:
-      return element.startsWith('Z') && zone.offsetSec === 0 ? 'Z' : offsetText(zone.offsetSec, element);
-  }
+const WALL_TEXTS: Readonly<Record<string, (wall: WallTime) => string>> = {
+  '': () => '',
+  '2006': ({ year }) => padded(year, 4),
+  '06': ({ year }) => padded(Math.abs(year) % 100, 2),
+  January: ({ month }) => monthNames[month - 1] ?? '',
+  Jan: ({ month }) => monthNames[month - 1]?.slice(0, 3) ?? '',
+  '1': ({ month }) => String(month),
+  '01': ({ month }) => padded(month, 2),
+  Monday: ({ weekday }) => weekdayNames[weekday] ?? '',
+  Mon: ({ weekday }) => weekdayNames[weekday]?.slice(0, 3) ?? '',
+  '2': ({ day }) => String(day),
+  _2: ({ day }) => String(day).padStart(2),
+  '02': ({ day }) => padded(day, 2),
+  __2: ({ yearDay }) => String(yearDay).padStart(3),
+  '002': ({ yearDay }) => padded(yearDay, 3),
+  '15': ({ hour }) => padded(hour, 2),
+  '3': ({ hour }) => String(hour % 12 || 12),
+  '03': ({ hour }) => padded(hour % 12 || 12, 2),
+  PM: ({ hour }) => (hour >= 12 ? 'PM' : 'AM'),
+  pm: ({ hour }) => (hour >= 12 ? 'pm' : 'am'),
+  '4': ({ minute }) => String(minute),
+  '04': ({ minute }) => padded(minute, 2),
+  '5': ({ second }) => String(second),
+  '05': ({ second }) => padded(second, 2),
+};
+
+function elementText(element: string, wall: WallTime, zone: ZoneReading): string {
+  const textOfWall = WALL_TEXTS[element];
+  if (textOfWall !== undefined) return textOfWall(wall);
+  if (isFraction(element)) return fractionText(wall.nanosecond, element);
+  if (element === 'MST') return zone.abbreviation || offsetText(zone.offsetSec, '-0700');
+  return element.startsWith('Z') && zone.offsetSec === 0 ? 'Z' : offsetText(zone.offsetSec, element);
 }
 
 /** Pads with zeros. `width` does not include a minus sign. */
@@ -105,10 +80,52 @@ function offsetText(offsetSec: number, form: string): string {
   return (offsetSec <= -60 ? '-' : '+') + fields.slice(0, count).join(colon);
 }
 
-function fractionText(nanosecond: number, form: string, isShort: boolean): string {
+function fractionText(nanosecond: number, form: string): string {
   const separator = form.charAt(0);
   const digits = padded(nanosecond, 9).slice(0, form.length - 1);
-  if (!isShort) return separator + digits;
+  if (form.endsWith('0')) return separator + digits;
   const short = digits.replace(/(?<!0)0+$/, '');
   return short === '' ? '' : separator + short;
+}
+
+/** Text, followed by an element. The last part has no element. */
+interface LayoutPart {
+  readonly prefix: string;
+  /** Such as `2006` for the year; '' in the last part. */
+  readonly element: string;
+}
+
+// In the order of Go. `Janus` and `Month` do not contain `Jan` and `Mon`.
+const elements =
+  /January|Jan(?![a-z])|Monday|Mon(?![a-z])|MST|0[1-6]|002|15|1|2006|2|_(?=2006)|_2|__2|3|4|5|PM|pm|[-Z]070000|[-Z]07:00:00|[-Z]0700|[-Z]07:00|[-Z]07|[.,](?:0+|9+)(?![0-9])/g;
+
+/** Splits a layout. Source: Go `time.Time.Format`. */
+export function layoutParts(layout: string): readonly LayoutPart[] {
+  const known = parsed.get(layout);
+  if (known !== undefined) return known;
+  const parts = split(layout);
+  if (parsed.size >= maxParsed) parsed.clear();
+  parsed.set(layout, parts);
+  return parts;
+}
+
+const maxParsed = 100;
+const parsed = new Map<string, readonly LayoutPart[]>();
+
+function split(layout: string): LayoutPart[] {
+  const parts: LayoutPart[] = [];
+  let start = 0;
+  for (const { 0: text, index } of layout.matchAll(elements)) {
+    // In `_2006`, the underscore is text.
+    if (text === '_') continue;
+    parts.push({ prefix: layout.slice(start, index), element: text });
+    start = index + text.length;
+  }
+  parts.push({ prefix: layout.slice(start), element: '' });
+  return parts;
+}
+
+/** Whether an element is a fraction of a second: `.000` has this number of digits, `.999` has no trailing zeros. */
+export function isFraction(element: string): boolean {
+  return element.startsWith('.') || element.startsWith(',');
 }

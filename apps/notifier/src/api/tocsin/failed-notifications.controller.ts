@@ -1,13 +1,18 @@
 import { Controller, Delete, Get, Inject, Param, Post, Query, Res } from '@nestjs/common';
 import type * as api from '@tocsin/api/failed-notifications';
+import { quote } from '@tocsin/go/text/quote';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { sendJson } from '@tocsin/http/server/error.filter';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
-import { quote } from '@tocsin/go/text/quote';
 import type { FastifyReply } from 'fastify';
 import { z } from 'zod';
+import {
+  type FailedNotificationEntry,
+  failedNotificationId,
+  type FailedNotificationPage,
+} from '../../notifications/notification-log';
 import { FailedNotificationsService } from '../../pipeline/delivery/failed-notifications.service';
-import { failedNotificationsJson } from './failed-notifications-json';
-import { limitParameter, parseQuery, textParameter } from './query-parameters.schema';
+import { limitParameter, parseQuery, textParameter } from './request.schema';
 
 const listQuery = z.strictObject({ limit: limitParameter, cursor: textParameter });
 const retryQuery = z.strictObject({ receiver: textParameter });
@@ -22,17 +27,13 @@ export class FailedNotificationsController {
 
   @Get()
   async list(@Query() query: unknown, @Res() reply: FastifyReply): Promise<void> {
-    const parsed = parseQuery(query, listQuery);
-    if (!parsed.ok) throw badRequest(parsed.error);
-    const { limit, cursor } = parsed.value;
+    const { limit, cursor } = parseQuery(query, listQuery);
     sendJson(reply, failedNotificationsJson(await this.service.list(limit, cursor ?? '')));
   }
 
   @Post('replay')
   async retryReceiver(@Query() query: unknown, @Res() reply: FastifyReply): Promise<void> {
-    const parsed = parseQuery(query, retryQuery);
-    if (!parsed.ok) throw badRequest(parsed.error);
-    const { receiver } = parsed.value;
+    const { receiver } = parseQuery(query, retryQuery);
     if (receiver === null || receiver === '') throw badRequest('parameter receiver: expected the name of a receiver');
     sendJson(reply, (await this.service.retryReceiver(receiver)) satisfies api.RetryResult);
   }
@@ -54,4 +55,25 @@ export class FailedNotificationsController {
 
 function unknownId(id: string): ProblemError {
   return new ProblemError({ kind: 'not-found', message: `unknown failed notification ${quote(id)}` });
+}
+
+export function failedNotificationsJson({ entries, next }: FailedNotificationPage): api.FailedNotifications {
+  return { deadLetters: entries.map(failedNotificationJson), next };
+}
+
+function failedNotificationJson(entry: FailedNotificationEntry): api.FailedNotification {
+  const { groupId, integration, failed } = entry;
+  const { receiver, groupKey, groupLabels, reason, attempts, error, atMs } = failed;
+  return {
+    id: failedNotificationId(groupId, integration),
+    receiver,
+    integration,
+    group: groupId,
+    groupKey,
+    groupLabels,
+    reason,
+    attempts,
+    error,
+    givenUpAt: formatRfc3339Millis(atMs),
+  };
 }

@@ -1,7 +1,8 @@
-import { fingerprint } from '@tocsin/labels/fingerprint';
 import { type Labels, labelSetText, labelsOf, labelValue } from '@tocsin/labels/label-set';
 import type { Notification } from '../../notifications/integration';
 import type { ReceiverData } from '../../notifications/notification-record';
+import { opensIncidents } from '../../receivers/integration-kinds';
+import { madeUpAlert, madeUpNotification } from '../../receivers/templates/examples';
 
 /** What to send to test a receiver. */
 export interface TestRequest {
@@ -24,38 +25,24 @@ const EXPLANATION = 'This is a test notification. No action is needed.';
 /** How long the alert of a resolved test notification was firing, ms. */
 const FIRING_TIME_MS = 60_000;
 
-/** Integrations that open incidents, which stay open until they get a resolved notification. */
-const OPENS_INCIDENTS: ReadonlySet<string> = new Set(['pagerduty', 'opsgenie', 'victorops', 'jira', 'incidentio']);
-
 /** Builds a test notification. Its group key depends only on receiver and labels, and no real group has it: a later test
  *  with the same labels updates or resolves the incident that this one opens. */
 export function buildTestNotification(request: TestRequest, receiver: string, nowMs: number): Notification {
   const alertname = labelValue(request.labels, 'alertname') ?? 'TocsinTest';
   const labels = labelsOf([['alertname', alertname], ...Object.entries(request.labels), [MARK, MARK_VALUE]]);
-  const id = fingerprint(labels);
   const isResolved = request.status === 'resolved';
-  return {
-    reason: isResolved ? 'all alerts resolved' : 'first notification',
+  const alert = madeUpAlert({
+    labels,
+    annotations: withMark(request.annotations, receiver),
+    startsAtMs: isResolved ? nowMs - FIRING_TIME_MS : nowMs,
+    endsAtMs: isResolved ? nowMs : 0,
+  });
+  return madeUpNotification({
     sequence: nowMs,
-    groupKey: `{}:${labelSetText({ [MARK]: `${receiver}/${id}` })}`,
+    groupKey: `{}:${labelSetText({ [MARK]: `${receiver}/${alert.fingerprint}` })}`,
     groupLabels: { alertname, [MARK]: MARK_VALUE },
-    routeLabels: {},
-    alerts: [
-      {
-        fingerprint: id,
-        labels,
-        annotations: withMark(request.annotations, receiver),
-        startsAtMs: isResolved ? nowMs - FIRING_TIME_MS : nowMs,
-        endsAtMs: isResolved ? nowMs : 0,
-        startsAtOffsetMin: 0,
-        endsAtOffsetMin: 0,
-        generatorURL: '',
-        version: 1,
-      },
-    ],
-    receiverData: {},
-    previous: null,
-  };
+    alerts: [alert],
+  });
 }
 
 function withMark(annotations: Labels, receiver: string): Labels {
@@ -66,7 +53,8 @@ function withMark(annotations: Labels, receiver: string): Labels {
 
 /** Whether a resolved notification follows the test notification. `kind`: of the integration, such as `slack`. */
 export function isResolvedAfterwards({ status, resolve }: TestRequest, kind: string): boolean {
-  return status === 'firing' && (resolve ?? OPENS_INCIDENTS.has(kind));
+  // An incident stays open until it gets a resolved notification.
+  return status === 'firing' && (resolve ?? opensIncidents(kind));
 }
 
 /** Builds the resolved notification that follows `sent`. `receiverData`: what the integration returned for `sent`. */

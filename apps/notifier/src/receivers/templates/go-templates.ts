@@ -1,3 +1,4 @@
+import { machineClock } from '@tocsin/common/time/clock';
 import { Budget, type Limits } from '@tocsin/go-template/budget';
 import { alertmanagerFunctions } from '@tocsin/go-template/functions/alertmanager-functions';
 import { htmlEscaper } from '@tocsin/go-template/html/html-escaper';
@@ -7,10 +8,9 @@ import { instantOfMs } from '@tocsin/go/time/instant';
 import { LOCAL } from '@tocsin/go/time/zone';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { DEFAULT_TEMPLATES } from './default-templates';
-import { dataValue, notificationData } from './go-template-data';
+import { dataValue, notificationData, type TemplateData } from './go-template-data';
 import { NotificationFacts } from './notification-facts';
-import type { TemplateData } from './template-data';
-import type { Rendered, RouteLabelOf, TemplateRun, Templates } from './templates';
+import type { Rendered, RouteLabelOf, TemplateLibrary, TemplateRun, Templates } from './templates';
 
 /** More than in any configuration, but URLs in files can change. */
 const MAX_COMPILED = 5_000;
@@ -43,7 +43,7 @@ export class GoTemplates implements Templates {
   }
 
   of(facts: NotificationFacts, routeLabel: RouteLabelOf = labelsIn(facts.notification.routeLabels)): TemplateRun {
-    const data = notificationData(facts);
+    const data = dataValue(notificationData(facts));
     return {
       text: (source) => this.render(this.text.get(source), data, routeLabel),
       html: (source) => this.render(this.html.get(source), data, routeLabel),
@@ -51,9 +51,8 @@ export class GoTemplates implements Templates {
   }
 
   once(input: NotificationFacts | TemplateData): TemplateRun {
-    const isNotification = input instanceof NotificationFacts;
-    const data = isNotification ? notificationData(input) : dataValue(input);
-    const routeLabel = labelsIn(isNotification ? input.notification.routeLabels : input.routeLabels);
+    const fields = input instanceof NotificationFacts ? notificationData(input) : input;
+    const [data, routeLabel] = [dataValue(fields), labelsIn(fields.routeLabels)];
     return {
       text: (source) => this.render(this.text.set.compile(source), data, routeLabel, new Budget(UNTRUSTED)),
       html: (source) => this.render(this.html.set.compile(source), data, routeLabel, new Budget(UNTRUSTED)),
@@ -104,4 +103,17 @@ const NO_LABEL: Rendered = { ok: true, text: '' };
 /** The labels in a notification are already rendered. */
 function labelsIn(routeLabels: Labels): RouteLabelOf {
   return (name) => ({ ok: true, text: labelValue(routeLabels, name) ?? '' });
+}
+
+/** For configurations without Handlebars templates: the package is not loaded. */
+export const NO_HANDLEBARS: Templates = {
+  of: () => ({ text: () => NOT_LOADED, html: () => NOT_LOADED }),
+  once: () => ({ text: () => NOT_LOADED, html: () => NOT_LOADED }),
+};
+const NOT_LOADED = { ok: false, error: 'handlebars: not loaded' } as const;
+
+let cached: TemplateLibrary | undefined;
+
+export function builtInTemplates(): TemplateLibrary {
+  return (cached ??= { go: new GoTemplates(() => machineClock.nowMs()), handlebars: NO_HANDLEBARS });
 }

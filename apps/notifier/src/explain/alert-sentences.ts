@@ -1,0 +1,183 @@
+import { lastPushedText } from '@tocsin/api/pushes';
+import { isUntilResolved } from '@tocsin/api/silences';
+import { unknownEndText } from '@tocsin/api/timeline';
+import { quote } from '@tocsin/go/text/quote';
+import { firingSinceMs, NO_DATA, whyUnknown } from '@tocsin/labels/alert';
+import { fingerprint } from '@tocsin/labels/fingerprint';
+import { type Labels, labelSetText, labelValue } from '@tocsin/labels/label-set';
+import type { StoredAlert } from '../alerts/alert-store';
+import { resolvedText, whyResolved } from '../alerts/why-resolved';
+import { longestSilence, type Silence } from '../silences/silence';
+import type { Explanation, InhibitionTrace } from './explain-alert';
+import { differingLabels, labelTexts } from './meant-alert';
+import { dataText, missingText } from './rule-data';
+import { type EvaluatedRule, findRuleAlert, firesAtMs, type RuleLookup } from './rule-lookup';
+import {
+  joinSentences,
+  type Sentence,
+  sentence,
+  type SentencePart,
+  settingText,
+  spanText,
+  zonedTimeText,
+} from './sentence';
+import type { GroupTrace, TimeMuteTrace } from './trace-group';
+
+/** Whether the alert is firing, and why or why not. */
+export function firingSentence(explanation: Explanation): Sentence {
+  const { latePush, nowMs } = explanation;
+  const pushed = latePush === null ? '' : ` Its metrics were ${lastPushedText(latePush, nowMs)}.`;
+  return sentence`${stateText(explanation)}${pushed}`;
+}
+
+/** What the evaluator knows comes first. */
+function stateText(explanation: Explanation): Sentence {
+  const { alert, isFiring, labels, rules } = explanation;
+  const found = findRuleAlert(rules, labels);
+  const known = isFiring && alert !== null ? sentence`Firing since ${{ atMs: firingSinceMs(alert) }}` : null;
+  const failing = rules.kind === 'rules' ? rules.rules.find(({ health }) => health === 'err') : undefined;
+  if (failing !== undefined)
+    return sentence`${known === null ? 'It may be firing or not' : sentence`${known}, but this may have changed`}: ${failureText(failing)}.`;
+  if (found !== null) {
+    const { rule, alert: atRule } = found;
+    const sinceMs = Date.parse(atRule.activeAt);
+    if (atRule.state === 'pending') {
+      const doubt = labelValue(atRule.annotations, NO_DATA);
+      if (doubt !== undefined) {
+        const waits = `Time without data does not count (${settingText('for', rule.duration * 1_000)})`;
+        return sentence`Not firing yet: pending, but in doubt: ${doubt}. ${waits}.`;
+      }
+      const fires = sentence`fires at ${{ atMs: firesAtMs(rule, atRule) }} if its expression still returns it`;
+      return sentence`Not firing yet: pending since ${{ atMs: sinceMs }}, ${fires} (${settingText('for', rule.duration * 1_000)}).`;
+    }
+    if (atRule.keepFiringSince !== undefined) {
+      const goneMs = Date.parse(atRule.keepFiringSince);
+      const keepMs = rule.keepFiringFor * 1_000;
+      const until = sentence`resolves at ${{ atMs: goneMs + keepMs }} (${settingText('keep_firing_for', keepMs)})`;
+      return sentence`${known ?? ['Firing']}, although its expression has not returned it since ${{ atMs: goneMs }}: ${until}.`;
+    }
+    if (known === null)
+      return sentence`Firing at the evaluator since ${{ atMs: sinceMs }}, but the alert has not arrived here.`;
+  }
+  if (alert === null) return notFiringText(explanation);
+  if (known === null) return endText(alert, explanation);
+  const doubt = labelValue(alert.annotations, NO_DATA);
+  if (doubt !== undefined) return sentence`${known}, but in doubt: ${doubt}.`;
+  return sentence`${known}${explanation.later === null ? '' : ', but it may resolve before then'}.`;
+}
+
+function endText(alert: StoredAlert, { nowMs, labels, data }: Explanation): Sentence {
+  const at = { atMs: alert.endsAtMs };
+  const noData = whyUnknown(alert, nowMs);
+  const why = whyResolved(alert, nowMs);
+  const missing = missingText(data);
+  // With `on_no_data: resolve`, the evaluator says `no-result` also if the data was missing.
+  const isSuspect = missing !== null && (noData !== undefined || why?.because === 'no-result');
+  const now = isSuspect ? ` The rule has no data: ${missing}.${dataText(data)}` : '';
+  if (noData !== undefined) return sentence`Ended at ${at}. ${unknownEndText(noData)}.${now}`;
+  return sentence`Resolved at ${at}: ${resolvedText(alert, nowMs) ?? ''}.${successorText(labels, why?.continuedBy)}${now}`;
+}
+
+function notFiringText({ labels, rules, matching, similar, data }: Explanation): Sentence {
+  if (matching.length > 1) return sentence`${matching.length} alerts have at least these labels.`;
+  const missing = missingText(data);
+  const why = similar === null ? whyNot(rules, labels) : sentence`: ${similarText(labels, similar)}`;
+  if (missing === null) return sentence`Not firing${why}.${dataText(data)}`;
+  const other = similar === null ? '' : sentence` ${similarText(labels, similar)}.`;
+  return sentence`Not firing, but its rule has no data: ${missing}.${dataText(data)}${other}`;
+}
+
+function successorText(labels: Labels, successor: Labels | undefined): Sentence {
+  if (successor === undefined) return [];
+  const changed = new Set([...differingLabels(successor, labels), ...differingLabels(labels, successor)]);
+  const link = linkTo({ fingerprint: fingerprint(successor), labels: successor });
+  return sentence` It continues as ${link} with ${labelTexts([...changed], successor)}.`;
+}
+
+function similarText(wanted: Labels, similar: NonNullable<Explanation['similar']>): Sentence {
+  const other = differingLabels(wanted, similar.labels);
+  if (other.length > 0)
+    return sentence`${linkTo(similar)} fires with other labels, for example ${labelTexts(other, similar.labels)}`;
+  const [further = ''] = differingLabels(similar.labels, wanted);
+  return sentence`${linkTo(similar)} fires with further labels, for example ${labelTexts([further], similar.labels)}`;
+}
+
+function linkTo({ fingerprint, labels }: NonNullable<Explanation['similar']>): SentencePart {
+  return { text: labelValue(labels, 'alertname') ?? '', alert: fingerprint };
+}
+
+function failureText({ name, lastError = 'unknown error', lastEvaluation }: EvaluatedRule): Sentence {
+  const at = { atMs: Date.parse(lastEvaluation) };
+  return sentence`the rule ${name} failed at ${at} (${lastError})`;
+}
+
+function whyNot(lookup: RuleLookup, labels: Labels): Sentence {
+  const name = labelValue(labels, 'alertname') ?? '';
+  switch (lookup.kind) {
+    case 'not asked':
+      return [];
+    case 'no evaluator':
+      return [' here. It may be pending: no evaluator is known that could be asked (--evaluator.url)'];
+    case 'failed':
+      return sentence` here. It may be pending: the evaluator cannot be asked (${lookup.reason})`;
+    case 'rules': {
+      const [rule] = lookup.rules;
+      const [other] = lookup.others;
+      if (rule === undefined && other !== undefined)
+        return sentence`: the rule ${name} has other labels, ${labelSetText(other.labels)}`;
+      if (rule === undefined) return sentence`: the evaluator has no rule ${name}`;
+      if (rule.health === 'unknown') return sentence`: the rule ${name} has not been evaluated yet`;
+      return sentence`: at ${{ atMs: Date.parse(rule.lastEvaluation) }}, the expression of the rule ${name} returned nothing with these labels`;
+    }
+  }
+}
+
+/** Everything that suppresses the alert at one route, with who, why and until when. Null: it is not suppressed. */
+export function suppressionSentence(
+  { labels, inhibition, silences, nowMs }: Pick<Explanation, 'labels' | 'inhibition' | 'silences' | 'nowMs'>,
+  { timeMute }: Pick<GroupTrace, 'timeMute'>,
+): Sentence | null {
+  const longest = longestSilence(silences);
+  const reasons = [
+    ...(inhibition === null ? [] : [inhibitedText(inhibition, labels)]),
+    ...(timeMute === null ? [] : [mutedText(timeMute, nowMs)]),
+    ...(longest === undefined ? [] : [silencedText(longest, nowMs)]),
+  ];
+  return reasons.length === 0 ? null : joinSentences(reasons, '; also ');
+}
+
+function silencedText(silence: Silence, nowMs: number): Sentence {
+  const { id, endsAtMs, createdBy, comment } = silence;
+  const by = createdBy === '' ? '' : ` by ${createdBy}`;
+  const why = comment === '' ? '' : `: ${quote(comment)}`;
+  const link = { text: 'silenced', silence: id };
+  const until = isUntilResolved(silence)
+    ? sentence`until it resolves, ${{ atMs: endsAtMs }} at the latest,`
+    : sentence`until ${{ atMs: endsAtMs }} (${spanText(endsAtMs - nowMs)})`;
+  return sentence`${link} ${until}${by}${why}`;
+}
+
+function inhibitedText({ rule, labels, equal, fingerprint }: InhibitionTrace, inhibited: Labels): Sentence {
+  const source = { text: labelValue(labels, 'alertname') ?? labelSetText(labels), alert: fingerprint };
+  const same = equal.map((name) => `${name}=${quote(labelValue(labels, name) ?? '')}`).join(', ');
+  // Otherwise it would read as if the alert inhibited itself.
+  const isSameName = labelValue(labels, 'alertname') === labelValue(inhibited, 'alertname');
+  const differing = isSameName ? differingLabels(labels, inhibited) : [];
+  const which = differing.length === 0 ? '' : ` with ${labelTexts(differing, labels)}`;
+  return sentence`inhibited while ${source}${which} fires (rule ${rule}${same === '' ? '' : `, same ${same}`})`;
+}
+
+function mutedText({ kind, names, timeZones, endMs }: TimeMuteTrace, nowMs: number): Sentence {
+  const intervals = `time ${names.length === 1 ? 'interval' : 'intervals'} ${names.join(', ')}`;
+  const until = endMs === null ? ['for more than a week'] : muteEndText(endMs, timeZones, nowMs);
+  return kind === 'mute_time_interval'
+    ? sentence`muted by ${intervals} ${until}`
+    : sentence`muted outside of active ${intervals} ${until}`;
+}
+
+/** `until 13:00 UTC (14:00 in Europe/Berlin, 4h47m)`: people know the interval by the time in its zone. */
+function muteEndText(endMs: number, timeZones: readonly string[], nowMs: number): Sentence {
+  const local = timeZones.filter((zone) => zone !== 'UTC').map((zone) => zonedTimeText(endMs, zone));
+  const details = [...local, spanText(endMs - nowMs)].join(', ');
+  return sentence`until ${{ atMs: endMs, isZoneNamed: true }} (${details})`;
+}
