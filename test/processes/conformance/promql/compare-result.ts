@@ -2,7 +2,7 @@ import { compareBytes } from '@tocsin/go/text/strings';
 import { type Labels, labelSetText, sortedNames } from '@tocsin/labels/label-set';
 import type { MatrixSeries, QueryResult, QueryValue } from '@tocsin/promql-engine/query-result';
 import type { SeriesDescription, SeriesValue } from '@tocsin/promql/parse-series';
-import type { TimeRange } from '../../../apps/ui/src/graph/time-range';
+import type { TimeRange } from '../../../../apps/ui/src/graph/time-range';
 import type { Expected, ExpectedTexts, TextPattern } from './parse-script';
 
 /** How a result differs from the expected one; null: not at all. */

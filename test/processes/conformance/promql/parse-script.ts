@@ -2,7 +2,7 @@ import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration
 import type { Labels } from '@tocsin/labels/label-set';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { parseSeries, readSigned, type SeriesDescription } from '@tocsin/promql/parse-series';
-import type { TimeRange } from '../../../apps/ui/src/graph/time-range';
+import type { TimeRange } from '../../../../apps/ui/src/graph/time-range';
 
 /** A command of Prometheus' script language for PromQL tests. `line` counts from 1. */
 export type Command = { readonly kind: 'clear' } | Load | Evaluation;
