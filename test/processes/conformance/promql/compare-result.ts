@@ -2,11 +2,11 @@ import { compareBytes } from '@tocsin/go/text/strings';
 import { type Labels, labelSetText, sortedNames } from '@tocsin/labels/label-set';
 import type { MatrixSeries, QueryResult, QueryValue } from '@tocsin/promql-engine/query-result';
 import type { SeriesDescription, SeriesValue } from '@tocsin/promql/parse-series';
-import type { TimeRange } from '../../../../apps/ui/src/graph/time-range';
+import type { QueryTimes } from '@tocsin/promql-engine/selectors/time-spans';
 import type { Expected, ExpectedTexts, TextPattern } from './parse-script';
 
 /** How a result differs from the expected one; null: not at all. */
-export function findDifference(expected: Expected, result: QueryResult, range: TimeRange): string | null {
+export function findDifference(expected: Expected, result: QueryResult, range: QueryTimes): string | null {
   const { failure, value } = expected;
   if (!result.ok) {
     if (failure === null) return `failed: ${result.error}`;
@@ -41,7 +41,7 @@ function patternText({ text, regex }: TextPattern): string {
 function valueDifference(
   expected: Expected['value'],
   actual: QueryValue,
-  range: TimeRange,
+  range: QueryTimes,
   isOrdered: boolean,
 ): string | null {
   if (expected.type === 'scalar' || expected.type === 'string') {
@@ -65,7 +65,7 @@ function valueDifference(
 function seriesDifference(
   expected: readonly SeriesDescription[],
   actual: readonly MatrixSeries[],
-  range: TimeRange,
+  range: QueryTimes,
   isOrdered: boolean,
 ): string | null {
   const wanted = new Map(expected.map((series, at) => [labelSetText(series.labels), { at, ...series }]));
@@ -86,7 +86,7 @@ function seriesDifference(
   return missing === undefined ? null : `missing series ${missing}`;
 }
 
-function pointsOf(values: readonly SeriesValue[], { startMs, stepMs }: TimeRange): [timeMs: number, value: number][] {
+function pointsOf(values: readonly SeriesValue[], { startMs, stepMs }: QueryTimes): [timeMs: number, value: number][] {
   return values.flatMap((value, at) => (typeof value === 'number' ? [[startMs + at * stepMs, value]] : []));
 }
 

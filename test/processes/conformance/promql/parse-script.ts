@@ -2,7 +2,7 @@ import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration
 import type { Labels } from '@tocsin/labels/label-set';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { parseSeries, readSigned, type SeriesDescription } from '@tocsin/promql/parse-series';
-import type { TimeRange } from '../../../../apps/ui/src/graph/time-range';
+import type { QueryTimes } from '@tocsin/promql-engine/selectors/time-spans';
 
 /** A command of Prometheus' script language for PromQL tests. `line` counts from 1. */
 export type Command = { readonly kind: 'clear' } | Load | Evaluation;
@@ -23,7 +23,7 @@ export interface Evaluation {
   readonly expression: string;
   readonly mode: 'instant' | 'range';
   /** The times of expected values. An instant query is evaluated at the end. */
-  readonly range: TimeRange;
+  readonly range: QueryTimes;
   readonly expected: Expected;
 }
 
@@ -138,7 +138,7 @@ const ANY_TEXT: TextPattern = { text: null, regex: null };
 
 /** Collects what the lines after an evaluation expect. */
 class ExpectationReader {
-  range: TimeRange | null = null;
+  range: QueryTimes | null = null;
   isComplete = false;
   private readonly series: SeriesDescription[] = [];
   private single: ExpectedValue | null = null;
