@@ -4,6 +4,7 @@ import { NO_RECORD, type NotificationRecord } from '../../notifications/notifica
 import type { SuppressedBy, Suppression } from '../../notifications/suppression';
 import { buildRouteTree } from '../../routing/route';
 import { anIntegration, aRoute } from '../../testing/a-config';
+import { anAlert } from '../../testing/an-alert';
 import { NO_SUPPRESSION } from '../../testing/no-suppression';
 import { type DueEarlyFlush, earlyFlushArm, earlyFlushStep, planEarlyFlushes, readFlushId } from './early-flush';
 
@@ -12,16 +13,13 @@ const NOW = 1_000 * MINUTE;
 const HOUR_LATER = NOW + 60 * MINUTE;
 
 const stored = (fingerprint: string, endsAtMs = Infinity): StoredAlert => ({
-  fingerprint,
-  labels: { alertname: fingerprint },
-  annotations: {},
-  startsAtMs: 0,
-  endsAtMs,
-  updatedAtMs: 0,
-  generatorURL: '',
-  timeout: false,
-  startsAtOffsetMin: 0,
-  endsAtOffsetMin: 0,
+  ...anAlert(fingerprint, {
+    labels: { alertname: fingerprint },
+    annotations: {},
+    startsAtMs: 0,
+    endsAtMs,
+    updatedAtMs: 0,
+  }),
   version: 1,
   settledIn: [],
 });

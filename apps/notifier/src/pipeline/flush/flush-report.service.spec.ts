@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { StoredAlert } from '../../alerts/alert-store';
+import { aNotifiedAlert } from '../../notifications/integration.contract';
 import type { DeliveredNotification, NotifiedAlert, NotifyVerdict } from '../../notifications/notification-record';
 import { type SuppressedBy, suppressionText } from '../../notifications/suppression';
 import { buildRouteTree } from '../../routing/route';
@@ -27,24 +28,22 @@ function events(
     suppressed: new Map(suppressed),
     records: new Map([['default/webhook/0', { lastNotified }]]),
     verdicts: [verdict],
-    notified: new Map([['default/webhook/0', { alerts: ['a', 'b', 'c'].map((host) => aNotifiedAlert(host)) }]]),
+    notified: new Map([['default/webhook/0', { alerts: ['a', 'b', 'c'].map((host) => alertOf(host)) }]]),
     called: '',
     nowMs: 5,
   };
   return [...flushEvents.of(flush)];
 }
 
-const aNotifiedAlert = (host: string): NotifiedAlert => ({
-  fingerprint: host,
-  labels: { alertname: 'A', host },
-  annotations: {},
-  startsAtMs: 0,
-  startsAtOffsetMin: 0,
-  endsAtMs: host === 'c' ? 4 : 0,
-  endsAtOffsetMin: 0,
-  generatorURL: '',
-  version: 1,
-});
+const alertOf = (host: string): NotifiedAlert =>
+  aNotifiedAlert({
+    fingerprint: host,
+    labels: { alertname: 'A', host },
+    annotations: {},
+    startsAtMs: 0,
+    endsAtMs: host === 'c' ? 4 : 0,
+    generatorURL: '',
+  });
 
 describe('FlushEvents', () => {
   it('says which alerts are new', () => {
