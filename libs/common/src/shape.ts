@@ -1,3 +1,5 @@
+import { isRecord } from './json';
+
 /**
  * The expected type of stored data. Returns null if a value has it, otherwise the path of the first wrong field.
  *
@@ -52,7 +54,7 @@ export function listOf<T>(shape: Shape<T>): Shape<readonly T[]> {
 /** An object with any names. */
 export function mapOf<T>(shape: Shape<T>): Shape<Readonly<Record<string, T>>> {
   return (value) => {
-    if (!isObject(value)) return WRONG;
+    if (!isRecord(value)) return WRONG;
     for (const name in value) {
       const wrong = shape(value[name]);
       if (wrong !== null) return pathOf(name, wrong);
@@ -68,7 +70,7 @@ export type Shapes<T> = { readonly [Name in keyof T]-?: Shape<T[Name]> };
 export function fields<T extends object>(shapes: Shapes<T>): Shape<T> {
   const all = Object.entries(shapes) as [string, Shape<unknown>][];
   return (value) => {
-    if (!isObject(value)) return WRONG;
+    if (!isRecord(value)) return WRONG;
     for (const [name, shape] of all) {
       const wrong = shape(value[name]);
       if (wrong !== null) return pathOf(name, wrong);
@@ -96,10 +98,6 @@ export function checkStored<T>(value: unknown, shape: Shape<T>): T {
   const wrong = shape(value);
   if (wrong === null) return value as T;
   throw new Error(wrong === WRONG ? 'it has an unexpected type' : `"${wrong}" has an unexpected type`);
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function pathOf(name: string, inner: string): string {

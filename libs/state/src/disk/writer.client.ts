@@ -23,7 +23,7 @@ let endedBecause = '';
 /** Starts the thread that writes, unless it runs. Otherwise the first write does, which then waits for it. */
 export function startWriterThread(): Worker {
   if (thread !== null) return thread;
-  thread = startWorker('disk-writer', {}, { min: 1, max: 1 });
+  thread = startWorker('disk-writer', {}, { min: 1, max: 8 });
   thread.on('error', (error) => (endedBecause = `: ${reasonOf(error)}`));
   thread.on('exit', () => (thread = null));
   thread.unref();
