@@ -26,7 +26,7 @@ import {
   statusWhileRecording,
 } from './scenario';
 
-/** Records the state that a built program leaves behind. Run by `scripts/record-state.mjs` in the checkout's folder. */
+/** Records the state that a built program leaves behind. Run by `npm run record-state` in the checkout's folder. */
 async function main([program = 'bin/tocsin', version = '']: readonly string[]): Promise<void> {
   const folder = `test/saved-state/${version}`;
   mkdirSync(folder, { recursive: true });
@@ -80,8 +80,8 @@ class Recording {
     const answers = await this.answers();
     await running.stop(30_000);
     writeFileSync(
-      `${this.folder}/data.mdb.gz`,
-      gzipSync(readFileSync(this.temp.file('data/state/data.mdb')), { level: 9 }),
+      `${this.folder}/state.sqlite.gz`,
+      gzipSync(readFileSync(this.temp.file('data/state.sqlite')), { level: 9 }),
     );
     return { ...answers, recordedAtMs: Date.now() };
   }

@@ -7,13 +7,11 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { randomRuns } from '@tocsin/common/testing/random-runs';
 import { testFolder } from '@tocsin/common/testing/test-folder';
 import { pause } from '@tocsin/common/time/slices';
-import { AppendedFile } from '@tocsin/state/disk/appended-file.store';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { openSeriesStore, type SeriesStoreOptions } from './open-series-store.service';
-import { SampleBatch } from './sample-batch';
-import { type Origin, OUTCOME } from './series-sink';
-import type { SeriesStore } from './series-store.service';
+import { AppendedFile } from './disk/stored-parts.store';
+import { type Origin, OUTCOME, SampleBatch } from './series-sink';
+import { openSeriesStore, type SeriesStore, type SeriesStoreOptions } from './series-store.service';
 import { type SamplesOfSeries, storedSamples } from './testing/stored-samples';
 
 const MINUTE_MS = 60_000;

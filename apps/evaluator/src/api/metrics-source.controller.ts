@@ -1,10 +1,10 @@
 import { All, Controller, Get, Inject, Req, Res } from '@nestjs/common';
+import { pathOf } from '@tocsin/http/server/error.filter';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { MetricsSource } from '@tocsin/promql-engine/metrics-source';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { API_PARTS, type ApiParts } from './api-parts';
-import { forwardIfServed, forwardToMetrics } from './forward-to-metrics.sender';
-import { METRICS_INPUT } from './metrics-paths';
+import { failure, sendEnvelope } from './envelope.sender';
+import { METRICS_INPUT } from './paths';
 
 export const METRICS_SOURCE = Symbol('MetricsSource');
 
@@ -19,33 +19,51 @@ export class MetricsInputController {
   write(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     return forwardToMetrics(this.metricsSource, request, reply);
   }
-}
-
-/** What only the built-in metrics source can answer. */
-@Controller()
-export class MetricsSourceController {
-  constructor(@Inject(API_PARTS) private readonly parts: ApiParts) {}
-
-  /** Prometheus' federation, and the pushed metrics as in Pushgateway's API. */
-  @Get(['federate', 'api/v1/metrics'])
-  read(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return forwardIfServed(this.parts, request, reply);
-  }
 
   /** Pushgateway's status. */
   @Get('api/v1/status')
   status(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    return forwardToMetrics(this.parts.metricsSource, request, reply);
+    return forwardToMetrics(this.metricsSource, request, reply);
   }
 }
 
-/** What a Pushgateway answers, on the port for pushes. */
+/** What else a Pushgateway answers, on the port for pushes. */
 @Controller()
 export class PushServerController {
   constructor(@Inject(METRICS_SOURCE) private readonly metricsSource: MetricsSource | null) {}
 
-  @Get(['metrics', 'api/v1/metrics', 'api/v1/status', '-/healthy', '-/ready'])
+  @Get(['metrics', 'api/v1/metrics', '-/healthy', '-/ready'])
   read(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     return forwardToMetrics(this.metricsSource, request, reply);
   }
+}
+
+const IS_OFF = failure('unavailable', 'the built-in metrics source is off: set --metrics.source=always');
+
+/** Hands a request to the built-in metrics source and sends its response. `signal`: for requests that may take long. */
+export async function forwardToMetrics(
+  metricsSource: MetricsSource | null,
+  request: FastifyRequest,
+  reply: FastifyReply,
+  signal?: AbortSignal,
+): Promise<void> {
+  if (metricsSource === null) return sendEnvelope(reply, IS_OFF);
+  const path = pathOf(request);
+  const { status, headers, body } = await metricsSource.handle(
+    {
+      method: request.method,
+      path,
+      search: request.url.slice(path.length + 1),
+      headers: Object.fromEntries(Object.entries(request.headers).map(([name, value]) => [name, String(value)])),
+      body: Buffer.isBuffer(request.body) ? withOwnMemory(request.body) : new Uint8Array(),
+    },
+    signal,
+  );
+  const bytes = typeof body === 'string' ? Buffer.from(body) : Buffer.from(body.buffer, body.byteOffset, body.length);
+  void reply.status(status).headers(headers).send(bytes);
+}
+
+/** Small buffers share their memory with others. Copying such a buffer to the thread would copy all of that memory. */
+function withOwnMemory(bytes: Uint8Array): Uint8Array {
+  return bytes.byteLength === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes);
 }

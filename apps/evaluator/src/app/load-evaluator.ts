@@ -2,7 +2,7 @@ import { AppError } from '@tocsin/common/errors/app-error';
 import type { Log } from '@tocsin/common/log/log';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { openWebGuard, type WebGuard } from '@tocsin/http/server/web-guard.service';
-import { alertmanagerAt } from '@tocsin/prometheus-config/alertmanager-at';
+import { alertmanagerAt } from '@tocsin/prometheus-config/discovery/discovered-endpoints';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 import { withRemoteWriteUrls } from '@tocsin/prometheus-config/remote-write.schema';
 import type { KubernetesRulesService } from '../kubernetes/kubernetes-rules.service';
@@ -19,7 +19,6 @@ import { RedisValidRules } from '../rules/redis-valid-rules.store';
 import { RuleFiles } from '../rules/rule-files.service';
 import { ValidRulesService } from '../rules/valid-rules.service';
 import type { EvaluatorOptions } from './evaluator-options';
-import { RULES_INVALID } from './evaluator.errors';
 
 export interface LoadedEvaluator {
   readonly options: EvaluatorOptions;
@@ -36,6 +35,9 @@ export interface LoadedEvaluator {
   /** Reads the rules of resources again. */
   readonly loadResources: (parsing: RuleParseOptions) => Promise<LoadedResources>;
 }
+
+/** The configuration or a rule file is invalid; the message lists all errors. */
+const RULES_INVALID = 'rules.invalid';
 
 /** The log message of all warnings about files and resources. */
 const WARNING = 'Configuration has warnings';

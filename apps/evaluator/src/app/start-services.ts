@@ -2,8 +2,8 @@ import { displayUrl } from '@tocsin/http/client/http-result';
 import { HttpServer, type HttpServerOptions } from '@tocsin/http/server/http-server.service';
 import { readOwnHosts } from '@tocsin/http/server/web-guard.service';
 import { redactedConfig } from '@tocsin/prometheus-config/redacted-config';
-import { BODY_LIMITS } from '../api/body-limits';
-import { isMetricsInput } from '../api/metrics-paths';
+import type { ApiParts } from '../api/api-parts';
+import { BODY_LIMITS, isMetricsInput } from '../api/paths';
 import { TryRuleClient } from '../api/try-rule.client';
 import { EvaluationHistory } from '../evaluation/evaluation-history';
 import { BuiltInSeriesWriter } from '../recording/built-in-series-writer.client';
@@ -16,19 +16,15 @@ import { sentLabels } from '../sending/alerts-to-send';
 import { GroupStatesService } from '../state/group-states.service';
 import { systemGroup } from '../system-alerts/system-rules';
 import { EvaluatorModule, PushModule } from './app.module';
-import type { EvaluatorOptions } from './evaluator-options';
-import { createGroupEvaluator, type EvaluationSettings } from './group-evaluator';
+import { createGroupEvaluator } from './group-evaluator';
 import type { OpenEvaluator } from './open-evaluator';
-
-export interface EvaluatorServices {
-  readonly server: HttpServer;
-  readonly reloader: RuleReloadService;
-}
 
 const HOME_LINKS = ['-/ready', 'metrics', 'api/v1/rules', 'api/v1/alerts'];
 
 /** Starts the HTTP server, remote write and the evaluation of rules. */
-export async function startServices(opened: OpenEvaluator): Promise<EvaluatorServices> {
+export async function startServices(
+  opened: OpenEvaluator,
+): Promise<{ server: HttpServer; reloader: RuleReloadService }> {
   const { options, active, stores, remoteWrite, alerts, datasource, metrics, shutdown } = opened;
   const { backend, log } = options;
   const { clock } = backend;
@@ -46,7 +42,8 @@ export async function startServices(opened: OpenEvaluator): Promise<EvaluatorSer
     groups: () => active.groups,
     external: opened.external,
     relabelConfigs: () => active.config.alertRelabelConfigs,
-    settings: settingsOf(options),
+    settings: { ...options, findsMissingSeries: options.systemAlerts?.includes('TocsinRuleReadsNothing') ?? false },
+    restoreToleranceMs: options.forOutageToleranceMs,
     history,
     metrics,
     clock,
@@ -85,7 +82,7 @@ function createReloader(
   applyGroups: () => Promise<void>,
 ): RuleReloadService {
   return new RuleReloadService({
-    isCurrent: active.ruleFileErrors.length === 0,
+    isCurrent: active.files.ruleFileErrors.length === 0,
     load: reload,
     prepare: async (files) => {
       const alertmanagers = alerts.alertmanagers.prepare(files.config.alertmanagers);
@@ -96,11 +93,11 @@ function createReloader(
       return async () => {
         alertmanagers.use();
         await targets.use();
-        active.replaceFiles(files);
+        active.replace({ files });
       };
     },
     applyRules: async () => {
-      active.replaceResources(await loadResources(active.parsing));
+      active.replace({ resources: await loadResources(active.files.parsing) });
       await applyGroups();
       return active.groups.length;
     },
@@ -110,18 +107,13 @@ function createReloader(
   });
 }
 
-interface ServedParts {
-  readonly states: GroupStatesService;
-  readonly history: EvaluationHistory;
-  readonly reloader: RuleReloadService;
-  readonly groups: () => readonly RuleGroup[];
-}
+type ServedParts = Pick<ApiParts, 'states' | 'history' | 'groups'> & { readonly reloader: RuleReloadService };
 
 function createServer(opened: OpenEvaluator, { reloader, ...parts }: ServedParts): Promise<HttpServer> {
   const { options, active, stores, alerts, datasource, external, registry, shutdown } = opened;
   const { backend, build } = options;
   const { clock } = backend;
-  const ruleEvaluation = new TryRuleClient(datasource?.client ?? null, external, build);
+  const ruleEvaluation = new TryRuleClient(datasource?.client ?? null, external);
   shutdown.add('intake', 'rule evaluations of API clients', () => ruleEvaluation.close());
   const module = EvaluatorModule.of({
     base: {
@@ -173,17 +165,5 @@ function serverOptions({ options, guard, external }: OpenEvaluator): Omit<HttpSe
     takesTokens: isMetricsInput,
     allowedOrigins: () => [external().url, ...(options.allowedOrigins ?? [])],
     hosts: readOwnHosts(options.externalUrl, options.hostname),
-  };
-}
-
-function settingsOf(options: EvaluatorOptions): EvaluationSettings {
-  return {
-    onNoData: options.onNoData ?? null,
-    noDataGraceMs: options.noDataGraceMs ?? 3_600_000,
-    maxConcurrentRules: options.maxConcurrentRules ?? 0,
-    restoresFromSeries: true,
-    findsMissingSeries: options.systemAlerts?.includes('TocsinRuleReadsNothing') ?? false,
-    resendDelayMs: options.resendDelayMs,
-    forOutageToleranceMs: options.forOutageToleranceMs,
   };
 }

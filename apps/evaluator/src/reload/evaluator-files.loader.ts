@@ -7,13 +7,12 @@ import {
   type PrometheusConfig,
 } from '@tocsin/prometheus-config/prometheus-config';
 import { type ConfigUse, loadPrometheusConfig } from '@tocsin/prometheus-config/prometheus-config.loader';
-import { NO_EXPRESSION } from '../rules/check-rule-file';
+import type { LoadedResources } from '../kubernetes/rule-resources.loader';
+import { type ExpressionLanguage, NO_EXPRESSION } from '../rules/check-rule-file';
 import type { RuleParseOptions } from '../rules/parse-rule-files';
-import type { ExpressionLanguage } from '../rules/rule-expression';
 import { RuleFiles } from '../rules/rule-files.service';
 import type { RuleGroup } from '../rules/rule-group';
-import { loadRuleTemplates } from '../rules/rule-templates.loader';
-import { isRuleUrl } from '../rules/rule-texts.loader';
+import { isRuleUrl, loadRuleTemplates } from '../rules/rule-texts.loader';
 
 export interface EvaluatorFiles {
   readonly config: PrometheusConfig;
@@ -28,7 +27,8 @@ export interface EvaluatorFiles {
 
 export type LoadedFiles = { ok: true; files: EvaluatorFiles } | { ok: false; errors: readonly string[] };
 
-export interface FileOptions extends Pick<ConfigUse, 'scraping' | 'lookbackMs' | 'lateMs' | 'retentionMs'> {
+/** Where rules come from, and how they are read. */
+export interface RuleSources {
   /** Prometheus configuration file; null for defaults. */
   readonly configFile: string | null;
   /** Rule files and patterns, in addition to those of the configuration. */
@@ -37,12 +37,16 @@ export interface FileOptions extends Pick<ConfigUse, 'scraping' | 'lookbackMs' |
   readonly ruleTemplates: readonly string[];
   /** Whether alerts get the label `alertgroup` with the name of their rule group. Default of the flag false. */
   readonly addsGroupLabel: boolean;
+  /** Default of the flag `promql`. */
+  readonly ruleLanguage: ExpressionLanguage;
+}
+
+export interface FileOptions
+  extends RuleSources, Pick<ConfigUse, 'scraping' | 'lookbackMs' | 'lateMs' | 'retentionMs'> {
   /** Alertmanagers in addition to those of the configuration. */
   readonly alertmanagers: readonly AlertmanagerConfig[];
   /** Includes the environment variables that files can use. */
   readonly http: HttpClientOptions;
-  /** Default of the flag `promql`. */
-  readonly ruleLanguage: ExpressionLanguage;
   /** Shared by several loads. Default: every rule file is parsed, and must be valid. */
   readonly files?: RuleFiles;
 }
@@ -88,4 +92,28 @@ export async function loadEvaluatorFiles(options: FileOptions): Promise<LoadedFi
       parsing,
     },
   };
+}
+
+/** The configuration and rules in use. Files and resources are replaced independently, so that an invalid file does not
+ *  keep a change of a resource from taking effect. */
+export class ActiveFiles {
+  /** Those of files and resources. The same list until one of them is replaced. */
+  groups: readonly RuleGroup[] = [];
+
+  constructor(
+    public files: EvaluatorFiles,
+    public resources: LoadedResources,
+  ) {
+    this.replace({});
+  }
+
+  get config(): PrometheusConfig {
+    return this.files.config;
+  }
+
+  replace({ files = this.files, resources = this.resources }): void {
+    this.files = files;
+    this.resources = resources;
+    this.groups = [...files.groups, ...resources.groups];
+  }
 }

@@ -1,7 +1,7 @@
 import { committedIfPossible, type TableStore, type TextTable } from '@tocsin/state/disk/disk-table';
-import type { RuleTexts, ValidRulesStore } from './valid-rules.store';
+import type { RuleTexts, ValidRulesStore } from './valid-rules.service';
 
-/** Valid rules in LMDB. */
+/** Valid rules on disk. */
 export class DiskValidRules implements ValidRulesStore {
   private readonly table: TextTable;
 
@@ -10,10 +10,6 @@ export class DiskValidRules implements ValidRulesStore {
     source: string,
   ) {
     this.table = store.textTable(`valid-rules-${source}`);
-  }
-
-  async get(name: string): Promise<string | null> {
-    return this.table.get(name) ?? null;
   }
 
   async all(): Promise<RuleTexts> {

@@ -1,4 +1,5 @@
 import { stat } from 'node:fs/promises';
+import { basename, normalize } from 'node:path';
 import { fileReason } from '@tocsin/common/errors/input-errors';
 import { reasonOf } from '@tocsin/common/log/log';
 import { alternatives, hasWildcard } from '@tocsin/config/file-pattern';
@@ -8,6 +9,7 @@ import { readTextFile } from '@tocsin/config/text-file.loader';
 import { quote } from '@tocsin/go/text/quote';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
+import { NO_SHARED_TEMPLATES, sharedTemplates, type SharedTemplates } from './rule-template';
 
 export type RuleText = { ok: true; text: string } | { ok: false; error: string };
 
@@ -72,29 +74,43 @@ export function isRuleUrl(file: string): boolean {
 
 /** The text of a rule file, with `%{NAME}` replaced by environment variables, as in vmalert. */
 export async function readRuleText(file: string, http: HttpClientOptions): Promise<RuleText> {
-  const read = isRuleUrl(file) ? await fetchText(file, http) : await readText(file);
-  if (!read.ok) return read;
-  const text = read.text.replace(/%\{([^{}\n]+)\}/g, (all, name: string) => http.environment[name] ?? all);
-  return { ok: true, text };
-}
-
-async function readText(file: string): Promise<RuleText> {
   try {
-    return { ok: true, text: await readTextFile(file) };
+    const text = await (isRuleUrl(file) ? fetchText(file, http) : readTextFile(file));
+    return { ok: true, text: text.replace(/%\{([^{}\n]+)\}/g, (all, name: string) => http.environment[name] ?? all) };
   } catch (error) {
-    return { ok: false, error: fileReason(error) };
+    return { ok: false, error: isRuleUrl(file) ? reasonOf(error) : fileReason(error) };
   }
 }
 
-async function fetchText(url: string, options: HttpClientOptions): Promise<RuleText> {
+async function fetchText(url: string, options: HttpClientOptions): Promise<string> {
   const http = new HttpClient(DEFAULT_HTTP_CONFIG, options);
   try {
     const response = await http.request('GET', url, { timeoutMs: TIMEOUT_MS, maxBodyBytes: MAX_BYTES });
-    if (response.kind === 'error') return { ok: false, error: response.message };
-    if (response.status !== 200) return { ok: false, error: `bad response status ${response.status}` };
-    if (response.truncated) return { ok: false, error: `longer than ${MAX_BYTES} bytes` };
-    return { ok: true, text: response.body };
+    if (response.kind === 'error') throw new Error(response.message);
+    if (response.status !== 200) throw new Error(`bad response status ${response.status}`);
+    if (response.truncated) throw new Error(`longer than ${MAX_BYTES} bytes`);
+    return response.body;
   } finally {
     await http.close();
   }
+}
+
+export type LoadedTemplates = { ok: true; templates: SharedTemplates } | { ok: false; errors: readonly string[] };
+
+/** Reads files with shared templates. Source: vmalert, flag `-rule.templates`. */
+export async function loadRuleTemplates(patterns: readonly string[]): Promise<LoadedTemplates> {
+  if (patterns.length === 0) return { ok: true, templates: NO_SHARED_TEMPLATES };
+  const found = await Promise.all(patterns.map((pattern) => filesMatchingDeep(normalize(pattern))));
+  const errors = patterns.flatMap((pattern, at) => (found[at]?.length ? [] : [`${pattern}: no such templates`]));
+  const files: { path: string; name: string; text: string }[] = [];
+  for (const path of new Set(found.flat())) {
+    await readTextFile(path).then(
+      (text) => files.push({ path, name: basename(path), text }),
+      (error: unknown) => errors.push(`${path}: ${fileReason(error)}`),
+    );
+  }
+  const shared = sharedTemplates(files);
+  return errors.length + shared.errors.length > 0
+    ? { ok: false, errors: [...errors, ...shared.errors] }
+    : { ok: true, templates: shared.templates };
 }

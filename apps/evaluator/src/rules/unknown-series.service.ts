@@ -1,17 +1,15 @@
 import type { VectorSelector } from '@tocsin/promql/ast';
+import { selectorsOf } from '@tocsin/promql/expressions';
 import { printExpression } from '@tocsin/promql/print-expression';
-import { selectorsOf } from '@tocsin/promql/selectors-of';
 import type { Datasource } from '../datasource/datasource';
 import type { LocatedRule } from './lint-rules';
-
-/** Series that alerting rules write. */
-const ALERT_SERIES: ReadonlySet<string> = new Set(['ALERTS', 'ALERTS_FOR_STATE']);
+import { ALERT_SERIES } from './rule-group';
 
 /** Finds rules that select series without data in the last hour, such as misspelt names. Series that one of these rules
  *  records are accepted. A failed query is reported, too. */
 export async function unknownSeries(
   rules: readonly LocatedRule[],
-  datasource: Pick<Datasource, 'query'>,
+  datasource: Datasource,
   nowMs: number,
 ): Promise<string[]> {
   const recorded = new Set(rules.filter(({ kind }) => kind === 'recording').map(({ name }) => name));
@@ -30,11 +28,7 @@ export async function unknownSeries(
   return [...new Set(problems)];
 }
 
-async function problemOf(
-  selector: string,
-  datasource: Pick<Datasource, 'query'>,
-  nowMs: number,
-): Promise<string | null> {
+async function problemOf(selector: string, datasource: Datasource, nowMs: number): Promise<string | null> {
   const query = `count(last_over_time(${selector}[1h]))`;
   const result = await datasource.query(query, nowMs, new AbortController().signal);
   if (result.kind === 'failed') return `cannot check series for ${selector}: ${result.reason}`;

@@ -7,14 +7,31 @@ import type {
   TimeSpan,
   VectorSelector,
 } from '@tocsin/promql/ast';
+import { isSetOperator, valueTypeOf } from '@tocsin/promql/expressions';
 import { FUNCTIONS } from '@tocsin/promql/functions';
-import { valueTypeOf } from '@tocsin/promql/value-type';
+import { parseExpression } from '@tocsin/promql/parse-expression';
+import { formatExpression } from '@tocsin/promql/print-expression';
+import type { RequestParameters } from '../requests/requests';
+import { type Answer, badParameter, success } from './answer';
+import type { QueryContext } from './query-context';
+
+/** `format_query`: the expression with line breaks. */
+export function formatQuery(parameters: RequestParameters, { features }: QueryContext): Answer {
+  const parsed = parseExpression(parameters.text('query'), features);
+  return parsed.ok ? success(formatExpression(parsed.expression)) : badParameter('query', parsed.error);
+}
+
+/** `parse_query`: the syntax tree of an expression. */
+export function parseQuery(parameters: RequestParameters, { features }: QueryContext): Answer {
+  const parsed = parseExpression(parameters.text('query'), features);
+  return parsed.ok ? success(syntaxTree(parsed.expression)) : badParameter('query', parsed.error);
+}
 
 /** An expression as `parse_query` shows it. Source: Prometheus, `web/api/v1/translate_ast.go`. */
 export function syntaxTree(expression: Expression): unknown {
   switch (expression.kind) {
     case 'number':
-      return { type: 'numberLiteral', val: formatFloat(expression.value, 'f', -1, 64) };
+      return { type: 'numberLiteral', val: formatFloat(expression.value, 'f') };
     case 'string':
       return { type: 'stringLiteral', val: expression.value };
     case 'parentheses':
@@ -54,10 +71,8 @@ export function syntaxTree(expression: Expression): unknown {
   }
 }
 
-const SET_OPERATORS: ReadonlySet<string> = new Set(['and', 'or', 'unless']);
-
 function binaryTree({ operator, left, right, matching, returnsBool }: BinaryOperation): unknown {
-  const isSet = SET_OPERATORS.has(operator);
+  const isSet = isSetOperator(operator);
   const many = matching?.group?.many;
   const card = isSet
     ? 'many-to-many'
@@ -116,7 +131,7 @@ function durationTree(duration: DurationOperand): object {
   switch (duration.kind) {
     case 'number': {
       const { value, isDuration } = duration;
-      return { type: 'numberLiteral', val: formatFloat(value, 'f', -1, 64), duration: isDuration };
+      return { type: 'numberLiteral', val: formatFloat(value, 'f'), duration: isDuration };
     }
     case 'durationParentheses': {
       const { inner } = duration;

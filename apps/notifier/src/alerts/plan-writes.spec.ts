@@ -1,21 +1,20 @@
 import type { Alert } from '@tocsin/labels/alert';
 import { describe, expect, it } from 'vitest';
+import { anAlert } from '../testing/an-alert';
 import type { AlertView, AlertWrite, StoredAlert } from './alert-store';
 import { batchWrites, MAX_BATCH_BYTES, MAX_BATCH_WRITES, planWrites } from './plan-writes';
 
 const nowMs = 100_000;
 
 const firing: StoredAlert = {
-  fingerprint: 'f',
-  labels: { alertname: 'A' },
-  annotations: { summary: 's', runbook: 'r' },
-  startsAtMs: 10_000,
-  endsAtMs: nowMs + 60_000,
-  updatedAtMs: nowMs - 60_000,
-  generatorURL: 'u',
-  timeout: false,
-  startsAtOffsetMin: 0,
-  endsAtOffsetMin: 0,
+  ...anAlert('f', {
+    labels: { alertname: 'A' },
+    annotations: { summary: 's', runbook: 'r' },
+    startsAtMs: 10_000,
+    endsAtMs: nowMs + 60_000,
+    updatedAtMs: nowMs - 60_000,
+    generatorURL: 'u',
+  }),
   version: 3,
   settledIn: [],
 };
@@ -150,18 +149,14 @@ describe('planWrites', () => {
 });
 
 function aStore(index: number, textLength: number): AlertWrite {
-  const alert = {
-    fingerprint: `f${index}`,
+  const alert = anAlert(`f${index}`, {
     labels: { alertname: 'A' },
     annotations: { summary: 'x'.repeat(textLength) },
     startsAtMs: 0,
     endsAtMs: 0,
     updatedAtMs: 0,
     generatorURL: '',
-    timeout: false,
-    startsAtOffsetMin: 0,
-    endsAtOffsetMin: 0,
-  };
+  });
   return { kind: 'store', expected: null, alert };
 }
 

@@ -1,9 +1,8 @@
 import { counter, gauge } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
-import type { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
-import { unreadableRowsGauge } from '@tocsin/state/stored/unreadable-rows.metrics';
-import type { StateStatus } from './state-status';
+import { type UnreadableRows, unreadableRowsGauge } from '@tocsin/state/stored/unreadable-rows';
+import type { StateStatus } from './state-phase';
 
 export const outageMetrics = {
   available: gauge('tocsin_state_available', 'Whether the state was available and writable at the last check.'),

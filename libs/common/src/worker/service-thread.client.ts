@@ -1,8 +1,8 @@
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import { type Log, reasonOf } from '../log/log';
 import type { Clock, Timer } from '../time/clock';
 import { type Calls, type FromService, type Methods, Outbox, type ToService } from './messages.client';
-import { workerFile } from './worker-file';
+import { startWorker } from './worker-thread.client';
 
 export type CallResult<Value> =
   | { readonly kind: 'done'; readonly value: Value }
@@ -100,7 +100,7 @@ export class ServiceThread<Served extends Methods> {
   private open(): Promise<void> {
     const { name, data, clock } = this.options;
     const startedAtMs = clock.nowMs();
-    const worker = new Worker(workerFile(name), { name, workerData: data(), execArgv: [] });
+    const worker = startWorker(name, { workerData: data() });
     this.worker = worker;
     return new Promise((resolve, reject) => {
       let reason = `the ${name} thread ended`;

@@ -1,15 +1,14 @@
-import { ANY, ANY_MAP, FLOAT64, goFunc, listType, signature, STRING, STRING_MAP, structType } from '../basic-types';
-import type { Budget } from '../budget';
+import { parseSignedPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { queryEscape } from '@tocsin/go/net/url';
+import { titleWords } from '@tocsin/go/text/letter-case';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { floatToInt64 } from '@tocsin/go/time/duration';
-import { stripDomain, stripPort } from './strip-host';
-import { humanize, humanize1024, humanizePercentage, humanizeTimestamp, instantOfSeconds } from './humanize';
-import { parseSignedPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import { titleWords } from '@tocsin/go/text/letter-case';
-import { queryEscape } from '@tocsin/go/net/url';
+import { ANY, ANY_MAP, FLOAT64, goFunc, listType, signature, STRING, STRING_MAP, structType } from '../basic-types';
+import type { Budget } from '../budget';
 import { EntryMap, Failure, GoList, GoStruct, itemsOf, RecordMap, textOf, type Value } from '../value';
-import { COMMON_FUNCTIONS, type Functions, numberFunction, textFunction, convertToFloat } from './common-functions';
+import { COMMON_FUNCTIONS, convertToFloat, type Functions, numberFunction, textFunction } from './common-functions';
 import { DURATION, durationValue } from './duration-type';
+import { humanize, humanize1024, humanizePercentage, humanizeTimestamp, instantOfSeconds } from './humanize';
 import { TIME, timeValue } from './time-type';
 
 /** One sample of a query result. */
@@ -31,8 +30,6 @@ export interface PrometheusInputs {
   readonly pathPrefix: string;
 }
 
-const mayFail = { mayFail: true };
-
 const SAMPLE = structType<Sample>('*template.sample', {
   Labels: { type: STRING_MAP, get: ({ labels }) => new RecordMap(STRING_MAP, labels) },
   Value: { type: ANY, get: ({ value }) => value },
@@ -44,7 +41,7 @@ export function prometheusFunctions(inputs: PrometheusInputs): Functions {
   return {
     ...COMMON_FUNCTIONS,
     ...STATIC_FUNCTIONS,
-    query: goFunc(signature([STRING], QUERY_RESULT, mayFail), ([expression], budget) => {
+    query: goFunc(signature([STRING], QUERY_RESULT), ([expression], budget) => {
       const samples = inputs.query(textOf(expression));
       return samples instanceof Failure ? samples : resultOf(samples, budget);
     }),
@@ -56,7 +53,7 @@ export function prometheusFunctions(inputs: PrometheusInputs): Functions {
 
 const STATIC_FUNCTIONS: Functions = {
   first: goFunc(
-    signature([QUERY_RESULT], SAMPLE, mayFail),
+    signature([QUERY_RESULT], SAMPLE),
     ([list]) => itemsOf(list)[0] ?? new Failure('first() called on vector with no elements'),
   ),
   label: goFunc(signature([STRING, SAMPLE], STRING), ([name, sample]) => labelOf(sample, textOf(name))),
@@ -84,17 +81,17 @@ const STATIC_FUNCTIONS: Functions = {
     return result.ok ? result.text : new Failure(result.error);
   }),
   // Go returns pointers here. They print like the values they point to.
-  toTime: goFunc(signature([ANY], TIME, mayFail), ([value = null]) => {
+  toTime: goFunc(signature([ANY], TIME), ([value = null]) => {
     const seconds = convertToFloat(value);
     if (seconds instanceof Failure) return seconds;
     const result = instantOfSeconds(seconds);
     return result.ok ? timeValue(result.instant) : new Failure(result.error);
   }),
-  toDuration: goFunc(signature([ANY], DURATION, mayFail), ([value = null]) => {
+  toDuration: goFunc(signature([ANY], DURATION), ([value = null]) => {
     const seconds = convertToFloat(value);
     return seconds instanceof Failure ? seconds : durationValue(floatToInt64(seconds * 1e9));
   }),
-  parseDuration: goFunc(signature([STRING], FLOAT64, mayFail), ([text]) => {
+  parseDuration: goFunc(signature([STRING], FLOAT64), ([text]) => {
     const read = parseSignedPrometheusDuration(textOf(text));
     return read.ok ? read.ms / 1e3 : new Failure(read.error);
   }),
@@ -109,12 +106,7 @@ function resultOf(samples: readonly Sample[], budget: Budget): GoList {
 }
 
 function sampleOf(value: Value | undefined): Sample | null {
-  return value instanceof GoStruct && value.type === SAMPLE ? sampleWithin(value) : null;
-}
-
-/** Reads a value that must be a sample. */
-function sampleWithin(value: GoStruct): Sample {
-  return value.self as Sample;
+  return value instanceof GoStruct && value.type === SAMPLE ? (value.self as Sample) : null;
 }
 
 function nilPointer(): Failure {
@@ -123,14 +115,17 @@ function nilPointer(): Failure {
 
 function labelOf(value: Value | undefined, name: string): string | Failure {
   const sample = sampleOf(value);
-  if (sample === null) return nilPointer();
-  return Object.hasOwn(sample.labels, name) ? (sample.labels[name] ?? '') : '';
+  return sample === null ? nilPointer() : sampleLabel(sample, name);
+}
+
+function sampleLabel(sample: Sample | null, name: string): string {
+  return sample !== null && Object.hasOwn(sample.labels, name) ? (sample.labels[name] ?? '') : '';
 }
 
 function sortArgs([name, list]: readonly Value[], budget: Budget): GoList {
   const items = itemsOf(list);
   budget.spend(items.length);
-  const keyed = items.map((item) => ({ item, key: textOf(keyValue(item, textOf(name))) }));
+  const keyed = items.map((item) => ({ item, key: sampleLabel(sampleOf(item), textOf(name)) }));
   keyed.sort((left, right) => compareBytes(left.key, right.key));
   return new GoList(
     QUERY_RESULT,
@@ -138,7 +133,45 @@ function sortArgs([name, list]: readonly Value[], budget: Budget): GoList {
   );
 }
 
-function keyValue(item: Value, name: string): Value {
-  const key = labelOf(item, name);
-  return key instanceof Failure ? '' : key;
+/** A host without brackets, and a port. */
+interface HostPort {
+  readonly host: string;
+  readonly port: string;
+}
+
+/** Splits `host:port` or `[host]:port`; null for other texts. Source: Go `net.SplitHostPort`. */
+function splitHostPort(text: string): HostPort | null {
+  const colon = text.lastIndexOf(':');
+  if (colon === -1) return null;
+  const port = text.slice(colon + 1);
+  if (text.startsWith('[')) {
+    const end = text.indexOf(']');
+    if (end === -1 || end + 1 !== colon) return null;
+    const host = text.slice(1, end);
+    return host.includes('[') || /[[\]]/.test(port) ? null : { host, port };
+  }
+  const host = text.slice(0, colon);
+  return /[:[\]]/.test(host) || /[[\]]/.test(port) ? null : { host, port };
+}
+
+/** Removes the port, if there is one. Source: Prometheus' template `stripPort`. */
+export function stripPort(text: string): string {
+  return splitHostPort(text)?.host ?? text;
+}
+
+/** Removes the domain: keeps the first part of a host name and the port. IP addresses stay unchanged. Source: Prometheus' template
+ *  `stripDomain`. */
+export function stripDomain(text: string): string {
+  const { host, port } = splitHostPort(text) ?? { host: text, port: '' };
+  if (isIpAddress(host)) return text;
+  const name = host.split('.', 1)[0] ?? '';
+  if (port === '') return name;
+  return name.includes(':') ? `[${name}]:${port}` : `${name}:${port}`;
+}
+
+/** Whether the text is an IPv4 address, or an IPv6 address with or without a zone. Source: Go `netip.ParseAddr`. */
+function isIpAddress(text: string): boolean {
+  if (!text.includes(':')) return /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/.test(text);
+  const [, address] = /^([\da-f:.]+)(?:%.+)?$/is.exec(text) ?? [];
+  return address !== undefined && URL.canParse(`http://[${address}]`);
 }

@@ -1,9 +1,8 @@
 import { type Log, reasonOf } from '@tocsin/common/log/log';
-import { type Clock, type Timer } from '@tocsin/common/time/clock';
+import { type Clock, sleep, type Timer } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { pause, runInSlices } from '@tocsin/common/time/slices';
 import { eventsSince, helloEvent } from './event-text';
-import { LiveClient } from './live-client.service';
 import { LiveSnapshot, type LiveSource } from './live-snapshot';
 
 /** Minimum time between updates. It is longer if updates take more than a tenth of the time. */
@@ -61,6 +60,8 @@ export class LiveFeedService {
     private readonly clock: Clock,
     private readonly log: Log,
     private readonly name: string,
+    /** Called once, for the first client: from then on `changed` has to be called. */
+    private follow: () => void = () => {},
   ) {}
 
   /** To be called when alerts, groups or silences may have changed. */
@@ -74,6 +75,8 @@ export class LiveFeedService {
   /** `lastId`: of the last event that the client got before; null: it is new. Returns null if there are too many clients. */
   async open(lastId: string | null): Promise<LiveStream | null> {
     if (this.isStopped || this.clients.size >= MAX_CLIENTS) return null;
+    this.follow();
+    this.follow = () => {};
     const client = new LiveClient(this.clock);
     this.clients.add(client);
     await this.update();
@@ -196,5 +199,30 @@ export class LiveFeedService {
     // Changes from now on are not noticed, so no earlier ID may count as the latest.
     this.snapshot = new LiveSnapshot(this.snapshot.version + 1);
     this.latest = null;
+  }
+}
+
+/** A web page that follows the feed. */
+class LiveClient {
+  /** The version of the snapshot that the page has. Null: none yet. */
+  version: number | null = null;
+  hasEnded = false;
+  private wake = new AbortController();
+
+  constructor(private readonly clock: Clock) {}
+
+  /** Resolves at the next `notify`, after the timeout, and when the client ends. */
+  async waitForChanges(timeoutMs: number): Promise<void> {
+    this.wake = new AbortController();
+    await sleep(this.clock, timeoutMs, this.wake.signal);
+  }
+
+  notify(): void {
+    this.wake.abort();
+  }
+
+  end(): void {
+    this.hasEnded = true;
+    this.notify();
   }
 }

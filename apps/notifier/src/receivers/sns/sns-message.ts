@@ -1,7 +1,7 @@
-import { type Rendering } from '../templates/rendering';
-import { oneLine } from '../templates/field-rules';
-import { truncateRunes } from '../templates/truncate';
-import { type SnsConfig } from './sns.schema';
+import type { PublishCommandInput } from '@aws-sdk/client-sns';
+import { oneLine, truncateRunes } from '../templates/field-rules';
+import type { Rendering } from '../templates/rendering';
+import type { SnsConfig } from './sns.schema';
 
 /** Message with attributes. Source: limits of SNS. */
 const MAX_BYTES = 256 * 1024;
@@ -12,19 +12,7 @@ const MAX_ATTRIBUTE_NAME = 256;
 export interface SnsMessage {
   /** '': the default URL of the region. */
   readonly apiUrl: string;
-  readonly input: PublishInput;
-}
-
-/** Source: SNS, `Publish`. */
-export interface PublishInput {
-  TopicArn?: string;
-  TargetArn?: string;
-  PhoneNumber?: string;
-  Subject?: string;
-  Message: string;
-  MessageAttributes: Record<string, { DataType: 'String'; StringValue: string }>;
-  MessageGroupId?: string;
-  MessageDeduplicationId?: string;
+  readonly input: PublishCommandInput;
 }
 
 /** `deduplicationId`: for FIFO topics, which drop messages with the same one. Alertmanager has one for each group, so SNS drops every

@@ -10,6 +10,7 @@ import { buildPolicy, type EscalationPolicy, namesIn } from '../../../on-call/es
 import { peopleOf } from '../../../on-call/schedule';
 import { buildRouteTree } from '../../../routing/route';
 import { anIntegration, aRoute } from '../../../testing/a-config';
+import { anAlert } from '../../../testing/an-alert';
 import { NO_SUPPRESSION } from '../../../testing/no-suppression';
 import { afterDelivery } from '../../delivery/record-transitions';
 import { flushContext } from '../../steps/flush';
@@ -257,16 +258,13 @@ class Night {
 
 function firing(fingerprint: string, startsAtMs: number): StoredAlert {
   return {
-    fingerprint,
-    labels: { alertname: fingerprint },
-    annotations: {},
-    startsAtMs,
-    endsAtMs: START_MS + 48 * 60 * MINUTE_MS,
-    updatedAtMs: startsAtMs,
-    generatorURL: '',
-    timeout: false,
-    startsAtOffsetMin: 0,
-    endsAtOffsetMin: 0,
+    ...anAlert(fingerprint, {
+      labels: { alertname: fingerprint },
+      annotations: {},
+      startsAtMs,
+      endsAtMs: START_MS + 48 * 60 * MINUTE_MS,
+      updatedAtMs: startsAtMs,
+    }),
     version: 1,
     settledIn: [],
   };

@@ -1,0 +1,170 @@
+import { epochNsOf, type Instant, instantOfMs, isZeroTime } from '@tocsin/go/time/instant';
+import { LOCAL } from '@tocsin/go/time/zone';
+import { fingerprint } from '@tocsin/labels/fingerprint';
+import type { Labels } from '@tocsin/labels/label-set';
+import type { Notification } from '../../notifications/integration';
+import {
+  isNotifiedAsFiring,
+  isNotifiedAsUnknown,
+  type NotifiedAlert,
+  type NotifyReason,
+} from '../../notifications/notification-record';
+import type { TemplateAlert, TemplateData } from './go-template-data';
+import { commonPairs, NotificationFacts } from './notification-facts';
+
+export interface ExampleAlert {
+  readonly labels: Labels;
+  readonly annotations: Labels;
+  /** Null: depends on `endsAtMs`. */
+  readonly status: 'firing' | 'resolved' | null;
+  /** Epoch ms; null: now. */
+  readonly startsAtMs: number | null;
+  /** Epoch ms; null: none, or now for a resolved alert. */
+  readonly endsAtMs: number | null;
+  readonly generatorURL: string;
+}
+
+/** Alerts to try templates with. */
+export interface ExampleGroup {
+  readonly alerts: readonly ExampleAlert[];
+  /** Null: the labels that all alerts share. */
+  readonly groupLabels: Labels | null;
+  /** Null: depends on the alerts. */
+  readonly reason: NotifyReason | null;
+}
+
+/** An alert that no sender has sent. By default it fires, and has no annotations. */
+export function madeUpAlert(
+  fields: Pick<NotifiedAlert, 'labels' | 'startsAtMs'> & Partial<NotifiedAlert>,
+): NotifiedAlert {
+  const defaults = { annotations: {}, endsAtMs: 0, startsAtOffsetMin: 0, endsAtOffsetMin: 0, generatorURL: '' };
+  return { ...defaults, version: 1, ...fields, fingerprint: fields.fingerprint ?? fingerprint(fields.labels) };
+}
+
+/** By default, the first notification of these alerts. */
+export function madeUpNotification(
+  fields: Pick<Notification, 'alerts' | 'groupLabels'> & Partial<Notification>,
+): Notification {
+  const reason = fields.alerts.some(isNotifiedAsFiring) ? 'first notification' : 'all alerts resolved';
+  return { reason, sequence: 1, groupKey: '{}:{}', routeLabels: {}, receiverData: {}, previous: null, ...fields };
+}
+
+export function exampleNotification(group: ExampleGroup, nowMs: number): Notification {
+  const alerts = group.alerts.map(({ status, startsAtMs, endsAtMs, ...fields }) => {
+    const endMs = endsAtMs ?? nowMs;
+    const isResolved = status === null ? endsAtMs !== null && endsAtMs <= nowMs : status === 'resolved';
+    const startMs = startsAtMs ?? (isResolved ? Math.min(nowMs, endMs) : nowMs);
+    return madeUpAlert({ ...fields, startsAtMs: startMs, endsAtMs: isResolved ? endMs : 0 });
+  });
+  const groupLabels = group.groupLabels ?? commonPairs(alerts.map(({ labels }) => labels));
+  const isUnknown = !alerts.some(isNotifiedAsFiring) && alerts.some(isNotifiedAsUnknown);
+  const reason = group.reason ?? (isUnknown ? 'no data' : null);
+  return madeUpNotification({ alerts, groupLabels, sequence: nowMs, ...(reason !== null && { reason }) });
+}
+
+/** A notification with the alerts of a file, for Handlebars templates, whose data have more fields. */
+export function notificationFactsOf(data: TemplateData): NotificationFacts {
+  const msOf = (instant: Instant): number => Number(epochNsOf(instant) / 1_000_000n);
+  const alerts = data.alerts.map(({ status, startsAt, endsAt, ...fields }) => {
+    const endsAtMs = status === 'resolved' ? msOf(isZeroTime(endsAt) ? startsAt : endsAt) : 0;
+    return madeUpAlert({ ...fields, startsAtMs: msOf(startsAt), endsAtMs });
+  });
+  const notification = madeUpNotification({ alerts, groupLabels: data.groupLabels, routeLabels: data.routeLabels });
+  return new NotificationFacts(notification, data.receiver, data.externalUrl);
+}
+
+/** Notifications to test the templates of a configuration with. */
+export function typicalGroups(receiver: string, externalUrl: string): readonly TypicalGroup[] {
+  return cases.map(({ description, ...fields }) => {
+    const notification = madeUpNotification({ ...fields, groupKey: '{}:{alertname="TemplateCheck"}' });
+    return { description, facts: new NotificationFacts(notification, receiver, externalUrl) };
+  });
+}
+
+export interface TypicalGroup {
+  /** `a firing group`, for messages. */
+  readonly description: string;
+  readonly facts: NotificationFacts;
+}
+
+const START_MS = Date.UTC(2026, 0, 1);
+const LABELS: Labels = { alertname: 'TemplateCheck', instance: 'host:9100', job: 'node', severity: 'critical' };
+const ANNOTATIONS: Labels = { description: 'This alert is an example.', summary: 'Template check' };
+
+function alert(overrides: Partial<NotifiedAlert> = {}): NotifiedAlert {
+  const source = { fingerprint: '0000000000000001', generatorURL: 'http://prometheus.example/graph?g0.expr=up' };
+  return madeUpAlert({ ...source, labels: LABELS, annotations: ANNOTATIONS, startsAtMs: START_MS, ...overrides });
+}
+
+const group: Labels = { alertname: 'TemplateCheck' };
+const resolved = { endsAtMs: START_MS + 3_600_000 };
+const many = Array.from({ length: 100 }, (_, at) => alert({ labels: { ...LABELS, instance: `host-${at}:9100` } }));
+const unicode: Labels = { alertname: 'Überlauf 💾', 'ключ.name': '"<&>\u2028\\' };
+
+const cases: readonly (Parameters<typeof madeUpNotification>[0] & { description: string })[] = [
+  {
+    description: 'a firing group',
+    alerts: [alert(), alert({ labels: { ...LABELS, instance: 'b' } })],
+    groupLabels: group,
+  },
+  { description: 'a resolved group', alerts: [alert(resolved)], groupLabels: group },
+  { description: 'a group with firing and resolved alerts', alerts: [alert(), alert(resolved)], groupLabels: group },
+  { description: 'a group of 100 alerts', alerts: many, groupLabels: group },
+  {
+    description: 'a group with Unicode',
+    alerts: [alert({ labels: unicode, annotations: unicode })],
+    groupLabels: unicode,
+  },
+  {
+    description: 'a group without labels, annotations and source',
+    alerts: [alert({ labels: {}, annotations: {}, generatorURL: '' })],
+    groupLabels: {},
+  },
+  {
+    description: 'a group with new, old, unmuted and resolved alerts',
+    alerts: [alert({ fingerprint: '1' }), alert({ fingerprint: '2' }), alert({ fingerprint: '3' }), alert(resolved)],
+    groupLabels: group,
+    previous: { sequence: 1, atMs: START_MS + 1, firing: ['2'], resolved: ['3'] },
+  },
+];
+
+const commonLabels = numbered('commonlabel');
+const commonAnnotations = numbered('commonannotation');
+
+/** The default data of `template render`. Source: `amtool`, which has the same values, even the status `alertstatus`. */
+export function amtoolSample(nowMs: number): TemplateData {
+  const alert = (at: number, minutes: number, labels: Labels, annotations: Labels): TemplateAlert => ({
+    status: STATUS,
+    labels: { ...labels, ...commonLabels },
+    annotations: { ...annotations, ...commonAnnotations },
+    startsAt: instantOfMs(nowMs - minutes * 60_000, LOCAL),
+    endsAt: instantOfMs(nowMs, LOCAL),
+    generatorURL: 'https://generatorurl.com',
+    fingerprint: `fingerprint${at}`,
+  });
+  return {
+    receiver: 'receiver',
+    status: STATUS,
+    alerts: [
+      alert(
+        1,
+        5,
+        { label1: 'value1', label2: 'value2', instance: 'foo.bar:1234' },
+        { annotation1: 'value1', annotation2: 'value2' },
+      ),
+      alert(2, 10, { foo: 'bar', baz: 'qux' }, { aaa: 'bbb', ccc: 'ddd' }),
+    ],
+    reason: '',
+    groupLabels: numbered('grouplabel'),
+    commonLabels,
+    commonAnnotations,
+    routeLabels: {},
+    externalUrl: 'https://example.com',
+  };
+}
+
+const STATUS = 'alertstatus';
+
+function numbered(name: string): Labels {
+  return { [`${name}key1`]: `${name}value1`, [`${name}key2`]: `${name}value2` };
+}

@@ -1,0 +1,200 @@
+import { setTimeout as realTime } from 'node:timers/promises';
+import { type FakeClock, settle } from '@tocsin/common/testing/fake-clock';
+import type { Clock } from '@tocsin/common/time/clock';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import type { NotifierOptions } from '@tocsin/notifier/app/notifier-options';
+import { type RunningNotifier, startNotifier } from '@tocsin/notifier/main';
+import { DiskLineLog } from '@tocsin/state/disk/disk-line-log';
+import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
+import { TempFolder } from '../../support/temp-folder';
+import { DEFAULT_OPTIONS } from './in-process-notifier';
+
+/** Maximum number of checks whether a notifier is idle; one per ms while it waits for the network. */
+const MAX_CHECKS = 20_000;
+
+/** Number of checks after which due work counts as held back by a circuit breaker or a rate limit. */
+const HELD_BACK_CHECKS = 15;
+
+/** Number of checks of a stopping notifier before time moves to its next timer. */
+const CHECKS_PER_TIMER = 200;
+
+/** An alert as a test posts it; times are epoch ms. */
+export interface PostedAlert {
+  readonly labels: Readonly<Record<string, string>>;
+  readonly startsAtMs: number;
+  readonly endsAtMs: number;
+}
+
+/** A complete notifier with its state in memory. The test moves its time, and each method waits until the notifier is
+ *  idle. It keeps its state when it is stopped and started again. */
+export class ClockedNotifier {
+  private readonly folder = new TempFolder();
+  private running: RunningNotifier | null = null;
+  /** Number of deliveries that the test leaves unanswered. The notifier counts as idle in spite of them. */
+  unanswered = 0;
+
+  constructor(
+    readonly clock: FakeClock,
+    private readonly options: Partial<NotifierOptions> = {},
+    readonly store = new MemoryStore(),
+    /** The clock as the notifier sees it. */
+    private readonly seen: Clock = clock,
+  ) {}
+
+  get url(): string {
+    if (this.running === null) throw new Error('the notifier does not run');
+    return this.running.url;
+  }
+
+  get isRunning(): boolean {
+    return this.running !== null;
+  }
+
+  /** `config`: default is the previous one. */
+  async start(config?: string): Promise<void> {
+    if (config !== undefined) this.write('alertmanager.yml', config);
+    const { seen, store } = this;
+    this.running = await startNotifier({
+      ...DEFAULT_OPTIONS,
+      configFile: this.folder.file('alertmanager.yml'),
+      instance: 'one',
+      ...this.options,
+      // The notifier uses only methods that a store in memory has, too.
+      backend: { kind: 'embedded', clock: seen, store: store as unknown as DiskStore, close: async () => {} },
+    });
+    await this.waitUntilIdle();
+  }
+
+  /** Writes a file next to the configuration. */
+  write(name: string, text: string): void {
+    this.folder.write(name, text);
+  }
+
+  async reload(config: string): Promise<{ ok: true } | { ok: false; error: string }> {
+    this.write('alertmanager.yml', config);
+    const result = await this.running?.reload();
+    await this.waitUntilIdle();
+    return result ?? { ok: false, error: 'the notifier does not run' };
+  }
+
+  /** Sends an API request and returns the body of the answer. */
+  async request(method: string, path: string, body?: unknown): Promise<unknown> {
+    const response = await fetch(`${this.url}${path}`, {
+      method,
+      ...(body !== undefined && { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }),
+    });
+    const text = await response.text();
+    if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${text}`);
+    await this.waitUntilIdle();
+    return text === '' ? null : (JSON.parse(text) as unknown);
+  }
+
+  async post(alerts: readonly PostedAlert[]): Promise<void> {
+    const written = alerts.map(({ labels, startsAtMs, endsAtMs }) => ({
+      labels,
+      startsAt: formatRfc3339Millis(startsAtMs),
+      endsAt: formatRfc3339Millis(endsAtMs),
+    }));
+    await this.request('POST', '/api/v2/alerts', written);
+  }
+
+  /** Takes alerts of an evaluator in the same process. */
+  async receive(message: AlertsMessage): Promise<void> {
+    await this.running?.receive(message);
+  }
+
+  /** Posts alerts that fire from now on, by their `alertname`, for so long. */
+  async fire(names: readonly string[], labels: Readonly<Record<string, string>> = {}, forMs = 3_600_000) {
+    const startsAtMs = this.clock.nowMs();
+    await this.post(
+      names.map((alertname) => ({ labels: { alertname, ...labels }, startsAtMs, endsAtMs: startsAtMs + forMs })),
+    );
+  }
+
+  /** Posts these alerts as resolved. */
+  async resolve(names: readonly string[], labels: Readonly<Record<string, string>> = {}): Promise<void> {
+    const nowMs = this.clock.nowMs();
+    await this.post(
+      names.map((alertname) => ({ labels: { alertname, ...labels }, startsAtMs: nowMs - 1, endsAtMs: nowMs })),
+    );
+  }
+
+  /** Creates a silence with matchers such as `team=a`; returns its ID. */
+  async silence(matchers: Readonly<Record<string, string>>, forMs = 3_600_000): Promise<string> {
+    const nowMs = this.clock.nowMs();
+    const silence = {
+      matchers: Object.entries(matchers).map(([name, value]) => ({ name, value, isRegex: false, isEqual: true })),
+      startsAt: formatRfc3339Millis(nowMs),
+      endsAt: formatRfc3339Millis(nowMs + forMs),
+      createdBy: 'test',
+      comment: 'test',
+    };
+    const { silenceID } = (await this.request('POST', '/api/v2/silences', silence)) as { silenceID: string };
+    return silenceID;
+  }
+
+  /** Moves time forward and does all work that becomes due. */
+  async pass(ms: number): Promise<void> {
+    await this.passTo(this.clock.nowMs() + ms);
+  }
+
+  async passTo(ms: number): Promise<void> {
+    while (this.clock.fireNext(ms)) await this.waitUntilIdle();
+    this.clock.set(ms);
+  }
+
+  /** Stops it. `start` continues with its state. Rejects if the notifier had to abort work. */
+  async halt(): Promise<void> {
+    let isStopped = false;
+    const stopped = Promise.allSettled([this.running?.stop()]).finally(() => (isStopped = true));
+    this.running = null;
+    await settle();
+    for (let checks = 1; !isStopped; checks++) {
+      while (this.clock.fireNext(this.clock.nowMs())) await settle();
+      await realTime(1);
+      // It waits for a timeout.
+      if (checks % CHECKS_PER_TIMER === 0) this.clock.fireNext(Infinity);
+    }
+    const [result] = await stopped;
+    if (result.status === 'rejected') throw result.reason;
+  }
+
+  async stop(): Promise<void> {
+    await this.halt();
+    await this.folder.stop();
+  }
+
+  /** Waits until nothing is left to do at this instant. */
+  private async waitUntilIdle(): Promise<void> {
+    await settle();
+    let waiting = 0;
+    for (let checks = 0; waiting < HELD_BACK_CHECKS; checks++) {
+      const state = this.readActivity();
+      if (state === 'idle') return;
+      waiting = state === 'waiting' ? waiting + 1 : 0;
+      if (checks > MAX_CHECKS) throw new Error('the notifier does not become idle');
+      while (this.clock.fireNext(this.clock.nowMs())) await settle();
+      // Work in progress waits for the network. Due work starts at once, or is held back.
+      if (state === 'busy') await realTime(1);
+      await settle();
+    }
+  }
+
+  /** `idle`: no group or delivery is due or in progress. `waiting`: something is due, and nothing is in progress. */
+  private readActivity(): 'idle' | 'waiting' | 'busy' {
+    const nowMs = this.seen.nowMs();
+    let isDue = false;
+    let inProgress = 0;
+    for (const table of ['due-log-groups', 'due-log-deliveries']) {
+      for (const text of new DiskLineLog(this.store, table, () => null).load().values()) {
+        const [dueMs = 0, , unfinished = 0] = text.split(' ').map(Number);
+        if (unfinished > 0) inProgress++;
+        else isDue ||= dueMs <= nowMs;
+      }
+    }
+    if (inProgress > this.unanswered) return 'busy';
+    return isDue ? 'waiting' : 'idle';
+  }
+}
