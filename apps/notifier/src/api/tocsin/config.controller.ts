@@ -1,7 +1,7 @@
 import { Controller, Get, Inject, Res } from '@nestjs/common';
 import type { ConfigLint, RunningConfig } from '@tocsin/api/status';
 import type * as api from '@tocsin/api/routes';
-import type { Schedule as ShownSchedule, Schedules } from '@tocsin/api/schedules';
+import type { Schedule as ShownSchedule, Schedules } from '@tocsin/api/receivers';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
