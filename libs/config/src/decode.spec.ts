@@ -80,8 +80,8 @@ describe('scalars', () => {
     [goDuration, '"5"', 'expected a duration such as 1m30s, got "5"'],
     [list(string), 'abc', 'expected a list, got "abc": write it in [ ]'],
     [map(string), '[1]', 'expected a map, got a list: remove the "- "'],
-    [object({}, 'config.plain'), 'abc', 'expected a map, got "abc"'],
-    [object({}, 'config.plain'), 'a:b', 'expected a map, got "a:b": write a space after ":"'],
+    [object({}), 'abc', 'expected a map, got "abc"'],
+    [object({}), 'a:b', 'expected a map, got "a:b": write a space after ":"'],
   ])('%# refuses %s', (decoder: Decoder<unknown>, text, message) => {
     expect(decode(decoder, text)).toEqual([`f:1:1: ${message}`]);
   });
@@ -96,14 +96,14 @@ describe('scalars', () => {
       goDuration: withDefault(goDuration, 1),
       list: withDefault(list(string), ['x']),
       map: withDefault(map(string), { x: 'x' }),
-      object: object({ inner: withDefault(int, 5) }, 'T'),
+      object: object({ inner: withDefault(int, 5) }),
       optional: optional(string),
       any,
     };
     const text = Object.keys(fields)
       .map((key) => `${key}:\n`)
       .join('');
-    expect(decode(object(fields, 'T'), text)).toEqual({
+    expect(decode(object(fields), text)).toEqual({
       string: '',
       bool: false,
       int: 0,
@@ -120,15 +120,12 @@ describe('scalars', () => {
 });
 
 describe('structures', () => {
-  const route = object(
-    {
-      receiver: string,
-      group_wait: withDefault(duration, 30_000),
-      matchers: optional(list(string)),
-      labels: withDefault(map(string), {}),
-    },
-    'config.plain',
-  );
+  const route = object({
+    receiver: string,
+    group_wait: withDefault(duration, 30_000),
+    matchers: optional(list(string)),
+    labels: withDefault(map(string), {}),
+  });
 
   it('return typed values with defaults', () => {
     expect(decode(route, 'receiver: team\nmatchers: [a=b, 5, null]\nlabels: {x: yes}')).toEqual({
@@ -175,17 +172,17 @@ group_wait: 1m
 
   it('support keys such as __proto__', () => {
     expect(decode(map(string), '__proto__: x')).toEqual(JSON.parse('{"__proto__":"x"}'));
-    expect(decode(object({}, 'T'), 'constructor: x')).toEqual(['f:1:1: unknown field "constructor"']);
+    expect(decode(object({}), 'constructor: x')).toEqual(['f:1:1: unknown field "constructor"']);
   });
 
   it('read a missing object with the defaults of its fields', () => {
-    const file = object({ global: orEmpty(object({ wait: withDefault(duration, 5) }, 'G')) }, 'T');
+    const file = object({ global: orEmpty(object({ wait: withDefault(duration, 5) })) });
     for (const text of ['', 'global:', 'global: {}']) expect(decode(file, text)).toEqual({ global: { wait: 5 } });
   });
 });
 
 describe('custom checks', () => {
-  const range = custom(object({ from: int, to: int }, 'T'), ({ from, to }, report) => {
+  const range = custom(object({ from: int, to: int }), ({ from, to }, report) => {
     if (from > to) report('ends before it starts', ['to']);
     if (from < 0) return report('starts too early');
     return to - from;
@@ -214,8 +211,8 @@ describe('custom checks', () => {
 
   it('get the default of a missing field', () => {
     const doubled = custom(withDefault(int, 4), (value) => value * 2);
-    expect(decode(object({ a: doubled, b: doubled }, 'T'), 'b: 1')).toEqual({ a: 8, b: 2 });
-    expect(decode(object({ a: custom(int, String) }, 'T'), '{}')).toEqual(['f:1:1: missing field "a"']);
+    expect(decode(object({ a: doubled, b: doubled }), 'b: 1')).toEqual({ a: 8, b: 2 });
+    expect(decode(object({ a: custom(int, String) }), '{}')).toEqual(['f:1:1: missing field "a"']);
   });
 });
 
@@ -231,17 +228,14 @@ describe('decodeInSlices', () => {
       decoded++;
       return value === 'bad' ? report('bad name') : value;
     });
-    const entry = object({ name, of: withDefault(list(object({ name }, 'inner')), []) }, 'entry');
-    const decoder = object(
-      {
-        some: list(entry),
-        others: withDefault(
-          custom(list(entry), (all) => all),
-          [],
-        ),
-      },
-      'file',
-    );
+    const entry = object({ name, of: withDefault(list(object({ name })), []) });
+    const decoder = object({
+      some: list(entry),
+      others: withDefault(
+        custom(list(entry), (all) => all),
+        [],
+      ),
+    });
     const parsed = parseYaml(text);
     if (!parsed.ok) throw new Error('not YAML');
     const context = new DecodeContext(parsed.document);

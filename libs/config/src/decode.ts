@@ -17,8 +17,6 @@ import { unknownField, wrongValue } from './yaml-mistakes';
 
 /** Reads a value from YAML. Returns undefined after reporting an error to the context. */
 export interface Decoder<T> {
-  /** Name of the type in Alertmanager. Messages derive from it what to write. */
-  readonly typeName: string;
   /** The value is secret: messages do not contain it. */
   readonly hides?: true;
   /** For JSON schemas. Default: any value. */
@@ -122,67 +120,60 @@ export function decodeDocument<T>(document: YamlDocument, decoder: Decoder<T>): 
 
 /** Any scalar as its source text. */
 export const string: Decoder<string> = {
-  typeName: 'string',
   shape: { kind: 'text' },
   decode: (place, context) => {
     if (place.node === null) return '';
-    return isScalar(place.node) ? sourceText(place.node) : wrongType(place, context, 'string');
+    return isScalar(place.node) ? sourceText(place.node) : wrongType(place, context, 'a text');
   },
 };
 
 /** A decoder of scalars. `zero`: what null is read as. `read` returns undefined for a value of another type. */
-function scalar<T>(typeName: string, shape: Shape, zero: T, read: (value: unknown) => T | undefined): Decoder<T> {
+function scalar<T>(expected: string, shape: Shape, zero: T, read: (value: unknown) => T | undefined): Decoder<T> {
   return {
-    typeName,
     shape,
     decode: (place, context) =>
-      place.node === null ? zero : (read(scalarValue(place)) ?? wrongType(place, context, typeName)),
+      place.node === null ? zero : (read(scalarValue(place)) ?? wrongType(place, context, expected)),
   };
 }
 
-export const bool = scalar('bool', { kind: 'yes or no' }, false, (value) =>
+export const bool = scalar('true or false', { kind: 'yes or no' }, false, (value) =>
   typeof value === 'boolean' ? value : undefined,
 );
 
 /** An integer. Fractions are removed, as in Go. */
-export const int: Decoder<number> = wholeNumber('int', Number.MIN_SAFE_INTEGER);
-
-/** An integer whose type in Alertmanager is `int64`. */
-export const int64: Decoder<number> = wholeNumber('int64', Number.MIN_SAFE_INTEGER);
+export const int: Decoder<number> = wholeNumber('a whole number', Number.MIN_SAFE_INTEGER);
 
 /** An integer from 0. */
-export const uint: Decoder<number> = wholeNumber('uint64', 0);
+export const uint: Decoder<number> = wholeNumber('a whole number from 0', 0);
 
 /** The same for our own settings: a fraction is an error. */
 export const count: Decoder<number> = {
-  typeName: uint.typeName,
   shape: { kind: 'whole number' },
   decode: (place, context) => {
     const value = scalarValue(place);
     const isFraction = typeof value === 'number' && !Number.isInteger(value);
-    return isFraction ? wrongType(place, context, uint.typeName) : uint.decode(place, context);
+    return isFraction ? wrongType(place, context, 'a whole number from 0') : uint.decode(place, context);
   },
 };
 
-function wholeNumber(typeName: string, least: number): Decoder<number> {
-  return scalar(typeName, { kind: 'number' }, 0, (value) => {
+function wholeNumber(expected: string, least: number): Decoder<number> {
+  return scalar(expected, { kind: 'number' }, 0, (value) => {
     const whole = typeof value === 'number' ? Math.trunc(value) : Number.NaN;
     return Number.isSafeInteger(whole) && whole >= least ? whole : undefined;
   });
 }
 
 /** A number, infinity or NaN. */
-export const float = scalar('float64', { kind: 'number' }, 0, (value) =>
+export const float = scalar('a number', { kind: 'number' }, 0, (value) =>
   typeof value === 'number' ? value : undefined,
 );
 
 /** A Prometheus duration (`1h30m`), ms. */
 export const duration: Decoder<number> = {
-  typeName: 'string',
   shape: { kind: 'duration' },
   decode: (place, context) => {
     if (place.node === null) return 0;
-    if (!isScalar(place.node)) return wrongType(place, context, 'string');
+    if (!isScalar(place.node)) return wrongType(place, context, 'a text');
     const text = sourceText(place.node);
     const parsed = parsePrometheusDuration(text);
     if (parsed.ok) return parsed.ms;
@@ -192,14 +183,13 @@ export const duration: Decoder<number> = {
 };
 
 /** A Go duration (`1.5s`, or a number of ns), ms. Fractions of a ms are rounded up. */
-export const goDuration = scalar('time.Duration', { kind: 'text' }, 0, (value) => {
+export const goDuration = scalar('a duration such as 1m30s', { kind: 'text' }, 0, (value) => {
   const parsed = parseDurationMs(typeof value === 'number' ? `${Math.trunc(value)}ns` : String(value));
   return parsed.ok ? parsed.ms : undefined;
 });
 
 /** Any value, as plain JavaScript values. */
 export const any: Decoder<unknown> = {
-  typeName: 'interface {}',
   decode: (place, context) => {
     const { node } = place;
     if (isScalar(node)) return node.value;
@@ -211,15 +201,13 @@ export const any: Decoder<unknown> = {
 
 /** A list. */
 export function list<T>(of: Decoder<T>): Decoder<T[]> {
-  const typeName = `[]${of.typeName}`;
   const { hides } = of;
   return {
-    typeName,
     ...(hides && { hides }),
     shape: { kind: 'list', of },
     decode: (place, context) => {
       if (place.node === null) return [];
-      if (!isSeq(place.node)) return wrongType(place, context, typeName, hides);
+      if (!isSeq(place.node)) return wrongType(place, context, 'a list', hides);
       const known = context.listAt(place, of) as readonly T[] | undefined;
       if (known !== undefined) return [...known];
       return context.document.items(place.node, place.path).map((item) => of.decode(item, context) as T);
@@ -229,14 +217,12 @@ export function list<T>(of: Decoder<T>): Decoder<T[]> {
 
 /** A map with any keys. */
 export function map<T>(of: Decoder<T>): Decoder<Record<string, T>> {
-  const typeName = `map[string]${of.typeName}`;
   const { hides } = of;
   return {
-    typeName,
     ...(hides && { hides }),
     shape: { kind: 'map', of },
     decode: (place, context) => {
-      const entries = uniqueEntries(place, context, typeName, hides);
+      const entries = uniqueEntries(place, context, hides);
       if (entries === undefined) return undefined;
       const pairs = [...entries].map(([key, entry]) => [key, of.decode(entry.value, context) as T] as const);
       return Object.fromEntries(pairs);
@@ -248,14 +234,13 @@ const mapOfAny = map(any);
 
 type Fields = Readonly<Record<string, Decoder<unknown>>>;
 
-/** A map with these keys. `typeName`: for messages. */
-export function object<F extends Fields>(fields: F, typeName: string): Decoder<{ [K in keyof F]: Decoded<F[K]> }> {
+/** A map with these keys. */
+export function object<F extends Fields>(fields: F): Decoder<{ [K in keyof F]: Decoded<F[K]> }> {
   const known = new Map(Object.entries(fields));
   return {
-    typeName,
     shape: { kind: 'object', fields },
     decode: (place, context) => {
-      const entries = uniqueEntries(place, context, typeName);
+      const entries = uniqueEntries(place, context);
       if (entries === undefined) return undefined;
       for (const [key, { keyOffset, value }] of entries) {
         if (known.has(key)) continue;
@@ -299,15 +284,9 @@ class MissingPlace implements YamlPlace {
   }
 }
 
-/** The same decoder with another type name, such as Go's for the element of a list. */
-export function named<T>(of: Decoder<T>, typeName: string): Decoder<T> {
-  return { ...of, typeName };
-}
-
 /** Reads null as this value. */
 export function nullAs<T, U>(value: U, of: Decoder<T>): Decoder<T | U> {
   return {
-    typeName: of.typeName,
     ...shapeOf(of),
     decode: (place, context) => (place.node === null ? value : of.decode(place, context)),
   };
@@ -347,7 +326,6 @@ export function custom<T, U>(of: Decoder<T>, convert: (value: T, report: Report)
   };
   const { absent } = of;
   return {
-    typeName: of.typeName,
     ...shapeOf(of),
     decode: read((place, context) => of.decode(place, context)),
     ...(absent && { absent: read((place, context) => absent.call(of, place, context)) }),
@@ -355,18 +333,13 @@ export function custom<T, U>(of: Decoder<T>, convert: (value: T, report: Report)
 }
 
 /** Entries by key. Reports repeated keys, of which the first one is used, and keys that are not strings. */
-function uniqueEntries(
-  place: YamlPlace,
-  context: DecodeContext,
-  typeName: string,
-  hides?: true,
-): Map<string, YamlEntry> | undefined {
+function uniqueEntries(place: YamlPlace, context: DecodeContext, hides?: true): Map<string, YamlEntry> | undefined {
   if (place.node === null) return new Map();
-  if (!isMap(place.node)) return wrongType(place, context, typeName, hides);
+  if (!isMap(place.node)) return wrongType(place, context, 'a map', hides);
   const entries = new Map<string, YamlEntry>();
   for (const entry of context.document.entries(place.node, place.path)) {
     const { key, keyNode, keyOffset, value } = entry;
-    if (key === null) wrongType({ node: keyNode, offset: keyOffset, path: place.path }, context, 'string');
+    if (key === null) wrongType({ node: keyNode, offset: keyOffset, path: place.path }, context, 'a text');
     else if (!entries.has(key)) entries.set(key, entry);
     else {
       const { line } = context.document.position(entries.get(key)!.keyOffset);
@@ -380,8 +353,8 @@ function scalarValue({ node }: YamlPlace): unknown {
   return isScalar(node) ? node.value : undefined;
 }
 
-function wrongType(place: YamlPlace, context: DecodeContext, typeName: string, hides?: true): undefined {
-  return context.report(place.offset, place.path, wrongValue(place, typeName, context.document, hides === true));
+function wrongType(place: YamlPlace, context: DecodeContext, expected: string, hides?: true): undefined {
+  return context.report(place.offset, place.path, wrongValue(place, expected, context.document, hides === true));
 }
 
 /** A string that is never shown. Default: empty. */

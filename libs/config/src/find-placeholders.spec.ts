@@ -4,15 +4,12 @@ import { list, map, object, secret, string, withDefault } from './decode';
 import { findPlaceholders } from './find-placeholders';
 import { parseYaml } from './parse-yaml';
 
-const decoder = object(
-  {
-    key: secret,
-    keys: withDefault(map(secret), {}),
-    list: withDefault(list(object({ key: secret, text: withDefault(string, '') }, '')), []),
-    text: withDefault(string, ''),
-  },
-  '',
-);
+const decoder = object({
+  key: secret,
+  keys: withDefault(map(secret), {}),
+  list: withDefault(list(object({ key: secret, text: withDefault(string, '') })), []),
+  text: withDefault(string, ''),
+});
 
 function find(yaml: string, variables: Parameters<typeof findPlaceholders>[2] = 'everywhere'): string[] {
   const parsed = parseYaml(yaml);

@@ -154,24 +154,9 @@ export function isUnknownField(message: string): boolean {
   return /^unknown field |: check the indentation$/.test(message) && !message.startsWith('expected ');
 }
 
-/** The values that a Go type stands for. Types of sections are maps. */
-function valuesOf(typeName: string): string {
-  if (typeName.startsWith('[]')) return 'a list';
-  if (/^u?int/.test(typeName)) return typeName.startsWith('u') ? 'a whole number from 0' : 'a whole number';
-  return VALUES[typeName] ?? 'a map';
-}
-
-const VALUES: Readonly<Record<string, string>> = {
-  string: 'a text',
-  bool: 'true or false',
-  float64: 'a number',
-  'time.Duration': 'a duration such as 1m30s',
-};
-
-/** A value of another type than its field. `isSecret`: the message must not contain it. */
-export function wrongValue(place: YamlPlace, typeName: string, document: YamlDocument, isSecret: boolean): string {
+/** A value of another type than its field. `expected`: such as `a list`. `isSecret`: the message must not contain it. */
+export function wrongValue(place: YamlPlace, expected: string, document: YamlDocument, isSecret: boolean): string {
   const { node } = place;
-  const expected = valuesOf(typeName);
   if (isMap(node)) {
     const written = document.writtenAt(place);
     if (written.startsWith('{{')) return isSecret ? quoteTemplate('') : quoteTemplate(written);

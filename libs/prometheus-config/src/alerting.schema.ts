@@ -20,10 +20,10 @@ export interface AlertingConfig {
 
 /** Source: Prometheus `config.AlertingConfig`. `mode`: valid label names for relabelling. */
 export function alertingSection(mode: LabelNameMode): Decoder<AlertingConfig> {
-  const section = object(
-    { alert_relabel_configs: relabelConfigs(mode), alertmanagers: withDefault(list(alertmanager(mode)), []) },
-    'config.plain',
-  );
+  const section = object({
+    alert_relabel_configs: relabelConfigs(mode),
+    alertmanagers: withDefault(list(alertmanager(mode)), []),
+  });
   return custom(orEmpty(section), ({ alert_relabel_configs: alertRelabelConfigs, alertmanagers }) => ({
     alertRelabelConfigs,
     alertmanagers: alertmanagers.map(({ config }) => config).filter(mayHaveTargets),
@@ -44,20 +44,17 @@ interface CheckedAlertmanager {
 
 /** Source: Prometheus `config.AlertmanagerConfig`. */
 function alertmanager(mode: LabelNameMode): Decoder<CheckedAlertmanager> {
-  const fields = object(
-    {
-      ...discoveryFields,
-      ...unknownDiscoveries((name) => unsupported(name)),
-      scheme: withDefault(string, 'http'),
-      path_prefix: withDefault(string, '/'),
-      timeout: withDefault(duration, 10_000),
-      api_version: withDefault(string, 'v2'),
-      sigv4: unsupported('sigv4'),
-      relabel_configs: relabelConfigs(mode),
-      alert_relabel_configs: relabelConfigs(mode),
-    },
-    'config.plain',
-  );
+  const fields = object({
+    ...discoveryFields,
+    ...unknownDiscoveries((name) => unsupported(name)),
+    scheme: withDefault(string, 'http'),
+    path_prefix: withDefault(string, '/'),
+    timeout: withDefault(duration, 10_000),
+    api_version: withDefault(string, 'v2'),
+    sigv4: unsupported('sigv4'),
+    relabel_configs: relabelConfigs(mode),
+    alert_relabel_configs: relabelConfigs(mode),
+  });
   return custom(withInlineHttp(fields), (raw, report) => {
     if (raw.api_version !== 'v2') {
       return report(`expected Alertmanager api version to be one of [v2] but got ${raw.api_version}`, ['api_version']);

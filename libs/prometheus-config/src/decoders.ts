@@ -15,7 +15,6 @@ const HTTP_KEYS: ReadonlySet<string | null> = new Set([
 /** Adds inlined HTTP client settings to an object, as `http`. */
 export function withInlineHttp<T extends object>(own: Decoder<T>): Decoder<T & { http: HttpConfig }> {
   return {
-    typeName: own.typeName,
     ...bothShapes(own.shape, httpConfig.shape),
     decode: (place, context) => {
       if (place.node !== null && !isMap(place.node)) {
@@ -56,7 +55,6 @@ export function withRevision<T extends object>(
   inherited: unknown = null,
 ): Decoder<T & { readonly revision: string }> {
   return {
-    typeName: of.typeName,
     ...shapeOf(of),
     decode: (place, context) => {
       const value = of.decode(place, context);
@@ -69,7 +67,6 @@ export function withRevision<T extends object>(
 /** A setting that Prometheus has and Tocsin does not support yet: decodes to a warning with its place in the file. */
 export function unsupported(name: string, consequence = 'and has no effect'): Decoder<readonly YamlFinding[]> {
   return {
-    typeName: any.typeName,
     decode: (place, context) => {
       const value = any.decode(place, context);
       if (value === null || (Array.isArray(value) && value.length === 0)) return [];
@@ -91,7 +88,6 @@ export function refused(
   of: Decoder<unknown> = any,
 ): Decoder<readonly YamlFinding[]> {
   return {
-    typeName: of.typeName,
     ...shapeOf(of),
     decode: (place, context) => {
       const value = of.decode(place, context);

@@ -51,17 +51,14 @@ export function refusalFor(scraping: Scraping): Refusal {
 function globalSection(environment: Environment, scraping: Scraping) {
   const scrapeFields = scrapeDefaultFields(refusalFor(scraping));
   return orEmpty(
-    object(
-      {
-        ...(scraping === 'does not scrape' ? ignoring(scrapeFields) : scrapeFields),
-        evaluation_interval: withDefault(duration, 60_000),
-        rule_query_offset: withDefault(duration, 0),
-        external_labels: withDefault(externalLabels(environment), { labels: {}, warnings: [] }),
-        metric_name_validation_scheme: withDefault(nameMode, 'utf8' as const),
-        ...ignoredFields(GLOBAL_IGNORED),
-      },
-      'config.GlobalConfig',
-    ),
+    object({
+      ...(scraping === 'does not scrape' ? ignoring(scrapeFields) : scrapeFields),
+      evaluation_interval: withDefault(duration, 60_000),
+      rule_query_offset: withDefault(duration, 0),
+      external_labels: withDefault(externalLabels(environment), { labels: {}, warnings: [] }),
+      metric_name_validation_scheme: withDefault(nameMode, 'utf8' as const),
+      ...ignoredFields(GLOBAL_IGNORED),
+    }),
   );
 }
 
@@ -73,7 +70,6 @@ interface ExternalLabels {
 
 function externalLabels(environment: Environment): Decoder<ExternalLabels> {
   return {
-    typeName: labelSet.typeName,
     ...shapeOf(labelSet),
     decode: (place, context) => {
       const warnings: YamlFinding[] = [];
@@ -114,7 +110,6 @@ const scrapeFilePath = custom(string, (path, report) => {
 /** The sections of `prometheus.yml` that the evaluator uses, and those for scraping if this process scrapes. */
 export function prometheusConfig(environment: Environment, scraping: Scraping): Decoder<PrometheusConfig> {
   return {
-    typeName: 'config.plain',
     ...shapeOf(configFile(environment, scraping, {})),
     decode: (place, context) => {
       return configFile(environment, scraping, globalOf(place, context, scraping)).decode(place, context);
@@ -126,7 +121,7 @@ type Global = NonNullable<Decoded<ReturnType<typeof globalSection>>>;
 
 /** Other sections depend on `global`, so it is read first. Errors in it are reported by the main pass. */
 function globalOf(place: YamlPlace, { document }: DecodeContext, scraping: Scraping): Partial<Global> {
-  const file = object({ global: globalSection({}, scraping) }, 'config.plain');
+  const file = object({ global: globalSection({}, scraping) });
   return file.decode(place, new DecodeContext(document))?.global ?? {};
 }
 
@@ -141,19 +136,16 @@ function configFile(
     scrape_configs: scrapeSection(scrapeDefaults, refusalFor(scraping)),
     scrape_config_files: withDefault(list(scrapeFilePath), []),
   };
-  const file = object(
-    {
-      global: globalSection(environment, scraping),
-      rule_files: withDefault(list(ruleFilePath), []),
-      alerting: alertingSection(mode),
-      remote_write: remoteWriteSection(mode),
-      // Without it, rules may see less data than in Prometheus, so it is reported.
-      remote_read: unsupported('remote_read'),
-      ...(scraping === 'does not scrape' ? ignoring(scrapeFields) : scrapeFields),
-      ...ignoredFields(TOP_IGNORED),
-    },
-    'config.plain',
-  );
+  const file = object({
+    global: globalSection(environment, scraping),
+    rule_files: withDefault(list(ruleFilePath), []),
+    alerting: alertingSection(mode),
+    remote_write: remoteWriteSection(mode),
+    // Without it, rules may see less data than in Prometheus, so it is reported.
+    remote_read: unsupported('remote_read'),
+    ...(scraping === 'does not scrape' ? ignoring(scrapeFields) : scrapeFields),
+    ...ignoredFields(TOP_IGNORED),
+  });
   return custom(file, ({ global, rule_files: ruleFiles, alerting, ...rest }, report) => {
     if (global.scrape_timeout > scrapeDefaults.intervalMs) {
       return report('global scrape timeout greater than scrape interval', ['global', 'scrape_timeout']);

@@ -1,5 +1,4 @@
 import {
-  any,
   bool,
   custom,
   type Decoded,
@@ -166,7 +165,7 @@ export function scrapeDefaultsOf(raw: RawDefaults, nameMode: LabelNameMode): Scr
 export function ignoring<Fields extends Readonly<Record<string, Decoder<unknown>>>>(fields: Fields): Fields {
   const ignored = Object.entries(fields).map(([name, { absent }]) => {
     if (absent === undefined) throw new Error(`${name} has no default`);
-    return [name, { typeName: any.typeName, decode: absent, absent }];
+    return [name, { decode: absent, absent }];
   });
   return Object.fromEntries(ignored) as Fields;
 }

@@ -58,7 +58,7 @@ export function scrapeSection(defaults: ScrapeDefaults, refusal: Refusal): Decod
 
 /** A file that `scrape_config_files` names. */
 export function scrapeConfigFile(defaults: ScrapeDefaults, refusal: Refusal): Decoder<ScrapeSection> {
-  const file = object({ scrape_configs: scrapeSection(defaults, refusal) }, 'config.ScrapeConfigs');
+  const file = object({ scrape_configs: scrapeSection(defaults, refusal) });
   return custom(file, ({ scrape_configs: section }) => section);
 }
 
@@ -86,44 +86,41 @@ function scrapeConfig(defaults: ScrapeDefaults, refusal: Refusal): Decoder<Check
   };
 }
 
-const ownNameMode = object({ metric_name_validation_scheme: optional(nameMode) }, 'config.plain');
+const ownNameMode = object({ metric_name_validation_scheme: optional(nameMode) });
 
 function scrapeConfigWith(
   mode: LabelNameMode,
   defaults: ScrapeDefaults,
   refusal: Refusal,
 ): Decoder<CheckedScrapeConfig> {
-  const fields = object(
-    {
-      job_name: withDefault(string, ''),
-      honor_labels: withDefault(bool, false),
-      honor_timestamps: withDefault(bool, true),
-      track_timestamps_staleness: withDefault(bool, false),
-      params: withDefault(map(list(string)), {}),
-      scrape_interval: withDefault(duration, 0),
-      scrape_timeout: withDefault(duration, 0),
-      scrape_protocols: scrapeProtocols,
-      fallback_scrape_protocol: optional(scrapeProtocol),
-      metrics_path: withDefault(string, '/metrics'),
-      scheme: withDefault(string, 'http'),
-      enable_compression: withDefault(bool, true),
-      ...limitFields,
-      metric_name_validation_scheme: optional(nameMode),
-      metric_name_escaping_scheme: escapingScheme,
-      extra_scrape_metrics: optional(bool),
-      scrape_failure_log_file: scrapeFailureLogFile,
-      ...nativeHistogramFields(refusal),
-      // These three only matter for native histograms.
-      always_scrape_classic_histograms: withDefault(bool, false),
-      native_histogram_bucket_limit: limitFields.sample_limit,
-      native_histogram_min_bucket_factor: withDefault(string, ''),
-      ...discoveryFields,
-      ...unknownDiscoveries((name) => refused(name, refusal, KNOWN_DISCOVERIES)),
-      relabel_configs: relabelConfigs(mode),
-      metric_relabel_configs: relabelConfigs(mode),
-    },
-    'config.plain',
-  );
+  const fields = object({
+    job_name: withDefault(string, ''),
+    honor_labels: withDefault(bool, false),
+    honor_timestamps: withDefault(bool, true),
+    track_timestamps_staleness: withDefault(bool, false),
+    params: withDefault(map(list(string)), {}),
+    scrape_interval: withDefault(duration, 0),
+    scrape_timeout: withDefault(duration, 0),
+    scrape_protocols: scrapeProtocols,
+    fallback_scrape_protocol: optional(scrapeProtocol),
+    metrics_path: withDefault(string, '/metrics'),
+    scheme: withDefault(string, 'http'),
+    enable_compression: withDefault(bool, true),
+    ...limitFields,
+    metric_name_validation_scheme: optional(nameMode),
+    metric_name_escaping_scheme: escapingScheme,
+    extra_scrape_metrics: optional(bool),
+    scrape_failure_log_file: scrapeFailureLogFile,
+    ...nativeHistogramFields(refusal),
+    // These three only matter for native histograms.
+    always_scrape_classic_histograms: withDefault(bool, false),
+    native_histogram_bucket_limit: limitFields.sample_limit,
+    native_histogram_min_bucket_factor: withDefault(string, ''),
+    ...discoveryFields,
+    ...unknownDiscoveries((name) => refused(name, refusal, KNOWN_DISCOVERIES)),
+    relabel_configs: relabelConfigs(mode),
+    metric_relabel_configs: relabelConfigs(mode),
+  });
   return custom(withRevision(withInlineHttp(fields), defaults), (raw, report) => {
     const { job_name: jobName, fallback_scrape_protocol: fallback } = raw;
     if (jobName === '') return report('job_name is empty');

@@ -33,25 +33,18 @@ const startTime = custom(string, (written, report) => {
   return parsed.ok && written !== '' ? parsed.ms : report(`cannot parse ${quote(written)} to a valid timestamp`);
 });
 
-const inputSeries = object({ series: text, values: text }, 'main.series');
+const inputSeries = object({ series: text, values: text });
 
-const expectedAlert = object({ exp_labels: texts, exp_annotations: texts }, 'main.alert');
+const expectedAlert = object({ exp_labels: texts, exp_annotations: texts });
 
-const alertTest = object(
-  { eval_time: time, alertname: text, exp_alerts: withDefault(list(expectedAlert), []) },
-  'main.alertTestCase',
-);
+const alertTest = object({ eval_time: time, alertname: text, exp_alerts: withDefault(list(expectedAlert), []) });
 
-const expectedSample = object({ labels: text, value: withDefault(float, 0), histogram: text }, 'main.sample');
+const expectedSample = object({ labels: text, value: withDefault(float, 0), histogram: text });
 
-const expressionTest = object(
-  { expr: text, eval_time: time, exp_samples: withDefault(list(expectedSample), []) },
-  'main.promqlTestCase',
-);
+const expressionTest = object({ expr: text, eval_time: time, exp_samples: withDefault(list(expectedSample), []) });
 
 /** Tocsin's own: an `alertname`, or some labels of an alert. */
 const notifiedAlert: Decoder<Labels> = {
-  typeName: 'an alertname or labels',
   decode: (place, context) => {
     if (!isScalar(place.node)) return map(string).decode(place, context);
     const alertname = string.decode(place, context);
@@ -64,43 +57,34 @@ const pattern = custom(string, (written, report) => {
   return compiled.ok ? written : report(compiled.error);
 });
 
-const notificationTest = object(
-  {
-    eval_time: time,
-    receiver: string,
-    firing: withDefault(list(notifiedAlert), []),
-    resolved: withDefault(list(notifiedAlert), []),
-    text_matches: withDefault(pattern, ''),
-  },
-  'main.notificationTestCase',
-);
+const notificationTest = object({
+  eval_time: time,
+  receiver: string,
+  firing: withDefault(list(notifiedAlert), []),
+  resolved: withDefault(list(notifiedAlert), []),
+  text_matches: withDefault(pattern, ''),
+});
 
-const ruleTest = object(
-  {
-    name: text,
-    interval: time,
-    start_timestamp: withDefault(startTime, 0),
-    input_series: withDefault(list(inputSeries), []),
-    alert_rule_test: withDefault(list(alertTest), []),
-    promql_expr_test: withDefault(list(expressionTest), []),
-    exp_notifications: withDefault(list(notificationTest), []),
-    external_labels: texts,
-    external_url: text,
-  },
-  'main.testGroup',
-);
+const ruleTest = object({
+  name: text,
+  interval: time,
+  start_timestamp: withDefault(startTime, 0),
+  input_series: withDefault(list(inputSeries), []),
+  alert_rule_test: withDefault(list(alertTest), []),
+  promql_expr_test: withDefault(list(expressionTest), []),
+  exp_notifications: withDefault(list(notificationTest), []),
+  external_labels: texts,
+  external_url: text,
+});
 
-const ruleTestFile = object(
-  {
-    rule_files: names,
-    evaluation_interval: time,
-    group_eval_order: names,
-    fuzzy_compare: withDefault(bool, false),
-    alertmanager_config: text,
-    tests: withDefault(list(ruleTest), []),
-  },
-  'main.unitTestFile',
-);
+const ruleTestFile = object({
+  rule_files: names,
+  evaluation_interval: time,
+  group_eval_order: names,
+  fuzzy_compare: withDefault(bool, false),
+  alertmanager_config: text,
+  tests: withDefault(list(ruleTest), []),
+});
 
 export type ParsedRuleTests = { ok: true; file: RuleTestFile } | { ok: false; findings: readonly YamlFinding[] };
 

@@ -218,7 +218,7 @@ class SectionChecks {
   }
 }
 
-const sections = object({ global: globalConfig, receivers: withDefault(list(receiver), []) }, 'config.plain');
+const sections = object({ global: globalConfig, receivers: withDefault(list(receiver), []) });
 
 /** Finds integrations that are incomplete even with the settings they inherit from `global`. Entries with other errors are
  *  skipped, and all entries if `global` has errors. */

@@ -169,8 +169,8 @@ export function extensionsForm(options: MatcherOptions): Decoder<unknown> {
   const ofRoute = Object.entries(fieldsOf(route)).filter(([key]) => !['match', 'match_re', 'routes'].includes(key));
   return withoutRequired({
     ...others,
-    receivers: list(object({ ...Object.fromEntries(ofReceiver), name: string }, '')),
-    routes: list(object({ ...Object.fromEntries(ofRoute), receiver: string }, '')),
+    receivers: list(object({ ...Object.fromEntries(ofReceiver), name: string })),
+    routes: list(object({ ...Object.fromEntries(ofRoute), receiver: string })),
   });
 }
 
@@ -184,5 +184,5 @@ function fieldsOf(decoder: Decoder<unknown> | undefined): Fields {
 
 function withoutRequired(fields: Fields): Decoder<unknown> {
   const optional = Object.entries(fields).map(([key, field]) => [key, withDefault(field, null)] as const);
-  return withDefault(object(Object.fromEntries(optional), ''), null);
+  return withDefault(object(Object.fromEntries(optional)), null);
 }

@@ -1,11 +1,11 @@
-import { custom, type Decoder, float, named, optional, string, withDefault } from '@tocsin/config/decode';
+import { custom, type Decoder, float, optional, string, withDefault } from '@tocsin/config/decode';
 import type { HeaderValues, TlsConfig } from '@tocsin/http/client/http-config';
 import { type ConfigView, headersView, tlsConfigView } from '@tocsin/http/client/http-config-view';
 import { httpHeaders } from '@tocsin/http/client/http-config.schema';
 import { tlsConfig } from '@tocsin/http/client/tls-config.schema';
 import { durationMs, field, flag, section, sectionView, type ValuesOf } from '../receivers/settings/field.schema';
 
-const clientType: Decoder<'grpc' | 'http'> = custom(named(string, 'tracing.plain'), (type, report) =>
+const clientType: Decoder<'grpc' | 'http'> = custom(string, (type, report) =>
   type === 'grpc' || type === 'http'
     ? type
     : report(`expected tracing client type to be to be http or grpc, but got ${type}`),
@@ -45,7 +45,7 @@ const fields = {
 /** Where spans are sent with OTLP. Source: Alertmanager configuration, `tracing`. */
 export type TracingConfig = ValuesOf<typeof fields>;
 
-export const tracing: Decoder<TracingConfig | undefined> = optional(section(fields, 'tracing.plain'));
+export const tracing: Decoder<TracingConfig | undefined> = optional(section(fields));
 
 /** The section in the shown configuration. */
 export function tracingView(config: TracingConfig): ConfigView {

@@ -1,4 +1,4 @@
-import { custom, type Decoder, list, named, object, string, withDefault } from '@tocsin/config/decode';
+import { custom, type Decoder, list, object, string, withDefault } from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
 import { isValidLabelName } from '@tocsin/labels/label-set';
 import type { Matcher } from '@tocsin/labels/matchers/matcher';
@@ -39,24 +39,21 @@ export function inhibitRuleDecoder(options: MatcherOptions): Decoder<InhibitRule
     });
     return names;
   });
-  const fields = object(
-    {
-      name: withDefault(string, ''),
-      source_match: equalities,
-      source_match_re: regexes,
-      source_matchers: matcherList(options),
-      target_match: equalities,
-      target_match_re: regexes,
-      target_matchers: matcherList(options),
-      equal: withDefault(labelNames, []),
-    },
-    'common.plain',
-  );
+  const fields = object({
+    name: withDefault(string, ''),
+    source_match: equalities,
+    source_match_re: regexes,
+    source_matchers: matcherList(options),
+    target_match: equalities,
+    target_match_re: regexes,
+    target_matchers: matcherList(options),
+    equal: withDefault(labelNames, []),
+  });
   const rule = custom(fields, (raw) => ({
     name: raw.name,
     source: { match: raw.source_match, matchRe: raw.source_match_re, matchers: raw.source_matchers },
     target: { match: raw.target_match, matchRe: raw.target_match_re, matchers: raw.target_matchers },
     equal: raw.equal,
   }));
-  return named(rule, 'common.InhibitRule');
+  return rule;
 }

@@ -57,7 +57,7 @@ function refusingNames<T>(of: Decoder<T>, written: (entry: string) => string): D
 }
 
 const notified: Decoder<Notified> = custom(
-  refusingNames(object(names, 'config.plain'), (entry) => entry),
+  refusingNames(object(names), (entry) => entry),
   (written, report) => {
     const [one, ...others] = (['person', 'receiver', 'schedule'] as const).flatMap((kind) => {
       const name = written[kind];
@@ -70,25 +70,19 @@ const notified: Decoder<Notified> = custom(
 );
 
 const step = custom(
-  object(
-    { after: withDefault(duration, 0), notify: refusingNames(list(notified), (entry) => `[${entry}]`) },
-    'config.plain',
-  ),
+  object({ after: withDefault(duration, 0), notify: refusingNames(list(notified), (entry) => `[${entry}]`) }),
   ({ after, notify }, report): StepFields | undefined =>
     notify.length === 0 ? report('the step notifies nobody', ['notify']) : { afterMs: after, notify },
 );
 
 /** The steps of a receiver. */
 export const escalationPolicy: Decoder<PolicyFields> = custom(
-  object(
-    {
-      steps: list(step),
-      repeat: withDefault(count, 0),
-      repeat_after: optional(duration),
-      acknowledge_timeout: optional(duration),
-    },
-    'config.plain',
-  ),
+  object({
+    steps: list(step),
+    repeat: withDefault(count, 0),
+    repeat_after: optional(duration),
+    acknowledge_timeout: optional(duration),
+  }),
   ({ steps, repeat, repeat_after, acknowledge_timeout }, report) => {
     if (steps.length === 0) return report('the policy has no steps', ['steps']);
     const early = steps.findIndex(({ afterMs }, at) => afterMs <= (steps[at - 1]?.afterMs ?? -1));

@@ -35,15 +35,12 @@ const localTime: Decoder<number> = custom(
 );
 
 const rotation = custom(
-  object(
-    {
-      people: list(string),
-      start: optional(localTime),
-      shift: withDefault(duration, WEEK_MS),
-      active_time_intervals: withDefault(list(string), []),
-    },
-    'config.plain',
-  ),
+  object({
+    people: list(string),
+    start: optional(localTime),
+    shift: withDefault(duration, WEEK_MS),
+    active_time_intervals: withDefault(list(string), []),
+  }),
   ({ people, start, shift, active_time_intervals }, report): RotationFields | undefined => {
     if (people.length === 0) return report('the rotation has no people', ['people']);
     if (people.length > 1 && start === undefined) {
@@ -57,7 +54,7 @@ const rotation = custom(
 );
 
 const override = custom(
-  object({ person: string, start: localTime, end: localTime }, 'config.plain'),
+  object({ person: string, start: localTime, end: localTime }),
   ({ person, start, end }, report) =>
     end > start
       ? { person, startLocalMs: start, endLocalMs: end }
@@ -66,14 +63,11 @@ const override = custom(
 
 /** A schedule of the on-call file. */
 export const schedule: Decoder<ScheduleFields> = custom(
-  object(
-    {
-      location: optional(location),
-      rotations: list(rotation),
-      overrides: withDefault(list(override), []),
-    },
-    'config.plain',
-  ),
+  object({
+    location: optional(location),
+    rotations: list(rotation),
+    overrides: withDefault(list(override), []),
+  }),
   ({ location: name = null, rotations, overrides }, report) =>
     rotations.length === 0
       ? report('the schedule has no rotations', ['rotations'])

@@ -28,21 +28,17 @@ const receiverName: Decoder<string> = {
   absent: ({ offset, path }, context) => context.report(offset, path, 'missing name in receiver'),
 };
 
-const fields = object(
-  {
-    name: receiverName,
-    labels: withDefault(map(string), {}),
-    template_language: withDefault(templateLanguage, null),
-    ...Object.fromEntries(
-      integrationKinds.map((kind) => [sectionOf(kind), withDefault<unknown, unknown>(settings[kind].entries, [])]),
-    ),
-  },
-  'config.plain',
-);
+const fields = object({
+  name: receiverName,
+  labels: withDefault(map(string), {}),
+  template_language: withDefault(templateLanguage, null),
+  ...Object.fromEntries(
+    integrationKinds.map((kind) => [sectionOf(kind), withDefault<unknown, unknown>(settings[kind].entries, [])]),
+  ),
+});
 
 /** Returns the receiver even if some of its entries have errors. Source: Alertmanager configuration, `receiver`. */
 export const receiver: Decoder<ReceiverFields> = {
-  typeName: 'config.Receiver',
   ...shapeOf(fields),
   decode: (place, context) => {
     const before = context.count;

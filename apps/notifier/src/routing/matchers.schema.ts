@@ -57,7 +57,6 @@ export const regexes: Decoder<TextMap> = withDefault(
 export function matcherList({ matcherMode, onWarning }: MatcherOptions): Decoder<readonly Matcher[]> {
   const strings = list(string);
   return {
-    typeName: strings.typeName,
     ...shapeOf(strings),
     absent: () => [],
     decode: (place, context) => {

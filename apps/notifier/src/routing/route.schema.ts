@@ -5,7 +5,6 @@ import {
   duration,
   list,
   map,
-  named,
   object,
   optional,
   string,
@@ -43,33 +42,29 @@ export interface RouteFields extends WrittenMatchers {
 export function routeDecoder(options: MatcherOptions): Decoder<RouteFields> {
   const nameMode = labelNameMode(options);
   const child: Decoder<RouteFields> = {
-    typeName: '*config.Route',
     shape: { kind: 'later', of: () => route },
     decode: (place, context) => {
       if (place.node === null) return context.report(place.offset, place.path, 'missing route');
       return route.decode(place, context);
     },
   };
-  const fields = object(
-    {
-      receiver: withDefault(string, ''),
-      match: equalities,
-      match_re: regexes,
-      matchers: matcherList(options),
-      labels: withDefault(routeLabels(nameMode), {}),
-      group_by: optional(groupBy(nameMode)),
-      group_wait: optional(duration),
-      group_interval: optional(notZero(duration, 'group_interval')),
-      repeat_interval: optional(notZero(duration, 'repeat_interval')),
-      resolved_wait: optional(duration),
-      mute_time_intervals: withDefault(list(string), []),
-      active_time_intervals: withDefault(list(string), []),
-      on_muted: optional(onMuted),
-      continue: withDefault(bool, false),
-      routes: withDefault(list(child), []),
-    },
-    'config.plain',
-  );
+  const fields = object({
+    receiver: withDefault(string, ''),
+    match: equalities,
+    match_re: regexes,
+    matchers: matcherList(options),
+    labels: withDefault(routeLabels(nameMode), {}),
+    group_by: optional(groupBy(nameMode)),
+    group_wait: optional(duration),
+    group_interval: optional(notZero(duration, 'group_interval')),
+    repeat_interval: optional(notZero(duration, 'repeat_interval')),
+    resolved_wait: optional(duration),
+    mute_time_intervals: withDefault(list(string), []),
+    active_time_intervals: withDefault(list(string), []),
+    on_muted: optional(onMuted),
+    continue: withDefault(bool, false),
+    routes: withDefault(list(child), []),
+  });
   const route = custom(fields, (raw): RouteFields => ({
     receiver: raw.receiver,
     groupBy: raw.group_by ?? null,
@@ -121,7 +116,7 @@ function groupBy(mode: LabelNameMode): Decoder<readonly string[] | 'all'> {
 }
 
 function routeLabels(mode: LabelNameMode): Decoder<Record<string, string>> {
-  return custom(named(map(string), 'model.LabelSet'), (labels, report) => {
+  return custom(map(string), (labels, report) => {
     for (const name of Object.keys(labels)) {
       // Alertmanager rejects the empty name earlier, with another message.
       if (name === '') report(`${quote(name)} is not a valid label name`, [name]);

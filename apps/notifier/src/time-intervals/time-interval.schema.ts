@@ -1,4 +1,4 @@
-import { custom, type Decoder, list, named, object, optional, string, withDefault } from '@tocsin/config/decode';
+import { custom, type Decoder, list, object, optional, string, withDefault } from '@tocsin/config/decode';
 import { parseInteger } from '@tocsin/go/number/parse-number';
 import { quote } from '@tocsin/go/text/quote';
 import { monthNames, weekdayNames } from '@tocsin/go/time/civil';
@@ -25,7 +25,7 @@ function parseClock(text: string): Parsed<number> {
 }
 
 const timeRange: Decoder<Range> = custom(
-  object({ start_time: withDefault(string, ''), end_time: withDefault(string, '') }, 'timeinterval.yamlTimeRange'),
+  object({ start_time: withDefault(string, ''), end_time: withDefault(string, '') }),
   ({ start_time, end_time }, report) => {
     if (start_time === '' || end_time === '') return report('both start and end times must be provided');
     const [begin, end] = [parseClock(start_time), parseClock(end_time)];
@@ -92,10 +92,6 @@ const yearRange = range(parseInteger, ({ begin, end }) =>
   begin > end ? `end year ${end} is before start year ${begin}` : null,
 );
 
-function ranges(goName: string, of: Decoder<Range>): Decoder<Range[]> {
-  return list(named(of, `timeinterval.${goName}`));
-}
-
 /** The name of a time zone. */
 export const location: Decoder<string> = custom(string, (name, report) => {
   const loaded = loadZone(name);
@@ -110,17 +106,14 @@ function similarZone(name: string): string {
 }
 
 const element: Decoder<TimeInterval> = custom(
-  object(
-    {
-      times: optional(ranges('TimeRange', timeRange)),
-      weekdays: optional(ranges('WeekdayRange', weekdayRange)),
-      days_of_month: optional(ranges('DayOfMonthRange', dayRange)),
-      months: optional(ranges('MonthRange', monthRange)),
-      years: optional(ranges('YearRange', yearRange)),
-      location: optional(location),
-    },
-    'timeinterval.TimeInterval',
-  ),
+  object({
+    times: optional(list(timeRange)),
+    weekdays: optional(list(weekdayRange)),
+    days_of_month: optional(list(dayRange)),
+    months: optional(list(monthRange)),
+    years: optional(list(yearRange)),
+    location: optional(location),
+  }),
   (raw) => ({
     times: raw.times ?? null,
     weekdays: raw.weekdays ?? null,
@@ -136,12 +129,8 @@ export function namedInterval(kind: 'time interval' | 'mute time interval'): Dec
   const name = custom(withDefault(string, ''), (text, report) =>
     text === '' ? report(`missing name in ${kind}`) : text,
   );
-  const fields = object({ name, time_intervals: withDefault(list(element), []) }, 'config.plain');
-  const goName = kind === 'time interval' ? 'config.TimeInterval' : 'config.MuteTimeInterval';
-  return named(
-    custom(fields, (raw) => ({ name: raw.name, elements: raw.time_intervals })),
-    goName,
-  );
+  const fields = object({ name, time_intervals: withDefault(list(element), []) });
+  return custom(fields, (raw) => ({ name: raw.name, elements: raw.time_intervals }));
 }
 
 /** An element of a named interval in the format of Alertmanager's status API, where months are numbers. */

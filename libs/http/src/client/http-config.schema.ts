@@ -30,22 +30,16 @@ const text = withDefault(string, '');
 const texts = withDefault(list(text), []);
 const secrets = withDefault(list(secret), []);
 
-const basicAuth = object(
-  {
-    username: text,
-    username_file: text,
-    username_ref: text,
-    password: secret,
-    password_file: text,
-    password_ref: text,
-  },
-  'config.BasicAuth',
-);
+const basicAuth = object({
+  username: text,
+  username_file: text,
+  username_ref: text,
+  password: secret,
+  password_file: text,
+  password_ref: text,
+});
 
-const authorization = object(
-  { type: text, credentials: secret, credentials_file: text, credentials_ref: text },
-  'config.Authorization',
-);
+const authorization = object({ type: text, credentials: secret, credentials_file: text, credentials_ref: text });
 
 const proxyUrl: Decoder<Secret> = withDefault(
   custom(string, (value, report) => {
@@ -74,24 +68,21 @@ const signedGrantFields = {
   claims: withDefault(map(any), {}),
 };
 
-const oauth2 = object(
-  {
-    client_id: text,
-    client_secret: secret,
-    client_secret_file: text,
-    client_secret_ref: text,
-    grant_type: text,
-    ...signedGrantFields,
-    scopes: texts,
-    token_url: text,
-    endpoint_params: withDefault(map(text), {}),
-    tls_config: tlsConfig,
-    ...proxyFields,
-  },
-  'config.plain',
-);
+const oauth2 = object({
+  client_id: text,
+  client_secret: secret,
+  client_secret_file: text,
+  client_secret_ref: text,
+  grant_type: text,
+  ...signedGrantFields,
+  scopes: texts,
+  token_url: text,
+  endpoint_params: withDefault(map(text), {}),
+  tls_config: tlsConfig,
+  ...proxyFields,
+});
 
-const header = withDefault(object({ values: texts, secrets, files: texts }, 'config.Header'), {
+const header = withDefault(object({ values: texts, secrets, files: texts }), {
   values: [],
   secrets: [],
   files: [],
@@ -100,21 +91,18 @@ const header = withDefault(object({ values: texts, secrets, files: texts }, 'con
 /** Additional headers by name. */
 export const httpHeaders = withDefault(map(header), {});
 
-const fields = object(
-  {
-    basic_auth: optional(basicAuth),
-    authorization: optional(authorization),
-    oauth2: optional(oauth2),
-    bearer_token: secret,
-    bearer_token_file: text,
-    tls_config: tlsConfig,
-    follow_redirects: withDefault(bool, true),
-    enable_http2: withDefault(bool, true),
-    ...proxyFields,
-    http_headers: httpHeaders,
-  },
-  'config.plain',
-);
+const fields = object({
+  basic_auth: optional(basicAuth),
+  authorization: optional(authorization),
+  oauth2: optional(oauth2),
+  bearer_token: secret,
+  bearer_token_file: text,
+  tls_config: tlsConfig,
+  follow_redirects: withDefault(bool, true),
+  enable_http2: withDefault(bool, true),
+  ...proxyFields,
+  http_headers: httpHeaders,
+});
 
 type Fields = Decoded<typeof fields>;
 

@@ -10,24 +10,21 @@ export const tlsVersion: Decoder<TlsVersion> = custom(string, (value, report) =>
   versions.includes(value) ? (value as TlsVersion) : report(`unknown TLS version: ${value}`),
 );
 
-const fields = object(
-  {
-    ca: text,
-    ca_file: text,
-    ca_ref: text,
-    cert: text,
-    cert_file: text,
-    cert_ref: text,
-    key: secret,
-    key_file: text,
-    key_ref: text,
-    server_name: text,
-    insecure_skip_verify: withDefault(bool, false),
-    min_version: optional(tlsVersion),
-    max_version: optional(tlsVersion),
-  },
-  'config.plain',
-);
+const fields = object({
+  ca: text,
+  ca_file: text,
+  ca_ref: text,
+  cert: text,
+  cert_file: text,
+  cert_ref: text,
+  key: secret,
+  key_file: text,
+  key_ref: text,
+  server_name: text,
+  insecure_skip_verify: withDefault(bool, false),
+  min_version: optional(tlsVersion),
+  max_version: optional(tlsVersion),
+});
 
 /** A `tls_config` section. Source: prometheus/common `config.TLSConfig`. */
 export const tlsConfig: Decoder<TlsConfig> = withDefault(

@@ -28,24 +28,21 @@ function knownName(isKnown: (name: string) => boolean, what: string): Decoder<st
   return custom(string, (name, report) => (isKnown(name) ? name : report(`unknown ${what}: ${name}`)));
 }
 
-const tlsFields = object(
-  {
-    cert: text,
-    key: secret,
-    client_ca: text,
-    cert_file: text,
-    key_file: text,
-    client_auth_type: text,
-    client_ca_file: text,
-    cipher_suites: withDefault(list(knownName(isGoCipher, 'cipher')), []),
-    curve_preferences: withDefault(list(knownName(isGoCurve, 'curve')), []),
-    min_version: withDefault(tlsVersion, 'TLS12' as const),
-    max_version: withDefault(tlsVersion, 'TLS13' as const),
-    prefer_server_cipher_suites: withDefault(bool, true),
-    client_allowed_sans: optional(list(string)),
-  },
-  'web.TLSConfig',
-);
+const tlsFields = object({
+  cert: text,
+  key: secret,
+  client_ca: text,
+  cert_file: text,
+  key_file: text,
+  client_auth_type: text,
+  client_ca_file: text,
+  cipher_suites: withDefault(list(knownName(isGoCipher, 'cipher')), []),
+  curve_preferences: withDefault(list(knownName(isGoCurve, 'curve')), []),
+  min_version: withDefault(tlsVersion, 'TLS12' as const),
+  max_version: withDefault(tlsVersion, 'TLS13' as const),
+  prefer_server_cipher_suites: withDefault(bool, true),
+  client_allowed_sans: optional(list(string)),
+});
 
 /** Headers that can be set, with their allowed values; empty: any value. */
 const allowedHeaders: ReadonlyMap<string, readonly string[]> = new Map([
@@ -80,21 +77,12 @@ const users = custom(map(string), (hashes, report) => {
   return new Map(Object.entries(hashes).map(([user, hash]) => [user, new Secret(hash)]));
 });
 
-const fields = object(
-  {
-    tls_server_config: orEmpty(
-      custom(tlsFields, (raw, report) => (isTlsWanted(raw) ? checkedTls(raw, report) : NO_TLS)),
-    ),
-    http_server_config: orEmpty(
-      object({ http2: withDefault(bool, true), headers: withDefault(headers, {}) }, 'web.HTTPConfig'),
-    ),
-    rate_limit: orEmpty(
-      object({ burst: withDefault(int, 0), interval: withDefault(goDuration, 0) }, 'web.RateLimiterConfig'),
-    ),
-    basic_auth_users: withDefault(users, new Map<string, Secret>()),
-  },
-  'web.Config',
-);
+const fields = object({
+  tls_server_config: orEmpty(custom(tlsFields, (raw, report) => (isTlsWanted(raw) ? checkedTls(raw, report) : NO_TLS))),
+  http_server_config: orEmpty(object({ http2: withDefault(bool, true), headers: withDefault(headers, {}) })),
+  rate_limit: orEmpty(object({ burst: withDefault(int, 0), interval: withDefault(goDuration, 0) })),
+  basic_auth_users: withDefault(users, new Map<string, Secret>()),
+});
 
 /** A `--web.config.file`. Source: prometheus/exporter-toolkit `web.Config`. */
 export const webConfig: Decoder<WebConfig> = custom(fields, (raw, report) => {

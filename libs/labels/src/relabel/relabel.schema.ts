@@ -34,18 +34,15 @@ const sourceLabel = custom(string, (name, report) =>
   isValidLabelName(name, 'utf8') ? name : report(`${quote(name)} is not a valid label name`),
 );
 
-const fields = object(
-  {
-    source_labels: optional(list(sourceLabel)),
-    separator: withDefault(string, ';'),
-    regex: withDefault(regex, undefined),
-    modulus: withDefault(uint, 0),
-    target_label: withDefault(string, ''),
-    replacement: withDefault(string, '$1'),
-    action: withDefault(action, 'replace' as const),
-  },
-  'relabel.plain',
-);
+const fields = object({
+  source_labels: optional(list(sourceLabel)),
+  separator: withDefault(string, ';'),
+  regex: withDefault(regex, undefined),
+  modulus: withDefault(uint, 0),
+  target_label: withDefault(string, ''),
+  replacement: withDefault(string, '$1'),
+  action: withDefault(action, 'replace' as const),
+});
 
 type Fields = Decoded<typeof fields>;
 

@@ -33,10 +33,7 @@ export const labelSet = custom(map(string), (labels, report) => {
 });
 
 const targetGroup: Decoder<TargetGroup> = custom(
-  object(
-    { targets: withDefault(list(string), []), labels: withDefault(labelSet, {}) },
-    'struct { Targets []string "yaml:\\"targets\\""; Labels model.LabelSet "yaml:\\"labels\\"" }',
-  ),
+  object({ targets: withDefault(list(string), []), labels: withDefault(labelSet, {}) }),
   ({ targets, labels }) => ({ targets: targets.map((address) => ({ [ADDRESS]: address })), labels }),
 );
 
@@ -51,7 +48,7 @@ export const targetGroups = list({
 
 /** Source: Prometheus `file.SDConfig`. */
 export const fileDiscovery: Decoder<FileDiscovery> = custom(
-  object({ files: withDefault(list(string), []), refresh_interval: withDefault(duration, 300_000) }, 'file.plain'),
+  object({ files: withDefault(list(string), []), refresh_interval: withDefault(duration, 300_000) }),
   ({ files, refresh_interval: refreshIntervalMs }, report) => {
     if (files.length === 0) return report('file service discovery config must contain at least one path name');
     files.forEach((name, at) => {
@@ -67,15 +64,12 @@ const TARGET_FILE = /^[^*]*(\*[^/]*)?\.(json|yml|yaml|JSON|YML|YAML)$/;
 
 /** Source: Prometheus `dns.SDConfig`. */
 export const dnsDiscovery: Decoder<DnsDiscovery> = custom(
-  object(
-    {
-      names: withDefault(list(string), []),
-      refresh_interval: withDefault(duration, 30_000),
-      type: withDefault(string, 'SRV'),
-      port: withDefault(int, 0),
-    },
-    'dns.plain',
-  ),
+  object({
+    names: withDefault(list(string), []),
+    refresh_interval: withDefault(duration, 30_000),
+    type: withDefault(string, 'SRV'),
+    port: withDefault(int, 0),
+  }),
   ({ names, type, port, refresh_interval: refreshIntervalMs }, report) => {
     if (names.length === 0) return report('DNS-SD config must contain at least one SRV record name');
     const known = DNS_TYPES.find((one) => one === type.toUpperCase());
@@ -92,9 +86,7 @@ const DNS_TYPES: readonly DnsType[] = ['SRV', 'A', 'AAAA', 'MX', 'NS'];
 /** Source: Prometheus `http.SDConfig`. */
 export const httpDiscovery: Decoder<HttpDiscovery> = custom(
   withRevision(
-    withInlineHttp(
-      object({ url: withDefault(string, ''), refresh_interval: withDefault(duration, 60_000) }, 'http.plain'),
-    ),
+    withInlineHttp(object({ url: withDefault(string, ''), refresh_interval: withDefault(duration, 60_000) })),
   ),
   ({ url, http, revision, refresh_interval: refreshIntervalMs }, report) => {
     if (url === '') return report('URL is missing');

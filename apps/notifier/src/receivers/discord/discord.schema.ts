@@ -5,7 +5,6 @@ import { type ConfigOf, integrationSettings } from '../settings/integration-sett
 /** Source: Alertmanager configuration, `discord_config`. */
 export const discord = integrationSettings({
   name: 'discord',
-  goType: 'discord.DiscordConfig',
   sendResolved: true,
   fields: {
     httpConfig: httpConfigField,

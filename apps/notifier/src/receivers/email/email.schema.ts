@@ -18,7 +18,6 @@ import { type ConfigOf, integrationSettings } from '../settings/integration-sett
 /** Source: Alertmanager configuration, `email_config`. */
 export const email = integrationSettings({
   name: 'email',
-  goType: 'config.EmailConfig',
   sendResolved: false,
   fields: {
     to: text('to'),
@@ -38,7 +37,7 @@ export const email = integrationSettings({
     tls: tls('tls_config'),
     /** Null: depends on the port. */
     forceImplicitTls: flagOrUnset('force_implicit_tls'),
-    threading: subsection('threading', 'config.ThreadingConfig', {
+    threading: subsection('threading', {
       enabled: flag('enabled'),
       threadByDate: text('thread_by_date'),
     }),

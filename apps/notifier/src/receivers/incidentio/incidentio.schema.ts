@@ -5,7 +5,6 @@ import { type ConfigOf, integrationSettings } from '../settings/integration-sett
 /** Source: Alertmanager configuration, `incidentio_config`. */
 export const incidentio = integrationSettings({
   name: 'incidentio',
-  goType: 'incidentio.IncidentioConfig',
   sendResolved: true,
   incidents: 'updated',
   resolvesFiles: false,

@@ -24,7 +24,6 @@ export interface JiraField {
 /** Source: Alertmanager configuration, `jira_config`. */
 export const jira = integrationSettings({
   name: 'jira',
-  goType: 'jira.JiraConfig',
   sendResolved: true,
   incidents: 'updated',
   fields: {
@@ -61,9 +60,8 @@ export type JiraConfig = ConfigOf<typeof jira>;
 /** A template, or a section with `template` and `enable_update`. */
 function issueField(key: string, fallback: string): Field<JiraField> {
   const fields = { template: text('template', fallback), enableUpdate: flagOrUnset('enable_update') };
-  const long = section(fields, 'jira.plain');
+  const long = section(fields);
   const either: Decoder<JiraField> = {
-    typeName: 'jira.JiraFieldConfig',
     shape: { kind: 'one of', of: [string, long] },
     decode: (place, context) => {
       if (place.node !== null && !isScalar(place.node)) return long.decode(place, context);

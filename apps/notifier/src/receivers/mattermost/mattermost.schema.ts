@@ -13,7 +13,6 @@ import { type ConfigOf, integrationSettings } from '../settings/integration-sett
 
 const fields = subsections(
   'fields',
-  ['*mattermost.MattermostField', 'mattermost.plain'],
   { title: text('title'), value: text('value'), short: flagOrUnset('short') },
   ({ title, value }) => [
     [!isSet(title), 'missing title in Mattermost field configuration'],
@@ -24,7 +23,6 @@ const fields = subsections(
 /** Source: Alertmanager configuration, `mattermost_config`. */
 export const mattermost = integrationSettings({
   name: 'mattermost',
-  goType: 'mattermost.MattermostConfig',
   sendResolved: true,
   fields: {
     httpConfig: httpConfigField,
@@ -48,7 +46,7 @@ export const mattermost = integrationSettings({
     imageUrl: text('image_url'),
     iconUrl: text('icon_url'),
     iconEmoji: text('icon_emoji'),
-    attachments: subsections('attachments', ['*mattermost.MattermostAttachment', 'mattermost.MattermostAttachment'], {
+    attachments: subsections('attachments', {
       fallback: text('fallback'),
       color: text('color'),
       pretext: text('pretext'),
@@ -65,8 +63,8 @@ export const mattermost = integrationSettings({
       imageUrl: text('image_url'),
     }),
     type: text('type'),
-    props: subsection('props', 'mattermost.MattermostProps', { card: text('card') }),
-    priority: subsection('priority', 'mattermost.MattermostPriority', {
+    props: subsection('props', { card: text('card') }),
+    priority: subsection('priority', {
       priority: text('priority'),
       requestedAck: flag('requested_ack'),
       persistentNotifications: flag('persistent_notifications'),

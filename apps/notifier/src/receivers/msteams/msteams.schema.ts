@@ -5,7 +5,6 @@ import { type ConfigOf, integrationSettings } from '../settings/integration-sett
 /** Source: Alertmanager configuration, `msteams_config`. */
 export const msteams = integrationSettings({
   name: 'msteams',
-  goType: 'msteams.MSTeamsConfig',
   sendResolved: true,
   fields: {
     httpConfig: httpConfigField,

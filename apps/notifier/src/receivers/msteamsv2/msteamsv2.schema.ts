@@ -6,7 +6,6 @@ import { type ConfigOf, integrationSettings } from '../settings/integration-sett
 /** Source: Alertmanager configuration, `msteamsv2_config`. */
 export const msteamsv2 = integrationSettings({
   name: 'msteamsv2',
-  goType: 'msteamsv2.MSTeamsV2Config',
   sendResolved: true,
   fields: {
     httpConfig: httpConfigField,

@@ -35,7 +35,6 @@ const secretHeaders: Field<Readonly<Record<string, Secret>>> = {
 /** The buttons of a notification. Source: ntfy, `parseActions`. */
 const actions = subsections(
   'actions',
-  ['*ntfy.Action', 'ntfy.Action'],
   {
     action: text('action'),
     label: text('label'),
@@ -59,7 +58,6 @@ const actions = subsections(
 /** The section `ntfy_configs`, which Alertmanager does not have. */
 export const ntfy = integrationSettings({
   name: 'ntfy',
-  goType: 'ntfy.NtfyConfig',
   sendResolved: true,
   isTocsinOnly: true,
   fields: {

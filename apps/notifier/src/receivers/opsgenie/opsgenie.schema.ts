@@ -22,7 +22,6 @@ export type OpsgenieResponder = ValuesOf<typeof responderFields>;
 /** Source: Alertmanager configuration, `opsgenie_config`. */
 export const opsgenie = integrationSettings({
   name: 'opsgenie',
-  goType: 'opsgenie.OpsGenieConfig',
   sendResolved: true,
   incidents: 'acknowledged',
   mayBeNull: true,
@@ -36,11 +35,7 @@ export const opsgenie = integrationSettings({
     source: text('source', '{{ template "opsgenie.default.source" . }}'),
     details: textMap('details'),
     entity: text('entity'),
-    responders: subsections(
-      'responders',
-      ['opsgenie.OpsGenieConfigResponder', 'opsgenie.OpsGenieConfigResponder'],
-      responderFields,
-    ),
+    responders: subsections('responders', responderFields),
     actions: text('actions'),
     tags: text('tags'),
     note: text('note'),

@@ -13,7 +13,6 @@ const DEFAULT_DETAILS = {
 /** Source: Alertmanager configuration, `pagerduty_config`. */
 export const pagerduty = integrationSettings({
   name: 'pagerduty',
-  goType: 'pagerduty.PagerdutyConfig',
   sendResolved: true,
   incidents: 'acknowledged',
   fields: {
@@ -29,12 +28,12 @@ export const pagerduty = integrationSettings({
     clientUrl: text('client_url', '{{ template "pagerduty.default.clientURL" . }}'),
     description: text('description', '{{ template "pagerduty.default.description" .}}'),
     details: anyMap('details'),
-    images: subsections('images', ['pagerduty.PagerdutyImage', 'pagerduty.PagerdutyImage'], {
+    images: subsections('images', {
       src: text('src'),
       alt: text('alt'),
       href: text('href'),
     }),
-    links: subsections('links', ['pagerduty.PagerdutyLink', 'pagerduty.PagerdutyLink'], {
+    links: subsections('links', {
       href: text('href'),
       text: text('text'),
     }),

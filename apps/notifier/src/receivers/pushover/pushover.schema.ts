@@ -5,7 +5,6 @@ import { type ConfigOf, integrationSettings } from '../settings/integration-sett
 /** Source: Alertmanager configuration, `pushover_config`. */
 export const pushover = integrationSettings({
   name: 'pushover',
-  goType: 'pushover.PushoverConfig',
   sendResolved: true,
   fields: {
     httpConfig: httpConfigField,

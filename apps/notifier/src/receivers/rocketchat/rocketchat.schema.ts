@@ -6,7 +6,6 @@ import { type ConfigOf, integrationSettings } from '../settings/integration-sett
 /** Source: Alertmanager configuration, `rocketchat_config`. */
 export const rocketchat = integrationSettings({
   name: 'rocketchat',
-  goType: 'rocketchat.RocketchatConfig',
   sendResolved: false,
   mayBeNull: true,
   fields: {
@@ -23,7 +22,7 @@ export const rocketchat = integrationSettings({
     text: text('text', '{{ template "rocketchat.default.text" . }}'),
     /** The text of push notifications, above the attachment. */
     messageText: text('message_text'),
-    fields: subsections('fields', ['*rocketchat.RocketchatAttachmentField', 'rocketchat.RocketchatAttachmentField'], {
+    fields: subsections('fields', {
       short: flagOrUnset('short'),
       title: text('title'),
       value: text('value'),
@@ -35,21 +34,17 @@ export const rocketchat = integrationSettings({
     thumbUrl: text('thumb_url'),
     linkNames: flag('link_names'),
     // Alertmanager declares no YAML names for these, so they are the lower-case names of its Go fields.
-    actions: subsections(
-      'actions',
-      ['*rocketchat.RocketchatAttachmentAction', 'rocketchat.RocketchatAttachmentAction'],
-      {
-        type: text('type'),
-        text: text('text'),
-        url: text('url'),
-        imageUrl: text('imageurl'),
-        isWebView: flag('iswebview'),
-        webviewHeightRatio: text('webviewheightratio'),
-        msg: text('msg'),
-        msgInChatWindow: flag('msginchatwindow'),
-        msgProcessingType: text('msgprocessingtype'),
-      },
-    ),
+    actions: subsections('actions', {
+      type: text('type'),
+      text: text('text'),
+      url: text('url'),
+      imageUrl: text('imageurl'),
+      isWebView: flag('iswebview'),
+      webviewHeightRatio: text('webviewheightratio'),
+      msg: text('msg'),
+      msgInChatWindow: flag('msginchatwindow'),
+      msgProcessingType: text('msgprocessingtype'),
+    }),
   },
   checks: (own) => [atMostOne(own, 'token'), atMostOne(own, 'tokenId')],
   inherit: (own, global) => ({

@@ -8,7 +8,6 @@ import {
   goDuration,
   list,
   map,
-  named,
   nullAs,
   object,
   secret,
@@ -43,15 +42,14 @@ export function field<T>(key: string, decoder: Decoder<T>, show: (value: T) => u
   return { key, decoder, show };
 }
 
-/** A section with these fields. `typeName` is the name of its type in messages. */
+/** A section with these fields. */
 export function section<F extends FieldTable>(
   fields: F,
-  typeName: string,
   checks: (values: ValuesOf<F>) => Checks = () => [],
 ): Decoder<ValuesOf<F>> {
   const names = Object.keys(fields);
   const decoders = Object.fromEntries(Object.values(fields).map(({ key, decoder }) => [key, decoder]));
-  return custom(object(decoders, typeName), (raw, report) => {
+  return custom(object(decoders), (raw, report) => {
     const values = Object.fromEntries(names.map((name) => [name, raw[fields[name]!.key]])) as ValuesOf<F>;
     const errors = violations(checks(values));
     for (const error of errors) report(error);
@@ -159,23 +157,21 @@ export function anything(key: string): Field<unknown> {
 /** Null: the section is absent. */
 export function subsection<F extends FieldTable>(
   key: string,
-  typeName: string,
   fields: F,
   checks?: (values: ValuesOf<F>) => Checks,
 ): Field<ValuesOf<F> | null> {
-  return field(key, orNull(section(fields, typeName, checks)), (value) =>
+  return field(key, orNull(section(fields, checks)), (value) =>
     value === null ? undefined : sectionView(fields, value),
   );
 }
 
-/** A list of sections. `typeNames`: Go's type of a list element, and the type named in messages about its fields. */
+/** A list of sections. */
 export function subsections<F extends FieldTable>(
   key: string,
-  typeNames: readonly [element: string, fields: string],
   fields: F,
   checks?: (values: ValuesOf<F>) => Checks,
 ): Field<readonly ValuesOf<F>[]> {
-  const element = named(section(fields, typeNames[1], checks), typeNames[0]);
+  const element = section(fields, checks);
   return field(key, withDefault(list(element), []), (values) =>
     values.length > 0 ? values.map((value) => sectionView(fields, value)) : undefined,
   );

@@ -39,7 +39,6 @@ const secrets: Field<readonly Secret[]> = {
 /** The section `signing` of an HTTP integration (Tocsin only). Null: requests are not signed. */
 const signingField: Field<Signing | null> = subsection(
   'signing',
-  'config.SigningConfig',
   { secrets, secretFiles: texts('secret_files') },
   (own) => {
     const all = [...own.secrets, ...own.secretFiles];
@@ -89,8 +88,6 @@ export interface KindTraits {
 interface SettingsSpec<F extends FieldTable, P extends object> extends KindTraits {
   /** As in `NAME_configs`, in metrics and in keys. */
   readonly name: string;
-  /** Go's type of an entry, for messages. */
-  readonly goType: string;
   /** Default of `send_resolved`. */
   readonly sendResolved: boolean;
   readonly fields: F;
@@ -142,9 +139,8 @@ export function integrationSettings<F extends FieldTable, P extends object = obj
     ...tocsinFields,
     ...('httpConfig' in spec.fields && spec.signs !== false && { signing: signingField }),
   };
-  const typeName = spec.goType.replace(/\..*/, '.plain');
   const checks = (values: object): Checks => spec.checks?.(values as Written<F>) ?? [];
-  const entry = section(fields, typeName, checks) as Decoder<Written<F>>;
+  const entry = section(fields, checks) as Decoder<Written<F>>;
 
   function complete(written: Written<F>, global: GlobalConfig): Complete<F, P> {
     const { delivery, ...own } = written;
@@ -168,7 +164,7 @@ export function integrationSettings<F extends FieldTable, P extends object = obj
   return {
     traits: spec,
     ...(spec.incidentTarget && { incidentTarget: spec.incidentTarget }),
-    entries: list(orNull({ ...entry, typeName: `*${spec.goType}` })),
+    entries: list(orNull(entry)),
     inherit,
 
     errorsOfNull(global) {

@@ -24,7 +24,6 @@ export const POST_MESSAGE = 'https://slack.com/api/chat.postMessage';
 
 const fields = subsections(
   'fields',
-  ['*config.SlackField', 'config.plain'],
   { title: text('title'), value: text('value'), short: flagOrUnset('short') },
   ({ title, value }) => [
     [!isSet(title), 'missing title in Slack field configuration'],
@@ -34,7 +33,6 @@ const fields = subsections(
 
 const confirm = subsection(
   'confirm',
-  'config.plain',
   {
     text: text('text'),
     title: text('title'),
@@ -46,7 +44,6 @@ const confirm = subsection(
 
 const actions = subsections(
   'actions',
-  ['*config.SlackAction', 'config.plain'],
   {
     type: text('type'),
     text: text('text'),
@@ -66,7 +63,6 @@ const actions = subsections(
 /** Source: Alertmanager configuration, `slack_config`. */
 export const slack = integrationSettings({
   name: 'slack',
-  goType: 'config.SlackConfig',
   sendResolved: false,
   mayBeNull: true,
   fields: {

@@ -5,7 +5,6 @@ import { isSet } from '../settings/checks';
 /** Source: Alertmanager configuration, `sns_config`. */
 export const sns = integrationSettings({
   name: 'sns',
-  goType: 'sns.SNSConfig',
   sendResolved: true,
   signs: false,
   fields: {
@@ -14,7 +13,6 @@ export const sns = integrationSettings({
     /** Null: the SDK looks for credentials, for example in environment variables. */
     sigv4: subsection(
       'sigv4',
-      'sigv4.plain',
       {
         region: text('region'),
         accessKey: text('access_key'),

@@ -1,4 +1,4 @@
-import { int, int64 } from '@tocsin/config/decode';
+import { int } from '@tocsin/config/decode';
 import { atMostOne, firstSet, hasEither, isSet, ownOrGlobal } from '../settings/checks';
 import { file, flag, httpConfigField, integer, secretText, text, timeoutMs, url } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
@@ -6,7 +6,6 @@ import { type ConfigOf, integrationSettings } from '../settings/integration-sett
 /** Source: Alertmanager configuration, `telegram_config`. */
 export const telegram = integrationSettings({
   name: 'telegram',
-  goType: 'telegram.TelegramConfig',
   sendResolved: true,
   fields: {
     httpConfig: httpConfigField,
@@ -14,7 +13,7 @@ export const telegram = integrationSettings({
     botToken: secretText('bot_token'),
     botTokenFile: file('bot_token_file'),
     /** 0: `chatIdFile` is used. */
-    chatId: integer('chat_id', int64),
+    chatId: integer('chat_id', int),
     chatIdFile: file('chat_id_file'),
     /** 0: none. */
     messageThreadId: integer('message_thread_id', int),

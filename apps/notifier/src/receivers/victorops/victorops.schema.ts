@@ -16,7 +16,6 @@ const fixedFields = [
 /** Source: Alertmanager configuration, `victorops_config`. */
 export const victorops = integrationSettings({
   name: 'victorops',
-  goType: 'config.VictorOpsConfig',
   sendResolved: true,
   incidents: 'acknowledged',
   fields: {

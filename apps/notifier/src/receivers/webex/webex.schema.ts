@@ -5,7 +5,6 @@ import { isSet, firstSet } from '../settings/checks';
 /** Source: Alertmanager configuration, `webex_config`. */
 export const webex = integrationSettings({
   name: 'webex',
-  goType: 'config.WebexConfig',
   sendResolved: true,
   fields: {
     httpConfig: httpConfigField,

@@ -28,7 +28,6 @@ const url: Field<Secret> = {
 /** Source: Alertmanager configuration, `webhook_config`. */
 export const webhook = integrationSettings({
   name: 'webhook',
-  goType: 'webhook.WebhookConfig',
   sendResolved: true,
   isForPrograms: true,
   fields: {

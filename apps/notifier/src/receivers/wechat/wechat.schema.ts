@@ -7,7 +7,6 @@ import { withTrailingSlash } from '../settings/url.schema';
 /** Source: Alertmanager configuration, `wechat_config`. */
 export const wechat = integrationSettings({
   name: 'wechat',
-  goType: 'config.WechatConfig',
   sendResolved: false,
   mayBeNull: true,
   fields: {
