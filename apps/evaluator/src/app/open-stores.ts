@@ -5,7 +5,7 @@ import { MemoryStore } from '@tocsin/state/disk/memory.store';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
 import { RedisDueQueue } from '@tocsin/state/due-queue/redis-due-queue';
 import type { Backend, DiskBackend, RedisBackend } from '@tocsin/state/instance/backend.client';
-import { DiskInstanceRegistry, type Instance, type InstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import { SingleInstanceRegistry, type Instance, type InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import { RedisInstanceRegistry } from '@tocsin/state/instance/redis-instance-registry';
 import { luaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
 import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
@@ -58,7 +58,7 @@ function openDisk({ store, clock }: DiskBackend, self: Instance): EvaluatorStore
     }),
     ...openSamples(store, clock),
     unreadable: store.unreadable,
-    instances: new DiskInstanceRegistry(self),
+    instances: new SingleInstanceRegistry(self),
     mode: null,
     start: async () => {},
     stop: async () => {},

@@ -60,6 +60,8 @@ export type CheckedPattern = { ok: true; findsEmpty: boolean } | CompileError;
 export function checkPattern(pattern: string): CheckedPattern {
   const { literals } = regexShape(pattern);
   if (literals !== null) return { ok: true, findsEmpty: literals.has('') };
+  const native = pattern.length > MAX_NATIVE ? null : nativePattern(pattern);
+  if (native !== null) return { ok: true, findsEmpty: native.test('') };
   const compiled = compileRegex(pattern);
   return compiled.ok ? { ok: true, findsEmpty: compiled.regex.test('') } : compiled;
 }

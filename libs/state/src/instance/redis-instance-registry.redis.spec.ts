@@ -3,7 +3,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { RedisConnection } from '../redis/redis-connection.client';
 import { useRedis } from '../testing/redis-fixture';
-import { DiskInstanceRegistry } from './instance-registry';
+import { SingleInstanceRegistry } from './instance-registry';
 import { RedisInstanceRegistry } from './redis-instance-registry';
 
 const redis = useRedis();
@@ -110,8 +110,8 @@ describe('RedisInstanceRegistry', () => {
   });
 });
 
-describe('DiskInstanceRegistry', () => {
+describe('SingleInstanceRegistry', () => {
   it('knows only itself', () => {
-    expect(new DiskInstanceRegistry(instance('a')).live()).toEqual([instance('a')]);
+    expect(new SingleInstanceRegistry(instance('a')).live()).toEqual([instance('a')]);
   });
 });

@@ -1,8 +1,8 @@
-import { DiskInstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import { SingleInstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import { describe, expect, it } from 'vitest';
 import { clusterJson } from './state.controller';
 
-const registry = new DiskInstanceRegistry({ name: 'a', address: 'a:9093', details: { config: '1' } });
+const registry = new SingleInstanceRegistry({ name: 'a', address: 'a:9093', details: { config: '1' } });
 const instances = [{ name: 'a', address: 'a:9093', config: '1' }];
 
 describe('clusterJson', () => {
