@@ -2,7 +2,7 @@ import { createMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
 import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
 import { DEFAULT_LIMITS } from '@tocsin/notifier/notifications/delivery';
 import type { Integration } from '@tocsin/notifier/notifications/integration';
-import { IntegrationRegistry } from '@tocsin/notifier/receivers/integration-registry';
+import { IntegrationRegistry } from '@tocsin/notifier/receivers/configured.integration';
 import { keepRouteIds } from '@tocsin/notifier/routing/earlier-routes';
 import { buildRouteTree, type RouteSpec } from '@tocsin/notifier/routing/route';
 import { anIntegration, aNotifierConfig, aRoute } from '@tocsin/notifier/testing/a-config';

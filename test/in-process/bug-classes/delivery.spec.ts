@@ -1,6 +1,5 @@
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import type { TextTable } from '@tocsin/state/disk/disk-table';
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore, type TextTable } from '@tocsin/state/disk/disk-table';
 import { afterEach, describe, expect, it } from 'vitest';
 import { metric } from '../../support/alertmanager-api';
 import { Started } from '../../support/started';

@@ -2,7 +2,7 @@ import { type RunningEvaluator, startEvaluator } from '@tocsin/evaluator/main';
 import type { KnownEvaluator } from '@tocsin/notifier/api/tocsin/evaluator.client';
 import type { MetricsSource } from '@tocsin/promql-engine/metrics-source';
 import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import type { Started } from '../../support/started';
 import { DEFAULT_OPTIONS } from '../support/in-process-notifier';
 import { NotifierRun } from '../support/notifier-run';

@@ -6,7 +6,7 @@ import type { NotifierOptions } from '@tocsin/notifier/app/notifier-options';
 import { type RunningNotifier, startNotifier } from '@tocsin/notifier/main';
 import { DiskLineLog } from '@tocsin/state/disk/disk-line-log';
 import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
 import { TempFolder } from '../../support/temp-folder';
 import { DEFAULT_OPTIONS } from './in-process-notifier';

@@ -1,5 +1,5 @@
 import type { ExplainedGroup, ExplainedIntegration, ExplainedRoute, Explanation } from '@tocsin/api/explanation';
-import { integrationText } from '@tocsin/api/integration-name';
+import { integrationText } from '@tocsin/api/timeline';
 import { quote } from '@tocsin/go/text/quote';
 import { labelSetText } from '@tocsin/labels/label-set';
 import { callNotifier } from '../client/call-api';

@@ -1,11 +1,10 @@
 import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
-import { RELAXED_WRITE_MS, type TableStore } from '@tocsin/state/disk/disk-table';
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore, RELAXED_WRITE_MS, type TableStore } from '@tocsin/state/disk/disk-table';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
 import { RedisDueQueue } from '@tocsin/state/due-queue/redis-due-queue';
 import type { Backend, DiskBackend, RedisBackend } from '@tocsin/state/instance/backend.client';
-import { SingleInstanceRegistry, type Instance, type InstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import { type Instance, type InstanceRegistry, SingleInstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import { RedisInstanceRegistry } from '@tocsin/state/instance/redis-instance-registry';
 import { luaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
 import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';

@@ -1,7 +1,7 @@
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
 import { type Clock, resultWithin } from '@tocsin/common/time/clock';
 import { Repeated } from '@tocsin/common/time/repeated';
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
 import { type DueQueue, LEASE_MS } from '@tocsin/state/due-queue/due-queue';
 import type { RuleGroup } from '../rules/rule-group';

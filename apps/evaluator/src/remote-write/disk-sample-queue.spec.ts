@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MachineClock } from '@tocsin/common/time/clock';
 import { DiskStore } from '@tocsin/state/disk/disk-store.client';
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
 import { describe, expect, it } from 'vitest';
 import { memoryStore } from '../testing/memory-store';

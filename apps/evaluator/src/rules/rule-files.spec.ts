@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { machineClock } from '@tocsin/common/time/clock';
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { DiskValidRules } from './disk-valid-rules.store';
 import { RuleFiles } from './rule-files.service';

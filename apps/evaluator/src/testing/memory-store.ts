@@ -1,5 +1,5 @@
 import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 
 /** A store in memory that commits at once, or fails. */
 class FailingStore extends MemoryStore {

@@ -10,7 +10,7 @@ import { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import { RemoteStore } from '@tocsin/remote-write/testing/remote-store';
 import { SampleBatch } from '@tocsin/series-store/series-sink';
 import { openSeriesStore, type SeriesStore } from '@tocsin/series-store/series-store.service';
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { ForwardingService, LOG_POSITION } from './forwarding.service';
 

@@ -1,6 +1,6 @@
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { describe, expect, it } from 'vitest';
 import { DiskPushedGroupStore } from './disk-pushed-group.store';
 import { decodePushedGroup } from './pushed-group-codec';

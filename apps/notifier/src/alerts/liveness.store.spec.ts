@@ -1,4 +1,4 @@
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { describe, expect, it } from 'vitest';
 import { DiskLiveness } from './liveness.store';
 import { describeLiveness } from './liveness.store.contract';

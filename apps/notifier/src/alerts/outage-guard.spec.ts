@@ -1,7 +1,7 @@
 import { type Log, nullLog } from '@tocsin/common/log/log';
 import { AdjustableClock } from '@tocsin/common/testing/adjustable-clock';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { describe, expect, it, vi } from 'vitest';
 import { anAlert } from '../testing/an-alert';
 import { FakeAlertStore } from './fake-alert-store';

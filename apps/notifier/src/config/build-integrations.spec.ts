@@ -2,7 +2,7 @@ import { machineClock } from '@tocsin/common/time/clock';
 import { runAtOnce } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_LIMITS } from '../notifications/delivery';
-import type { IntegrationRegistry } from '../receivers/integration-registry';
+import type { IntegrationRegistry } from '../receivers/configured.integration';
 import { buildIntegrations } from './build-integrations.service';
 import { checkConfig } from './check-config';
 import { compileConfig } from './compile-config';

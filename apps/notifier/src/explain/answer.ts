@@ -6,7 +6,7 @@ import {
   type DeliveredNotification,
   openFingerprints,
 } from '../notifications/notification-record';
-import { ENDED_HINTS } from '../pipeline/ingest/ended-on-arrival.service';
+import { ENDED_HINTS } from '../pipeline/ingest/ingest-alerts.service';
 import { suppressionSentence } from './alert-sentences';
 import { type Answer, failedAnswer, isListed, isOpen, type Subject, undeliveredAnswer } from './delivery-answer';
 import type { Explanation, LaterExplanation } from './explain-alert';

@@ -8,7 +8,7 @@ import {
   type PendingNotification,
   wasHeldBack,
 } from '../notifications/notification-record';
-import type { EndedOnArrival } from '../pipeline/ingest/ended-on-arrival.service';
+import type { EndedOnArrival } from '../pipeline/ingest/ingest-alerts.service';
 import { openAlerts } from '../pipeline/steps/notify-of-changes';
 import { type Sentence, sentence, settingText } from './sentence';
 import type { GroupTrace, IntegrationTrace } from './trace-group';

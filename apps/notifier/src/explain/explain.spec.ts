@@ -6,7 +6,7 @@ import { SimulatedClock } from '@tocsin/common/time/simulated-clock';
 import { runAtOnce } from '@tocsin/common/time/slices';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Labels } from '@tocsin/labels/label-set';
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { LEASE_MS } from '@tocsin/state/due-queue/due-queue';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { checkConfig } from '../config/check-config';
@@ -15,13 +15,13 @@ import { CurrentSuppression } from '../pipeline/flush/current-suppression';
 import { NotifierMetrics } from '../pipeline/notifier.metrics';
 import type { StoredSilence } from '../silences/silence';
 import { SilenceLookup } from '../silences/silence-lookup';
+import { anAlertWith } from '../testing/an-alert';
 import { firingSentence } from './alert-sentences';
 import { answerFor } from './answer';
 import { ExplainService } from './explain.service';
 import { sentenceText } from './sentence';
 import { recordingIntegrations } from './simulation/simulated-notifier.service';
 import { assembleSimulatedPipeline, type SimulatedPipeline } from './simulation/simulated-pipeline';
-import { anAlertWith } from '../testing/an-alert';
 
 const configText = `
 route:

@@ -1,4 +1,4 @@
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { beforeEach } from 'vitest';
 import { DiskImportProgress } from './disk-import-progress.store';
 import { describeImportProgress } from './import-progress.contract';

@@ -6,7 +6,7 @@ import { type Log, nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { labelHash } from '@tocsin/labels/label-hash';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { DiskNotificationLog } from '../notifications/disk-notification-log.store';

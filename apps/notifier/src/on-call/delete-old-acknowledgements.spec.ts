@@ -1,7 +1,7 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { type Repeated } from '@tocsin/common/time/repeated';
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import type { Repeated } from '@tocsin/common/time/repeated';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { StoredAlert } from '../alerts/alert-store';
 import { DiskRowStore } from '../shared-rows/disk-row.store';

@@ -1,4 +1,4 @@
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { beforeEach } from 'vitest';
 import { describeLinkKeyStore } from './link-key-store.contract';
 import { DiskLinkKey } from './link-key.store';

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DiskStore } from '@tocsin/state/disk/disk-store.client';
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { describe, expect, it } from 'vitest';
 import { ACKNOWLEDGEMENTS } from '../on-call/acknowledgement';
 import { SILENCES } from '../silences/silence-store';

@@ -1,6 +1,6 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { describe, expect, it } from 'vitest';
 import type { AlertChange, StoredAlert } from '../alerts/alert-store';
 import type { LabelledAlert, SuppressedBy } from '../notifications/suppression';

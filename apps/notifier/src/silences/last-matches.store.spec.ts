@@ -1,4 +1,4 @@
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { describeLastMatches } from './last-matches.contract';
 import { DiskLastMatches } from './last-matches.store';
 

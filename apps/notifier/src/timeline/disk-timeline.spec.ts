@@ -1,5 +1,5 @@
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { describe, expect, it } from 'vitest';
 import { DiskTimeline } from './disk-timeline.store';
 import { CONTRACT_LIMITS, describeTimelineStore } from './timeline-store.contract';

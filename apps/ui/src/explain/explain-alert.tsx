@@ -1,7 +1,7 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import type { ExplainedGroup, Explanation, SentencePart } from '@tocsin/api/explanation';
-import { integrationName } from '@tocsin/api/integration-name';
 import type { Alert } from '@tocsin/api/live-events';
+import { integrationName } from '@tocsin/api/timeline';
 import type { Labels } from '@tocsin/labels/label-set';
 import { useEffect } from 'react';
 import { request } from '../api/request.client';

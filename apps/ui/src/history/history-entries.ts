@@ -1,7 +1,7 @@
-import { integrationName } from '@tocsin/api/integration-name';
 import {
   type AcknowledgementDetail,
   type EndedAlert,
+  integrationName,
   isFailedNotification,
   notificationMessageStart,
   type TimelineEvent,

@@ -1,4 +1,3 @@
-import { setFlagsFromString } from 'node:v8';
 import { Worker, type WorkerOptions } from 'node:worker_threads';
 import { reasonOf } from '../log/log';
 import type { Calls, FromService, Tasks, ToService } from './messages.client';
@@ -159,13 +158,7 @@ export class WorkerThread<Served extends Tasks> {
   }
 }
 
-/**
- * `name`: see `workerFile`. `semiSpaceMib`: smallest and largest size of each half of its young generation.
- *
- * `resourceLimits` cannot set that size, because the flags of `bin/tocsin` override them. V8 reads these flags when a thread starts, so
- * changing them leaves running threads alone.
- */
-export function startWorker(name: string, options: WorkerOptions, semiSpaceMib = { min: 16, max: 64 }): Worker {
-  setFlagsFromString(`--min-semi-space-size=${semiSpaceMib.min} --max-semi-space-size=${semiSpaceMib.max}`);
+/** `name`: see `workerFile`. */
+export function startWorker(name: string, options: WorkerOptions = {}): Worker {
   return new Worker(workerFile(name), { name, execArgv: [], ...options });
 }

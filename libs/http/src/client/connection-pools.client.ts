@@ -1,7 +1,7 @@
 import { lookupName } from '@tocsin/common/network/name-lookup.client';
 import type { Dispatcher } from 'undici';
+import { isForwarded, isSocks5, proxyAuthorization, throughSocks5 } from './egress.client';
 import type { ProxyConfig } from './http-config';
-import { isForwarded, isSocks5, proxyAuthorization, throughSocks5 } from './proxy.client';
 import type { TlsConnect } from './tls-options.client';
 import { buildConnector, MAX_HEAD_BYTES, Pool, ProxyAgent } from './undici.client';
 

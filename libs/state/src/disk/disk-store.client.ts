@@ -3,10 +3,9 @@ import { join, resolve } from 'node:path';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_FULL, STORAGE_UNUSABLE, STORAGE_WRITE_FAILED } from '@tocsin/common/errors/disk.errors';
 import { type Log, type LogFields, nullLog, onReasonChange, reasonOf } from '@tocsin/common/log/log';
-import { committedIfPossible, DEFERRED_MS, type LargeTable, rowId, type Write } from './disk-table';
+import { committedIfPossible, DEFERRED_MS, type LargeTable, MemoryStore, rowId, type Write } from './disk-table';
 import { type FolderLock, isReadOnlyError, lockFolder, makeFolder } from './folder-lock.client';
 import { type LoadedState, loadState } from './load-state.service';
-import { MemoryStore } from './memory.store';
 import { stateFileIn } from './state-file.store';
 import { DiskWriter } from './writer.client';
 

@@ -23,7 +23,8 @@ let endedBecause = '';
 /** Starts the thread that writes, unless it runs. Otherwise the first write does, which then waits for it. */
 export function startWriterThread(): Worker {
   if (thread !== null) return thread;
-  thread = startWorker('disk-writer', {}, { min: 1, max: 8 });
+  // Its young generation would grow to 190 MB while many alerts arrive.
+  thread = startWorker('disk-writer', { resourceLimits: { maxYoungGenerationSizeMb: 12 } });
   thread.on('error', (error) => (endedBecause = `: ${reasonOf(error)}`));
   thread.on('exit', () => (thread = null));
   thread.unref();

@@ -2,7 +2,7 @@ import { nullLog } from '@tocsin/common/log/log';
 import { AdjustableClock } from '@tocsin/common/testing/adjustable-clock';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { MemoryStore } from '../disk/memory.store';
+import { MemoryStore } from '../disk/disk-table';
 import { DiskDueQueue } from './disk-due-queue';
 import { DueRunner, type DueRunnerOptions, type LeasedClaim } from './due-runner.service';
 

@@ -7,7 +7,7 @@ import { type Labels, labelSetText } from '@tocsin/labels/label-set';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { DiskPushedGroupStore } from '../disk-pushed-group.store';
 import { PushHandler } from '../push.handler';
 import type { PushedGroupStore } from '../pushed-group.store';

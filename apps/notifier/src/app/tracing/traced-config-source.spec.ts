@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { ConfigSource } from '../../pipeline/reload/config-reload.service';
-import { IntegrationRegistry } from '../../receivers/integration-registry';
+import { IntegrationRegistry } from '../../receivers/configured.integration';
 import { aNotifierConfig } from '../../testing/a-config';
 import { tracedConfigSource } from './tracing.service';
 

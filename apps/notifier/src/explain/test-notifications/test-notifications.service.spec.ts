@@ -2,7 +2,7 @@ import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Integration, Notification } from '../../notifications/integration';
-import { IntegrationRegistry } from '../../receivers/integration-registry';
+import { IntegrationRegistry } from '../../receivers/configured.integration';
 import { anIntegration, aNotifierConfig } from '../../testing/a-config';
 import type { TimelineEvent } from '../../timeline/timeline-event';
 import type { TestRequest } from './test-notification';

@@ -1,4 +1,4 @@
-import { integrationText } from '@tocsin/api/integration-name';
+import { integrationText } from '@tocsin/api/timeline';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { nextTokenMs, refill, type TokenBucket, wholeTokens } from '@tocsin/common/time/token-bucket';

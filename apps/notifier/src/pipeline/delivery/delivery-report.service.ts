@@ -1,5 +1,4 @@
-import { integrationText } from '@tocsin/api/integration-name';
-import { notificationMessageStart } from '@tocsin/api/timeline';
+import { integrationText, notificationMessageStart } from '@tocsin/api/timeline';
 import type { Log } from '@tocsin/common/log/log';
 import { asksToWait, type DeliveryOutcome, type FailureReason } from '../../notifications/delivery';
 import type { Integration } from '../../notifications/integration';

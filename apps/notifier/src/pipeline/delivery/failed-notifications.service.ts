@@ -1,5 +1,5 @@
-import { integrationText } from '@tocsin/api/integration-name';
 import type { RetryResult } from '@tocsin/api/receivers';
+import { integrationText } from '@tocsin/api/timeline';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
 import {

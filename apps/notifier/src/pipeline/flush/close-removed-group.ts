@@ -11,7 +11,7 @@ import {
   openFingerprints,
   type PendingNotification,
 } from '../../notifications/notification-record';
-import type { IntegrationRegistry } from '../../receivers/integration-registry';
+import type { IntegrationRegistry } from '../../receivers/configured.integration';
 import type { GroupRef, RouteLabelsOf } from '../groups';
 import { notifiedAsResolved } from '../steps/flush';
 

@@ -6,13 +6,13 @@ import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { StoredAlert } from '../../alerts/alert-store';
 import type { RecordWrite, RecordWriteResult } from '../../notifications/notification-log';
 import { NO_RECORD, type NotificationRecord } from '../../notifications/notification-record';
-import { IntegrationRegistry } from '../../receivers/integration-registry';
+import { IntegrationRegistry } from '../../receivers/configured.integration';
 import { buildRouteTree } from '../../routing/route';
 import { anIntegration, aNotifierConfig, aRoute } from '../../testing/a-config';
+import { anAlert } from '../../testing/an-alert';
 import type { TimelineEvent } from '../../timeline/timeline-event';
 import { GroupIndex } from '../groups';
 import { CloseRemovedGroupsService } from './close-removed-groups.service';
-import { anAlert } from '../../testing/an-alert';
 
 const HASH = 7;
 

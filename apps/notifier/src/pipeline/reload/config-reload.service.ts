@@ -9,7 +9,7 @@ import { buildIntegrations } from '../../config/build-integrations.service';
 import { type ConfigOptions, loadConfig } from '../../config/config.loader';
 import type { NotifierConfig } from '../../config/notifier-config';
 import { indexInhibition } from '../../inhibition/inhibition-index';
-import type { IntegrationRegistry } from '../../receivers/integration-registry';
+import type { IntegrationRegistry } from '../../receivers/configured.integration';
 import type { OutgoingContext } from '../../receivers/sending/sender';
 import type { RouteTree } from '../../routing/route';
 import type { Timeline } from '../../timeline/timeline-event';

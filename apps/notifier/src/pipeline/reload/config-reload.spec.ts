@@ -2,7 +2,7 @@ import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { InhibitionIndex } from '../../inhibition/inhibition-index';
-import { IntegrationRegistry } from '../../receivers/integration-registry';
+import { IntegrationRegistry } from '../../receivers/configured.integration';
 import { buildRouteTree } from '../../routing/route';
 import { aNotifierConfig, aRoute } from '../../testing/a-config';
 import type { ActiveConfig } from '../active-config';

@@ -1,8 +1,8 @@
 import { nullLog } from '@tocsin/common/log/log';
-import { MemoryStore } from '@tocsin/state/disk/memory.store';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { describe, expect, it } from 'vitest';
 import { InhibitionIndex } from '../../inhibition/inhibition-index';
-import { IntegrationRegistry } from '../../receivers/integration-registry';
+import { IntegrationRegistry } from '../../receivers/configured.integration';
 import { keepRouteIds } from '../../routing/earlier-routes';
 import { buildRouteTree } from '../../routing/route';
 import { aNotifierConfig, aRoute } from '../../testing/a-config';

@@ -1,8 +1,8 @@
 import type { Explanation } from '@tocsin/api/explanation';
-import { integrationName } from '@tocsin/api/integration-name';
 import type { Silence } from '@tocsin/api/silences';
 import {
   type AcknowledgementDetail,
+  integrationName,
   isFailedNotification,
   type SilenceDetail,
   type SuppressionDetail,

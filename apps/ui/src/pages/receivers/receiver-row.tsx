@@ -1,8 +1,7 @@
 import { Button } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
-import { integrationName } from '@tocsin/api/integration-name';
 import type { Integration, IntegrationTest, Receiver, ReceiverTest } from '@tocsin/api/receivers';
-import type { IntegrationHistory } from '@tocsin/api/timeline';
+import { type IntegrationHistory, integrationName } from '@tocsin/api/timeline';
 import { useState } from 'react';
 import { request } from '../../api/request.client';
 import { formatAddress } from '../../browser/address';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { integrationName, integrationText } from './integration-name';
+import { integrationName, integrationText } from './timeline';
 
 describe('integrationName', () => {
   it.each([
