@@ -98,7 +98,7 @@ export class StateFile {
     }
   }
 
-  /** The file remembers it. Done while flushes are off, it saves the first real connection three of them. */
+  /** Turns the write-ahead log on; the file remembers that. Flushes are off now, so the first real connection saves three of them. */
   useLog(): void {
     this.database.exec('PRAGMA journal_mode = WAL');
   }

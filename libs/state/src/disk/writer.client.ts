@@ -31,7 +31,7 @@ export function startWriterThread(): Worker {
   return thread;
 }
 
-/** The way to the only connection to a file, which is in another thread so that a slow disk stops nothing else. Requests are
+/** Sends requests to the only connection to a file. That is in another thread, so that a slow disk stops nothing else. Requests are
  *  served in their order. They reject with a sentence for the user. */
 export class DiskWriter {
   private port: MessagePort | null = null;
