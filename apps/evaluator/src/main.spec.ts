@@ -46,7 +46,10 @@ function open(): Promise<Backend> {
   return openBackend({ redisUrl: null, redisPrefix: '', storagePath, clock: machineClock, log: nullLog });
 }
 
+/** Like a new process, it reads the state from disk. */
 async function start(more: Partial<EvaluatorOptions> = {}): Promise<RunningEvaluator> {
+  await backend.close();
+  backend = await open();
   evaluator = await startEvaluator({
     ...DEFAULT_OPTIONS,
     ruleFiles: [join(folder, '*.yml')],
@@ -96,8 +99,6 @@ describe('startEvaluator', () => {
     await expect.poll(() => activeTimes(first.url)).toHaveLength(1);
     await first.stop();
     const stoppedAtMs = Date.now();
-    await backend.close();
-    backend = await open();
     const idle = await start({ datasource: null });
     const [activeAtMs = Infinity] = await activeTimes(idle.url);
     expect(activeAtMs).toBeLessThan(stoppedAtMs);
@@ -177,8 +178,6 @@ describe('startEvaluator', () => {
     const first = await start({ kubernetes });
     await expect.poll(() => [sentOf('Down'), sentOf('Known')]).toEqual([['firing'], ['firing']]);
     await first.stop();
-    await backend.close();
-    backend = await open();
     api.apply('shop', 'a', spec('up =='));
     await writeRules('{alert: Down, expr: up ==}');
     const errors: string[] = [];
@@ -230,8 +229,6 @@ describe('startEvaluator', () => {
     const first = await start();
     await expect.poll(() => sentOf('Down')).toEqual(['firing']);
     await first.stop();
-    await backend.close();
-    backend = await open();
     await writeFile(
       join(folder, 'rules.yml'),
       'groups: [{name: other, interval: 100ms, rules: [{alert: Now, expr: up}]}]',
