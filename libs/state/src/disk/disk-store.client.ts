@@ -5,6 +5,7 @@ import { STORAGE_FULL, STORAGE_UNUSABLE, STORAGE_WRITE_FAILED } from '@tocsin/co
 import { type Log, type LogFields, nullLog, onReasonChange, reasonOf } from '@tocsin/common/log/log';
 import { committedIfPossible, DEFERRED_MS, type LargeTable, MemoryStore, rowId, type Write } from './disk-table';
 import { type FolderLock, isReadOnlyError, lockFolder, makeFolder } from './folder-lock.client';
+import { noteTakeover } from './lmdb-state.client';
 import { type LoadedState, loadState } from './load-state.service';
 import { stateFileIn } from './state-file.store';
 import { DiskWriter } from './writer.client';
@@ -69,7 +70,7 @@ export class DiskStore extends MemoryStore {
     private readonly writer: ReturnType<Disk['writer']>,
     /** Null: the disk is read-only. */
     private readonly lock: FolderLock | null,
-    log: Log,
+    private readonly log: Log,
   ) {
     super(tables, log);
     this.unreadable.addLost(lost);
@@ -93,6 +94,7 @@ export class DiskStore extends MemoryStore {
       const state = loadState(path, lock === null, log);
       const store = new DiskStore(path, state, disk.writer(stateFileIn(path), state.needsNewFile), lock, log);
       if (state.needsNewFile) await store.writeAll();
+      if (existsSync(stateFileIn(path))) noteTakeover(path);
       return store;
     } catch (cause) {
       await lock?.release();
@@ -138,7 +140,9 @@ export class DiskStore extends MemoryStore {
     // A disk that was full gets a last chance.
     const closed = this.writer.close(this.takeWaiting());
     this.next?.resolve(closed);
-    await closed.catch((error: unknown) => this.failure.failed('The last changes of the state are lost', error));
+    await closed.catch((error: unknown) =>
+      this.log.error('The last changes of the state are lost', { err: reasonOf(error) }),
+    );
     await this.lock?.release();
   }
 

@@ -1,6 +1,16 @@
 // Takes over the state of version 0.2. This file, its processor and the package `lmdb` can go in the version after the next.
 import { spawnSync } from 'node:child_process';
-import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
+import {
+  accessSync,
+  closeSync,
+  constants,
+  existsSync,
+  openSync,
+  readFileSync,
+  readSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { crc32 } from 'node:zlib';
@@ -25,6 +35,47 @@ const ENDING_SIGNALS: readonly unknown[] = ['SIGKILL', 'SIGTERM', 'SIGINT', 'SIG
 export function lmdbFolderIn(path: string): string | null {
   const folders = ['state.unrestored', 'state'].map((name) => join(path, name));
   return folders.find((folder) => existsSync(join(folder, 'data.mdb'))) ?? null;
+}
+
+/** Says which state was taken over. It is not in the SQLite file, because it is needed when that is missing. */
+const NOTE = 'state.taken-over';
+
+/** Changes with each transaction of LMDB, whose number is in one of the first two pages. */
+function versionOf(folder: string): string {
+  const [descriptor, start] = [openSync(join(folder, 'data.mdb'), 'r'), Buffer.alloc(131_072)];
+  try {
+    readSync(descriptor, start);
+    return String(crc32(start));
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+/** Call it when the SQLite file is complete. */
+export function noteTakeover(path: string): void {
+  const folder = lmdbFolderIn(path);
+  try {
+    if (folder !== null && sinceTakeover(path) === 'unknown') writeFileSync(join(path, NOTE), versionOf(folder));
+  } catch {
+    // The next start tries again.
+  }
+}
+
+/** What has happened to the state of version 0.2 since it was taken over. */
+export function sinceTakeover(path: string): 'unchanged' | 'changed' | 'unknown' {
+  const folder = lmdbFolderIn(path);
+  try {
+    const noted = readFileSync(join(path, NOTE), 'utf8');
+    if (folder === null || noted === '') return 'unknown';
+    return noted === versionOf(folder) ? 'unchanged' : 'changed';
+  } catch {
+    return 'unknown';
+  }
+}
+
+/** Before another takeover. */
+export function forgetTakeover(path: string): void {
+  rmSync(join(path, NOTE), { force: true });
 }
 
 /** All rows that are readable, without changing a file. Throws if they cannot be read for another reason than damage. */

@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { type Log, nullLog } from '@tocsin/common/log/log';
@@ -30,7 +30,7 @@ function writeJournal(file: string, changes: readonly unknown[], rest = ''): voi
 async function start(path: string, disk = new FaultyDisk()) {
   const logged: string[] = [];
   const record = (message: string): void => void logged.push(message);
-  const log: Log = { ...nullLog, info: record, error: record };
+  const log: Log = { ...nullLog, info: record, warn: record, error: record };
   const store = await DiskStore.open(path, log, disk);
   const rows = (table: string) =>
     Object.fromEntries(Array.from(store.textTable(table).entries(), ({ key, value }) => [key, value]));
@@ -58,7 +58,34 @@ describe('the state of version 0.2', () => {
     const path = await writeLmdb();
     writeFileSync(join(path, 'state.sqlite.unfinished'), 'half');
     expect((await start(path)).rows('silences')).toEqual(SILENCES);
-    expect(readdirSync(path)).toEqual(['lock', 'state', 'state.sqlite']);
+    expect(readdirSync(path)).toEqual(['lock', 'state', 'state.sqlite', 'state.taken-over']);
+  });
+
+  it('is reported as outdated if it takes the place of a deleted file', async () => {
+    const path = await writeLmdb();
+    await start(path);
+    rmSync(join(path, 'state.sqlite'));
+    const { rows, logged, lost } = await start(path);
+    expect([rows('silences'), lost]).toEqual([SILENCES, 1]);
+    expect(logged).toContain('The stored state is missing, continuing with that of the upgrade from version 0.2');
+    expect((await start(path)).logged).toEqual([]);
+  });
+
+  it('is not reported as outdated if it had no rows to write', async () => {
+    const path = await writeLmdb(testFolder(), { alerts: {}, silences: {} });
+    await start(path);
+    expect((await start(path)).lost).toBe(0);
+  });
+
+  it('is reported as unused after a rollback, until the SQLite file is deleted', async () => {
+    const path = await writeLmdb();
+    await start(path);
+    await writeLmdb(path, { silences: { d: 'D' } });
+    expect((await start(path)).logged).toEqual(['Version 0.2 has run since the upgrade, its changes are not used']);
+    rmSync(join(path, 'state.sqlite'));
+    const { rows, logged } = await start(path);
+    expect([rows('silences'), logged]).toEqual([{ ...SILENCES, d: 'D' }, ['Taking over the state of version 0.2']]);
+    expect((await start(path)).logged).toEqual([]);
   });
 
   it.each(['isFull', 'isReadOnly'])('is used if the disk %s, and taken over later', async (fault) => {
