@@ -1,6 +1,8 @@
 groups:
   - name: disks
     interval: 1m
+    # Otherwise the times of evaluations would depend on the path of this file.
+    eval_offset: 42s
     rules:
       - alert: DiskFull
         expr: disk_free < 0.1
