@@ -35,6 +35,7 @@ if (missing.length > 0 && isTrue(process.env.CI)) finish({ passed: 0, failed: 1,
 const env = { ...withoutSettings(process.env), ...servers, TOCSIN_TEST_IS_BUILT: '1' };
 if (isAll || isRest) env.TOCSIN_TEST_ALL = '1';
 if (isAll) env.TOCSIN_TEST_THOROUGH = '1';
+if (isRest) env.TOCSIN_TEST_REST = '1';
 
 // All that tests write goes there: what a killed process left behind is not to depend on how busy the disk was.
 const scratch = mkdtempSync(join(hasRoom('/dev/shm') ? '/dev/shm' : tmpdir(), 'tocsin-test-'));

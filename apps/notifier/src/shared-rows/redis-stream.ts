@@ -3,7 +3,7 @@ import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { dueSnippets } from '@tocsin/state/due-queue/redis-due-queue';
 import type { RedisClient } from '@tocsin/state/redis/lua-command.loader';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
-import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
+import { type UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import appendChange from './commands/appendChange.lua';
 
 /** Maximum wait for an entry, ms. After a reconnect the client silently repeats the read, so a broken connection is

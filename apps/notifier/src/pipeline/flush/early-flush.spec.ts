@@ -6,7 +6,8 @@ import { buildRouteTree } from '../../routing/route';
 import { anIntegration, aRoute } from '../../testing/a-config';
 import { anAlert } from '../../testing/an-alert';
 import { NO_SUPPRESSION } from '../../testing/no-suppression';
-import { type DueEarlyFlush, earlyFlushArm, earlyFlushStep, planEarlyFlushes, readFlushId } from './early-flush';
+import { earlyFlushArm, readFlushId } from '../groups';
+import { type DueEarlyFlush, earlyFlushStep, planEarlyFlushes } from './early-flush';
 
 const MINUTE = 60_000;
 const NOW = 1_000 * MINUTE;

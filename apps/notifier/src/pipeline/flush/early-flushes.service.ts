@@ -9,9 +9,9 @@ import type { AcknowledgementView } from '../../on-call/acknowledgement';
 import type { SilenceLookup } from '../../silences/silence-lookup';
 import type { SilenceChange } from '../../silences/silence-store';
 import type { ActiveConfig } from '../active-config';
-import { groupMembers, type GroupRef } from '../groups';
+import { earlyFlushArm, groupMembers, type GroupRef, onCallFlush } from '../groups';
 import type { CurrentSuppression } from './current-suppression';
-import { earlyFlushArm, earlyFlushWaitMs, isWorthwhile, onCallFlush, planEarlyFlushes } from './early-flush';
+import { earlyFlushWaitMs, isWorthwhile, planEarlyFlushes } from './early-flush';
 
 /** Number of groups in one command. Other work runs between two commands. */
 const MAX_BATCH = 1_000;
