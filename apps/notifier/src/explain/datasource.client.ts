@@ -1,11 +1,20 @@
 import { isLate, type LastPush } from '@tocsin/api/pushes';
-import type { InstantQueryData } from '@tocsin/api/queries';
+import type { InstantQueryData, RangeQueryData } from '@tocsin/api/queries';
 import { reasonOf } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
-import type { Labels } from '@tocsin/labels/label-set';
+import { type Labels, labelValue } from '@tocsin/labels/label-set';
+import { conditionOf, onlySeries, seriesOfAlert } from '@tocsin/promql/condition';
 import { dataQueries, readRuleData, type RuleData, type Series } from './rule-data';
-import { type EvaluatedRule, type Evaluator, EVALUATOR_TIMEOUT_MS, readData } from './rule-lookup';
+import {
+  type EvaluatedRule,
+  type Evaluator,
+  EVALUATOR_TIMEOUT_MS,
+  findRuleAlert,
+  readData,
+  readRules,
+  rulesPath,
+} from './rule-lookup';
 
 /** The longest time between two pushes in the last day, seconds. Steps of five minutes keep the query cheap. */
 const USUAL_PAUSE = 'max_over_time((push_time_seconds - push_time_seconds offset 5m > 0)[1d:5m])';
@@ -17,7 +26,22 @@ export const LAST_PUSHES = `push_time_seconds and (
 
 const KEEP_PUSHES_MS = 30_000;
 
-/** Asks the datasource of the evaluator, with instant queries only. */
+/** What the rule of an alert has compared lately. Times are epoch ms. */
+export interface AlertGraph {
+  /** At least one. */
+  readonly points: readonly (readonly [atMs: number, value: number])[];
+  readonly thresholds: readonly number[];
+  readonly startMs: number;
+  readonly endMs: number;
+  readonly stepMs: number;
+}
+
+const HOUR_MS = 3_600_000;
+
+/** For each of the three requests of a graph. Somebody waits for the page, which is useful without it. */
+const GRAPH_TIMEOUT_MS = 1_000;
+
+/** Asks the datasource of the evaluator. */
 export class DatasourceClient {
   private pushes: { readonly atMs: number; readonly all: Promise<readonly LastPush[]> } | null = null;
 
@@ -57,12 +81,43 @@ export class DatasourceClient {
     return this.pushes.all;
   }
 
-  private async query(query: string): Promise<readonly Series[]> {
-    const params = new URLSearchParams({ query, timeout: `${EVALUATOR_TIMEOUT_MS / 1_000}s` });
-    const answer = readData<InstantQueryData>(await this.evaluator.get(`api/v1/query?${params}`, EVALUATOR_TIMEOUT_MS));
+  /** Null: the alert is not from our evaluator, whose metrics may be different ones, or there are no values in time. */
+  async graphOf({ labels, startsAtMs }: { labels: Labels; startsAtMs: number }): Promise<AlertGraph | null> {
+    const endMs = this.clock.nowMs();
+    const rangeMs = Math.min(24, Math.max(1, Math.ceil((2 * (endMs - startsAtMs)) / HOUR_MS))) * HOUR_MS;
+    const [startMs, stepMs] = [endMs - rangeMs, rangeMs / 120];
+    try {
+      const rules = await this.evaluator.get(
+        rulesPath(labelValue(labels, 'alertname') ?? '', labels),
+        GRAPH_TIMEOUT_MS,
+      );
+      const expr = findRuleAlert(readRules(rules, labels), labels)?.rule.query;
+      if (expr === undefined) return null;
+      const { measured, thresholds } = conditionOf(expr);
+      const own = seriesOfAlert(await this.ask<InstantQueryData>('query', { query: expr }, GRAPH_TIMEOUT_MS), labels);
+      if (own === null) return null;
+      const range = { start: `${startMs / 1_000}`, end: `${endMs / 1_000}`, step: `${stepMs / 1_000}` };
+      const params = { query: onlySeries(measured, own), ...range };
+      const { result } = await this.ask<RangeQueryData>('query_range', params, GRAPH_TIMEOUT_MS);
+      const all = (result[0]?.values ?? []).map(([time, value]) => [time * 1_000, Number(value)] as const);
+      const points = all.filter(([, value]) => Number.isFinite(value));
+      return points.length === 0 ? null : { points, thresholds, startMs, endMs, stepMs };
+    } catch {
+      return null;
+    }
+  }
+
+  private async ask<Data>(path: string, params: Record<string, string>, timeoutMs: number): Promise<Data> {
+    const search = new URLSearchParams({ ...params, timeout: `${timeoutMs / 1_000}s` });
+    const answer = readData<Data>(await this.evaluator.get(`api/v1/${path}?${search}`, timeoutMs));
     if (answer.kind !== 'data') throw new Error(answer.kind === 'failed' ? answer.reason : answer.kind);
-    if (answer.data.resultType !== 'vector') return [];
-    return answer.data.result.flatMap(({ metric: { __name__: _, ...labels }, value }) =>
+    return answer.data;
+  }
+
+  private async query(query: string): Promise<readonly Series[]> {
+    const data = await this.ask<InstantQueryData>('query', { query }, EVALUATOR_TIMEOUT_MS);
+    if (data.resultType !== 'vector') return [];
+    return data.result.flatMap(({ metric: { __name__: _, ...labels }, value }) =>
       value === undefined ? [] : [{ labels, value: Number(value[1].replace('Inf', 'Infinity')) }],
     );
   }

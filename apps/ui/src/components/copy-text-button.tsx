@@ -1,4 +1,4 @@
-import { ActionIcon, Button, type ButtonProps } from '@mantine/core';
+import { ActionIcon, Button, type ButtonProps, Menu } from '@mantine/core';
 import { useEffect, useState } from 'react';
 import { CheckIcon, LinkIcon } from './icons';
 
@@ -18,19 +18,19 @@ function useCopy(text: string): [CopyState, () => void] {
 }
 
 interface Props extends Pick<ButtonProps, 'size' | 'variant'> {
+  /** The menu stays open, to confirm it. */
+  readonly isInMenu?: boolean;
   /** Copied to the clipboard. */
   readonly text: string;
   readonly children: string;
 }
 
-export function CopyTextButton({ text, children, size = 'compact-xs', variant = 'default' }: Props) {
+export function CopyTextButton({ text, children, size = 'compact-xs', variant = 'default', isInMenu = false }: Props) {
   const [state, copy] = useCopy(text);
   const labels = { idle: children, copied: 'Copied', failed: 'Could not copy' };
-  return (
-    <Button size={size} variant={variant} onClick={copy}>
-      <span aria-live="polite">{labels[state]}</span>
-    </Button>
-  );
+  const label = <span aria-live="polite">{labels[state]}</span>;
+  if (isInMenu) return <Menu.Item closeMenuOnClick={false} onClick={copy} children={label} />;
+  return <Button size={size} variant={variant} onClick={copy} children={label} />;
 }
 
 /** `address`: what follows `#`. */

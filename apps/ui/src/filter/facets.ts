@@ -2,7 +2,7 @@ import type { Alert, Group } from '@tocsin/api/live-events';
 import { quoteMeta } from '@tocsin/go/text/quote';
 import { createMatcher } from '@tocsin/labels/matchers/matcher';
 import { compareTexts } from '../components/texts';
-import { isActive } from '../live/alert-properties';
+import { byUrgency, isActive, severityOf } from '../live/alert-properties';
 import { alertFields, type Term } from './term';
 
 /** Number of active alerts by label name and value; 0 if no alert with the value is active. */
@@ -31,7 +31,7 @@ export function indexLabels(alerts: readonly Alert[], groups: ReadonlyMap<string
   return index;
 }
 
-/** A label with its values, most frequent first. */
+/** A label with its values, most frequent first. Severities are in their own order. */
 export interface Facet {
   readonly name: string;
   readonly values: readonly (readonly [value: string, count: number])[];
@@ -65,11 +65,18 @@ export function facetsOf(
     rank(name) < 4 ||
     filtered.has(name) ||
     (values.size > 1 && values.size <= Math.max(3, alertCount / 4) && values.size < alertCount);
+  const urgency = (name: string, severity: string): number =>
+    name === 'severity' ? byUrgency.indexOf(severityOf({ severity })) : 0;
   return [...index]
     .filter(([name, values]) => isUseful(name, values))
     .sort(([a, aValues], [b, bValues]) => rank(a) - rank(b) || aValues.size - bValues.size || (a < b ? -1 : 1))
     .slice(0, limit)
-    .map(([name, values]) => ({ name, values: [...values].sort((a, b) => b[1] - a[1] || compareTexts(a[0], b[0])) }));
+    .map(([name, values]) => ({
+      name,
+      values: [...values].sort(
+        (a, b) => urgency(name, a[0]) - urgency(name, b[0]) || b[1] - a[1] || compareTexts(a[0], b[0]),
+      ),
+    }));
 }
 
 /** Whether the values are the only ones shown, or are left out. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { chartData, commonLabels, rangeAround, rangeMsOf, shortNumber, timeRange } from './chart-data';
+import { chartData, rangeAround, rangeMsOf, shortNumber, timeRange } from './chart-data';
 
 describe('chartData', () => {
   it('puts values at their times, and nothing where a series has none or cannot be drawn', () => {
@@ -17,15 +17,6 @@ describe('chartData', () => {
         [null, null, null, null, null],
       ],
     });
-  });
-});
-
-describe('commonLabels', () => {
-  it('has the labels that say nothing about the difference', () => {
-    const [a, b] = [{ metric: { job: 'x', disk: 'a' } }, { metric: { job: 'x', disk: 'b', zone: '1' } }];
-    expect(commonLabels([a, b])).toEqual({ job: 'x' });
-    expect(commonLabels([a])).toEqual({});
-    expect(commonLabels([])).toEqual({});
   });
 });
 

@@ -1,4 +1,3 @@
-import type { Labels } from '@tocsin/api/labels';
 import type { MatrixSeries } from '@tocsin/api/queries';
 
 /** Epoch ms. */
@@ -75,14 +74,6 @@ export function chartData(series: readonly MatrixSeries[], { startMs, endMs, ste
     return column;
   });
   return { times: Array.from({ length }, (_, at) => (startMs + at * stepMs) / 1_000), columns };
-}
-
-/** Labels that all series have with the same value. With one series: none. */
-export function commonLabels(series: readonly { readonly metric: Labels }[]): Labels {
-  const [first, ...others] = series;
-  if (first === undefined || others.length === 0) return {};
-  const isCommon = ([name, value]: [string, string]): boolean => others.every(({ metric }) => metric[name] === value);
-  return Object.fromEntries(Object.entries(first.metric).filter(isCommon));
 }
 
 /** Four significant digits, with a unit if the number is large: `0.125`, `12.5 k`, `3.1 G`. */

@@ -1,12 +1,12 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import type { Labels } from '@tocsin/api/labels';
+import { type Condition, conditionOf, onlySeries, seriesOfAlert } from '@tocsin/promql/condition';
 import { type ReactNode, useMemo } from 'react';
 import { formatAddress, type Params } from '../browser/address';
 import { navigate } from '../browser/use-address';
 import { Loading } from '../components/states';
 import { currentMs, useNow } from '../time/times';
 import { type Period, rangeAround, shortNumber } from './chart-data';
-import { type Condition, conditionOf, onlySeries, seriesOfAlert } from './condition';
 import classes from './graph.module.css';
 import { LazyGraph } from './lazy-graph';
 import { queryAt, queryRange } from './metrics.client';
@@ -60,14 +60,17 @@ export default function ConditionGraph({ expr, alert, firing, children }: Condit
   const zoom = (start: number, end: number): void =>
     navigate(['query'], queryParams(condition.measured, Math.round(end - start), Math.round(end)));
   const hasData = data !== undefined && data.series.length > 0;
+  // The page of an alert has its labels, so its series needs no legend.
+  const value = alert !== null && data?.series.length === 1 ? data.series[0]?.values?.at(-1)?.[1] : undefined;
   const rangeSeconds = (range.endMs - range.startMs) / 1_000;
   return (
     <figure className={classes.condition}>
       {error !== null && <p className={classes.note}>The query failed: {error.message}</p>}
       {error === null && data === undefined && <Loading />}
       {data?.series.length === 0 && <p className={classes.note}>No data in this period.</p>}
-      {hasData && <LazyGraph series={data.series} range={data.range} marks={marks} height={HEIGHT} onZoom={zoom} />}
+      {hasData && <LazyGraph {...data} marks={marks} height={HEIGHT} hasLegend={value === undefined} onZoom={zoom} />}
       <figcaption>
+        {value !== undefined && <strong>Last value {shortNumber(Number(value))}</strong>}
         {hasData && condition.thresholds.length > 0 && (
           <span className={classes.threshold}>threshold {condition.thresholds.map(shortNumber).join(', ')}</span>
         )}

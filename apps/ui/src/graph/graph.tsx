@@ -6,8 +6,9 @@ import uPlot from 'uplot';
 import { useSettings } from '../browser/local-storage.client';
 import { axisTime, type Zone } from '../time/format-time';
 import { SeriesLabels } from '../components/label-list';
+import { commonLabels } from '../live/alert-properties';
 import { ClockTime } from '../time/times';
-import { type ChartData, chartData, commonLabels, type Period, shortNumber, type TimeRange } from './chart-data';
+import { type ChartData, chartData, type Period, shortNumber, type TimeRange } from './chart-data';
 import classes from './graph.module.css';
 import 'uplot/dist/uPlot.min.css';
 
@@ -20,19 +21,20 @@ interface Props {
   readonly marks?: Marks;
   /** px. */
   readonly height?: number;
+  readonly hasLegend?: boolean;
   /** Unix seconds. */
   readonly onZoom: (start: number, end: number) => void;
 }
 
 /** Series as lines, with a legend. Press an entry of the legend to see only that series. Import it as `LazyGraph`, which loads
  *  uPlot only when a graph is shown. */
-export default function Graph({ series, range, marks = NO_MARKS, height = 340, onZoom }: Props) {
+export default function Graph({ series, range, marks = NO_MARKS, height = 340, hasLegend = true, onZoom }: Props) {
   /** Labels of the only series to show. Its position changes when others appear or end. '': all. */
   const [only, setOnly] = useState('');
   const [pointed, setPointed] = useState<Pointed | null>(null);
   const shown = useMemo(() => series.slice(0, MAX_LINES), [series]);
   const data = useMemo(() => chartData(shown, range), [shown, range]);
-  const common = useMemo(() => commonLabels(shown), [shown]);
+  const common = useMemo(() => commonLabels(shown.map(({ metric }) => metric)), [shown]);
   const position = shown.findIndex((one) => keyOf(one) === only);
   const isolated = position === -1 ? null : position;
   return (
@@ -54,7 +56,7 @@ export default function Graph({ series, range, marks = NO_MARKS, height = 340, o
           <SeriesLabels labels={common} />
         </div>
       )}
-      <ul className={classes.legend}>
+      <ul className={classes.legend} hidden={!hasLegend}>
         {shown.map((one, at) => (
           <li key={at}>
             <button

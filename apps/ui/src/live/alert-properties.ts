@@ -88,6 +88,12 @@ export function labelOf(labels: Labels, name: string): string {
   return labelValue(labels, name) ?? '';
 }
 
+/** Labels that all have with the same value. Of a single set: none. */
+export function commonLabels(all: readonly Labels[]): Labels {
+  const common = Object.entries(all[1] ?? {}).filter(([name, value]) => all.every((labels) => labels[name] === value));
+  return Object.fromEntries(common);
+}
+
 /** Severities that have a colour. */
 export type Severity = 'critical' | 'warning' | 'info' | 'none';
 

@@ -3,22 +3,29 @@ import type { PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
 import { createMatcher, matchersText, matcherText, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { useMemo, useState } from 'react';
 import { formatAddress } from '../browser/address';
-import { userName } from '../browser/local-storage.client';
+import { userName, useSettings } from '../browser/local-storage.client';
 import { Dialog, NAME_MISSING, UserNameField, useSending } from '../components/dialog';
 import classes from '../components/dialog.module.css';
 import { showNote, UndoNote } from '../components/note';
 import { plural } from '../components/texts';
 import { useLive } from '../live/use-live';
+import { nextClockMs, type Zone } from '../time/format-time';
 import { useNow } from '../time/times';
 import type { SilenceProposal } from './silence-proposal';
 import { expireSilence, type QuickSilence, silenceNow } from './silences.client';
 
 const HOUR_MS = 3_600_000;
-const durations = [
-  ['1 h', { ms: HOUR_MS }],
-  ['4 h', { ms: 4 * HOUR_MS }],
-  ['Until resolved', 'until resolved'],
-] as const satisfies readonly (readonly [string, QuickSilence['lasts']])[];
+const MORNING = '09:00';
+
+/** The buttons, each with how long it silences and how to say that. */
+function durationsAt(nowMs: number, zone: Zone): (readonly [string, QuickSilence['lasts'], string])[] {
+  return [
+    ['1 h', { ms: HOUR_MS }, 'for 1 h'],
+    ['4 h', { ms: 4 * HOUR_MS }, 'for 4 h'],
+    [`Until ${MORNING}`, { ms: nextClockMs(MORNING, nowMs, zone) - nowMs }, `until ${MORNING}`],
+    ['Until resolved', 'until resolved', 'until resolved'],
+  ];
+}
 
 /** Creates a silence with one more click. `More options` opens the complete form. */
 export function SilenceDialog({ request, onClose }: { request: SilenceProposal; onClose: () => void }) {
@@ -28,14 +35,14 @@ export function SilenceDialog({ request, onClose }: { request: SilenceProposal; 
   const [comment, setComment] = useState('');
   const { isSending, failure, setFailure, send } = useSending();
   const nowMs = useNow();
+  const durations = durationsAt(nowMs, useSettings().zone);
   const count = useMatchCount(selected);
 
-  const create = async (duration: string, lasts: QuickSilence['lasts']): Promise<void> => {
+  const create = async (period: string, lasts: QuickSilence['lasts']): Promise<void> => {
     const author = createdBy.trim();
     if (author === '') return setFailure(NAME_MISSING);
     const silence = async (): Promise<void> => {
       const id = await silenceNow({ matchers: selected, lasts, createdBy: author, comment: comment.trim(), nowMs });
-      const period = lasts === 'until resolved' ? 'until resolved' : `for ${duration}`;
       const alertname = selected.find(({ name, op }) => name === 'alertname' && op === '=')?.value;
       const name = alertname === undefined ? '' : `${alertname}: `;
       onClose();
@@ -79,13 +86,13 @@ export function SilenceDialog({ request, onClose }: { request: SilenceProposal; 
         </p>
       )}
       <div className={classes.buttons}>
-        {durations.map(([name, lasts], at) => (
+        {durations.map(([name, lasts, period], at) => (
           <Button
             key={name}
             size="sm"
             data-autofocus={at === 0 || undefined}
             disabled={isSending || selected.length === 0 || (lasts === 'until resolved' && count === 0)}
-            onClick={() => void create(name, lasts)}
+            onClick={() => void create(period, lasts)}
           >
             {name}
           </Button>

@@ -75,6 +75,12 @@ export function inputMs(text: string, zone: Zone): number | null {
   return Number.isNaN(ms) ? null : ms;
 }
 
+/** The next time at which clocks show `09:00`. A day can have 23 or 25 hours. */
+export function nextClockMs(clock: string, nowMs: number, zone: Zone): number {
+  const days = [0, 22, 44].map((hours) => inputText(nowMs + hours * 3_600_000, zone).slice(0, 10));
+  return days.map((day) => inputMs(`${day}T${clock}`, zone)!).find((ms) => ms > nowMs)!;
+}
+
 const DAY_S = 86_400;
 
 /** Label of a time (unix seconds) on the axis: `14:03`, or the date where a day begins. `stepSeconds`: distance of the

@@ -33,8 +33,8 @@ export function ClockTime({ ms, seconds = false }: { ms: number; seconds?: boole
   );
 }
 
-/** `2h 5m`: how long ago, or how long until. The tooltip has the time itself. */
-export function TimeFromNow({ ms }: { ms: number }) {
+/** `2h 5m`: how long ago, or how long until. `isShort`: `2h`. The tooltip has the time itself. */
+export function TimeFromNow({ ms, isShort = false }: { ms: number; isShort?: boolean }) {
   const { zone } = useSettings();
   // The text, so that it renders only when that changes: a list has many of them.
   const text = useSyncExternalStore(browserMs.subscribe, () => durationText(Math.abs(serverMs(1_000) - ms)));
@@ -45,7 +45,7 @@ export function TimeFromNow({ ms }: { ms: number }) {
       aria-live="off"
       title={`${clockText(ms, serverMs(1_000), zone, true)} (${utcText(ms)})`}
     >
-      {text}
+      {isShort ? text.split(' ')[0] : text}
     </time>
   );
 }

@@ -2,10 +2,13 @@ import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duratio
 import { escapeHtml } from '@tocsin/go/text/escape';
 import { labelValue } from '@tocsin/labels/label-set';
 import type { StoredAlert } from '../../alerts/alert-store';
+import type { AlertGraph } from '../../explain/datasource.client';
 import type { LinkedAction } from '../../on-call/action-links';
 import type { LinkState } from '../../on-call/linked-actions.service';
 import { alertTarget } from '../../receivers/templates/alert-texts';
+import { httpUrl } from '../../receivers/templates/links';
 import { minuteText } from '../../receivers/templates/notification-facts';
+import { graphPicture } from './graph-picture';
 
 export interface LinkPage {
   readonly status: number;
@@ -17,26 +20,45 @@ export interface LinkPageContext {
   readonly externalUrl: string;
   readonly nonce: string;
   readonly nowMs: number;
+  /** Of the first alert. */
+  readonly graph: AlertGraph | null;
 }
 
 const MAX_ALERTS = 5;
 
 const BUTTONS: Readonly<Record<LinkedAction, string>> = { acknowledge: 'Acknowledge', silence: 'Silence for 1 h' };
 
-/** A page for a phone at night: what fires, and one button or what happened. */
-export function linkPage(state: LinkState, { externalUrl, nonce, nowMs }: LinkPageContext): LinkPage {
-  const { status, title, text, alerts = [], button } = contentOf(state, nowMs);
+/** A page for a phone at night: one button or what happened, what fires, and where to go on. */
+export function linkPage(state: LinkState, { externalUrl, nonce, nowMs, graph }: LinkPageContext): LinkPage {
+  const { status, title, text, alerts = [], button, canWithdraw = false } = contentOf(state, nowMs);
+  const [first] = alerts;
   const more = alerts.length - MAX_ALERTS;
-  const items = alerts.slice(0, MAX_ALERTS).map((alert) => `<li>${alertHtml(alert)}</li>`);
+  const items = alerts.slice(0, MAX_ALERTS).map((alert) => {
+    const picture = alert === first && graph !== null ? graphPicture(graph, alert.startsAtMs) : '';
+    return `<li>${alertHtml(alert, nowMs)}${picture}</li>`;
+  });
+  const list = `<ul>${items.join('')}${more > 0 ? `<li>and ${more} more</li>` : ''}</ul>`;
+  const runbook =
+    first && httpUrl(labelValue(first.annotations, 'runbook_url') || labelValue(first.annotations, 'runbook') || '');
+  const link = (url: string, words: string): string => `<a href="${escapeHtml(url)}">${words}</a>`;
+  const form = (what: string, words: string): string =>
+    `<form method="post" action="?do=${what}"><button>${words}</button></form>`;
+  const buttons = [
+    button === undefined ? '' : form('act', button),
+    first
+      ? link(`${externalUrl}/#/alerts?alert=${first.fingerprint}`, 'Open alert')
+      : link(`${externalUrl}/`, 'All alerts'),
+    runbook ? link(runbook, 'Runbook') : '',
+    canWithdraw ? form('withdraw', 'Withdraw') : '',
+  ];
   const html = [
     '<!DOCTYPE html><html lang="en"><head><meta charset="utf-8">',
     '<meta name="viewport" content="width=device-width, initial-scale=1"><meta name="color-scheme" content="light dark">',
     `<meta name="robots" content="noindex"><title>${escapeHtml(title)}</title><style nonce="${nonce}">${STYLE}</style></head><body><main>`,
     `<h1>${escapeHtml(title)}</h1>`,
     text === '' ? '' : `<p>${escapeHtml(text)}</p>`,
-    items.length === 0 ? '' : `<ul>${items.join('')}${more > 0 ? `<li>and ${more} more</li>` : ''}</ul>`,
-    button === undefined ? '' : `<form method="post"><button>${escapeHtml(button)}</button></form>`,
-    `<p><a href="${escapeHtml(externalUrl)}/">All alerts</a></p></main></body></html>\n`,
+    items.length === 0 ? '' : list,
+    `<nav>${buttons.join('')}</nav></main></body></html>\n`,
   ].join('');
   return { status, html };
 }
@@ -59,6 +81,7 @@ interface Content {
   readonly alerts?: readonly StoredAlert[];
   /** Absent: nothing can be done. */
   readonly button?: string;
+  readonly canWithdraw?: boolean;
 }
 
 function contentOf(state: LinkState, nowMs: number): Content {
@@ -86,7 +109,23 @@ function contentOf(state: LinkState, nowMs: number): Content {
       const minutes = Math.floor((nowMs - atMs) / 60_000);
       const ago = minutes < 1 ? 'just now' : `${formatPrometheusDuration(minutes * 60_000)} ago`;
       const text = note === '' ? ago : `${ago}: ${note}`;
-      return { status: 200, title: `Already acknowledged by ${by}`, text, alerts: state.alerts };
+      return {
+        status: 200,
+        title: `Already acknowledged by ${by}`,
+        text,
+        alerts: state.alerts,
+        canWithdraw: by === state.by,
+      };
+    }
+    case 'withdrawn': {
+      const text = 'People are notified of these alerts again.';
+      return {
+        status: 200,
+        title: 'Acknowledgement withdrawn',
+        text,
+        alerts: state.alerts,
+        button: BUTTONS.acknowledge,
+      };
     }
     case 'possible': {
       const { action, by, alerts } = state;
@@ -102,7 +141,7 @@ function contentOf(state: LinkState, nowMs: number): Content {
       const text = state.areSuppressed
         ? 'The alerts are silenced, inhibited or muted. While that lasts, nobody gets a message.'
         : 'Everybody who was notified gets a message. The next people on call are not notified.';
-      return { status: 200, title: `Acknowledged by ${by}`, text, alerts };
+      return { status: 200, title: `Acknowledged by ${by}`, text, alerts, canWithdraw: true };
     }
   }
 }
@@ -117,19 +156,23 @@ function nameOf({ labels }: StoredAlert): string {
   return [labelValue(labels, 'alertname') ?? '', alertTarget(labels)].filter(Boolean).join(' ');
 }
 
-function alertHtml(alert: StoredAlert): string {
-  const { annotations } = alert;
-  const name = nameOf(alert);
+function alertHtml({ labels, annotations, startsAtMs }: StoredAlert, nowMs: number): string {
+  const duration = formatPrometheusDuration(Math.max(1, Math.floor((nowMs - startsAtMs) / 60_000)) * 60_000);
+  const place = [alertTarget(labels), `firing for ${duration}`].filter(Boolean).join(' · ');
   const summary = labelValue(annotations, 'summary') ?? '';
-  return `<b>${escapeHtml(name)}</b>${summary === '' ? '' : `<br>${escapeHtml(summary)}`}`;
+  return `<b>${escapeHtml(labelValue(labels, 'alertname') ?? '')}</b><small>${escapeHtml(place)}</small>${escapeHtml(summary)}`;
 }
 
+/** The colours are those of the web page. The buttons stay in sight below a long list. */
 const STYLE = [
-  ':root{color-scheme:light dark;--page:#f3f4f6;--sheet:#fff;--text:#24282c;--button:#1a6fb5}',
-  '@media (prefers-color-scheme:dark){:root{--page:#16181b;--sheet:#202327;--text:#e4e6e8;--button:#2f7fc4}}',
-  'body{margin:0;background:var(--page);color:var(--text);font:18px/1.5 system-ui,sans-serif}',
-  'main{max-width:30rem;margin:0 auto;padding:1.5rem;background:var(--sheet);min-height:100vh;box-sizing:border-box}',
-  'h1{font-size:1.5rem;line-height:1.3;margin:0 0 1rem}h1,li,p{overflow-wrap:anywhere}ul{padding:0;list-style:none}li{margin:0 0 1rem}',
-  'button{width:100%;padding:1.5rem;border:0;border-radius:.75rem;background:var(--button);color:#fff;font:600 1.4rem system-ui,sans-serif}',
-  'a{color:inherit}',
+  ':root{--ground:#f4f6f8;--surface:#fff;--ink:#1b2430;--dim:#566273;--line:#cbd3dc;--red:#c5221f;--soft:#fdeceb}',
+  '@media (prefers-color-scheme:dark){:root{--ground:#10151b;--surface:#161c24;--ink:#dde4ec;--dim:#97a4b3;--line:#3a4552;--red:#ff8a80;--soft:#3a2023}}',
+  'body{max-width:30rem;margin:0 auto;padding:1.25rem 1rem 0;background:var(--ground);color:var(--ink);font:1rem/1.45 system-ui,sans-serif;overflow-wrap:anywhere}',
+  'h1{margin:0;font-size:1.375rem;line-height:1.3}p{margin:.5rem 0 1rem}small,figcaption{display:block;color:var(--dim);font-size:.875rem}',
+  'ul{margin:1rem 0 0;padding:.3rem 1rem;border-left:3px solid var(--red);border-radius:4px;background:var(--surface);list-style:none}li,figure{margin:.6rem 0}',
+  'text{fill:var(--dim);font-size:12px}.firing{fill:var(--soft)}.threshold{stroke:var(--red);stroke-dasharray:5 4}',
+  '.series{fill:none;stroke:#4a82d4;stroke-width:2;stroke-linecap:round;stroke-linejoin:round}',
+  'nav{position:sticky;bottom:0;display:flex;flex-wrap:wrap;gap:.5rem;padding:1rem 0;background:var(--ground)}nav>*{flex:1 0 40%;display:grid}',
+  'a,button{padding:.75rem 0;border:0;border-radius:4px;box-shadow:inset 0 0 0 1px var(--line);background:var(--surface);color:inherit;font:inherit;font-weight:600;text-align:center;text-decoration:none}',
+  'nav>:first-child{flex-basis:100%}nav>a:first-child,nav>:first-child button{padding:1rem 0;box-shadow:none;background:#3d6cb5;color:#fff}',
 ].join('');

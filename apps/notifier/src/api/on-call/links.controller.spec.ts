@@ -2,6 +2,7 @@ import { nullLog } from '@tocsin/common/log/log';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { StoredAlert } from '../../alerts/alert-store';
+import { type AlertGraph, DatasourceClient } from '../../explain/datasource.client';
 import type { AcknowledgedAlerts } from '../../on-call/acknowledgements.service';
 import { receiverHash, signLink } from '../../on-call/action-links';
 import { LinkedActionsService } from '../../on-call/linked-actions.service';
@@ -9,6 +10,17 @@ import { LINKS_PARTS, LinksController, type LinksParts } from './links.controlle
 
 const NOW_MS = Date.UTC(2026, 0, 5, 3);
 const GROUP = '0123456789abcdef01234567';
+const GRAPH: AlertGraph = {
+  points: [
+    [NOW_MS - 3_600_000, 0.4],
+    [NOW_MS - 30_000, 0.03],
+    [NOW_MS, 0.021],
+  ],
+  thresholds: [0.03],
+  startMs: NOW_MS - 3_600_000,
+  endMs: NOW_MS,
+  stepMs: 30_000,
+};
 const evil = { origin: 'http://ntfy.example', 'sec-fetch-site': 'cross-site' };
 
 let server: HttpServer;
@@ -30,7 +42,8 @@ function alert(instance: string): StoredAlert {
   return {
     fingerprint: instance,
     labels,
-    annotations: { summary: '<b>3%</b> left' },
+    annotations: { summary: '<b>3%</b> left', runbook_url: 'https://runbooks.test/disk?a=1&b="2"' },
+    startsAtMs: NOW_MS - 420_000,
     endsAtMs: NOW_MS + 1,
   } as unknown as StoredAlert;
 }
@@ -56,6 +69,10 @@ beforeEach(async () => {
         acknowledgedBy = fasterBy ?? by;
         return { by: acknowledgedBy, atMs: NOW_MS, note: '' } as AcknowledgedAlerts;
       },
+      withdraw: async (_, __, { of } = {}) => {
+        if (acknowledgedBy === of) acknowledgedBy = null;
+        return 'not acknowledged';
+      },
     },
     acknowledgedAt: () => ({
       ofAlert: () =>
@@ -80,7 +97,10 @@ beforeEach(async () => {
   const module = {
     module: LinksModule,
     controllers: [LinksController],
-    providers: [{ provide: LINKS_PARTS, useValue: parts }],
+    providers: [
+      { provide: LINKS_PARTS, useValue: parts },
+      { provide: DatasourceClient, useValue: { graphOf: async () => GRAPH } },
+    ],
   };
   server = await HttpServer.create({ module, log: nullLog });
   url = `http://127.0.0.1:${(await server.listen({ host: '127.0.0.1', port: 0 })).port}`;
@@ -107,9 +127,27 @@ describe('a link of a notification', () => {
   });
 
   it('acknowledges once for the person who got it, also from the page of another origin', async () => {
-    expect(await call('POST', linkOf('acknowledge'))).toBe('200 Acknowledged by bob');
-    expect(await call('POST', linkOf('acknowledge'))).toBe('200 Already acknowledged by bob');
+    expect(await call('POST', linkOf('acknowledge'))).toBe('200 Acknowledged by bob [Withdraw]');
+    expect(await call('POST', linkOf('acknowledge'))).toBe('200 Already acknowledged by bob [Withdraw]');
     expect(acknowledgedBy).toBe('bob');
+  });
+
+  it('leads on to the alert and its runbook, and has its graph with a gap where values are missing', async () => {
+    const html = await (await fetch(`${url}/a/${linkOf('acknowledge')}`, { method: 'POST' })).text();
+    expect(html).toContain('<a href="http://tocsin.test/#/alerts?alert=db1">Open alert</a>');
+    expect(html).toContain('<a href="https://runbooks.test/disk?a=1&amp;b=%222%22">Runbook</a>');
+    expect(html).toContain('d="M46 8h0M312 117h0L314 120h0"');
+    expect(html).toContain('Last value <b>0.021</b>. Threshold 0.03 (dashed line).');
+  });
+
+  it('withdraws the acknowledgement of who got it, but not that of somebody else', async () => {
+    const withdraw = `${linkOf('acknowledge')}?do=withdraw`;
+    acknowledgedBy = 'bob';
+    expect(await call('GET', withdraw)).toBe('200 Already acknowledged by bob [Withdraw]');
+    expect(await call('POST', `${linkOf('silence')}?do=withdraw`)).toBe('200 1 firing alert [Silence for 1 h]');
+    expect(await call('POST', withdraw)).toBe('200 Acknowledgement withdrawn [Acknowledge]');
+    acknowledgedBy = 'alice';
+    expect(await call('POST', withdraw)).toBe('200 Already acknowledged by alice');
   });
 
   it('is for the alerts of its notification only', async () => {

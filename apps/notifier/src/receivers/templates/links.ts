@@ -6,7 +6,7 @@ import type { NotificationFacts } from './notification-facts';
 export interface GroupLinks {
   /** All alerts of the receiver. */
   readonly alerts: string;
-  /** Those of the group, or its past alerts when all have resolved. */
+  /** Those of the group, or its past alerts when all have resolved. If the notification is about one alert, that is open. */
   readonly group: string;
 }
 
@@ -18,7 +18,8 @@ export function groupLinks({
   // As in Alertmanager's links, the receiver is a regular expression.
   const alerts = `${externalUrl}/#/alerts?receiver=${urlPart(quoteMeta(groupReceiver))}`;
   const filter = labelMatchersText(notification.groupLabels);
-  return { alerts, group: filter === '' ? alerts : `${alerts}&filter=${urlPart(filter)}` };
+  const only = notification.alerts.length === 1 ? `&alert=${notification.alerts[0]!.fingerprint}` : '';
+  return { alerts, group: `${alerts}${filter === '' ? '' : `&filter=${urlPart(filter)}`}${only}` };
 }
 
 /** Alerts can contain any text instead of a URL, also `javascript:` URLs. */

@@ -1,49 +1,47 @@
-import { useMediaQuery } from '@mantine/hooks';
+import { useElementSize, useMergedRef } from '@mantine/hooks';
 import { useVirtualizer } from '@tanstack/react-virtual';
 import type { Alert, Group } from '@tocsin/api/live-events';
 import { type KeyboardEvent, useEffect, useMemo, useRef } from 'react';
 import { useSettings } from '../../browser/local-storage.client';
 import { useKeys } from '../../browser/use-keys';
 import { compareTexts } from '../../components/texts';
-import { activeCount, labelOf } from '../../live/alert-properties';
+import { activeCount, byUrgency, labelOf, severityOf } from '../../live/alert-properties';
 import classes from './alert-list.module.css';
-import { AlertRow, HeaderRow, SectionActions } from './alert-rows';
+import { ListRow, type RowActions, WIDE } from './alert-rows';
 import type { Sorting } from './alerts-view';
-import { groupIntoSections, listRows, type Row, type Section } from './sections';
+import type { RowTexts } from './row-text';
+import { groupIntoSections, listRows, type Row } from './sections';
 
-interface Props {
-  readonly label: string;
-  readonly rows: readonly Row[];
-  readonly onToggle: (section: Section) => void;
-  readonly onOpen: (alert: Alert) => void;
-  /** Absent: groups have no buttons. */
-  readonly onSilence?: (section: Section) => void;
+export interface ListParts extends RowActions {
+  readonly texts: RowTexts;
   /** Fingerprint of the alert in the panel. */
   readonly openAlert: string;
+}
+
+interface Props extends ListParts {
+  readonly label: string;
+  readonly rows: readonly Row[];
   /** Whether `j`, `k`, `Home` and `End` move in this list. */
   readonly hasShortcuts?: boolean;
 }
 
 /** Row heights, px. */
-const heights = {
-  normal: { header: 42, alert: 50 },
-  dense: { header: 32, alert: 28 },
-  /** On phones a header has two lines. */
-  narrow: { header: 50, alert: 50 },
-};
+const heights = { normal: 48, dense: 28, narrow: 60 };
 
 /** A scrolling list of headers and alerts that only renders the visible rows. */
-export function AlertList({ label, rows, onToggle, onOpen, onSilence, openAlert, hasShortcuts = true }: Props) {
+export function AlertList({ label, rows, openAlert, hasShortcuts = true, ...parts }: Props) {
   const { density } = useSettings();
-  const isNarrow = useMediaQuery('(max-width: 40em)');
-  const height = heights[isNarrow ? 'narrow' : density];
   const scroller = useRef<HTMLDivElement>(null);
+  const size = useElementSize();
+  const width = size.width || innerWidth;
+  const layout = width < WIDE ? 'narrow' : density;
+  const height = heights[layout];
   // The focused row. Not state, because a second key can follow before the next render.
   const focused = useRef<{ readonly key: string; readonly index: number }>({ key: '', index: -1 });
   const virtualizer = useVirtualizer({
     count: rows.length,
     getScrollElement: () => scroller.current,
-    estimateSize: (index) => height[rows[index]?.kind ?? 'alert'],
+    estimateSize: () => height,
     getItemKey: (index) => rows[index]?.key ?? index,
     overscan: 6,
   });
@@ -81,17 +79,16 @@ export function AlertList({ label, rows, onToggle, onOpen, onSilence, openAlert,
 
   return (
     <div
-      ref={scroller}
+      ref={useMergedRef(scroller, size.ref)}
       className={classes.scroller}
-      data-has-buttons={onSilence !== undefined || undefined}
-      data-density={isNarrow ? 'normal' : density}
+      data-layout={layout}
       role="region"
       aria-label={label}
       tabIndex={-1}
       onKeyDown={handleArrowKeys}
     >
       <div style={{ position: 'relative', height: virtualizer.getTotalSize() }}>
-        {virtualizer.getVirtualItems().map(({ index, key, start, size }) => {
+        {virtualizer.getVirtualItems().map(({ index, key, start }) => {
           const row = rows[index];
           if (row === undefined) return null;
           return (
@@ -100,36 +97,19 @@ export function AlertList({ label, rows, onToggle, onOpen, onSilence, openAlert,
               className="virtual-row"
               data-row={index}
               data-section={row.section.key}
-              data-alert={row.kind === 'alert' ? row.alert.fingerprint : undefined}
-              style={{ display: 'flex', height: size, transform: `translateY(${start}px)` }}
+              data-alert={row.alert?.fingerprint}
+              style={{ height, transform: `translateY(${start}px)` }}
               onFocus={() => {
                 focused.current = { key: row.key, index };
               }}
             >
-              {row.kind === 'header' ? (
-                <HeaderRow section={row.section} isExpanded={row.isExpanded} onToggle={onToggle} />
-              ) : (
-                <AlertRow
-                  alert={row.alert}
-                  section={row.section}
-                  placement={row.placement}
-                  isOpen={row.alert.fingerprint === openAlert}
-                  onOpen={onOpen}
-                />
-              )}
-              {onSilence !== undefined && isGroup(row) && (
-                <SectionActions section={row.section} onSilence={onSilence} />
-              )}
+              <ListRow row={row} width={width} isOpen={row.alert?.fingerprint === openAlert} {...parts} />
             </div>
           );
         })}
       </div>
     </div>
   );
-}
-
-function isGroup(row: Row): boolean {
-  return row.kind === 'header' || row.placement === 'instead of header';
 }
 
 /** The row that has the keyboard focus; null: none. */
@@ -142,14 +122,11 @@ export function focusAlert(fingerprint: string): void {
   document.querySelector<HTMLElement>(`[data-alert="${CSS.escape(fingerprint)}"] [data-main]`)?.focus();
 }
 
-interface AlertColumnsProps {
+interface AlertColumnsProps extends ListParts {
   readonly label: string;
   readonly alerts: readonly Alert[];
   readonly groups: ReadonlyMap<string, Group>;
   readonly sorting: Sorting;
-  readonly onOpen: (alert: Alert) => void;
-  /** Fingerprint of the alert in the panel. */
-  readonly openAlert: string;
 }
 
 /** The last column has the alerts of all further values. */
@@ -168,37 +145,22 @@ export function AlertColumns({ label, alerts, ...shared }: AlertColumnsProps) {
   );
 }
 
-function AlertColumn({
-  title,
-  label,
-  alerts,
-  groups,
-  sorting,
-  onOpen,
-  openAlert,
-}: AlertColumnsProps & { title: string }) {
-  const rows = useMemo(() => {
-    const sections = groupIntoSections(alerts, groups, { kind: 'labels', names: [label] }, sorting);
-    return listRows(sections, sorting, true);
-  }, [alerts, groups, sorting, label]);
+function AlertColumn({ title, label, alerts, groups, sorting, ...parts }: AlertColumnsProps & { title: string }) {
+  const rows = useMemo(
+    () => listRows(groupIntoSections(alerts, groups, { kind: 'labels', names: [label] }, sorting), sorting, null),
+    [alerts, groups, sorting, label],
+  );
   return (
     <section className={classes.column} aria-label={title}>
       <h2>
         {title} <span>{activeCount(alerts, groups)}</span>
       </h2>
-      <AlertList
-        label={title}
-        rows={rows}
-        onOpen={onOpen}
-        openAlert={openAlert}
-        onToggle={() => undefined}
-        hasShortcuts={false}
-      />
+      <AlertList label={title} rows={rows} hasShortcuts={false} {...parts} />
     </section>
   );
 }
 
-/** By name, so that columns keep their place. If there are too many, those with the fewest active alerts share the last one. */
+/** By severity or name, so that columns keep their place. If there are too many, those with the fewest active alerts share the last one. */
 function columnsOf(
   label: string,
   alerts: readonly Alert[],
@@ -213,7 +175,8 @@ function columnsOf(
   }
   const active = new Map([...byValue].map(([value, members]) => [value, activeCount(members, groups)]));
   const countOf = (value: string): number => active.get(value) ?? 0;
-  const byName = [...byValue].sort(([a], [b]) => compareTexts(a, b));
+  const rank = (severity: string): number => (label === 'severity' ? byUrgency.indexOf(severityOf({ severity })) : 0);
+  const byName = [...byValue].sort(([a], [b]) => rank(a) - rank(b) || compareTexts(a, b));
   if (byName.length <= MAX_COLUMNS) return byName;
   const largest = new Set(byName.toSorted(([a], [b]) => countOf(b) - countOf(a)).slice(0, MAX_COLUMNS - 1));
   const others = byName.filter((column) => !largest.has(column)).flatMap(([, members]) => members);

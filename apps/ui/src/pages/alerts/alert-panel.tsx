@@ -1,14 +1,17 @@
-import { ActionIcon } from '@mantine/core';
+import { ActionIcon, Button, Menu } from '@mantine/core';
 import type { Alert } from '@tocsin/api/live-events';
 import type { EndedAlert } from '@tocsin/api/timeline';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
-import { formatAddress } from '../../browser/address';
-import { CloseIcon } from '../../components/icons';
+import { alertAddress, formatAddress } from '../../browser/address';
+import { CopyTextButton } from '../../components/copy-text-button';
+import { ChevronIcon, CloseIcon, DotsIcon } from '../../components/icons';
+import { LabelList } from '../../components/label-list';
 import { LinkedText } from '../../components/links';
 import { usePageTitle } from '../../components/page-layout';
-import { Loading } from '../../components/states';
-import { ExplainAlert, useCurrentExplanation, useExplanation } from '../../explain/explain-alert';
-import { LazyConditionGraph, SourceLink } from '../../graph/lazy-condition-graph';
+import { Loading, NotLoaded } from '../../components/states';
+import { Answers, useCurrentExplanation, useExplanation } from '../../explain/explain-alert';
+import { RouteTree } from '../../explain/route-tree';
+import { LazyConditionGraph } from '../../graph/lazy-condition-graph';
 import { HistoryList } from '../../history/history-list';
 import { labelOf } from '../../live/alert-properties';
 import { proposalForAlert, type SilenceProposal } from '../../silencing/silence-proposal';
@@ -19,6 +22,7 @@ import { AlertChart } from './alert-chart-view';
 import { AlertDetails } from './alert-details';
 import classes from './alert-panel.module.css';
 import { type FiringPeriod, silencesDuring } from './firing-periods';
+import { RowTexts } from './row-text';
 import { useAlertEnd, useAlertingRule, useEndedAlert, useFiringPeriods } from './use-alert-history';
 
 const NOTIFICATIONS = 'notifications';
@@ -52,12 +56,32 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
   useEffect(() => panel.current?.focus({ preventScroll: true }), []);
   const title = shown === undefined ? fingerprint : labelOf(shown.labels, 'alertname') || 'Alert';
   usePageTitle(title);
+  const text = shown && new RowTexts([shown]).ofAlert(shown);
 
   return (
     <aside ref={panel} className={classes.panel} aria-label="Alert" tabIndex={-1}>
       <div className={classes.head}>
+        <Button className={classes.back ?? ''} variant="subtle" leftSection={<ChevronIcon />} onClick={onClose}>
+          Alerts
+        </Button>
         <h2>{title}</h2>
-        <ActionIcon aria-label="Close" onClick={onClose}>
+        <Menu position="bottom-end">
+          <Menu.Target>
+            <ActionIcon aria-label="More about this alert">
+              <DotsIcon />
+            </ActionIcon>
+          </Menu.Target>
+          <Menu.Dropdown className={classes.menu ?? ''}>
+            <CopyTextButton isInMenu text={new URL(alertAddress(fingerprint), location.href).href}>
+              Copy link
+            </CopyTextButton>
+            <CopyTextButton isInMenu text={JSON.stringify(shown ?? {}, null, 2)}>
+              Copy JSON
+            </CopyTextButton>
+            <Menu.Item onClick={() => scrollToNotifications()}>Notifications</Menu.Item>
+          </Menu.Dropdown>
+        </Menu>
+        <ActionIcon className={classes.close ?? ''} aria-label="Close" onClick={onClose}>
           <CloseIcon />
         </ActionIcon>
       </div>
@@ -66,24 +90,29 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
           <NotKnown isLoading={ended === undefined} />
         ) : (
           <>
-            <AlertChart alert={shown} isResolved={isResolved} />
+            <p className="dimmed">{text && [...text.places, ...text.affected].join(' · ')}</p>
             <AlertDetails
               alert={shown}
               isResolved={isResolved}
-              onPressLabel={onPressLabel}
-              onPressNotifications={() => scrollToNotifications()}
               onSilence={() => onSilence(proposalForAlert(shown.labels))}
-            />
-            <PanelSection title="Notifications" id={NOTIFICATIONS}>
-              {isResolved ? <ResolvedNotifications alert={shown} /> : <ExplainAlert labels={shown.labels} />}
-            </PanelSection>
-            <AlertGraph alert={shown} isResolved={isResolved} />
+            >
+              <AlertGraph alert={shown} isResolved={isResolved} />
+            </AlertDetails>
+            <section className={classes.notifications} id={NOTIFICATIONS}>
+              <h3>Notifications</h3>
+              <Notifications alert={shown} isResolved={isResolved} />
+            </section>
+            <Folded title="Labels" gist={Object.keys(shown.labels).join(', ')}>
+              <LabelList labels={shown.labels} onPress={onPressLabel} />
+            </Folded>
+            <Routing alert={shown} />
             <PreviouslyFiring alert={shown} isResolved={isResolved} />
           </>
         )}
-        <PanelSection title="Timeline">
+        <Folded title="Timeline" gist="what happened, and when">
+          {shown !== undefined && <AlertChart alert={shown} isResolved={isResolved} />}
           <Timeline query={{ fingerprint }} />
-        </PanelSection>
+        </Folded>
       </div>
     </aside>
   );
@@ -102,39 +131,50 @@ function NotKnown({ isLoading }: { isLoading: boolean }) {
   return isLoading ? <Loading /> : <p>This alert is not firing, and there is no record of it.</p>;
 }
 
-interface PanelSectionProps {
-  readonly title: string;
-  readonly id?: string;
-  readonly children: ReactNode;
-}
-
-function PanelSection({ title, id, children }: PanelSectionProps) {
+/** `gist`: beside the title. The content loads when it is opened. */
+function Folded({ title, gist, children }: { title: string; gist: ReactNode; children: ReactNode }) {
+  const [isOpen, setOpen] = useState(false);
   return (
-    <section className={classes.section} id={id}>
-      <h3>{title}</h3>
-      {children}
-    </section>
+    <details className={classes.folded} onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <summary>
+        <h3>{title}</h3>
+        <span className="small-print ellipsis">{gist}</span>
+        <ChevronIcon />
+      </summary>
+      {isOpen && children}
+    </details>
   );
 }
 
-/** What receivers were notified of. While the notifier still has the alert, also what they will be notified of. */
-function ResolvedNotifications({ alert: { fingerprint, labels } }: { alert: Alert }) {
-  const { data, error } = useExplanation(labels);
-  if (data === undefined && !error) return <Loading />;
-  if (data?.alert) return <ExplainAlert labels={labels} />;
-  return <HistoryList query={{ kind: 'delivered,dead-letter', fingerprint }} />;
+/** Who was notified and why. When the notifier has forgotten a resolved alert, only the history knows that. */
+function Notifications({ alert: { fingerprint, labels }, isResolved }: { alert: Alert; isResolved: boolean }) {
+  const query = useExplanation(labels);
+  const { data, error } = query;
+  if (isResolved && (data ? !data.alert : error))
+    return <HistoryList query={{ kind: 'delivered,dead-letter', fingerprint }} />;
+  return data === undefined ? <NotLoaded query={query} /> : <Answers explanation={data} />;
+}
+
+function Routing({ alert }: { alert: Alert }) {
+  const { data } = useExplanation(alert.labels);
+  return (
+    <Folded title="Routing" gist={data?.groups.map(({ receiver }) => receiver).join(', ')}>
+      {data && <RouteTree root={data.route} isCollapsed />}
+    </Folded>
+  );
 }
 
 /** The series that the alert is about. Nothing if another Prometheus evaluates its rule, because our metrics may be different ones. */
 function AlertGraph({ alert, isResolved }: { alert: Alert; isResolved: boolean }) {
-  const { labels, startsAt, generatorURL = '' } = alert;
+  const { labels, startsAt } = alert;
   const endMs = useAlertEnd(alert, isResolved);
   const rule = useAlertingRule(alert);
   if (!rule) return null;
+  // Its room is kept free, so that nothing moves when it arrives.
   return (
-    <LazyConditionGraph expr={rule.query} alert={labels} firing={[{ startMs: startsAt, endMs }]}>
-      <SourceLink generatorURL={generatorURL} />
-    </LazyConditionGraph>
+    <div className={classes.graph}>
+      <LazyConditionGraph expr={rule.query} alert={labels} firing={[{ startMs: startsAt, endMs }]} />
+    </div>
   );
 }
 
@@ -149,8 +189,8 @@ function PreviouslyFiring({ alert, isResolved }: { alert: Alert; isResolved: boo
   const periods = data.periods.slice(1);
   if (periods.length === 0) return null;
   return (
-    <PanelSection title={`Previously firing (${periods.length})`}>
-      <ul className={classes.periods}>
+    <Folded title={`Previously firing (${periods.length})`} gist={<PeriodText period={periods[0]!} />}>
+      <ul>
         {periods.slice(0, MAX_PERIODS).map((period) => (
           <li key={period.startMs ?? period.endMs}>
             <PeriodText period={period} />
@@ -163,7 +203,7 @@ function PreviouslyFiring({ alert, isResolved }: { alert: Alert; isResolved: boo
           </li>
         ))}
       </ul>
-    </PanelSection>
+    </Folded>
   );
 }
 

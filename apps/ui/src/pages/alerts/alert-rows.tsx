@@ -1,259 +1,221 @@
 import { ActionIcon, VisuallyHidden } from '@mantine/core';
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
-import type { Alert, Group } from '@tocsin/api/live-events';
-import { memo } from 'react';
+import type { Alert } from '@tocsin/api/live-events';
+import { isUntilResolved } from '@tocsin/api/silences';
+import { integrationName } from '@tocsin/api/timeline';
+import { memo, type ReactNode, useMemo } from 'react';
 import { acknowledge } from '../../acknowledging/acknowledging';
 import { alertAddress } from '../../browser/address';
 import { CopyLinkIcon } from '../../components/copy-text-button';
 import { AcknowledgeIcon, ChevronIcon, DoubtIcon, SuppressedIcon, WarningIcon } from '../../components/icons';
-import { LabelList } from '../../components/label-list';
 import { addressWith } from '../../filter/filter-params';
-import type { Term } from '../../filter/term';
 import { useLastPushed } from '../../graph/metrics.client';
-import { type AlertClass, byUrgency, classOf, doubtOf, labelOf } from '../../live/alert-properties';
-import { proposalForAlert, proposalForGroup, type SilenceProposal } from '../../silencing/silence-proposal';
-import { TimeFromNow } from '../../time/times';
+import { classOf, doubtOf, type SuppressedBy } from '../../live/alert-properties';
+import { useShown } from '../../live/use-live';
+import { ClockTime, TimeFromNow } from '../../time/times';
 import classes from './alert-rows.module.css';
-import { commonLabels, type Placement, type Section, titleOf } from './sections';
+import { breakName, type RowText, type RowTexts, withinGroup } from './row-text';
+import { isWatchdog, type Row, type Section, targetOf } from './sections';
+import { useSwipe } from './use-swipe';
 
-interface HeaderRowProps {
-  readonly section: Section;
-  readonly isExpanded: boolean;
-  readonly onToggle: (section: Section) => void;
+/** A narrower list has no room for the columns of states and buttons, px. */
+export const WIDE = 704;
+
+export interface RowActions {
+  readonly onPress: (row: Row) => void;
+  readonly onSilence: (row: Row) => void;
 }
 
-/** The header of a section: its labels, receivers and number of alerts. */
-export const HeaderRow = memo(function HeaderRow({ section, isExpanded, onToggle }: HeaderRowProps) {
-  const { labels, receivers, mutedBy, counts, acknowledgement, oldestMs } = section;
-  const title = titleOf(section);
-  const doubts = section.alerts.flatMap((alert) => doubtOf(alert) ?? []);
-  return (
-    <button
-      type="button"
-      className={classes.header}
-      data-severity={section.class}
-      data-main
-      aria-expanded={isExpanded}
-      onClick={() => onToggle(section)}
-    >
-      <span className={classes.chevron} data-open={isExpanded || undefined}>
-        <ChevronIcon />
-      </span>
-      <span className={classes.heading}>
-        {title !== '' && <strong className={classes.title}>{title}</strong>}
-        <span className={classes.labels}>
-          {Object.keys(labels).length === 0 && <span className={classes.note}>All alerts</span>}
-          <LabelList labels={labels} without={title === '' ? [] : ['alertname']} />
-          <span className={classes.commonLabels}>
-            <LabelList labels={commonLabels(section)} />
-          </span>
-        </span>
-      </span>
-      <FailedMark groups={[...section.failed.values()]} isUndelivered={false} />
-      {doubts.length > 0 && (
-        <DoubtMark
-          text={doubts.length < section.alerts.length ? `no data for ${doubts.length}` : 'no data'}
-          title={`In doubt: ${doubts[0]}`}
-        />
-      )}
-      {acknowledgement !== null && <AcknowledgedMark acknowledgement={acknowledgement} />}
-      {mutedBy.length > 0 && (
-        <span className={classes.muted} title={`Muted: ${mutedBy.join(', ')}`}>
-          <SuppressedIcon />
-          <span>muted: {mutedBy.join(', ')}</span>
-        </span>
-      )}
-      <span className={classes.receivers} title="Receivers">
-        {receivers.join(', ')}
-      </span>
-      <SeverityCounts counts={counts} />
-      <span className={classes.age}>
-        <TimeFromNow ms={oldestMs} />
-      </span>
-    </button>
-  );
-});
-
-/** Marks what has a notification that failed or is retried. Nothing if `groups` is empty. */
-function FailedMark({ groups, isUndelivered }: { groups: readonly Group[]; isUndelivered: boolean }) {
-  if (groups.length === 0) return null;
-  const failed = groups.flatMap((group) => group.failed ?? []);
-  const retrying = groups.flatMap((group) => group.retrying ?? []);
-  const titles = [
-    failed.length > 0 ? `Notification failed: ${failed.join(', ')}` : '',
-    retrying.length > 0 ? `Not delivered yet: ${retrying.join(', ')}` : '',
-  ];
-  const text = failed.length > 0 ? 'notification failed' : 'not delivered yet';
-  return (
-    <span className={classes.failed} title={titles.filter(Boolean).join('\n')}>
-      <WarningIcon />
-      <span>{isUndelivered ? 'nobody notified' : text}</span>
-    </span>
-  );
-}
-
-/** Marks what may no longer be true, because its data is missing or old. */
-function DoubtMark({ text, title }: { text: string; title: string }) {
-  return (
-    <span className={classes.doubt} title={title}>
-      <DoubtIcon />
-      <span>{text}</span>
-    </span>
-  );
-}
-
-function isSame({ by, at, note }: Acknowledgement, other: Acknowledgement | null): boolean {
-  return other?.by === by && other.at === at && other.note === note;
-}
-
-/** `acknowledged by bob, 12m ago`. */
-function AcknowledgedMark({ acknowledgement: { by, at, note } }: { acknowledgement: Acknowledgement }) {
-  return (
-    <span className={classes.acknowledged} title={note}>
-      <AcknowledgeIcon />
-      <span>
-        <span className={classes.detail}>acknowledged by </span>
-        {by}
-        <span className={classes.detail}>
-          , <TimeFromNow ms={at} /> ago
-        </span>
-      </span>
-    </span>
-  );
-}
-
-interface AlertRowProps {
-  readonly alert: Alert;
-  readonly section: Section;
-  readonly placement: Placement;
+interface Props extends RowActions {
+  readonly row: Row;
+  readonly texts: RowTexts;
+  /** Of the list, px. */
+  readonly width: number;
+  /** Whether its alert is in the panel. */
   readonly isOpen: boolean;
-  readonly onOpen: (alert: Alert) => void;
 }
 
-/** One alert, without the labels that its header already shows. */
-export const AlertRow = memo(function AlertRow({ alert, section, placement, isOpen, onOpen }: AlertRowProps) {
-  const { labels, annotations, startsAt } = alert;
-  const isStandalone = placement !== 'below header';
-  const inactivity = section.inactive.get(alert.fingerprint) ?? null;
-  const hidden = placement === 'instead of header' ? [] : Object.keys(section.labels);
-  if (!isStandalone) hidden.push(...Object.keys(commonLabels(section)));
-  const name = hidden.includes('alertname') ? '' : labelOf(labels, 'alertname');
-  const summary = ['summary', 'message', 'title', 'description'].map((key) => labelOf(annotations, key)).find(Boolean);
-  const doubt = doubtOf(alert);
-  const lastPushed = useLastPushed(labels);
+/** An alert or a group, in two lines. */
+export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPress, onSilence }: Props) {
+  const { section, alert, isExpanded, isInside } = row;
+  const isNarrow = width < WIDE;
+  const target = targetOf(row);
+  const inactivity = alert ? (section.inactive.get(alert.fingerprint) ?? null) : section.inactivity;
+  const severity = alert ? classOf(alert, inactivity) : section.class;
+  const isTaken = inactivity !== null && typeof inactivity !== 'string';
+  const { text, label } = useMemo(() => textsOf(row, texts), [row, texts]);
+  const { offset, handlers } = useSwipe(() => target.groups.length > 0 && acknowledge(target));
+  // On a phone, only an open group has buttons: an alert has them in its panel.
+  const hasButtons = !isNarrow || isExpanded;
+  const room = width - (isNarrow ? (hasButtons ? 170 : 84) : 430);
+  const place = text.places.join(' · ');
+  const [name, restOfName] = breakName(text.name, (part) => widthOf(part, 600) <= room);
+  const isPlaceBelow = restOfName !== '' || widthOf(name, 600) + widthOf(` · ${place}`, 400) > room;
+  const states = <States section={section} alerts={target.alerts} inactivity={inactivity} />;
   return (
-    <button
-      type="button"
-      className={classes.alert}
-      data-severity={classOf(alert, inactivity)}
-      data-main
-      data-standalone={isStandalone || undefined}
-      aria-current={isOpen || undefined}
-      onClick={() => onOpen(alert)}
-    >
-      <span className={classes.text}>
-        <span className={classes.line}>
-          {name !== '' && <strong className={classes.title}>{name}</strong>}
-          <LabelList labels={labels} without={[...hidden, 'alertname']} />
+    <div className={classes.row} data-swiped={offset === 0 ? undefined : offset > 0 ? 'right' : 'left'}>
+      <button
+        type="button"
+        className={classes.main}
+        style={{ translate: offset }}
+        data-main
+        data-severity={isWatchdog(section) ? 'suppressed' : severity}
+        data-inside={isInside || undefined}
+        aria-expanded={alert ? undefined : isExpanded}
+        aria-current={isOpen || undefined}
+        onClick={() => onPress(row)}
+        {...handlers}
+      >
+        <span className={classes.chevron}>{!alert && <ChevronIcon />}</span>
+        <span className={classes.title}>
+          <strong>{name}</strong>
+          {!isPlaceBelow && place !== '' && ` · ${place}`}
         </span>
-        {summary !== undefined && <span className={classes.summary}>{summary}</span>}
-      </span>
-      <FailedMark
-        groups={alert.groups.flatMap((id) => section.failed.get(id) ?? [])}
-        isUndelivered={alert.undelivered === true}
-      />
-      {doubt !== undefined ? (
-        <DoubtMark text="no data" title={`In doubt: ${doubt}`} />
-      ) : (
-        lastPushed !== null && <DoubtMark text={lastPushed} title={`Its metrics were ${lastPushed}`} />
-      )}
-      {typeof inactivity === 'string' ? (
-        <span className={classes.suppression}>
-          <SuppressedIcon />
-          {inactivity}
+        <span className={classes.what}>
+          <span className={classes.affected}>
+            {restOfName !== '' && <strong>{restOfName}</strong>}
+            {isNarrow && states}
+            {isPlaceBelow && place !== '' && <span>{place}</span>}
+            {text.affected.length > 0 && <span>{text.affected.join(' · ')}</span>}
+          </span>
+          <span className={classes.summary}>{isWatchdog(section) ? 'Always fires, as it should.' : text.summary}</span>
         </span>
-      ) : (
-        // The header says it for all alerts below.
-        inactivity !== null &&
-        (isStandalone || !isSame(inactivity, section.acknowledgement)) && (
-          <AcknowledgedMark acknowledgement={inactivity} />
-        )
+        {!isNarrow && <span className={classes.states}>{states}</span>}
+        {!alert && (
+          <span className={classes.count} data-severity={severity}>
+            {section.alerts.length}
+            <VisuallyHidden> alerts</VisuallyHidden>
+          </span>
+        )}
+        <span className={classes.age}>
+          <TimeFromNow ms={alert?.startsAt ?? section.oldestMs} isShort />
+        </span>
+        {inactivity === null && severity !== 'none' && <VisuallyHidden>{severity}</VisuallyHidden>}
+      </button>
+      {hasButtons && (
+        <span className={classes.actions}>
+          {target.groups.length > 0 && (
+            <ActionIcon
+              data-taken={isTaken || undefined}
+              aria-label={isTaken ? `Change acknowledgement of ${label}` : `Acknowledge ${label}`}
+              title={isTaken ? 'Change acknowledgement' : 'Acknowledge'}
+              onClick={() => acknowledge(target)}
+            >
+              <AcknowledgeIcon />
+            </ActionIcon>
+          )}
+          <ActionIcon aria-label={`Silence ${label}`} title="Silence (s)" onClick={() => onSilence(row)}>
+            <SuppressedIcon />
+          </ActionIcon>
+          {!isNarrow && (
+            <CopyLinkIcon
+              address={alert ? alertAddress(alert.fingerprint) : addressWith('alerts', section.labels)}
+              label={`Copy link to ${label}`}
+            />
+          )}
+        </span>
       )}
-      {isStandalone && <span className={classes.receivers}>{section.receivers.join(', ')}</span>}
-      <span className={classes.age}>
-        <TimeFromNow ms={startsAt} />
-      </span>
-    </button>
+    </div>
   );
 });
 
-const words = {
-  critical: 'critical',
-  warning: 'warning',
-  none: 'other',
-  info: 'info',
-  acknowledged: 'acknowledged',
-  suppressed: 'suppressed',
-} as const satisfies Record<AlertClass, string>;
-
-/** Coloured numbers of alerts. Screen readers also get the severity. */
-function SeverityCounts({ counts }: { counts: Readonly<Record<AlertClass, number>> }) {
-  return (
-    <span className={classes.counts}>
-      {byUrgency
-        .filter((severity) => counts[severity] > 0)
-        .map((severity) => (
-          <span
-            key={severity}
-            className={classes.count}
-            data-severity={severity}
-            title={`${counts[severity]} ${words[severity]}`}
-          >
-            {counts[severity]}
-            <VisuallyHidden> {words[severity]}</VisuallyHidden>
-          </span>
-        ))}
-    </span>
-  );
+/** `label` names the row in its buttons, so that screen readers can tell them apart. */
+function textsOf({ section, alert, isInside }: Row, texts: RowTexts): { text: RowText; label: string } {
+  const full = alert ? texts.ofAlert(alert, section.labels) : texts.ofGroup(section);
+  const text = isInside ? withinGroup(full, texts.ofGroup(section)) : full;
+  const details = alert ? full.affected : [section.labels['severity']];
+  const label = [full.name, ...full.places, ...details].filter(Boolean).join(', ') || 'all alerts';
+  if (text.name !== '') return { text, label };
+  // The labels of the group may be those that all alerts share.
+  const [name = Object.values(section.labels).find(Boolean) ?? (alert ? 'Alert' : 'All alerts'), ...places] =
+    text.places;
+  return { text: { ...text, name, places }, label };
 }
 
-/** Buttons at the end of a group's row. */
-export function SectionActions({ section, onSilence }: { section: Section; onSilence: (section: Section) => void }) {
-  const { alerts, labels, acknowledgement } = section;
-  const groups = groupsOfSection(section);
-  const [only] = alerts.length === 1 ? alerts : [];
-  const name = titleOf(only ?? section) || 'this group';
-  const address = only === undefined ? addressWith('alerts', labels) : alertAddress(only.fingerprint);
+const ruler = document.createElement('canvas').getContext('2d')!;
+const { fontFamily } = getComputedStyle(document.body);
+const NAME_SIZE = 0.9375 * parseFloat(getComputedStyle(document.documentElement).fontSize);
+
+/** Of a text in the first line, px. Asking the page itself would lay it out again for each row. */
+function widthOf(text: string, weight: number): number {
+  ruler.font = `${weight} ${NAME_SIZE}px ${fontFamily}`;
+  return ruler.measureText(text).width;
+}
+
+interface StatesProps {
+  readonly section: Section;
+  readonly alerts: readonly Alert[];
+  readonly inactivity: Acknowledgement | SuppressedBy | null;
+}
+
+/** Only what is not usual: a failed notification, missing data, who has the alerts, or why nobody is notified. */
+function States({ section, alerts, inactivity }: StatesProps) {
+  const [first] = alerts as [Alert];
+  const groups = [...section.failed.values()].filter(({ id }) => alerts.length > 1 || first.groups.includes(id));
+  const failed = groups.flatMap((group) => group.failed ?? []);
+  const unreached = new Set(failed.map((key) => integrationName(key).receiver));
+  const failure = failed.length > 0 ? `${[...unreached].join(', ')} not reached` : 'not delivered yet';
+  const doubts = alerts.flatMap((alert) => doubtOf(alert) ?? []);
+  const lastPushed = useLastPushed(first.labels);
+  const taken = alerts.filter(({ fingerprint }) => section.inactive.has(fingerprint)).length;
   return (
-    <span className={classes.actions}>
+    <>
       {groups.length > 0 && (
-        <ActionIcon
-          className={acknowledgement === null ? '' : (classes.taken ?? '')}
-          aria-label={acknowledgement === null ? `Acknowledge ${name}` : `Change acknowledgement of ${name}`}
-          title={acknowledgement === null ? 'Acknowledge' : 'Change acknowledgement'}
-          onClick={() => acknowledge({ groups, alerts })}
-        >
-          <AcknowledgeIcon />
-        </ActionIcon>
+        <State kind="failed" title={[...failed, ...groups.flatMap((group) => group.retrying ?? [])].join(', ')}>
+          {alerts.every(({ undelivered }) => undelivered) ? 'nobody notified' : failure}
+        </State>
       )}
-      <ActionIcon aria-label={`Silence ${name}`} title="Silence (s)" onClick={() => onSilence(section)}>
-        <SuppressedIcon />
-      </ActionIcon>
-      <CopyLinkIcon address={address} label={`Copy link to ${name}`} />
+      {doubts.length > 0 && (
+        <State kind="doubt" title={`In doubt: ${doubts[0]}`}>
+          {doubts.length < alerts.length ? `no data for ${doubts.length}` : 'no data'}
+        </State>
+      )}
+      {doubts.length === 0 && alerts.length === 1 && lastPushed !== null && <State kind="doubt">{lastPushed}</State>}
+      {inactivity === null && taken > 0 && <span className="dimmed">{alerts.length - taken} active</span>}
+      {typeof inactivity === 'string' && (
+        <State kind="suppressed" title={section.mutedBy.join(', ')}>
+          {inactivity === 'silenced' ? <Silenced alert={first} /> : inactivity}
+        </State>
+      )}
+      {inactivity !== null && typeof inactivity !== 'string' && (
+        <State kind="acknowledged" title={inactivity.note}>
+          <span className={classes.detail}>acknowledged by </span>
+          {inactivity.by}
+        </State>
+      )}
+    </>
+  );
+}
+
+const icons = { failed: WarningIcon, doubt: DoubtIcon, suppressed: SuppressedIcon, acknowledged: AcknowledgeIcon };
+
+function State({
+  kind,
+  title,
+  children,
+}: {
+  kind: keyof typeof icons;
+  title?: string | undefined;
+  children: ReactNode;
+}) {
+  const Icon = icons[kind];
+  return (
+    <span className={classes.state} data-kind={kind} title={title}>
+      <Icon />
+      {children}
     </span>
   );
 }
 
-/** A group of one alert is silenced as that alert. `terms`: the filter that the section's alerts match. */
-export function proposalForSection(section: Section, terms: readonly Term[]): SilenceProposal {
-  const [only] = section.alerts.length === 1 ? section.alerts : [];
-  if (only !== undefined) return proposalForAlert(only.labels);
-  return proposalForGroup(section.labels, commonLabels(section), terms);
-}
-
-/** IDs of the notification groups that are acknowledged with the section. Alerts with a common label can be in many groups, with
- *  other alerts, so only those of a single alert count then. */
-export function groupsOfSection({ groups, alerts }: Pick<Section, 'groups' | 'alerts'>): readonly string[] {
-  const [only] = alerts.length === 1 ? alerts : [];
-  return groups.length > 0 ? groups : (only?.groups ?? []);
+function Silenced({ alert: { silencedBy = [] } }: { alert: Alert }) {
+  const { silences } = useShown();
+  const known = silencedBy.flatMap((id) => silences.get(id) ?? []);
+  if (known.length === 0) return 'silenced';
+  const endMs = Math.max(...known.map(({ endsAt }) => Date.parse(endsAt)));
+  return (
+    <>
+      <span className={classes.detail}>silenced</span> until{' '}
+      {known.some(isUntilResolved) ? 'resolved' : <ClockTime ms={endMs} />}
+    </>
+  );
 }

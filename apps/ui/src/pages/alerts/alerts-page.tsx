@@ -1,27 +1,34 @@
-import { Button } from '@mantine/core';
+import { Button, Modal } from '@mantine/core';
+import { useMediaQuery } from '@mantine/hooks';
 import type { Alert } from '@tocsin/api/live-events';
+import type { Labels } from '@tocsin/labels/label-set';
 import { useMemo, useRef, useState } from 'react';
 import { openAcknowledgeDialog } from '../../acknowledging/acknowledging';
 import { param, type Params, withParams } from '../../browser/address';
 import { closeOver, navigate, openOver, useAddress } from '../../browser/use-address';
 import { useKeys } from '../../browser/use-keys';
-import { AcknowledgeIcon, SuppressedIcon } from '../../components/icons';
 import { PageTitle } from '../../components/page-layout';
 import { EmptyState, LoadError, Loading } from '../../components/states';
+import { plural } from '../../components/texts';
 import { FilterBar } from '../../filter/filter-bar';
 import { withTerms } from '../../filter/filter-params';
 import { equalTerm, isOnLabel, isOnReceiver, type Term, termText } from '../../filter/term';
 import { HistoryList, useNotifiedAlerts } from '../../history/history-list';
+import { commonLabels } from '../../live/alert-properties';
 import { live, setPaused, useIsPaused, useLive, useShown } from '../../live/use-live';
 import { SilenceDialog } from '../../silencing/silence-dialog';
-import { proposalForAlert, proposalForFilter, type SilenceProposal } from '../../silencing/silence-proposal';
-import { AlertColumns, AlertList, focusAlert, focusedRow } from './alert-list';
+import {
+  proposalForAlert,
+  proposalForFilter,
+  proposalForGroup,
+  type SilenceProposal,
+} from '../../silencing/silence-proposal';
+import { AlertColumns, AlertList, focusAlert, focusedRow, type ListParts } from './alert-list';
 import { AlertPanel, scrollToNotifications } from './alert-panel';
-import { groupsOfSection, proposalForSection } from './alert-rows';
 import classes from './alerts-page.module.css';
 import { type AlertsView, parseView } from './alerts-view';
-import { type Expansion, listRows, type Section, sortAlerts, withNewSections, withToggled } from './sections';
-import { Facets, Toolbar } from './toolbar';
+import { type Expansion, listRows, type Row, type Section, sortAlerts, withNewSections, withToggled } from './sections';
+import { Arrangement, Counts, CriticalCount, Facets, SavedViews } from './toolbar';
 import { useFilteredAlerts } from './use-filtered-alerts';
 
 /** `#/alerts`: all firing alerts, and a panel with one of them. */
@@ -46,7 +53,8 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
   const { alertById } = useShown();
   const isPaused = useIsPaused();
   const input = useRef<HTMLInputElement>(null);
-  const [areFacetsOpen, setFacetsOpen] = useState(false);
+  const isSmall = useMediaQuery('(max-width: 55em)', false, { getInitialValueInEffect: false });
+  const [areFiltersOpen, setFiltersOpen] = useState(false);
   const [silencing, setSilencing] = useState<SilenceProposal | null>(null);
   const { terms, grouping, sorting, columnLabel, openAlert } = view;
   const found = useFilteredAlerts(view);
@@ -56,7 +64,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
   const expansion = withNewSections(lastExpansion, filter, sections);
   if (expansion !== lastExpansion) setExpansion(expansion);
   const rows = useMemo(
-    () => listRows(sections, sorting, grouping.kind === 'none', expansion),
+    () => listRows(sections, sorting, grouping.kind === 'none' ? null : expansion),
     [sections, sorting, grouping, expansion],
   );
 
@@ -77,111 +85,132 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
   const filterBy = (term: Term): void => {
     const isNew = terms.every((other) => termText(other) !== termText(term));
     // On phones the panel covers the list, so nothing would seem to happen.
-    const rest = matchMedia('(max-width: 55em)').matches ? withParams(params, { alert: '', why: '' }) : params;
+    const rest = isSmall ? withParams(params, { alert: '', why: '' }) : params;
     setParams(withTerms(rest, isNew ? [...terms, term] : terms));
   };
-  /** The alert or group of the focused row, otherwise the open alert. */
-  const focused = (): { readonly section?: Section | undefined; readonly alert?: Alert | undefined } => {
+  const silence = ({ section, alert }: Pick<Row, 'section' | 'alert'>): void => {
+    const common = (): Labels => commonLabels(section.alerts.map(({ labels }) => labels));
+    setSilencing(alert ? proposalForAlert(alert.labels) : proposalForGroup(section.labels, common(), terms));
+  };
+  /** Acts on the group or alert of the focused row, otherwise on the open alert. */
+  const onFocused = (ofGroup: (section: Section) => void, ofAlert: (alert: Alert) => void) => (): void => {
     const row = focusedRow();
-    if (row?.alert === null) return { section: sections.find(({ key }) => key === row.section) };
-    return { alert: alertById.get(row?.alert ?? openAlert) };
+    const section = row?.alert === null ? sections.find(({ key }) => key === row.section) : undefined;
+    const alert = alertById.get(row?.alert ?? openAlert);
+    if (section !== undefined) ofGroup(section);
+    else if (alert !== undefined) ofAlert(alert);
   };
-  const silenceFocused = (): void => {
-    const { section, alert } = focused();
-    if (section !== undefined) setSilencing(proposalForSection(section, terms));
-    else if (alert !== undefined) setSilencing(proposalForAlert(alert.labels));
-  };
-  const acknowledgeFocused = (): void => {
-    const { section, alert } = focused();
-    const groups = section === undefined ? (alert?.groups ?? []) : groupsOfSection(section);
-    const shown = section?.alerts ?? (alert === undefined ? [] : [alert]);
-    if (groups.length > 0) openAcknowledgeDialog({ groups, alerts: shown });
-  };
-  const filtered = proposalForFilter(terms);
+  const explain = ({ fingerprint }: Alert): void =>
+    fingerprint === openAlert ? scrollToNotifications() : setOpenAlert(fingerprint, '1');
 
   useKeys({
-    '/': () => input.current?.focus(),
+    '/': () => (isSmall ? setFiltersOpen(true) : input.current?.focus()),
     p: () => setPaused(!isPaused),
-    a: acknowledgeFocused,
-    s: silenceFocused,
-    w: () => {
-      const { section, alert: one } = focused();
-      // A group is answered for by its most urgent alert.
-      const alert = section === undefined ? one?.fingerprint : sortAlerts(section, sorting)[0]?.fingerprint;
-      if (alert === undefined) return;
-      if (alert === openAlert) scrollToNotifications();
-      else setOpenAlert(alert, '1');
-    },
+    a: onFocused(
+      (section) => section.groups.length > 0 && openAcknowledgeDialog(section),
+      (alert) => openAcknowledgeDialog({ groups: alert.groups, alerts: [alert] }),
+    ),
+    s: onFocused(
+      (section) => silence({ section, alert: null }),
+      ({ labels }) => setSilencing(proposalForAlert(labels)),
+    ),
+    // A group is answered for by its most urgent alert.
+    w: onFocused((section) => explain(sortAlerts(section, sorting)[0]!), explain),
     Escape: closePanel,
   });
 
+  const list: ListParts = {
+    texts: found.texts,
+    openAlert,
+    onSilence: silence,
+    onPress: ({ section, alert }) => {
+      if (alert === null) setExpansion((before) => withToggled(before, section.key));
+      else if (alert.fingerprint === openAlert) closePanel();
+      else setOpenAlert(alert.fingerprint);
+    },
+  };
+  const filtered = proposalForFilter(terms);
+  const acknowledgeAll = (): void => {
+    setFiltersOpen(false);
+    // The dialog says how many groups that are.
+    openAcknowledgeDialog({ groups: [...new Set(alerts.flatMap(({ groups }) => groups))], alerts });
+  };
+  const silenceAll = (): void => {
+    setFiltersOpen(false);
+    setSilencing(filtered);
+  };
+  const controls = (
+    <div className={classes.controls}>
+      <FilterBar terms={terms} onChange={setTerms} inputRef={input} label="Filter alerts" errors={view.errors} />
+      {terms.length > 0 && alerts.length > 0 && (
+        <Button variant="default" aria-label="Acknowledge the alerts that match the filter" onClick={acknowledgeAll}>
+          Acknowledge
+        </Button>
+      )}
+      {filtered !== null && alerts.length > 0 && (
+        <Button variant="default" aria-label="Silence the alerts that match the filter" onClick={silenceAll}>
+          Silence
+        </Button>
+      )}
+      <Arrangement params={params} view={view} found={found} onChange={setParams} />
+      <SavedViews params={params} onChange={setParams} />
+    </div>
+  );
+  const facetList = <Facets facets={facets} terms={terms} onChange={setTerms} />;
+
   return (
     <div className={classes.page} data-has-panel={openAlert !== '' || undefined}>
-      <PageTitle>Alerts</PageTitle>
-      <aside className={classes.facets} data-open={areFacetsOpen || undefined} aria-label="Filters">
-        <Facets facets={facets} terms={terms} onChange={setTerms} />
-      </aside>
-      <div className={classes.main}>
-        <div className={classes.filter}>
-          <FilterBar terms={terms} onChange={setTerms} inputRef={input} label="Filter alerts" errors={view.errors} />
-          {terms.length > 0 && alerts.length > 0 && (
-            <Button
-              className={classes.action ?? ''}
-              variant="default"
-              size="sm"
-              aria-label="Acknowledge the alerts that match the filter"
-              // The dialog says how many groups that are.
-              onClick={() => openAcknowledgeDialog({ groups: groupsOfAlerts(alerts), alerts })}
-            >
-              <AcknowledgeIcon />
-              <span className={classes.actionWord}>&nbsp;Acknowledge</span>
+      {!isSmall && (
+        <aside className={classes.facets} aria-label="Filters">
+          {facetList}
+        </aside>
+      )}
+      <div className={classes.main} inert={isSmall && openAlert !== ''}>
+        {isSmall ? (
+          <header className={classes.head}>
+            <h1>Alerts</h1>
+            <CriticalCount found={found} />
+            <Button variant={terms.length > 0 ? 'filled' : 'default'} h={44} onClick={() => setFiltersOpen(true)}>
+              Filters{terms.length > 0 && ` (${terms.length})`}
             </Button>
-          )}
-          {filtered !== null && alerts.length > 0 && (
-            <Button
-              className={classes.action ?? ''}
-              variant="default"
-              size="sm"
-              aria-label="Silence the alerts that match the filter"
-              onClick={() => setSilencing(filtered)}
-            >
-              <SuppressedIcon />
-              <span className={classes.actionWord}>&nbsp;Silence</span>
-            </Button>
-          )}
-          <Button
-            className={classes.facetsButton ?? ''}
-            variant="default"
-            size="sm"
-            aria-expanded={areFacetsOpen}
-            onClick={() => setFacetsOpen(!areFacetsOpen)}
-          >
-            Filters
-          </Button>
+            {view.errors.length > 0 && <p className="error">{view.errors.join(' ')}</p>}
+          </header>
+        ) : (
+          <>
+            <PageTitle>Alerts</PageTitle>
+            {controls}
+          </>
+        )}
+        <div className={classes.counts}>
+          {!isSmall && <CriticalCount found={found} />}
+          <Counts params={params} view={view} found={found} />
         </div>
-        <Toolbar params={params} view={view} found={found} onChange={setParams} />
         {alerts.length === 0 ? (
           <NoAlerts terms={terms} onClearFilter={() => setTerms([])} />
         ) : columnLabel !== '' ? (
-          <AlertColumns
-            label={columnLabel}
-            alerts={alerts}
-            groups={found.groups}
-            sorting={sorting}
-            onOpen={({ fingerprint }) => setOpenAlert(fingerprint)}
-            openAlert={openAlert}
-          />
+          <AlertColumns label={columnLabel} alerts={alerts} groups={found.groups} sorting={sorting} {...list} />
         ) : (
-          <AlertList
-            label="Alerts"
-            rows={rows}
-            openAlert={openAlert}
-            onSilence={(section) => setSilencing(proposalForSection(section, terms))}
-            onOpen={({ fingerprint }) => (fingerprint === openAlert ? closePanel() : setOpenAlert(fingerprint))}
-            onToggle={({ key }) => setExpansion((before) => withToggled(before, key))}
-          />
+          <AlertList label="Alerts" rows={rows} {...list} />
         )}
       </div>
+      <Modal
+        opened={isSmall && areFiltersOpen}
+        title="Filters"
+        size="100%"
+        classNames={{ inner: classes.sheet ?? '' }}
+        onClose={() => setFiltersOpen(false)}
+      >
+        {controls}
+        {facetList}
+        <footer>
+          <Button variant="default" onClick={() => setTerms([])}>
+            Clear
+          </Button>
+          <Button onClick={() => setFiltersOpen(false)}>
+            Show {alerts.length} {plural(alerts.length, 'alert')}
+          </Button>
+        </footer>
+      </Modal>
       {openAlert !== '' && (
         <AlertPanel
           key={openAlert}
@@ -202,10 +231,6 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
       )}
     </div>
   );
-}
-
-function groupsOfAlerts(alerts: readonly Alert[]): readonly string[] {
-  return [...new Set(alerts.flatMap(({ groups }) => groups))];
 }
 
 /** Also shows past alerts that match, because links in notifications lead here when all alerts have resolved. */

@@ -22,8 +22,6 @@ export interface Section {
   readonly labels: Labels;
   /** IDs of its notification groups. Empty unless sections are notification groups. */
   readonly groups: readonly string[];
-  /** Empty unless sections are notification groups. */
-  readonly receivers: readonly string[];
   /** Time intervals that mute all notifications of the section, as in `Group`. */
   readonly mutedBy: readonly string[];
   /** Its notification groups with a notification that failed or is retried, by ID. */
@@ -32,11 +30,10 @@ export interface Section {
   readonly alerts: readonly Alert[];
   /** The most urgent one of its alerts. */
   readonly class: AlertClass;
-  readonly counts: Readonly<Record<AlertClass, number>>;
   /** The alerts that are not active, by fingerprint. */
   readonly inactive: ReadonlyMap<string, Acknowledgement | SuppressedBy>;
-  /** The latest one. Null while an alert is active. */
-  readonly acknowledgement: Acknowledgement | null;
+  /** The latest acknowledgement, or why the first alert is suppressed. Null while an alert is active. */
+  readonly inactivity: Acknowledgement | SuppressedBy | null;
   /** Starts of its newest and its oldest alert. */
   readonly newestMs: number;
   readonly oldestMs: number;
@@ -59,7 +56,6 @@ interface SectionDraft {
   readonly key: string;
   readonly labels: Labels;
   readonly groups: string[];
-  readonly receivers: string[];
   /** Empty as soon as one of its groups is not muted. */
   mutedBy: readonly string[];
   readonly failed: Map<string, Group>;
@@ -73,13 +69,12 @@ function groupByNotification(alerts: readonly Alert[], groups: ReadonlyMap<strin
   const draftOf = (id: string): SectionDraft => {
     let draft = byGroup.get(id);
     if (draft !== undefined) return draft;
-    const { labels, receiver, mutedBy = [] } = groups.get(id) ?? { labels: {}, receiver: '' };
+    const { labels, mutedBy = [] } = groups.get(id) ?? { labels: {} };
     const key = JSON.stringify(Object.entries(labels).sort());
     draft = byLabels.get(key);
-    const receivers = receiver === '' ? [] : [receiver];
     if (draft === undefined)
-      byLabels.set(key, (draft = { key, labels, groups: [id], receivers, mutedBy, failed: new Map(), alerts: [] }));
-    else mergeInto(draft, { groups: [id], receivers, mutedBy, failed: new Map() });
+      byLabels.set(key, (draft = { key, labels, groups: [id], mutedBy, failed: new Map(), alerts: [] }));
+    else mergeInto(draft, { groups: [id], mutedBy, failed: new Map() });
     addFailures(draft, [id], groups);
     byGroup.set(id, draft);
     return draft;
@@ -107,13 +102,9 @@ function mergeSameAlerts(drafts: readonly SectionDraft[]): SectionDraft[] {
   return [...merged.values()].flat();
 }
 
-function mergeInto(
-  draft: SectionDraft,
-  { groups, receivers, mutedBy, failed }: Pick<SectionDraft, 'groups' | 'receivers' | 'mutedBy' | 'failed'>,
-): void {
+function mergeInto(draft: SectionDraft, { groups, mutedBy, failed }: Omit<SectionDraft, 'key' | 'labels' | 'alerts'>) {
   draft.groups.push(...groups);
   for (const [id, group] of failed) draft.failed.set(id, group);
-  draft.receivers.push(...receivers.filter((receiver) => !draft.receivers.includes(receiver)));
   if (mutedBy.length === 0) draft.mutedBy = [];
 }
 
@@ -136,7 +127,7 @@ function groupByLabels(
     let draft = drafts.get(key);
     if (draft === undefined) {
       const labels = Object.fromEntries(pairs);
-      drafts.set(key, (draft = { key, labels, groups: [], receivers: [], mutedBy: [], failed: new Map(), alerts: [] }));
+      drafts.set(key, (draft = { key, labels, groups: [], mutedBy: [], failed: new Map(), alerts: [] }));
     }
     draft.alerts.push(alert);
     addFailures(draft, alert.groups, groups);
@@ -145,12 +136,12 @@ function groupByLabels(
 }
 
 function completeSection(draft: SectionDraft, groups: ReadonlyMap<string, Group>): Section {
-  const counts = { critical: 0, warning: 0, info: 0, none: 0, acknowledged: 0, suppressed: 0 };
+  const classes = new Set<AlertClass>();
   const inactive = new Map<string, Acknowledgement | SuppressedBy>();
   let [newestMs, oldestMs] = [0, Infinity];
   for (const alert of draft.alerts) {
     const inactivity = inactivityOf(alert, groups, draft.groups.length > 0 ? draft.groups : alert.groups);
-    counts[classOf(alert, inactivity)]++;
+    classes.add(classOf(alert, inactivity));
     if (inactivity !== null) inactive.set(alert.fingerprint, inactivity);
     newestMs = Math.max(newestMs, alert.startsAt);
     oldestMs = Math.min(oldestMs, alert.startsAt);
@@ -159,10 +150,9 @@ function completeSection(draft: SectionDraft, groups: ReadonlyMap<string, Group>
   const acknowledgements = [...inactive.values()].filter((one) => typeof one !== 'string');
   return {
     ...draft,
-    class: byUrgency.find((name) => counts[name] > 0) ?? 'suppressed',
-    counts,
+    class: byUrgency.find((name) => classes.has(name)) ?? 'suppressed',
     inactive,
-    acknowledgement: isActive ? null : latestOf(acknowledgements),
+    inactivity: isActive ? null : (latestOf(acknowledgements) ?? [...inactive.values()][0] ?? null),
     newestMs,
     oldestMs,
   };
@@ -198,6 +188,8 @@ function compareLabels(a: Labels, b: Labels): number {
 function sectionOrder(sorting: Sorting): (a: Section, b: Section) => number {
   const byName = (a: Section, b: Section): number =>
     compareTexts(titleOf(a), titleOf(b)) || compareTexts(a.key, b.key) || (a.key < b.key ? -1 : 1);
+  const rank = (section: Section): number =>
+    isWatchdog(section) ? byUrgency.length : byUrgency.indexOf(section.class);
   switch (sorting) {
     case 'newest':
       return (a, b) => b.newestMs - a.newestMs || byName(a, b);
@@ -208,49 +200,40 @@ function sectionOrder(sorting: Sorting): (a: Section, b: Section) => number {
     case 'name':
       return byName;
     case 'urgent':
-      // By name, not age, within a severity, so that sections keep their place when alerts arrive.
-      return (a, b) => byUrgency.indexOf(a.class) - byUrgency.indexOf(b.class) || byName(a, b);
+      // By their oldest alerts, so that sections keep their place when alerts join them.
+      return (a, b) => rank(a) - rank(b) || b.oldestMs - a.oldestMs || byName(a, b);
   }
 }
 
 /** The `alertname`; '' for sections that are not grouped by it. */
-export function titleOf({ labels }: { readonly labels: Labels }): string {
+function titleOf({ labels }: { readonly labels: Labels }): string {
   return labelOf(labels, 'alertname');
 }
 
-const commonLabelsCache = new WeakMap<Section, Labels>();
-
-/** Labels that all alerts of a section share, besides those it is grouped by. */
-export function commonLabels(section: Section): Labels {
-  let common = commonLabelsCache.get(section);
-  if (common === undefined) commonLabelsCache.set(section, (common = findCommonLabels(section)));
-  return common;
-}
-
-function findCommonLabels({ labels, alerts: [first, ...others] }: Section): Labels {
-  if (first === undefined || others.length === 0) return {};
-  const isCommon = ([name, value]: [string, string]): boolean =>
-    !Object.hasOwn(labels, name) &&
-    others.every((alert) => alert.labels[name] === value && Object.hasOwn(alert.labels, name));
-  return Object.fromEntries(Object.entries(first.labels).filter(isCommon));
+/** The alert that always fires, to show that alerting works. */
+export function isWatchdog({ alerts, failed }: Section): boolean {
+  return alerts.length === 1 && titleOf(alerts[0]!) === 'Watchdog' && failed.size === 0;
 }
 
 /** A row of the alert list. */
-export type Row =
-  | { readonly kind: 'header'; readonly key: string; readonly section: Section; readonly isExpanded: boolean }
-  | {
-      readonly kind: 'alert';
-      readonly key: string;
-      readonly alert: Alert;
-      readonly section: Section;
-      readonly placement: Placement;
-    };
+export interface Row {
+  readonly key: string;
+  readonly section: Section;
+  /** Null: the row is the header of its section. A section of one alert has none. */
+  readonly alert: Alert | null;
+  readonly isExpanded: boolean;
+  /** Whether it is below a header. */
+  readonly isInside: boolean;
+}
 
-/** Where an alert is: below its section's header, instead of it (as the only alert), or in a list without headers. */
-export type Placement = 'below header' | 'instead of header' | 'flat';
+/** The alerts of a row, and the IDs of the notification groups in which they are acknowledged. Alerts with a common label can be in
+ *  many groups, with other alerts, so such a section has none. */
+export function targetOf({ section: { groups, alerts }, alert }: Pick<Row, 'section' | 'alert'>) {
+  return alert === null ? { groups, alerts } : { groups: groups.length > 0 ? groups : alert.groups, alerts: [alert] };
+}
 
-/** With more alerts than this, sections are collapsed at first. */
-const MAX_EXPANDED_ALERTS = 60;
+/** Sections are collapsed at first, unless there is only one, or all rows fit on the screen of a phone. */
+const MAX_EXPANDED_ROWS = 10;
 
 /** Which sections are expanded. */
 export interface Expansion {
@@ -265,7 +248,8 @@ export function withNewSections(before: Expansion, filter: string, sections: rea
   const known = before.filter === filter ? before.isExpanded : new Map<string, boolean>();
   const added = sections.filter(({ key }) => !known.has(key));
   if (before.filter === filter && added.length === 0) return before;
-  const areExpanded = sections.reduce((count, { alerts }) => count + alerts.length, 0) <= MAX_EXPANDED_ALERTS;
+  const rows = sections.reduce((count, { alerts }) => count + alerts.length + Number(alerts.length > 1), 0);
+  const areExpanded = sections.length === 1 || rows <= MAX_EXPANDED_ROWS;
   return { filter, isExpanded: new Map([...known, ...added.map(({ key }) => [key, areExpanded] as const)]) };
 }
 
@@ -273,21 +257,16 @@ export function withToggled({ filter, isExpanded }: Expansion, key: string): Exp
   return { filter, isExpanded: new Map([...isExpanded, [key, isExpanded.get(key) !== true]]) };
 }
 
-/** `expansion` is not needed for a flat list. */
-export function listRows(
-  sections: readonly Section[],
-  sorting: Sorting,
-  isFlat: boolean,
-  expansion?: Expansion,
-): Row[] {
+/** Without `expansion`, the list has no headers. */
+export function listRows(sections: readonly Section[], sorting: Sorting, expansion: Expansion | null): Row[] {
   const rows: Row[] = [];
   for (const section of sections) {
-    const placement = isFlat ? 'flat' : section.alerts.length === 1 ? 'instead of header' : 'below header';
-    const isExpanded = placement !== 'below header' || expansion?.isExpanded.get(section.key) === true;
-    if (placement === 'below header') rows.push({ kind: 'header', key: section.key, section, isExpanded });
-    if (!isExpanded) continue;
+    const hasHeader = expansion !== null && section.alerts.length > 1;
+    const isExpanded = expansion?.isExpanded.get(section.key) === true;
+    if (hasHeader) rows.push({ key: section.key, section, alert: null, isExpanded, isInside: false });
+    if (hasHeader && !isExpanded) continue;
     for (const alert of sortAlerts(section, sorting)) {
-      rows.push({ kind: 'alert', key: `${section.key} ${alert.fingerprint}`, alert, section, placement });
+      rows.push({ key: `${section.key} ${alert.fingerprint}`, section, alert, isExpanded: false, isInside: hasHeader });
     }
   }
   return rows;

@@ -1,14 +1,15 @@
-import { ActionIcon, Button, Menu, NativeSelect, TextInput } from '@mantine/core';
+import { ActionIcon, Button, Menu, NativeSelect, Popover, TextInput } from '@mantine/core';
 import { type FormEvent, useState } from 'react';
 import { formatAddress, type Params, parseAddress, withParams } from '../../browser/address';
 import { readStored, writeStored } from '../../browser/local-storage.client';
 import { CloseIcon } from '../../components/icons';
-import { plural } from '../../components/texts';
+import { LabelList } from '../../components/label-list';
 import { type Facet, selectedValues, withValueToggled } from '../../filter/facets';
 import { withTerms } from '../../filter/filter-params';
 import { equalTerm, type Term } from '../../filter/term';
+import { labelOf } from '../../live/alert-properties';
 import { type AlertsView, groupingParam, type Sorting, sortings } from './alerts-view';
-import classes from './toolbar.module.css';
+import classes from './alerts-page.module.css';
 import type { FilteredAlerts } from './use-filtered-alerts';
 
 interface Props {
@@ -18,48 +19,63 @@ interface Props {
   readonly onChange: (params: Params) => void;
 }
 
-/** Numbers of alerts; grouping, sorting, columns and saved views. */
-export function Toolbar({ params, view, found, onChange }: Props) {
-  const { alerts, sections, facets, active, acknowledged, total } = found;
-  const suppressed = alerts.length - active - acknowledged;
+/** Leads to the critical alerts. Nothing if there are none. */
+export function CriticalCount({ found: { critical } }: Pick<Props, 'found'>) {
+  if (critical.length === 0) return null;
+  const values = [...new Set(critical.map(({ labels }) => labelOf(labels, 'severity')))];
+  const terms = values.reduce<readonly Term[]>((all, value) => withValueToggled(all, 'severity', value, 'only'), []);
+  return (
+    <a className={classes.critical} data-severity="critical" href={formatAddress(['alerts'], withTerms([], terms))}>
+      {critical.length} critical
+    </a>
+  );
+}
+
+/** Numbers of alerts, and the labels that all of them have. */
+export function Counts({ params, view, found }: Omit<Props, 'onChange'>) {
+  const { alerts, active, acknowledged, total, texts } = found;
+  const inactive = Object.entries({ acknowledged, suppressed: alerts.length - active - acknowledged });
+  const others = view.terms.filter((term) => term.kind !== 'matcher' || term.matcher.name !== '@state');
+  const linkTo = (state: string) =>
+    formatAddress(['alerts'], withTerms(params, [...others, equalTerm('@state', state)]));
+  return (
+    <>
+      {/* In a storm, screen readers would read the numbers without end. */}
+      <span role="status" aria-live="off">
+        <strong>{active}</strong>
+        {active === total ? '' : ` of ${total}`} active
+        {inactive
+          .filter(([, count]) => count > 0)
+          .map(([state, count]) => (
+            <span key={state}>
+              {' · '}
+              <a data-state={state} href={linkTo(state)}>
+                {count} {state}
+              </a>
+            </span>
+          ))}
+      </span>
+      <span className={classes.shared} title="Labels that all these alerts have">
+        <LabelList labels={texts.shared} />
+      </span>
+    </>
+  );
+}
+
+/** Grouping, sorting and columns. */
+export function Arrangement({ params, view, found, onChange }: Props) {
   const grouping = groupingParam(view.grouping);
-  const labelNames = facets.map(({ name }) => name).filter((name) => !name.startsWith('@'));
+  const labelNames = found.facets.map(({ name }) => name).filter((name) => !name.startsWith('@'));
   const groupNames = new Set([...labelNames, ...(view.grouping.kind === 'labels' ? [grouping] : [])]);
   const columnNames = new Set([...labelNames, ...(view.columnLabel === '' ? [] : [view.columnLabel])]);
-  const linkTo = (state: string): string => {
-    const others = view.terms.filter((term) => term.kind !== 'matcher' || term.matcher.name !== '@state');
-    return formatAddress(['alerts'], withTerms(params, [...others, equalTerm('@state', state)]));
-  };
   return (
-    <div className={classes.bar}>
-      {/* In a storm, screen readers would read the numbers without end. */}
-      <p className={classes.counts} role="status" aria-live="off">
-        <strong>{active}</strong>
-        {active === total ? '' : ` of ${total}`} active {plural(total, 'alert')}
-        {acknowledged > 0 && (
-          <>
-            {' · '}
-            <a className={classes.acknowledged} href={linkTo('acknowledged')}>
-              {acknowledged} acknowledged
-            </a>
-          </>
-        )}
-        {suppressed > 0 && (
-          <>
-            {' · '}
-            <a className={classes.suppressed} href={linkTo('suppressed')}>
-              {suppressed} suppressed
-            </a>
-          </>
-        )}
-        {view.grouping.kind !== 'none' && view.columnLabel === '' && (
-          <span className={classes.groupCount}>{` · ${sections.length} ${plural(sections.length, 'group')}`}</span>
-        )}
-      </p>
-      <div className={classes.selects}>
+    <Popover position="bottom-end" trapFocus returnFocus>
+      <Popover.Target>
+        <Button variant="default">Group and sort</Button>
+      </Popover.Target>
+      <Popover.Dropdown className={classes.selects ?? ''}>
         <NativeSelect
-          size="xs"
-          aria-label="Group"
+          label="Group"
           value={grouping}
           data={[
             { value: '', label: 'Alert groups (group_by)' },
@@ -69,16 +85,13 @@ export function Toolbar({ params, view, found, onChange }: Props) {
           onChange={(event) => onChange(withParams(params, { group: event.currentTarget.value, lanes: '' }))}
         />
         <NativeSelect
-          size="xs"
-          aria-label="Sort"
+          label="Sort"
           value={view.sorting}
           data={(Object.keys(sortings) as Sorting[]).map((value) => ({ value, label: sortings[value] }))}
           onChange={(event) => onChange(withParams(params, { sort: event.currentTarget.value }))}
         />
         <NativeSelect
-          size="xs"
-          className={classes.columns ?? ''}
-          aria-label="Columns"
+          label="Columns"
           value={view.columnLabel}
           data={[
             { value: '', label: 'List' },
@@ -86,9 +99,8 @@ export function Toolbar({ params, view, found, onChange }: Props) {
           ]}
           onChange={(event) => onChange(withParams(params, { lanes: event.currentTarget.value }))}
         />
-      </div>
-      <SavedViews params={params} onChange={onChange} />
-    </div>
+      </Popover.Dropdown>
+    </Popover>
   );
 }
 
@@ -101,7 +113,7 @@ interface SavedView {
 const VIEWS_KEY = 'tocsin.views';
 
 /** A menu of named filters with their grouping and sorting, stored in this browser. */
-function SavedViews({ params, onChange }: { params: Params; onChange: (params: Params) => void }) {
+export function SavedViews({ params, onChange }: { params: Params; onChange: (params: Params) => void }) {
   const [views, setViews] = useState(() => readStored<SavedView[]>(VIEWS_KEY) ?? []);
   const [name, setName] = useState('');
   const address = formatAddress(['alerts'], withParams(params, { alert: '', why: '' }));
@@ -120,9 +132,7 @@ function SavedViews({ params, onChange }: { params: Params; onChange: (params: P
   return (
     <Menu position="bottom-end" width={260} trapFocus>
       <Menu.Target>
-        <Button variant="default" size="xs">
-          {current?.name ?? 'Saved views'}
-        </Button>
+        <Button variant="default">{current?.name ?? 'Saved views'}</Button>
       </Menu.Target>
       <Menu.Dropdown>
         {views.map((view) => (
@@ -173,13 +183,7 @@ const EXPANDED_COUNT = 60;
 
 /** Labels of the listed alerts with the number of active alerts for each value. Several values of a label can be selected. */
 export function Facets({ facets, terms, onChange }: FacetsProps) {
-  return (
-    <div className={classes.facets}>
-      {facets.map((facet) => (
-        <FacetValues key={facet.name} facet={facet} terms={terms} onChange={onChange} />
-      ))}
-    </div>
-  );
+  return facets.map((facet) => <FacetValues key={facet.name} facet={facet} terms={terms} onChange={onChange} />);
 }
 
 function FacetValues({ facet: { name, values }, terms, onChange }: { facet: Facet } & Omit<FacetsProps, 'facets'>) {
@@ -200,8 +204,8 @@ function FacetValues({ facet: { name, values }, terms, onChange }: { facet: Face
               title={`Show only ${value || '(empty)'} (Alt: exclude)`}
               onClick={(event) => toggle(value, event.altKey)}
             >
-              <span>{value || '(empty)'}</span>
-              {count > 0 && <span className={classes.count}>{count}</span>}
+              <span className="ellipsis">{value || '(empty)'}</span>
+              {count > 0 && <span className="dimmed">{count}</span>}
             </button>
           </li>
         ))}

@@ -2,11 +2,12 @@ import type { Alert } from '@tocsin/api/live-events';
 import { startTransition, useDeferredValue, useEffect, useMemo, useState } from 'react';
 import { type Facet, facetsOf, indexLabels, selectedValues, withoutValues } from '../../filter/facets';
 import { alertFilter, hasAge, type Term } from '../../filter/term';
-import { acknowledgementOf, activeCount } from '../../live/alert-properties';
+import { acknowledgementOf, activeCount, isActive, severityOf } from '../../live/alert-properties';
 import type { LiveState } from '../../live/live.store';
 import { useShown } from '../../live/use-live';
 import { useNow } from '../../time/times';
 import type { AlertsView } from './alerts-view';
+import { RowTexts } from './row-text';
 import { groupIntoSections, type Section } from './sections';
 
 const MAX_FACETS = 9;
@@ -27,6 +28,9 @@ export interface FilteredAlerts {
   readonly acknowledged: number;
   /** Number of active alerts without the filter. */
   readonly total: number;
+  /** The active critical alerts, also those that the filter hides. */
+  readonly critical: readonly Alert[];
+  readonly texts: RowTexts;
 }
 
 export function useFilteredAlerts({ terms: currentTerms, grouping, sorting }: AlertsView): FilteredAlerts {
@@ -48,7 +52,9 @@ export function useFilteredAlerts({ terms: currentTerms, grouping, sorting }: Al
     () => alerts.filter((alert) => acknowledgementOf(alert, groups) !== null).length,
     [alerts, groups],
   );
-  const total = useMemo(() => activeCount(all, groups), [all, groups]);
+  const allActive = useMemo(() => all.filter((alert) => isActive(alert, groups)), [all, groups]);
+  const critical = useMemo(() => allActive.filter(({ labels }) => severityOf(labels) === 'critical'), [allActive]);
+  const texts = useMemo(() => new RowTexts(alerts), [alerts]);
 
   // Counting labels takes longer than everything else, so it happens after the list is rendered. `useDeferredValue` would
   // count them together with the list, which is itself deferred.
@@ -56,7 +62,7 @@ export function useFilteredAlerts({ terms: currentTerms, grouping, sorting }: Al
   useEffect(() => startTransition(() => setCounted({ alerts, all, terms })), [alerts, all, terms]);
   const facets = useMemo(() => countFacets(counted, groups, nowMs), [counted, groups, nowMs]);
 
-  return { alerts, terms, sections, groups, facets, active, acknowledged, total };
+  return { alerts, terms, sections, groups, facets, active, acknowledged, total: allActive.length, critical, texts };
 }
 
 const NONE: readonly Alert[] = [];

@@ -1,0 +1,40 @@
+import { type DOMAttributes, useRef, useState } from 'react';
+
+/** px. A finger that moves less rests. */
+const RESTING = 10;
+const FAR_ENOUGH = 96;
+const LONG_PRESS_MS = 600;
+
+/** Calls `act` when a finger swipes sideways over an element, or rests on it. `offset`: how far it has moved the element, px. */
+export function useSwipe(act: () => void): { offset: number; handlers: DOMAttributes<HTMLElement> } {
+  const [offset, setOffset] = useState(0);
+  const touch = useRef<{ readonly x: number; readonly y: number; readonly timer: number } | null>(null);
+  /** The touch was not a tap, so the click that follows it must not count. */
+  const wasGesture = useRef(false);
+  const end = (isDone: boolean): void => {
+    clearTimeout(touch.current?.timer);
+    touch.current = null;
+    setOffset(0);
+    wasGesture.current ||= isDone;
+    if (isDone) act();
+  };
+  const handlers: DOMAttributes<HTMLElement> = {
+    onPointerDown: ({ pointerType, clientX: x, clientY: y }) => {
+      end(false);
+      wasGesture.current = false;
+      if (pointerType === 'touch') touch.current = { x, y, timer: window.setTimeout(() => end(true), LONG_PRESS_MS) };
+    },
+    onPointerMove: ({ clientX, clientY }) => {
+      const { current: start } = touch;
+      if (start === null || Math.hypot(clientX - start.x, clientY - start.y) < RESTING) return;
+      clearTimeout(start.timer);
+      setOffset(clientX - start.x);
+    },
+    onPointerUp: ({ clientX }) => end(touch.current !== null && Math.abs(clientX - touch.current.x) >= FAR_ENOUGH),
+    // The list scrolls.
+    onPointerCancel: () => end(false),
+    onTouchEnd: (event) => wasGesture.current && event.preventDefault(),
+    onContextMenu: (event) => (touch.current !== null || wasGesture.current) && event.preventDefault(),
+  };
+  return { offset, handlers };
+}
