@@ -112,7 +112,7 @@ describe('acknowledging', () => {
     await page.route('**/acknowledgement', (route) => route.fulfill({ status: 503, json: 'Redis is unavailable' }), {
       times: 1,
     });
-    await button('Acknowledge HighLoad').click();
+    await button('Acknowledge HighLoad, node 4').click();
     await dialog().getByText('Acknowledge 1 alert').waitFor();
     await dialog().getByRole('button', { name: 'Acknowledge' }).click();
     await page.getByText('Enter your name').waitFor();
@@ -128,21 +128,21 @@ describe('acknowledging', () => {
     expect(await page.getByLabel('Your name').inputValue()).toBe('jane');
     await page.getByLabel('Your name').fill('omar');
     await page.keyboard.press('Enter');
-    await row('acknowledged by omar').waitFor();
+    await row('acknowledged by omar').first().waitFor();
   });
 
   it('with a double tap does not acknowledge the group that moves up', async () => {
     page = await openAs('jane');
     await row('HighLoad').waitFor();
     await button('Acknowledge DiskFull').dblclick();
-    await row('acknowledged by jane').waitFor();
+    await row('acknowledged by jane').first().waitFor();
     await expect.poll(() => activeCount()).toBe('1');
     expect(await people()).toEqual(['jane']);
   });
 
   it('is for the alerts that the row or the panel shows, and leaves the others to those who have them', async () => {
     page = await openAs('jane', `#/alerts?filter=${encodeURIComponent('{node="1"}')}`);
-    await button('Acknowledge DiskFull').click();
+    await button('Acknowledge DiskFull, node 1').click();
     await page.getByText('1 alert acknowledged as jane.').waitFor();
     page = await openAs('omar');
     await expect.poll(() => activeCount()).toBe('2');
@@ -155,7 +155,7 @@ describe('acknowledging', () => {
 
   it('is undone without ending what the same person has acknowledged before in the group', async () => {
     page = await openAs('jane', `#/alerts?filter=${encodeURIComponent('{node="1"}')}`);
-    await button('Acknowledge DiskFull').click();
+    await button('Acknowledge DiskFull, node 1').click();
     await page.getByText('1 alert acknowledged as jane.').waitFor();
     page = await openAs('jane');
     await expect.poll(() => activeCount()).toBe('2');
@@ -169,6 +169,7 @@ describe('acknowledging', () => {
   it('of all alerts that match the filter first says how many groups they are in', async () => {
     page = await openAs('jane', `#/alerts?filter=${encodeURIComponent('{node!="2"}')}`);
     await page.setViewportSize({ width: 390, height: 844 });
+    await button('Filters (1)').click();
     await button('Acknowledge the alerts that match the filter').waitFor();
     expect(await horizontalOverflow(page)).toBeLessThanOrEqual(0);
     await saveScreenshot(page, 'filter, a phone');
@@ -176,7 +177,7 @@ describe('acknowledging', () => {
     await dialog().getByText('Acknowledge 2 alerts in 2 groups').waitFor();
     expect(await people()).toEqual([]);
     await saveScreenshot(page, 'acknowledge filter, a phone');
-    await dialog().getByRole('button', { name: 'Acknowledge' }).click();
+    await button('Acknowledge').click();
     await page.getByText('2 alerts acknowledged as jane.').waitFor();
     expect(await people()).toEqual(['jane', 'jane']);
     await page.goto(`${notifier.url}/#/alerts`);
@@ -186,7 +187,7 @@ describe('acknowledging', () => {
   it('offers another try if one tap was not enough, also on another page', async () => {
     page = await openAs('jane');
     await page.route('**/acknowledgement', (route) => route.abort(), { times: 1 });
-    await button('Acknowledge HighLoad').click();
+    await button('Acknowledge HighLoad, node 4').click();
     await page.goto(`${notifier.url}/#/status`);
     await page.getByText('HighLoad not acknowledged: Notifier unreachable.').waitFor();
     expect(opened[0]?.errors.splice(0)).toEqual([expect.stringContaining('ERR_FAILED')]);
@@ -205,17 +206,17 @@ describe('acknowledging', () => {
       await tapAs('omar', route.request().url());
       await route.continue();
     });
-    await button('Acknowledge HighLoad').click();
+    await button('Acknowledge HighLoad, node 4').click();
     await page.getByText('HighLoad not acknowledged: already acknowledged by omar').waitFor();
     expect(await people()).toEqual(['omar']);
   });
 
   it('says who was faster while the dialog was open, and does not replace them', async () => {
     page = await openAs('');
-    await button('Acknowledge HighLoad').click();
+    await button('Acknowledge HighLoad, node 4').click();
     await page.getByLabel('Your name').fill('omar');
     const other = await openAs('jane');
-    await other.getByRole('button', { name: 'Acknowledge HighLoad', exact: true }).click();
+    await other.getByRole('button', { name: 'Acknowledge HighLoad, node 4', exact: true }).click();
     await dialog().getByText('Acknowledged by jane').waitFor();
     await page.keyboard.press('Enter');
     await dialog().getByText('Not acknowledged: already acknowledged by jane').waitFor();
@@ -233,17 +234,17 @@ describe('acknowledging', () => {
       answer = () => void fetch(url, { method: 'POST', headers, body });
       await route.abort();
     });
-    for (const name of ['HighLoad', 'DiskFull']) {
+    for (const name of ['HighLoad, node 4', 'DiskFull']) {
       await button(`Acknowledge ${name}`).click();
       // Only the first time: in the dialog, then in a note.
-      if (name === 'HighLoad') {
+      if (name !== 'DiskFull') {
         await page.getByLabel('Your name').fill('jane');
         await page.keyboard.press('Enter');
       }
       await failures.waitFor();
       answer();
       await failures.waitFor({ state: 'detached' });
-      if (name === 'HighLoad') await page.keyboard.press('Escape');
+      if (name !== 'DiskFull') await page.keyboard.press('Escape');
     }
     expect((await people()).sort()).toEqual(['jane', 'jane']);
     expect(opened[0]?.errors.splice(0)).toHaveLength(2);
@@ -251,7 +252,7 @@ describe('acknowledging', () => {
 
   it('does not undo what somebody else has taken over', async () => {
     page = await openAs('jane');
-    await button('Acknowledge HighLoad').click();
+    await button('Acknowledge HighLoad, node 4').click();
     await row('acknowledged by jane').waitFor();
     const [id = ''] = (await groups()).flatMap((group) => (group.acknowledgements ? group.id : []));
     const url = `${notifier.url}/api/tocsin/v1/groups/${id}/acknowledgement`;
@@ -275,26 +276,27 @@ describe('acknowledging', () => {
     expect(Math.round((acknowledgement!.until! - acknowledgement!.at) / 1_000)).toBe(3_600);
 
     page = await openAs('omar');
-    await button('Change acknowledgement of HighLoad').click();
+    await button('Change acknowledgement of HighLoad, node 4').click();
     await dialog()
       .getByText(/^Acknowledged by jane, \d+s ago, until .+: looking at it$/)
       .waitFor();
     await dialog().getByRole('button', { name: 'Acknowledge' }).click();
     await row('acknowledged by omar').waitFor();
-    await button('Change acknowledgement of HighLoad').click();
+    await button('Change acknowledgement of HighLoad, node 4').click();
     await button('Withdraw').click();
-    await button('Acknowledge HighLoad').waitFor();
+    await button('Acknowledge HighLoad, node 4').waitFor();
   });
 });
 
 describe('acknowledged alerts', () => {
   it('are found by a filter, and are in timeline, chart and history', async () => {
     page = await openAs('jane');
-    await button('Acknowledge HighLoad').click();
+    await button('Acknowledge HighLoad, node 4').click();
     await row('acknowledged by jane').waitFor();
     await page.getByRole('link', { name: '1 acknowledged' }).click();
     await row('DiskFull').first().waitFor({ state: 'detached' });
     await row('HighLoad').click();
+    await panel().getByRole('heading', { name: 'Timeline' }).click();
     await panel()
       .getByRole('img', { name: /^Acknowledged: acknowledged .+ to/ })
       .waitFor();

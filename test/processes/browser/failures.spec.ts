@@ -86,7 +86,7 @@ describe('an alert about a failing rule', () => {
     await postAlerts(tocsin.url, [anAlert({ alertname: 'TocsinRuleFailing', ...place })]);
     await open('#/alerts');
     await page.getByRole('link', { name: 'Rules 1 failing rule' }).waitFor();
-    await page.getByRole('button', { name: /^TocsinRuleFailing rule/ }).click();
+    await page.getByRole('button', { name: /^TocsinRuleFailing.* rule/ }).click();
     await page.getByRole('link', { name: 'Open rule' }).waitFor();
     await checkLayout(page, 'failing rule');
     await page.getByRole('link', { name: 'Open rule' }).click();

@@ -67,6 +67,7 @@ describe('graphs', () => {
       const panel = page.getByRole('complementary', { name: 'Alert' });
       await panel.getByText('threshold 5').waitFor();
       await panel.locator('canvas').waitFor();
+      await panel.getByRole('heading', { name: 'Timeline' }).click();
       await panel.getByRole('img', { name: /^Alert: firing/ }).waitFor();
       await panel.getByRole('img', { name: /^team: sent/ }).waitFor();
       await panel.getByRole('img', { name: /^broken: failed/ }).waitFor();
@@ -104,6 +105,7 @@ describe('graphs', () => {
     await postAlerts(tocsin.url, [anAlert({ alertname: 'WithoutQuery' })]);
     const { page } = await openPage(browser, `${tocsin.url}/#/alerts`);
     await page.locator('[data-row] button').filter({ hasText: 'WithoutQuery' }).first().click();
+    await page.getByRole('heading', { name: 'Timeline' }).click();
     await page.getByRole('img', { name: /^Alert: firing/ }).waitFor();
     const isLoaded = `performance.getEntriesByType('resource').some(({ name }) => /\\/graph-/.test(name))`;
     expect(await page.evaluate(isLoaded)).toBe(false);

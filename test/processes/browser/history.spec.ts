@@ -88,7 +88,8 @@ describe('the history', () => {
       .getByText(/Resolved at .*, was firing for 1m$/)
       .waitFor();
     await panel().getByText('Disk of db-3 is full').waitFor();
-    await panel().getByText('db-3', { exact: true }).waitFor();
+    await panel().getByRole('heading', { name: 'Labels' }).click();
+    await panel().getByRole('button').getByText('db-3', { exact: true }).waitFor();
   });
 
   it('has the notifications of an alert that the notifier has deleted', async () => {

@@ -2,7 +2,12 @@ import type { Labels } from '@tocsin/labels/label-set';
 
 const NAMESPACES = ['web', 'payments', 'search', 'data', 'monitoring', 'openshift-user-workload-monitoring'];
 const APPS = ['api', 'cache', 'worker', 'checkout', 'gateway'];
-const STATE = { job: 'kube-state-metrics', instance: '10.42.0.17:8080', endpoint: 'http', service: 'kube-state-metrics' };
+const STATE = {
+  job: 'kube-state-metrics',
+  instance: '10.42.0.17:8080',
+  endpoint: 'http',
+  service: 'kube-state-metrics',
+};
 
 /** Some 300 alerts as kube-prometheus sends them, among them the longest names and one without a summary. */
 export function kubernetesAlerts(nowMs: number) {
@@ -25,10 +30,21 @@ export function kubernetesAlerts(nowMs: number) {
       const mismatch = 'Deployment has not matched the expected number of replicas.';
       return [
         alert('KubeDeploymentReplicasMismatch', 'warning', mismatch, { ...STATE, namespace, deployment: name }),
-        alert('KubeHpaMaxedOut', 'warning', 'HPA is running at max replicas.', { ...STATE, namespace, horizontalpodautoscaler: name }),
+        alert('KubeHpaMaxedOut', 'warning', 'HPA is running at max replicas.', {
+          ...STATE,
+          namespace,
+          horizontalpodautoscaler: name,
+        }),
         ...pods.flatMap((pod) => [
-          alert('KubePodCrashLooping', 'warning', 'Pod is crash looping.', { ...STATE, ...pod, reason: 'CrashLoopBackOff' }),
-          alert('KubePodNotReady', 'warning', 'Pod has been in a non-ready state for more than 15 minutes.', { ...STATE, ...pod }),
+          alert('KubePodCrashLooping', 'warning', 'Pod is crash looping.', {
+            ...STATE,
+            ...pod,
+            reason: 'CrashLoopBackOff',
+          }),
+          alert('KubePodNotReady', 'warning', 'Pod has been in a non-ready state for more than 15 minutes.', {
+            ...STATE,
+            ...pod,
+          }),
           alert('CPUThrottlingHigh', 'info', 'Processes experience elevated CPU throttling.', pod),
         ]),
       ];
@@ -36,12 +52,27 @@ export function kubernetesAlerts(nowMs: number) {
   const exporter = { job: 'node-exporter', namespace: 'monitoring', pod: 'node-exporter-x7k2p', instance: 'worker-7' };
   const prometheus = { job: 'prometheus-k8s', namespace: 'monitoring', pod: 'prometheus-k8s-0' };
   return [
-    alert('KubeAPIErrorBudgetBurn', 'critical', 'The API server is burning too much error budget.', { long: '1h', short: '5m' }),
-    alert('NodeFilesystemAlmostOutOfSpace', 'critical', 'Filesystem has less than 3% space left.', { ...exporter, device: '/dev/sdb', mountpoint: '/var/lib/containerd' }),
+    alert('KubeAPIErrorBudgetBurn', 'critical', 'The API server is burning too much error budget.', {
+      long: '1h',
+      short: '5m',
+    }),
+    alert('NodeFilesystemAlmostOutOfSpace', 'critical', 'Filesystem has less than 3% space left.', {
+      ...exporter,
+      device: '/dev/sdb',
+      mountpoint: '/var/lib/containerd',
+    }),
     alert('PrometheusErrorSendingAlertsToAnyAlertmanager', 'critical', 'Prometheus encounters errors.', prometheus),
     alert('KubeNodeNotReady', 'warning', 'Node is not ready.', { ...STATE, node: 'worker-7' }),
-    alert('TargetDown', 'warning', 'One or more targets are unreachable.', { job: 'node-exporter', namespace: 'monitoring' }),
-    alert('QueueGrows', 'critical', '', { queue: 'orders', vhost: 'shop', job: 'rabbitmq', instance: 'rabbit-1:15692' }),
+    alert('TargetDown', 'warning', 'One or more targets are unreachable.', {
+      job: 'node-exporter',
+      namespace: 'monitoring',
+    }),
+    alert('QueueGrows', 'critical', '', {
+      queue: 'orders',
+      vhost: 'shop',
+      job: 'rabbitmq',
+      instance: 'rabbit-1:15692',
+    }),
     alert('Watchdog', 'none', 'An alert that should always be firing.', {}),
     ...NAMESPACES.flatMap(ofNamespace),
   ];

@@ -173,7 +173,7 @@ describe('the alert panel', () => {
     expect((await fetch(`${notifier.url}/api/v2/silence/${id}`, { method: 'DELETE' })).status).toBe(200);
     await post('alerts', [recurring]);
     await row('Recurring').click();
-    await panel().getByRole('heading', { name: 'Previously firing (1)' }).waitFor();
+    await panel().getByRole('heading', { name: 'Previously firing (1)' }).click();
     await panel().getByText('silenced by omar: known').waitFor();
     await panel()
       .getByText(/^Firing since/)
@@ -189,10 +189,11 @@ describe('the alert panel', () => {
     await waitFor('the first notification', () =>
       sink.accepted.some(({ body }) => body.groupLabels['alertname'] === 'DiskFull'),
     );
-    await row('node1').click();
+    await row('node 1').last().click();
     await panel()
       .getByText(/^Notified at .*\. Nothing changed since; next repeat at .* \(repeat_interval .*\)\.$/)
       .waitFor();
+    for (const name of ['Routing', 'Timeline']) await panel().getByRole('heading', { name }).click();
     await panel().getByText('Default route').waitFor();
     await panel().getByRole('listitem').filter({ hasText: 'team by webhook' }).first().waitFor();
     await saveScreenshot(page, 'alert');
@@ -200,7 +201,8 @@ describe('the alert panel', () => {
 
   it('shows markup and javascript: URLs in labels and annotations as text', async () => {
     await row('Malicious').click();
-    await panel().getByText(markup).first().waitFor();
+    await panel().getByRole('heading', { name: 'Labels' }).click();
+    await panel().getByRole('button').getByText(markup).waitFor();
     expect(await page.locator('a[href^="javascript" i], main img, main script').count()).toBe(0);
     expect(await panel().getByText('Open query').count()).toBe(0);
     expect(await page.evaluate('window.hacked')).toBeUndefined();
@@ -223,7 +225,7 @@ async function openForm(): Promise<void> {
 
 describe('the silences page', () => {
   it('creates a silence from an alert, extends it and expires it', async () => {
-    await row('node5').click();
+    await row('node 5').last().click();
     await openForm();
     await page.getByText('Silences 1 firing alert').waitFor();
     await button('Create silence').click();
@@ -235,7 +237,7 @@ describe('the silences page', () => {
     await page.getByRole('link', { name: '1 alert', exact: true }).click();
     await page.getByText('· 1 suppressed').waitFor();
     expect(await count()).toBe('0');
-    await page.getByText('silenced', { exact: true }).last().waitFor();
+    await page.getByText(/^silenced until /).waitFor();
 
     const [{ id }] = (await get('v2/silences?filter=node%3D5')) as [{ id: string }];
     await waitFor('a flush with the silenced alert', async () => id in (await get('tocsin/v1/silence-matches')));

@@ -267,7 +267,7 @@ describe('the filter', () => {
 });
 
 describe('over plain HTTP', () => {
-  it('links to alerts and groups are copied, which the button confirms', async () => {
+  it('the link to an alert is copied, which the button confirms', async () => {
     const url = notifier.url.replace('127.0.0.1', 'tocsin.test');
     await open('#/alerts', {}, url);
     expect(await page.evaluate('isSecureContext')).toBe(false);
@@ -276,12 +276,10 @@ describe('over plain HTTP', () => {
       await page.keyboard.press('Control+V');
       return page.getByLabel('Filter alerts').inputValue();
     };
-    await button('Copy link to DiskFull').click();
-    await button('Link copied').waitFor();
-    expect(decodeURIComponent(await copied())).toBe(`${url}/#/alerts?filter={alertname="DiskFull"}`);
     await row('HighLoad').click();
-    await button('Copy link').click();
-    await button('Copied').waitFor();
+    await button('More about this alert').click();
+    await page.getByRole('menuitem', { name: 'Copy link' }).click();
+    await page.getByRole('menuitem', { name: 'Copied' }).waitFor();
     expect(await copied()).toMatch(/\/#\/alerts\?alert=[0-9a-f]{16}$/);
   });
 });

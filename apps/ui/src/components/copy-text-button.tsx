@@ -1,21 +1,8 @@
-import { ActionIcon, Button, type ButtonProps, Menu } from '@mantine/core';
+import { Button, type ButtonProps, Menu } from '@mantine/core';
 import { useEffect, useState } from 'react';
-import { CheckIcon, LinkIcon } from './icons';
-
-type CopyState = 'idle' | 'copied' | 'failed';
 
 /** How long a button confirms that it copied something. */
 const CONFIRM_MS = 2_000;
-
-function useCopy(text: string): [CopyState, () => void] {
-  const [state, setState] = useState<CopyState>('idle');
-  useEffect(() => {
-    if (state === 'idle') return undefined;
-    const timer = setTimeout(() => setState('idle'), CONFIRM_MS);
-    return () => clearTimeout(timer);
-  }, [state]);
-  return [state, () => void copyText(text).then((isCopied) => setState(isCopied ? 'copied' : 'failed'))];
-}
 
 interface Props extends Pick<ButtonProps, 'size' | 'variant'> {
   /** The menu stays open, to confirm it. */
@@ -25,23 +12,18 @@ interface Props extends Pick<ButtonProps, 'size' | 'variant'> {
   readonly children: string;
 }
 
-export function CopyTextButton({ text, children, size = 'compact-xs', variant = 'default', isInMenu = false }: Props) {
-  const [state, copy] = useCopy(text);
+export function CopyTextButton({ text, children, isInMenu = false, ...look }: Props) {
+  const [state, setState] = useState<'idle' | 'copied' | 'failed'>('idle');
+  useEffect(() => {
+    if (state === 'idle') return undefined;
+    const timer = setTimeout(() => setState('idle'), CONFIRM_MS);
+    return () => clearTimeout(timer);
+  }, [state]);
+  const copy = (): void => void copyText(text).then((isCopied) => setState(isCopied ? 'copied' : 'failed'));
   const labels = { idle: children, copied: 'Copied', failed: 'Could not copy' };
   const label = <span aria-live="polite">{labels[state]}</span>;
   if (isInMenu) return <Menu.Item closeMenuOnClick={false} onClick={copy} children={label} />;
-  return <Button size={size} variant={variant} onClick={copy} children={label} />;
-}
-
-/** `address`: what follows `#`. */
-export function CopyLinkIcon({ address, label }: { address: string; label: string }) {
-  const [state, copy] = useCopy(new URL(address, location.href).href);
-  const title = { idle: label, copied: 'Link copied', failed: 'Could not copy' }[state];
-  return (
-    <ActionIcon aria-label={title} title={title} onClick={copy}>
-      {state === 'copied' ? <CheckIcon /> : <LinkIcon />}
-    </ActionIcon>
-  );
+  return <Button size="compact-xs" variant="default" {...look} onClick={copy} children={label} />;
 }
 
 /** Returns whether it succeeded. Over plain HTTP, browsers have no `navigator.clipboard`, but can copy what is selected. */
@@ -60,8 +42,8 @@ function copySelected(text: string): boolean {
   field.value = text;
   field.style.position = 'fixed';
   field.style.opacity = '0';
-  // Dialogs keep the focus inside, so the field must be in the dialog, too.
-  (focused?.closest('[role="dialog"]') ?? document.body).append(field);
+  // Dialogs and menus keep the focus inside, so the field must be there, too.
+  (focused?.closest('[role="dialog"], [role="menu"]') ?? document.body).append(field);
   field.select();
   try {
     // Deprecated, but there is no other way over plain HTTP.

@@ -8,7 +8,6 @@ import { request } from '../api/request.client';
 import { alertAddress, formatAddress } from '../browser/address';
 import { LabelList } from '../components/label-list';
 import { LinkedText } from '../components/links';
-import { NotLoaded } from '../components/states';
 import { plural } from '../components/texts';
 import { ClockTime } from '../time/times';
 import classes from './explain-alert.module.css';
@@ -44,14 +43,7 @@ export function useCurrentExplanation(alert: Alert | undefined): void {
   }, [queries, alert]);
 }
 
-/** Why each receiver was or was not notified of the alert with these labels, then the details. */
-export function ExplainAlert({ labels }: { labels: Labels }) {
-  const query = useExplanation(labels);
-  const { data } = query;
-  if (data === undefined) return <NotLoaded query={query} />;
-  return <AnswersAndRoute explanation={data} />;
-}
-
+/** Why each receiver was or was not notified, then the details. */
 export function AnswersAndRoute({ explanation }: { explanation: Explanation }) {
   return (
     <div className={classes.explanation}>

@@ -2,7 +2,7 @@ import type { Alert, Group } from '@tocsin/api/live-events';
 import { quoteMeta } from '@tocsin/go/text/quote';
 import { createMatcher } from '@tocsin/labels/matchers/matcher';
 import { compareTexts } from '../components/texts';
-import { byUrgency, isActive, severityOf } from '../live/alert-properties';
+import { isActive, urgencyOf } from '../live/alert-properties';
 import { alertFields, type Term } from './term';
 
 /** Number of active alerts by label name and value; 0 if no alert with the value is active. */
@@ -65,8 +65,6 @@ export function facetsOf(
     rank(name) < 4 ||
     filtered.has(name) ||
     (values.size > 1 && values.size <= Math.max(3, alertCount / 4) && values.size < alertCount);
-  const urgency = (name: string, severity: string): number =>
-    name === 'severity' ? byUrgency.indexOf(severityOf({ severity })) : 0;
   return [...index]
     .filter(([name, values]) => isUseful(name, values))
     .sort(([a, aValues], [b, bValues]) => rank(a) - rank(b) || aValues.size - bValues.size || (a < b ? -1 : 1))
@@ -74,7 +72,7 @@ export function facetsOf(
     .map(([name, values]) => ({
       name,
       values: [...values].sort(
-        (a, b) => urgency(name, a[0]) - urgency(name, b[0]) || b[1] - a[1] || compareTexts(a[0], b[0]),
+        (a, b) => urgencyOf(name, a[0]) - urgencyOf(name, b[0]) || b[1] - a[1] || compareTexts(a[0], b[0]),
       ),
     }));
 }

@@ -70,7 +70,7 @@ export default function ConditionGraph({ expr, alert, firing, children }: Condit
       {data?.series.length === 0 && <p className={classes.note}>No data in this period.</p>}
       {hasData && <LazyGraph {...data} marks={marks} height={HEIGHT} hasLegend={value === undefined} onZoom={zoom} />}
       <figcaption>
-        {value !== undefined && <strong>Last value {shortNumber(Number(value))}</strong>}
+        {value !== undefined && <strong>Value {shortNumber(Number(value))}</strong>}
         {hasData && condition.thresholds.length > 0 && (
           <span className={classes.threshold}>threshold {condition.thresholds.map(shortNumber).join(', ')}</span>
         )}

@@ -1,6 +1,6 @@
 import type { Alert } from '@tocsin/api/live-events';
 import { describe, expect, it } from 'vitest';
-import { newActiveCount } from './alert-properties';
+import { newActiveCount, commonLabels, urgencyOf } from './alert-properties';
 
 const alert = (fingerprint: string, more: Partial<Alert> = {}): Alert => ({
   fingerprint,
@@ -24,5 +24,26 @@ describe('newActiveCount', () => {
   it('counts alerts whose silence has ended, but not those that are silenced', () => {
     const silenced = { silencedBy: ['s'] };
     expect(newActiveCount(snapshot(alert('a', silenced)), snapshot(alert('a'), alert('b', silenced)))).toBe(1);
+  });
+});
+
+describe('commonLabels', () => {
+  it('are those that all have with the same value, and none of a single set', () => {
+    expect(
+      commonLabels([
+        { job: 'x', a: '1', b: '1' },
+        { job: 'x', a: '2' },
+      ]),
+    ).toEqual({ job: 'x' });
+    expect([commonLabels([{ job: 'x' }]), commonLabels([])]).toEqual([{}, {}]);
+  });
+});
+
+describe('urgencyOf', () => {
+  it('orders severities, and nothing else', () => {
+    const sorted = (name: string) =>
+      ['info', 'none', 'page', 'warning'].sort((a, b) => urgencyOf(name, a) - urgencyOf(name, b));
+    expect(sorted('severity')).toEqual(['page', 'warning', 'info', 'none']);
+    expect(sorted('team')).toEqual(['info', 'none', 'page', 'warning']);
   });
 });

@@ -127,6 +127,12 @@ export function classOf({ labels }: Alert, inactivity: ReturnType<typeof inactiv
   return typeof inactivity === 'string' ? 'suppressed' : 'acknowledged';
 }
 
+/** Orders the values of a label: for `severity`, the most urgent one first and `none` last. Those of other labels are equal. */
+export function urgencyOf(name: string, value: string): number {
+  if (name !== 'severity') return 0;
+  return value === 'none' ? byUrgency.length : byUrgency.indexOf(severityOf({ severity: value }));
+}
+
 /** The most urgent one first. */
 export const byUrgency = [
   'critical',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { clockText, durationText, inputMs, inputText, utcText } from './format-time';
+import { clockText, durationText, inputMs, inputText, utcText, nextClockMs } from './format-time';
 
 const ms = Date.UTC(2026, 0, 31, 14, 3, 5);
 
@@ -34,4 +34,14 @@ describe('inputMs', () => {
   );
 
   it('returns null for an empty input', () => expect(inputMs('', 'utc')).toBeNull());
+});
+
+describe('nextClockMs', () => {
+  it.each([
+    ['2026-03-01T03:12Z', '2026-03-01T09:00Z'],
+    ['2026-03-01T09:00Z', '2026-03-02T09:00Z'],
+    ['2026-03-01T23:59Z', '2026-03-02T09:00Z'],
+  ])('after %s, 09:00 is at %s', (now, next) => {
+    expect(nextClockMs('09:00', Date.parse(now), 'utc')).toBe(Date.parse(next));
+  });
 });

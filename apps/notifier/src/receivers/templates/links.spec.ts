@@ -28,22 +28,28 @@ describe('urlPart', () => {
 });
 
 describe('groupLinks', () => {
+  const { alerts } = aNotification();
+
   it.each([
     ['team', { alertname: 'DiskFull' }, 'receiver=team&filter={alertname="DiskFull"}'],
     ['team+a', { 'disk "x"': 'y' }, String.raw`receiver=team\+a&filter={"disk \"x\""="y"}`],
     ['team', {}, 'receiver=team'],
   ])('lead to the group of %s by %j', (receiver, groupLabels, query) => {
-    const facts = new NotificationFacts(aNotification({ groupLabels }), receiver, 'http://a.test');
+    const facts = new NotificationFacts(
+      aNotification({ groupLabels, alerts: [...alerts, ...alerts] }),
+      receiver,
+      'http://a.test',
+    );
     expect(decodeURIComponent(groupLinks(facts).group)).toBe(`http://a.test/#/alerts?${query}`);
   });
 
-  it('name the receiver of the route if somebody else is notified in a step', () => {
+  it('open the only alert, and name the receiver of the route if somebody else is notified in a step', () => {
     const facts = new NotificationFacts(
       aNotification({ groupLabels: {}, groupReceiver: 'db' }),
       'alice',
       'http://a.test',
     );
-    expect(groupLinks(facts).group).toBe('http://a.test/#/alerts?receiver=db');
+    expect(groupLinks(facts).group).toBe(`http://a.test/#/alerts?receiver=db&alert=${alerts[0]!.fingerprint}`);
   });
 });
 

@@ -4,13 +4,12 @@ import type { Alert, Group } from '@tocsin/api/live-events';
 import { type KeyboardEvent, useEffect, useMemo, useRef } from 'react';
 import { useSettings } from '../../browser/local-storage.client';
 import { useKeys } from '../../browser/use-keys';
-import { compareTexts } from '../../components/texts';
-import { activeCount, byUrgency, labelOf, severityOf } from '../../live/alert-properties';
+import { labelOf, urgencyOf } from '../../live/alert-properties';
 import classes from './alert-list.module.css';
 import { ListRow, type RowActions, WIDE } from './alert-rows';
 import type { Sorting } from './alerts-view';
 import type { RowTexts } from './row-text';
-import { groupIntoSections, listRows, type Row } from './sections';
+import { groupIntoSections, listRows, type Row, type Section } from './sections';
 
 export interface ListParts extends RowActions {
   readonly texts: RowTexts;
@@ -129,56 +128,43 @@ interface AlertColumnsProps extends ListParts {
   readonly sorting: Sorting;
 }
 
-/** The last column has the alerts of all further values. */
+/** If there are more values, those with the fewest active alerts share the last column. */
 const MAX_COLUMNS = 24;
 
 /** A column of alerts for each value of a label. */
-export function AlertColumns({ label, alerts, ...shared }: AlertColumnsProps) {
-  const { groups } = shared;
-  const columns = useMemo(() => columnsOf(label, alerts, groups), [label, alerts, groups]);
+export function AlertColumns({ label, alerts, groups, sorting, ...parts }: AlertColumnsProps) {
+  const columns = useMemo(() => {
+    const valueOf = ({ labels }: Section): string => labelOf(labels, label);
+    const activeIn = (section: Section): number => section.alerts.length - section.inactive.size;
+    // By severity or name, so that columns keep their place.
+    const all = groupIntoSections(alerts, groups, { kind: 'labels', names: [label] }, 'name');
+    all.sort((a, b) => urgencyOf(label, valueOf(a)) - urgencyOf(label, valueOf(b)));
+    const smallest =
+      all.length > MAX_COLUMNS ? all.toSorted((a, b) => activeIn(b) - activeIn(a)).slice(MAX_COLUMNS - 1) : [];
+    const others = groupIntoSections(
+      smallest.flatMap((section) => section.alerts),
+      groups,
+      { kind: 'none' },
+      'name',
+    );
+    const joined = new Set(smallest);
+    return [...all.filter((section) => !joined.has(section)), ...others].map((section) => ({
+      title: others.includes(section) ? 'Other' : valueOf(section) || '(empty)',
+      active: activeIn(section),
+      // Without the label: the title of the column has it.
+      rows: listRows([{ ...section, labels: {} }], sorting, null),
+    }));
+  }, [label, alerts, groups, sorting]);
   return (
     <div className={classes.columns}>
-      {columns.map(([value, members]) => (
-        <AlertColumn key={value} title={value} label={label} alerts={members} {...shared} />
+      {columns.map(({ title, active, rows }) => (
+        <section key={title} className={classes.column} aria-label={title}>
+          <h2>
+            {title} <span className="dimmed">{active}</span>
+          </h2>
+          <AlertList label={title} rows={rows} hasShortcuts={false} {...parts} />
+        </section>
       ))}
     </div>
   );
-}
-
-function AlertColumn({ title, label, alerts, groups, sorting, ...parts }: AlertColumnsProps & { title: string }) {
-  const rows = useMemo(
-    () => listRows(groupIntoSections(alerts, groups, { kind: 'labels', names: [label] }, sorting), sorting, null),
-    [alerts, groups, sorting, label],
-  );
-  return (
-    <section className={classes.column} aria-label={title}>
-      <h2>
-        {title} <span>{activeCount(alerts, groups)}</span>
-      </h2>
-      <AlertList label={title} rows={rows} hasShortcuts={false} {...parts} />
-    </section>
-  );
-}
-
-/** By severity or name, so that columns keep their place. If there are too many, those with the fewest active alerts share the last one. */
-function columnsOf(
-  label: string,
-  alerts: readonly Alert[],
-  groups: ReadonlyMap<string, Group>,
-): (readonly [string, readonly Alert[]])[] {
-  const byValue = new Map<string, Alert[]>();
-  for (const alert of alerts) {
-    const value = labelOf(alert.labels, label) || '(empty)';
-    const column = byValue.get(value);
-    if (column === undefined) byValue.set(value, [alert]);
-    else column.push(alert);
-  }
-  const active = new Map([...byValue].map(([value, members]) => [value, activeCount(members, groups)]));
-  const countOf = (value: string): number => active.get(value) ?? 0;
-  const rank = (severity: string): number => (label === 'severity' ? byUrgency.indexOf(severityOf({ severity })) : 0);
-  const byName = [...byValue].sort(([a], [b]) => rank(a) - rank(b) || compareTexts(a, b));
-  if (byName.length <= MAX_COLUMNS) return byName;
-  const largest = new Set(byName.toSorted(([a], [b]) => countOf(b) - countOf(a)).slice(0, MAX_COLUMNS - 1));
-  const others = byName.filter((column) => !largest.has(column)).flatMap(([, members]) => members);
-  return [...byName.filter((column) => largest.has(column)), ['Other', others]];
 }

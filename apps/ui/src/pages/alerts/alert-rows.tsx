@@ -1,16 +1,12 @@
 import { ActionIcon, VisuallyHidden } from '@mantine/core';
-import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert } from '@tocsin/api/live-events';
 import { isUntilResolved } from '@tocsin/api/silences';
 import { integrationName } from '@tocsin/api/timeline';
-import { memo, type ReactNode, useMemo } from 'react';
+import { type ComponentProps, memo, useMemo } from 'react';
 import { acknowledge } from '../../acknowledging/acknowledging';
-import { alertAddress } from '../../browser/address';
-import { CopyLinkIcon } from '../../components/copy-text-button';
 import { AcknowledgeIcon, ChevronIcon, DoubtIcon, SuppressedIcon, WarningIcon } from '../../components/icons';
-import { addressWith } from '../../filter/filter-params';
 import { useLastPushed } from '../../graph/metrics.client';
-import { classOf, doubtOf, type SuppressedBy } from '../../live/alert-properties';
+import { classOf, doubtOf, hasFailure } from '../../live/alert-properties';
 import { useShown } from '../../live/use-live';
 import { ClockTime, TimeFromNow } from '../../time/times';
 import classes from './alert-rows.module.css';
@@ -47,7 +43,7 @@ export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPres
   const { offset, handlers } = useSwipe(() => target.groups.length > 0 && acknowledge(target));
   // On a phone, only an open group has buttons: an alert has them in its panel.
   const hasButtons = !isNarrow || isExpanded;
-  const room = width - (isNarrow ? (hasButtons ? 170 : 84) : 430);
+  const room = width - (isNarrow ? (hasButtons ? 166 : 70) : 400);
   const place = text.places.join(' · ');
   const [name, restOfName] = breakName(text.name, (part) => widthOf(part, 600) <= room);
   const isPlaceBelow = restOfName !== '' || widthOf(name, 600) + widthOf(` · ${place}`, 400) > room;
@@ -107,12 +103,6 @@ export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPres
           <ActionIcon aria-label={`Silence ${label}`} title="Silence (s)" onClick={() => onSilence(row)}>
             <SuppressedIcon />
           </ActionIcon>
-          {!isNarrow && (
-            <CopyLinkIcon
-              address={alert ? alertAddress(alert.fingerprint) : addressWith('alerts', section.labels)}
-              label={`Copy link to ${label}`}
-            />
-          )}
         </span>
       )}
     </div>
@@ -126,9 +116,9 @@ function textsOf({ section, alert, isInside }: Row, texts: RowTexts): { text: Ro
   const details = alert ? full.affected : [section.labels['severity']];
   const label = [full.name, ...full.places, ...details].filter(Boolean).join(', ') || 'all alerts';
   if (text.name !== '') return { text, label };
-  // The labels of the group may be those that all alerts share.
-  const [name = Object.values(section.labels).find(Boolean) ?? (alert ? 'Alert' : 'All alerts'), ...places] =
-    text.places;
+  // The labels of the group may be empty, or those that all alerts share.
+  const own = Object.entries(section.labels).map(([name, value]) => value || `No ${name}`);
+  const [name = own[0] ?? (alert ? 'Alert' : 'All alerts'), ...places] = text.places;
   return { text: { ...text, name, places }, label };
 }
 
@@ -142,16 +132,17 @@ function widthOf(text: string, weight: number): number {
   return ruler.measureText(text).width;
 }
 
-interface StatesProps {
+interface StatesProps extends Pick<Section, 'alerts' | 'inactivity'> {
   readonly section: Section;
-  readonly alerts: readonly Alert[];
-  readonly inactivity: Acknowledgement | SuppressedBy | null;
 }
 
 /** Only what is not usual: a failed notification, missing data, who has the alerts, or why nobody is notified. */
 function States({ section, alerts, inactivity }: StatesProps) {
   const [first] = alerts as [Alert];
-  const groups = [...section.failed.values()].filter(({ id }) => alerts.length > 1 || first.groups.includes(id));
+  const { groups: all } = useShown();
+  const ids = section.groups.length > 0 ? section.groups : [...new Set(alerts.flatMap((alert) => alert.groups))];
+  const own = ids.filter((id) => alerts.length > 1 || first.groups.includes(id)).map((id) => all.get(id));
+  const groups = own.filter(hasFailure);
   const failed = groups.flatMap((group) => group.failed ?? []);
   const unreached = new Set(failed.map((key) => integrationName(key).receiver));
   const failure = failed.length > 0 ? `${[...unreached].join(', ')} not reached` : 'not delivered yet';
@@ -173,7 +164,7 @@ function States({ section, alerts, inactivity }: StatesProps) {
       {doubts.length === 0 && alerts.length === 1 && lastPushed !== null && <State kind="doubt">{lastPushed}</State>}
       {inactivity === null && taken > 0 && <span className="dimmed">{alerts.length - taken} active</span>}
       {typeof inactivity === 'string' && (
-        <State kind="suppressed" title={section.mutedBy.join(', ')}>
+        <State kind="suppressed" title={own[0]?.mutedBy?.join(', ')}>
           {inactivity === 'silenced' ? <Silenced alert={first} /> : inactivity}
         </State>
       )}
@@ -189,20 +180,12 @@ function States({ section, alerts, inactivity }: StatesProps) {
 
 const icons = { failed: WarningIcon, doubt: DoubtIcon, suppressed: SuppressedIcon, acknowledged: AcknowledgeIcon };
 
-function State({
-  kind,
-  title,
-  children,
-}: {
-  kind: keyof typeof icons;
-  title?: string | undefined;
-  children: ReactNode;
-}) {
+function State({ kind, ...props }: ComponentProps<'span'> & { kind: keyof typeof icons }) {
   const Icon = icons[kind];
   return (
-    <span className={classes.state} data-kind={kind} title={title}>
+    <span className={classes.state} data-kind={kind} title={props.title}>
       <Icon />
-      {children}
+      {props.children}
     </span>
   );
 }

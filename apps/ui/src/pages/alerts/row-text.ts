@@ -1,7 +1,7 @@
 import type { Alert } from '@tocsin/api/live-events';
 import type { Labels } from '@tocsin/labels/label-set';
 import { compareTexts } from '../../components/texts';
-import { commonLabels, labelOf } from '../../live/alert-properties';
+import { classOf, commonLabels, labelOf } from '../../live/alert-properties';
 import type { Section } from './sections';
 
 /** What a row says: `KubePodNotReady · web`, and below it `web-api-0  Pod is not ready.` */
@@ -12,6 +12,8 @@ export interface RowText {
   readonly affected: readonly string[];
   /** Without one: further labels. */
   readonly summary: string;
+  /** Of a group: whether all its alerts have this summary. */
+  readonly isSummaryShared?: boolean;
 }
 
 /** Where an alert is: the first of these that it has. */
@@ -57,32 +59,35 @@ export class RowTexts {
     const isLeft = (one: string): boolean =>
       one !== 'alertname' && labelOf(labels, one) !== '' && !placeNames.includes(one) && !this.isShared(one);
     const left = Object.keys(labels).filter(isLeft).sort(bySpecificity);
-    const plain = left.filter((one) => !BACKGROUND.has(one));
+    // Durations, such as `long="1h"`, are settings of the rule.
+    const plain = left.filter((one) => !BACKGROUND.has(one) && !/^\d+[smhd]$/.test(labelOf(labels, one)));
     const telling = this.tellingAmong(name).filter(isLeft);
     // Without an instance, the rule has aggregated by job: then the job is what it is about.
     const subject = plain[0] ?? left.find((one) => one === 'job' && labelOf(labels, 'instance') === '');
-    const isNamed = subject === undefined || telling.some((one) => plain.includes(one));
+    const isNamed = subject === undefined || telling.some((one) => !BACKGROUND.has(one));
     const affected = isNamed ? telling : [subject, ...telling.filter((one) => one !== subject)];
     const texts = (names: readonly string[]): string[] => names.map((one) => labelText(one, labelOf(labels, one)));
     const summary = summaryOf(alert) || texts(plain.filter((one) => !affected.includes(one))).join(' · ');
     return { name, places: texts(placeNames), affected: texts(affected), summary };
   }
 
-  ofGroup(section: Pick<Section, 'alerts' | 'labels'>): RowText {
-    if (!this.groups.has(section)) this.groups.set(section, this.describe(section.alerts, section.labels));
+  ofGroup(section: Section): RowText {
+    if (!this.groups.has(section)) this.groups.set(section, this.describe(section));
     return this.groups.get(section)!;
   }
 
-  private describe(alerts: readonly Alert[], groupLabels: Labels): RowText {
+  private describe({ alerts, labels: groupLabels, inactive, class: mostUrgent }: Section): RowText {
     const all = alerts.map(ownLabels);
     const common = commonLabels(all);
     const name = labelOf(common, 'alertname');
     const places = this.placeNames(common, groupLabels).map((one) => labelText(one, labelOf(common, one)));
     const [differing = ''] = name === '' ? ['alertname'] : tellingLabels(all.slice(0, SAMPLE));
-    const values = all.map((labels) => labelOf(labels, differing));
-    const shortened = differing === 'pod' ? values.map((value) => value.replace(POD_SUFFIX, '')) : values;
-    const affected = listText(shortened.filter(Boolean).map((value) => labelText(differing, value)));
-    return { name, places, affected, summary: name === '' ? '' : summaryOf(alerts[0]!) };
+    const values = all.map((labels) => labelOf(labels, differing).replace(differing === 'pod' ? POD_SUFFIX : '', ''));
+    // Those that give the row its colour are named first.
+    const isUrgent = alerts.map((alert) => classOf(alert, inactive.get(alert.fingerprint) ?? null) === mostUrgent);
+    const affected = listText(differing, values, new Set(values.filter((_, at) => isUrgent[at])));
+    const summary = name === '' ? '' : summaryOf(alerts[0]!);
+    return { name, places, affected, summary, isSummaryShared: alerts.every((alert) => summaryOf(alert) === summary) };
   }
 
   private isShared(name: string): boolean {
@@ -141,12 +146,13 @@ function labelText(name: string, value: string): string {
 }
 
 /** `web-api (3), web-cache (2) and 4 more`; nothing without values. */
-function listText(values: readonly string[]): string[] {
+function listText(name: string, values: readonly string[], first: ReadonlySet<string>): string[] {
   const counts = new Map<string, number>();
-  for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
-  const named = [...counts].sort((a, b) => b[1] - a[1] || (a[0] < b[0] ? -1 : 1)).slice(0, 2);
+  for (const value of values.filter(Boolean)) counts.set(value, (counts.get(value) ?? 0) + 1);
+  const order = ([value, count]: [string, number]): number => count + (first.has(value) ? values.length : 0);
+  const named = [...counts].sort((a, b) => order(b) - order(a) || (a[0] < b[0] ? -1 : 1)).slice(0, 2);
   const more = named.reduce((left, [, count]) => left - count, values.length);
-  const text = named.map(([value, count]) => (count > 1 ? `${value} (${count})` : value)).join(', ');
+  const text = named.map(([value, count]) => labelText(name, value) + (count > 1 ? ` (${count})` : '')).join(', ');
   return text === '' ? [] : [more > 0 ? `${text} and ${more} more` : text];
 }
 
@@ -162,7 +168,12 @@ export function withinGroup({ name, places, affected, summary }: RowText, group:
   const left = places.filter((place) => !group.places.includes(place));
   if (name !== group.name) return { name, places: left, affected, summary };
   const [first = name, ...others] = [...affected.slice(0, 1), ...left, ...affected.slice(1)];
-  return { name: first, places: others, affected: [], summary };
+  return {
+    name: first,
+    places: others,
+    affected: [],
+    summary: summary === group.summary && group.isSummaryShared ? '' : summary,
+  };
 }
 
 /** Breaks a name that is too long for a line before a capital letter or after a sign, or else anywhere. */

@@ -1,15 +1,7 @@
 import type { Alert, Group } from '@tocsin/api/live-events';
 import { describe, expect, it } from 'vitest';
 import type { Grouping } from './alerts-view';
-import {
-  commonLabels,
-  type Expansion,
-  groupIntoSections,
-  listRows,
-  sortAlerts,
-  withNewSections,
-  withToggled,
-} from './sections';
+import { type Expansion, groupIntoSections, listRows, sortAlerts, withNewSections, withToggled } from './sections';
 
 const byNotification: Grouping = { kind: 'notification group' };
 const groups = new Map<string, Group>([
@@ -42,31 +34,28 @@ describe('groupIntoSections', () => {
   const summary = (sorting: 'urgent' | 'newest' | 'name') =>
     groupIntoSections(alerts, groups, byNotification, sorting).map((section) => [
       section.labels['alertname'],
-      section.receivers,
+      section.groups,
       sortAlerts(section, sorting).map(({ startsAt }) => startsAt),
       section.inactive.size,
     ]);
 
   it('merges groups with the same labels, and sorts by severity with suppressed alerts last', () => {
     expect(summary('urgent')).toEqual([
-      ['b', ['ops'], [3], 0],
-      ['a', ['ops', 'pager'], [4, 1, 2], 1],
+      ['b', ['3'], [3], 0],
+      ['a', ['1', '2'], [4, 1, 2], 1],
     ]);
     expect(summary('newest').map(([name]) => name)).toEqual(['a', 'b']);
   });
 
-  it('knows the failed notifications of its groups', () => {
-    const failed = new Map(groups).set('2', {
-      id: '2',
-      route: 'r',
-      receiver: 'pager',
-      labels: { alertname: 'a' },
-      failed: ['p/webhook/0'],
-    });
-    const failures = (grouping: Grouping) =>
-      groupIntoSections(alerts, failed, grouping, 'name').map((section) => [...section.failed.keys()]);
-    expect(failures(byNotification)).toEqual([['2'], []]);
-    expect(failures({ kind: 'labels', names: ['severity'] })).toEqual([['2'], ['2']]);
+  it('has the newest problem first within a severity, whatever joins it later, and the Watchdog last', () => {
+    const list = [
+      alert('Watchdog', 'none', 9, []),
+      alert('a', 'info', 1, []),
+      alert('b', 'info', 2, []),
+      alert('a', 'info', 3, []),
+    ];
+    const sections = groupIntoSections(list, groups, { kind: 'labels', names: ['alertname'] }, 'urgent');
+    expect(sections.map(({ labels }) => labels['alertname'])).toEqual(['b', 'a', 'Watchdog']);
   });
 
   it('merges groups with the same alerts, muted only if all of them are', () => {
@@ -77,9 +66,9 @@ describe('groupIntoSections', () => {
       ]);
     const same = [alert('a', 'warning', 1, ['1', '2']), alert('a', 'warning', 2, ['1', '2'])];
     const mutes = (known: ReadonlyMap<string, Group>, list: readonly Alert[]) =>
-      groupIntoSections(list, known, byNotification, 'name').map((section) => [section.receivers, section.mutedBy]);
-    expect(mutes(groupsWith({}), same)).toEqual([[['ops', 'pager'], []]]);
-    expect(mutes(groupsWith({ mutedBy: ['weekends'] }), same)).toEqual([[['ops', 'pager'], ['nights']]]);
+      groupIntoSections(list, known, byNotification, 'name').map((section) => [section.groups, section.inactivity]);
+    expect(mutes(groupsWith({}), same)).toEqual([[['1', '2'], null]]);
+    expect(mutes(groupsWith({ mutedBy: ['weekends'] }), same)).toEqual([[['1', '2'], 'muted']]);
     expect(mutes(groupsWith({}), [...same, alert('a', 'info', 3, ['1'])])).toHaveLength(2);
   });
 
@@ -94,11 +83,10 @@ describe('groupIntoSections', () => {
     const found = (list: readonly Alert[]) =>
       groupIntoSections(list, muted, { kind: 'none' }, 'name').map((section) => [
         section.class,
-        section.counts.critical,
         [...section.inactive.values()],
       ]);
-    expect(found([alert('b', 'critical', 3, ['3'])])).toEqual([['suppressed', 0, ['muted']]]);
-    expect(found([alert('b', 'critical', 3, ['2', '3'])])).toEqual([['critical', 1, []]]);
+    expect(found([alert('b', 'critical', 3, ['3'])])).toEqual([['suppressed', ['muted']]]);
+    expect(found([alert('b', 'critical', 3, ['2', '3'])])).toEqual([['critical', []]]);
   });
 
   describe('with acknowledged alerts', () => {
@@ -119,11 +107,9 @@ describe('groupIntoSections', () => {
     });
 
     it('knows who has them, unless an alert fired later', () => {
-      expect(sectionsOf(taken)).toMatchObject([{ groups: ['1', '2'], acknowledgement: { by: 'jane' } }]);
+      expect(sectionsOf(taken)).toMatchObject([{ groups: ['1', '2'], inactivity: { by: 'jane' } }]);
       const later = alert('a', 'warning', 8, ['1', '2']);
-      expect(sectionsOf(taken, later)).toMatchObject([
-        { class: 'warning', counts: { warning: 1, acknowledged: 1, critical: 0 }, acknowledgement: null },
-      ]);
+      expect(sectionsOf(taken, later)).toMatchObject([{ class: 'warning', inactivity: null }]);
     });
   });
 
@@ -138,8 +124,8 @@ describe('groupIntoSections', () => {
     const classes = (grouping: Grouping) =>
       groupIntoSections([partly, ...others], known, grouping, 'name').map((section) => [
         section.groups,
-        section.counts.acknowledged,
-        section.counts.critical,
+        section.inactive.size,
+        section.alerts.length - section.inactive.size,
       ]);
     expect(classes(byNotification)).toEqual([
       [['2'], 0, 2],
@@ -171,18 +157,11 @@ describe('groupIntoSections', () => {
   });
 });
 
-describe('commonLabels', () => {
-  it('returns the shared labels that the section is not grouped by', () => {
-    const [section] = groupIntoSections([alerts[0]!, alerts[3]!], groups, byNotification, 'urgent');
-    expect(commonLabels(section!)).toEqual({ severity: 'warning' });
-  });
-});
-
 describe('listRows', () => {
   const sections = groupIntoSections(alerts, groups, byNotification, 'urgent');
   const first = withNewSections({ filter: '', isExpanded: new Map() }, 'all', sections);
   const kinds = (toggled: readonly string[]) =>
-    listRows(sections, 'urgent', false, toggled.reduce(withToggled, first)).map(({ kind }) => kind);
+    listRows(sections, 'urgent', toggled.reduce(withToggled, first)).map((row) => (row.alert ? 'alert' : 'header'));
 
   it('adds a header to sections with several alerts', () => {
     expect(kinds([])).toEqual(['alert', 'header', 'alert', 'alert', 'alert']);
@@ -201,14 +180,14 @@ describe('withNewSections', () => {
   const stateOf = ({ isExpanded }: Expansion) => [...isExpanded.values()];
 
   it('keeps sections as they are when alerts begin or resolve', () => {
-    const few = withNewSections({ filter: '', isExpanded: new Map() }, 'all', sectionsOf(59));
+    const few = withNewSections({ filter: '', isExpanded: new Map() }, 'all', sectionsOf(8));
     expect(stateOf(few)).toEqual([true, true]);
     const closed = withToggled(few, sectionsOf(1)[0]!.key);
-    expect(stateOf(withNewSections(closed, 'all', sectionsOf(60)))).toEqual([false, true]);
+    expect(stateOf(withNewSections(closed, 'all', sectionsOf(9)))).toEqual([false, true]);
   });
 
   it('decides again for another filter', () => {
-    const many = withNewSections({ filter: '', isExpanded: new Map() }, 'all', sectionsOf(60));
+    const many = withNewSections({ filter: '', isExpanded: new Map() }, 'all', sectionsOf(9));
     expect(stateOf(many)).toEqual([false, false]);
     expect(stateOf(withNewSections(many, 'some', sectionsOf(2)))).toEqual([true, true]);
   });

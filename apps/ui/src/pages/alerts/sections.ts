@@ -6,7 +6,6 @@ import {
   type AlertClass,
   byUrgency,
   classOf,
-  hasFailure,
   inactivityOf,
   labelOf,
   latestOf,
@@ -22,10 +21,6 @@ export interface Section {
   readonly labels: Labels;
   /** IDs of its notification groups. Empty unless sections are notification groups. */
   readonly groups: readonly string[];
-  /** Time intervals that mute all notifications of the section, as in `Group`. */
-  readonly mutedBy: readonly string[];
-  /** Its notification groups with a notification that failed or is retried, by ID. */
-  readonly failed: ReadonlyMap<string, Group>;
   /** Not sorted, since most sections are collapsed: see `sortAlerts`. */
   readonly alerts: readonly Alert[];
   /** The most urgent one of its alerts. */
@@ -48,17 +43,12 @@ export function groupIntoSections(
   const drafts =
     grouping.kind === 'notification group'
       ? groupByNotification(alerts, groups)
-      : groupByLabels(alerts, grouping.kind === 'none' ? [] : grouping.names, groups);
+      : groupByLabels(alerts, grouping.kind === 'none' ? [] : grouping.names);
   return drafts.map((draft) => completeSection(draft, groups)).sort(sectionOrder(sorting));
 }
 
-interface SectionDraft {
-  readonly key: string;
-  readonly labels: Labels;
+interface SectionDraft extends Pick<Section, 'key' | 'labels'> {
   readonly groups: string[];
-  /** Empty as soon as one of its groups is not muted. */
-  mutedBy: readonly string[];
-  readonly failed: Map<string, Group>;
   readonly alerts: Alert[];
 }
 
@@ -69,13 +59,11 @@ function groupByNotification(alerts: readonly Alert[], groups: ReadonlyMap<strin
   const draftOf = (id: string): SectionDraft => {
     let draft = byGroup.get(id);
     if (draft !== undefined) return draft;
-    const { labels, mutedBy = [] } = groups.get(id) ?? { labels: {} };
+    const labels = groups.get(id)?.labels ?? {};
     const key = JSON.stringify(Object.entries(labels).sort());
-    draft = byLabels.get(key);
-    if (draft === undefined)
-      byLabels.set(key, (draft = { key, labels, groups: [id], mutedBy, failed: new Map(), alerts: [] }));
-    else mergeInto(draft, { groups: [id], mutedBy, failed: new Map() });
-    addFailures(draft, [id], groups);
+    draft = byLabels.get(key) ?? { key, labels, groups: [], alerts: [] };
+    draft.groups.push(id);
+    byLabels.set(key, draft);
     byGroup.set(id, draft);
     return draft;
   };
@@ -97,40 +85,18 @@ function mergeSameAlerts(drafts: readonly SectionDraft[]): SectionDraft[] {
     const candidates = merged.get(key) ?? [];
     const same = candidates.find(({ alerts }) => alerts.every((alert, index) => alert === draft.alerts[index]));
     if (same === undefined) merged.set(key, [...candidates, draft]);
-    else mergeInto(same, draft);
+    else same.groups.push(...draft.groups);
   }
   return [...merged.values()].flat();
 }
 
-function mergeInto(draft: SectionDraft, { groups, mutedBy, failed }: Omit<SectionDraft, 'key' | 'labels' | 'alerts'>) {
-  draft.groups.push(...groups);
-  for (const [id, group] of failed) draft.failed.set(id, group);
-  if (mutedBy.length === 0) draft.mutedBy = [];
-}
-
-function addFailures({ failed }: SectionDraft, ids: readonly string[], groups: ReadonlyMap<string, Group>): void {
-  for (const id of ids) {
-    const group = groups.get(id);
-    if (hasFailure(group)) failed.set(id, group);
-  }
-}
-
-function groupByLabels(
-  alerts: readonly Alert[],
-  names: readonly string[],
-  groups: ReadonlyMap<string, Group>,
-): SectionDraft[] {
+function groupByLabels(alerts: readonly Alert[], names: readonly string[]): SectionDraft[] {
   const drafts = new Map<string, SectionDraft>();
   for (const alert of alerts) {
     const pairs = names.map((name) => [name, labelOf(alert.labels, name)] as const);
     const key = JSON.stringify(pairs);
-    let draft = drafts.get(key);
-    if (draft === undefined) {
-      const labels = Object.fromEntries(pairs);
-      drafts.set(key, (draft = { key, labels, groups: [], mutedBy: [], failed: new Map(), alerts: [] }));
-    }
-    draft.alerts.push(alert);
-    addFailures(draft, alert.groups, groups);
+    if (!drafts.has(key)) drafts.set(key, { key, labels: Object.fromEntries(pairs), groups: [], alerts: [] });
+    drafts.get(key)!.alerts.push(alert);
   }
   return [...drafts.values()];
 }
@@ -211,8 +177,8 @@ function titleOf({ labels }: { readonly labels: Labels }): string {
 }
 
 /** The alert that always fires, to show that alerting works. */
-export function isWatchdog({ alerts, failed }: Section): boolean {
-  return alerts.length === 1 && titleOf(alerts[0]!) === 'Watchdog' && failed.size === 0;
+export function isWatchdog({ alerts }: Section): boolean {
+  return alerts.length === 1 && titleOf(alerts[0]!) === 'Watchdog';
 }
 
 /** A row of the alert list. */

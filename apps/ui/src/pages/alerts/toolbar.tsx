@@ -8,7 +8,7 @@ import { type Facet, selectedValues, withValueToggled } from '../../filter/facet
 import { withTerms } from '../../filter/filter-params';
 import { equalTerm, type Term } from '../../filter/term';
 import { labelOf } from '../../live/alert-properties';
-import { type AlertsView, groupingParam, type Sorting, sortings } from './alerts-view';
+import { type AlertsView, groupingParam, sortings } from './alerts-view';
 import classes from './alerts-page.module.css';
 import type { FilteredAlerts } from './use-filtered-alerts';
 
@@ -66,39 +66,29 @@ export function Counts({ params, view, found }: Omit<Props, 'onChange'>) {
 export function Arrangement({ params, view, found, onChange }: Props) {
   const grouping = groupingParam(view.grouping);
   const labelNames = found.facets.map(({ name }) => name).filter((name) => !name.startsWith('@'));
-  const groupNames = new Set([...labelNames, ...(view.grouping.kind === 'labels' ? [grouping] : [])]);
-  const columnNames = new Set([...labelNames, ...(view.columnLabel === '' ? [] : [view.columnLabel])]);
+  const byLabel = (text: string, current: string): string[][] =>
+    [...new Set([...labelNames, current])].filter(Boolean).map((name) => [name, `${text} ${name}`]);
+  /** `options`: values with their texts. `reset`: other parameters. */
+  const select = (label: string, name: string, value: string, options: string[][], reset = {}) => (
+    <NativeSelect
+      label={label}
+      mb="xs"
+      value={value}
+      data={options.map(([value = '', label = '']) => ({ value, label }))}
+      onChange={(event) => onChange(withParams(params, { ...reset, [name]: event.currentTarget.value }))}
+    />
+  );
+  const byLabels = byLabel('Group by', view.grouping.kind === 'labels' ? grouping : '');
+  const groupings = [['', 'Alert groups (group_by)'], ['none', 'Not grouped'], ...byLabels];
   return (
-    <Popover position="bottom-end" trapFocus returnFocus>
+    <Popover position="bottom-end" shadow="md" trapFocus returnFocus>
       <Popover.Target>
         <Button variant="default">Group and sort</Button>
       </Popover.Target>
-      <Popover.Dropdown className={classes.selects ?? ''}>
-        <NativeSelect
-          label="Group"
-          value={grouping}
-          data={[
-            { value: '', label: 'Alert groups (group_by)' },
-            { value: 'none', label: 'Not grouped' },
-            ...[...groupNames].map((name) => ({ value: name, label: `Group by ${name}` })),
-          ]}
-          onChange={(event) => onChange(withParams(params, { group: event.currentTarget.value, lanes: '' }))}
-        />
-        <NativeSelect
-          label="Sort"
-          value={view.sorting}
-          data={(Object.keys(sortings) as Sorting[]).map((value) => ({ value, label: sortings[value] }))}
-          onChange={(event) => onChange(withParams(params, { sort: event.currentTarget.value }))}
-        />
-        <NativeSelect
-          label="Columns"
-          value={view.columnLabel}
-          data={[
-            { value: '', label: 'List' },
-            ...[...columnNames].map((name) => ({ value: name, label: `Columns by ${name}` })),
-          ]}
-          onChange={(event) => onChange(withParams(params, { lanes: event.currentTarget.value }))}
-        />
+      <Popover.Dropdown>
+        {select('Group', 'group', grouping, groupings, { lanes: '' })}
+        {select('Sort', 'sort', view.sorting, Object.entries(sortings))}
+        {select('Columns', 'lanes', view.columnLabel, [['', 'List'], ...byLabel('Columns by', view.columnLabel)])}
       </Popover.Dropdown>
     </Popover>
   );

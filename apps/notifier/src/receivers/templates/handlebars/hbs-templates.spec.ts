@@ -57,7 +57,10 @@ describe('HbsTemplates', () => {
     ['{{json groupLabels}}', '{"alertname":"DiskFull"}'],
     ['{{lookup groupLabels "alertname"}}', 'DiskFull'],
     ['{{links.alerts}}', 'http://tocsin.test/#/alerts?receiver=team'],
-    ['{{links.group}}', 'http://tocsin.test/#/alerts?receiver=team&filter=%7Balertname%3D%22DiskFull%22%7D'],
+    [
+      '{{links.group}}',
+      'http://tocsin.test/#/alerts?receiver=team&filter=%7Balertname%3D%22DiskFull%22%7D&alert=5ae90ff6f82ebe6b',
+    ],
     [
       '{{#each alerts}}{{links.source}} {{links.silence}}{{/each}}',
       'http://prometheus/graph http://tocsin.test/#/silences/new?filter=%7Balertname%3D%22DiskFull%22%2Cinstance%3D%22a%22%7D',
@@ -195,7 +198,8 @@ describe('HbsTemplates', () => {
       resolved: [],
       links: {
         alerts: 'http://tocsin.test/#/alerts?receiver=team',
-        group: 'http://tocsin.test/#/alerts?receiver=team&filter=%7Balertname%3D%22DiskFull%22%7D',
+        group:
+          'http://tocsin.test/#/alerts?receiver=team&filter=%7Balertname%3D%22DiskFull%22%7D&alert=5ae90ff6f82ebe6b',
       },
     });
   });
