@@ -6,7 +6,7 @@ import { reasonOf } from '@tocsin/common/log/log';
 import { hostPort, type TcpAddress } from '@tocsin/http/server/listen-address';
 import { resolveHost } from '@tocsin/http/server/listener.client';
 import { NO_DATA } from '@tocsin/labels/alert';
-import { z } from 'zod';
+import * as z from 'zod';
 import { type RunCommand, UsageError } from '../command-line/command';
 import { onOneLine } from '../command-line/text-output';
 import { listenAddress } from '../options/addresses';

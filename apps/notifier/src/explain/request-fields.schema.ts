@@ -1,6 +1,6 @@
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
 import { isValidLabelName, type Labels, labelsOf } from '@tocsin/labels/label-set';
-import { z } from 'zod';
+import * as z from 'zod';
 
 /** An RFC 3339 time; becomes epoch ms. */
 export const timestamp = z.string().transform((text, context): number => {

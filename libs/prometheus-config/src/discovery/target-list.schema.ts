@@ -1,7 +1,7 @@
 import { inputErrorLines, inputErrors } from '@tocsin/common/errors/input-errors';
 import { reasonOf } from '@tocsin/common/log/log';
 import type { Labels } from '@tocsin/labels/label-set';
-import { z } from 'zod';
+import * as z from 'zod';
 import { ADDRESS, type TargetGroup } from './target-group';
 
 /** Source: Prometheus `targetgroup.Group`. */

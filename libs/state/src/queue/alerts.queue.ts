@@ -1,5 +1,5 @@
 import { RESOLUTION_REASONS } from '@tocsin/labels/alert';
-import { z } from 'zod';
+import * as z from 'zod';
 import { defineQueue } from './queue';
 
 /** Why an alert resolved. `continuedBy`: the labels of the alert that continues it with the new labels of the rule.

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { z } from 'zod';
+import * as z from 'zod';
 import { defineQueue, type QueueConsumer, type QueueProducer } from './queue';
 
 export const greetings = defineQueue({

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 
 /** The definition of a queue (`*.queue.ts`), shared by producers and consumers. */
 export interface QueueDefinition<Payload> {

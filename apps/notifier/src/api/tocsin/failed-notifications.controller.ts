@@ -5,7 +5,7 @@ import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { sendJson } from '@tocsin/http/server/error.filter';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import type { FastifyReply } from 'fastify';
-import { z } from 'zod';
+import * as z from 'zod';
 import {
   type FailedNotificationEntry,
   failedNotificationId,

@@ -1,7 +1,7 @@
 import { inputErrorLines, inputErrors } from '@tocsin/common/errors/input-errors';
 import { badRequest } from '@tocsin/http/server/http.errors';
 import type { JsonBody } from '@tocsin/http/server/json-body';
-import { z } from 'zod';
+import * as z from 'zod';
 
 /** Throws a `ProblemError` with one line for each error. */
 export function parseBody<Schema extends z.ZodType>(body: JsonBody | undefined, schema: Schema): z.output<Schema> {

@@ -1,6 +1,6 @@
 import { type InputError, inputErrors } from '@tocsin/common/errors/input-errors';
 import type { Labels } from '@tocsin/labels/label-set';
-import { z } from 'zod';
+import * as z from 'zod';
 import { timestamp } from '../request-fields.schema';
 import { buildScenario, scenarioFields, scenarioTime, toEpochMs } from '../simulation/scenario.schema';
 import { DEFAULT_SCENARIO_LIMITS, type Scenario } from '../simulation/simulation';

@@ -1,6 +1,6 @@
 import { inputErrors, inputErrorText } from '@tocsin/common/errors/input-errors';
 import { describe, expect, it } from 'vitest';
-import { z } from 'zod';
+import * as z from 'zod';
 import { buildScenario, scenarioFields } from './scenario.schema';
 import { DEFAULT_SCENARIO_LIMITS } from './simulation';
 

@@ -3,7 +3,7 @@ import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/commo
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import { parseMatcher } from '@tocsin/labels/matchers/parse-matchers';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { SilenceMatcher, StoredSilence } from '../../silences/silence';
 import { labelSet, timestamp } from '../request-fields.schema';
 import {

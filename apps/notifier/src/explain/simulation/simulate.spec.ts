@@ -1,7 +1,7 @@
 import { inputErrorText } from '@tocsin/common/errors/input-errors';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { describe, expect, it } from 'vitest';
-import { z } from 'zod';
+import * as z from 'zod';
 import { buildScenario, scenarioFields } from './scenario.schema';
 import { SimulateService } from './simulate.service';
 import { DEFAULT_SCENARIO_LIMITS, type Scenario, type Simulation } from './simulation';

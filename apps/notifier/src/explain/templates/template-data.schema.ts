@@ -3,7 +3,7 @@ import { RFC3339_NANO } from '@tocsin/go/time/format-time';
 import { type Instant, ZERO_TIME } from '@tocsin/go/time/instant';
 import { parseTime } from '@tocsin/go/time/parse-time';
 import { type Labels, labelsOf } from '@tocsin/labels/label-set';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { TemplateData } from '../../receivers/templates/go-template-data';
 
 /** An object as Go's `encoding/json` reads it: field names in any case, unknown fields are ignored. */

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 
 /** What ntfy answers to a refused request. Source: ntfy, `errHTTP`. */
 export interface NtfyError {

@@ -1,7 +1,7 @@
 import { createHmac } from 'node:crypto';
 import type { ServerResponse } from 'node:http';
 import { HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
-import { z } from 'zod';
+import * as z from 'zod';
 
 export interface SlackUser {
   readonly id: string;
