@@ -34,3 +34,4 @@ jobs:
         with: { go-version: stable, cache: false }
       - run: apt-get update && apt-get install -y default-jdk-headless maven
       - run: .ci/run
+      - run: npm test -- system/packages

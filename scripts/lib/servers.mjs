@@ -10,9 +10,11 @@ import { run } from './process.mjs';
 /** Names of programs that differ between distributions. */
 const REDIS = ['redis-server', 'valkey-server'];
 const ALERTMANAGER = ['prometheus-alertmanager', 'alertmanager'];
-const CHROMIUM = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
+/** The first one opens a page with less than half the processor time. */
+const CHROMIUM = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
 
-/** `programs`: the names of each program. `package`: the Debian package. `files`: others that it installs. */
+/** `programs`: the names of each program. `package`: the Debian package. `files`: others that it installs.
+ *  `preferred`: installed if possible, also if another name is there. */
 const needed = [
   { what: 'Redis', package: 'redis-server', programs: [REDIS] },
   { what: 'Prometheus', package: 'prometheus', programs: [['prometheus'], ['promtool']] },
@@ -25,7 +27,7 @@ const needed = [
     files: ['/usr/lib/python3/dist-packages/prometheus_client/__init__.py'],
   },
   { what: 'VictoriaMetrics', package: 'victoria-metrics', programs: [['victoria-metrics']] },
-  { what: 'Chromium', package: 'chromium', programs: [CHROMIUM] },
+  { what: 'Chromium', package: CHROMIUM[0], programs: [CHROMIUM], preferred: CHROMIUM[0] },
   // Makes the empty system on which packages are installed.
   { what: 'debootstrap', package: 'debootstrap', programs: [['debootstrap']] },
   { what: 'ip', package: 'iproute2', programs: [['ip']] },
@@ -41,11 +43,9 @@ const needed = [
 export async function provideServers() {
   const redisUrl = process.env.REDIS_URL;
   const wanted = needed.filter(({ what }) => what !== 'Redis' || !redisUrl);
-  let absent = wanted.filter((server) => !isInstalled(server));
-  if (absent.length > 0 && canInstall()) {
-    await install(absent);
-    absent = wanted.filter((server) => !isInstalled(server));
-  }
+  const toInstall = wanted.filter((server) => !isInstalled(server) || (server.preferred && !find([server.preferred])));
+  if (toInstall.length > 0 && canInstall()) await install(toInstall);
+  const absent = wanted.filter((server) => !isInstalled(server));
 
   const env = {};
   const redisServer = find(REDIS);
