@@ -71,6 +71,10 @@ export class TemplateSet {
     return { ok: true, template: new Template(entry, lookup, this) };
   }
 
+  tree(name: string): Tree | undefined {
+    return this.trees.get(name);
+  }
+
   names(): string[] {
     return [...this.trees.keys()];
   }

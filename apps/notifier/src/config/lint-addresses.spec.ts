@@ -65,6 +65,14 @@ describe('lintAddresses', () => {
     expect(found.map((one) => `${one.line}:${one.column} ${one.message}`)).toEqual(error === null ? [] : [message]);
   });
 
+  it('finds the connectors that Teams has ended, but not bridges with their format', async () => {
+    const entries =
+      "[{webhook_url: 'https://a.webhook.office.com/webhookb2/x'}, {webhook_url: 'https://bridge.example/'}]";
+    const text = `route: {receiver: a}\nreceivers: [{name: a, msteams_configs: ${entries}}]`;
+    const loaded = await readConfig(text, '/', { matcherMode: 'fallback' });
+    expect(loaded.ok && loaded.config.lint).toMatchObject([{ message: expect.stringContaining('msteamsv2_configs') }]);
+  });
+
   it('accepts valid addresses and templates', async () => {
     const names = ['"Ops, Berlin" <a@x.org>, b@x.org', '{{ .CommonLabels.owner }}@x.org', 'Ops: a@x.org, b@x.org;'];
     const entries = names.map((to) => `{to: '${to}', headers: {Cc: 'a@x.org'}}`);

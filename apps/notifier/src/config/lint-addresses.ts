@@ -27,7 +27,9 @@ export function lintAddresses(
           ? problemsOfMail({ ...config, to: known(config.to), from: known(config.from) })
           : kind === 'webhook'
             ? problemsOfUrl(known(config.url.reveal()))
-            : [];
+            : kind === 'msteams'
+              ? problemsOfConnector(config.webhookUrl.reveal())
+              : [];
       for (const { code, field, message } of problems) {
         const path = placeOf(document, entry, field);
         // Several integrations can inherit the same value.
@@ -51,6 +53,13 @@ function problemsOfUrl(url: string): Problem[] {
   const checked = checkHttpUrl(begin);
   if (isPossible || url === '' || url.includes(HIDDEN) || checked.ok) return [];
   return [{ code: 'address-invalid', field: ['url'], message: `the template gives an invalid URL: ${checked.error}` }];
+}
+
+function problemsOfConnector(url: string): Problem[] {
+  if (!/^https:\/\/[\w.-]+\.office(?:365)?\.com\//i.test(url)) return [];
+  const message =
+    'Microsoft has ended the connectors of Teams: create a workflow, and use its URL in msteamsv2_configs';
+  return [{ code: 'address-invalid', field: ['webhook_url'], message }];
 }
 
 function problemsOfMail({ to, from, headers }: Pick<EmailConfig, 'to' | 'from' | 'headers'>): Problem[] {

@@ -125,6 +125,8 @@ export interface AcknowledgementSummary {
 export interface NotifiedAcknowledgement extends AcknowledgementSummary {
   /** Labels of the other alerts of the group that fire: nobody works on them. Absent: there are none. */
   readonly unacknowledged?: readonly Labels[];
+  /** All firing alerts that the receiver knows. Absent: those of the notification. */
+  readonly knownAlerts?: readonly NotifiedAlert[];
 }
 
 /** Why alerts that still fire are sent as resolved (`on_muted: close`), for people. */

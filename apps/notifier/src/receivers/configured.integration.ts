@@ -9,6 +9,7 @@ import type { KindTraits } from './settings/integration-settings.schema';
 import { acknowledgedMessage, type FallbackMessage, unknownMessage } from './templates/fallback-message';
 import { NotificationFacts } from './templates/notification-facts';
 import { renderMessage } from './templates/rendering';
+import { repeatsAlarm } from './webhook/webhook.schema';
 
 /** Errors may contain the whole response of a receiver, such as the web page of a proxy. They are stored with each notification, and shown
  *  to people. */
@@ -31,9 +32,8 @@ export function buildIntegration(
   async function attempt(notification: Notification, signal: AbortSignal): Promise<DeliveryOutcome> {
     const unknownAs = traits.isForPrograms ? 'resolved' : 'unknown';
     const facts = new NotificationFacts(notification, receiver, context.externalUrl(), unknownAs);
-    const builtIn = builtInMessage(traits, facts);
     let templateError: string | null = null;
-    const render: Attempt['render'] = (make, renderedFacts = facts) => {
+    const render: Attempt['render'] = (make, renderedFacts = facts, builtIn = builtInMessage(traits, facts)) => {
       const rendered = renderMessage(renderedFacts, context.templates, make, builtIn);
       if (!rendered.ok) throw new NotSent(rejected(rendered.error));
       templateError ??= rendered.degraded;
@@ -47,6 +47,7 @@ export function buildIntegration(
 
   return {
     ...described,
+    skipsAcknowledgements: configured.kind === 'webhook' && repeatsAlarm(configured.config, context.templates),
     notify(notification, signal) {
       const outcome = attempt(notification, signal).finally(() => running.delete(outcome));
       running.add(outcome);
@@ -84,7 +85,8 @@ function builtInMessage({ isForPrograms, incidents }: KindTraits, facts: Notific
 }
 
 /** With them, anybody can acknowledge and silence the alerts. Some receivers repeat in an error what they got. */
-function actionSecrets({ links, buttons }: Notification): string[] {
+function actionSecrets(notification: Notification): string[] {
+  const { links, buttons } = notification.alarmActions ?? notification;
   return Object.values({ ...links, ...buttons }).map((text: string) => text.slice(text.lastIndexOf('/') + 1));
 }
 

@@ -89,6 +89,7 @@ export function learnedFrom(
 function acknowledgementDraft(draft: Draft, unreported: readonly StoredAlert[], members: SortedMembers): Draft {
   const { acknowledged, unacknowledged, notified } = members;
   const acknowledgement = summarize(unreported.flatMap((alert) => acknowledged.get(alert) ?? []));
+  const known = openAlerts(draft.record.lastNotified, draft.firing);
   return {
     ...draft,
     verdict: 'acknowledged',
@@ -103,6 +104,7 @@ function acknowledgementDraft(draft: Draft, unreported: readonly StoredAlert[], 
       acknowledgement: {
         ...acknowledgement,
         ...(unacknowledged.length > 0 && { unacknowledged: unacknowledged.map(({ labels }) => labels) }),
+        ...(known.length > unreported.length && { knownAlerts: known.map(notified) }),
       },
     }),
   };

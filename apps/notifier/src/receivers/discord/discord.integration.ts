@@ -15,9 +15,10 @@ export async function send(config: DiscordConfig, attempt: HttpAttempt): Promise
   return sendJson(attempt, url, message, { retryCodes: RETRY_429 });
 }
 
-const RED = 0x992d22;
-const GREEN = 0x2ecc71;
-const GREY = 0x808080;
+const COLORS = { red: 0x992d22, blue: 0x439fe0, green: 0x2ecc71, grey: 0x808080 };
+
+/** No push or desktop notification. Source: Discord, message flags. */
+const SUPPRESS_NOTIFICATIONS = 4096;
 
 /** Source: limits of Discord. */
 const RULES = {
@@ -36,12 +37,13 @@ export function discordMessage(config: DiscordConfig, rendering: Rendering): obj
       {
         title: renderField(rendering, config.title, RULES.title, 'subject'),
         description: renderField(rendering, config.message, RULES.description, 'body'),
-        color: facts.status === 'firing' ? RED : facts.state === 'resolved' ? GREEN : GREY,
+        color: COLORS[facts.color],
       },
     ],
     username: usernameOf(config),
     // Discord rejects anything but a URL.
     avatar_url: /^https?:\/\/./.test(config.avatarUrl) ? config.avatarUrl : undefined,
+    flags: facts.isQuiet ? SUPPRESS_NOTIFICATIONS : undefined,
   };
 }
 

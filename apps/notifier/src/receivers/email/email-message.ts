@@ -25,6 +25,9 @@ const ADDRESS_HEADERS: ReadonlySet<string> = new Set(['From', 'To', 'Cc', 'Reply
 /** All recipients would see them. Source: RFC 5322, 3.6.3. */
 const HIDDEN_HEADERS: ReadonlySet<string> = new Set(['Bcc', 'Resent-Bcc']);
 
+/** Headers such as `X-Priority`. */
+const URGENCY = /(?:Priority|Importance)$/;
+
 const DEFAULT_SUBJECT = '{{ template "email.default.subject" . }}';
 
 /** Fails if an address is invalid. Source: Alertmanager, `email`. */
@@ -48,8 +51,8 @@ export function emailMessage(
   const configured = { From: config.from, To: config.to, Subject: DEFAULT_SUBJECT, ...config.headers };
   const headers = Object.entries(configured).flatMap(([name, template]) => {
     if (HIDDEN_HEADERS.has(name)) return [];
-    const value = rendering.text(template, name === 'Subject' ? 'subject' : undefined);
-    if (fallback === null || value !== '') return [headerLine(name, value.trim())];
+    const value = rendering.text(template, name === 'Subject' ? 'subject' : URGENCY.test(name) ? 'tone' : undefined);
+    if (value !== '' || (fallback === null && facts.hasConfiguredTone)) return [headerLine(name, value.trim())];
     // The template of the header failed.
     const address = name === 'From' ? sender : name === 'To' ? recipients : '';
     return address === '' ? [] : [headerLine(name, address.trim())];

@@ -47,7 +47,7 @@ export function mattermostMessage(config: MattermostConfig, rendering: Rendering
     props:
       config.props === null || config.props.card === ''
         ? undefined
-        : { card: omitEmpty(renderField(rendering, config.props.card, RULES.text)) },
+        : { card: omitEmpty(renderField(rendering, config.props.card, RULES.text, 'details')) },
     priority: priorityOf(config, rendering),
   };
 }
@@ -73,7 +73,7 @@ function attachmentOf(attachment: MattermostConfig['attachments'][number], rende
       })),
     ),
     thumb_url: link(attachment.thumbUrl),
-    footer: text(attachment.footer),
+    footer: text(attachment.footer, 'details'),
     footer_icon: link(attachment.footerIcon),
     image_url: link(attachment.imageUrl),
   };
@@ -81,8 +81,8 @@ function attachmentOf(attachment: MattermostConfig['attachments'][number], rende
 
 /** Mattermost rejects other combinations. */
 function priorityOf({ priority }: MattermostConfig, rendering: Rendering): object | undefined {
-  if (priority === null || priority.priority === '') return undefined;
-  const wanted = rendering.text(priority.priority, 'tone').toLowerCase();
+  if (priority === null || priority.priority === '' || !rendering.facts.hasConfiguredTone) return undefined;
+  const wanted = rendering.text(priority.priority).toLowerCase();
   const level = PRIORITIES.has(wanted) ? wanted : 'standard';
   return {
     priority: level,

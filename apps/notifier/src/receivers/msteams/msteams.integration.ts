@@ -17,20 +17,17 @@ export async function send(config: MsteamsConfig, attempt: HttpAttempt): Promise
   });
 }
 
-const RED = '8C1A1A';
-const GREEN = '2DC72D';
-const GREY = '808080';
+const COLORS = { red: '8C1A1A', blue: '439FE0', green: '2DC72D', grey: '808080' };
 
 /** The request body. Source: Alertmanager, `msteams`. */
 export function msteamsMessage({ title, summary, text }: MsteamsConfig, rendering: Rendering): object {
-  const { facts } = rendering;
   return {
     '@context': 'http://schema.org/extensions',
     type: 'MessageCard',
     title: renderField(rendering, title, TEAMS_RULES.title, 'subject'),
     summary: renderField(rendering, summary, TEAMS_RULES.title, 'subject'),
     text: renderField(rendering, text, TEAMS_RULES.text, 'body'),
-    themeColor: facts.status === 'firing' ? RED : facts.state === 'resolved' ? GREEN : GREY,
+    themeColor: COLORS[rendering.facts.color],
   };
 }
 

@@ -13,9 +13,10 @@ export async function send(config: Msteamsv2Config, attempt: HttpAttempt): Promi
   return sendJson(attempt, url, message);
 }
 
+const COLORS = { red: 'Attention', blue: 'Accent', green: 'Good', grey: 'Default' };
+
 /** The request body: an adaptive card. Source: Alertmanager, `msteamsv2`. */
 export function msteamsv2Message({ title, text }: Msteamsv2Config, rendering: Rendering): object {
-  const { facts } = rendering;
   const content = {
     $schema: 'http://adaptivecards.io/schemas/adaptive-card.json',
     type: 'AdaptiveCard',
@@ -28,7 +29,7 @@ export function msteamsv2Message({ title, text }: Msteamsv2Config, rendering: Re
         size: 'Medium',
         wrap: true,
         style: 'heading',
-        color: facts.status === 'firing' ? 'Attention' : facts.state === 'resolved' ? 'Good' : 'Default',
+        color: COLORS[rendering.facts.color],
       },
       {
         type: 'TextBlock',

@@ -101,12 +101,11 @@ export function ntfyMessage(config: NtfyConfig, rendering: Rendering): NtfyMessa
 }
 
 function toneOf(config: NtfyConfig, rendering: Rendering): Pick<NtfyMessage, 'priority' | 'tags'> {
-  const { state, notification } = rendering.facts;
-  const { acknowledgement, loudness } = notification;
+  const { state, isTaken, isQuiet, hasConfiguredTone } = rendering.facts;
   if (state === 'unknown') return { priority: DEFAULT, tags: ['grey_question'] };
   // If other alerts still fire, an emoji would look as if all were well.
-  if (acknowledgement) return { priority: LOW, tags: acknowledgement.unacknowledged ? undefined : ['ok_hand'] };
-  const priority = loudness === 'quiet' ? LOW : priorityOf(config, rendering);
+  if (!hasConfiguredTone) return { priority: LOW, tags: isTaken ? ['ok_hand'] : undefined };
+  const priority = isQuiet ? LOW : priorityOf(config, rendering);
   return { priority, tags: omitEmpty(tagsOf(rendering.text(config.tags))) };
 }
 

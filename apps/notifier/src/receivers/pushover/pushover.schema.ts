@@ -2,6 +2,8 @@ import { exactlyOne } from '../settings/checks';
 import { file, flag, goDurationMs, httpConfigField, secretText, text } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
 
+export const DEFAULT_PRIORITY = '{{ if eq .Status "firing" }}2{{ else }}0{{ end }}';
+
 /** Source: Alertmanager configuration, `pushover_config`. */
 export const pushover = integrationSettings({
   name: 'pushover',
@@ -18,7 +20,7 @@ export const pushover = integrationSettings({
     urlTitle: text('url_title'),
     device: text('device'),
     sound: text('sound'),
-    priority: text('priority', '{{ if eq .Status "firing" }}2{{ else }}0{{ end }}'),
+    priority: text('priority', DEFAULT_PRIORITY),
     retryMs: goDurationMs('retry', 60_000),
     expireMs: goDurationMs('expire', 3_600_000),
     /** 0: none. */

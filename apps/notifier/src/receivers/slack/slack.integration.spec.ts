@@ -263,7 +263,7 @@ describe('slackMessage', () => {
     ['quiet news', { loudness: 'quiet' }, '<!channel>', 'danger'],
     ['an acknowledgement', { loudness: 'quiet', acknowledgement }, undefined, '#439fe0'],
     ['an acknowledgement of some alerts', { loudness: 'quiet', acknowledgement: partly }, undefined, 'danger'],
-    ['an acknowledgement without an escalation policy', { acknowledgement }, '<!channel>', 'danger'],
+    ['an acknowledgement without an escalation policy', { acknowledgement }, undefined, '#439fe0'],
   ])('has for %s its own pretext and colour', (_, notification, pretext, color) => {
     const message = JSON.parse(messageOf({ pretext: '<!channel>', color: 'danger' }, notification));
     const [attachment] = message.attachments;

@@ -50,9 +50,10 @@ function subjectOf(text: string): string {
 }
 
 function attributesOf({ attributes }: SnsConfig, rendering: Rendering): Map<string, string> {
-  const made = Object.entries(attributes).map(
-    ([name, value]) => [attributeName(rendering.text(name)), rendering.text(value).toWellFormed()] as const,
-  );
+  const made = Object.entries(attributes).map(([name, value]) => {
+    const part = /^AWS\..*PRIORITY$/.test(name) ? 'tone' : undefined;
+    return [attributeName(rendering.text(name)), rendering.text(value, part).toWellFormed()] as const;
+  });
   // SNS rejects empty ones.
   return new Map(made.filter(([name, value]) => name !== '' && value !== ''));
 }

@@ -16,6 +16,7 @@ const json =
     response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
 
 const success = json(200, { ok: true, result: { message_id: 1 } });
+const kept = { receiverData: { messageId: 1 } };
 
 httpIntegrationContract({
   kind: 'telegram',
@@ -32,6 +33,7 @@ httpIntegrationContract({
       { templates },
     ),
   success,
+  kept,
   retried: [500, 502, 400, 401, 403, 404, 429, 302],
   rejected: [],
   refusals: [
@@ -46,7 +48,7 @@ describe('sending to telegram', () => {
 
   it('calls the API with the bot token', async () => {
     const integration = builtIntegration('telegram', { api_url: peer.origin(), bot_token: '1:x', chat_id: 5 });
-    expect(await integration.notify(aNotification(), signal)).toEqual({ kind: 'delivered' });
+    expect(await integration.notify(aNotification(), signal)).toEqual({ kind: 'delivered', ...kept });
     expect(peer.only).toMatchObject({ method: 'POST', target: '/bot1:x/sendMessage' });
   });
 
@@ -71,7 +73,7 @@ describe('sending to telegram', () => {
       message: 'chat_id_file does not contain a number',
     });
     writeFileSync(chat, ' -7\n');
-    expect(await integration.notify(aNotification(), signal)).toEqual({ kind: 'delivered' });
+    expect(await integration.notify(aNotification(), signal)).toEqual({ kind: 'delivered', ...kept });
     expect(peer.only).toMatchObject({ target: '/bot1:x/sendMessage', body: expect.stringContaining('"chat_id":"-7"') });
   });
 
@@ -101,6 +103,7 @@ describe('sending to telegram', () => {
       peer.answer = (request, ...rest) => (request.body.includes('parse_mode') ? rejection : success)(request, ...rest);
       expect(await integration.notify(aNotification(), signal)).toEqual({
         kind: 'delivered',
+        ...kept,
         degraded: `Telegram rejected the markup: ${description}`,
       });
       const [first, second] = sent();

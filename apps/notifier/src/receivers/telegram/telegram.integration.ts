@@ -37,9 +37,13 @@ export async function send(config: TelegramConfig, attempt: HttpAttempt): Promis
   const message = messageAfter(null);
   const result = await post(message);
   const rejectedMarkup = message.has('parse_mode') ? markupError(result) : null;
-  if (rejectedMarkup === null) return telegramOutcome(result, attempt.nowMs());
-  const second = telegramOutcome(await post(messageAfter(rejectedMarkup)), attempt.nowMs());
-  return second.kind === 'delivered' ? { ...second, degraded: rejectedMarkup } : second;
+  const last = rejectedMarkup === null ? result : await post(messageAfter(rejectedMarkup));
+  const outcome = telegramOutcome(last, attempt.nowMs());
+  if (outcome.kind !== 'delivered' || last.kind !== 'response') return outcome;
+  // An acknowledgement is a reply to the latest alarm. The response may be truncated, but begins with the ID.
+  const [, id] = /"message_id":\s*(\d+)/.exec(last.body) ?? [];
+  const alarm = id !== undefined && attempt.facts.hasConfiguredTone && { receiverData: { messageId: Number(id) } };
+  return { ...outcome, ...alarm, ...(rejectedMarkup !== null && { degraded: rejectedMarkup }) };
 }
 
 /** Visible characters. Source: limit of Telegram, as in Alertmanager. */
@@ -57,17 +61,18 @@ export function telegramMessage(
   rejectedMarkup: string | null = null,
 ): Map<string, string> {
   const { text, parseMode } = textOf(config, rendering, rejectedMarkup);
-  const { notification, state } = rendering.facts;
-  // After an end without data, somebody has to look.
-  const isSilent = config.disableNotifications || (notification.loudness === 'quiet' && state !== 'unknown');
+  const { notification, isQuiet, news } = rendering.facts;
+  const alarmId = news === 'acknowledged' ? notification.receiverData['messageId'] : undefined;
+  const reply = { message_id: alarmId, allow_sending_without_reply: true };
   const parameters = {
     chat_id: chatId,
     text,
     disable_web_page_preview: 'true',
-    disable_notification: isSilent ? 'true' : '',
+    disable_notification: config.disableNotifications || isQuiet ? 'true' : '',
     parse_mode: parseMode,
     message_thread_id: config.messageThreadId === 0 ? '' : String(config.messageThreadId),
     reply_markup: keyboard(notification),
+    reply_parameters: alarmId === undefined ? '' : JSON.stringify(reply),
   };
   return new Map(Object.entries(parameters).filter(([name, value]) => name === 'text' || value !== ''));
 }
@@ -89,11 +94,13 @@ function textOf(
   rejectedMarkup: string | null,
 ): { text: string; parseMode: string } {
   const { facts, fallback } = rendering;
+  const link = facts.notification.links?.acknowledge;
+  const withoutMarkup = ({ subject, body }: FallbackMessage) => plainText(`${subject}\n\n${body}`, link);
   if (fallback !== null) return withoutMarkup(fallback);
   if (rejectedMarkup !== null) return withoutMarkup(fallbackMessage(facts, rejectedMarkup));
   const text = parseMode === 'HTML' ? rendering.html(message) : rendering.text(message);
   if (text.trim() === '') return { text: truncateRunes(subjectOf(facts), MAX_LENGTH), parseMode: '' };
-  if (parseMode === '') return { text: truncateRunes(text, MAX_LENGTH), parseMode };
+  if (parseMode === '') return plainText(text, link !== undefined && text.includes(link) ? link : undefined);
   const visible = parseMode === 'HTML' ? visibleText(text) : text;
   if (truncateRunes(visible, MAX_LENGTH) === visible && Buffer.byteLength(text) <= MAX_BYTES)
     return { text, parseMode };
@@ -105,8 +112,11 @@ function visibleText(html: string): string {
   return html.replace(/<[^<>]*>/g, '').replace(/&(?:lt|gt|amp|quot|#\d+|#x[\da-fA-F]+);?/g, '-');
 }
 
-function withoutMarkup({ subject, body }: FallbackMessage): { text: string; parseMode: string } {
-  return { text: truncateRunes(`${subject}\n\n${body}`, MAX_LENGTH), parseMode: '' };
+/** As much of the text as fits, with the link that acknowledges. */
+function plainText(text: string, link: string | undefined): { text: string; parseMode: string } {
+  const cut = truncateRunes(text, MAX_LENGTH);
+  const end = link === undefined || cut.includes(link) ? '' : `\n\nAcknowledge: ${link}`;
+  return { text: truncateRunes(text, MAX_LENGTH - end.length) + end, parseMode: '' };
 }
 
 /** Parses the content of a chat ID file. Null: not a number. */

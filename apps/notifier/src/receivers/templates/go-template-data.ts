@@ -91,6 +91,7 @@ const METHODS: Parameters<typeof structType<TemplateData>>[2] = {
   GroupReceiver: textMethod(({ facts, receiver }) => (facts ? quoteMeta(facts.groupReceiver) : receiver)),
   GroupFilter: textMethod(({ groupLabels }) => labelMatchersText(groupLabels)),
   State: textMethod(({ facts, status }) => facts?.state ?? status),
+  News: textMethod(({ facts, status }) => facts?.news ?? (status === 'resolved' ? status : 'call')),
   Suppression: textMethod(({ facts }) => facts?.suppression),
   Acknowledgement: textMethod(({ facts }) => facts?.acknowledgement),
   Notes: textMethod(({ facts }) => facts && notesOf(facts.alerts).join('\n')),

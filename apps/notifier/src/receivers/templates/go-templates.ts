@@ -1,4 +1,5 @@
 import { machineClock } from '@tocsin/common/time/clock';
+import { nodeText } from '@tocsin/go-template/ast';
 import { Budget, type Limits } from '@tocsin/go-template/budget';
 import { alertmanagerFunctions } from '@tocsin/go-template/functions/alertmanager-functions';
 import { htmlEscaper } from '@tocsin/go-template/html/html-escaper';
@@ -57,6 +58,11 @@ export class GoTemplates implements Templates {
       text: (source) => this.render(this.text.set.compile(source), data, routeLabel, new Budget(UNTRUSTED)),
       html: (source) => this.render(this.html.set.compile(source), data, routeLabel, new Budget(UNTRUSTED)),
     };
+  }
+
+  ownText(name: string): string | undefined {
+    const tree = this.text.set.tree(name);
+    return tree === undefined || tree.source.text === DEFAULT_TEMPLATES ? undefined : nodeText(tree.root);
   }
 
   private render(compiled: Compiled, data: Value, routeLabel: RouteLabelOf, budget?: Budget): Rendered {

@@ -12,6 +12,9 @@ import { namesOf } from './alert-texts';
 /** `unknown`: it has ended without data. */
 export type AlertStatus = 'firing' | 'resolved' | 'unknown';
 
+/** What a notification has to say. `unacknowledged`: nobody works on the alerts any more. `unknown`: they have ended without data. */
+export type News = 'call' | 'update' | 'acknowledged' | 'unacknowledged' | 'resolved' | 'unknown';
+
 /** A notification with the values that messages and templates derive from it. Each is computed at its first use. */
 export class NotificationFacts {
   readonly status: 'firing' | 'resolved';
@@ -27,6 +30,8 @@ export class NotificationFacts {
     readonly externalUrl: string,
     /** The status of alerts that have ended without data. Programs behind webhooks know only Alertmanager's two. */
     private readonly unknownAs: AlertStatus = 'unknown',
+    /** With all alerts, if this has only some. */
+    private readonly whole?: NotificationFacts,
   ) {
     this.firing = notification.alerts.filter(isNotifiedAsFiring);
     this.status = this.firing.length > 0 ? 'firing' : 'resolved';
@@ -42,6 +47,47 @@ export class NotificationFacts {
   get state(): AlertStatus | SuppressionNote['kind'] {
     const { suppression, reason } = this.notification;
     return suppression?.kind ?? (this.status === 'resolved' && reason === 'no data' ? 'unknown' : this.status);
+  }
+
+  get news(): News {
+    if (this.whole !== undefined) return this.whole.news;
+    const { reason, loudness, previous } = this.notification;
+    if (this.isAcknowledgement) return 'acknowledged';
+    if (this.status === 'resolved') return this.state === 'unknown' ? 'unknown' : 'resolved';
+    const hasNew = reason === 'first notification' || reason === 'new alerts added';
+    const isGivenUp = this.firing.some((one) => !one.acknowledgedBy && previous?.acknowledged?.[one.fingerprint]);
+    // A later step of a policy calls with the reason `not acknowledged`, too.
+    if (!hasNew && (isGivenUp || (reason === 'not acknowledged' && loudness !== 'call'))) return 'unacknowledged';
+    return loudness === 'call' || (hasNew && !this.isQuiet) ? 'call' : 'update';
+  }
+
+  private get isAcknowledgement(): boolean {
+    return this.notification.acknowledgement !== undefined || this.notification.reason === 'acknowledged';
+  }
+
+  /** Whether somebody works on each of the firing alerts. */
+  get isTaken(): boolean {
+    const { acknowledgement } = this.notification;
+    if (acknowledgement !== undefined) return acknowledgement.unacknowledged === undefined;
+    return this.status === 'firing' && this.firing.every(({ acknowledgedBy }) => acknowledgedBy !== undefined);
+  }
+
+  /** Whether it should arrive without sound. After an end without data, somebody has to look. */
+  get isQuiet(): boolean {
+    return (
+      this.isAcknowledgement || this.isTaken || (this.notification.loudness === 'quiet' && this.state !== 'unknown')
+    );
+  }
+
+  /** Whether mentions, emojis, sounds and priorities of the configuration apply. They are written for an alarm and its end. */
+  get hasConfiguredTone(): boolean {
+    return !this.isAcknowledgement && !this.isTaken && this.state !== 'unknown';
+  }
+
+  /** The colour of the alerts' state: nobody works on them, somebody does, they are over, or nobody knows. */
+  get color(): 'red' | 'blue' | 'green' | 'grey' {
+    if (this.status === 'firing') return this.isTaken ? 'blue' : 'red';
+    return this.state === 'resolved' ? 'green' : 'grey';
   }
 
   statusOf(alert: NotifiedAlert): AlertStatus {
@@ -107,7 +153,16 @@ export class NotificationFacts {
   }
 
   withAlerts(alerts: readonly NotifiedAlert[]): NotificationFacts {
-    return new NotificationFacts({ ...this.notification, alerts }, this.receiver, this.externalUrl, this.unknownAs);
+    const { notification, receiver, externalUrl, unknownAs } = this;
+    return new NotificationFacts({ ...notification, alerts }, receiver, externalUrl, unknownAs, this);
+  }
+
+  /** For a message that replaces the alarm: an acknowledgement with all alerts that the receiver knows, and the links for them. */
+  asAlarm(): NotificationFacts {
+    const { acknowledgement, alarmActions, ...rest } = this.notification;
+    const known = acknowledgement?.knownAlerts;
+    const alarm = { ...(known ? { ...rest, alerts: known } : this.notification), ...alarmActions };
+    return new NotificationFacts(alarm, this.receiver, this.externalUrl);
   }
 }
 

@@ -6,8 +6,12 @@ import { readYaml, renderValue } from './render-value';
 import { redactTemplateError } from './template-errors';
 import type { Rendered, TemplateForm, TemplateRun, Templates } from './templates';
 
-/** The part of the fallback message that replaces a template. */
-export type FallbackPart = keyof FallbackMessage;
+/** What a setting is for, so that something built in can replace it: a part of the fallback message, the `color` of a message in a chat,
+ *  or its `tone`: mentions, emojis, sounds and priorities. Addresses, names and links are no part: they are always as configured. */
+export type FallbackPart = keyof FallbackMessage | 'color' | 'tone';
+
+const BLUE = '#439fe0';
+const GREY = '#808080';
 
 export type RenderResult<T> =
   /** `degraded`: why it is a fallback message; null: it is the configured one. */
@@ -61,13 +65,21 @@ export class Rendering {
 
   /** `part` replaces the template in a fallback message. Without it, a template that fails there gives ''. */
   text(source: string, part?: FallbackPart): string {
-    return (part && this.fallback?.[part]) ?? this.optional(source, 'text');
+    return this.builtIn(part) ?? this.optional(source, 'text');
   }
 
   /** As `text`, with values escaped for HTML. */
   html(source: string, part?: FallbackPart): string {
-    const builtIn = part && this.fallback?.[part];
+    const builtIn = this.builtIn(part);
     return builtIn === undefined ? this.optional(source, 'html') : escapeHtml(builtIn);
+  }
+
+  /** What replaces a setting. Undefined: nothing. */
+  builtIn(part: FallbackPart | undefined): string | undefined {
+    const { facts } = this;
+    if (part === 'tone') return facts.hasConfiguredTone ? undefined : '';
+    if (part === 'color') return facts.isTaken ? BLUE : facts.state === 'unknown' ? GREY : undefined;
+    return part && this.fallback?.[part];
   }
 
   /** For a setting without which nothing can be sent, such as a URL. `what` is its name in the error message. */
@@ -83,8 +95,12 @@ export class Rendering {
   /** Renders the templates within a configured value, see `renderValue`. Undefined if one fails in a fallback message. */
   value(configured: unknown): unknown {
     const text = (source: string): string => this.render(source, 'text');
+    const note = this.facts.acknowledgement;
+    // YAML would read `Acknowledged by bob: looking` as a map.
+    const inBrackets = (): string => note.replace(/: ([^;]*)/g, ' ($1)').replace(/:\s/g, ', ');
+    const yaml = (source: string): string => (note === '' ? text(source) : text(source).replaceAll(note, inBrackets));
     const valueOf = (source: string): unknown => {
-      const result = this.run().value?.(source) ?? { ok: true, value: readYaml(text(source)) };
+      const result = this.run().value?.(source) ?? { ok: true, value: readYaml(yaml(source)) };
       if (!result.ok) throw new Error(result.error);
       return result.value;
     };

@@ -19,6 +19,8 @@ export interface Templates {
   of(facts: NotificationFacts, routeLabel?: RouteLabelOf): TemplateRun;
   /** Renders templates that are not in the configuration. They are not cached, and their run time is limited. */
   once(data: NotificationFacts | TemplateData): TemplateRun;
+  /** The text of a template from the user's files. Undefined: it is built in, or does not exist. */
+  ownText?(name: string): string | undefined;
 }
 
 /** Returns a label of the route; '' if the route does not have it. */

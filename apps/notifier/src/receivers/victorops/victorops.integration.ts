@@ -41,6 +41,7 @@ export function victoropsMessage(config: VictoropsConfig, rendering: Rendering):
   const own = Object.entries(config.customFields).map(
     ([name, source]) => [name, renderField(rendering, source, RULES.message)] as const,
   );
+  const { acknowledgement } = rendering.facts.notification;
   return new Map([
     ['message_type', typeOf(config, rendering)],
     ['entity_id', rendering.facts.keyHash],
@@ -48,6 +49,7 @@ export function victoropsMessage(config: VictoropsConfig, rendering: Rendering):
     ['state_message', renderField(rendering, config.stateMessage, RULES.message, 'body')],
     ['monitoring_tool', renderField(rendering, config.monitoringTool, RULES.other)],
     ...own,
+    ...Object.entries(acknowledgement ? { ack_author: acknowledgement.by, ack_message: acknowledgement.note } : {}),
   ]);
 }
 

@@ -6,6 +6,7 @@ import { anything, count, type Field, file, httpConfigField, timeoutMs } from '.
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
 import { HIDDEN } from '../settings/url.schema';
 import { functionAdvice, redactTemplateError, templateSyntaxError } from '../templates/template-errors';
+import type { Templates } from '../templates/templates';
 
 /** Shown by the API instead of the URL, because older versions of `amtool` require a URL. A shown configuration is valid. */
 const HIDDEN_URL = `http://${HIDDEN}`;
@@ -53,3 +54,31 @@ export const webhook = integrationSettings({
 });
 
 export type WebhookConfig = ConfigOf<typeof webhook>;
+
+/** By language: the data that tell an acknowledgement from an alarm, and the call of another template. */
+const SYNTAX = {
+  go: { news: /\.(?:Acknowledgement|NotificationReason|News)\b/, call: /\btemplate\s+["`]([^"`]+)/g },
+  handlebars: {
+    news: /(?<![\w"'-]|abels\.|nnotations\.)(?:acknowledgement|reason|news)(?![\w-])/,
+    call: /^[~#]*>\s*["'[]?([^\s"'\]~]+)/g,
+  },
+};
+
+/** Whether a `payload` would make the same alarm of an acknowledgement: neither it nor the user's templates that it calls ask for the
+ *  news. Built-in templates do not count, because the payload around them still has the priority of an alarm. */
+export function repeatsAlarm({ payload, templateLanguage }: WebhookConfig, templates: Templates): boolean {
+  const { news, call } = SYNTAX[templateLanguage];
+  // It grows during the loop.
+  const texts = new Set(textsIn(payload));
+  for (const text of texts) {
+    for (const [, action = ''] of text.matchAll(/\{\{([^{}]*)\}\}/g)) {
+      if (news.test(action)) return false;
+      for (const [, name = ''] of action.matchAll(call)) texts.add(templates.ownText?.(name) ?? '');
+    }
+  }
+  return payload !== null;
+}
+
+function textsIn(value: unknown): string[] {
+  return typeof value === 'object' && value !== null ? Object.entries(value).flat().flatMap(textsIn) : [String(value)];
+}

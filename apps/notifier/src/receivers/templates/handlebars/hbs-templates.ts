@@ -30,7 +30,7 @@ export class HbsTemplates implements Templates {
   private readonly execution = new HbsExecution();
 
   constructor(
-    files: readonly HbsPartial[],
+    private readonly files: readonly HbsPartial[],
     private readonly nowMs: () => number,
   ) {
     const own = files.map(({ name, text }) => ({ name, text: withoutLastLineBreak(text), srcName: `${name}.hbs` }));
@@ -78,6 +78,10 @@ export class HbsTemplates implements Templates {
         return error === null ? run[form](source) : { ok: false, error };
       };
     return { text: limited('text'), html: limited('html') };
+  }
+
+  ownText(name: string): string | undefined {
+    return this.files.findLast((file) => file.name === name)?.text;
   }
 
   private runOn(facts: NotificationFacts, compiled: (source: string, form: TemplateForm) => Run): TemplateRun {

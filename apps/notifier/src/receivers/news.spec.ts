@@ -1,0 +1,101 @@
+import { describe, expect, it } from 'vitest';
+import type { Notification } from '../notifications/integration';
+import { aNotification, aNotifiedAlert } from '../notifications/integration.contract';
+import { pushoverParameters } from './pushover/pushover.integration';
+import { snsMessage } from './sns/sns-message';
+import { telegramMessage } from './telegram/telegram.integration';
+import { GoTemplates } from './templates/go-templates';
+import { HbsTemplates } from './templates/handlebars/hbs-templates';
+import { NotificationFacts } from './templates/notification-facts';
+import { configOf, rendered } from './testing/built-integration';
+import { webhookMessage } from './webhook/webhook.integration';
+import { repeatsAlarm } from './webhook/webhook.schema';
+
+const go = new GoTemplates(() => 0);
+// As the file of the built-in templates is called.
+go.add('default.tmpl', '{{ define "a b" }}{{ template "c" . }}{{ end }}{{ define "c" }}{{ .News }}{{ end }}');
+go.add('loop.tmpl', '{{ define "loop" }}{{ if false }}{{ template "loop" . }}{{ end }}{{ end }}');
+const handlebars = new HbsTemplates([{ name: 'own', text: '{{#if acknowledgement}}!{{/if}}' }], () => 0);
+
+const free = aNotifiedAlert({ fingerprint: 'a', labels: { alertname: 'DiskFull', instance: 'db1' } });
+const taken = { ...free, fingerprint: 'b', acknowledgedBy: 'bob' };
+const acknowledgement = { by: 'bob', atMs: 1, note: 'db1: looking', untilMs: null };
+const acknowledged = { reason: 'acknowledged', alerts: [taken], acknowledgement } as const;
+
+describe('the news in templates', () => {
+  const previous = { sequence: 1, atMs: 1, firing: ['a'], resolved: [], acknowledged: { a: 1 } };
+  it.each<[string, Partial<Notification>]>([
+    ['call', { reason: 'new alerts added', alerts: [taken, free] }],
+    ['call', { reason: 'not acknowledged', loudness: 'call' }],
+    ['call', { reason: 'repeat interval elapsed', loudness: 'call' }],
+    ['update', { reason: 'repeat interval elapsed' }],
+    ['update', { reason: 'new alerts added', loudness: 'quiet' }],
+    ['update', { reason: 'new alerts added', alerts: [taken] }],
+    ['acknowledged', acknowledged],
+    ['unacknowledged', { reason: 'not acknowledged', loudness: 'call', previous }],
+    ['unacknowledged', { reason: 'some alerts resolved', previous }],
+    ['resolved', { reason: 'all alerts resolved', alerts: [{ ...free, endsAtMs: 1 }] }],
+    ['unknown', { reason: 'no data', alerts: [{ ...free, endsAtMs: 1 }] }],
+  ])('is %s, also with max_alerts (%#)', (text, changes) => {
+    const facts = new NotificationFacts(aNotification({ alerts: [free], ...changes }), 'team', '').limitedTo(1);
+    expect(go.of(facts).text('{{ .News }}')).toEqual({ ok: true, text });
+    expect(handlebars.of(facts).text('{{news}}')).toEqual({ ok: true, text });
+  });
+});
+
+describe('the payload of a webhook', () => {
+  it.each<['go' | 'handlebars', unknown, boolean]>([
+    ['go', null, true],
+    ['go', { text: '{{ .Status }} {{ .CommonLabels.reason }} example.News' }, false],
+    ['go', { text: '{{ template "slack.default.text" . }}{{ template "loop" . }}' }, false],
+    ['go', { cards: [{ text: '{{- with $.Acknowledgement }}!{{ end }}' }] }, true],
+    ['go', '{{ if eq .NotificationReason "acknowledged" }}1{{ end }}', true],
+    ['go', { text: '{{- template "a b" . }}' }, true],
+    ['handlebars', { reason: 'news: {{commonLabels.reason}} {{eq status "news"}} {{> body}}' }, false],
+    ['handlebars', { text: '{{#each alerts}}{{@root.news}}{{/each}}' }, true],
+    ['handlebars', '{"reason":{{json reason}}}', true],
+    ['handlebars', { text: '{{~> own}}' }, true],
+  ])('in %s, %j gets acknowledgements: %s', (template_language, payload, gets) => {
+    const config = configOf('webhook', { url: 'http://x.test', payload }, { template_language });
+    expect(repeatsAlarm(config, { go, handlebars }[template_language])).toBe(!gets);
+  });
+
+  it.each<[unknown, Partial<Notification>, string]>([
+    [{ text: '{{ .Acknowledgement }}' }, acknowledged, 'Acknowledged by bob (db1, looking)'],
+    ['text: {{ .Acknowledgement }}', acknowledged, 'Acknowledged by bob (db1, looking)'],
+    [{ text: '{{ .Acknowledgement }}' }, { alerts: [taken] }, 'Acknowledged by bob (DiskFull db1)'],
+  ])('%j has who works on the alerts as a text, although it is read as YAML', (payload, changes, text) => {
+    const message = rendered((rendering) => webhookMessage({ payload }, rendering, 0), changes, go);
+    expect(JSON.parse(message)).toEqual({ text });
+  });
+});
+
+describe('an own priority', () => {
+  it.each<[string, Partial<Notification>, string]>([
+    ['quiet news in a step', { reason: 'some alerts resolved', loudness: 'quiet' }, '1'],
+    ['an acknowledgement', acknowledged, '-1'],
+  ])('of Pushover is for %s: %#', (_, changes, priority) => {
+    const config = configOf('pushover', { token: 't', user_key: 'u', priority: '1' });
+    const parameters = rendered((one) => pushoverParameters(config, { token: 't', user: 'u' }, one), changes, go);
+    expect(parameters).toMatchObject({ priority });
+  });
+
+  it('of SNS is not for an acknowledgement, but the attributes that subscriptions filter by are', () => {
+    const attributes = { 'AWS.SNS.MOBILE.APNS.PRIORITY': '10', team: 'db' };
+    const config = configOf('sns', { topic_arn: 'arn', attributes });
+    const { input } = rendered((rendering) => snsMessage(config, rendering, ''), acknowledged, go);
+    expect(Object.keys(input.MessageAttributes ?? {})).toEqual(['team']);
+  });
+});
+
+describe('a long message in Telegram', () => {
+  const links = { acknowledge: 'http://tocsin.test/a/x_1', silence: '' };
+  const alerts = [{ ...free, annotations: { description: 'x'.repeat(5_000) } }];
+
+  it.each([{}, { parse_mode: '' }, { message: '{{ broken }}' }])('keeps the link to acknowledge with %j', (own) => {
+    const config = configOf('telegram', { bot_token: 't', chat_id: 1, ...own });
+    const text = rendered((rendering) => telegramMessage(config, rendering, '1'), { alerts, links }, go).get('text');
+    expect(text).toHaveLength(4_096);
+    expect(text).toMatch(/…\n\nAcknowledge: http:\/\/tocsin.test\/a\/x_1$/);
+  });
+});

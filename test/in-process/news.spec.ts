@@ -1,0 +1,285 @@
+import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import type { ReceivedRequest } from '@tocsin/http/testing/http-peer';
+import { integrationKinds } from '@tocsin/notifier/receivers/integration-kinds';
+import { afterEach, describe, expect, it } from 'vitest';
+import { Started } from '../support/started';
+import { TempFolder } from '../support/temp-folder';
+import { ClockedNotifier } from './support/clocked-notifier';
+import { FakeServices } from './support/fake-services';
+import { NOON_MS } from './support/notifier-run';
+
+const started = new Started();
+afterEach(() => started.stopAll());
+
+const INTERVAL_MS = 5 * 60_000;
+const EXTERNAL_URL = 'http://tocsin.test';
+
+/** A group goes to the receiver `team`. `inStep`: the receiver that its escalation policy calls. Null: there is no on-call file. */
+async function start(receivers: (services: FakeServices) => object[], inStep: string | null = null) {
+  const services = await started.add(FakeServices.start());
+  const folder = await started.add(new TempFolder());
+  const policies = { escalation_policies: { team: { steps: [{ notify: [{ receiver: inStep }] }] } } };
+  const onCallFile = inStep && folder.write('oncall.yml', JSON.stringify(policies));
+  const notifier = new ClockedNotifier(new FakeClock(NOON_MS), { onCallFile, externalUrl: EXTERNAL_URL });
+  await started.add(notifier);
+  const route = { receiver: 'team', group_by: ['alertname'], group_wait: '0s', group_interval: '5m' };
+  await notifier.start(JSON.stringify({ route, receivers: receivers(services) }));
+  const send = async (instances: string[], endsInMs: number, annotations = {}) => {
+    const endsAt = new Date(notifier.clock.nowMs() + endsInMs).toISOString();
+    const alerts = instances.map((instance) => ({ labels: { alertname: 'DiskFull', instance }, annotations, endsAt }));
+    await notifier.request('POST', '/api/v2/alerts', alerts);
+    await notifier.pass(INTERVAL_MS);
+  };
+  const acknowledgement = async (method: string, instance?: string) => {
+    const { groups } = (await notifier.request('GET', '/api/tocsin/v1/groups')) as { groups: { id: string }[] };
+    const alerts = (await notifier.request('GET', `/api/v2/alerts?filter=instance=${instance}`)) as Fingerprinted[];
+    const body = { by: 'bob', note: 'looking', ...(instance && { alerts: alerts.map((one) => one.fingerprint) }) };
+    const path = `/api/tocsin/v1/groups/${groups[0]?.id}/acknowledgement`;
+    await notifier.request(method, path, method === 'POST' ? body : undefined);
+    await notifier.pass(INTERVAL_MS);
+  };
+  return {
+    services,
+    notifier,
+    fire: (...instances: string[]) => send(instances, 24 * 3_600_000),
+    resolve: (...instances: string[]) => send(instances, 0),
+    loseData: (...instances: string[]) => send(instances, 0, { no_data: 'target is down' }),
+    acknowledge: (instance?: string) => acknowledgement('POST', instance),
+    withdraw: () => acknowledgement('DELETE'),
+  };
+}
+
+interface Fingerprinted {
+  readonly fingerprint: string;
+}
+
+function pushover(services: FakeServices, user_key: string, more = {}): object {
+  return { user_key, token: 't', http_config: services.throughProxy, ...more };
+}
+
+function slackApp(at: string, more = {}): object {
+  return { app_token: 't', app_url: `${at}/chat.postMessage`, update_message: true, send_resolved: true, ...more };
+}
+
+/** A receiver with all kinds, as loud as people make them. */
+function everyKind(name: string, services: FakeServices): object {
+  const at = (row: string): string => `${services.http.origin()}/${name}/${row}`;
+  const send_resolved = true;
+  const priority = { priority: 'urgent', persistent_notifications: true };
+  const sigv4 = { region: 'eu-west-1', access_key: 'a', secret_key: 's' };
+  const mail = { smarthost: `127.0.0.1:${services.smtp.port}`, from: 't@x.org', require_tls: false, send_resolved };
+  return {
+    name,
+    pagerduty_configs: [{ url: at('pagerduty'), routing_key: 'k' }],
+    opsgenie_configs: [{ api_url: at('opsgenie'), api_key: 'k' }],
+    victorops_configs: [{ api_url: at('victorops'), api_key: 'k', routing_key: 'r' }],
+    incidentio_configs: [{ url: at('incidentio'), alert_source_token: 't' }],
+    jira_configs: [{ api_url: at('jira'), project: 'OPS', issue_type: 'Bug', resolve_transition: 'Done' }],
+    slack_configs: [{ api_url: at('slack'), pretext: '<!channel>', send_resolved }, slackApp(at('slack-app'))],
+    msteams_configs: [{ webhook_url: at('msteams') }],
+    msteamsv2_configs: [{ webhook_url: at('msteamsv2') }],
+    discord_configs: [{ webhook_url: at('discord'), content: '@everyone' }],
+    mattermost_configs: [{ webhook_url: at('mattermost'), pretext: '@channel', priority }],
+    rocketchat_configs: [{ api_url: at('rocketchat'), token: 't', token_id: 'i', send_resolved }],
+    webex_configs: [{ api_url: at('webex'), room_id: 'r', http_config: { authorization: { credentials: 't' } } }],
+    wechat_configs: [{ api_url: at('wechat'), api_secret: 's', corp_id: 'c', send_resolved }],
+    telegram_configs: [{ api_url: at('telegram'), bot_token: 'token', chat_id: 1 }],
+    pushover_configs: [pushover(services, name, { token: name, sound: 'siren' })],
+    ntfy_configs: [{ api_url: services.http.origin(), topic: name }],
+    sns_configs: [{ api_url: at('sns'), topic_arn: 'arn:aws:sns:eu-west-1:1:ops', sigv4 }],
+    email_configs: [{ ...mail, to: `${name}@x.org`, headers: { 'X-Priority': '1' } }],
+    webhook_configs: [
+      { url: at('webhook') },
+      { url: at('payload'), payload: { text: '{{ .Status }}' } },
+      { url: at('payload-news'), payload: { text: '{{ .News }}' } },
+    ],
+  };
+}
+
+const COLOR = /"(?:color|themeColor)":"?([#\w]+)/;
+const TITLE = /\[(?:FIRING|RESOLVED|ACKNOWLEDGED|UNKNOWN)/;
+const BEGINNING = /Alerts Firing|Alerts Resolved|Acknowledged by bob|Unknown\./;
+
+/** What to look for in the requests of each row of the table. */
+const SIGNS: Readonly<Record<string, readonly RegExp[]>> = {
+  pagerduty: [/"event_action":"(\w+)/, /\[UNKNOWN/],
+  opsgenie: [/\/(\w+)(?:\?| \{)/],
+  victorops: [/"message_type":"(\w+)/, /"ack_author":"(\w+)/],
+  incidentio: [/"status":"(\w+)/, /"(acknowledgement)"/],
+  jira: [/^POST \S+\/(issue|comment|transitions) /, /^PUT/, /Acknowledged by bob/],
+  slack: [COLOR, /<!channel>/],
+  'slack-app': [/chat\.(\w+)/, COLOR, TITLE],
+  msteams: [COLOR],
+  msteamsv2: [COLOR],
+  discord: [COLOR, /@everyone/, /"(flags)":4096/],
+  mattermost: [COLOR, /@channel/, /"priority":"(\w+)/],
+  rocketchat: [COLOR],
+  webex: [BEGINNING],
+  wechat: [BEGINNING],
+  telegram: [/sendMessage/, /"disable_(notification)"/, /"(reply)_parameters"/],
+  pushover: [/cancel/, /priority=(-?\d)/, /siren/],
+  ntfy: [/"priority":(\d)/, /"tags":\["(\w+)/],
+  sns: [TITLE],
+  email: [TITLE, /X-Priority/],
+  webhook: [/"notification_reason":"([^"]+)/],
+  payload: [/"text":"(\w+)/],
+  'payload-news': [/"text":"(\w+)/],
+};
+
+/** The receiver and the row of a request, such as `team/slack`. */
+function rowOf({ target, body }: ReceivedRequest): string {
+  if (target === '/') return `${/"topic":"(\w+)/.exec(body)?.[1]}/ntfy`;
+  if (target.startsWith('/1/')) return `${/token=(\w+)/.exec(target)?.[1]}/pushover`;
+  return target.split('/').slice(1, 3).join('/');
+}
+
+/** What has arrived since the last call, by receiver and row. */
+function takeArrivals({ requests, smtp }: FakeServices): (row: string) => string {
+  const arrived = [
+    ...requests.splice(0).map((one) => {
+      const body = one.body.startsWith('{') ? JSON.stringify(JSON.parse(one.body)) : decodeURIComponent(one.body);
+      return { row: rowOf(one), text: `${one.method} ${one.target} ${body}` };
+    }),
+    ...smtp.mails.splice(0).map(({ to, text }) => ({ row: `${to[0]?.split('@')[0]}/email`, text })),
+  ];
+  const signsIn = (row: string, text: string): string[] =>
+    SIGNS[row.split('/')[1]!]!.flatMap((sign) => sign.exec(text)?.at(-1)?.replace('[', '') ?? []);
+  return (row) => arrived.flatMap((one) => (one.row === row ? signsIn(row, one.text) : [])).join(' ') || '-';
+}
+
+describe('what arrives at each service', () => {
+  it('is as loud as the news: call | update | acknowledged | nobody | resolved | ended without data', async () => {
+    const run = await start((services) => [everyKind('team', services), everyKind('step', services)], 'step');
+    const columns: ((row: string) => string)[] = [];
+    const record = async (happening: Promise<void>) =>
+      columns.push(await happening.then(() => takeArrivals(run.services)));
+    await record(run.fire('db1', 'db2'));
+    await record(run.resolve('db2'));
+    await record(run.acknowledge());
+    await run.notifier.pass(3 * INTERVAL_MS);
+    await record(run.withdraw());
+    await record(run.resolve('db1'));
+    // Otherwise it would be one problem that comes and goes.
+    await run.notifier.pass(4 * INTERVAL_MS);
+    await run.fire('db3');
+    takeArrivals(run.services);
+    await record(run.loseData('db3'));
+    const rows = (name: string): string[] =>
+      Object.keys(SIGNS).map((row) => `${row}: ${columns.map((column) => column(`${name}/${row}`)).join(' | ')}`);
+
+    expect(Object.keys(SIGNS)).toEqual(expect.arrayContaining([...integrationKinds]));
+    expect(rows('team')).toMatchInlineSnapshot(`
+      [
+        "pagerduty: trigger | trigger | acknowledge | resolve trigger | resolve | trigger UNKNOWN",
+        "opsgenie: alerts | alerts | acknowledge | unacknowledge alerts | close | notes",
+        "victorops: CRITICAL | CRITICAL | ACKNOWLEDGEMENT bob | RECOVERY CRITICAL | RECOVERY | INFO",
+        "incidentio: firing | firing | firing acknowledgement | firing | resolved | firing",
+        "jira: issue | PUT | PUT Acknowledged by bob | PUT | PUT transitions | comment",
+        "slack: danger <!channel> | danger <!channel> | #439fe0 | danger <!channel> | good <!channel> | #808080",
+        "slack-app: postMessage danger FIRING | update danger FIRING | update #439fe0 FIRING | postMessage danger FIRING | update good RESOLVED | update #808080 UNKNOWN",
+        "msteams: 8C1A1A | 8C1A1A | 439FE0 | 8C1A1A | 2DC72D | 808080",
+        "msteamsv2: Attention | Attention | Accent | Attention | Good | Default",
+        "discord: 10038562 @everyone | 10038562 @everyone | 4431840 flags | 10038562 @everyone | 3066993 @everyone | 8421504",
+        "mattermost: danger @channel urgent | danger @channel urgent | #439fe0 | danger @channel urgent | good @channel urgent | #808080",
+        "rocketchat: red | red | #439fe0 | red | green | #808080",
+        "webex: Alerts Firing | Alerts Firing | Acknowledged by bob | Alerts Firing | Alerts Resolved | Unknown.",
+        "wechat: Alerts Firing | Alerts Firing | Acknowledged by bob | Alerts Firing | Alerts Resolved | Unknown.",
+        "telegram: sendMessage | sendMessage | sendMessage notification reply | sendMessage | sendMessage | sendMessage",
+        "pushover: 2 siren | cancel 2 siren | cancel -1 | 2 siren | cancel 0 siren | 0",
+        "ntfy: 4 rotating_light | 4 rotating_light | 2 ok_hand | 4 rotating_light | 2 white_check_mark | 3 grey_question",
+        "sns: FIRING | FIRING | ACKNOWLEDGED | FIRING | RESOLVED | UNKNOWN",
+        "email: FIRING X-Priority | FIRING X-Priority | ACKNOWLEDGED | FIRING X-Priority | RESOLVED X-Priority | UNKNOWN",
+        "webhook: first notification | some alerts resolved | acknowledged | not acknowledged | all alerts resolved | no data",
+        "payload: firing | firing | - | firing | resolved | resolved",
+        "payload-news: call | update | acknowledged | unacknowledged | resolved | unknown",
+      ]
+    `);
+    // In a step of a policy, only calls are loud.
+    expect(rows('step').filter((row) => !rows('team').includes(row))).toMatchInlineSnapshot(`
+      [
+        "discord: 10038562 @everyone | 10038562 @everyone flags | 4431840 flags | 10038562 @everyone | 3066993 @everyone flags | 8421504",
+        "telegram: sendMessage | sendMessage notification | sendMessage notification reply | sendMessage | sendMessage notification | sendMessage",
+        "pushover: 2 siren | -1 siren | cancel -1 | 2 siren | cancel 0 siren | 0",
+        "ntfy: 4 rotating_light | 2 rotating_light | 2 ok_hand | 4 rotating_light | 2 white_check_mark | 3 grey_question",
+      ]
+    `);
+  });
+});
+
+describe('an emergency of Pushover', () => {
+  const users = ({ ringing }: FakeServices): string[] => ringing.map(({ user }) => user).sort();
+
+  it("rings once, until all alerts are acknowledged or over, also after a restart, with Alertmanager's requests", async () => {
+    const run = await start((services) => [{ name: 'team', pushover_configs: [pushover(services, 'bob')] }]);
+    await run.fire('db1');
+    await run.fire('db2', 'db3');
+    expect(run.services.ringing).toMatchObject([{ tags: null, callback: null }]);
+    await run.acknowledge('db1');
+    await run.acknowledge('db2');
+    expect(users(run.services)).toEqual(['bob']);
+    await run.notifier.halt();
+    await run.notifier.start();
+    await run.resolve('db3');
+    expect(users(run.services)).toEqual([]);
+    await run.withdraw();
+    await run.loseData('db1', 'db2');
+    expect(users(run.services)).toEqual(['bob']);
+    await run.fire('db1');
+    await run.resolve('db1');
+    expect(users(run.services)).toEqual([]);
+  });
+
+  it('acknowledges in Tocsin with its own button, which stops that of others', async () => {
+    const entries = (services: FakeServices) => [pushover(services, 'alice'), pushover(services, 'bob')];
+    const run = await start((all) => [{ name: 'team' }, { name: 'step', pushover_configs: entries(all) }], 'step');
+    await run.fire('db1');
+    expect(users(run.services)).toEqual(['alice', 'bob']);
+    const { callback, receipt } = run.services.ringing.shift()!;
+    await run.notifier.halt();
+    await run.notifier.start();
+    const body = new URLSearchParams({ receipt, acknowledged: '1', acknowledged_by: 'key' });
+    const response = await fetch(callback!.replace(EXTERNAL_URL, run.notifier.url), { method: 'POST', body });
+    expect(response.status).toBe(200);
+    await run.notifier.pass(INTERVAL_MS);
+    expect(users(run.services)).toEqual([]);
+    expect(run.services.requests.at(-1)?.target).toContain('Acknowledged+by+step');
+  });
+
+  it('holds back no message if it cannot be stopped, and is stopped with the next one', async () => {
+    const run = await start((services) => [{ name: 'team', pushover_configs: [pushover(services, 'bob')] }]);
+    await run.fire('db1');
+    run.services.stopStatus = 503;
+    await run.acknowledge();
+    expect(run.services.requests.at(-1)?.target).toContain('priority=-1');
+    run.services.stopStatus = 200;
+    await run.resolve('db1');
+    expect(users(run.services)).toEqual([]);
+  });
+});
+
+describe("Slack's update_message", () => {
+  it('keeps all alerts and their text, says who works on them, and has a link while some are left', async () => {
+    const text = '{{ range .Alerts.Firing }}wiki/{{ .Labels.instance }} {{ end }}{{ if .AcknowledgeURL }}link{{ end }}';
+    const own = { text, pretext: '<!channel>', message_text: 'x'.repeat(5_000) };
+    const slack = (services: FakeServices) => slackApp(`${services.http.origin()}/team/slack-app`, own);
+    const run = await start((services) => [{ name: 'team', slack_configs: [slack(services)] }, { name: 's' }], 's');
+    await run.fire('db1', 'db2');
+    await run.acknowledge('db1');
+    await run.acknowledge('db2');
+    await run.resolve('db2');
+    await run.withdraw();
+    await run.acknowledge();
+    const shown = run.services.requests.map(({ body }) => {
+      const { ts = 'new', attachments } = JSON.parse(body) as { ts?: string; attachments: Record<string, string>[] };
+      return [ts, attachments[0]?.['color'], attachments[0]?.['pretext'], attachments[0]?.['text']];
+    });
+    expect(shown).toEqual([
+      ['new', 'danger', '<!channel>', 'wiki/db1 wiki/db2 link'],
+      ['1.0', 'danger', undefined, 'Acknowledged by bob: DiskFull db1\nwiki/db1 wiki/db2 link'],
+      ['1.0', '#439fe0', undefined, 'Acknowledged by bob: DiskFull db1, DiskFull db2\nwiki/db1 wiki/db2 '],
+      ['1.0', '#439fe0', undefined, 'Acknowledged by bob: DiskFull db1\nwiki/db1 link'],
+      ['new', 'danger', '<!channel>', 'wiki/db1 link'],
+      ['5.0', '#439fe0', undefined, 'Acknowledged by bob: looking\nwiki/db1 '],
+    ]);
+  });
+});
