@@ -1,5 +1,6 @@
 import type { Log } from '@tocsin/common/log/log';
 import type { Labels } from '@tocsin/labels/label-set';
+import { madeUpNotification } from '../receivers/templates/examples';
 import { NotificationFacts } from '../receivers/templates/notification-facts';
 import { haveTemplates, type RenderedLabels, renderRouteLabels } from '../receivers/templates/render-route-labels';
 import type { Route } from '../routing/route';
@@ -17,17 +18,13 @@ export function routeLabelsFor(
   return (group, members, nowMs) => {
     const { id, route } = group;
     if (!haveTemplates(route.labels)) return route.labels;
-    const notification = {
+    const notification = madeUpNotification({
       // The notification has not been decided yet. Source: Alertmanager, `getRouteLabels`.
-      reason: 'unknown' as const,
-      sequence: 0,
+      reason: 'unknown',
       groupKey: group.key,
       groupLabels: group.labels,
-      routeLabels: {},
       alerts: members.map((alert) => notifiedAlert(alert, nowMs)),
-      receiverData: {},
-      previous: null,
-    };
+    });
     const facts = new NotificationFacts(notification, route.receiver, externalUrl());
     const rendered = renderRouteLabels(route.labels, facts, active.config.templates.go);
     failures.report(route, id, rendered);

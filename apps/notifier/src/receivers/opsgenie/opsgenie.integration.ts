@@ -49,31 +49,19 @@ export interface OpsgenieRequest {
 
 /** The requests to send, in this order. Source: Alertmanager, `opsgenie`. */
 export function opsgenieRequests(config: OpsgenieConfig, rendering: Rendering): readonly OpsgenieRequest[] {
-  const alias = rendering.facts.keyHash;
+  const { keyHash: alias, news, suppression, unnoticed, notification } = rendering.facts;
   const alertUrl = (path: string): string =>
     joinUrl(config.apiUrl, `v2/alerts/${alias}/${path}`, { identifierType: 'alias' });
-  if (rendering.facts.state === 'unknown') {
-    const body = {
-      source: renderField(rendering, config.source, RULES.source),
-      note: renderField(rendering, config.note, RULES.note, 'body'),
-    };
-    return [{ method: 'POST', url: alertUrl('notes'), body }];
+  const action = (path: string, body: object): OpsgenieRequest => ({ method: 'POST', url: alertUrl(path), body });
+  const source = renderField(rendering, config.source, RULES.source);
+  if (news === 'unknown') {
+    return [action('notes', { source, note: renderField(rendering, config.note, RULES.note, 'body') })];
   }
-  if (rendering.facts.status === 'resolved') {
-    const body = {
-      source: renderField(rendering, config.source, RULES.source),
-      note: omitEmpty(rendering.facts.suppression),
-    };
-    return [{ method: 'POST', url: alertUrl('close'), body }];
-  }
-  const { acknowledgement } = rendering.facts.notification;
-  if (acknowledgement !== undefined) {
-    const body = {
-      user: truncateRunes(acknowledgement.by, MAX_USER),
-      source: renderField(rendering, config.source, RULES.source),
-      note: truncateRunes(rendering.facts.acknowledgement, RULES.note.max),
-    };
-    return [{ method: 'POST', url: alertUrl('acknowledge'), body }];
+  if (news === 'resolved') return [action('close', { source, note: omitEmpty(suppression) })];
+  if (notification.acknowledgement !== undefined) {
+    const user = truncateRunes(notification.acknowledgement.by, MAX_USER);
+    const note = truncateRunes(rendering.facts.acknowledgement, RULES.note.max);
+    return [action('acknowledge', { user, source, note })];
   }
   const message = renderField(rendering, config.message, RULES.message, 'subject');
   const description = omitEmpty(renderField(rendering, config.description, RULES.description, 'body'));
@@ -82,7 +70,7 @@ export function opsgenieRequests(config: OpsgenieConfig, rendering: Rendering): 
     message,
     description,
     details: detailsOf(config, rendering),
-    source: renderField(rendering, config.source, RULES.source),
+    source,
     responders: omitEmpty(
       config.responders.flatMap((responder) => respondersOf(responder, rendering)).slice(0, MAX_RESPONDERS),
     ),
@@ -92,12 +80,10 @@ export function opsgenieRequests(config: OpsgenieConfig, rendering: Rendering): 
     entity: omitEmpty(renderField(rendering, config.entity, RULES.entity)),
     actions: omitEmpty(itemsOf(rendering.text(config.actions), MAX_ACTIONS)),
   };
-  const { unnoticed } = rendering.facts;
   const requests: OpsgenieRequest[] = [{ method: 'POST', url: joinUrl(config.apiUrl, 'v2/alerts'), body }];
   if (unnoticed !== '') {
     // Then Opsgenie notifies as for a new alert. Creating an acknowledged one again notifies nobody.
-    const reason = { source: body.source, note: truncateRunes(unnoticed, RULES.note.max) };
-    requests.unshift({ method: 'POST', url: alertUrl('unacknowledge'), body: reason });
+    requests.unshift(action('unacknowledge', { source, note: truncateRunes(unnoticed, RULES.note.max) }));
   }
   if (!config.updateAlerts) return requests;
   return [

@@ -73,8 +73,5 @@ function sizeOf(attributes: ReadonlyMap<string, string>): number {
 
 /** Without `…`, as in Alertmanager. */
 function firstBytes(text: string, limit: number): string {
-  const bytes = Buffer.from(text);
-  let end = Math.max(0, limit);
-  while (end > 0 && ((bytes[end] ?? 0) & 0xc0) === 0x80) end--;
-  return bytes.toString('utf8', 0, end);
+  return text.slice(0, new TextEncoder().encodeInto(text, new Uint8Array(Math.max(0, limit))).read);
 }

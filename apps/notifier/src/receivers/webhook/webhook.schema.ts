@@ -59,7 +59,7 @@ export type WebhookConfig = ConfigOf<typeof webhook>;
 const SYNTAX = {
   go: { news: /\.(?:Acknowledgement|NotificationReason|News)\b/, call: /\btemplate\s+["`]([^"`]+)/g },
   handlebars: {
-    news: /(?<![\w"'-]|abels\.|nnotations\.)(?:acknowledgement|reason|news)(?![\w-])/,
+    news: /(?<![\w"'-]|(?:labels|Labels|annotations|Annotations)\.)(?:acknowledgement|reason|news)(?![\w-])/,
     call: /^[~#]*>\s*["'[]?([^\s"'\]~]+)/g,
   },
 };

@@ -18,19 +18,37 @@ export async function send(config: WechatConfig, attempt: HttpAttempt): Promise<
     client: { secret: rendering.secret(secret, 'API secret'), corpId: rendering.required(config.corpId, 'corp_id') },
     body: wechatMessage(config, rendering),
   }));
-  const tokens = tokensOfIntegration.get(config) ?? new WechatTokens();
+  const tokens = tokensOfIntegration.get(config) ?? new Map<string, CachedToken>();
   tokensOfIntegration.set(config, tokens);
-  const nowMs = attempt.nowMs();
-  let token = tokens.get(client, nowMs);
-  if (token === null) tokens.set(client, (token = await requestToken(config, attempt, client)), nowMs);
+  const [key, nowMs] = [JSON.stringify(client), attempt.nowMs()];
+  let cached = tokens.get(key);
+  if (cached === undefined || nowMs - cached.receivedMs > TOKEN_LIFETIME_MS) {
+    if (tokens.size >= MAX_TOKENS) tokens.clear();
+    tokens.set(key, (cached = { token: await requestToken(config, attempt, client), receivedMs: nowMs }));
+  }
+  const { token } = cached;
   return sendJson(attempt, joinUrl(config.apiUrl, 'message/send', { access_token: token }), body, {
     secrets: [token, client.secret],
     retryCodes: RETRY_ALL,
-    successOutcome: (response) => messageOutcome(response, () => tokens.delete(client, token)),
+    successOutcome: (response) => messageOutcome(response, () => (cached.receivedMs = -Infinity)),
   });
 }
 
-const tokensOfIntegration = new WeakMap<WechatConfig, WechatTokens>();
+/** The credentials for a token. An integration can have several, because they can be templates. */
+interface WechatClient {
+  readonly secret: string;
+  readonly corpId: string;
+}
+
+interface CachedToken {
+  readonly token: string;
+  /** -Infinity: WeChat has rejected it. */
+  receivedMs: number;
+}
+
+const tokensOfIntegration = new WeakMap<WechatConfig, Map<string, CachedToken>>();
+const TOKEN_LIFETIME_MS = 2 * 3_600_000;
+const MAX_TOKENS = 32;
 
 /** Throws `NotSent` if WeChat gives none. */
 async function requestToken(config: WechatConfig, attempt: HttpAttempt, { secret, corpId }: WechatClient) {
@@ -84,49 +102,4 @@ function messageOutcome({ body }: HttpResponse, onTokenExpired: () => void): Del
   const kind = isTokenExpired || BUSY.has(code) ? 'retryable' : 'rejected';
   const message = json === null ? `no JSON in the response from WeChat: ${body}` : stringMember(json, 'errmsg');
   return { kind, reason: 'other', message: message || `error response from WeChat: ${String(code)}` };
-}
-
-/** The credentials for a token. An integration can have several, because they can be templates. */
-export interface WechatClient {
-  readonly secret: string;
-  readonly corpId: string;
-}
-
-const TOKEN_LIFETIME_MS = 2 * 3_600_000;
-
-const MAX_TOKENS = 32;
-
-interface CachedToken {
-  readonly token: string;
-  readonly receivedMs: number;
-}
-
-/** A cache of access tokens. */
-export class WechatTokens {
-  private readonly tokens = new Map<string, CachedToken>();
-
-  /** Null: none, or expired. */
-  get(client: WechatClient, nowMs: number): string | null {
-    const cached = this.tokens.get(keyOf(client));
-    return cached !== undefined && nowMs - cached.receivedMs <= TOKEN_LIFETIME_MS ? cached.token : null;
-  }
-
-  set(client: WechatClient, token: string, receivedMs: number): void {
-    const key = keyOf(client);
-    // Moves the key to the end: the oldest token is first.
-    this.tokens.delete(key);
-    this.tokens.set(key, { token, receivedMs });
-    const [oldest] = this.tokens.keys();
-    if (this.tokens.size > MAX_TOKENS && oldest !== undefined) this.tokens.delete(oldest);
-  }
-
-  /** Does nothing if the client has a newer token. */
-  delete(client: WechatClient, token: string): void {
-    const key = keyOf(client);
-    if (this.tokens.get(key)?.token === token) this.tokens.delete(key);
-  }
-}
-
-function keyOf({ secret, corpId }: WechatClient): string {
-  return JSON.stringify([corpId, secret]);
 }
