@@ -135,12 +135,8 @@ function alertsValue(alerts: readonly TemplateAlert[]): GoList {
 }
 
 function withStatus(list: GoList, status: string): GoList {
-  const items = list.items.filter((item) => isAlert(item) && item.self.status === status);
+  const items = list.items.filter((item) => item instanceof GoStruct && (item.self as TemplateAlert).status === status);
   return new GoList(ALERT_LIST, items);
-}
-
-function isAlert(value: Value): value is GoStruct<TemplateAlert> {
-  return value instanceof GoStruct && value.type === ALERT;
 }
 
 function zoneOf(offsetMin: number): Zone {
