@@ -210,7 +210,8 @@ describe('requests to receivers', () => {
     const integration = builtIntegration(kind, entry(ours.origin()), { templates });
     for (const endsAtMs of [0, 2_000]) {
       const outcome = await integration.notify(notification(endsAtMs), new AbortController().signal);
-      expect(outcome).toEqual({ kind: 'delivered' });
+      // Telegram's outcome also has the ID of the message.
+      expect({ ...outcome, receiverData: undefined }).toEqual({ kind: 'delivered' });
     }
     await integration.close();
     expect(requestsTo(ours, kind)).toEqual(requestsTo(sink, kind));
