@@ -101,9 +101,9 @@ const NAMES = [
   ...['discord.default.title', 'discord.default.message', 'email.default.subject'],
 ];
 
-/** Leaves out the filter of our links to the web page. They lead to the group; Alertmanager's lead to all alerts of the receiver. */
+/** Leaves out filter and alert of our links to the web page. They lead to the group; Alertmanager's lead to all alerts of the receiver. */
 export function withoutGroupFilter(text: string): string {
-  return text.replace(/&(?:amp;)?filter=%7B[\w%.+~-]*%7D/gi, '');
+  return text.replace(/&(?:amp;)?filter=%7B[\w%.+~-]*%7D|&(?:amp;)?alert=[\da-f]{16}/gi, '');
 }
 
 /** A call of each. */

@@ -63,7 +63,7 @@ async function check(name: string, address: string, look: (page: WatchedPage['pa
 describe('graphs', () => {
   it("show an alert's series with its threshold, and its notifications on a time axis", async () => {
     await check('alert with graph', '#/alerts', async (page) => {
-      await page.locator('[data-row] button').filter({ hasText: 'DiskFull' }).first().click();
+      await page.locator('[data-alert] [data-main]').filter({ hasText: 'DiskFull' }).first().click();
       const panel = page.getByRole('complementary', { name: 'Alert' });
       await panel.getByText('threshold 5').waitFor();
       await panel.locator('canvas').waitFor();
@@ -94,7 +94,7 @@ describe('graphs', () => {
     const url = 'http://prometheus.example.org/graph?g0.expr=vector%281%29';
     await postAlerts(tocsin.url, [{ ...anAlert({ alertname: 'FromElsewhere' }), generatorURL: url }]);
     await check('alert from elsewhere', '#/alerts', async (page) => {
-      await page.locator('[data-row] button').filter({ hasText: 'FromElsewhere' }).first().click();
+      await page.locator('[data-alert] [data-main]').filter({ hasText: 'FromElsewhere' }).first().click();
       const panel = page.getByRole('complementary', { name: 'Alert' });
       expect(await panel.getByRole('link', { name: 'Open query' }).getAttribute('href')).toBe(url);
       expect(await panel.locator('figure').count()).toBe(0);
@@ -104,12 +104,12 @@ describe('graphs', () => {
   it('are not loaded before one is shown', async () => {
     await postAlerts(tocsin.url, [anAlert({ alertname: 'WithoutQuery' })]);
     const { page } = await openPage(browser, `${tocsin.url}/#/alerts`);
-    await page.locator('[data-row] button').filter({ hasText: 'WithoutQuery' }).first().click();
+    await page.locator('[data-alert] [data-main]').filter({ hasText: 'WithoutQuery' }).first().click();
     await page.getByRole('heading', { name: 'Timeline' }).click();
     await page.getByRole('img', { name: /^Alert: firing/ }).waitFor();
     const isLoaded = `performance.getEntriesByType('resource').some(({ name }) => /\\/graph-/.test(name))`;
     expect(await page.evaluate(isLoaded)).toBe(false);
-    await page.locator('[data-row] button').filter({ hasText: 'DiskFull' }).first().click();
+    await page.locator('[data-alert] [data-main]').filter({ hasText: 'DiskFull' }).first().click();
     await page.locator('canvas').waitFor();
     expect(await page.evaluate(isLoaded)).toBe(true);
     await page.context().close();

@@ -1,12 +1,12 @@
 import type { FiringGroups } from '@tocsin/api/acknowledgements';
 import type { Silence } from '@tocsin/api/silences';
+import { NtfyPeer } from '@tocsin/notifier/receivers/ntfy/testing/ntfy-peer';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { postAlerts } from '../../support/alertmanager-api';
 import { Started } from '../../support/started';
 import { startStandalone, type Tocsin } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
-import { WebhookSink } from '../../support/webhook-sink';
 import { openPage, startBrowser, type WatchedPage } from './browser';
 import { kubernetesAlerts } from './kubernetes-alerts';
 import { accessibilityViolations, horizontalOverflow, saveScreenshot } from './page-checks';
@@ -33,7 +33,7 @@ let page: Page;
 let message: { readonly click: string; readonly actions: readonly { readonly url: string }[] };
 
 beforeAll(async () => {
-  const ntfy = await started.add(WebhookSink.start());
+  const ntfy = await started.add(NtfyPeer.start());
   const config = `
 route: { receiver: nobody, group_by: [alertname, namespace], group_wait: 0s, routes: [{ matchers: [team="db"], receiver: bob }] }
 receivers: [{ name: nobody }, { name: bob, ntfy_configs: [{ api_url: '${ntfy.url}', topic: bob }] }]
@@ -41,8 +41,8 @@ receivers: [{ name: nobody }, { name: bob, ntfy_configs: [{ api_url: '${ntfy.url
   const flags = ['--web.external-url=http://tocsin.test'];
   [tocsin, browser] = await Promise.all([started.add(startStandalone({ config, rules, flags })), startBrowser()]);
   await postAlerts(tocsin.url, kubernetesAlerts(Date.now()));
-  await waitFor('the notification', () => ntfy.accepted.length > 0);
-  message = ntfy.accepted[0]!.body as unknown as typeof message;
+  await waitFor('the notification', () => ntfy.of('bob').length > 0);
+  message = ntfy.of('bob')[0] as unknown as typeof message;
 });
 afterAll(async () => {
   await browser.close();
@@ -135,11 +135,11 @@ describe('the list on a phone', () => {
     await touch('KubeAPIErrorBudgetBurn', [20, 80, 150]);
     await page.getByText('KubeAPIErrorBudgetBurn: 1 alert acknowledged as jane.').waitFor();
     await page.clock.resume();
-    await button('Undo').tap();
+    await button('Undo').click();
     await expect.poll(people).toEqual([]);
     await page.getByRole('link', { name: '5 critical' }).waitFor();
     await touch('QueueGrows', [], () => page.getByText('QueueGrows: 1 alert acknowledged as jane.').waitFor());
-    await button('Undo').tap();
+    await button('Undo').click();
     await expect.poll(people).toEqual([]);
     expect(page.url()).not.toContain('alert=');
   });
@@ -167,6 +167,7 @@ describe('a notification about one alert', () => {
     // That is 09:00 in Tokyo.
     expect(silence?.endsAt).toMatch(/T00:00:00/);
     await button('Undo').tap();
+    await page.getByText('silenced until 09:00.').waitFor({ state: 'detached' });
   });
 
   it('has a link to acknowledge, whose page has the graph, leads on, and can withdraw', async () => {

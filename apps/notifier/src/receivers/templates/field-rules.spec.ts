@@ -84,6 +84,10 @@ describe('truncateLink', () => {
   ])('%s', (_, limit, truncated) => {
     expect(truncateLink('http://a/#/alerts?receiver=r&filter=%7B1', limit)).toBe(truncated);
   });
+
+  it('keeps the alert that a link opens', () => {
+    expect(truncateLink('http://a/?receiver=r&filter=%7B1&alert=1', 30)).toBe('http://a/?receiver=r&alert=1');
+  });
 });
 
 describe('truncateBytes', () => {

@@ -86,9 +86,8 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
         </ActionIcon>
       </div>
       <div className={classes.body}>
-        {shown === undefined ? (
-          <NotKnown isLoading={ended === undefined} />
-        ) : (
+        {!shown && (ended === undefined ? <Loading /> : <p>This alert is not firing, and there is no record of it.</p>)}
+        {shown && (
           <>
             <p className="dimmed">{text && [...text.places, ...text.affected].join(' · ')}</p>
             <AlertDetails
@@ -125,10 +124,6 @@ export function scrollToNotifications(behavior: ScrollBehavior = 'smooth'): void
 function alertOf({ fingerprint, labels, annotations, startsAtMs, generatorURL }: EndedAlert): Alert {
   const alert = { fingerprint, labels, annotations, startsAt: startsAtMs, groups: [] };
   return generatorURL === undefined ? alert : { ...alert, generatorURL };
-}
-
-function NotKnown({ isLoading }: { isLoading: boolean }) {
-  return isLoading ? <Loading /> : <p>This alert is not firing, and there is no record of it.</p>;
 }
 
 /** `gist`: beside the title. The content loads when it is opened. */

@@ -1,7 +1,6 @@
 import { Button, Modal } from '@mantine/core';
 import { useMediaQuery } from '@mantine/hooks';
 import type { Alert } from '@tocsin/api/live-events';
-import type { Labels } from '@tocsin/labels/label-set';
 import { useMemo, useRef, useState } from 'react';
 import { openAcknowledgeDialog } from '../../acknowledging/acknowledging';
 import { param, type Params, withParams } from '../../browser/address';
@@ -27,7 +26,7 @@ import { AlertColumns, AlertList, focusAlert, focusedRow, type ListParts } from 
 import { AlertPanel, scrollToNotifications } from './alert-panel';
 import classes from './alerts-page.module.css';
 import { type AlertsView, parseView } from './alerts-view';
-import { type Expansion, listRows, type Row, type Section, sortAlerts, withNewSections, withToggled } from './sections';
+import { type Expansion, listRows, type Section, sortAlerts, withNewSections, withToggled } from './sections';
 import { Arrangement, Counts, CriticalCount, Facets, SavedViews } from './toolbar';
 import { useFilteredAlerts } from './use-filtered-alerts';
 
@@ -88,10 +87,9 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
     const rest = isSmall ? withParams(params, { alert: '', why: '' }) : params;
     setParams(withTerms(rest, isNew ? [...terms, term] : terms));
   };
-  const silence = ({ section, alert }: Pick<Row, 'section' | 'alert'>): void => {
-    const common = (): Labels => commonLabels(section.alerts.map(({ labels }) => labels));
-    setSilencing(alert ? proposalForAlert(alert.labels) : proposalForGroup(section.labels, common(), terms));
-  };
+  const silenceAlert = ({ labels }: Alert): void => setSilencing(proposalForAlert(labels));
+  const silenceGroup = ({ labels, alerts: members }: Section): void =>
+    setSilencing(proposalForGroup(labels, commonLabels(members.map((alert) => alert.labels)), terms));
   /** Acts on the group or alert of the focused row, otherwise on the open alert. */
   const onFocused = (ofGroup: (section: Section) => void, ofAlert: (alert: Alert) => void) => (): void => {
     const row = focusedRow();
@@ -110,10 +108,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
       (section) => section.groups.length > 0 && openAcknowledgeDialog(section),
       (alert) => openAcknowledgeDialog({ groups: alert.groups, alerts: [alert] }),
     ),
-    s: onFocused(
-      (section) => silence({ section, alert: null }),
-      ({ labels }) => setSilencing(proposalForAlert(labels)),
-    ),
+    s: onFocused(silenceGroup, silenceAlert),
     // A group is answered for by its most urgent alert.
     w: onFocused((section) => explain(sortAlerts(section, sorting)[0]!), explain),
     Escape: closePanel,
@@ -122,7 +117,7 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
   const list: ListParts = {
     texts: found.texts,
     openAlert,
-    onSilence: silence,
+    onSilence: ({ section, alert }) => (alert ? silenceAlert(alert) : silenceGroup(section)),
     onPress: ({ section, alert }) => {
       if (alert === null) setExpansion((before) => withToggled(before, section.key));
       else if (alert.fingerprint === openAlert) closePanel();

@@ -1,12 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { groupingParam, parseView } from './alerts-view';
+import { parseView } from './alerts-view';
 
 describe('parseView', () => {
   it('ignores unknown values of sort', () => {
     expect(parseView([['sort', 'toString']]).sorting).toBe('urgent');
   });
 
-  it.each(['', 'none', 'cluster', 'cluster,job'])('parses the grouping "%s" that groupingParam returns', (text) => {
-    expect(groupingParam(parseView([['group', text]]).grouping)).toBe(text);
+  it.each([
+    ['', { kind: 'notification group' }],
+    ['none', { kind: 'none' }],
+    ['cluster,job', { kind: 'labels', names: ['cluster', 'job'] }],
+  ])('parses the grouping "%s"', (text, grouping) => {
+    expect(parseView([['group', text]]).grouping).toEqual(grouping);
   });
 });

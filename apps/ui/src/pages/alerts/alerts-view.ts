@@ -1,6 +1,5 @@
-import { param, type Params } from '../../browser/address';
+import { choiceParam, param, type Params } from '../../browser/address';
 import { type AddressFilter, parseFilterParams } from '../../filter/filter-params';
-import { choiceParam } from '../../browser/address';
 
 /** What a section of the list contains. */
 export type Grouping =
@@ -39,18 +38,6 @@ export function parseView(params: Params): AlertsView {
     columnLabel: param(params, 'lanes'),
     openAlert: param(params, 'alert'),
   };
-}
-
-/** The address parameter `group`. */
-export function groupingParam(grouping: Grouping): string {
-  switch (grouping.kind) {
-    case 'notification group':
-      return '';
-    case 'none':
-      return 'none';
-    case 'labels':
-      return grouping.names.join(',');
-  }
 }
 
 function parseGrouping(text: string): Grouping {

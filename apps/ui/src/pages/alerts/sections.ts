@@ -194,7 +194,7 @@ export interface Row {
 
 /** The alerts of a row, and the IDs of the notification groups in which they are acknowledged. Alerts with a common label can be in
  *  many groups, with other alerts, so such a section has none. */
-export function targetOf({ section: { groups, alerts }, alert }: Pick<Row, 'section' | 'alert'>) {
+export function targetOf({ section: { groups, alerts }, alert }: Row) {
   return alert === null ? { groups, alerts } : { groups: groups.length > 0 ? groups : alert.groups, alerts: [alert] };
 }
 

@@ -1,6 +1,6 @@
 import { ActionIcon, Button, Menu, NativeSelect, Popover, TextInput } from '@mantine/core';
 import { type FormEvent, useState } from 'react';
-import { formatAddress, type Params, parseAddress, withParams } from '../../browser/address';
+import { formatAddress, param, type Params, parseAddress, withParams } from '../../browser/address';
 import { readStored, writeStored } from '../../browser/local-storage.client';
 import { CloseIcon } from '../../components/icons';
 import { LabelList } from '../../components/label-list';
@@ -8,7 +8,7 @@ import { type Facet, selectedValues, withValueToggled } from '../../filter/facet
 import { withTerms } from '../../filter/filter-params';
 import { equalTerm, type Term } from '../../filter/term';
 import { labelOf } from '../../live/alert-properties';
-import { type AlertsView, groupingParam, sortings } from './alerts-view';
+import { type AlertsView, sortings } from './alerts-view';
 import classes from './alerts-page.module.css';
 import type { FilteredAlerts } from './use-filtered-alerts';
 
@@ -64,7 +64,7 @@ export function Counts({ params, view, found }: Omit<Props, 'onChange'>) {
 
 /** Grouping, sorting and columns. */
 export function Arrangement({ params, view, found, onChange }: Props) {
-  const grouping = groupingParam(view.grouping);
+  const grouping = param(params, 'group');
   const labelNames = found.facets.map(({ name }) => name).filter((name) => !name.startsWith('@'));
   const byLabel = (text: string, current: string): string[][] =>
     [...new Set([...labelNames, current])].filter(Boolean).map((name) => [name, `${text} ${name}`]);

@@ -33,7 +33,7 @@ export function useSwipe(act: () => void): { offset: number; handlers: DOMAttrib
     onPointerUp: ({ clientX }) => end(touch.current !== null && Math.abs(clientX - touch.current.x) >= FAR_ENOUGH),
     // The list scrolls.
     onPointerCancel: () => end(false),
-    onTouchEnd: (event) => wasGesture.current && event.preventDefault(),
+    onTouchEnd: (event) => wasGesture.current && event.cancelable && event.preventDefault(),
     onContextMenu: (event) => (touch.current !== null || wasGesture.current) && event.preventDefault(),
   };
   return { offset, handlers };
