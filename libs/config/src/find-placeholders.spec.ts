@@ -47,7 +47,6 @@ describe('findPlaceholders', () => {
       '2:6 "key" contains ${NAME}: variables are not replaced in this file',
       '3:14 "key" contains $NAME: variables are not replaced in this file',
     ];
-    expect(find(yaml, 'in secrets')).toEqual(inSecrets);
     expect(find(yaml)).toEqual(['1:7 "text" contains ${NAME}: variables are not replaced in this file', ...inSecrets]);
     expect(find(yaml, 'nowhere')).toEqual(inSecrets.slice(1));
   });

@@ -6,7 +6,7 @@ import { VARIABLE_NOT_REPLACED } from './variables';
 import { sourceText, type YamlDocument, type YamlFinding, type YamlNode, type YamlPlace } from './yaml-document';
 
 /** Where references such as `${NAME}` are mistakes, because nothing replaces them. Those without braces are never replaced. */
-type Unreplaced = 'in secrets' | 'everywhere' | 'nowhere';
+type Unreplaced = 'everywhere' | 'nowhere';
 
 /** Finds secret settings that still have the placeholder of an example, such as `<your-token>` or `changeme`, and texts that are
  *  read as comments. The messages do not contain values of secrets. */
@@ -36,7 +36,7 @@ export function* findPlaceholders(
 const IS_COMMENT = /^[^\s:#]+:[ \t]+#[^\s#]/;
 
 function mistakeIn(text: string, isSecret: boolean, variables: Unreplaced): string | null {
-  const isMistake = variables === 'everywhere' || (variables === 'in secrets' && isSecret);
+  const isMistake = variables === 'everywhere';
   const [reference] =
     (isMistake ? /\$\{[A-Za-z_]\w*\}/.exec(text) : null) ?? (isSecret ? /^\$[A-Z][A-Z\d_]+$/.exec(text) : null) ?? [];
   if (reference !== undefined) return `contains ${reference}: ${VARIABLE_NOT_REPLACED}`;

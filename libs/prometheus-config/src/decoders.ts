@@ -65,36 +65,17 @@ export function withRevision<T extends object>(
 }
 
 /** A setting that Prometheus has and Tocsin does not support yet: decodes to a warning with its place in the file. */
-export function unsupported(name: string, consequence = 'and has no effect'): Decoder<readonly YamlFinding[]> {
-  return {
-    decode: (place, context) => {
-      const value = any.decode(place, context);
-      if (value === null || (Array.isArray(value) && value.length === 0)) return [];
-      const message = `${notSupportedYet(name)} ${consequence}`;
-      return [{ ...context.document.position(place.offset), path: place.path, message }];
-    },
-    absent: () => [],
-  };
-}
-
-/** What follows from a setting that Tocsin cannot scrape with. `warning`: it is not known whether it will scrape. */
-export type Refusal = 'error' | 'warning';
-
-/** Such a setting. It decodes to warnings. */
-export function refused(
+export function unsupported(
   name: string,
-  refusal: Refusal,
-  advice: string,
+  consequence = 'and has no effect',
   of: Decoder<unknown> = any,
 ): Decoder<readonly YamlFinding[]> {
   return {
     ...shapeOf(of),
     decode: (place, context) => {
       const value = of.decode(place, context);
-      if (value === undefined) return undefined;
-      if (value === null || value === false || (Array.isArray(value) && value.length === 0)) return [];
-      if (refusal === 'error') return context.report(place.offset, place.path, `${notSupportedYet(name)}: ${advice}`);
-      const message = `${notSupportedYet(name)}: it starts with this file only if it does not scrape (--datasource.url)`;
+      if (!value || (Array.isArray(value) && value.length === 0)) return [];
+      const message = `${notSupportedYet(name)} ${consequence}`;
       return [{ ...context.document.position(place.offset), path: place.path, message }];
     },
     absent: () => [],

@@ -5,10 +5,17 @@ import type { Decoder } from '@tocsin/config/decode';
 import { alternatives, hasWildcard } from '@tocsin/config/file-pattern';
 import { filesMatchingDeep, whyUnmatched } from '@tocsin/config/file-pattern.loader';
 import { findPlaceholders } from '@tocsin/config/find-placeholders';
-import { sourceText, type YamlDocument, type YamlFinding, type YamlPlace } from '@tocsin/config/yaml-document';
+import { VARIABLE_NOT_REPLACED } from '@tocsin/config/variables';
+import {
+  sourceText,
+  type YamlDocument,
+  type YamlFinding,
+  type YamlPath,
+  type YamlPlace,
+} from '@tocsin/config/yaml-document';
 import { resolveFile } from '@tocsin/http/client/http-config';
-import { whyNoAddress } from '@tocsin/http/client/http-result';
 import { isMap, isScalar, isSeq } from 'yaml';
+import { invalidAddress, isTargetAddress } from './discovery/discovered-endpoints';
 
 export interface LintOptions {
   /** See `PatternUse`. Default false. */
@@ -21,16 +28,15 @@ export interface LintOptions {
   readonly retentionMs?: number;
 }
 
-/** Finds secrets that are placeholders, targets that cannot be reached or are scraped too rarely, settings that flags replace, and
- *  patterns that match no file. */
+/** Finds values that cannot work, targets that are scraped too rarely, settings that flags replace, and patterns that match no file. */
 export async function lintPrometheusConfig(
   file: string,
   document: YamlDocument,
   decoder: Decoder<unknown>,
   { isForOtherMachine = false, lookbackMs = Infinity, lateMs = Infinity, retentionMs = Infinity }: LintOptions,
 ): Promise<YamlFinding[]> {
-  const findings = await runInSlices(findPlaceholders(decoder, document, 'in secrets'));
-  findings.push(...unreachableTargets(document), ...rareScrapes(document, lookbackMs));
+  const findings = await lintValues(document, decoder);
+  findings.push(...rareScrapes(document, lookbackMs));
   findings.push(...setByFlag(document, ['out_of_order_time_window'], '--metrics.out-of-order-window', lateMs));
   findings.push(...setByFlag(document, ['retention', 'time'], '--metrics.retention', retentionMs));
   const folder = dirname(file);
@@ -59,14 +65,53 @@ export async function lintPrometheusConfig(
   return findings;
 }
 
-function unreachableTargets(document: YamlDocument): YamlFinding[] {
+/** Finds placeholders, variables, and parts of URLs in the wrong setting. Also for `scrape_config_files`. */
+export async function lintValues(document: YamlDocument, decoder: Decoder<unknown>): Promise<YamlFinding[]> {
+  const placeholders = await runInSlices(findPlaceholders(decoder, document, 'everywhere'));
   const jobs = placesAt(document, ['scrape_configs', '*']);
   // Relabelling may turn any text into an address.
   const plain = jobs.filter((job) => placesAt(document, ['relabel_configs', '*'], [job]).length === 0);
-  return placesAt(document, ['static_configs', '*', 'targets', '*'], plain).flatMap((place) => {
-    const message = whyNoAddress(`http://${textOf(place)}`);
-    return message === null ? [] : [{ ...document.position(place.offset), path: place.path, message }];
-  });
+  const check = (from: readonly YamlPlace[], path: readonly string[], problemOf: (text: string) => string | null) =>
+    placesAt(document, path, from).flatMap((place) => {
+      // With a variable, that is the mistake.
+      const message = /\$\{/.test(textOf(place)) ? null : problemOf(textOf(place));
+      return message === null ? [] : [{ ...document.position(place.offset), path: place.path, message }];
+    });
+  return [
+    ...placeholders.filter((finding) => !isReplaced(finding, document)),
+    ...check(plain, ['static_configs', '*', 'targets', '*'], targetProblem),
+    ...check(jobs, ['metrics_path'], pathProblem),
+    ...check(jobs, ['scheme'], (text) => (/^(?:https?|)$/i.test(text) ? null : 'write scheme: http or scheme: https')),
+  ].map(withVariableAdvice);
+}
+
+/** Variables in `external_labels` are replaced, and relabelling writes the named groups of its `regex` in the same way. */
+function isReplaced({ path }: YamlFinding, document: YamlDocument): boolean {
+  const [regex] = placesAt(document, [...path.slice(0, -1), 'regex']);
+  return path[1] === 'external_labels' || (regex !== undefined && /\(\?P?</.test(textOf(regex)));
+}
+
+/** Adds what to do if a finding quotes a variable. */
+export function withVariableAdvice(finding: YamlFinding): YamlFinding {
+  const { message } = finding;
+  const isSaid = message.endsWith(VARIABLE_NOT_REPLACED);
+  if (!isSaid && !/\$\{[A-Za-z_]\w*\}/.test(message)) return finding;
+  const advice = 'write the value, or let envsubst fill it in before the start';
+  return { ...finding, message: `${message}${isSaid ? '' : `: ${VARIABLE_NOT_REPLACED}`}: ${advice}` };
+}
+
+function targetProblem(address: string): string | null {
+  if (/[${]/.test(address)) return `the target contains a variable: ${VARIABLE_NOT_REPLACED}`;
+  // Addresses of IPv6 may have a zone, which URLs have not.
+  return isTargetAddress(address.replace(/%\w+\]/, ']')) ? null : invalidAddress(address, 'metrics_path');
+}
+
+function pathProblem(text: string): string | null {
+  if (text.includes('://') && !text.startsWith('/'))
+    return 'metrics_path is only the path: write the rest of the URL into scheme and targets';
+  if (!text.includes('?')) return null;
+  const example = "params: {module: ['http_2xx']}";
+  return `the ? is sent as a part of the path: write metrics_path: ${text.split('?')[0]}, and what follows into params, as in ${example}`;
 }
 
 /** Source: `promtool check config --lint=too-long-scrape-interval`. */
@@ -97,13 +142,13 @@ function setByFlag(document: YamlDocument, path: readonly string[], flag: string
 /** `*` stands for all entries of a list. */
 function placesAt(
   document: YamlDocument,
-  path: readonly string[],
+  path: YamlPath,
   from: readonly YamlPlace[] = [document.root],
 ): readonly YamlPlace[] {
   return path.reduce<readonly YamlPlace[]>(
     (places, step) =>
       places.flatMap(({ node, path }) => {
-        if (step === '*') return isSeq(node) ? document.items(node, path) : [];
+        if (isSeq(node)) return document.items(node, path).filter((_, at) => step === '*' || step === at);
         if (!isMap(node)) return [];
         return document.entries(node, path).flatMap(({ key, value }) => (key === step ? [value] : []));
       }),

@@ -30,19 +30,6 @@ describe('prometheusConfig, for files in testdata', () => {
     expect(ignored.ok && ignored.value.warnings).toEqual([]);
   });
 
-  it.each(readdirSync(`${testdata}/bad`))('warns of what it cannot scrape with if it is only checked: %s', (name) => {
-    const { result, expected } = read('bad', name, 'may scrape');
-    const isUnsupported = (error = ''): boolean => error.includes(' is not supported yet ');
-    const mistakes = expected('error').filter((error) => !isUnsupported(error));
-    const warnings = expected('error')
-      .filter(isUnsupported)
-      .map((error) =>
-        error?.replace(/: (?:use|only) .*/, ': it starts with this file only if it does not scrape (--datasource.url)'),
-      );
-    expect(result.ok ? [] : lines(result.findings)).toEqual(mistakes);
-    expect(result.ok ? lines(result.value.warnings) : []).toEqual(warnings);
-  });
-
   it.each(readdirSync(`${testdata}/good`))('accepts %s', (name) => {
     const { result, expected } = read('good', name, 'scrapes');
     expect(result.ok ? lines(result.value.warnings) : result.findings).toEqual(expected('warning'));

@@ -7,11 +7,15 @@ import { readTextFile } from '@tocsin/config/text-file.loader';
 import { byPosition, findingText, type YamlDocument, type YamlFinding } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { type HttpConfig, resolveFile, resolveHttpFiles } from '@tocsin/http/client/http-config';
-import type { Refusal } from './decoders';
 import type { Discovery } from './discovery/target-group';
-import { type LintOptions, lintPrometheusConfig } from './lint-prometheus-config.loader';
+import {
+  type LintOptions,
+  lintPrometheusConfig,
+  lintValues,
+  withVariableAdvice,
+} from './lint-prometheus-config.loader';
 import type { PrometheusConfig } from './prometheus-config';
-import { type Environment, prometheusConfig, refusalFor, type Scraping } from './prometheus-config.schema';
+import { type Environment, prometheusConfig, type Scraping } from './prometheus-config.schema';
 import type { ScrapingConfig } from './scrape-config';
 import { scrapeConfigFile } from './scrape.schema';
 
@@ -49,7 +53,7 @@ export async function readPrometheusConfig(
   if (!decoded.ok) return decoded;
   const { value, document } = decoded;
   const folder = dirname(file);
-  const scraped = value.scraping && (await withConfigFiles(value.scraping, file, refusalFor(scraping)));
+  const scraped = value.scraping && (await withConfigFiles(value.scraping, file));
   if (scraped && !scraped.ok) return scraped;
   const mistakes = await lintPrometheusConfig(file, document, decoder, use);
   return {
@@ -77,31 +81,32 @@ function decodeFile<T>(
   const decoded = parsed.ok ? decodeDocument(parsed.document, decoder) : parsed;
   if (parsed.ok && decoded.ok) return { ...decoded, document: parsed.document };
   const findings = decoded.ok ? [] : decoded.findings;
-  return { ok: false, errors: findings.map((finding) => findingText(file, finding)) };
+  return { ok: false, errors: findings.map((finding) => findingText(file, withVariableAdvice(finding))) };
 }
 
 /** Adds the entries of `scrape_config_files`. */
 async function withConfigFiles(
   scraping: ScrapingConfig,
   mainFile: string,
-  refusal: Refusal,
 ): Promise<{ ok: true; value: ScrapingConfig; warnings: readonly YamlFinding[] } | Refused> {
   const folder = dirname(mainFile);
   const configs = scraping.configs.map((config) => resolveFiles(config, folder));
   const fileOfJob = new Map(configs.map(({ jobName }) => [jobName, mainFile]));
+  const decoder = scrapeConfigFile(scraping.defaults);
   const errors: string[] = [];
   const warnings: YamlFinding[] = [];
   const configFiles = scraping.configFiles.map((path) => resolveFile(path, folder));
   for (const file of (await Promise.all(configFiles.map(filesMatching))).flat()) {
     const read = await readTextFile(file).then(
-      (text) => decodeFile(text, file, scrapeConfigFile(scraping.defaults, refusal)),
+      (text) => decodeFile(text, file, decoder),
       (error: unknown) => ({ ok: false as const, errors: [`${file}: ${fileReason(error)}`] }),
     );
     if (!read.ok) {
       errors.push(...read.errors);
       continue;
     }
-    warnings.push(...read.value.warnings.map((warning) => ({ ...warning, file })));
+    const mistakes = await lintValues(read.document, decoder);
+    warnings.push(...[...read.value.warnings, ...mistakes].map((warning) => ({ ...warning, file })));
     for (const config of read.value.configs) {
       const { jobName } = config;
       const first = fileOfJob.get(jobName);

@@ -16,7 +16,7 @@ import type { YamlFinding, YamlPlace } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { type Labels, labelsOf } from '@tocsin/labels/label-set';
 import { alertingSection } from './alerting.schema';
-import { type Refusal, unsupported } from './decoders';
+import { unsupported } from './decoders';
 import { labelSet } from './discovery/discovery.schema';
 import type { PrometheusConfig } from './prometheus-config';
 import { remoteWriteSection } from './remote-write.schema';
@@ -39,20 +39,14 @@ const GLOBAL_IGNORED = [
 ] as const;
 const TOP_IGNORED = ['storage', 'tracing', 'otlp', 'runtime'] as const;
 
-/** Whether this process scrapes. If not, everything that only concerns scraping is ignored, and nothing is said. `may
- *  scrape`: for checking a file. Then what Tocsin cannot scrape with causes warnings, and mistakes are errors. */
-export type Scraping = 'scrapes' | 'may scrape' | 'does not scrape';
-
-export function refusalFor(scraping: Scraping): Refusal {
-  return scraping === 'scrapes' ? 'error' : 'warning';
-}
+/** Whether this process scrapes. If not, everything that only concerns scraping is ignored, and nothing is said. */
+export type Scraping = 'scrapes' | 'does not scrape';
 
 /** Source: Prometheus `config.GlobalConfig`. */
 function globalSection(environment: Environment, scraping: Scraping) {
-  const scrapeFields = scrapeDefaultFields(refusalFor(scraping));
   return orEmpty(
     object({
-      ...(scraping === 'does not scrape' ? ignoring(scrapeFields) : scrapeFields),
+      ...(scraping === 'does not scrape' ? ignoring(scrapeDefaultFields) : scrapeDefaultFields),
       evaluation_interval: withDefault(duration, 60_000),
       rule_query_offset: withDefault(duration, 0),
       external_labels: withDefault(externalLabels(environment), { labels: {}, warnings: [] }),
@@ -133,7 +127,7 @@ function configFile(
   const mode = inherited.metric_name_validation_scheme ?? 'utf8';
   const scrapeDefaults = scrapeDefaultsOf(inherited, mode);
   const scrapeFields = {
-    scrape_configs: scrapeSection(scrapeDefaults, refusalFor(scraping)),
+    scrape_configs: scrapeSection(scrapeDefaults),
     scrape_config_files: withDefault(list(scrapeFilePath), []),
   };
   const file = object({
@@ -166,7 +160,6 @@ function configFile(
       warnings: [
         ...global.external_labels.warnings,
         ...global.scrape_failure_log_file,
-        ...global.scrape_native_histograms,
         ...global.convert_classic_histograms_to_nhcb,
         ...alerting.warnings,
         ...rest.remote_write.warnings,

@@ -16,6 +16,7 @@ export interface ScrapeConfig extends ScrapeDefaults {
   /** Changes with any setting of the entry, secrets included. */
   readonly revision: string;
   readonly jobName: string;
+  readonly protocols: readonly ScrapeProtocol[];
   /** Default `/metrics`. */
   readonly metricsPath: string;
   /** Default `http`. */
@@ -54,11 +55,12 @@ export interface ScrapeLimits {
   readonly keepDroppedTargets: number;
 }
 
-/** The text formats. Their names are those of `scrape_protocols`. */
+/** Formats of pages. Their names are those of `scrape_protocols`. */
 export type ScrapeProtocol = keyof typeof SCRAPE_PROTOCOLS;
 
 /** Media types by protocol. Source: Prometheus `config.ScrapeProtocolsHeaders`. */
 export const SCRAPE_PROTOCOLS = {
+  PrometheusProto: 'application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited',
   'OpenMetricsText1.0.0': 'application/openmetrics-text;version=1.0.0',
   'OpenMetricsText0.0.1': 'application/openmetrics-text;version=0.0.1',
   'PrometheusText1.0.0': 'text/plain;version=1.0.0',
@@ -71,8 +73,10 @@ export interface ScrapeDefaults extends ScrapeLimits {
   readonly intervalMs: number;
   /** Not longer than the interval. Default 10 000. */
   readonly timeoutMs: number;
-  /** The most wanted first. */
-  readonly protocols: readonly ScrapeProtocol[];
+  /** The most wanted first. Null: the default, which depends on `wantsNativeHistograms`. */
+  readonly protocols: readonly ScrapeProtocol[] | null;
+  /** Source: `scrape_native_histograms`. Default false. */
+  readonly wantsNativeHistograms: boolean;
   /** Valid names of metrics and labels. */
   readonly nameMode: LabelNameMode;
   /** How targets should write other names: `allow-utf-8`, `underscores`, `dots` or `values`. */

@@ -6,12 +6,13 @@ import {
   duration,
   list,
   nullAs,
+  optional,
   string,
   uint,
   withDefault,
 } from '@tocsin/config/decode';
 import type { LabelNameMode } from '@tocsin/labels/label-set';
-import { type Refusal, refused, unsupported } from './decoders';
+import { unsupported } from './decoders';
 import { SCRAPE_PROTOCOLS, type ScrapeDefaults, type ScrapeLimits, type ScrapeProtocol } from './scrape-config';
 
 const PREFIXES = ['', 'K', 'M', 'G', 'T', 'P', 'E'];
@@ -71,8 +72,13 @@ export function limitsOf(raw: RawLimits, defaults?: ScrapeLimits): ScrapeLimits 
 
 const ALL_PROTOCOLS = Object.keys(SCRAPE_PROTOCOLS) as ScrapeProtocol[];
 
+/** Only protobuf has native histograms, but it is slower to read. */
+export function defaultProtocols(wantsNativeHistograms: boolean): readonly ScrapeProtocol[] {
+  return ALL_PROTOCOLS.filter((protocol) => wantsNativeHistograms || protocol !== 'PrometheusProto');
+}
+
 /** Protocols that Tocsin never asks for. Every target that has them also writes the other formats. */
-const UNUSED_PROTOCOLS = ['OpenMetricsText2.0.0', 'PrometheusProto'] as const;
+const UNUSED_PROTOCOLS = ['OpenMetricsText2.0.0'] as const;
 
 type KnownProtocol = ScrapeProtocol | (typeof UNUSED_PROTOCOLS)[number];
 
@@ -97,20 +103,23 @@ export const scrapeProtocols: Decoder<readonly ScrapeProtocol[] | null> = withDe
         return report(`duplicated protocol in scrape_protocols, got [${names.join(' ')}]`);
       }
       const used = names.filter(isUsedProtocol);
-      return used.length > 0 ? used : ALL_PROTOCOLS;
+      return used.length > 0 ? used : null;
     }),
   ),
   null,
 );
 
-/** Native histograms would be missing in silence, so they are refused. */
-export function nativeHistogramFields(refusal: Refusal) {
-  const field = (name: string) => refused(name, refusal, 'only classic histograms are scraped', bool);
-  return {
-    scrape_native_histograms: field('scrape_native_histograms'),
-    convert_classic_histograms_to_nhcb: field('convert_classic_histograms_to_nhcb'),
-  };
-}
+/** Settings that `global` and the entries of `scrape_configs` have. */
+export const histogramFields = {
+  scrape_native_histograms: optional(bool),
+  // Classic histograms are always scraped.
+  always_scrape_classic_histograms: withDefault(bool, false),
+  convert_classic_histograms_to_nhcb: unsupported(
+    'convert_classic_histograms_to_nhcb',
+    'and histograms stay classic',
+    bool,
+  ),
+};
 
 /** Empty: as the names of metrics require. */
 export const escapingScheme = withDefault(
@@ -127,20 +136,18 @@ export const escapingScheme = withDefault(
 export const scrapeFailureLogFile = unsupported('scrape_failure_log_file');
 
 /** Settings of `global` for scraping. */
-export const scrapeDefaultFields = (refusal: Refusal) => ({
+export const scrapeDefaultFields = {
   scrape_interval: withDefault(duration, 0),
   scrape_timeout: withDefault(duration, 0),
   scrape_protocols: scrapeProtocols,
   ...limitFields,
   metric_name_escaping_scheme: escapingScheme,
-  ...nativeHistogramFields(refusal),
-  // Classic histograms are always scraped.
-  always_scrape_classic_histograms: withDefault(bool, false),
+  ...histogramFields,
   extra_scrape_metrics: withDefault(bool, false),
   scrape_failure_log_file: scrapeFailureLogFile,
-});
+};
 
-type DefaultFields = ReturnType<typeof scrapeDefaultFields>;
+type DefaultFields = typeof scrapeDefaultFields;
 
 /** Undefined: not valid. */
 type RawDefaults = {
@@ -154,7 +161,8 @@ export function scrapeDefaultsOf(raw: RawDefaults, nameMode: LabelNameMode): Scr
     ...limitsOf(raw as RawLimits),
     intervalMs,
     timeoutMs: raw.scrape_timeout || Math.min(10_000, intervalMs),
-    protocols: raw.scrape_protocols ?? ALL_PROTOCOLS,
+    protocols: raw.scrape_protocols ?? null,
+    wantsNativeHistograms: raw.scrape_native_histograms ?? false,
     nameMode,
     escaping: raw.metric_name_escaping_scheme || (nameMode === 'classic' ? 'underscores' : 'allow-utf-8'),
     extraMetrics: raw.extra_scrape_metrics ?? false,

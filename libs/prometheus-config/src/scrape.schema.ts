@@ -15,23 +15,27 @@ import type { YamlFinding } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { type LabelNameMode, labelValue } from '@tocsin/labels/label-set';
 import { relabelConfigs } from '@tocsin/labels/relabel/relabel.schema';
-import { type Refusal, refused, withInlineHttp, withRevision } from './decoders';
+import { unsupported, withInlineHttp, withRevision } from './decoders';
+import { invalidAddress } from './discovery/discovered-endpoints';
 import { discoveriesOf, discoveryFields, discoveryWarnings, unknownDiscoveries } from './discovery/discovery.schema';
 import { ADDRESS, type TargetGroup } from './discovery/target-group';
 import type { ScrapeConfig, ScrapeDefaults } from './scrape-config';
 import {
+  defaultProtocols,
   escapingScheme,
+  histogramFields,
   isUsedProtocol,
   limitFields,
   limitsOf,
   nameMode,
-  nativeHistogramFields,
   scrapeFailureLogFile,
   scrapeProtocol,
   scrapeProtocols,
 } from './scrape-defaults.schema';
 
-const KNOWN_DISCOVERIES = 'use static_configs, file_sd_configs, http_sd_configs or dns_sd_configs';
+const NO_TARGETS =
+  'and its targets are not scraped: use static_configs, file_sd_configs, http_sd_configs or dns_sd_configs';
+const POWERS_OF_2 = 'and has no effect: native histograms get classic buckets at powers of 2';
 
 export interface ScrapeSection {
   readonly configs: readonly ScrapeConfig[];
@@ -42,9 +46,9 @@ export interface ScrapeSection {
 export const NO_SCRAPE_SECTION: ScrapeSection = { configs: [], warnings: [] };
 
 /** The section `scrape_configs`. */
-export function scrapeSection(defaults: ScrapeDefaults, refusal: Refusal): Decoder<ScrapeSection> {
+export function scrapeSection(defaults: ScrapeDefaults): Decoder<ScrapeSection> {
   return withDefault(
-    custom(list(scrapeConfig(defaults, refusal)), (entries, report) => {
+    custom(list(scrapeConfig(defaults)), (entries, report) => {
       const names = new Set<string>();
       entries.forEach(({ config: { jobName } }, at) => {
         if (names.has(jobName)) report(`found multiple scrape configs with job name ${quote(jobName)}`, [at]);
@@ -57,8 +61,8 @@ export function scrapeSection(defaults: ScrapeDefaults, refusal: Refusal): Decod
 }
 
 /** A file that `scrape_config_files` names. */
-export function scrapeConfigFile(defaults: ScrapeDefaults, refusal: Refusal): Decoder<ScrapeSection> {
-  const file = object({ scrape_configs: scrapeSection(defaults, refusal) });
+export function scrapeConfigFile(defaults: ScrapeDefaults): Decoder<ScrapeSection> {
+  const file = object({ scrape_configs: scrapeSection(defaults) });
   return custom(file, ({ scrape_configs: section }) => section);
 }
 
@@ -68,10 +72,10 @@ interface CheckedScrapeConfig {
 }
 
 /** Source: Prometheus `config.ScrapeConfig`. */
-function scrapeConfig(defaults: ScrapeDefaults, refusal: Refusal): Decoder<CheckedScrapeConfig> {
+function scrapeConfig(defaults: ScrapeDefaults): Decoder<CheckedScrapeConfig> {
   const decoders = {
-    utf8: scrapeConfigWith('utf8', defaults, refusal),
-    classic: scrapeConfigWith('classic', defaults, refusal),
+    utf8: scrapeConfigWith('utf8', defaults),
+    classic: scrapeConfigWith('classic', defaults),
   };
   const inherited = decoders[defaults.nameMode];
   return {
@@ -88,11 +92,7 @@ function scrapeConfig(defaults: ScrapeDefaults, refusal: Refusal): Decoder<Check
 
 const ownNameMode = object({ metric_name_validation_scheme: optional(nameMode) });
 
-function scrapeConfigWith(
-  mode: LabelNameMode,
-  defaults: ScrapeDefaults,
-  refusal: Refusal,
-): Decoder<CheckedScrapeConfig> {
+function scrapeConfigWith(mode: LabelNameMode, defaults: ScrapeDefaults): Decoder<CheckedScrapeConfig> {
   const fields = object({
     job_name: withDefault(string, ''),
     honor_labels: withDefault(bool, false),
@@ -111,13 +111,11 @@ function scrapeConfigWith(
     metric_name_escaping_scheme: escapingScheme,
     extra_scrape_metrics: optional(bool),
     scrape_failure_log_file: scrapeFailureLogFile,
-    ...nativeHistogramFields(refusal),
-    // These three only matter for native histograms.
-    always_scrape_classic_histograms: withDefault(bool, false),
-    native_histogram_bucket_limit: limitFields.sample_limit,
-    native_histogram_min_bucket_factor: withDefault(string, ''),
+    ...histogramFields,
+    native_histogram_bucket_limit: unsupported('native_histogram_bucket_limit', POWERS_OF_2, limitFields.sample_limit),
+    native_histogram_min_bucket_factor: unsupported('native_histogram_min_bucket_factor', POWERS_OF_2),
     ...discoveryFields,
-    ...unknownDiscoveries((name) => refused(name, refusal, KNOWN_DISCOVERIES)),
+    ...unknownDiscoveries((name) => unsupported(name, NO_TARGETS)),
     relabel_configs: relabelConfigs(mode),
     metric_relabel_configs: relabelConfigs(mode),
   });
@@ -135,6 +133,7 @@ function scrapeConfigWith(
     }
     // Relabelling may turn any text into an address.
     if (raw.relabel_configs.length === 0) checkTargets(raw.static_configs, report);
+    const wantsNativeHistograms = raw.scrape_native_histograms ?? defaults.wantsNativeHistograms;
     const config: ScrapeConfig = {
       revision: raw.revision,
       jobName,
@@ -147,7 +146,8 @@ function scrapeConfigWith(
       honorTimestamps: raw.honor_timestamps,
       trackTimestampsStaleness: raw.track_timestamps_staleness,
       enableCompression: raw.enable_compression,
-      protocols: raw.scrape_protocols ?? defaults.protocols,
+      protocols: raw.scrape_protocols ?? defaults.protocols ?? defaultProtocols(wantsNativeHistograms),
+      wantsNativeHistograms,
       fallbackProtocol: fallback !== undefined && isUsedProtocol(fallback) ? fallback : null,
       ...limitsOf(raw, defaults),
       nameMode: mode,
@@ -158,7 +158,11 @@ function scrapeConfigWith(
       metricRelabelConfigs: raw.metric_relabel_configs,
       http: raw.http,
     };
-    const histograms = [...raw.scrape_native_histograms, ...raw.convert_classic_histograms_to_nhcb];
+    const histograms = [
+      ...raw.convert_classic_histograms_to_nhcb,
+      ...raw.native_histogram_bucket_limit,
+      ...raw.native_histogram_min_bucket_factor,
+    ];
     return { config, warnings: [...raw.scrape_failure_log_file, ...histograms, ...discoveryWarnings(raw)] };
   });
 }
@@ -171,7 +175,7 @@ function checkTargets(
     targets.forEach((target, index) => {
       const address = labelValue(target, ADDRESS) ?? '';
       if (!address.includes('/')) return;
-      report(`${quote(address)} is not a valid hostname`, ['static_configs', at, 'targets', index]);
+      report(invalidAddress(address, 'metrics_path'), ['static_configs', at, 'targets', index]);
     });
   });
 }

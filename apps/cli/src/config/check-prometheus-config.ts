@@ -45,7 +45,7 @@ export async function checkPrometheusConfig(
   const { readPrometheusConfig } = await import('@tocsin/prometheus-config/prometheus-config.loader');
   console.out(`Checking ${file}\n`);
   const loaded = await readPrometheusConfig(text, file, process.env, {
-    scraping: 'may scrape',
+    scraping: 'scrapes',
     isForOtherMachine: true,
     lookbackMs,
     retentionMs: checks.retentionMs,

@@ -7,6 +7,7 @@ import { compareLabelSets, type Labels, labelSetText, labelValue, sortedNames } 
 import type { Expression } from '@tocsin/promql/ast';
 import { selectorsOf, valueTypeOf } from '@tocsin/promql/expressions';
 import { lookbackOf } from '@tocsin/promql/inputs-of';
+import { histogramProblem } from './lint-histograms';
 import type { CheckedRuleFile } from './read-rule-file';
 
 /** Checks for valid but suspicious rules. `duplicate-rules` is promtool's. */
@@ -14,6 +15,7 @@ export const RULE_LINTS = [
   'beyond-retention',
   'duplicate-rules',
   'duplicates-across-files',
+  'histograms',
   'missing-for',
   'missing-severity',
   'result-type',
@@ -23,7 +25,12 @@ export const RULE_LINTS = [
 export type RuleLint = (typeof RULE_LINTS)[number];
 
 /** Rules with these problems never work as intended. They are reported whenever a file is read. */
-export const RULE_MISTAKES: ReadonlySet<RuleLint> = new Set(['beyond-retention', 'result-type', 'value-in-label']);
+export const RULE_MISTAKES: ReadonlySet<RuleLint> = new Set([
+  'beyond-retention',
+  'histograms',
+  'result-type',
+  'value-in-label',
+]);
 
 /** Finds mistakes in the rules of a file. `retentionMs`: see `lintRule`. */
 export function* ruleMistakes(file: string, read: CheckedRuleFile, retentionMs: number): Sliced<YamlFinding[]> {
@@ -59,7 +66,8 @@ export function duplicatesAcrossFiles(rules: readonly LocatedRule[]): string[] {
   });
 }
 
-/** Finds problems of a single rule. `retentionMs`: how long the metrics that it reads are kept; Infinity if that is unknown. */
+/** Finds problems of a single rule. `retentionMs`: how long the built-in metrics source keeps samples; Infinity if the rule may be for
+ *  another datasource. */
 export function lintRule(rule: LocatedRule, isWanted: (lint: RuleLint) => boolean, retentionMs: number): string[] {
   return problemsOf(rule, isWanted, retentionMs).map((problem) => `${rule.place}: ${problem}`);
 }
@@ -71,6 +79,7 @@ function problemsOf(rule: LocatedRule, isWanted: (lint: RuleLint) => boolean, re
     ['value-in-label', valueInLabel(rule)],
     ['result-type', rule.expression && resultProblem(rule.expression, rule.kind)],
     ['beyond-retention', rule.expression && lookbackProblem(rule.expression, retentionMs)],
+    ['histograms', rule.expression && retentionMs < Infinity ? histogramProblem(rule.expression) : null],
   ];
   return problems.flatMap(([lint, problem]) => (problem === null || !isWanted(lint) ? [] : `${problem} (${lint})`));
 }

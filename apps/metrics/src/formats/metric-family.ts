@@ -1,4 +1,8 @@
-import type { Labels } from '@tocsin/labels/label-set';
+import { formatFloat } from '@tocsin/go/number/format-float';
+import { compareBytes } from '@tocsin/go/text/strings';
+import { isValidLabelName, isValidMetricName, type Labels } from '@tocsin/labels/label-set';
+import { floatLabel } from './sample-value';
+import { quotedLabel } from './tokens';
 
 /** The names of the protobuf message, in the order of its numbers. */
 export const METRIC_TYPES = ['COUNTER', 'GAUGE', 'SUMMARY', 'UNTYPED', 'HISTOGRAM', 'GAUGE_HISTOGRAM'] as const;
@@ -68,4 +72,30 @@ export function samplesOf(metric: Metric, type: MetricType): MetricSample[] {
     { suffix: '_sum', value: sum },
     { suffix: '_count', value: count },
   ];
+}
+
+/** With `__name__`. */
+export function labelsOfSample(name: string, labels: Labels, { suffix, point }: MetricSample): Labels {
+  return { ...labels, __name__: name + suffix, ...(point && { [point[0]]: floatLabel(String(point[1])) }) };
+}
+
+/** The lines HELP and TYPE of the text format. It has no gauge histograms. */
+export function familyHeader({ name, type, help }: Omit<MetricFamily, 'metrics'>): string {
+  const written = isValidMetricName(name, 'classic') ? name : quotedLabel(name);
+  const helpLine = help === '' ? '' : `# HELP ${written} ${help.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n`;
+  return `${helpLine}# TYPE ${written} ${isHistogram(type) ? 'histogram' : type.toLowerCase()}\n`;
+}
+
+/** A metric in the text format. `time`: what follows each value. */
+export function metricLines({ name, type }: Omit<MetricFamily, 'metrics'>, metric: Metric, time = ''): string {
+  const isPlain = isValidMetricName(name, 'classic');
+  const labels = Object.entries(metric.labels)
+    .sort(([a], [b]) => compareBytes(a, b))
+    .map(([label, text]) => `${isValidLabelName(label, 'classic') ? label : quotedLabel(label)}=${quotedLabel(text)}`);
+  const lines = samplesOf(metric, type).map(({ suffix, point, value }) => {
+    const texts = point ? [...labels, `${point[0]}="${formatFloat(point[1])}"`] : labels;
+    const series = isPlain ? `${name}${suffix}{${texts}}` : `{${[quotedLabel(name + suffix), ...texts]}}`;
+    return `${series} ${formatFloat(value)}${time}\n`;
+  });
+  return lines.join('');
 }

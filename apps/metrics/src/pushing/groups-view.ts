@@ -1,8 +1,7 @@
 import { encodeJson } from '@tocsin/go/encoding/json';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { compareBytes } from '@tocsin/go/text/strings';
-import { isHistogram, type Metric, type MetricType, samplesOf } from '../formats/metric-family';
-import { quotedLabel } from '../formats/tokens';
+import { familyHeader, isHistogram, type Metric, metricLines, type MetricType } from '../formats/metric-family';
 import { familiesOf, labelsIn, type PushedFamily, type PushedGroup } from './pushed-group';
 
 /** All groups as the Pushgateway's API returns them. */
@@ -56,23 +55,12 @@ export function groupsPage(groups: readonly PushedGroup[]): string {
     for (const family of familiesOf(group)) {
       let known = families.get(family.name);
       if (known === undefined) families.set(family.name, (known = { first: family, lines: [] }));
-      for (const metric of family.metrics) known.lines.push(...metricLines(group, family, metric));
+      for (const metric of family.metrics)
+        known.lines.push(metricLines(family, { ...metric, labels: labelsIn(group, metric) }));
     }
   }
   return [...families.values()]
     .sort((a, b) => compareBytes(a.first.name, b.first.name))
-    .map(({ first: { name, type, help }, lines }) => {
-      const helpLine = help === '' ? '' : `# HELP ${name} ${help.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n`;
-      return `${helpLine}# TYPE ${name} ${type.toLowerCase()}\n${lines.join('')}`;
-    })
+    .map(({ first, lines }) => familyHeader(first) + lines.join(''))
     .join('');
-}
-
-function metricLines(group: PushedGroup, { name, type }: PushedFamily, metric: Metric): string[] {
-  const labels = Object.entries(labelsIn(group, metric)).sort(([a], [b]) => compareBytes(a, b));
-  return samplesOf(metric, type).map(({ suffix, point, value }) => {
-    const texts = labels.map(([label, text]) => `${label}=${quotedLabel(text)}`);
-    if (point) texts.push(`${point[0]}="${formatFloat(point[1])}"`);
-    return `${name}${suffix}{${texts.join(',')}} ${formatFloat(value)}\n`;
-  });
 }

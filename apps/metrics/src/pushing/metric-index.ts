@@ -1,19 +1,20 @@
 import { quote } from '@tocsin/go/text/quote';
 import { type Labels, labelSetText } from '@tocsin/labels/label-set';
 import { isHistogram, type MetricType } from '../formats/metric-family';
+import { pathOfGroup } from './push-path';
 import { groupId, type GroupMetric, type KnownPushedGroup, type PushedGroup } from './pushed-group';
 
 /** Finds out whether the metrics of a group fit to those of all others, without reading these. */
 export class MetricIndex {
-  /** Number of groups by name and type. There is more than one type if two instances accepted pushes at the same time. */
-  private readonly types = new Map<string, Map<MetricType, number>>();
+  /** The labels of groups, by name and type. There is more than one type if two instances accepted pushes at the same time. */
+  private readonly types = new Map<string, Map<MetricType, Set<Labels>>>();
   /** The labels of the group that has a metric, by its id. */
   private readonly owners = new Map<string, Labels>();
 
-  /** Undefined: the group did not exist, or is removed. It need not be called if only values have changed. */
+  /** Undefined: the group did not exist, or is removed. */
   replace(before: KnownPushedGroup | undefined, after: KnownPushedGroup | undefined): void {
-    for (const { name, type } of before?.group?.families.values() ?? []) this.count(name, type, -1);
-    for (const { name, type } of after?.group?.families.values() ?? []) this.count(name, type, 1);
+    if (before?.group) this.index(before.group, 'delete');
+    if (after?.group) this.index(after.group, 'add');
     for (const { id } of before?.metrics ?? []) {
       if (this.owners.get(id) === before?.group?.labels) this.owners.delete(id);
     }
@@ -43,13 +44,16 @@ export class MetricIndex {
     return null;
   }
 
-  private count(name: string, type: MetricType, change: 1 | -1): void {
-    const types = this.types.get(name) ?? new Map<MetricType, number>();
-    const count = (types.get(type) ?? 0) + change;
-    if (count > 0) types.set(type, count);
-    else types.delete(type);
-    if (types.size > 0) this.types.set(name, types);
-    else this.types.delete(name);
+  private index({ labels, families }: PushedGroup, change: 'add' | 'delete'): void {
+    for (const { name, type } of families.values()) {
+      const types = this.types.get(name) ?? new Map<MetricType, Set<Labels>>();
+      const groups = types.get(type) ?? new Set();
+      groups[change](labels);
+      if (groups.size > 0) types.set(type, groups);
+      else types.delete(type);
+      if (types.size > 0) this.types.set(name, types);
+      else this.types.delete(name);
+    }
   }
 
   private typeConflict(
@@ -60,7 +64,12 @@ export class MetricIndex {
   ): string | null {
     const others = this.typesElsewhere(before, name);
     const other = others.find((known) => known !== type);
-    if (other !== undefined) return `${quote(name)} is of type ${type}, but of type ${other} in another group`;
+    if (other !== undefined) {
+      const groups = [...this.types.get(name)!.get(other)!];
+      const path = pathOfGroup(groups.find((labels) => labels !== before?.labels)!);
+      const advice = `Write "# TYPE ${name} ${other.toLowerCase()}", rename the metric, or remove that group: DELETE ${path}`;
+      return `${quote(name)} is of type ${type}, but of type ${other} in another group\n${advice}`;
+    }
     const typesOf = (wanted: string): readonly MetricType[] => {
       const own = after.families.get(wanted);
       return own ? [own.type, ...this.typesElsewhere(before, wanted)] : this.typesElsewhere(before, wanted);
@@ -78,7 +87,7 @@ export class MetricIndex {
     const types = this.types.get(name);
     if (types === undefined) return [];
     const own = group?.families.get(name)?.type;
-    return [...types].flatMap(([type, count]) => (count > (type === own ? 1 : 0) ? type : []));
+    return [...types].flatMap(([type, groups]) => (groups.size > (type === own ? 1 : 0) ? type : []));
   }
 }
 

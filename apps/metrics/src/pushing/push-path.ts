@@ -1,7 +1,9 @@
+import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { decodeBase64Url } from '@tocsin/go/encoding/base64-url';
 import { queryUnescape } from '@tocsin/go/net/url';
 import { quote } from '@tocsin/go/text/quote';
 import { isValidLabelName, type Labels, labelsOf } from '@tocsin/labels/label-set';
+import { RETENTION_LABEL } from './pushed-group';
 
 /** What a path of the push API stands for. */
 export type PushPath =
@@ -52,7 +54,19 @@ function readGroup(jobText: string, isBase64: boolean, rest: string): PushPath {
   for (const [name, value] of labels) {
     if (!value.isWellFormed()) return invalid(`the value of label ${name} is not UTF-8: ${quote(value)}`);
   }
+  const retention = parsePrometheusDuration(labels.get(RETENTION_LABEL) || '0');
+  if (!retention.ok) return invalid(`${RETENTION_LABEL}: ${retention.error}: write a time such as 90m or 2d`);
   return { kind: 'group', labels: labelsOf(labels) };
+}
+
+/** The path of the group with these labels. */
+export function pathOfGroup({ job = '', ...others }: Labels): string {
+  const parts = Object.entries({ job, ...others }).map(([name, value]) =>
+    /^\w[\w.:-]*$/.test(value)
+      ? `${name}/${value}`
+      : `${name}@base64/${Buffer.from(value).toString('base64url') || '='}`,
+  );
+  return `/metrics/${parts.join('/')}`;
 }
 
 /** Adds the labels of `/LABEL/VALUE/…`. Returns why that is not possible, or null. */

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { type Labels, NO_LABELS, sortedNames, withoutEmpty } from '@tocsin/labels/label-set';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import type { Metric, MetricFamily, MetricType } from '../formats/metric-family';
@@ -47,6 +48,16 @@ export function withPush(
 /** The group after a refused push. */
 export function withRefusal(group: PushedGroup | undefined, { labels }: Push, nowMs: number): PushedGroup {
   return { labels, pushedAtMs: 0, families: new Map(), ...group, refusedAtMs: nowMs };
+}
+
+/** With this label in its path, a group has its own retention. Unlike a header, every client can send it. */
+export const RETENTION_LABEL = 'tocsin_retention';
+
+/** When a group is removed unless it is pushed again, epoch ms. A retention of 0 is forever. */
+export function endOfGroupMs({ labels, pushedAtMs, refusedAtMs }: PushedGroup, defaultRetentionMs: number): number {
+  const own = labels[RETENTION_LABEL] ? parsePrometheusDuration(labels[RETENTION_LABEL]) : null;
+  // Refused pushes must not keep old values alive.
+  return (pushedAtMs || refusedAtMs) + ((own?.ok ? own.ms : defaultRetentionMs) || Infinity);
 }
 
 /** The version with the later push. */

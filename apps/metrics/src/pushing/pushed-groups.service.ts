@@ -7,6 +7,7 @@ import type { SeriesSink } from '@tocsin/series-store/series-sink';
 import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import { MetricIndex } from './metric-index';
 import {
+  endOfGroupMs,
   groupId,
   type GroupMetric,
   type KnownPushedGroup,
@@ -31,6 +32,8 @@ export interface PushedGroupsOptions {
   readonly log: Log;
   /** Time between two samples of a pushed value, ms. */
   readonly intervalMs: number;
+  /** How long groups stay after their last push, ms. Default 0: forever. */
+  readonly retentionMs?: number;
 }
 
 /** `inconsistent`: the metrics contradict each other or those of other groups. `full`: the series store has no room for new
@@ -206,9 +209,24 @@ export class PushedGroupsService {
     else this.known.delete(id);
     this.writer.replace(before?.series, after?.series, this.options.clock.nowMs());
     this.index.replace(before, after);
+    this.watchEnd(id);
     for (const family of after?.group?.families.values() ?? []) {
       this.options.metadata.add(family.name, metadataOf(family));
     }
+  }
+
+  /** Sets a timer if the group ends before the next interval. */
+  private watchEnd(id: string): void {
+    const { clock, intervalMs, retentionMs = 0 } = this.options;
+    const leftMs = (known?: Known) =>
+      known?.group ? endOfGroupMs(known.group, retentionMs) - clock.nowMs() : Infinity;
+    const delayMs = leftMs(this.known.get(id));
+    if (delayMs > intervalMs) return;
+    clock.setTimer(Math.max(0, delayMs), () => {
+      if (this.writes.isStopped || leftMs(this.known.get(id)) > 0) return;
+      // Another instance may have got a push meanwhile.
+      void this.change(id, (known) => (known && leftMs(known) > 0 ? { ...known, outcome: ACCEPTED } : REMOVED));
+    });
   }
 
   private writeAll(): void {
@@ -218,6 +236,7 @@ export class PushedGroupsService {
       const found = hasAll(sink, known.series) ? known.series : findOrCreateSeries(known.metrics, sink);
       if (found !== known.series) this.known.set(id, { ...known, series: found });
       series.push(found);
+      this.watchEnd(id);
     }
     this.writer.writeAll(series, clock.nowMs());
   }

@@ -1,7 +1,6 @@
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
 import { OUTCOME, type Outcome, SampleBatch, type SeriesSink } from '@tocsin/series-store/series-sink';
-import { samplesOf } from '../formats/metric-family';
-import { floatLabel } from '../formats/sample-value';
+import { labelsOfSample, samplesOf } from '../formats/metric-family';
 import type { GroupMetric } from './pushed-group';
 
 /** The series of a group in the store, with their current values. */
@@ -17,12 +16,11 @@ export function findOrCreateSeries(metrics: readonly GroupMetric[], sink: Series
   const values = new Map<number, number>();
   let isComplete = true;
   for (const { name, type, labels, metric } of metrics) {
-    for (const { suffix, point, value } of samplesOf(metric, type)) {
-      const pointLabel = point && { [point[0]]: floatLabel(String(point[1])) };
-      const series = sink.seriesOf({ ...labels, __name__: name + suffix, ...pointLabel });
+    for (const sample of samplesOf(metric, type)) {
+      const series = sink.seriesOf(labelsOfSample(name, labels, sample));
       if (series === null) isComplete = false;
       // Metrics that differ only in labels without value are one series. The first counts.
-      else if (!values.has(series)) values.set(series, value);
+      else if (!values.has(series)) values.set(series, sample.value);
     }
   }
   return { values, isComplete };

@@ -1,4 +1,4 @@
-import { WireError } from '@tocsin/common/protobuf/wire-message';
+import { WireError } from '@tocsin/common/protobuf/wire-cursor';
 import { uncompress, uncompressedLength } from '@tocsin/common/snappy/snappy';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { ApiHandler } from '@tocsin/http/server/api-handler';
@@ -6,7 +6,7 @@ import type { SeriesSink } from '@tocsin/series-store/series-sink';
 import type { MetadataSink } from '../formats/page-reader';
 import { MAX_BODY_BYTES, plainAnswer, REPEAT_LATER } from '../requests/requests';
 import type { RemoteWriteReceiverMetrics } from './receiving.metrics';
-import { SampleWriter } from './sample-writer';
+import { SampleWriter, type Written } from './sample-writer';
 import type { WriteRequest } from './write-request';
 import { WriteRequestV1 } from './write-request-v1';
 import { WriteRequestV2 } from './write-request-v2';
@@ -18,8 +18,7 @@ export const REMOTE_WRITE_PATHS = ['/api/v1/write', '/api/v1/prom/write', '/api/
 interface Outcome {
   readonly status: 204 | 400 | 413 | 503;
   readonly reason: string;
-  /** Number of samples. */
-  readonly stored: number;
+  readonly written: Written;
 }
 
 /** Receives remote write 1.0 and 2.0. Senders repeat a request after a 5xx, and drop it after a 4xx. */
@@ -39,10 +38,10 @@ export class RemoteWriteHandler {
     if (method !== 'POST') return plainAnswer(405, 'remote write uses POST', { allow: 'POST' });
     const type = messageType(headers);
     if ('refused' in type) return plainAnswer(415, type.refused);
-    const { status, reason, stored } = this.receive(type.version, body);
-    const written = type.version === 2 ? writtenHeaders(stored) : {};
-    if (status === 204) return { status, headers: written, body: '' };
-    return plainAnswer(status, reason, { ...written, ...(status === 503 && REPEAT_LATER) });
+    const { status, reason, written } = this.receive(type.version, body);
+    const counts = type.version === 2 ? writtenHeaders(written) : {};
+    if (status === 204) return { status, headers: counts, body: '' };
+    return plainAnswer(status, reason, { ...counts, ...(status === 503 && REPEAT_LATER) });
   };
 
   private receive(version: 1 | 2, body: Uint8Array): Outcome {
@@ -66,23 +65,20 @@ export class RemoteWriteHandler {
   private write(request: WriteRequest): Outcome {
     const result = this.writer.write(request, this.clock.nowMs());
     if (!result.ok) return refused(503, result.reason);
-    const { stored, refusals } = result;
-    this.metrics.written(stored, refusals);
-    return { status: refusals.areErrors(request.version) ? 400 : 204, reason: `${refusals}`, stored };
+    const { written, refusals } = result;
+    this.metrics.written(written.samples + written.histograms, refusals);
+    return { status: refusals.counts.size > 0 ? 400 : 204, reason: `${refusals}`, written };
   }
 }
 
 function refused(status: Outcome['status'], reason: string): Outcome {
-  return { status, reason, stored: 0 };
+  return { status, reason, written: { samples: 0, histograms: 0, exemplars: 0 } };
 }
 
 /** Senders of 2.0 compare these numbers with what they sent. */
-function writtenHeaders(samples: number): Record<string, string> {
-  return {
-    'x-prometheus-remote-write-samples-written': `${samples}`,
-    'x-prometheus-remote-write-histograms-written': '0',
-    'x-prometheus-remote-write-exemplars-written': '0',
-  };
+function writtenHeaders(written: Written): Record<string, string> {
+  const entries = Object.entries(written);
+  return Object.fromEntries(entries.map(([kind, count]) => [`x-prometheus-remote-write-${kind}-written`, `${count}`]));
 }
 
 /** What the headers of a request say. `refused`: another message or encoding, which senders may replace. */

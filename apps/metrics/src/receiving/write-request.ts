@@ -1,5 +1,5 @@
-import { bytesTag, WireCursor } from '@tocsin/common/protobuf/wire-cursor';
-import { WireError } from '@tocsin/common/protobuf/wire-message';
+import { bytesTag, WireCursor, WireError } from '@tocsin/common/protobuf/wire-cursor';
+import { WireMessage } from '@tocsin/common/protobuf/wire-message';
 import { quote } from '@tocsin/go/text/quote';
 import { isValidUtf8, type Labels, labelsOf } from '@tocsin/labels/label-set';
 import { STALE_HIGH, STALE_LOW } from '@tocsin/promql-engine/sample-columns';
@@ -18,8 +18,6 @@ const TIME = 2 * 8;
  * series or a sample. Throws a `WireError` where the request is not protobuf.
  */
 export abstract class WriteRequest {
-  /** Of remote write. */
-  abstract readonly version: 1 | 2;
   /** The bytes from `keyStart` to `keyEnd` (exclusive) of `keys` are the labels of the series, as version 1.0 writes
    *  them: see `readLabels`. */
   keys: Uint8Array;
@@ -33,6 +31,7 @@ export abstract class WriteRequest {
   protected seriesEnd = 0;
   sampleCount = 0;
   histogramCount = 0;
+  exemplarCount = 0;
 
   /** Of the sample. If `isStale`, it has no value and says that the series ends. */
   value = 0;
@@ -46,6 +45,7 @@ export abstract class WriteRequest {
     bytes: Uint8Array,
     private readonly seriesTag: number,
     private readonly histogramTag: number,
+    private readonly exemplarTag: number,
   ) {
     this.cursor = new WireCursor(bytes);
     this.keys = bytes;
@@ -79,6 +79,7 @@ export abstract class WriteRequest {
     this.seriesEnd = end;
     this.sampleCount = 0;
     this.histogramCount = 0;
+    this.exemplarCount = 0;
     this.nextSampleAt = end;
     let labelsStart = end;
     let labelsEnd = end;
@@ -99,6 +100,8 @@ export abstract class WriteRequest {
         if (this.sampleCount++ === 0) this.nextSampleAt = start;
       } else if (tag === this.histogramTag) {
         this.histogramCount++;
+      } else if (tag === this.exemplarTag) {
+        this.exemplarCount++;
       }
     }
     this.readKey(labelsStart, labelsEnd);
@@ -120,6 +123,10 @@ export abstract class WriteRequest {
     return false;
   }
 
+  histograms(): WireMessage[] {
+    return this.series().messages(this.histogramTag >> 3);
+  }
+
   /** What the series says about its metric; null if it says nothing. */
   abstract metadata(): MetadataEntry | null;
 
@@ -131,6 +138,13 @@ export abstract class WriteRequest {
 
   /** Sets the key of the series. Its fields from `start` to `end` are labels and perhaps others. */
   protected abstract readKey(start: number, end: number): void;
+
+  protected series(): WireMessage {
+    const { cursor } = this;
+    cursor.at = this.seriesStart;
+    cursor.varint();
+    return WireMessage.parse(cursor.bytes.subarray(cursor.at, this.seriesEnd));
+  }
 
   private readSample(end: number): void {
     const { cursor } = this;

@@ -2,12 +2,14 @@ import { STATUS_CODES } from 'node:http';
 import { promisify } from 'node:util';
 import { gunzip, gunzipSync } from 'node:zlib';
 import { reasonOf } from '@tocsin/common/log/log';
+import { runInSlices } from '@tocsin/common/time/slices';
 import type { CallMain } from '@tocsin/common/worker/messages.client';
 import { quote } from '@tocsin/go/text/quote';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { headerOf, type HttpResponse, statusText } from '@tocsin/http/client/http-result';
 import { SCRAPE_PROTOCOLS, type ScrapeConfig, type ScrapeProtocol } from '@tocsin/prometheus-config/scrape-config';
 import type { PageFormat } from '../formats/page-reader';
+import { protobufAsText } from '../formats/pushed-protobuf';
 import type { ScrapeTarget } from './target-labels';
 
 /** Why a scrape failed. */
@@ -92,7 +94,10 @@ export class ScrapeClient implements PageSource {
     // As in Prometheus, an empty page is a success in any format.
     if (page.length === 0) return { ok: true, bytes: page, format: 'text' };
     const known = formatOf(headerOf(response, 'content-type') ?? '', this.config.fallbackProtocol);
-    return known.ok ? { ok: true, bytes: page, format: known.format } : failed(known.reason);
+    if (!known.ok) return failed(known.reason);
+    if (known.format !== 'protobuf') return { ok: true, bytes: page, format: known.format };
+    const text = await runInSlices(protobufAsText(page));
+    return typeof text === 'string' ? failed(text) : { ok: true, bytes: text, format: 'text' };
   }
 }
 
@@ -115,7 +120,8 @@ function chunkSizeFor(packedBytes: number): number {
   return Math.min(Math.max(16 * 1024, 16 * packedBytes), 4 * 1024 * 1024);
 }
 
-type KnownFormat = { readonly ok: true; readonly format: PageFormat } | { readonly ok: false; reason: string };
+type Format = PageFormat | 'protobuf';
+type KnownFormat = { readonly ok: true; readonly format: Format } | { readonly ok: false; reason: string };
 
 /** The format of an answer. Source: Prometheus `textparse.New`. */
 function formatOf(contentType: string, fallback: ScrapeProtocol | null): KnownFormat {
@@ -126,13 +132,14 @@ function formatOf(contentType: string, fallback: ScrapeProtocol | null): KnownFo
   return { ok: false, reason: `${what}: ${advice}` };
 }
 
-function formatIn(contentType: string): PageFormat | undefined {
+function formatIn(contentType: string): Format | undefined {
   const format = FORMATS.get(mediaTypeOf(contentType));
   // Version 2.0 writes a histogram as one sample, which the reader of 1.0 does not know.
   return format === 'openmetrics' && /;\s*version="?2\./i.test(contentType) ? undefined : format;
 }
 
-const FORMATS: ReadonlyMap<string, PageFormat> = new Map([
+const FORMATS: ReadonlyMap<string, Format> = new Map([
+  ['application/vnd.google.protobuf', 'protobuf'],
   ['text/plain', 'text'],
   ['application/openmetrics-text', 'openmetrics'],
 ]);
@@ -146,7 +153,7 @@ function mediaTypeOf(contentType: string): string {
 
 /** The `Accept` header: the formats by preference, then anything. Source: Prometheus `scrape.acceptHeader`. */
 function acceptHeader({ protocols, escaping }: Pick<ScrapeConfig, 'protocols' | 'escaping'>): string {
-  // Prometheus starts there, because it also knows protobuf and OpenMetrics 2.0.
+  // Prometheus starts there, because it also knows OpenMetrics 2.0.
   const highest = 7;
   const types = protocols.map((protocol, at) => {
     const parameter = protocol.endsWith('1.0.0') ? `;escaping=${escaping}` : '';

@@ -17,6 +17,7 @@ export function withSelfJob(
     isSelf: true,
     revision: JSON.stringify([defaults, urls]),
     jobName: JOB_NAME,
+    protocols: [],
     metricsPath: '/metrics',
     scheme: 'http',
     params: {},

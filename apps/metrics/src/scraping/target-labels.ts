@@ -3,6 +3,7 @@ import { pathEscape, queryEscape } from '@tocsin/go/net/url';
 import { quote } from '@tocsin/go/text/quote';
 import { isValidUtf8, type Labels, labelsOf, labelValue, sortedNames } from '@tocsin/labels/label-set';
 import { relabel } from '@tocsin/labels/relabel/relabel';
+import { invalidAddress } from '@tocsin/prometheus-config/discovery/discovered-endpoints';
 import { ADDRESS, type TargetGroup } from '@tocsin/prometheus-config/discovery/target-group';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 
@@ -80,7 +81,7 @@ function withSettings(labels: Labels, config: ScrapeConfig): Labels {
 function targetWith(labels: Labels, discoveredLabels: Labels, config: ScrapeConfig): ScrapeTarget | string {
   const address = labelValue(labels, ADDRESS) ?? '';
   if (address === '') return 'no address';
-  if (address.includes('/')) return `${quote(address)} is not a valid hostname`;
+  if (address.includes('/')) return invalidAddress(address, 'metrics_path');
   const intervalText = labelValue(labels, INTERVAL) ?? '';
   const interval = parsePrometheusDuration(intervalText);
   if (!interval.ok) return `error parsing scrape interval: ${interval.error}`;

@@ -16,6 +16,7 @@ export function defaultOptions(): MetricsOptions {
     maxSeries: 1000,
     maxMemoryBytes: 1e9,
     lateMs: 0,
+    pushedRetentionMs: 0,
     isWipeAllowed: false,
     hostname: 'host',
     build: NO_BUILD,

@@ -30,6 +30,8 @@ export interface MetricsSettings {
   readonly maxMemoryBytes: number;
   /** How much older than the newest sample of all series late samples may be, ms. Default of the flag 0. */
   readonly lateMs: number;
+  /** How long pushed groups stay after their last push, ms. Default of the flag 0: forever. */
+  readonly pushedRetentionMs: number;
   /** Whether clients can remove all pushed metrics at once. Default of the flag false. */
   readonly isWipeAllowed: boolean;
   readonly queries: {

@@ -196,6 +196,7 @@ async function startPushing({ options, store, shared, metadata, registry, clock,
     clock,
     log,
     intervalMs,
+    retentionMs: options.pushedRetentionMs,
   });
   await service.start();
   const { version, revision, branch } = options.build;

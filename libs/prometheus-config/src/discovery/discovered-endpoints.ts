@@ -1,3 +1,4 @@
+import { hideUrlSecrets } from '@tocsin/config/secret';
 import { posix } from 'node:path';
 import { quote } from '@tocsin/go/text/quote';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
@@ -49,8 +50,20 @@ export function isTargetAddress(address: string): boolean {
   return address !== '' && !/[/?#\s]/.test(address) && URL.canParse(`http://${address}`);
 }
 
-export function invalidAddress(address: string): string {
-  return whyNoAddress(`http://${address}`) ?? `${quote(address)} is not a valid hostname`;
+/** Says what to write instead. `pathSetting`: the one that takes the path of a URL. */
+export function invalidAddress(address: string, pathSetting = 'path_prefix'): string {
+  const url = URL.parse(address.includes('://') ? address : `http://${address}`);
+  const invalid = `${quote(hideUrlSecrets(address))} is not a valid hostname: write`;
+  if (url === null || url.host === '')
+    return whyNoAddress(`http://${address}`) ?? `${invalid} one HOST:PORT for each target`;
+  const settings = [
+    `targets: ['${url.host}']`,
+    address.includes('://') && `scheme: ${url.protocol.slice(0, -1)}`,
+    url.pathname !== '/' && `${pathSetting}: ${url.pathname}`,
+    url.search !== '' && 'what follows ? into params',
+    url.username !== '' && 'user and password into basic_auth',
+  ];
+  return `${invalid} ${settings.filter(Boolean).join(', ')}`;
 }
 
 /** The API path below a prefix. */

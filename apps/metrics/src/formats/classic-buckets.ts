@@ -1,0 +1,118 @@
+import { WireError } from '@tocsin/common/protobuf/wire-cursor';
+import type { WireMessage } from '@tocsin/common/protobuf/wire-message';
+import type { Point } from './metric-family';
+
+/** Where a message has the parts of a native histogram. The zero bucket has three fields: its width, and its count as a whole number or a
+ *  float. So has each side: its spans, and its counts as differences or floats. */
+export type NativeFields = Readonly<Record<'schema' | 'zero' | 'negative' | 'positive', number>> & {
+  readonly customBounds?: number;
+};
+
+const CUSTOM_SCHEMA = -53;
+
+/** Exponents of the bounds that every histogram gets, also where it has no observations yet. Otherwise `sum by (le)` would lack
+ *  instances, and `rate` the first observations of each bucket. */
+const USUAL = { seconds: [-10, 16], others: [-4, 32] } as const;
+
+/** Bounds go beyond the usual ones as far as there are observations, but their exponents not beyond this. */
+const MAX_EXPONENT = 64;
+
+/** A histogram of a few bytes becomes dozens of samples, so the size of a body does not limit the work. */
+const MAX_BUCKETS = 1_000_000;
+
+/** Converts the native histograms of one request or page to classic ones. */
+export class ClassicBuckets {
+  private made = 0;
+
+  constructor(private readonly fields: NativeFields) {}
+
+  /** Upper bounds with the number of observations up to them: the custom bounds, or powers of 2. The last one is infinite. Throws a
+   *  `WireError` if the histogram is not valid. */
+  of(histogram: WireMessage, name: string): Point[] {
+    if (this.made > MAX_BUCKETS) throw new WireError(`more than ${MAX_BUCKETS} buckets at once: send fewer histograms`);
+    const schema = signed(histogram.integer(this.fields.schema));
+    const points = schema === CUSTOM_SCHEMA ? this.custom(histogram) : this.exponential(histogram, schema, name);
+    this.made += points.length;
+    return points;
+  }
+
+  private custom(histogram: WireMessage): Point[] {
+    const bounds = [...histogram.doubles(this.fields.customBounds ?? 0), Infinity];
+    if (bounds.some((bound, at) => at > 0 && !(bound > bounds[at - 1]!)))
+      throw new WireError('the custom bounds do not ascend');
+    const buckets = bucketsOf(histogram, this.fields.positive);
+    if (buckets.some(([index]) => bounds[index] === undefined)) throw new WireError('a bucket has no custom bound');
+    return cumulative(
+      bounds,
+      buckets.map(([index, count]) => [bounds[index]!, count]),
+    );
+  }
+
+  /** The bucket with the index `i` ends at 2^(i / 2^schema). */
+  private exponential(histogram: WireMessage, schema: number, name: string): Point[] {
+    if (schema < -4 || schema > 52) throw new WireError(`the schema ${schema} is unknown`);
+    const { zero, negative, positive } = this.fields;
+    const observed = (field: number) => bucketsOf(histogram, field).filter(([, count]) => count > 0);
+    const below = observed(negative).map(([index, count]): Point => [
+      -(2 ** Math.floor((index - 1) / 2 ** schema)),
+      count,
+    ]);
+    const above = observed(positive).map(([index, count]): Point => [2 ** Math.ceil(index / 2 ** schema), count]);
+    const [width, zeros] = [histogram.double(zero), countOf(histogram, zero + 1, zero + 2)];
+    if (!(zeros >= 0)) throw new WireError('the zero bucket has a negative count');
+    const middle: Point[] = zeros > 0 ? [[width >= 2 ** -MAX_EXPONENT ? width : 0, zeros]] : [];
+    const buckets = [...below, ...middle, ...above].sort(([a], [b]) => a - b);
+    // Buckets of a negative schema are wider than a power of 2. Nothing is known about bounds within them.
+    const step = 2 ** Math.max(0, -schema);
+    let [first, last]: readonly [number, number] = /seconds/.test(name) ? USUAL.seconds : USUAL.others;
+    for (const [bound] of buckets.filter(([bound]) => bound !== 0)) {
+      const exponent = Math.ceil(Math.log2(Math.abs(bound)));
+      // Quantiles need the lower bound of a bucket, too.
+      first = Math.max(-MAX_EXPONENT, Math.min(first, exponent - step));
+      last = Math.min(MAX_EXPONENT, Math.max(last, exponent + (bound < 0 ? step : 0)));
+    }
+    const powers: number[] = [];
+    for (let exponent = Math.ceil(first / step) * step; exponent <= last; exponent += step) powers.push(2 ** exponent);
+    const lowest = Math.min(0, buckets[0]?.[0] ?? 0) * 2 ** step;
+    const negated = powers.map((power) => -power).filter((bound) => bound >= lowest);
+    return cumulative([...negated.reverse(), 0, ...powers, Infinity], buckets);
+  }
+}
+
+/** The indexes and counts of the buckets on one side of zero. */
+function bucketsOf(histogram: WireMessage, field: number): Point[] {
+  let sum = 0;
+  const whole = histogram.integers(field + 1).map((difference) => (sum += signed(difference)));
+  const counts = whole.length > 0 ? whole : histogram.doubles(field + 2);
+  if (!counts.every((count) => count >= 0)) throw new WireError('a bucket has a negative count');
+  const spans = histogram.messages(field).map((span) => [signed(span.integer(1)), Number(span.integer(2))] as const);
+  if (spans.reduce((all, [, length]) => all + length, 0) !== counts.length)
+    throw new WireError('the spans do not have as many buckets as there are counts');
+  if (spans.some(([gap], at) => at > 0 && gap < 0)) throw new WireError('the spans overlap');
+  const buckets: Point[] = [];
+  let index = 0;
+  for (const [gap, length] of spans) {
+    index += gap;
+    for (const end = buckets.length + length; buckets.length < end;) buckets.push([index++, counts[buckets.length]!]);
+  }
+  return buckets;
+}
+
+/** `buckets`: upper bounds with counts. Both lists ascend. */
+function cumulative(bounds: readonly number[], buckets: readonly Point[]): Point[] {
+  let [at, total] = [0, 0];
+  return bounds.map((bound) => {
+    while (at < buckets.length && buckets[at]![0] <= bound) total += buckets[at++]![1];
+    return [bound, total];
+  });
+}
+
+/** Counts are whole numbers, or floats in another field. */
+export function countOf(message: WireMessage, whole: number, float: number): number {
+  return message.has(float) ? message.double(float) : Number(message.integer(whole));
+}
+
+/** Protobuf has the sign of a `sint` in its lowest bit. */
+function signed(value: bigint): number {
+  return Number((value >> 1n) ^ -(value & 1n));
+}

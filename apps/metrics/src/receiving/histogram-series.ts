@@ -1,0 +1,66 @@
+import { WireError } from '@tocsin/common/protobuf/wire-cursor';
+import type { WireMessage } from '@tocsin/common/protobuf/wire-message';
+import { type Labels, labelSetText, withoutEmpty } from '@tocsin/labels/label-set';
+import { STALE_HIGH, STALE_LOW } from '@tocsin/promql-engine/sample-columns';
+import type { SampleBatch, SeriesSink } from '@tocsin/series-store/series-sink';
+import { type ClassicBuckets, countOf, type NativeFields } from '../formats/classic-buckets';
+import { labelsOfSample, type MetricSample, samplesOf } from '../formats/metric-family';
+
+/** Source: `Histogram` of remote write, the same in 1.0 and 2.0. */
+export const WRITTEN_FIELDS: NativeFields = { schema: 4, zero: 5, negative: 8, positive: 11, customBounds: 16 };
+
+/** The samples of the classic form of a native histogram; none if it is a stale marker. Throws a `WireError` if it is not valid. */
+export function classicSamples(histogram: WireMessage, labels: Labels, buckets: ClassicBuckets): MetricSample[] {
+  const sumBits = Buffer.from(histogram.fixed(3));
+  if (sumBits.readUInt32LE(0) === STALE_LOW && sumBits.readUInt32LE(4) === STALE_HIGH) return [];
+  const [count, sum] = [countOf(histogram, 1, 2), histogram.double(3)];
+  const points = buckets.of(histogram, labels['__name__']!);
+  const [, observed] = points.pop()!;
+  // Observations of NaN are in no bucket, and floats do not add up exactly. Source: Prometheus `histogram.Validate`.
+  const isRight = histogram.has(2) ? count >= 0 : Number.isNaN(sum) ? observed <= count : observed === count;
+  if (!isRight) throw new WireError(`its count is ${count}, but its buckets have ${observed} observations`);
+  return samplesOf({ labels, count, sum, points }, 'HISTOGRAM');
+}
+
+/** Knows which classic series stand for each native histogram, because its sender cannot end them. */
+export class HistogramSeries {
+  /** By the labels of the histogram, then by the bound of a bucket or the end of the name. */
+  private readonly known = new Map<string, ReadonlyMap<number | string, number>>();
+  private sweepAtSize = 1_000;
+
+  constructor(private readonly sink: SeriesSink) {}
+
+  get isEmpty(): boolean {
+    return this.known.size === 0;
+  }
+
+  /** Adds the samples of a histogram to the batch, and stale markers for the series that it no longer has. False if the store has no
+   *  room for some. */
+  add(labels: Labels, samples: readonly MetricSample[], timeMs: number, batch: SampleBatch): boolean {
+    const { sink, known } = this;
+    const id = labelSetText(withoutEmpty(labels));
+    const before = known.get(id);
+    const now = new Map<number | string, number>();
+    for (const sample of samples) {
+      const part = sample.point?.[1] ?? sample.suffix;
+      const last = before?.get(part);
+      const isKnown = last !== undefined && sink.has(last);
+      const series = isKnown ? last : sink.seriesOf(labelsOfSample(labels['__name__']!, labels, sample));
+      if (series === null) continue;
+      now.set(part, series);
+      batch.add(series, timeMs, sample.value);
+    }
+    for (const [part, series] of before ?? []) if (!now.has(part) && sink.has(series)) batch.addStale(series, timeMs);
+    if (now.size > 0) known.set(id, now);
+    else known.delete(id);
+    if (known.size >= this.sweepAtSize) this.forgetRemoved();
+    return now.size === samples.length;
+  }
+
+  private forgetRemoved(): void {
+    for (const [id, parts] of this.known) {
+      if (![...parts.values()].some((series) => this.sink.has(series))) this.known.delete(id);
+    }
+    this.sweepAtSize = 2 * this.known.size + 1_000;
+  }
+}
