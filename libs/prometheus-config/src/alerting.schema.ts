@@ -46,7 +46,7 @@ interface CheckedAlertmanager {
 function alertmanager(mode: LabelNameMode): Decoder<CheckedAlertmanager> {
   const fields = object({
     ...discoveryFields,
-    ...unknownDiscoveries((name) => unsupported(name)),
+    ...unknownDiscoveries(),
     scheme: withDefault(string, 'http'),
     path_prefix: withDefault(string, '/'),
     timeout: withDefault(duration, 10_000),

@@ -32,12 +32,10 @@ export async function loadPrometheusConfig(
   environment: Environment,
   use: ConfigUse = {},
 ): Promise<LoadedConfig> {
-  const read = await readTextFile(file).then(
-    (text) => ({ text }),
-    (error: unknown) => ({ error: fileReason(error) }),
+  return readTextFile(file).then(
+    (text) => readPrometheusConfig(text, file, environment, use),
+    (error: unknown) => ({ ok: false, errors: [`${file}: ${fileReason(error)}`] }),
   );
-  if ('error' in read) return { ok: false, errors: [`${file}: ${read.error}`] };
-  return readPrometheusConfig(read.text, file, environment, use);
 }
 
 /** The same for a text that was read from this file before. */

@@ -27,17 +27,9 @@ import { scrapeSection } from './scrape.schema';
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Settings that do not concern rules and alerts: any value, no effect. */
-const ignored = withDefault(any, null);
-
-function ignoredFields<const Name extends string>(names: readonly Name[]): Record<Name, Decoder<unknown>> {
-  return Object.fromEntries(names.map((name) => [name, ignored])) as Record<Name, Decoder<unknown>>;
+function ignoredFields(...names: string[]): object {
+  return Object.fromEntries(names.map((name) => [name, withDefault(any, null)]));
 }
-
-const GLOBAL_IGNORED = [
-  ...(['query_log_file', 'query_max_series', 'query_max_samples_read', 'query_max_duration'] as const),
-  'runtime',
-] as const;
-const TOP_IGNORED = ['storage', 'tracing', 'otlp', 'runtime'] as const;
 
 /** Whether this process scrapes. If not, everything that only concerns scraping is ignored, and nothing is said. */
 export type Scraping = 'scrapes' | 'does not scrape';
@@ -51,7 +43,7 @@ function globalSection(environment: Environment, scraping: Scraping) {
       rule_query_offset: withDefault(duration, 0),
       external_labels: withDefault(externalLabels(environment), { labels: {}, warnings: [] }),
       metric_name_validation_scheme: withDefault(nameMode, 'utf8' as const),
-      ...ignoredFields(GLOBAL_IGNORED),
+      ...ignoredFields('query_log_file', 'query_max_series', 'query_max_samples_read', 'query_max_duration', 'runtime'),
     }),
   );
 }
@@ -93,13 +85,12 @@ function expandVariables(text: string, environment: Environment): { text: string
   return { text: expanded, missing };
 }
 
-const ruleFilePath = custom(string, (path, report) => {
-  return isRuleFilePattern(path) ? path : report(`invalid rule file path ${quote(path)}`);
-});
-
-const scrapeFilePath = custom(string, (path, report) => {
-  return isRuleFilePattern(path) ? path : report(`invalid scrape config file path ${quote(path)}`);
-});
+function filePatterns(kind: string): Decoder<readonly string[]> {
+  const pattern = custom(string, (path, report) =>
+    isRuleFilePattern(path) ? path : report(`invalid ${kind} file path ${quote(path)}`),
+  );
+  return withDefault(list(pattern), []);
+}
 
 /** The sections of `prometheus.yml` that the evaluator uses, and those for scraping if this process scrapes. */
 export function prometheusConfig(environment: Environment, scraping: Scraping): Decoder<PrometheusConfig> {
@@ -128,17 +119,17 @@ function configFile(
   const scrapeDefaults = scrapeDefaultsOf(inherited, mode);
   const scrapeFields = {
     scrape_configs: scrapeSection(scrapeDefaults),
-    scrape_config_files: withDefault(list(scrapeFilePath), []),
+    scrape_config_files: filePatterns('scrape config'),
   };
   const file = object({
     global: globalSection(environment, scraping),
-    rule_files: withDefault(list(ruleFilePath), []),
+    rule_files: filePatterns('rule'),
     alerting: alertingSection(mode),
     remote_write: remoteWriteSection(mode),
     // Without it, rules may see less data than in Prometheus, so it is reported.
     remote_read: unsupported('remote_read'),
     ...(scraping === 'does not scrape' ? ignoring(scrapeFields) : scrapeFields),
-    ...ignoredFields(TOP_IGNORED),
+    ...ignoredFields('storage', 'tracing', 'otlp', 'runtime'),
   });
   return custom(file, ({ global, rule_files: ruleFiles, alerting, ...rest }, report) => {
     if (global.scrape_timeout > scrapeDefaults.intervalMs) {

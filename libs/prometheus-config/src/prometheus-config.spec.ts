@@ -129,7 +129,7 @@ alerting:
     [
       'a target with a path',
       'alerting: {alertmanagers: [{static_configs: [{targets: ["a/b"]}]}]}',
-      '1:57: "a/b" is not a valid hostname',
+      `1:57: "a/b" is not a valid hostname: write targets: ['a'], path_prefix: /b`,
     ],
     [
       'an unsupported API version',

@@ -77,19 +77,15 @@ export function defaultProtocols(wantsNativeHistograms: boolean): readonly Scrap
   return ALL_PROTOCOLS.filter((protocol) => wantsNativeHistograms || protocol !== 'PrometheusProto');
 }
 
-/** Protocols that Tocsin never asks for. Every target that has them also writes the other formats. */
-const UNUSED_PROTOCOLS = ['OpenMetricsText2.0.0'] as const;
+/** Tocsin never asks for OpenMetrics 2.0. Every target that has it also writes the other formats. */
+const KNOWN_PROTOCOLS: readonly string[] = [...ALL_PROTOCOLS, 'OpenMetricsText2.0.0'].sort();
 
-type KnownProtocol = ScrapeProtocol | (typeof UNUSED_PROTOCOLS)[number];
-
-const KNOWN_PROTOCOLS: readonly KnownProtocol[] = [...ALL_PROTOCOLS, ...UNUSED_PROTOCOLS].sort();
-
-export const scrapeProtocol = custom(string, (name, report): KnownProtocol | undefined => {
+export const scrapeProtocol = custom(string, (name, report) => {
   const known = KNOWN_PROTOCOLS.find((protocol) => protocol === name);
   return known ?? report(`unknown scrape protocol ${name}, supported: [${KNOWN_PROTOCOLS.join(' ')}]`);
 });
 
-export function isUsedProtocol(name: KnownProtocol): name is ScrapeProtocol {
+export function isUsedProtocol(name: string): name is ScrapeProtocol {
   return name in SCRAPE_PROTOCOLS;
 }
 

@@ -115,7 +115,7 @@ function scrapeConfigWith(mode: LabelNameMode, defaults: ScrapeDefaults): Decode
     native_histogram_bucket_limit: unsupported('native_histogram_bucket_limit', POWERS_OF_2, limitFields.sample_limit),
     native_histogram_min_bucket_factor: unsupported('native_histogram_min_bucket_factor', POWERS_OF_2),
     ...discoveryFields,
-    ...unknownDiscoveries((name) => unsupported(name, NO_TARGETS)),
+    ...unknownDiscoveries(NO_TARGETS),
     relabel_configs: relabelConfigs(mode),
     metric_relabel_configs: relabelConfigs(mode),
   });

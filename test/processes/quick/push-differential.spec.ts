@@ -40,7 +40,9 @@ const INCONSISTENT = 'pushed metrics are invalid or inconsistent with existing m
 function comparable({ status, headers, body }: RawAnswer): object {
   const isContradiction = body.startsWith(INCONSISTENT) && !body.includes('timestamps');
   const { 'content-type': type, allow, location } = headers;
-  return { status, type, allow, location, body: isContradiction ? INCONSISTENT : body };
+  // Tocsin adds a line of advice.
+  const text = status === 400 ? body.split('\n')[0] : body;
+  return { status, type, allow, location, body: isContradiction ? INCONSISTENT : text };
 }
 
 async function expectSame(request: RawRequest): Promise<void> {

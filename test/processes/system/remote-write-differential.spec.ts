@@ -39,7 +39,7 @@ const withField = (field: number, value: Buffer) => {
   return proto([1, proto([1, proto([1, '__name__'], [2, 'h'])], [field, value])]);
 };
 const exemplar = withField(3, proto([2, { double: 5 }], [3, nowMs]));
-const histogram = withField(4, proto([1, 5], [15, nowMs]));
+const histogram = withField(4, proto([1, 5], [6, 5], [15, nowMs]));
 
 async function post(url: string, request: Request): Promise<number> {
   const headers = { 'content-type': 'application/x-protobuf', 'content-encoding': 'snappy' };
@@ -65,33 +65,6 @@ describe('remote write receiver', () => {
     ['newer samples', 204, message(named('a', [1, 1], [2, 1]))],
     ['a sample that is hours old', 400, message(named('b', [-150 * MINUTE_MS, 1]))],
     ['a sample in the near future', 204, message(named('c', [9 * MINUTE_MS, 1]))],
-    ['a series without name', 204, message(series([['a', 'b']], [[0, 1]]))],
-    [
-      'a label that is not UTF-8',
-      204,
-      message(
-        series(
-          [
-            ['__name__', 'd'],
-            ['a', Uint8Array.of(255)],
-          ],
-          [[0, 1]],
-        ),
-      ),
-    ],
-    [
-      'an empty label name',
-      204,
-      message(
-        series(
-          [
-            ['__name__', 'd'],
-            ['', 'b'],
-          ],
-          [[0, 1]],
-        ),
-      ),
-    ],
     [
       'unsorted labels and an empty value',
       204,
@@ -122,12 +95,43 @@ describe('remote write receiver', () => {
   });
 
   it.each<[string, number, number, string, Request]>([
-    ['a native histogram', 400, 500, 'senders would repeat it for ever', message(histogram)],
+    ['a native histogram', 204, 500, 'it has them turned off', message(histogram)],
+    ['a series without name', 400, 204, 'the sender should know', message(series([['a', 'b']], [[0, 1]]))],
+    [
+      'a label that is not UTF-8',
+      400,
+      204,
+      'the sender should know',
+      message(
+        series(
+          [
+            ['__name__', 'd'],
+            ['a', Uint8Array.of(255)],
+          ],
+          [[0, 1]],
+        ),
+      ),
+    ],
+    [
+      'an empty label name',
+      400,
+      204,
+      'the sender should know',
+      message(
+        series(
+          [
+            ['__name__', 'd'],
+            ['', 'b'],
+          ],
+          [[0, 1]],
+        ),
+      ),
+    ],
     [
       'a label twice',
-      204,
+      400,
       500,
-      'so does version 3',
+      'senders would repeat it for ever',
       message(
         series(
           [
@@ -139,7 +143,7 @@ describe('remote write receiver', () => {
         ),
       ),
     ],
-    ['an empty name', 204, 500, 'so does version 3', message(series([['__name__', '']], [[0, 1]]))],
+    ['an empty name', 400, 500, 'senders would repeat it for ever', message(series([['__name__', '']], [[0, 1]]))],
     ['a sample in 11 minutes', 400, 204, 'so does version 3', message(named('h', [11 * MINUTE_MS, 1]))],
     ['samples in the wrong order', 400, 204, 'one of them is lost', message(named('i', [1, 1], [0, 1]))],
   ])('answers %s with %i, Prometheus 2.42 with %i: %s', async (_, status, other, _reason, request) => {

@@ -39,8 +39,8 @@ describe('tocsin check config, for a prometheus.yml', () => {
       'warns of discovery that Tocsin does not have',
       '{job_name: a, kubernetes_sd_configs: [{role: pod}]}',
       0,
-      `  WARNING: ${file}:1:55: kubernetes_sd_configs is not supported yet by this version of Tocsin: ` +
-        'it starts with this file only if it does not scrape (--datasource.url)\n',
+      `  WARNING: ${file}:1:55: kubernetes_sd_configs is not supported yet by this version of Tocsin ` +
+        'and its targets are not scraped: use static_configs, file_sd_configs, http_sd_configs or dns_sd_configs\n',
     ],
     [
       'warns of a target whose host name ends in a number, unless relabelling may change it',
@@ -64,6 +64,40 @@ describe('tocsin check config, for a prometheus.yml', () => {
   ])('%s', async (_, entry, code, err) => {
     writeFileSync(file, `scrape_configs: [${entry}]\n`);
     expect(await tocsin('check', 'config', file)).toMatchObject({ code, err });
+  });
+
+  const VARIABLE = 'variables are not replaced in this file: write the value, or let envsubst fill it in';
+  const target = (text: string) => `static_configs: [{targets: ['${text}']}]`;
+
+  it.each([
+    ["metrics_path: '/probe?module=a'", 0, 'write metrics_path: /probe, and what follows into params'],
+    ["metrics_path: 'http://a/metrics'", 0, 'write the rest of the URL into scheme and targets'],
+    ["scheme: 'https://'", 0, 'write scheme: http or scheme: https'],
+    [target('${HOST}:9100'), 0, `"targets" contains \${HOST}: ${VARIABLE}`],
+    [target('$HOST:9100'), 0, VARIABLE],
+    ["params: {token: ['${TOKEN}']}", 0, VARIABLE],
+    ["relabel_configs: [{target_label: __address__, replacement: '${PROBER}:9115'}]", 0, VARIABLE],
+    ["scrape_interval: '${INTERVAL}'", 1, VARIABLE],
+    [target('a:1, b:2'), 0, 'write one HOST:PORT for each target'],
+    [target('a:1/m?x=1'), 1, "write targets: ['a:1'], metrics_path: /m, what follows ? into params"],
+    [target('https://a'), 1, "write targets: ['a'], scheme: https\n"],
+    ['convert_classic_histograms_to_nhcb: true', 0, 'histograms stay classic'],
+    ["relabel_configs: [{regex: '(?P<host>.*)', target_label: a, replacement: '${host}${1}'}]", 0, null],
+    [`scrape_native_histograms: true, ${target('[fe80::1%eth0]:9100')}`, 0, null],
+  ])('says what to write instead of %s, also in scrape_config_files', async (settings, code, advice) => {
+    const jobs = `scrape_configs: [{job_name: a, ${settings}}]\n`;
+    writeFileSync(join(folder, 'jobs.yml'), jobs);
+    for (const text of [jobs, 'scrape_config_files: [jobs.yml]\n']) {
+      writeFileSync(file, `${text}global: {external_labels: {path: '\${PATH}'}}`);
+      const err = advice === null ? '' : expect.stringContaining(advice);
+      expect(await tocsin('check', 'config', file)).toMatchObject({ code, err });
+    }
+  });
+
+  it('fails for a certificate with which the start fails', async () => {
+    writeFileSync(join(folder, 'ca.pem'), 'no certificate');
+    writeFileSync(file, "remote_write: [{url: 'https://a/write', tls_config: {ca_file: ca.pem}}]");
+    expect(await tocsin('check', 'config', file)).toMatchObject({ code: 1, err: expect.stringContaining('tls_config') });
   });
 
   it.each([

@@ -7,31 +7,25 @@ import type { HttpConfig } from '@tocsin/http/client/http-config';
 import type { LintOptions } from '@tocsin/prometheus-config/lint-prometheus-config.loader';
 import type { PrometheusConfig } from '@tocsin/prometheus-config/prometheus-config';
 import { isMap } from 'yaml';
+import { HTTP_OPTIONS } from '../client/call-api';
 import type { CheckOutcome, RuleChecks } from '../rules/check-rules';
 
 /** Top-level keys that an `alertmanager.yml` does not have. */
-const PROMETHEUS_KEYS =
-  /^(?:alerting|rule_files|scrape_configs|scrape_config_files|remote_write|remote_read|storage|otlp|runtime)$/;
+const KEYS = 'alerting|rule_files|scrape_configs|scrape_config_files|remote_write|remote_read|storage|otlp|runtime';
 /** The same for keys below `global`, which both files have. */
-const PROMETHEUS_GLOBALS = /^(?:scrape_.+|evaluation_interval|external_labels|rule_query_offset|metric_name_.+)$/;
-
-/** A text without any of these has none of those keys. */
-const IN_KEYS = [
-  ...['alerting', 'rule_files', 'scrape_', 'remote_', 'storage', 'otlp', 'runtime'],
-  ...['evaluation_interval', 'external_labels', 'rule_query_offset', 'metric_name_'],
-];
+const GLOBALS = 'scrape_.+|evaluation_interval|external_labels|rule_query_offset|metric_name_.+';
 
 /** False also if the text could be either. */
 export function isPrometheusConfig(text: string): boolean {
   // Parsing takes as long as all other checks of a large file together.
-  if (!IN_KEYS.some((part) => text.includes(part))) return false;
+  if (!new RegExp(`${KEYS}|${GLOBALS}`).test(text)) return false;
   const parsed = parseYaml(text);
   if (!parsed.ok) return /^(?:alerting|rule_files|scrape_configs|remote_write):/m.test(text);
   const { document } = parsed;
   const entriesOf = ({ node, path }: YamlPlace) => (isMap(node) ? document.entries(node, path) : []);
   return entriesOf(document.root).some(({ key, value }) => {
-    if (key !== 'global') return PROMETHEUS_KEYS.test(key ?? '');
-    return entriesOf(value).some((entry) => PROMETHEUS_GLOBALS.test(entry.key ?? ''));
+    if (key !== 'global') return new RegExp(`^(?:${KEYS})$`).test(key ?? '');
+    return entriesOf(value).some((entry) => new RegExp(`^(?:${GLOBALS})$`).test(entry.key ?? ''));
   });
 }
 
@@ -79,11 +73,18 @@ async function namedFiles(config: PrometheusConfig): Promise<{ ruleFiles: string
       problems.push(reasonOf(error));
     }
   }
-  const scraped = config.scraping?.configs ?? [];
-  for (const { http } of [...config.alertmanagers, ...config.remoteWrites, ...scraped]) {
+  const receivers = [...config.alertmanagers, ...config.remoteWrites];
+  for (const { http } of [...receivers, ...(config.scraping?.configs ?? [])]) {
     for (const file of secretFilesOf(http)) {
       await access(file).catch((error: unknown) => problems.push(`${file}: ${fileReason(error)}`));
     }
+  }
+  // As at the start, which also fails for a certificate or key that is not valid.
+  const { HttpClient } = await import('@tocsin/http/client/http-client.client');
+  try {
+    for (const { http } of problems.length > 0 ? [] : receivers) await new HttpClient(http, HTTP_OPTIONS).close();
+  } catch (error) {
+    problems.push(reasonOf(error));
   }
   return { ruleFiles: [...ruleFiles], problems };
 }

@@ -100,6 +100,26 @@ describe('tocsin check rules', () => {
     expect(await tocsin('check', 'rules', file)).toMatchObject({ code: 0, err: '' });
   });
 
+  it('warns about a rule on native histograms, if it knows that the built-in source evaluates it', async () => {
+    const file = write('r.yml', rules('alert: A, expr: histogram_count(x) < 1'));
+    expect((await tocsin('check', 'rules', file)).err).toBe('');
+    expect((await tocsin('check', 'rules', '--metrics.retention=1d', file)).err).toMatch(
+      /"A": never has a result: .*\(histograms\)\n$/,
+    );
+  });
+
+  it.each(['uid: a, title: A, condition: C, data: [{refId: A}]', 'for: 5m, grafana_alert: {title: A}'])(
+    'says in one error what to write instead of a rule of Grafana: %s',
+    async (rule) => {
+      const file = write('r.yml', `apiVersion: 1\ngroups: [{orgId: 1, name: g, folder: f, rules: [{${rule}}]}]`);
+      const { code, err } = await tocsin('check', 'rules', file);
+      expect([code, err]).toEqual([
+        1,
+        expect.stringMatching(/^ {2}FAILED:\n.* Grafana's own format.* write `alert` .*\n$/),
+      ]);
+    },
+  );
+
   it('accepts an alert for tests that always fires', async () => {
     const file = write('r.yml', rules('alert: A, expr: 1 < bool 2'));
     expect(await tocsin('check', 'rules', file)).toMatchObject({ code: 0, err: '' });

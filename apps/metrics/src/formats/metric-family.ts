@@ -1,6 +1,5 @@
 import { formatFloat } from '@tocsin/go/number/format-float';
-import { compareBytes } from '@tocsin/go/text/strings';
-import { isValidLabelName, isValidMetricName, type Labels } from '@tocsin/labels/label-set';
+import { isValidLabelName, isValidMetricName, type Labels, sortedNames } from '@tocsin/labels/label-set';
 import { floatLabel } from './sample-value';
 import { quotedLabel } from './tokens';
 
@@ -88,14 +87,19 @@ export function familyHeader({ name, type, help }: Omit<MetricFamily, 'metrics'>
 
 /** A metric in the text format. `time`: what follows each value. */
 export function metricLines({ name, type }: Omit<MetricFamily, 'metrics'>, metric: Metric, time = ''): string {
-  const isPlain = isValidMetricName(name, 'classic');
-  const labels = Object.entries(metric.labels)
-    .sort(([a], [b]) => compareBytes(a, b))
-    .map(([label, text]) => `${isValidLabelName(label, 'classic') ? label : quotedLabel(label)}=${quotedLabel(text)}`);
+  const labels = sortedNames(metric.labels).map((label) => labelText(label, metric.labels[label]!));
   const lines = samplesOf(metric, type).map(({ suffix, point, value }) => {
-    const texts = point ? [...labels, `${point[0]}="${formatFloat(point[1])}"`] : labels;
-    const series = isPlain ? `${name}${suffix}{${texts}}` : `{${[quotedLabel(name + suffix), ...texts]}}`;
-    return `${series} ${formatFloat(value)}${time}\n`;
+    const texts = point ? [...labels, labelText(point[0], formatFloat(point[1]))] : labels;
+    return `${seriesText(name + suffix, texts)} ${formatFloat(value)}${time}\n`;
   });
   return lines.join('');
+}
+
+/** Names with other characters than the classic ones stand in quotes. */
+export function seriesText(name: string, labelTexts: readonly string[]): string {
+  return isValidMetricName(name, 'classic') ? `${name}{${labelTexts}}` : `{${[quotedLabel(name), ...labelTexts]}}`;
+}
+
+export function labelText(label: string, value: string): string {
+  return `${isValidLabelName(label, 'classic') ? label : quotedLabel(label)}=${quotedLabel(value)}`;
 }

@@ -1,7 +1,9 @@
 import { wireFile, type WireField, type WireInput } from '@tocsin/common/protobuf/testing/wire-bytes';
+import { runAtOnce } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
 import { METRIC_TYPES, type MetricType } from './metric-family';
-import { readPushedProtobuf } from './pushed-protobuf';
+import { protobufAsText, readPushedProtobuf } from './pushed-protobuf';
+import { side } from './testing/native-histograms';
 
 const read = (...families: WireField[][]) => {
   const result = readPushedProtobuf(wireFile(families));
@@ -43,6 +45,17 @@ describe('readPushedProtobuf', () => {
     expect(read(family('x', 'HISTOGRAM', [[7, histogram]]))).toMatchObject([{ metrics }]);
   });
 
+  it.each<[string, WireField[], unknown]>([
+    ['alone', [], expect.arrayContaining([[1, 0], [2, 3], [4, 3]])], // prettier-ignore
+    ['with the infinite bucket', [[3, [[1, 3], [2, double(Infinity)]]]], expect.arrayContaining([[2, 3]])], // prettier-ignore
+    ['with classic buckets', [[3, [[1, 2], [2, double(1.5)]]]], [[1.5, 2]]], // prettier-ignore
+  ])('reads a native histogram %s', (_, classic, points) => {
+    const histogram: WireInput = [[1, 3], [2, double(5)], ...classic, ...side(12, [1, 3])];
+    expect(read(family('x', 'HISTOGRAM', [[7, histogram]]))).toMatchObject([
+      { metrics: [{ count: 3, sum: 5, points }] },
+    ]);
+  });
+
   it('takes the last of two families with the same name, and none without metrics', () => {
     const gauge = (value: number): WireInput => [[2, [[1, double(value)]]]];
     const families = read(family('x', 'GAUGE', gauge(1)), family('x', 'GAUGE', gauge(2)), family('empty', 'GAUGE'));
@@ -68,11 +81,6 @@ describe('readPushedProtobuf', () => {
     ],
     ['a metric of another type', family('x', 'GAUGE', [[3, []]]), 'a metric of "x" is not a GAUGE'],
     ['an unknown type', [[1, 'x'], [3, 9]], '"x" has the unknown type 9'], // prettier-ignore
-    [
-      'a native histogram',
-      family('x', 'HISTOGRAM', [[7, [[1, 3], [12, []]]]]), // prettier-ignore
-      '"x" is a native histogram, which is not supported: push it with classic buckets',
-    ],
   ])('refuses %s', (_, fields, reason) => {
     expect(read(fields)).toBe(`the body is not a valid list of MetricFamily messages: ${reason}`);
   });
@@ -80,5 +88,20 @@ describe('readPushedProtobuf', () => {
   it('refuses a body that is cut', () => {
     const body = wireFile([family('x', 'GAUGE')]);
     expect(readPushedProtobuf(body.subarray(0, -1))).toEqual({ ok: false, error: 'unexpected EOF' });
+  });
+});
+
+describe('protobufAsText', () => {
+  it('keeps times and any names', () => {
+    const gauge = family('a.b', 'GAUGE', [label('c.d', '"'), [2, [[1, double(1)]]], [6, 1_700_000_000_000]]);
+    const histogram = family('h', 'GAUGE_HISTOGRAM', [[7, [[1, 3]]]]);
+    expect(
+      runAtOnce(protobufAsText(wireFile([gauge, histogram])))
+        .toString()
+        .split('\n'),
+    ).toEqual([
+      ...['# HELP "a.b" about a.b', '# TYPE "a.b" gauge', '{"a.b","c.d"="\\""} 1 1700000000000'],
+      ...['# HELP h about h', '# TYPE h histogram', 'h_bucket{le="+Inf"} 3', 'h_sum{} 0', 'h_count{} 3', ''],
+    ]);
   });
 });

@@ -9,21 +9,18 @@ export const REFUSED_SAMPLES = {
   too_new: 'out of bounds, too far in the future',
 } as const;
 
+export type SampleRefusal = keyof typeof REFUSED_SAMPLES;
+
+const BY_OUTCOME: Readonly<Partial<Record<Outcome, SampleRefusal>>> = {
+  [OUTCOME.duplicate]: 'duplicate',
+  [OUTCOME.outOfOrder]: 'out_of_order',
+  [OUTCOME.tooOld]: 'too_old',
+  [OUTCOME.tooNew]: 'too_new',
+};
+
 /** Null if the sample is stored. */
-export function refusalOf(outcome: Outcome): keyof typeof REFUSED_SAMPLES | null {
-  switch (outcome) {
-    case OUTCOME.stored:
-    case OUTCOME.same:
-      return null;
-    case OUTCOME.duplicate:
-      return 'duplicate';
-    case OUTCOME.outOfOrder:
-      return 'out_of_order';
-    case OUTCOME.tooOld:
-      return 'too_old';
-    case OUTCOME.tooNew:
-      return 'too_new';
-  }
+export function refusalOf(outcome: Outcome): SampleRefusal | null {
+  return outcome === OUTCOME.stored ? null : (BY_OUTCOME[outcome] ?? null);
 }
 
 /** Why a new series is refused. Known series still get new samples. */

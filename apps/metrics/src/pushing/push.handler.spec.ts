@@ -104,6 +104,36 @@ describe('PushHandler', () => {
     expect(await new PushInstance().ask(line, body, headers)).toBe(answer);
   });
 
+  it.each([
+    ['a', 'x 10 \n', 'Remove the blank'],
+    ['a', 'x 1', '--data-binary'],
+    ['a', 'x 1\r\n', 'Windows'],
+    ['a', '# TYPE x gauge\r\nx 1\r\n', 'Windows'],
+    ['a', 'x 1\\ny 2\n', 'printf'],
+    ['a', 'x 1 1700000000\n', 'always current'],
+    ['a', 'x \n', 'Is a variable empty?'],
+    ['a', 'x 1,5\n', 'decimal point'],
+    ['a', 'x 5%\n', 'without quotes or unit'],
+    ['a', 'my-metric 1\n', 'replace other characters'],
+    ['a', 'x{a=b} 1\n', 'double quotes'],
+    ['a', 'x{a-b="c"} 1\n', 'Names consist of'],
+    ['a', 'x{a="C:\\temp"} 1\n', 'write \\\\ for \\'],
+    ['a', '\ufeffx 1\n', 'without BOM'],
+    ['a', '{"x": 1}\n', 'not JSON'],
+    ['a', 'x 1\n# TYPE x gauge\n', 'before its first sample'],
+    ['a', '# TYPE x number\n', 'Write counter, gauge'],
+    ['a', 'x 1\nx 2\n', 'each series once'],
+    ['a/branch/feature%2Flogin', '', 'base64'],
+    ['a/branch/feature/my-login/x', '', 'base64'],
+    ['a/b@base64/Y+', '', 'base64url'],
+    ['a', '# TYPE old counter\nold 1\n', 'DELETE /metrics/job/b/branch@base64/YS9i'],
+  ])('says what to do instead of pushing to %s the text %j', async (path, body, advice) => {
+    const push = new PushInstance();
+    await push.ask('PUT /metrics/job/b/branch@base64/YS9i', 'old 1\n');
+    const answer = await push.request(`PUT /metrics/job/${path}`, body);
+    expect(`${answer.body}`.split('\n')).toEqual([expect.any(String), expect.stringContaining(advice), '']);
+  });
+
   it('limits the size of bodies without compression', async () => {
     const answer = await new PushInstance().ask('PUT /metrics/job/a', gzipSync(Buffer.alloc(33 * 1024 * 1024)), {
       'content-encoding': 'gzip',

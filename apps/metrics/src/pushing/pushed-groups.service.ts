@@ -36,10 +36,11 @@ export interface PushedGroupsOptions {
   readonly retentionMs?: number;
 }
 
-/** `inconsistent`: the metrics contradict each other or those of other groups. `full`: the series store has no room for new
- *  series; the others have their new values. `not-stored`: the change may be lost after a restart, or had no effect at all. */
+/** `inconsistent`: the metrics contradict each other or those of other groups. `series_limit`: the series store has no room for new
+ *  series; the others have their new values. `not_stored`: the change may be lost after a restart, or had no effect at all. */
 export type PushOutcome =
-  { readonly kind: 'accepted' | 'full' } | { readonly kind: 'inconsistent' | 'not-stored'; readonly reason: string };
+  | { readonly kind: 'accepted' | 'series_limit' }
+  | { readonly kind: 'inconsistent' | 'not_stored'; readonly reason: string };
 
 /** What a group becomes. */
 interface Change {
@@ -62,7 +63,7 @@ const FOLLOW_MS = 1_000;
 const MAX_ATTEMPTS = 100;
 
 const ACCEPTED: PushOutcome = { kind: 'accepted' };
-const FULL: PushOutcome = { kind: 'full' };
+const FULL: PushOutcome = { kind: 'series_limit' };
 const REMOVED: Change = { group: undefined, metrics: [], outcome: ACCEPTED };
 
 /** Keeps what was pushed, and writes it to the series store: when it arrives, and then at every interval. */
@@ -163,10 +164,10 @@ export class PushedGroupsService {
           this.inMemoryOnly.add(id);
         }
         if (outcome.kind !== 'accepted') return outcome;
-        if (result.problem !== null) return { kind: 'not-stored', reason: result.problem };
+        if (result.problem !== null) return { kind: 'not_stored', reason: result.problem };
         return series.isComplete ? ACCEPTED : FULL;
       }
-      return { kind: 'not-stored', reason: `other instances changed the group ${MAX_ATTEMPTS} times in a row` };
+      return { kind: 'not_stored', reason: `other instances changed the group ${MAX_ATTEMPTS} times in a row` };
     });
   }
 
@@ -285,6 +286,6 @@ export class PushedGroupsService {
         return { group, metrics: group ? metricsOf(group) : [], outcome: ACCEPTED };
       });
     });
-    return (await Promise.all(changes)).every(({ kind }) => kind !== 'not-stored');
+    return (await Promise.all(changes)).every(({ kind }) => kind !== 'not_stored');
   }
 }

@@ -36,6 +36,41 @@ describe('PushedGroupsService', () => {
     await push.service.stop();
   });
 
+  it('removes groups that were not pushed within their retention', async () => {
+    const clock = new FakeClock(1_000);
+    const push = new PushInstance({ clock, retentionMs: 40_000 });
+    await push.service.start();
+    for (const path of ['usual', 'again', 'short/tocsin_retention/2s', 'forever/tocsin_retention/0'])
+      await push.ask(`PUT /metrics/job/${path}`, 'x 1\n');
+    await clock.advance(35_000);
+    await push.ask('PUT /metrics/job/again', 'x 2\n');
+    expect(await push.ask('PUT /metrics/job/usual', 'x 2\nx 2\n')).toMatch(/^400/);
+    await clock.advance(60_000);
+    expect(push.samples('x').map((text) => text.split(' ').at(-1))).toEqual([
+      'stale@41',
+      'stale@76',
+      'stale@3',
+      '1@91',
+    ]);
+    expect(push.service.size).toBe(1);
+    expect(await push.ask('PUT /metrics/job/a/tocsin_retention/soon')).toMatch(/^400 .*write a time such as/);
+    await push.service.stop();
+  });
+
+  it('removes a group whose retention has passed during a restart, unless another instance got a push', async () => {
+    const [clock, store] = [new FakeClock(1_000), new DiskPushedGroupStore(new MemoryStore())];
+    const other = new PushInstance({ clock, store });
+    for (const job of ['old', 'alive']) await other.ask(`PUT /metrics/job/${job}`, 'x 1\n');
+    await clock.advance(60_000);
+    const push = new PushInstance({ clock, store, retentionMs: 40_000 });
+    await push.service.start();
+    await other.ask('PUT /metrics/job/alive', 'x 2\n');
+    await clock.advance(1);
+    expect(await push.page()).toEqual(['x{instance="",job="alive"} 2']);
+    expect((await store.read(null)).groups).toHaveLength(1);
+    await push.service.stop();
+  });
+
   it('writes changes within a millisecond one after the other', async () => {
     const push = new PushInstance({ clock: new FakeClock(1_000) });
     await push.ask('PUT /metrics/job/a', 'x 1\n');

@@ -3,7 +3,7 @@ import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/re
 import type { PushedGroupsService } from './pushed-groups.service';
 
 const PUSH_RESULTS = ['accepted', 'invalid', 'inconsistent', 'series_limit', 'not_stored'] as const;
-export type PushResult = (typeof PUSH_RESULTS)[number];
+type PushResult = (typeof PUSH_RESULTS)[number];
 
 export const pushingMetrics = {
   pushes: counter('tocsin_pushes_total', 'Pushes of metrics by result.', ['result']),

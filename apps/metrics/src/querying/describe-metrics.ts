@@ -1,18 +1,16 @@
 import { type Sliced, sortedInSlices } from '@tocsin/common/time/slices';
 import { byteLength } from '@tocsin/go/text/strings';
-import { parseExpression, parseMetricSelector } from '@tocsin/promql/parse-expression';
+import { parseExpression } from '@tocsin/promql/parse-expression';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import type { RequestParameters } from '../requests/requests';
-import { type Answer, badData, badParameter, type Failure, type Job, success } from './answer';
-import { MAX_TIME_MS, MIN_TIME_MS, readOptionalInteger, readOptionalTime } from './parameter-values';
+import { type Answer, badData, type Job, success } from './answer';
+import { MAX_TIME_MS, MIN_TIME_MS, readInteger, readSelector, readTime, refuse } from './parameter-values';
 import type { QueryContext } from './query-context';
 
 /** `metadata`: types and descriptions of metrics. */
 export function metadata(parameters: RequestParameters, context: QueryContext): Answer {
-  const limit = readOptionalInteger(parameters.text('limit'), -1);
-  if (limit === null) return badData('limit must be a number');
-  const limitPerMetric = readOptionalInteger(parameters.text('limit_per_metric'), -1);
-  if (limitPerMetric === null) return badData('limit_per_metric must be a number');
+  const limit = readInteger(parameters, 'limit', -1);
+  const limitPerMetric = readInteger(parameters, 'limit_per_metric', -1);
   const { entries } = context.metadata;
   const metric = parameters.text('metric');
   const found: [string, readonly MetadataEntry[]][] = [];
@@ -36,22 +34,16 @@ export function scrapePools(_: RequestParameters, { scraped }: QueryContext): An
 
 /** `targets/metadata`: types and descriptions of the metrics of each target. */
 export function targetMetadata(parameters: RequestParameters, { scraped, source }: QueryContext): Answer {
-  const limit = readOptionalInteger(parameters.text('limit'), -1);
-  if (limit === null) return badData('limit must be a number');
-  const selector = parameters.text('match_target');
-  const parsed = selector === '' ? ({ ok: true, matchers: [] } as const) : parseMetricSelector(selector);
-  if (!parsed.ok) return badParameter('match_target', parsed.error);
-  const query = { matchers: parsed.matchers, metric: parameters.text('metric') };
-  return success(scraped.targetMetadata(source, { ...query, limit: limit < 0 ? Infinity : limit }));
+  const limit = readInteger(parameters, 'limit', -1);
+  const [selector, metric] = [parameters.text('match_target'), parameters.text('metric')];
+  const matchers = selector === '' ? [] : readSelector(selector, 'match_target');
+  return success(scraped.targetMetadata(source, { matchers, metric, limit: limit < 0 ? Infinity : limit }));
 }
 
 /** `query_exemplars`: exemplars are not stored, so there are none for any valid request. */
 export function queryExemplars(parameters: RequestParameters, { features }: QueryContext): Answer {
-  const start = readOptionalTime('start', parameters.text('start'), MIN_TIME_MS);
-  if (!start.ok) return badParameter('start', start.error);
-  const end = readOptionalTime('end', parameters.text('end'), MAX_TIME_MS);
-  if (!end.ok) return badParameter('end', end.error);
-  if (end.value < start.value) return badData('end timestamp must not be before start timestamp');
+  if (readTime(parameters, 'start', MIN_TIME_MS) > readTime(parameters, 'end', MAX_TIME_MS))
+    refuse('end timestamp must not be before start timestamp');
   const parsed = parseExpression(parameters.text('query'), features);
   return parsed.ok ? success([]) : badData(parsed.error);
 }
@@ -62,10 +54,10 @@ const MAX_LIMIT = 10_000;
 const SERIES = 200;
 
 /** `status/tsdb`: the metrics, labels and values with the most series. */
-export function storeStatus(parameters: RequestParameters, context: QueryContext): Job | Failure {
-  const limit = readOptionalInteger(parameters.text('limit'), 10);
-  if (limit === null || limit < 1) return badData('limit must be a positive number');
-  if (limit > MAX_LIMIT) return badData(`limit must not exceed ${MAX_LIMIT}`);
+export function storeStatus(parameters: RequestParameters, context: QueryContext): Job {
+  const limit = readInteger(parameters, 'limit', 10, 'a positive number');
+  if (limit < 1) refuse('limit must be a positive number');
+  if (limit > MAX_LIMIT) refuse(`limit must not exceed ${MAX_LIMIT}`);
   return { ok: true, kind: 'search', work: countAll(context, limit) };
 }
 

@@ -5,8 +5,8 @@ import { type Evaluation, startInstant, startRange } from '@tocsin/promql-engine
 import type { FailureReason, QueryResult, QueryValue } from '@tocsin/promql-engine/query-result';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import type { RequestParameters } from '../requests/requests';
-import { type Answer, badData, badParameter, failure, type Failure, type Job } from './answer';
-import { readDuration, readLimit, readOptionalTime, readTime } from './parameter-values';
+import { type Answer, badParameter, failure, type Failure, type Job } from './answer';
+import { readDuration, readLimit, readTime, refuse } from './parameter-values';
 import type { QueryContext } from './query-context';
 import { resultJson } from './result-json';
 
@@ -15,68 +15,42 @@ export const TRUNCATED = 'results truncated due to limit';
 const MAX_POINTS = 11_000;
 
 /** `query`: a query for one time. */
-export function instantQuery(parameters: RequestParameters, context: QueryContext): Job | Failure {
-  const limit = readLimit(parameters.text('limit'));
-  if (!limit.ok) return badParameter('limit', limit.error);
-  const time = readOptionalTime('time', parameters.text('time'), context.nowMs);
-  if (!time.ok) return badParameter('time', time.error);
-  return queryJob(parameters, context, limit.value, (query, options) => {
-    return startInstant(query, context.source, time.value, options);
-  });
+export function instantQuery(parameters: RequestParameters, context: QueryContext): Job {
+  const limit = readLimit(parameters);
+  const timeMs = readTime(parameters, 'time', context.nowMs);
+  return queryJob(parameters, context, limit, (query, options) => startInstant(query, context.source, timeMs, options));
 }
 
 /** `query_range`: a query for each step of a time range. */
-export function rangeQuery(parameters: RequestParameters, context: QueryContext): Job | Failure {
-  const limit = readLimit(parameters.text('limit'));
-  if (!limit.ok) return badParameter('limit', limit.error);
-  const start = readTime(parameters.text('start'));
-  if (!start.ok) return badParameter('start', start.error);
-  const end = readTime(parameters.text('end'));
-  if (!end.ok) return badParameter('end', end.error);
-  if (end.value < start.value) return badParameter('end', 'end timestamp must not be before start time');
-  const step = readDuration(parameters.text('step'));
-  if (!step.ok) return badParameter('step', step.error);
-  if (!(step.value > 0)) {
-    const advice = 'Try a positive integer';
-    return badParameter('step', `zero or negative query resolution step widths are not accepted. ${advice}`);
-  }
-  if (Math.floor((end.value - start.value) / step.value) > MAX_POINTS) {
+export function rangeQuery(parameters: RequestParameters, context: QueryContext): Job {
+  const limit = readLimit(parameters);
+  const [startMs, endMs] = [readTime(parameters, 'start'), readTime(parameters, 'end')];
+  if (endMs < startMs) refuse('end timestamp must not be before start time', 'end');
+  const stepMs = readDuration(parameters.text('step'), (error) => refuse(error, 'step'));
+  if (!(stepMs > 0))
+    refuse('zero or negative query resolution step widths are not accepted. Try a positive integer', 'step');
+  if (Math.floor((endMs - startMs) / stepMs) > MAX_POINTS) {
     const advice = 'Try decreasing the query resolution (?step=XX)';
-    return badData(`exceeded maximum resolution of 11,000 points per timeseries. ${advice}`);
+    refuse(`exceeded maximum resolution of 11,000 points per timeseries. ${advice}`);
   }
-  const range = { startMs: start.value, endMs: end.value, stepMs: Math.max(1, Math.floor(step.value)) };
-  return queryJob(parameters, context, limit.value, (query, options) => {
-    return startRange(query, context.source, range, options);
-  });
+  const range = { startMs, endMs, stepMs: Math.max(1, Math.floor(stepMs)) };
+  return queryJob(parameters, context, limit, (query, options) => startRange(query, context.source, range, options));
 }
 
 type Start = (query: Parameters<typeof startInstant>[0], options: QueryContext['options']) => Evaluation;
 
-function queryJob(parameters: RequestParameters, context: QueryContext, limit: number, start: Start): Job | Failure {
-  const timeout = optionalDuration(parameters.text('timeout'));
-  if (!timeout.ok) return badParameter('timeout', timeout.error);
-  if (timeout.value !== null && timeout.value <= 0) {
-    const written = formatDuration(BigInt(Math.trunc(timeout.value * 1e6)));
-    return badParameter('timeout', `timeout must be positive, got ${written}`);
-  }
-  const lookback = optionalDuration(parameters.text('lookback_delta'));
-  if (!lookback.ok) return badData(`error parsing lookback delta duration: ${lookback.error}`);
-  const text = parameters.text('query');
+function queryJob(parameters: RequestParameters, context: QueryContext, limit: number, start: Start): Job {
+  const [text, timeout] = [parameters.text('query'), parameters.text('timeout')];
+  const timeoutMs = timeout === '' ? null : readDuration(timeout, (error) => refuse(error, 'timeout'));
+  if (timeoutMs !== null && timeoutMs <= 0)
+    refuse(`timeout must be positive, got ${formatDuration(BigInt(Math.trunc(timeoutMs * 1e6)))}`, 'timeout');
+  const noLookback = (error: string) => refuse(`error parsing lookback delta duration: ${error}`);
+  const lookbackMs = Math.floor(readDuration(parameters.text('lookback_delta') || '0', noLookback));
   const parsed = parseExpression(text, context.features);
-  if (!parsed.ok) return badParameter('query', parsed.error);
-  const lookbackMs = Math.floor(lookback.value ?? 0);
+  if (!parsed.ok) refuse(parsed.error, 'query');
   const options = lookbackMs > 0 ? { ...context.options, lookbackMs } : context.options;
   const evaluation = start({ text, expression: parsed.expression }, options);
-  return {
-    ok: true,
-    kind: 'query',
-    timeoutMs: timeout.value && Math.floor(timeout.value),
-    work: answerOf(evaluation, limit),
-  };
-}
-
-function optionalDuration(text: string) {
-  return text === '' ? ({ ok: true, value: null } as const) : readDuration(text);
+  return { ok: true, kind: 'query', timeoutMs: timeoutMs && Math.floor(timeoutMs), work: answerOf(evaluation, limit) };
 }
 
 const ERROR_TYPES: Readonly<Record<FailureReason, PrometheusErrorType>> = {

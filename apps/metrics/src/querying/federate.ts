@@ -1,13 +1,13 @@
 import { type Sliced, sortedInSlices } from '@tocsin/common/time/slices';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { compareBytes } from '@tocsin/go/text/strings';
-import { isValidLabelName, isValidMetricName, type Labels, labelsOf, sortedNames } from '@tocsin/labels/label-set';
+import { type Labels, labelsOf, sortedNames } from '@tocsin/labels/label-set';
 import { DEFAULT_QUERY_OPTIONS } from '@tocsin/promql-engine/query-options';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { sortByLabels } from '@tocsin/promql-engine/vectors/series-labels';
-import { quotedLabel } from '../formats/tokens';
+import { familyHeader, labelText, seriesText } from '../formats/metric-family';
 import type { RequestParameters } from '../requests/requests';
-import { type Read, readSelectors } from './parameter-values';
+import { readSelector } from './parameter-values';
 import type { QueryContext } from './query-context';
 import { TextWriter } from './result-json';
 
@@ -25,14 +25,13 @@ export function federate(
   parameters: RequestParameters,
   accept: string | undefined,
   context: QueryContext,
-): Read<Sliced<readonly Uint8Array[]>> {
-  const selectors = readSelectors(parameters.all('match[]'));
-  if (!selectors.ok) return selectors;
+): { readonly ok: true; readonly value: Sliced<readonly Uint8Array[]> } {
+  const selectors = parameters.all('match[]').map((text) => readSelector(text));
   const { source, nowMs } = context;
   const escape = acceptsUtf8Names(accept) ? (labels: Labels) => labels : withClassicNames;
   const fromMs = nowMs - (context.options.lookbackMs ?? DEFAULT_QUERY_OPTIONS.lookbackMs);
   const find = function* (): Sliced<readonly Uint8Array[]> {
-    const found = new Set(selectors.value.flatMap((matchers) => Array.from(source.select(matchers, fromMs, nowMs))));
+    const found = new Set(selectors.flatMap((matchers) => Array.from(source.select(matchers, fromMs, nowMs))));
     const samples: Sample[] = [];
     const columns = new SampleColumns();
     let count = 0;
@@ -59,15 +58,13 @@ function* page(samples: readonly Sample[], added: Labels): Sliced<readonly Uint8
   for (const [at, { labels, timeMs, value }] of (yield* byName(samples)).entries()) {
     if (at % SERIES === 0) yield;
     const name = labels['__name__']!;
-    const shownName = isValidMetricName(name, 'classic') ? name : null;
-    if (name !== lastName) text.write(`# TYPE ${shownName ?? quotedLabel(name)} untyped\n`);
+    if (name !== lastName) text.write(familyHeader({ name, type: 'UNTYPED', help: '' }));
     lastName = name;
     const pairs = [
-      ...(shownName === null ? [quotedLabel(name)] : []),
-      ...sortedNames(labels).flatMap((label) => (label === '__name__' ? [] : pair(label, labels[label]!))),
-      ...sortedNames(added).flatMap((label) => (label in labels ? [] : pair(label, added[label]!))),
+      ...sortedNames(labels).flatMap((label) => (label === '__name__' ? [] : labelText(label, labels[label]!))),
+      ...sortedNames(added).flatMap((label) => (label in labels ? [] : labelText(label, added[label]!))),
     ];
-    text.write(`${shownName ?? ''}{${pairs.join(',')}} ${formatFloat(value)} ${timeMs}\n`);
+    text.write(`${seriesText(name, pairs)} ${formatFloat(value)} ${timeMs}\n`);
   }
   return text.end();
 }
@@ -76,10 +73,6 @@ function* page(samples: readonly Sample[], added: Labels): Sliced<readonly Uint8
 function* byName(samples: readonly Sample[]): Sliced<readonly Sample[]> {
   const sorted = yield* sortByLabels(samples);
   return yield* sortedInSlices(sorted, (a, b) => compareBytes(a.labels['__name__']!, b.labels['__name__']!));
-}
-
-function pair(label: string, value: string): string {
-  return `${isValidLabelName(label, 'classic') ? label : quotedLabel(label)}=${quotedLabel(value)}`;
 }
 
 /** Whether the reader understands names in quotes, as Prometheus does since version 3. */

@@ -26,7 +26,6 @@ describe('a search', () => {
       labels: (one: number) => found(source.labels(one)),
     };
     const job = search({ source: observed, nowMs: 0 } as unknown as QueryContext);
-    if (!job.ok) throw new Error(job.error);
     while (job.work.next().done !== true) pauses++;
     expect(pauses).toBeGreaterThan(2);
   });

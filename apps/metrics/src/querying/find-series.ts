@@ -3,11 +3,11 @@ import { quote } from '@tocsin/go/text/quote';
 import { compareBytes } from '@tocsin/go/text/strings';
 import type { Labels } from '@tocsin/labels/label-set';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
-import type { SeriesSource } from '@tocsin/promql-engine/series-source';
+import { compileSeriesMatcher, type SeriesSource } from '@tocsin/promql-engine/series-source';
 import type { RequestParameters } from '../requests/requests';
-import { type Answer, badData, badParameter, type Failure, type Job } from './answer';
+import type { Answer, Job } from './answer';
 import { TRUNCATED } from './evaluate-request';
-import { MAX_TIME_MS, MIN_TIME_MS, readLimit, readNarrowSelectors, readOptionalTime } from './parameter-values';
+import { MAX_TIME_MS, MIN_TIME_MS, readLimit, readSelector, readTime, refuse } from './parameter-values';
 import type { QueryContext } from './query-context';
 import { listJson } from './result-json';
 
@@ -18,8 +18,8 @@ const SERIES = 500;
 const RECENT_MS = 5 * 60_000;
 
 /** `series`: the labels of series that match. */
-export function findSeries(parameters: RequestParameters, context: QueryContext): Job | Failure {
-  if (parameters.all('match[]').length === 0) return badData('no match[] parameter provided');
+export function findSeries(parameters: RequestParameters, context: QueryContext): Job {
+  if (parameters.all('match[]').length === 0) refuse('no match[] parameter provided');
   return searchJob(parameters, context, 'match[]', function* (found, limit) {
     const all: Labels[] = [];
     for (const series of found === 'all' ? [] : found) {
@@ -31,9 +31,9 @@ export function findSeries(parameters: RequestParameters, context: QueryContext)
 }
 
 /** `labels`: the names of labels. */
-export function findLabelNames(parameters: RequestParameters, context: QueryContext): Job | Failure {
+export function findLabelNames(parameters: RequestParameters, context: QueryContext): Job {
   const { source } = context;
-  return searchJob(parameters, context, null, function* (found) {
+  return searchJob(parameters, context, undefined, function* (found) {
     const names = new Set(found === 'all' ? source.labelNames() : []);
     let count = 0;
     for (const series of found === 'all' ? [] : found) {
@@ -45,11 +45,11 @@ export function findLabelNames(parameters: RequestParameters, context: QueryCont
 }
 
 /** `label/NAME/values`: the values of a label. */
-export function findLabelValues(written: string, parameters: RequestParameters, context: QueryContext): Job | Failure {
+export function findLabelValues(written: string, parameters: RequestParameters, context: QueryContext): Job {
   const name = unescapeName(written);
-  if (name === '' || !name.isWellFormed()) return badData(`invalid label name: ${quote(name)}`);
+  if (name === '' || !name.isWellFormed()) refuse(`invalid label name: ${quote(name)}`);
   const { source } = context;
-  return searchJob(parameters, context, null, function* (found) {
+  return searchJob(parameters, context, undefined, function* (found) {
     const values = new Set(found === 'all' ? source.labelValues(name) : []);
     let count = 0;
     for (const series of found === 'all' ? [] : found) {
@@ -65,37 +65,32 @@ export function findLabelValues(written: string, parameters: RequestParameters, 
  *  there are no selectors, and the time range has no effect. */
 type Search = (found: ReadonlySet<number> | 'all', limit: number) => Sliced<readonly unknown[]>;
 
-/** `matchParameter`: the parameter that errors of selectors name; null: none. */
+/** `matchParameter`: the parameter that errors of selectors name, if any. */
 function searchJob(
   parameters: RequestParameters,
   { source, nowMs }: QueryContext,
-  matchParameter: string | null,
+  matchParameter: string | undefined,
   search: Search,
-): Job | Failure {
-  const limit = readLimit(parameters.text('limit'));
-  if (!limit.ok) return badParameter('limit', limit.error);
-  const start = readOptionalTime('start', parameters.text('start'), MIN_TIME_MS);
-  if (!start.ok) return badParameter('start', start.error);
-  const end = readOptionalTime('end', parameters.text('end'), MAX_TIME_MS);
-  if (!end.ok) return badParameter('end', end.error);
-  const selectors = readNarrowSelectors(parameters.all('match[]'));
-  if (!selectors.ok) {
-    return matchParameter === null ? badData(selectors.error) : badParameter(matchParameter, selectors.error);
-  }
+): Job {
+  const limit = readLimit(parameters);
+  const [startMs, endMs] = [readTime(parameters, 'start', MIN_TIME_MS), readTime(parameters, 'end', MAX_TIME_MS)];
+  const selectors = parameters.all('match[]').map((text) => readSelector(text, matchParameter));
+  if (selectors.some((matchers) => matchers.every((matcher) => compileSeriesMatcher(matcher)(''))))
+    refuse('match[] must contain at least one non-empty matcher', matchParameter);
   const work = function* (): Sliced<Answer> {
     const found = new Set<number>();
-    const hasSamples = sampleSearch(source, start.value, end.value, nowMs);
-    for (const matchers of selectors.value) {
-      const matching = source.select(matchers, start.value, end.value);
+    const hasSamples = sampleSearch(source, startMs, endMs, nowMs);
+    for (const matchers of selectors) {
+      const matching = source.select(matchers, startMs, endMs);
       for (let at = 0; at < matching.length; at++) {
         if (hasSamples(matching[at]!)) found.add(matching[at]!);
         if (at % SERIES === SERIES - 1) yield;
       }
       yield;
     }
-    const items = yield* search(selectors.value.length === 0 ? 'all' : found, limit.value);
-    const isTruncated = limit.value > 0 && items.length > limit.value;
-    const data = yield* listJson(isTruncated ? items.slice(0, limit.value) : items);
+    const items = yield* search(selectors.length === 0 ? 'all' : found, limit);
+    const isTruncated = limit > 0 && items.length > limit;
+    const data = yield* listJson(isTruncated ? items.slice(0, limit) : items);
     return { ok: true, data, warnings: isTruncated ? [TRUNCATED] : [], infos: [] };
   };
   return { ok: true, kind: 'search', work: work() };

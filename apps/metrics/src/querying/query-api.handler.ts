@@ -4,11 +4,12 @@ import type { Clock } from '@tocsin/common/time/clock';
 import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import { acceptsGzip } from '@tocsin/http/server/negotiation';
 import { plainAnswer, RequestParameters } from '../requests/requests';
-import { type Answer, badData, bodyOf, type Job, statusOf } from './answer';
+import { type Answer, badData, bodyOf, type Failure, type Job, statusOf } from './answer';
 import { metadata, queryExemplars, scrapePools, storeStatus, targetMetadata, targets } from './describe-metrics';
 import { failureOf, instantQuery, rangeQuery } from './evaluate-request';
 import { federate } from './federate';
 import { findLabelNames, findLabelValues, findSeries } from './find-series';
+import { BadData } from './parameter-values';
 import type { QueryContext } from './query-context';
 import type { QueryRunner } from './query-runner.service';
 import { formatQuery, parseQuery } from './syntax-tree';
@@ -54,7 +55,10 @@ export class QueryApiHandler {
     if (endpoint === null) return null;
     const answer = isMultipart(request)
       ? badData(NO_MULTIPART)
-      : await this.run(endpoint(new RequestParameters(request), this.currentContext()), signal);
+      : await this.run(
+          orBadData(() => endpoint(new RequestParameters(request), this.currentContext())),
+          signal,
+        );
     return compressed(request, {
       status: statusOf(answer),
       headers: { 'Content-Type': 'application/json', 'Access-Control-Allow-Origin': '*' },
@@ -76,7 +80,9 @@ export class QueryApiHandler {
   }
 
   private async federate(request: ApiRequest, signal: AbortSignal): Promise<ApiResponse> {
-    const page = federate(new RequestParameters(request), request.headers['accept'], this.currentContext());
+    const page = orBadData(() =>
+      federate(new RequestParameters(request), request.headers['accept'], this.currentContext()),
+    );
     if (!page.ok) return plainAnswer(400, page.error);
     const text = await this.runner.runSearch(page.value, signal);
     if ('reason' in text) return plainAnswer(503, text.error);
@@ -85,6 +91,15 @@ export class QueryApiHandler {
       headers: { 'Content-Type': 'text/plain; version=0.0.4; charset=utf-8' },
       body: Buffer.concat(text),
     });
+  }
+}
+
+function orBadData<T>(read: () => T): T | Failure {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof BadData) return badData(error.message);
+    throw error;
   }
 }
 

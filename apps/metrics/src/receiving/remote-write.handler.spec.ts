@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { documentedAs } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
+import { type WireField, wireMessage } from '@tocsin/common/protobuf/testing/wire-bytes';
 import { compress, literalBlock } from '@tocsin/common/snappy/snappy';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { documentedMetrics } from '@tocsin/common/testing/metrics-doc';
@@ -10,6 +11,7 @@ import { OUTCOME, type Outcome, type SeriesSink } from '@tocsin/series-store/ser
 import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { doubles, side, signed } from '../formats/testing/native-histograms';
 import { NewMetadata } from '../ingesting/known-series';
 import { RemoteWriteReceiverMetrics, remoteWriteReceiverMetrics } from './receiving.metrics';
 import { RemoteWriteHandler } from './remote-write.handler';
@@ -145,20 +147,12 @@ describe('remote write receiver › 1.0', () => {
         ['b', Uint8Array.of(255)],
       ],
     ],
-  ])('leaves out a series %s', async (_, labels) => {
-    expect(await sendV1(series(labels, { 1: 1 }), a({ 1: 1 }))).toMatchObject({ status: 204 });
-    expect(stored()).toEqual(['{__name__="a"}: 1=1']);
-  });
-
-  it('refuses native histograms by name, ignores exemplars, and keeps the samples', async () => {
-    const labels = [1, proto([1, '__name__'], [2, 'h'])] as const;
-    const both = proto([1, proto(labels, [2, sample(1, 7)], [3, proto([2, 1])], [4, proto([1, 5], [15, 1])])]);
-    const histogram = proto([1, proto([1, proto([1, '__name__'], [2, 'i'])], [4, proto([1, 5])])]);
-    expect(await sendV1(both, histogram)).toMatchObject({
+  ])('names a series %s, and keeps the rest', async (_, labels) => {
+    expect(await sendV1(series(labels, { 1: 1 }), a({ 1: 1 }))).toMatchObject({
       status: 400,
-      text: 'native histograms are not supported: {__name__="h"}, {__name__="i"}',
+      text: expect.stringMatching(/^invalid labels: \{.*\} \(.+\)$/),
     });
-    expect(stored()).toEqual(['{__name__="h"}: 1=7']);
+    expect(stored()).toEqual(['{__name__="a"}: 1=1']);
   });
 
   it('takes metadata without samples', async () => {
@@ -230,7 +224,11 @@ describe('remote write receiver › 2.0', () => {
     ],
     ['no name', refs([3, 4], { 1: 1 }), 'invalid labels: {job="x"} (the metric has no name)'],
     ['no samples', refs([1, 4], {}), 'series without samples: {__name__="x"}'],
-    ['a native histogram', refs([1, 4], {}, [3, proto([1, 1])]), 'native histograms are not supported: {__name__="x"}'],
+    [
+      'a wrong count',
+      refs([1, 4], {}, [3, proto([1, 1])]),
+      'invalid native histogram: {__name__="x"} (its count is 1, but its buckets have 0 observations)',
+    ],
     ['an older sample', refs([1, 4], { 0: 1 }), 'out of order sample, older than the last one: {__name__="x"}'],
   ])('refuses a series with %s, and keeps the rest', async (_, bad, text) => {
     sink.series.samplesOf({ __name__: 'x' }).append(5, 5);
@@ -255,6 +253,57 @@ describe('remote write receiver › 2.0', () => {
       text: 'the request is not protobuf: the labels of all series together are too long',
       written: '0',
     });
+  });
+});
+
+describe('remote write receiver › native histograms', () => {
+  const NAME: WireField = [1, [[1, '__name__'], [2, 'h']]]; // prettier-ignore
+  const request = (...fields: WireField[]) => compress(wireMessage([[1, [NAME, ...fields]]]));
+  /** Three observations up to the bound. */
+  const custom = (timeMs: number, bound: number): WireField[] => [
+    ...([[1, 3], [3, { double: 4.5 }], [4, signed(-53)], [15, timeMs], [16, doubles(bound)]] as const), // prettier-ignore
+    ...side(11, [0, 3]),
+  ];
+
+  it.each<[string, WireField]>([
+    ['a histogram', [4, [[3, { double: STALE }], [15, 3]]]], // prettier-ignore
+    ['a number', [2, [[1, { double: STALE }], [2, 3]]]], // prettier-ignore
+  ])('become classic ones, whose series end with their bucket or the stale marker of %s', async (_, marker) => {
+    const send = receiver();
+    for (const body of [request([4, custom(1, 2)], [4, custom(2, 5)]), request(marker)])
+      expect(await send(body)).toMatchObject({ status: 204 });
+    expect(stored().slice(0, 5)).toEqual([
+      '{__name__="h_bucket", le="2.0"}: 1=3 2=stale',
+      '{__name__="h_bucket", le="+Inf"}: 1=3 2=3 3=stale',
+      '{__name__="h_sum"}: 1=4.5 2=4.5 3=stale',
+      '{__name__="h_count"}: 1=3 2=3 3=stale',
+      '{__name__="h_bucket", le="5.0"}: 2=3 3=stale',
+    ]);
+  });
+
+  it('count once each if they are stored, and so do exemplars', async () => {
+    const histograms = [2, 3, 1].map((timeMs): WireField => [3, custom(timeMs, 2)]);
+    const body = wireMessage([[4, ''], [4, '__name__'], [4, 'h'], [5, [[1, packed(1, 2)], ...histograms, [4, []]]]]); // prettier-ignore
+    expect(await receiver()(compress(body), { 'content-type': V2 })).toMatchObject({
+      text: 'out of order sample, older than the last one: {__name__="h"}',
+      headers: {
+        'x-prometheus-remote-write-samples-written': '0',
+        'x-prometheus-remote-write-histograms-written': '2',
+        'x-prometheus-remote-write-exemplars-written': '1',
+      },
+    });
+  });
+
+  it('are refused if the store has no room for all their series', async () => {
+    sink = new MemorySink(2);
+    expect((await receiver()(request([4, custom(1, 2)]))).text).toMatch(/^the store is full: .*"h"\}$/);
+  });
+
+  it('are not read if a request has too many', async () => {
+    const many = Buffer.alloc(100_000, Uint8Array.of(4 * 8 + 2, 0));
+    const body = Buffer.concat([proto([1, Buffer.concat([wireMessage([NAME]), many])]), a({ 1: 1 })]);
+    expect((await sendV1(body)).text).toMatch(/^too many native histograms/);
+    expect(stored()).toEqual(['{__name__="a"}: 1=1']);
   });
 });
 
@@ -328,7 +377,7 @@ describe('remote write receiver › answers', () => {
     expect(await sendV1(a({ 1: 1 }))).toMatchObject({ status: 400, text });
   });
 
-  it('reads a series once for each reason, however many of its samples are refused', async () => {
+  it('reads a series only once more, however many of its samples are refused', async () => {
     const times = Object.fromEntries(Array.from({ length: 100 }, (_, at) => [at, 1]));
     const read = vi.spyOn(WriteRequestV1.prototype, 'goTo');
     onTestFinished(() => read.mockRestore());
@@ -338,8 +387,8 @@ describe('remote write receiver › answers', () => {
       status: 400,
       text: 'too old sample, older than the store accepts: {__name__="a"}, {__name__="b"}; out of order sample, older than the last one: {__name__="a"}, {__name__="b"}',
     });
-    // Once for the samples, and once for each reason.
-    expect(read).toHaveBeenCalledTimes(2 * 3);
+    // Once for the samples, and once for its name.
+    expect(read).toHaveBeenCalledTimes(2 * 2);
   });
 
   it('answers damaged requests with 204 or 400, and never throws', async () => {

@@ -28,7 +28,7 @@ export abstract class WriteRequest {
 
   /** Where the series is in the request. */
   seriesStart = 0;
-  protected seriesEnd = 0;
+  seriesEnd = 0;
   sampleCount = 0;
   histogramCount = 0;
   exemplarCount = 0;

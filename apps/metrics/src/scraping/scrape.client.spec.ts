@@ -2,12 +2,14 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { wireFile } from '@tocsin/common/protobuf/testing/wire-bytes';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { machineClock } from '@tocsin/common/time/clock';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import type * as Zlib from 'node:zlib';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { side } from '../formats/testing/native-histograms';
 import { ScrapeClient, type ScrapedPage } from './scrape.client';
 import { targetsOf } from './target-labels';
 import { scrapeConfig } from './testing/scrape-configs';
@@ -102,6 +104,13 @@ describe('ScrapeClient', () => {
   ])('reads the Content-Type %j with %j', async (type, settings, expected) => {
     answer('a 1\n', type === '' ? {} : { 'content-type': type });
     expect(textOf(await scrape(settings))).toEqual(expected);
+  });
+
+  it('asks for protobuf if native histograms are wanted, and converts them', async () => {
+    const page = wireFile([[[1, 'h'], [3, 4], [4, [[7, [[1, 3], ...side(12, [1, 3])]]]]]]); // prettier-ignore
+    answer(Buffer.from(page), { 'content-type': 'application/vnd.google.protobuf; encoding=delimited' });
+    expect(textOf(await scrape('scrape_native_histograms: true'))[1]).toContain('{le="1"} 0\nh_bucket{le="2"} 3\n');
+    expect(peer.requests[0]?.headers['accept']).toMatch(/^application\/vnd\.google\.protobuf;.*text\/plain/);
   });
 
   it('accepts an empty page of any type', async () => {

@@ -7,7 +7,7 @@ import type { CallMain } from '@tocsin/common/worker/messages.client';
 import { quote } from '@tocsin/go/text/quote';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { headerOf, type HttpResponse, statusText } from '@tocsin/http/client/http-result';
-import { SCRAPE_PROTOCOLS, type ScrapeConfig, type ScrapeProtocol } from '@tocsin/prometheus-config/scrape-config';
+import { SCRAPE_PROTOCOLS, type ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import type { PageFormat } from '../formats/page-reader';
 import { protobufAsText } from '../formats/pushed-protobuf';
 import type { ScrapeTarget } from './target-labels';
@@ -93,9 +93,14 @@ export class ScrapeClient implements PageSource {
     if (typeof page === 'string') return failed(page);
     // As in Prometheus, an empty page is a success in any format.
     if (page.length === 0) return { ok: true, bytes: page, format: 'text' };
-    const known = formatOf(headerOf(response, 'content-type') ?? '', this.config.fallbackProtocol);
-    if (!known.ok) return failed(known.reason);
-    if (known.format !== 'protobuf') return { ok: true, bytes: page, format: known.format };
+    const type = headerOf(response, 'content-type') ?? '';
+    const { fallbackProtocol } = this.config;
+    const format = formatOf(type) ?? formatOf(fallbackProtocol ? SCRAPE_PROTOCOLS[fallbackProtocol] : '');
+    if (format === undefined) {
+      const what = type === '' ? 'answer without Content-Type' : `unsupported Content-Type ${quote(type)}`;
+      return failed(`${what}: check metrics_path, or set fallback_scrape_protocol if the answer is metrics`);
+    }
+    if (format !== 'protobuf') return { ok: true, bytes: page, format };
     const text = await runInSlices(protobufAsText(page));
     return typeof text === 'string' ? failed(text) : { ok: true, bytes: text, format: 'text' };
   }
@@ -120,35 +125,17 @@ function chunkSizeFor(packedBytes: number): number {
   return Math.min(Math.max(16 * 1024, 16 * packedBytes), 4 * 1024 * 1024);
 }
 
-type Format = PageFormat | 'protobuf';
-type KnownFormat = { readonly ok: true; readonly format: Format } | { readonly ok: false; reason: string };
-
-/** The format of an answer. Source: Prometheus `textparse.New`. */
-function formatOf(contentType: string, fallback: ScrapeProtocol | null): KnownFormat {
-  const format = formatIn(contentType) ?? FORMATS.get(mediaTypeOf(fallback ? SCRAPE_PROTOCOLS[fallback] : ''));
-  if (format !== undefined) return { ok: true, format };
-  const what = contentType === '' ? 'answer without Content-Type' : `unsupported Content-Type ${quote(contentType)}`;
-  const advice = 'check metrics_path, or set fallback_scrape_protocol if the answer is metrics';
-  return { ok: false, reason: `${what}: ${advice}` };
-}
-
-function formatIn(contentType: string): Format | undefined {
-  const format = FORMATS.get(mediaTypeOf(contentType));
-  // Version 2.0 writes a histogram as one sample, which the reader of 1.0 does not know.
-  return format === 'openmetrics' && /;\s*version="?2\./i.test(contentType) ? undefined : format;
-}
-
-const FORMATS: ReadonlyMap<string, Format> = new Map([
+const FORMATS: ReadonlyMap<string, PageFormat | 'protobuf'> = new Map([
   ['application/vnd.google.protobuf', 'protobuf'],
   ['text/plain', 'text'],
   ['application/openmetrics-text', 'openmetrics'],
 ]);
 
-function mediaTypeOf(contentType: string): string {
-  return contentType
-    .replace(/;[^]*$/, '')
-    .trim()
-    .toLowerCase();
+/** The format of an answer. Source: Prometheus `textparse.New`. */
+function formatOf(contentType: string): PageFormat | 'protobuf' | undefined {
+  const format = FORMATS.get(contentType.split(';')[0]!.trim().toLowerCase());
+  // Version 2.0 writes a histogram as one sample, which the reader of 1.0 does not know.
+  return format === 'openmetrics' && /;\s*version="?2\./i.test(contentType) ? undefined : format;
 }
 
 /** The `Accept` header: the formats by preference, then anything. Source: Prometheus `scrape.acceptHeader`. */
@@ -170,7 +157,7 @@ export function selfPages(callMain: CallMain): PageSource {
         const text = String(await callMain('metricsAt', new URL(url).host));
         return { ok: true, bytes: Buffer.from(text), format: 'text' };
       } catch (error) {
-        return { ok: false, error: scrapeError(reasonOf(error)) };
+        return failed(reasonOf(error));
       }
     },
     close: async () => {},

@@ -2,7 +2,7 @@ import { counter, gauge } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import type { ScrapeError } from './scrape.client';
 import type { JobTargets } from './target-labels';
-import type { RefusedSamples } from './target-series';
+import type { ScrapeOutcome } from './target-series';
 
 const JOB = 'scrape_job';
 
@@ -66,14 +66,12 @@ export class ScrapeMetrics {
     counters[limit].inc();
   }
 
-  refused({ duplicate, outOfOrder, outOfBounds }: RefusedSamples): void {
-    if (duplicate > 0) this.metrics.duplicates.inc(duplicate);
-    if (outOfOrder > 0) this.metrics.outOfOrder.inc(outOfOrder);
-    if (outOfBounds > 0) this.metrics.outOfBounds.inc(outOfBounds);
-  }
-
-  refusedSeries(series: number): void {
-    if (series > 0) this.metrics.refusedSeries.inc(series);
+  scraped({ error, refused, refusedSeries }: ScrapeOutcome): void {
+    const { duplicates, outOfOrder, outOfBounds } = this.metrics;
+    const counters = { duplicate: duplicates, out_of_order: outOfOrder, too_old: outOfBounds, too_new: outOfBounds };
+    for (const [refusal, count] of refused) counters[refusal].inc(count);
+    if (refusedSeries > 0) this.metrics.refusedSeries.inc(refusedSeries);
+    if (error?.limit) this.exceeded(error.limit);
   }
 
   discovered(job: string, { active, dropped, problems }: Readonly<Record<keyof JobTargets, { length: number }>>): void {

@@ -98,7 +98,7 @@ describe('targetsOf', () => {
   it.each([
     ['no address', {}, 'relabel_configs: [{target_label: __address__, replacement: ""}]'],
     [
-      '"http://a" is not a valid hostname',
+      `"http://a" is not a valid hostname: write targets: ['a'], scheme: http`,
       {},
       'relabel_configs: [{target_label: __address__, replacement: "http://a"}]',
     ],

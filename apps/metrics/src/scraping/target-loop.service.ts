@@ -7,7 +7,7 @@ import { firstScrapeMs, nextScrapeMs, phaseOf, sampleTimeMs } from './scrape-pha
 import { type ScrapedPage, scrapeError } from './scrape.client';
 import type { ScrapeMetrics } from './scrape.metrics';
 import type { ScrapeTarget } from './target-labels';
-import type { RefusedSamples, ScrapeOutcome, TargetSeries } from './target-series';
+import type { ScrapeOutcome, TargetSeries } from './target-series';
 
 /** So many new series are created at once. More, as after a start, would hold up rules and queries. */
 const MAX_NEW = 500;
@@ -120,13 +120,10 @@ export class TargetLoop {
   }
 
   private account(outcome: ScrapeOutcome): void {
-    const { error, refusedSeries, storeError, refused } = outcome;
-    const { metrics } = this.context;
-    if (error?.limit) metrics.exceeded(error.limit);
-    metrics.refusedSeries(refusedSeries);
+    const { error, storeError } = outcome;
+    this.context.metrics.scraped(outcome);
     if (storeError === null) this.failure.recovered('Scrapes are stored again');
     else this.failure.failed('Storing a scrape failed, its samples are lost', storeError);
-    metrics.refused(refused);
     // Otherwise there were no samples that the store could refuse.
     if (error === null && storeError === null) this.reportRefused(outcome);
   }
@@ -134,17 +131,8 @@ export class TargetLoop {
   private reportRefused({ refusedSeries, refused }: ScrapeOutcome): void {
     if (refusedSeries === 0) this.refusedSeries.recovered('All series of the target are stored again');
     else this.refusedSeries.failed('New series of the target are not stored', STORE_IS_FULL, { series: refusedSeries });
-    const reason = reasonFor(refused);
-    if (reason === null) this.refusedSamples.recovered('All samples of the target are accepted again');
-    else this.refusedSamples.failed('Samples of the target were dropped', reason, { ...refused });
+    const reason = Array.from(refused.keys(), (refusal) => REFUSED_SAMPLES[refusal]).join('; ');
+    if (reason === '') this.refusedSamples.recovered('All samples of the target are accepted again');
+    else this.refusedSamples.failed('Samples of the target were dropped', reason, Object.fromEntries(refused));
   }
-}
-
-function reasonFor({ duplicate, outOfOrder, outOfBounds }: RefusedSamples): string | null {
-  const reasons = [
-    duplicate > 0 && REFUSED_SAMPLES.duplicate,
-    outOfOrder > 0 && REFUSED_SAMPLES.out_of_order,
-    outOfBounds > 0 && 'too old or too far in the future',
-  ].filter((reason) => reason !== false);
-  return reasons.length === 0 ? null : reasons.join('; ');
 }

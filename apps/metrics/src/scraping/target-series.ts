@@ -1,9 +1,10 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
-import { OUTCOME } from '@tocsin/series-store/series-sink';
+import type { Outcome } from '@tocsin/series-store/series-sink';
 import type { PageReader } from '../formats/page-reader';
 import { readPage } from '../formats/read-page';
 import { DROPPED, KnownSeries, UNKNOWN } from '../ingesting/known-series';
+import { refusalOf, type SampleRefusal } from '../ingesting/refused-samples';
 import { storedLabels } from './sample-labels';
 import { ReportSeries, type ScrapeStore } from './scrape-store';
 import { type ScrapedPage, type ScrapeError, scrapeError } from './scrape.client';
@@ -17,13 +18,7 @@ export interface ScrapeOutcome {
   /** Why nothing was stored, not even that the scrape failed; null if it was. */
   readonly storeError: string | null;
   /** Single samples that the store did not accept. Stale markers do not count. */
-  readonly refused: RefusedSamples;
-}
-
-export interface RefusedSamples {
-  readonly duplicate: number;
-  readonly outOfOrder: number;
-  readonly outOfBounds: number;
+  readonly refused: ReadonlyMap<SampleRefusal, number>;
 }
 
 type ReadablePage = ScrapedPage & { readonly ok: true };
@@ -221,15 +216,13 @@ export class TargetSeries {
   }
 }
 
-function refusedOf(outcomes: ArrayLike<number>, length: number): RefusedSamples {
-  let [duplicate, outOfOrder, outOfBounds] = [0, 0, 0];
+function refusedOf(outcomes: ArrayLike<Outcome>, length: number): ScrapeOutcome['refused'] {
+  const counts = new Map<SampleRefusal, number>();
   for (let at = 0; at < length; at++) {
-    const outcome = outcomes[at];
-    if (outcome === OUTCOME.duplicate) duplicate++;
-    else if (outcome === OUTCOME.outOfOrder) outOfOrder++;
-    else if (outcome === OUTCOME.tooOld || outcome === OUTCOME.tooNew) outOfBounds++;
+    const refusal = refusalOf(outcomes[at]!);
+    if (refusal !== null) counts.set(refusal, (counts.get(refusal) ?? 0) + 1);
   }
-  return { duplicate, outOfOrder, outOfBounds };
+  return counts;
 }
 
 /** The numbers of the series of a page, in its order. */

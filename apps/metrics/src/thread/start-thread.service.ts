@@ -42,7 +42,8 @@ export interface ThreadData extends MetricsOptions {
 /** What all parts share. */
 interface Parts {
   readonly options: MetricsOptions;
-  readonly config: ThreadConfig;
+  /** The configuration in use. */
+  readonly config: { current: PrometheusConfig };
   readonly store: SeriesStore;
   /** Pushed metrics and positions of forwarding. */
   readonly state: DiskStore;
@@ -56,7 +57,9 @@ interface Parts {
 
 /** Opens the store and starts everything that fills it. Throws if the configuration is invalid. */
 export async function startThread({ configText, ...options }: ThreadData, log: Log, callMain: CallMain) {
-  const config = await ThreadConfig.open(options.configFile, configText);
+  const first = await load(options.configFile, configText);
+  if (!first.ok) throw new Error(first.errors.join('\n'));
+  const config = { current: first.config };
   const [registry, metadata] = [new MetricsRegistry(false), new MetricMetadata()];
   const state = await DiskStore.open(join(options.folder, 'state'), log);
   const shared = await openSharedState(options, state, machineClock, log);
@@ -107,9 +110,12 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
     /** Uses a new text of the configuration file. Returns an error; null if there is none. Throws if a file that it names cannot
      *  be used. */
     reload: async (text: string): Promise<string | null> => {
-      const error = await config.replace(text, (next) => applyForwarding(forwarding, options, next));
-      if (error === null) scrape();
-      return error;
+      const loaded = await load(options.configFile, text);
+      if (!loaded.ok) return loaded.errors.join('\n');
+      await applyForwarding(forwarding, options, loaded.config);
+      config.current = loaded.config;
+      scrape();
+      return null;
     },
     /** Also scrapes these servers of this process. `urls`: where their metrics are. */
     scrapeSelf: (urls: readonly string[]): void => {
@@ -221,34 +227,6 @@ function queriesOf({ options, config, store, metadata, registry, clock }: Parts,
   const runner = new QueryRunner(clock, options.queries);
   registerQueryingMetrics(registry, runner);
   return { context, runner };
-}
-
-/** The configuration in use. */
-class ThreadConfig {
-  private constructor(
-    private readonly file: string | null,
-    private config: PrometheusConfig,
-  ) {}
-
-  /** `text`: that of the file. Throws if it is invalid. */
-  static async open(file: string | null, text: string): Promise<ThreadConfig> {
-    const loaded = await load(file, text);
-    if (!loaded.ok) throw new Error(loaded.errors.join('\n'));
-    return new ThreadConfig(file, loaded.config);
-  }
-
-  get current(): PrometheusConfig {
-    return this.config;
-  }
-
-  /** Uses a new text of the file, unless `apply` throws. Returns an error; null if there is none. */
-  async replace(text: string, apply: (next: PrometheusConfig) => Promise<void>): Promise<string | null> {
-    const loaded = await load(this.file, text);
-    if (!loaded.ok) return loaded.errors.join('\n');
-    await apply(loaded.config);
-    this.config = loaded.config;
-    return null;
-  }
 }
 
 async function load(file: string | null, text: string): Promise<LoadedConfig> {

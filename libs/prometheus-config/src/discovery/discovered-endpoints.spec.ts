@@ -54,8 +54,8 @@ describe('endpointsOf', () => {
       active: ['http://b/api/v2/alerts'],
       dropped: [],
       problems: [
-        '"http://a" is not a valid hostname',
-        '"" is not a valid hostname',
+        `"http://a" is not a valid hostname: write targets: ['a'], scheme: http`,
+        '"" is not a valid hostname: write one HOST:PORT for each target',
         'c.1 is not an IP address, and the last part of a name must not be a number: use an alias',
       ],
     });

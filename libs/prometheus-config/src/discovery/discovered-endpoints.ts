@@ -1,5 +1,5 @@
-import { hideUrlSecrets } from '@tocsin/config/secret';
 import { posix } from 'node:path';
+import { hideUrlSecrets } from '@tocsin/config/secret';
 import { quote } from '@tocsin/go/text/quote';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
 import { whyNoAddress } from '@tocsin/http/client/http-result';
@@ -56,8 +56,10 @@ export function invalidAddress(address: string, pathSetting = 'path_prefix'): st
   const invalid = `${quote(hideUrlSecrets(address))} is not a valid hostname: write`;
   if (url === null || url.host === '')
     return whyNoAddress(`http://${address}`) ?? `${invalid} one HOST:PORT for each target`;
+  // A URL leaves out the usual port of its scheme, which need not be the scheme of the job.
+  const port = url.port === '' ? (/:(?:80|443)(?=[/?#]|$)/.exec(address)?.[0] ?? '') : '';
   const settings = [
-    `targets: ['${url.host}']`,
+    `targets: ['${url.host}${port}']`,
     address.includes('://') && `scheme: ${url.protocol.slice(0, -1)}`,
     url.pathname !== '/' && `${pathSetting}: ${url.pathname}`,
     url.search !== '' && 'what follows ? into params',

@@ -14,7 +14,7 @@ import type { YamlFinding } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { checkHttpUrl } from '@tocsin/http/client/url.schema';
 import { isValidLabelName, labelsOf } from '@tocsin/labels/label-set';
-import { withInlineHttp, withRevision } from '../decoders';
+import { unsupported, withInlineHttp, withRevision } from '../decoders';
 import {
   ADDRESS,
   type Discovery,
@@ -114,33 +114,17 @@ export function discoveriesOf(raw: {
 
 /** Mechanisms of Prometheus that are not supported. */
 const UNKNOWN = [
-  ...(['aws', 'azure', 'consul', 'digitalocean', 'docker', 'dockerswarm', 'ec2', 'ecs', 'elasticache'] as const),
-  ...(['eureka', 'gce', 'hetzner', 'ionos', 'kubernetes', 'kuma', 'lightsail', 'linode', 'marathon'] as const),
-  ...([
-    'msk',
-    'nerve',
-    'nomad',
-    'oci',
-    'openstack',
-    'outscale',
-    'ovhcloud',
-    'puppetdb',
-    'rds',
-    'scaleway',
-    'serverset',
-  ] as const),
-  ...(['stackit', 'triton', 'uyuni', 'vultr'] as const),
-] as const;
+  ...['aws', 'azure', 'consul', 'digitalocean', 'docker', 'dockerswarm', 'ec2', 'ecs', 'elasticache', 'eureka', 'gce'],
+  ...['hetzner', 'ionos', 'kubernetes', 'kuma', 'lightsail', 'linode', 'marathon', 'msk', 'nerve', 'nomad', 'oci'],
+  ...['openstack', 'outscale', 'ovhcloud', 'puppetdb', 'rds', 'scaleway', 'serverset', 'stackit', 'triton', 'uyuni'],
+  'vultr',
+].map((name) => `${name}_sd_configs`);
 
-type UnknownDiscoveries = Record<`${(typeof UNKNOWN)[number]}_sd_configs`, Decoder<readonly YamlFinding[]>>;
-
-/** The fields of these mechanisms. They decode to warnings. */
-export function unknownDiscoveries(fieldFor: (name: string) => Decoder<readonly YamlFinding[]>): UnknownDiscoveries {
-  return Object.fromEntries(
-    UNKNOWN.map((name) => [`${name}_sd_configs`, fieldFor(`${name}_sd_configs`)]),
-  ) as UnknownDiscoveries;
+/** The fields of these mechanisms. They decode to warnings: see `discoveryWarnings`. */
+export function unknownDiscoveries(consequence?: string): object {
+  return Object.fromEntries(UNKNOWN.map((name) => [name, unsupported(name, consequence)]));
 }
 
-export function discoveryWarnings(raw: Record<keyof UnknownDiscoveries, readonly YamlFinding[]>): YamlFinding[] {
-  return UNKNOWN.flatMap((name) => raw[`${name}_sd_configs`]);
+export function discoveryWarnings(raw: object): YamlFinding[] {
+  return UNKNOWN.flatMap((name) => (raw as Record<string, readonly YamlFinding[]>)[name]!);
 }

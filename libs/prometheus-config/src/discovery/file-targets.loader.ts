@@ -1,7 +1,7 @@
 import { type FSWatcher, statSync, watch } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileReason } from '@tocsin/common/errors/input-errors';
-import { type Log, onReasonChange, reasonOf, type RepeatedFailure } from '@tocsin/common/log/log';
+import { type Log, onReasonChange, type RepeatedFailure } from '@tocsin/common/log/log';
 import { decodeDocument } from '@tocsin/config/decode';
 import { filesMatching } from '@tocsin/config/file-pattern.loader';
 import { parseYaml } from '@tocsin/config/parse-yaml';
@@ -34,12 +34,15 @@ export class FileTargets implements TargetSource {
     const found = new Map<string, KnownFile>();
     let hasFailed = false;
     for (const file of files) {
-      const read = await readTargetFile(file);
-      const { groups, failure } = this.known.get(file) ?? this.newFile(file);
-      if (read.ok) failure.recovered('File with targets can be read again');
-      else failure.failed('Reading file with targets failed, using its last content', read.error);
-      hasFailed ||= !read.ok;
-      found.set(file, { groups: read.ok ? read.groups : groups, failure });
+      const known = this.known.get(file) ?? { groups: [], failure: onReasonChange(this.log.child({ file })) };
+      try {
+        found.set(file, { ...known, groups: await readTargetFile(file) });
+        known.failure.recovered('File with targets can be read again');
+      } catch (error) {
+        found.set(file, known);
+        known.failure.failed('Reading file with targets failed, using its last content', error);
+        hasFailed = true;
+      }
     }
     this.known = found;
     this.hasFailed = hasFailed;
@@ -73,10 +76,6 @@ export class FileTargets implements TargetSource {
       return null;
     }
   }
-
-  private newFile(file: string): KnownFile {
-    return { groups: [], failure: onReasonChange(this.log.child({ file })) };
-  }
 }
 
 interface KnownFile {
@@ -100,25 +99,18 @@ function identityOf(folder: string): string {
   }
 }
 
-type ReadTargets = { ok: true; groups: readonly TargetGroup[] } | { ok: false; error: string };
-
-async function readTargetFile(file: string): Promise<ReadTargets> {
+/** Throws if the file cannot be read or is not valid. */
+async function readTargetFile(file: string): Promise<readonly TargetGroup[]> {
+  const own = { __meta_filepath: file };
   let text: string;
   try {
     text = await readTextFile(file);
+    if (/\.json$/i.test(file)) return targetGroupsIn(text, own);
   } catch (error) {
-    return { ok: false, error: `${file}: ${fileReason(error)}` };
-  }
-  const own = { __meta_filepath: file };
-  if (/\.json$/i.test(file)) {
-    try {
-      return { ok: true, groups: targetGroupsIn(text, own) };
-    } catch (error) {
-      return { ok: false, error: `${file}: ${reasonOf(error)}` };
-    }
+    throw new Error(`${file}: ${fileReason(error)}`);
   }
   const parsed = parseYaml(text);
   const decoded = parsed.ok ? decodeDocument(parsed.document, targetGroups) : parsed;
-  if (!decoded.ok) return { ok: false, error: findingLines(file, decoded.findings) };
-  return { ok: true, groups: decoded.value.map((group) => ({ ...group, labels: { ...group.labels, ...own } })) };
+  if (!decoded.ok) throw new Error(findingLines(file, decoded.findings));
+  return decoded.value.map((group) => ({ ...group, labels: { ...group.labels, ...own } }));
 }

@@ -21,6 +21,7 @@ interface Parts {
   readonly sink: MemorySink;
   readonly clock: Clock;
   readonly isWipeAllowed: boolean;
+  readonly retentionMs: number;
 }
 
 /** The push API of one instance, with its series in memory. */
@@ -36,10 +37,19 @@ export class PushInstance {
     sink = new MemorySink(),
     clock = new FakeClock(0),
     isWipeAllowed = true,
+    retentionMs = 0,
   }: Partial<Parts> = {}) {
     this.sink = sink;
     const { metadata } = this;
-    this.service = new PushedGroupsService({ store, sink, metadata, clock, log: nullLog, intervalMs: INTERVAL_MS });
+    this.service = new PushedGroupsService({
+      store,
+      sink,
+      metadata,
+      clock,
+      log: nullLog,
+      intervalMs: INTERVAL_MS,
+      retentionMs,
+    });
     const metrics = new PushingMetrics(this.registry, this.service);
     const status = { startedAtMs: 0, flags: { flag: 'value' }, build: { version: '1' } };
     this.handler = new PushHandler(this.service, metrics, { isWipeAllowed, status });
@@ -55,10 +65,11 @@ export class PushInstance {
     return this.handler.handle({ method, path, search: '', headers, body: Buffer.from(body) });
   }
 
-  /** `STATUS BODY` of the answer. */
+  /** `STATUS BODY` of the answer, without the line of advice. */
   async ask(...request: Parameters<PushInstance['request']>): Promise<string> {
     const { status, body } = await this.request(...request);
-    return `${status} ${Buffer.from(body).toString()}`.trimEnd();
+    const text = `${status} ${Buffer.from(body).toString()}`.trimEnd();
+    return status === 400 ? text.split('\n')[0]! : text;
   }
 
   /** All samples of the series with this name: `{labels} value@seconds …`. */

@@ -1,4 +1,5 @@
 # promtool 2.42 differs: it does not know this setting
 global:
   scrape_native_histograms: true
-# error: 3:29: scrape_native_histograms is not supported yet by this version of Tocsin: only classic histograms are scraped
+  convert_classic_histograms_to_nhcb: true
+# warning: 4:39: convert_classic_histograms_to_nhcb is not supported yet by this version of Tocsin and histograms stay classic

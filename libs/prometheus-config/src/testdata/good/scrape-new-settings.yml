@@ -27,3 +27,5 @@ scrape_configs:
     native_histogram_min_bucket_factor: 1.1
   - job_name: legacy
     metric_name_validation_scheme: legacy
+# warning: 26:36: native_histogram_bucket_limit is not supported yet by this version of Tocsin and has no effect: native histograms get classic buckets at powers of 2
+# warning: 27:41: native_histogram_min_bucket_factor is not supported yet by this version of Tocsin and has no effect: native histograms get classic buckets at powers of 2
