@@ -1,13 +1,12 @@
 import { custom, type Decoder, duration, list, object, orEmpty, string, withDefault } from '@tocsin/config/decode';
 import type { YamlFinding } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
-import { type LabelNameMode, labelValue } from '@tocsin/labels/label-set';
+import type { LabelNameMode } from '@tocsin/labels/label-set';
 import type { RelabelConfig } from '@tocsin/labels/relabel/relabel';
 import { relabelConfigs } from '@tocsin/labels/relabel/relabel.schema';
 import { unsupported, withInlineHttp } from './decoders';
-import { alertsPathBelow, invalidAddress, isTargetAddress } from './discovery/discovered-endpoints';
+import { alertsPathBelow, checkTargets, isTargetAddress } from './discovery/discovered-endpoints';
 import { discoveriesOf, discoveryFields, discoveryWarnings, unknownDiscoveries } from './discovery/discovery.schema';
-import { ADDRESS } from './discovery/target-group';
 import type { AlertmanagerConfig } from './prometheus-config';
 
 /** The section `alerting`. */
@@ -62,14 +61,8 @@ function alertmanager(mode: LabelNameMode): Decoder<CheckedAlertmanager> {
     if (raw.scheme !== 'http' && raw.scheme !== 'https') {
       return report(`expected scheme http or https, got ${quote(raw.scheme)}`, ['scheme']);
     }
-    raw.static_configs.forEach(({ targets }, at) => {
-      targets.forEach((target, index) => {
-        const address = labelValue(target, ADDRESS) ?? '';
-        // Relabelling may turn any text into an address.
-        if (raw.relabel_configs.length > 0 || isTargetAddress(address)) return;
-        report(invalidAddress(address), ['static_configs', at, 'targets', index]);
-      });
-    });
+    // Relabelling may turn any text into an address.
+    if (raw.relabel_configs.length === 0) checkTargets(raw.static_configs, isTargetAddress, 'path_prefix', report);
     const config: AlertmanagerConfig = {
       discoveries: discoveriesOf(raw),
       scheme: raw.scheme,

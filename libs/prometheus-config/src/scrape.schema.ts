@@ -13,12 +13,11 @@ import {
 } from '@tocsin/config/decode';
 import type { YamlFinding } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
-import { type LabelNameMode, labelValue } from '@tocsin/labels/label-set';
+import type { LabelNameMode } from '@tocsin/labels/label-set';
 import { relabelConfigs } from '@tocsin/labels/relabel/relabel.schema';
 import { unsupported, withInlineHttp, withRevision } from './decoders';
-import { invalidAddress } from './discovery/discovered-endpoints';
+import { checkTargets } from './discovery/discovered-endpoints';
 import { discoveriesOf, discoveryFields, discoveryWarnings, unknownDiscoveries } from './discovery/discovery.schema';
-import { ADDRESS, type TargetGroup } from './discovery/target-group';
 import type { ScrapeConfig, ScrapeDefaults } from './scrape-config';
 import {
   defaultProtocols,
@@ -132,7 +131,8 @@ function scrapeConfigWith(mode: LabelNameMode, defaults: ScrapeDefaults): Decode
       return report('utf8 metric names requested but validation scheme is not set to UTF8');
     }
     // Relabelling may turn any text into an address.
-    if (raw.relabel_configs.length === 0) checkTargets(raw.static_configs, report);
+    if (raw.relabel_configs.length === 0)
+      checkTargets(raw.static_configs, (address) => !address.includes('/'), 'metrics_path', report);
     const wantsNativeHistograms = raw.scrape_native_histograms ?? defaults.wantsNativeHistograms;
     const config: ScrapeConfig = {
       revision: raw.revision,
@@ -164,18 +164,5 @@ function scrapeConfigWith(mode: LabelNameMode, defaults: ScrapeDefaults): Decode
       ...raw.native_histogram_min_bucket_factor,
     ];
     return { config, warnings: [...raw.scrape_failure_log_file, ...histograms, ...discoveryWarnings(raw)] };
-  });
-}
-
-function checkTargets(
-  groups: readonly TargetGroup[],
-  report: (message: string, at: (string | number)[]) => void,
-): void {
-  groups.forEach(({ targets }, at) => {
-    targets.forEach((target, index) => {
-      const address = labelValue(target, ADDRESS) ?? '';
-      if (!address.includes('/')) return;
-      report(invalidAddress(address, 'metrics_path'), ['static_configs', at, 'targets', index]);
-    });
   });
 }

@@ -97,7 +97,10 @@ describe('tocsin check config, for a prometheus.yml', () => {
   it('fails for a certificate with which the start fails', async () => {
     writeFileSync(join(folder, 'ca.pem'), 'no certificate');
     writeFileSync(file, "remote_write: [{url: 'https://a/write', tls_config: {ca_file: ca.pem}}]");
-    expect(await tocsin('check', 'config', file)).toMatchObject({ code: 1, err: expect.stringContaining('tls_config') });
+    expect(await tocsin('check', 'config', file)).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('tls_config'),
+    });
   });
 
   it.each([

@@ -92,6 +92,11 @@ describe('readPushedProtobuf', () => {
 });
 
 describe('protobufAsText', () => {
+  it('stops when the text is too long', () => {
+    const page = wireFile([family('h', 'HISTOGRAM', [[7, [[12, []]]]])]);
+    expect(runAtOnce(protobufAsText(page, 500))).toContain('more than 500 bytes');
+  });
+
   it('keeps times and any names', () => {
     const gauge = family('a.b', 'GAUGE', [label('c.d', '"'), [2, [[1, double(1)]]], [6, 1_700_000_000_000]]);
     const histogram = family('h', 'GAUGE_HISTOGRAM', [[7, [[1, 3]]]]);

@@ -123,7 +123,7 @@ describe('PushHandler', () => {
     ['a', 'x 1\n# TYPE x gauge\n', 'before its first sample'],
     ['a', '# TYPE x number\n', 'Write counter, gauge'],
     ['a', 'x 1\nx 2\n', 'each series once'],
-    ['a/branch/feature%2Flogin', '', 'base64'],
+    ['a/branch/feature%2F17', '', 'base64'],
     ['a/branch/feature/my-login/x', '', 'base64'],
     ['a/b@base64/Y+', '', 'base64url'],
     ['a', '# TYPE old counter\nold 1\n', 'DELETE /metrics/job/b/branch@base64/YS9i'],

@@ -101,7 +101,7 @@ export class ScrapeClient implements PageSource {
       return failed(`${what}: check metrics_path, or set fallback_scrape_protocol if the answer is metrics`);
     }
     if (format !== 'protobuf') return { ok: true, bytes: page, format };
-    const text = await runInSlices(protobufAsText(page));
+    const text = await runInSlices(protobufAsText(page, MAX_PAGE_BYTES));
     return typeof text === 'string' ? failed(text) : { ok: true, bytes: text, format: 'text' };
   }
 }

@@ -68,6 +68,20 @@ export function invalidAddress(address: string, pathSetting = 'path_prefix'): st
   return `${invalid} ${settings.filter(Boolean).join(', ')}`;
 }
 
+/** Reports the invalid addresses of `static_configs`. */
+export function checkTargets(
+  groups: readonly TargetGroup[],
+  isValid: (address: string) => boolean,
+  pathSetting: string,
+  report: (message: string, at: (string | number)[]) => void,
+): void {
+  for (const [at, { targets }] of groups.entries()) {
+    for (const [index, { [ADDRESS]: address = '' }] of targets.entries()) {
+      if (!isValid(address)) report(invalidAddress(address, pathSetting), ['static_configs', at, 'targets', index]);
+    }
+  }
+}
+
 /** The API path below a prefix. */
 export function alertsPathBelow(prefix: string): string {
   return posix.join('/', prefix, '/api/v2/alerts');
