@@ -2,12 +2,14 @@ import { STATUS_CODES } from 'node:http';
 import { promisify } from 'node:util';
 import { gunzip, gunzipSync } from 'node:zlib';
 import { reasonOf } from '@tocsin/common/log/log';
+import { runInSlices } from '@tocsin/common/time/slices';
 import type { CallMain } from '@tocsin/common/worker/messages.client';
 import { quote } from '@tocsin/go/text/quote';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { headerOf, type HttpResponse, statusText } from '@tocsin/http/client/http-result';
-import { SCRAPE_PROTOCOLS, type ScrapeConfig, type ScrapeProtocol } from '@tocsin/prometheus-config/scrape-config';
+import { SCRAPE_PROTOCOLS, type ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import type { PageFormat } from '../formats/page-reader';
+import { protobufAsText } from '../formats/pushed-protobuf';
 import type { ScrapeTarget } from './target-labels';
 
 /** Why a scrape failed. */
@@ -91,8 +93,16 @@ export class ScrapeClient implements PageSource {
     if (typeof page === 'string') return failed(page);
     // As in Prometheus, an empty page is a success in any format.
     if (page.length === 0) return { ok: true, bytes: page, format: 'text' };
-    const known = formatOf(headerOf(response, 'content-type') ?? '', this.config.fallbackProtocol);
-    return known.ok ? { ok: true, bytes: page, format: known.format } : failed(known.reason);
+    const type = headerOf(response, 'content-type') ?? '';
+    const { fallbackProtocol } = this.config;
+    const format = formatOf(type) ?? formatOf(fallbackProtocol ? SCRAPE_PROTOCOLS[fallbackProtocol] : '');
+    if (format === undefined) {
+      const what = type === '' ? 'answer without Content-Type' : `unsupported Content-Type ${quote(type)}`;
+      return failed(`${what}: check metrics_path, or set fallback_scrape_protocol if the answer is metrics`);
+    }
+    if (format !== 'protobuf') return { ok: true, bytes: page, format };
+    const text = await runInSlices(protobufAsText(page, MAX_PAGE_BYTES));
+    return typeof text === 'string' ? failed(text) : { ok: true, bytes: text, format: 'text' };
   }
 }
 
@@ -115,38 +125,22 @@ function chunkSizeFor(packedBytes: number): number {
   return Math.min(Math.max(16 * 1024, 16 * packedBytes), 4 * 1024 * 1024);
 }
 
-type KnownFormat = { readonly ok: true; readonly format: PageFormat } | { readonly ok: false; reason: string };
-
-/** The format of an answer. Source: Prometheus `textparse.New`. */
-function formatOf(contentType: string, fallback: ScrapeProtocol | null): KnownFormat {
-  const format = formatIn(contentType) ?? FORMATS.get(mediaTypeOf(fallback ? SCRAPE_PROTOCOLS[fallback] : ''));
-  if (format !== undefined) return { ok: true, format };
-  const what = contentType === '' ? 'answer without Content-Type' : `unsupported Content-Type ${quote(contentType)}`;
-  const advice = 'check metrics_path, or set fallback_scrape_protocol if the answer is metrics';
-  return { ok: false, reason: `${what}: ${advice}` };
-}
-
-function formatIn(contentType: string): PageFormat | undefined {
-  const format = FORMATS.get(mediaTypeOf(contentType));
-  // Version 2.0 writes a histogram as one sample, which the reader of 1.0 does not know.
-  return format === 'openmetrics' && /;\s*version="?2\./i.test(contentType) ? undefined : format;
-}
-
-const FORMATS: ReadonlyMap<string, PageFormat> = new Map([
+const FORMATS: ReadonlyMap<string, PageFormat | 'protobuf'> = new Map([
+  ['application/vnd.google.protobuf', 'protobuf'],
   ['text/plain', 'text'],
   ['application/openmetrics-text', 'openmetrics'],
 ]);
 
-function mediaTypeOf(contentType: string): string {
-  return contentType
-    .replace(/;[^]*$/, '')
-    .trim()
-    .toLowerCase();
+/** The format of an answer. Source: Prometheus `textparse.New`. */
+function formatOf(contentType: string): PageFormat | 'protobuf' | undefined {
+  const format = FORMATS.get(contentType.split(';')[0]!.trim().toLowerCase());
+  // Version 2.0 writes a histogram as one sample, which the reader of 1.0 does not know.
+  return format === 'openmetrics' && /;\s*version="?2\./i.test(contentType) ? undefined : format;
 }
 
 /** The `Accept` header: the formats by preference, then anything. Source: Prometheus `scrape.acceptHeader`. */
 function acceptHeader({ protocols, escaping }: Pick<ScrapeConfig, 'protocols' | 'escaping'>): string {
-  // Prometheus starts there, because it also knows protobuf and OpenMetrics 2.0.
+  // Prometheus starts there, because it also knows OpenMetrics 2.0.
   const highest = 7;
   const types = protocols.map((protocol, at) => {
     const parameter = protocol.endsWith('1.0.0') ? `;escaping=${escaping}` : '';
@@ -163,7 +157,7 @@ export function selfPages(callMain: CallMain): PageSource {
         const text = String(await callMain('metricsAt', new URL(url).host));
         return { ok: true, bytes: Buffer.from(text), format: 'text' };
       } catch (error) {
-        return { ok: false, error: scrapeError(reasonOf(error)) };
+        return failed(reasonOf(error));
       }
     },
     close: async () => {},
