@@ -53,7 +53,7 @@ export function linkPage(state: LinkState, { externalUrl, nonce, nowMs, graph }:
   ];
   const html = [
     '<!DOCTYPE html><html lang="en"><head><meta charset="utf-8">',
-    '<meta name="viewport" content="width=device-width, initial-scale=1"><meta name="color-scheme" content="light dark">',
+    '<meta name="viewport" content="width=device-width, initial-scale=1, minimum-scale=1"><meta name="color-scheme" content="light dark">',
     `<meta name="robots" content="noindex"><title>${escapeHtml(title)}</title><style nonce="${nonce}">${STYLE}</style></head><body><main>`,
     `<h1>${escapeHtml(title)}</h1>`,
     text === '' ? '' : `<p>${escapeHtml(text)}</p>`,
