@@ -131,7 +131,7 @@ describe('pages with a failed notification', () => {
       await page.getByText('Nobody was notified').waitFor();
       await page.getByText('Rejected').first().waitFor();
       await waitFor('the content of the page', () =>
-        page.evaluate(`document.querySelector('main').textContent.length > 150`),
+        page.evaluate(`/^(?!.*Loading).{60}/s.test(document.querySelector('main').textContent)`),
       );
       expect(await accessibilityViolations(page), name).toEqual([]);
       expect(await horizontalOverflow(page), name).toBeLessThanOrEqual(0);
