@@ -14,6 +14,8 @@ export interface Tree {
   readonly name: string;
   readonly source: Source;
   readonly root: ListNode;
+  /** Nesting depth of its statements, which limits the use of the stack. */
+  readonly height: number;
 }
 
 export interface ListNode {

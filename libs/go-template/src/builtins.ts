@@ -39,7 +39,7 @@ const anyNumber = signature([REFLECT, REFLECT], REFLECT, variadic);
 const compared = signature([REFLECT, REFLECT], BOOL);
 const printed = signature([ANY], STRING, { isVariadic: true });
 
-/** By name. `and`, `or`, `call`, `len` and `slice` are implemented by `PipelineCompiler` and have only types here. */
+/** By name. `and`, `or`, `call`, `len` and `slice` are implemented in `evaluate-pipeline.ts` and have only types here. */
 export const BUILTINS: ReadonlyMap<string, GoFunc> = new Map([
   ['and', goFunc(anyNumber, unreachable)],
   ['or', goFunc(anyNumber, unreachable)],

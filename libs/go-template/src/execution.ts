@@ -3,7 +3,7 @@ import { wellFormed } from '@tocsin/go/text/strings';
 import { type AnyNode, nodeText, type Tree } from './ast';
 import { type Budget, LimitExceeded } from './budget';
 import { placeOf, type TemplateError } from './template-error';
-import type { Slot } from './value';
+import type { GoFunc, Slot } from './value';
 
 /** Thrown to end an execution with an error, and caught where it started. */
 export class ExecutionFailure extends Error {
@@ -12,15 +12,14 @@ export class ExecutionFailure extends Error {
   }
 }
 
-/** How a statement ended. `break` and `continue` are handled by the surrounding range. */
-export type Signal = 'next' | 'break' | 'continue';
+/** What a missing key of a map returns: no value, or the zero value of its elements. */
+export type MissingKey = 'default' | 'zero';
 
-/** A compiled template. */
-export interface Program {
-  readonly tree: Tree;
-  /** Nesting depth of its statements, which limits the use of the stack. */
-  readonly height: number;
-  run(execution: Execution, dot: Slot): Signal;
+export interface ExecutionOptions {
+  /** Without the built-in ones. */
+  readonly functions: ReadonlyMap<string, GoFunc>;
+  readonly missingKey: MissingKey;
+  readonly lookup: (name: string) => Tree | undefined;
 }
 
 /** The state of an execution. */
@@ -36,38 +35,33 @@ export class Execution {
   private base = 0;
   private depth = 0;
   private height = 0;
-  private program: Program;
 
   constructor(
     readonly budget: Budget,
-    readonly lookup: (name: string) => Program | undefined,
-    program: Program,
-  ) {
-    this.program = program;
-  }
+    readonly options: ExecutionOptions,
+    /** The template that is running. */
+    private tree: Tree,
+  ) {}
 
   /** Must be called before calling a template. */
-  checkDepth(program: Program): void {
+  checkDepth(tree: Tree): void {
     const { maxDepth } = this.budget.limits;
     if (this.depth > maxDepth) this.fail(`exceeded maximum template depth (${maxDepth})`);
-    if (this.height + program.height > MAX_HEIGHT) this.fail(`exceeded maximum nesting depth (${MAX_HEIGHT})`);
+    if (this.height + tree.height > MAX_HEIGHT) this.fail(`exceeded maximum nesting depth (${MAX_HEIGHT})`);
   }
 
-  /** Calls a template. */
-  call(program: Program, dot: Slot): void {
-    const caller = this.program;
-    const base = this.base;
-    this.base = this.mark();
+  /** Runs a template, with variables of its own. */
+  within(tree: Tree, dot: Slot, run: () => void): void {
+    const { tree: caller, base } = this;
+    [this.tree, this.base] = [tree, this.top];
     this.depth++;
-    this.height += program.height;
-    this.program = program;
+    this.height += tree.height;
     this.push('$', dot);
-    program.run(this, dot);
+    run();
     this.pop(this.base);
-    this.program = caller;
-    this.height -= program.height;
+    this.height -= tree.height;
     this.depth--;
-    this.base = base;
+    [this.tree, this.base] = [caller, base];
   }
 
   write(text: string): void {
@@ -119,7 +113,7 @@ export class Execution {
 
   /** Creates an error at the current node. */
   errorAt(reason: string): TemplateError {
-    const { name, source } = this.program.tree;
+    const { name, source } = this.tree;
     const { line, column } = placeOf(source, this.node?.pos ?? 0);
     const context = this.node === null ? '' : nodeText(this.node);
     const place = `${source.name}:${line}:${column}`;

@@ -90,7 +90,7 @@ class TreeParser {
   }
 
   private add(name: string, root: ListNode): void {
-    const tree: Tree = { name, source: this.source, root };
+    const tree: Tree = { name, source: this.source, root, height: heightOf(root) };
     const known = this.trees.get(name);
     if (known === undefined || isEmptyTree(known)) this.trees.set(name, tree);
     else if (!isEmptyTree(tree)) this.inside.fail(`template: multiple definition of template ${quote(name)}`);
@@ -225,4 +225,12 @@ class TreeParser {
 
 function isClosing(node: Node | Closing): node is Closing {
   return node.kind === 'end' || node.kind === 'else';
+}
+
+function heightOf({ nodes }: ListNode): number {
+  let height = 0;
+  for (const node of nodes) {
+    if ('list' in node) height = Math.max(height, heightOf(node.list), node.elseList ? heightOf(node.elseList) : 0);
+  }
+  return height + 1;
 }

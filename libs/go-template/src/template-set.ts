@@ -2,11 +2,9 @@ import { wellFormed } from '@tocsin/go/text/strings';
 import type { Tree } from './ast';
 import { Budget, type Limits } from './budget';
 import { BUILTINS } from './builtins';
-import type { MissingKey } from './call';
-import { PipelineCompiler } from './compile-pipeline';
-import { compileTree } from './compile-tree';
 import type { Escaped, Escaper, Lookup } from './escaper';
-import { Execution, type Program } from './execution';
+import { Execution, type MissingKey } from './execution';
+import { runTree } from './run-tree';
 import { isEmptyTree, parse } from './parser';
 import type { TemplateError } from './template-error';
 import type { GoFunc, Value } from './value';
@@ -33,16 +31,15 @@ export type Compiled =
 /** Templates that call each other by name. */
 export class TemplateSet {
   private readonly functions: ReadonlyMap<string, GoFunc>;
-  private readonly pipelines: PipelineCompiler;
+  private readonly missingKey: MissingKey;
   private readonly limits: Limits;
   private readonly escaper: Escaper | null;
-  private readonly programs = new WeakMap<Tree, Program>();
   /** Immutable, because compiled templates refer to it. */
   private trees: ReadonlyMap<string, Tree> = new Map();
 
   constructor({ functions = {}, missingKey = 'default', limits, escaper }: TemplateSetOptions = {}) {
     this.functions = new Map([...(escaper?.functions ?? []), ...Object.entries(functions)]);
-    this.pipelines = new PipelineCompiler(this.functions, missingKey);
+    this.missingKey = missingKey;
     this.limits = { ...DEFAULT_LIMITS, ...limits };
     this.escaper = escaper ?? null;
   }
@@ -80,15 +77,10 @@ export class TemplateSet {
     return this.escaper?.escape(entry, lookup) ?? null;
   }
 
-  execute(entry: Tree, trees: Lookup, data: Value, budget = new Budget(this.limits)): Executed {
-    const program = this.program(entry);
-    const lookup = (name: string): Program | undefined => {
-      const tree = trees(name);
-      return tree && this.program(tree);
-    };
-    const execution = new Execution(budget, lookup, program);
+  execute(entry: Tree, lookup: Lookup, data: Value, budget = new Budget(this.limits)): Executed {
+    const execution = new Execution(budget, { functions: this.functions, missingKey: this.missingKey, lookup }, entry);
     try {
-      execution.call(program, data);
+      runTree(execution, entry, data);
       return { ok: true, text: wellFormed(execution.output) };
     } catch (thrown) {
       return { ok: false, error: execution.errorOf(thrown) };
@@ -97,14 +89,6 @@ export class TemplateSet {
 
   private parse(name: string, text: string): ReturnType<typeof parse> {
     return parse(name, text, (wanted) => this.functions.has(wanted) || BUILTINS.has(wanted));
-  }
-
-  private program(tree: Tree): Program {
-    const known = this.programs.get(tree);
-    if (known !== undefined) return known;
-    const program = compileTree(tree, this.pipelines);
-    this.programs.set(tree, program);
-    return program;
   }
 }
 

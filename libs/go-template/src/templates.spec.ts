@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import type { MissingKey } from './call';
+import type { MissingKey } from './execution';
 import { TemplateSet } from './template-set';
 import { caseFunctions, caseValue } from './testing/case-values';
 
