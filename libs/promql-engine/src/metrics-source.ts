@@ -1,4 +1,4 @@
-import type { CallResult } from '@tocsin/common/worker/service-thread.client';
+import type { CallResult } from '@tocsin/common/worker/channel.client';
 import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { QueryResult } from './query-result';

@@ -1,5 +1,5 @@
 import { machineClock } from '@tocsin/common/time/clock';
-import type { CallMain } from '@tocsin/common/worker/messages.client';
+import type { CallMain } from '@tocsin/common/worker/channel.client';
 import { serveTasks } from '@tocsin/common/worker/serve.processor';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { formatRfc3339Nano } from '@tocsin/go/time/rfc3339';

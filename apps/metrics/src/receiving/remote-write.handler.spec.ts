@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { documentedAs } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { compress, literalBlock } from '@tocsin/common/snappy/snappy';
+import { compress } from '@tocsin/common/snappy/snappy';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { labelSetText } from '@tocsin/labels/label-set';
@@ -355,7 +355,7 @@ describe('remote write receiver › answers', () => {
     });
     await fc.assert(
       fc.asyncProperty(fc.oneof(fc.uint8Array(), damaged), fc.constantFrom('', V2), async (body, type) => {
-        expect([204, 400]).toContain((await send(literalBlock(body), { 'content-type': type })).status);
+        expect([204, 400]).toContain((await send(compress(body), { 'content-type': type })).status);
       }),
       { numRuns: 5_000 },
     );

@@ -1,4 +1,4 @@
-import { WireError } from '@tocsin/common/protobuf/wire-message';
+import { WireError } from '@tocsin/common/protobuf/wire-cursor';
 import { uncompress, uncompressedLength } from '@tocsin/common/snappy/snappy';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { ApiHandler } from '@tocsin/http/server/api-handler';

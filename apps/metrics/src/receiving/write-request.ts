@@ -1,5 +1,4 @@
-import { bytesTag, WireCursor } from '@tocsin/common/protobuf/wire-cursor';
-import { WireError } from '@tocsin/common/protobuf/wire-message';
+import { bytesTag, WireCursor, WireError } from '@tocsin/common/protobuf/wire-cursor';
 import { quote } from '@tocsin/go/text/quote';
 import { isValidUtf8, type Labels, labelsOf } from '@tocsin/labels/label-set';
 import { STALE_HIGH, STALE_LOW } from '@tocsin/promql-engine/sample-columns';

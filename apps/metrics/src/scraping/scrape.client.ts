@@ -2,7 +2,7 @@ import { STATUS_CODES } from 'node:http';
 import { promisify } from 'node:util';
 import { gunzip, gunzipSync } from 'node:zlib';
 import { reasonOf } from '@tocsin/common/log/log';
-import type { CallMain } from '@tocsin/common/worker/messages.client';
+import type { CallMain } from '@tocsin/common/worker/channel.client';
 import { quote } from '@tocsin/go/text/quote';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { headerOf, type HttpResponse, statusText } from '@tocsin/http/client/http-result';

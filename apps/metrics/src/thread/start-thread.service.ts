@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { Log } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { type Clock, machineClock } from '@tocsin/common/time/clock';
-import type { CallMain } from '@tocsin/common/worker/messages.client';
+import type { CallMain } from '@tocsin/common/worker/channel.client';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import type { ApiHandler, ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import { DEFAULT_PROMETHEUS_CONFIG, type PrometheusConfig } from '@tocsin/prometheus-config/prometheus-config';

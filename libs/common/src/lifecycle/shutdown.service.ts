@@ -1,5 +1,5 @@
 import type { Log } from '../log/log';
-import type { Clock } from '../time/clock';
+import { type Clock, resultWithin } from '../time/clock';
 
 /** In this order. */
 export const SHUTDOWN_PHASES = ['intake', 'workers', 'queues', 'stores'] as const;
@@ -44,14 +44,8 @@ export class ShutdownService {
   }
 
   private async runStep({ name, run }: Step, untilMs: number): Promise<'done' | 'failed' | 'overdue'> {
-    let stopTimer = (): void => {};
-    const overdue = new Promise<'overdue'>((resolve) => {
-      const timer = this.clock.setTimer(untilMs - this.clock.nowMs(), () => resolve('overdue'));
-      stopTimer = () => timer.cancel();
-    });
     const running = this.tryStep(name, () => run(untilMs));
-    const result = await Promise.race([running, overdue]);
-    stopTimer();
+    const result = (await resultWithin(this.clock, untilMs - this.clock.nowMs(), running)) ?? 'overdue';
     if (result === 'overdue') this.log.error('Shutdown step timed out', { step: name });
     return result;
   }

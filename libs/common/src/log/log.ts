@@ -11,13 +11,27 @@ export interface Log {
   child(fields: LogFields): Log;
 }
 
-export const nullLog: Log = {
-  debug: () => undefined,
-  info: () => undefined,
-  warn: () => undefined,
-  error: () => undefined,
-  child: () => nullLog,
-};
+export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
+
+/** A log that passes its lines to a function. */
+export function logTo(
+  write: (level: LogLevel, message: string, fields: LogFields) => void,
+  common: LogFields = {},
+): Log {
+  const at = (level: LogLevel) => (message: string, fields?: LogFields) =>
+    write(level, message, { ...common, ...fields });
+  const child = (fields: LogFields): Log => logTo(write, { ...common, ...fields });
+  return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error'), child };
+}
+
+export const nullLog = logTo(() => undefined);
+
+/** Replaces errors by their messages. */
+export function withReasons(fields: LogFields): LogFields {
+  return Object.fromEntries(
+    Object.entries(fields).map(([key, value]) => [key, value instanceof Error ? reasonOf(value) : value]),
+  );
+}
 
 /** The Redis client's error if there is no connection. Its message is about options of the client. */
 const NO_CONNECTION = 'MaxRetriesPerRequestError';

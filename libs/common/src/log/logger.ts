@@ -1,15 +1,10 @@
 import { pino } from 'pino';
 import { inspect } from 'node:util';
-import { type Log, type LogFields, reasonOf } from './log';
-
-export const LOG_LEVELS = ['debug', 'info', 'warn', 'error'] as const;
-export type LogLevel = (typeof LOG_LEVELS)[number];
-export const LOG_FORMATS = ['logfmt', 'json'] as const;
-export type LogFormat = (typeof LOG_FORMATS)[number];
+import { type Log, type LogLevel, logTo, withReasons } from './log';
 
 export interface LoggerOptions {
   readonly level: LogLevel;
-  readonly format: LogFormat;
+  readonly format: 'logfmt' | 'json';
   /** Translates a position in the compiled program. Default: `FILE:LINE`. */
   readonly sourceOf?: (file: string, line: string) => string | undefined;
   /** Default: standard error. */
@@ -32,52 +27,22 @@ export function createLogger({
     },
     { write: format === 'json' ? write : (line) => write(logfmtLine(line)) },
   );
-  return wrap(logger, sourceOf);
-}
-
-interface PinoLike {
-  debug(fields: object, message: string): void;
-  info(fields: object, message: string): void;
-  warn(fields: object, message: string): void;
-  error(fields: object, message: string): void;
-  isLevelEnabled(level: string): boolean;
-  child(fields: object): PinoLike;
-}
-
-function wrap(logger: PinoLike, sourceOf: SourceOf): Log {
-  const at = (level: LogLevel) => {
-    const write = (message: string, fields: LogFields = {}): void => {
-      if (logger.isLevelEnabled(level)) logger[level]({ source: callerOf(write, sourceOf), ...plain(fields) }, message);
-    };
-    return write;
-  };
-  return {
-    debug: at('debug'),
-    info: at('info'),
-    warn: at('warn'),
-    error: at('error'),
-    child: (fields) => wrap(logger.child(plain(fields)), sourceOf),
-  };
+  return logTo((at, message, fields) => {
+    if (logger.isLevelEnabled(at)) logger[at]({ source: callerOf(sourceOf), ...withReasons(fields) }, message);
+  });
 }
 
 type SourceOf = NonNullable<LoggerOptions['sourceOf']>;
 
-/** Position of the call of `called`. */
-function callerOf(called: (...args: never[]) => void, sourceOf: SourceOf): string {
+/** Position of the call of the log: the third one above this function, after its caller and `logTo`. */
+function callerOf(sourceOf: SourceOf): string {
   const traced = { stack: '' };
   const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = 1;
-  Error.captureStackTrace(traced, called);
+  Error.stackTraceLimit = 3;
+  Error.captureStackTrace(traced, callerOf);
   Error.stackTraceLimit = stackTraceLimit;
   const [, file = 'unknown', line = '0'] = /(?<![^/\\\s(])([^/\\\s(]+):(\d+):\d+\)?$/.exec(traced.stack) ?? [];
   return sourceOf(file, line) ?? `${file}:${line}`;
-}
-
-/** Replaces errors by their messages. */
-function plain(fields: LogFields): Record<string, unknown> {
-  return Object.fromEntries(
-    Object.entries(fields).map(([key, value]) => [key, value instanceof Error ? reasonOf(value) : value]),
-  );
 }
 
 function logfmtLine(json: string): string {

@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { bytesTag, WireCursor } from './wire-cursor';
-import { WireError } from './wire-message';
+import { bytesTag, WireCursor, WireError } from './wire-cursor';
 
 function varint(value: bigint): Buffer {
   const bytes: number[] = [];

@@ -1,5 +1,3 @@
-import { WireError } from './wire-message';
-
 /** How a value is written. A tag is `field * 8 + wire type`. */
 export const WIRE_TYPE = { varint: 0, fixed64: 1, bytes: 2, fixed32: 5 } as const;
 
@@ -35,10 +33,16 @@ export class WireCursor {
   int64(): number {
     const start = this.at;
     const value = this.varint();
-    if (this.at - start < 10) return value;
+    return this.at - start < 10 ? value : Number(BigInt.asIntN(64, this.uint64(start)));
+  }
+
+  /** An exact unsigned number. `start`: where it begins. */
+  uint64(start = this.at): bigint {
+    this.at = start;
+    this.varint();
     let bits = 0n;
     for (let at = this.at - 1; at >= start; at--) bits = (bits << 7n) | BigInt(this.bytes[at]! & 127);
-    return Number(BigInt.asIntN(64, bits));
+    return BigInt.asUintN(64, bits);
   }
 
   /** Reads a length. Returns the end of what has this length, and checks that it is within `limit`. */
@@ -86,3 +90,5 @@ export class WireCursor {
     if (this.at > limit) throw new WireError('the message ends too early');
   }
 }
+
+export class WireError extends Error {}

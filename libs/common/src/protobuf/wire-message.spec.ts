@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { timestamp, varint, type WireField, wireFile, wireMessage } from './testing/wire-bytes';
-import { splitMessages, WireError, WireMessage } from './wire-message';
+import { WireError } from './wire-cursor';
+import { splitMessages, WireMessage } from './wire-message';
 
 const parse = (...fields: WireField[]): WireMessage => WireMessage.parse(wireMessage(fields));
 

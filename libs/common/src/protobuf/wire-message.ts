@@ -1,3 +1,5 @@
+import { WIRE_TYPE, WireCursor, WireError } from './wire-cursor';
+
 /** Reads the fields of a protobuf message without its definition. */
 export class WireMessage {
   private constructor(private readonly fields: ReadonlyMap<number, readonly WireValue[]>) {}
@@ -5,12 +7,12 @@ export class WireMessage {
   /** Throws a `WireError` if the bytes are not a message. */
   static parse(bytes: Uint8Array): WireMessage {
     const fields = new Map<number, WireValue[]>();
-    const reader = new WireReader(bytes);
-    while (!reader.isAtEnd) {
-      const tag = Number(reader.varint());
+    const reader = new WireCursor(bytes);
+    while (reader.at < bytes.length) {
+      const tag = reader.varint();
       const field = Math.floor(tag / 8);
       const values = fields.get(field);
-      const value = reader.value(tag % 8);
+      const value = valueAt(reader, tag);
       if (values === undefined) fields.set(field, [value]);
       else values.push(value);
     }
@@ -72,14 +74,12 @@ export class WireMessage {
   }
 }
 
-export class WireError extends Error {}
-
 /** Reads a file of messages, each preceded by its length. `isCut`: whether the file ends within a message. */
 export function splitMessages(file: Uint8Array): { messages: Uint8Array[]; isCut: boolean } {
   const messages: Uint8Array[] = [];
-  const reader = new WireReader(file);
+  const reader = new WireCursor(file);
   try {
-    while (!reader.isAtEnd) messages.push(reader.block());
+    while (reader.at < file.length) messages.push(blockAt(reader));
   } catch (error) {
     if (error instanceof WireError) return { messages, isCut: true };
     throw error;
@@ -99,52 +99,20 @@ function bytesOf(value: WireValue, field: number): Uint8Array {
 
 function unpack(bytes: Uint8Array): bigint[] {
   const values: bigint[] = [];
-  const reader = new WireReader(bytes);
-  while (!reader.isAtEnd) values.push(reader.varint());
+  const reader = new WireCursor(bytes);
+  while (reader.at < bytes.length) values.push(reader.uint64());
   return values;
 }
 
-class WireReader {
-  private at = 0;
+function valueAt(reader: WireCursor, tag: number): WireValue {
+  if (tag % 8 === WIRE_TYPE.varint) return reader.uint64();
+  if (tag % 8 === WIRE_TYPE.bytes) return blockAt(reader);
+  const start = reader.at;
+  reader.skip(tag, reader.bytes.length);
+  return reader.bytes.subarray(start, reader.at);
+}
 
-  constructor(private readonly bytes: Uint8Array) {}
-
-  get isAtEnd(): boolean {
-    return this.at === this.bytes.length;
-  }
-
-  varint(): bigint {
-    let value = 0n;
-    for (let shift = 0n; shift < 70n; shift += 7n) {
-      const [byte = 0] = this.take(1);
-      value |= BigInt(byte & 0x7f) << shift;
-      if (byte < 0x80) return BigInt.asUintN(64, value);
-    }
-    throw new WireError('a number is longer than ten bytes');
-  }
-
-  block(): Uint8Array {
-    return this.take(Number(this.varint()));
-  }
-
-  value(wireType: number): WireValue {
-    switch (wireType) {
-      case 0:
-        return this.varint();
-      case 1:
-        return this.take(8);
-      case 2:
-        return this.block();
-      case 5:
-        return this.take(4);
-      default:
-        throw new WireError(`unknown wire type ${wireType}`);
-    }
-  }
-
-  private take(length: number): Uint8Array {
-    if (length > this.bytes.length - this.at) throw new WireError('the message ends too early');
-    this.at += length;
-    return this.bytes.subarray(this.at - length, this.at);
-  }
+function blockAt(reader: WireCursor): Uint8Array {
+  const end = reader.block(reader.bytes.length);
+  return reader.bytes.subarray(reader.at, (reader.at = end));
 }

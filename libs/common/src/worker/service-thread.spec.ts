@@ -78,6 +78,7 @@ describe('ServiceThread', () => {
 
   it('hands over the calls of one turn of the event loop together', async () => {
     await open();
+    await thread.call('double', 0);
     const posted = vi.spyOn(Worker.prototype, 'postMessage');
     const results = await Promise.all([1, 2, 3].map((value) => thread.call('double', value)));
     expect(results).toEqual([done(2), done(4), done(6)]);

@@ -1,6 +1,7 @@
+import { ConcurrencyLimit } from '../time/concurrency-limit';
 import { Worker, type WorkerOptions } from 'node:worker_threads';
-import { reasonOf } from '../log/log';
-import type { Calls, FromService, Tasks, ToService } from './messages.client';
+import { type Log, type LogFields, type LogLevel, nullLog } from '../log/log';
+import { type Calls, Channel, type Tasks } from './channel.client';
 import { workerFile } from './worker-file';
 
 export type TaskResult<Value> =
@@ -19,13 +20,6 @@ export interface WorkerLimits {
   readonly maxMemoryMib?: number;
 }
 
-interface Run {
-  readonly message: ToService;
-  readonly calls: Calls;
-  readonly resolve: (result: TaskResult<unknown>) => void;
-  readonly reject: (error: Error) => void;
-}
-
 /**
  * Runs tasks in another thread, one after another, so that none of them delays the main thread.
  *
@@ -33,12 +27,8 @@ interface Run {
  * next one gets a new thread.
  */
 export class WorkerThread<Served extends Tasks> {
-  private worker: Worker | null = null;
-  /** Whether the worker has loaded its code. That does not count towards the deadline. */
-  private hasStarted = false;
-  private readonly waiting: Run[] = [];
-  private running: Run | null = null;
-  private timer: NodeJS.Timeout | undefined;
+  private thread: Thread | null = null;
+  private readonly oneAtATime = new ConcurrencyLimit(1);
   private isClosed = false;
 
   /** `name`: see `workerFile`. */
@@ -48,113 +38,91 @@ export class WorkerThread<Served extends Tasks> {
   ) {}
 
   /** Rejects if the task throws an error. */
-  run<Name extends keyof Served & string>(
+  async run<Name extends keyof Served & string>(
     task: Name,
     input: Parameters<Served[Name]>[0],
     calls: Calls = {},
   ): Promise<TaskResult<Awaited<ReturnType<Served[Name]>>>> {
-    if (this.isClosed || this.waiting.length >= (this.limits.maxWaiting ?? 16))
-      return Promise.resolve({ kind: 'busy' });
-    const result = new Promise<TaskResult<unknown>>((resolve, reject) => {
-      this.waiting.push({
-        message: { kind: 'call', call: 0, method: task, input, isCancelable: false },
-        calls,
-        resolve,
-        reject,
-      });
-    });
-    this.startNext();
-    return result as Promise<TaskResult<Awaited<ReturnType<Served[Name]>>>>;
+    if (this.oneAtATime.waitingCount >= (this.limits.maxWaiting ?? 16)) return { kind: 'busy' };
+    const result = await this.oneAtATime.run(() => this.runNow(task, input, calls));
+    return result as TaskResult<Awaited<ReturnType<Served[Name]>>>;
   }
 
   /** Stops the running task and refuses the waiting ones. */
   async close(): Promise<void> {
     this.isClosed = true;
-    for (const { resolve } of this.waiting.splice(0)) resolve({ kind: 'busy' });
-    await this.worker?.terminate();
+    await this.thread?.worker.terminate();
   }
 
-  private startNext(): void {
-    if (this.running !== null) return;
-    this.running = this.waiting.shift() ?? null;
-    if (this.running === null) return;
-    try {
-      this.post(this.running.message);
-    } catch (error) {
-      // The input cannot be copied.
-      this.end(error as Error);
+  private async runNow(task: string, input: unknown, calls: Calls): Promise<TaskResult<unknown>> {
+    if (this.isClosed) return { kind: 'busy' };
+    const { deadlineMs, maxMemoryMib = 512 } = this.limits;
+    if (this.thread === null || this.thread.hasEnded)
+      this.thread = new Thread(this.name, { resourceLimits: { maxOldGenerationSizeMb: maxMemoryMib } });
+    const { thread } = this;
+    // Loading the code does not count towards the deadline.
+    if (await thread.started) {
+      let [asked, isOverdue] = [0, false];
+      const timer = setTimeout(() => {
+        isOverdue = asked === 0;
+        if (isOverdue) void thread.worker.terminate();
+      }, deadlineMs);
+      thread.answer = async (name, args) => {
+        asked++;
+        try {
+          return await calls[name]?.(...args);
+        } finally {
+          asked--;
+          timer.refresh();
+        }
+      };
+      const result = await thread.channel.call(task, input).finally(() => clearTimeout(timer));
+      if (result.kind === 'done' && !isOverdue) return result;
+      await thread.ended;
+      if (isOverdue) return { kind: 'stopped', reason: `takes longer than ${deadlineMs / 1000} s` };
     }
-  }
-
-  private post(message: ToService): void {
-    this.worker ??= this.open();
-    this.worker.postMessage([message]);
-    if (this.hasStarted) this.startTimer();
-  }
-
-  private open(): Worker {
-    const { maxMemoryMib = 512 } = this.limits;
-    const worker = startWorker(this.name, { resourceLimits: { maxOldGenerationSizeMb: maxMemoryMib } });
-    worker.unref();
-    worker.on('message', (messages: readonly FromService[]) => messages.forEach((message) => this.receive(message)));
-    worker.on('error', (error) => {
-      const isMemory = 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY';
-      if (isMemory) this.running?.resolve({ kind: 'stopped', reason: `needs more than ${maxMemoryMib} MiB of memory` });
-      else this.running?.reject(error);
-    });
-    worker.on('exit', () => {
-      this.worker = null;
-      this.hasStarted = false;
-      this.end({ kind: 'stopped', reason: 'the server shuts down' });
-    });
-    return worker;
-  }
-
-  private receive(message: FromService): void {
-    switch (message.kind) {
-      case 'started':
-        this.hasStarted = true;
-        return this.running === null ? undefined : this.startTimer();
-      case 'ask':
-        return void this.answer(message.call, message.name, message.args);
-      case 'done':
-        return this.end({ kind: 'done', value: message.value });
-      case 'failed':
-        return this.end(new Error(message.reason));
-    }
-  }
-
-  private async answer(call: number, name: string, args: readonly unknown[]): Promise<void> {
-    const { running, worker } = this;
-    clearTimeout(this.timer);
-    const post = (message: ToService): void => {
-      // The thread may have ended meanwhile.
-      if (worker === this.worker) this.post(message);
+    const error = await thread.ended;
+    if (error !== null && error.code !== 'ERR_WORKER_OUT_OF_MEMORY') throw error;
+    return {
+      kind: 'stopped',
+      reason: error ? `needs more than ${maxMemoryMib} MiB of memory` : 'the server shuts down',
     };
-    try {
-      post({ kind: 'done', call, value: await running?.calls[name]?.(...(args as never[])) });
-    } catch (error) {
-      // The call failed, or its result cannot be copied.
-      post({ kind: 'failed', call, reason: reasonOf(error) });
-    }
   }
+}
 
-  private startTimer(): void {
-    const { deadlineMs } = this.limits;
-    clearTimeout(this.timer);
-    this.timer = setTimeout(() => {
-      this.running?.resolve({ kind: 'stopped', reason: `takes longer than ${deadlineMs / 1000} s` });
-      void this.worker?.terminate();
-    }, deadlineMs);
-  }
+/** A worker that runs `serveMethods`, from its start to its end. */
+export class Thread {
+  readonly worker: Worker;
+  readonly channel: Channel;
+  /** Resolves with true when it serves calls, with false if it ends before. */
+  readonly started: Promise<boolean>;
+  /** Resolves with the error that has ended it, if there was one. */
+  readonly ended: Promise<NodeJS.ErrnoException | null>;
+  hasEnded = false;
+  /** Answers `CallMain`. */
+  answer: (name: string, args: never[]) => unknown = () => undefined;
 
-  /** Does nothing to a task that already has a result. */
-  private end(result: TaskResult<unknown> | Error): void {
-    clearTimeout(this.timer);
-    if (result instanceof Error) this.running?.reject(result);
-    else this.running?.resolve(result);
-    this.running = null;
-    this.startNext();
+  /** `log` gets the lines of the thread. `whyUnavailable`: for calls that have no answer when it ends. */
+  constructor(name: string, options: WorkerOptions, log: Log = nullLog, whyUnavailable = () => '') {
+    const started = Promise.withResolvers<boolean>();
+    this.started = started.promise;
+    this.worker = startWorker(name, options);
+    this.channel = new Channel(this.worker, {
+      started: () => started.resolve(true),
+      ask: (asked: { name: string; args: never[] }) => this.answer(asked.name, asked.args),
+      log: ({ level, message, fields }: { level: LogLevel; message: string; fields: LogFields }) =>
+        log[level](message, { source: name, ...fields }),
+    });
+    this.ended = new Promise((resolve) => {
+      let cause: Error | null = null;
+      this.worker.on('error', (error: Error) => (cause = error));
+      this.worker.on('exit', () => {
+        this.hasEnded = true;
+        started.resolve(false);
+        resolve(cause);
+        this.channel.end(whyUnavailable());
+      });
+    });
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Log } from '../../log/log';
-import type { CallMain } from '../messages.client';
+import type { CallMain } from '../channel.client';
 import { serveMethods } from '../serve.processor';
 
 interface SampleData {

@@ -1,5 +1,5 @@
 import { threadId } from 'node:worker_threads';
-import type { CallMain } from '../messages.client';
+import type { CallMain } from '../channel.client';
 import { serveTasks } from '../serve.processor';
 
 const tasks = {

@@ -4,6 +4,10 @@ export class ConcurrencyLimit {
 
   constructor(private free: number) {}
 
+  get waitingCount(): number {
+    return this.waiting.length;
+  }
+
   run<T>(task: () => Promise<T>): Promise<T> {
     if (this.free > 0) return this.start(task);
     return new Promise((resolve) => this.waiting.push(() => resolve(this.start(task))));

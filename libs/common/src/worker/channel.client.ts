@@ -1,0 +1,119 @@
+import type { MessagePort, Worker } from 'node:worker_threads';
+import { reasonOf } from '../log/log';
+
+/** What a thread answers. Arguments and results are plain data. `signal`: the caller has stopped waiting. */
+export type Methods = Readonly<Record<string, (input: never, signal: AbortSignal) => unknown>>;
+
+/** Asks the main thread for something that the worker does not have. The main thread decides which names exist. Rejects if the call
+ *  does. */
+export type CallMain = (name: string, ...args: readonly unknown[]) => Promise<unknown>;
+
+/** Functions of a worker. Arguments and results are copied between threads, so they are plain data. */
+export type Tasks = Readonly<Record<string, (input: never, call: CallMain) => unknown>>;
+
+/** What a worker can ask the main thread for. */
+export type Calls = Readonly<Record<string, (...args: never[]) => Promise<unknown>>>;
+
+export type CallResult<Value> =
+  | { readonly kind: 'done'; readonly value: Value }
+  /** The thread has ended, or starts again. */
+  | { readonly kind: 'unavailable'; readonly reason: string };
+
+type Message = { readonly call: number } & (
+  | { readonly kind: 'call'; readonly method: string; readonly value: unknown; readonly isCancelable: boolean }
+  | { readonly kind: 'cancel' }
+  | { readonly kind: 'done'; readonly value: unknown }
+  | { readonly kind: 'failed'; readonly reason: string }
+);
+
+/** Creating one for each call would take longer than many calls. */
+const NEVER_CANCELED = new AbortController();
+
+/** One end of the connection between two threads. Each can call the methods of the other, many at the same time. */
+export class Channel {
+  private readonly asked = new Map<number, PromiseWithResolvers<CallResult<unknown>>>();
+  private readonly cancelable = new Map<number, AbortController>();
+  private lastCall = 0;
+  /** The messages of one turn of the event loop go together: waking the thread costs more than most messages. */
+  private waiting: Message[] = [];
+
+  constructor(
+    private readonly port: MessagePort | Worker,
+    public methods: Methods = {},
+  ) {
+    port.on('message', (messages: readonly Message[]) => messages.forEach((message) => this.receive(message)));
+  }
+
+  /** Rejects if the method throws an error. Buffers of the input are handed over: do not use them any more. */
+  call(method: string, input?: unknown, signal?: AbortSignal): Promise<CallResult<unknown>> {
+    const [call, result] = [++this.lastCall, Promise.withResolvers<CallResult<unknown>>()];
+    this.asked.set(call, result);
+    this.post({ kind: 'call', call, method, value: input, isCancelable: signal !== undefined });
+    if (signal === undefined) return result.promise;
+    const cancel = (): void => this.post({ kind: 'cancel', call });
+    if (signal.aborted) cancel();
+    signal.addEventListener('abort', cancel);
+    return result.promise.finally(() => signal.removeEventListener('abort', cancel));
+  }
+
+  /** Call it when the other thread has ended. */
+  end(reason: string): void {
+    for (const { resolve } of this.asked.values()) resolve({ kind: 'unavailable', reason });
+    this.asked.clear();
+  }
+
+  /** Sends at once what is waiting. */
+  flush(): void {
+    const messages = this.waiting;
+    this.waiting = [];
+    if (messages.length > 0) this.send(messages);
+  }
+
+  private post(message: Message): void {
+    if (this.waiting.push(message) === 1) setImmediate(() => this.flush());
+  }
+
+  private send(messages: readonly Message[]): void {
+    try {
+      this.port.postMessage(messages, messages.flatMap(buffersOf));
+    } catch (error) {
+      // One of them cannot be copied. Only its call fails.
+      if (messages.length > 1) return messages.forEach((message) => this.send([message]));
+      const { kind, call } = messages[0]!;
+      this[kind === 'call' ? 'receive' : 'post']({ kind: 'failed', call, reason: reasonOf(error) });
+    }
+  }
+
+  private receive(message: Message): void {
+    if (message.kind === 'call') return void this.answer(message);
+    if (message.kind === 'cancel') return this.cancelable.get(message.call)?.abort();
+    const result = this.asked.get(message.call);
+    this.asked.delete(message.call);
+    if (message.kind === 'done') result?.resolve({ kind: 'done', value: message.value });
+    else result?.reject(new Error(message.reason));
+  }
+
+  private async answer({ call, method, value, isCancelable }: Extract<Message, { kind: 'call' }>): Promise<void> {
+    const canceling = isCancelable ? new AbortController() : NEVER_CANCELED;
+    if (isCancelable) this.cancelable.set(call, canceling);
+    try {
+      const run = this.methods[method];
+      if (run === undefined) throw new Error(`unknown method ${method}`);
+      this.post({ kind: 'done', call, value: await run(value as never, canceling.signal) });
+    } catch (error) {
+      this.post({ kind: 'failed', call, reason: reasonOf(error) });
+    } finally {
+      this.cancelable.delete(call);
+    }
+  }
+}
+
+/** The buffers that are handed over instead of copied: those in the properties of an input or result. Small ones share their memory
+ *  with others, and are copied. */
+function buffersOf(message: Message): ArrayBuffer[] {
+  if (!('value' in message) || typeof message.value !== 'object' || message.value === null) return [];
+  return Object.values(message.value).flatMap((value) => {
+    const isOwner = value instanceof Uint8Array && value.byteLength === value.buffer.byteLength && value.length > 0;
+    return isOwner && value.buffer instanceof ArrayBuffer ? [value.buffer] : [];
+  });
+}
