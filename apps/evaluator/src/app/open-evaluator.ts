@@ -6,7 +6,6 @@ import { hostPort, parseExternalUrl } from '@tocsin/http/server/listen-address';
 import { type Listener, listenOn } from '@tocsin/http/server/listener.client';
 import { remoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import { type AlertsMessage, alertsQueue } from '@tocsin/state/queue/alerts.queue';
-import { InProcessQueue } from '@tocsin/state/queue/in-process-queue';
 import type { QueueProducer } from '@tocsin/state/queue/queue';
 import { type OpenDatasource, openDatasource } from '../datasource/open-datasource.client';
 import { EvaluatorMetrics, prometheusVersion } from '../metrics/evaluator.metrics';
@@ -136,10 +135,12 @@ async function openAlertSenders(options: EvaluatorOptions, parts: SenderParts): 
 /** Sends to the notifier of this installation; null if there is none. */
 async function openProducer(
   options: EvaluatorOptions,
-  { shutdown, stores }: SenderParts,
+  { stores }: SenderParts,
 ): Promise<QueueProducer<AlertsMessage> | null> {
-  const { backend, log } = options;
-  const inProcess = openInProcess(options, shutdown);
+  const { backend, notifier, log } = options;
+  const inProcess = notifier
+    ? { add: (message: AlertsMessage) => notifier.receive(message), close: async () => {} }
+    : null;
   if (backend.kind !== 'redis') return inProcess;
   // Imported only if needed, because loading BullMQ takes as long as half of the start.
   const { openBullmqProducer } = await import('@tocsin/state/queue/bullmq-queue');
@@ -148,16 +149,4 @@ async function openProducer(
     add: (message) => ((stores.mode?.isAlone && inProcess) || queue).add(message),
     close: () => queue.close(),
   };
-}
-
-function openInProcess(
-  { backend, notifier, log }: EvaluatorOptions,
-  shutdown: ShutdownService,
-): QueueProducer<AlertsMessage> | null {
-  if (!notifier) return null;
-  const queue = new InProcessQueue({ definition: alertsQueue, clock: backend.clock, log });
-  queue.consume((message) => notifier.receive(message));
-  // In the same phase as the evaluations, because they wait until this queue ends its retries.
-  shutdown.add('workers', 'alerts in process', () => queue.close());
-  return queue;
 }

@@ -18,7 +18,7 @@ import type { SampleQueues } from '../remote-write/remote-write.service';
 import { SAMPLES_QUEUE } from '../remote-write/sample-queue';
 import { DiskRuleStateStore } from '../state/disk-rule-state.store';
 import { RedisRuleStateStore } from '../state/redis-rule-state.store';
-import { checkRule, decodeSummary } from '../state/rule-state-codec';
+import { decodeRule, decodeSummary } from '../state/rule-state-codec';
 
 /** The evaluator's state, on disk or in Redis. */
 export interface EvaluatorStores extends GroupStores, SampleQueues {
@@ -48,7 +48,7 @@ export function openStores(backend: Backend, self: Instance, outage: OutageOptio
 
 function openDisk({ store, clock }: DiskBackend, self: Instance): EvaluatorStores {
   return {
-    states: new DiskRuleStateStore(store, clock, { summary: decodeSummary, rule: checkRule }),
+    states: new DiskRuleStateStore(store, clock, { summary: decodeSummary, rule: decodeRule }),
     evaluations: new DiskDueQueue({
       queue: EVALUATIONS_QUEUE,
       store,

@@ -6,13 +6,11 @@ import { MAX_AHEAD_MS, type TimeAhead, wasSetAhead } from '@tocsin/common/time/s
 import type { AlertStore, AlertWrite, StoredAlert } from './alert-store';
 import { type Liveness, OUTAGE_AFTER_MS } from './liveness.store';
 import { MAX_BATCH_WRITES } from './plan-writes';
+import { rewriteAlerts } from './reopen-alerts';
 import { correctLifetime, type Extension, type Outage, restoreLifetime } from './restore-lifetime';
 
 /** Lifetime of the lock if its owner stops. */
 const LOCK_TTL_MS = 10_000;
-
-/** For alerts that change while they are restored. */
-const MAX_ATTEMPTS = 5;
 
 /**
  * Prevents alerts from resolving because no notifier was running to receive their refreshes: after an outage each alert
@@ -130,7 +128,7 @@ export class OutageGuardService {
     this.extended = new Map();
     for (let start = 0; start < fingerprints.length; start += MAX_BATCH_WRITES) {
       const batch = fingerprints.slice(start, start + MAX_BATCH_WRITES);
-      await this.writeBatch(batch, (alert, nowMs) => this.extend(alert, outage, nowMs));
+      await rewriteAlerts(this.alertStore, batch, (alert) => this.extend(alert, outage, this.clock.nowMs()));
       if ((await this.lock(batch.at(-1) ?? '')) === null) return false;
     }
     await this.liveness.recovered(this.instance, this.clock.nowMs());
@@ -155,34 +153,15 @@ export class OutageGuardService {
   }
 
   private async correctLifetimes(nowMs: number): Promise<void> {
-    const fingerprints = [...this.alertStore.alerts.values()]
-      .filter((alert) => correctLifetime(alert, this.extended.get(alert.fingerprint), nowMs) !== null)
-      .map(({ fingerprint }) => fingerprint);
+    const plan = (alert: StoredAlert) => correctLifetime(alert, this.extended.get(alert.fingerprint), nowMs);
+    const fingerprints = [...this.alertStore.alerts.values()].filter(plan).map(({ fingerprint }) => fingerprint);
     if (fingerprints.length > 0) {
       this.log.warn('The clock has been set back: alerts with wrong times are corrected', {
         alerts: fingerprints.length,
       });
     }
-    for (let start = 0; start < fingerprints.length; start += MAX_BATCH_WRITES) {
-      const batch = fingerprints.slice(start, start + MAX_BATCH_WRITES);
-      await this.writeBatch(batch, (alert, atMs) => correctLifetime(alert, this.extended.get(alert.fingerprint), atMs));
-    }
+    await rewriteAlerts(this.alertStore, fingerprints, plan);
     this.extended = new Map();
-  }
-
-  private async writeBatch(
-    fingerprints: readonly string[],
-    plan: (alert: StoredAlert, nowMs: number) => AlertWrite | null,
-  ): Promise<void> {
-    let left = fingerprints;
-    for (let attempt = 0; left.length > 0 && attempt < MAX_ATTEMPTS; attempt++) {
-      const nowMs = this.clock.nowMs();
-      const writes = left.flatMap((fingerprint) => {
-        const alert = this.alertStore.alerts.get(fingerprint);
-        return (alert && plan(alert, nowMs)) ?? [];
-      });
-      left = await this.alertStore.commit({ writes, arms: [] });
-    }
   }
 
   private lock(doneTo: string): Promise<{ doneTo: string } | null> {

@@ -1,3 +1,4 @@
+import { isRecord } from '@tocsin/common/json';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
 import { isValidLabelName, type Labels, labelsOf } from '@tocsin/labels/label-set';
 import { z } from 'zod';
@@ -12,13 +13,9 @@ export const timestamp = z.string().transform((text, context): number => {
 
 /** `z.record` would drop a label called `__proto__`. */
 const stringMap = z.preprocess(
-  (value) => (isObject(value) ? new Map(Object.entries(value)) : value),
+  (value) => (isRecord(value) ? new Map(Object.entries(value)) : value),
   z.map(z.string(), z.string(), 'expected an object'),
 );
-
-function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
 
 /** The labels of an alert. Labels without a value are removed; one must remain. */
 export const labelSet = stringMap.transform((labels, context): Labels => {

@@ -2,19 +2,20 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
+import type { StoredText } from '@tocsin/state/stored/stored-text.store';
 import type { NotificationLog } from '../notifications/notification-log';
 import type { RouteTree } from '../routing/route';
 import type { Silence } from '../silences/silence';
 import type { SilenceStore } from '../silences/silence-store';
 import type { Timeline } from '../timeline/timeline-event';
-import type { ImportProgressStore } from './import-progress';
 import { planRecords, unexpiredSilences } from './plan-import';
 import { readNflogSnapshot, readSilenceSnapshot } from './snapshot';
 
 export interface ImportOptions {
   /** Folder that may contain the files of an Alertmanager. Source: `--storage.path`. */
   readonly folder: string;
-  readonly progress: ImportProgressStore;
+  /** `begun` or `done`. An import that was interrupted can be repeated safely. */
+  readonly progress: StoredText;
   /** Whether the installation has no alerts and silences yet. */
   readonly isUnused: () => boolean;
   readonly silences: SilenceStore;
@@ -61,7 +62,7 @@ export class ImportAlertmanagerService {
       if (before === 'done') return;
       const files = await loadSnapshotFiles(folder);
       if (files.silences === null && files.nflog === null && files.faults.length === 0) return;
-      if (before === 'no' && !this.options.isUnused()) {
+      if (before === null && !this.options.isUnused()) {
         log.warn('Alertmanager files not imported: there are alerts or silences already', { folder });
       } else {
         await progress.write('begun');

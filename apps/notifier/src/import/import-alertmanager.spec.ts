@@ -8,6 +8,7 @@ import { labelHash } from '@tocsin/labels/label-hash';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
+import { DiskText } from '@tocsin/state/stored/stored-text.store';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { DiskNotificationLog } from '../notifications/disk-notification-log.store';
 import { NO_RECORD } from '../notifications/notification-record';
@@ -17,7 +18,6 @@ import type { Silence, StoredSilence } from '../silences/silence';
 import type { SilenceStore, SilenceWrite } from '../silences/silence-store';
 import { aRoute } from '../testing/a-config';
 import type { TimelineEvent } from '../timeline/timeline-event';
-import { DiskImportProgress } from './disk-import-progress.store';
 import { ImportAlertmanagerService } from './import-alertmanager.service';
 
 /** A few seconds after the files in testdata were written. */
@@ -63,7 +63,7 @@ describe('ImportAlertmanagerService', () => {
   async function start(isUnused = true): Promise<void> {
     const service = new ImportAlertmanagerService({
       folder,
-      progress: new DiskImportProgress(store),
+      progress: new DiskText(store, 'moved-in', 'state'),
       isUnused: () => isUnused,
       silences,
       records: records(),

@@ -1,4 +1,5 @@
-import { splitMessages, WireError, WireMessage } from '@tocsin/common/protobuf/wire-message';
+import { WireError } from '@tocsin/common/protobuf/wire-cursor';
+import { splitMessages, WireMessage } from '@tocsin/common/protobuf/wire-message';
 import { labelsOf } from '@tocsin/labels/label-set';
 import { createMatcher, type MatchOp } from '@tocsin/labels/matchers/matcher';
 import type { Silence, SilenceMatcher } from '../silences/silence';

@@ -1,16 +1,7 @@
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
-import { text } from '@tocsin/common/shape';
 import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
-import type { DiskTable, TableStore } from '@tocsin/state/disk/disk-table';
-import type { RedisClient } from '@tocsin/state/redis/lua-command.loader';
-import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
-
-/** Stores the key that signs the links in notifications, for all notifiers of an installation. */
-export interface LinkKeyStore {
-  /** Stores a key unless there is one, and returns the one that is stored. Resolves when it is durable. */
-  keepFirst(key: string): Promise<string>;
-}
+import type { StoredText } from '@tocsin/state/stored/stored-text.store';
 
 /** How long a key is used before it is read again, ms. If Redis lost it, a notifier that still knows it stores it again. */
 const READ_INTERVAL_MS = 60_000;
@@ -22,7 +13,7 @@ export class LinkKeyService {
   private readonly failure;
 
   constructor(
-    private readonly store: LinkKeyStore,
+    private readonly store: Pick<StoredText, 'keepFirst'>,
     private readonly clock: Pick<Clock, 'nowMs'>,
     log: Log,
     private readonly newKey: () => string,
@@ -37,7 +28,7 @@ export class LinkKeyService {
   }
 
   /** Continues with the key of another store, so that earlier links stay valid, unless this one already has a key. */
-  async continueFrom(other: LinkKeyStore): Promise<void> {
+  async continueFrom(other: Pick<StoredText, 'keepFirst'>): Promise<void> {
     this.key = await other.keepFirst(this.newKey());
     await this.read();
   }
@@ -51,41 +42,5 @@ export class LinkKeyService {
     } catch (error) {
       this.failure.failed('Failed to read the key for links in notifications', error);
     }
-  }
-}
-
-const KEY = 'key';
-
-/** The key of a single process, on disk. */
-export class DiskLinkKey implements LinkKeyStore {
-  private readonly table: DiskTable<string>;
-
-  constructor(private readonly store: TableStore) {
-    this.table = store.table('link-key', text);
-  }
-
-  async keepFirst(key: string): Promise<string> {
-    const known = this.table.get(KEY);
-    if (known !== undefined) return known;
-    this.table.put(KEY, key);
-    await this.store.committed();
-    return key;
-  }
-}
-
-/** The key of an installation, in Redis. */
-export class RedisLinkKey implements LinkKeyStore {
-  private readonly key: string;
-
-  constructor(
-    private readonly redis: RedisClient,
-    keys: RedisKeys,
-  ) {
-    this.key = keys.linkKey();
-  }
-
-  async keepFirst(key: string): Promise<string> {
-    await this.redis.set(this.key, key, 'NX');
-    return (await this.redis.get(this.key)) ?? key;
   }
 }

@@ -3,19 +3,18 @@ import {
   decodeRow,
   encodeRow,
   NO_LIMIT,
-  type RowChange,
   type RowKind,
+  RowReplica,
   type RowStore,
   type RowWrite,
   type RowWriteResult,
+  stateAfter,
   type Versioned,
 } from './row-store';
 
 /** A table of rows of a single process: in memory, written through to disk. */
-export class DiskRowStore<Row> implements RowStore<Row> {
-  private readonly byId = new Map<string, Versioned<Row>>();
+export class DiskRowStore<Row> extends RowReplica<Row> implements RowStore<Row> {
   private readonly table: TextTable;
-  private readonly listeners: ((changes: readonly RowChange<Row>[]) => void)[] = [];
   private lastVersion = 0;
 
   /** Loads the stored rows. `known`: further ones, which are not written to disk until they change. */
@@ -24,73 +23,34 @@ export class DiskRowStore<Row> implements RowStore<Row> {
     private readonly store: Pick<TableStore, 'textTable' | 'committed'>,
     known: Iterable<Versioned<Row>> = [],
   ) {
+    // There is no stream: each write is the newest one.
+    super(() => this.lastVersion);
     this.table = store.textTable(kind.table);
-    for (const { key, value } of this.table.entries()) {
-      const row = readRow(this.table, key, value, (text) => decodeRow(kind, key, text));
-      if (row !== undefined) this.load(row);
-    }
-    for (const row of known) this.load(row);
-  }
-
-  get(id: string): Versioned<Row> | undefined {
-    return this.byId.get(id);
-  }
-
-  values(): IterableIterator<Versioned<Row>> {
-    return this.byId.values();
-  }
-
-  get size(): number {
-    return this.byId.size;
+    const stored = [...this.table.entries()].flatMap(
+      ({ key, value }) => readRow(this.table, key, value, (text) => decodeRow(kind, key, text)) ?? [],
+    );
+    const states = [...stored, ...known].map((row) => ({ id: kind.idOf(row), row }));
+    for (const { row } of states) this.lastVersion = Math.max(this.lastVersion, row.version);
+    this.apply(this.lastVersion, states);
   }
 
   async write(writes: readonly RowWrite<Row>[], maxCount = NO_LIMIT): Promise<RowWriteResult> {
+    const states = writes.map((write) => stateAfter(this.kind, write, this.lastVersion + 1));
     let added = 0;
-    for (const write of writes) {
-      const known = this.byId.get(this.idOf(write));
-      const { expectedVersion } = write;
+    for (const [at, { kind, expectedVersion }] of writes.entries()) {
+      const known = this.get(states[at]!.id);
       if (expectedVersion !== undefined && (known?.version ?? 0) !== expectedVersion) return 'conflict';
-      if (write.kind === 'store' && known === undefined) added++;
+      if (kind === 'store' && known === undefined) added++;
     }
-    if (added > 0 && this.byId.size + added > maxCount) return 'limit';
-    this.lastVersion++;
-    this.notifyListeners(writes.flatMap((write) => this.apply(write) ?? []));
+    if (added > 0 && this.size + added > maxCount) return 'limit';
+    for (const { id, row } of states) {
+      if (row === null) this.table.remove(id);
+      else this.table.put(id, encodeRow(this.kind, row));
+    }
+    this.apply(++this.lastVersion, states);
     // A client must get an error if its row is not on disk. The removal of old rows can continue.
     const isRemoval = writes.every(({ kind }) => kind === 'delete');
     await (isRemoval ? committedIfPossible(this.store) : this.store.committed());
     return 'written';
-  }
-
-  onChange(listener: (changes: readonly RowChange<Row>[]) => void): void {
-    this.listeners.push(listener);
-  }
-
-  private load(row: Versioned<Row>): void {
-    this.byId.set(this.kind.idOf(row), row);
-    this.lastVersion = Math.max(this.lastVersion, row.version);
-  }
-
-  private apply(write: RowWrite<Row>): RowChange<Row> | null {
-    const id = this.idOf(write);
-    const before = this.byId.get(id) ?? null;
-    if (write.kind === 'store') {
-      const after = { ...write.row, version: this.lastVersion };
-      this.byId.set(id, after);
-      this.table.put(id, encodeRow(this.kind, after));
-      return { id, before, after };
-    }
-    if (before === null) return null;
-    this.byId.delete(id);
-    this.table.remove(id);
-    return { id, before, after: null };
-  }
-
-  private idOf(write: RowWrite<Row>): string {
-    return write.kind === 'delete' ? write.id : this.kind.idOf(write.row);
-  }
-
-  private notifyListeners(changes: readonly RowChange<Row>[]): void {
-    if (changes.length === 0) return;
-    for (const listener of this.listeners) listener(changes);
   }
 }

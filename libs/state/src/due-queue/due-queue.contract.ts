@@ -1,3 +1,4 @@
+import { copyMembers } from './due-queue';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Arm, Claim, DueQueue } from './due-queue';
@@ -462,14 +463,14 @@ export function dueQueueContract(name: string, harness: () => Promise<DueQueueHa
       });
     });
 
-    describe('copyPartition', () => {
+    describe('copyMembers', () => {
       it('uses the later due time if both partitions have a member, and does not change leased ones', async () => {
         for (const id of ['older', 'newer', 'leased']) await arm(id, 10);
         await arm('older', 2, 'keep', 'b');
         await arm('newer', 20, 'keep', 'b');
         await arm('leased', 0, 'keep', 'b');
         await claimAll(queue, 'b');
-        await queue.copyPartition('a', 'b', ['older', 'newer', 'leased']);
+        await copyMembers(queue, 'a', 'b', ['older', 'newer', 'leased']);
         expect(await queue.dueTimes('b', ['older', 'newer', 'leased'])).toEqual([at(10), at(20), START + LEASE]);
         await clock.advance(2_000);
         expect(await claimAll(queue, 'b')).toEqual([]);
@@ -481,7 +482,7 @@ export function dueQueueContract(name: string, harness: () => Promise<DueQueueHa
         await arm('other', 7);
         await arm('leased', 0);
         await claimOne();
-        await queue.copyPartition('a', 'b', ['waiting', 'held', 'leased', 'unknown']);
+        await copyMembers(queue, 'a', 'b', ['waiting', 'held', 'leased', 'unknown']);
         expect(await queue.dueTimes('b', ['waiting', 'held', 'leased', 'unknown', 'other'])).toEqual([
           at(5),
           at(6),
@@ -501,14 +502,14 @@ export function dueQueueContract(name: string, harness: () => Promise<DueQueueHa
       await arm('x', 0, 'keep', 'b');
       const [claim] = await claimAll(queue, 'b');
       if (!claim) throw new Error('expected a claim');
-      await queue.copyPartition('a', 'b', ['x']);
+      await copyMembers(queue, 'a', 'b', ['x']);
       expect(await queue.complete([{ claim, unchanged: null, changed: START }])).toEqual(['done']);
     });
 
     it('accepts empty lists', async () => {
       await queue.arm([]);
       await queue.removeUnchanged([]);
-      await queue.copyPartition('a', 'b', []);
+      await copyMembers(queue, 'a', 'b', []);
       expect(await queue.extend([], LEASE)).toEqual([]);
       expect(await queue.complete([])).toEqual([]);
       expect(await queue.claimMembers('a', [], LEASE)).toEqual([]);

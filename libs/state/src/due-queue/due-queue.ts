@@ -30,10 +30,6 @@ export interface DueQueue {
   /** Removes a partition that is no longer used, with all its members. */
   removePartition(partition: string): Promise<void>;
 
-  /** Copies members with their due times from a partition that is no longer used. If the target has the member, too, the later due
-   *  time wins; if it is leased there, it does not change. */
-  copyPartition(from: string, to: string, ids: readonly string[]): Promise<void>;
-
   /** When the members can be claimed: their due time or the end of their lease; null for an unknown member. */
   dueTimes(partition: string, ids: readonly string[]): Promise<readonly (number | null)[]>;
 
@@ -52,8 +48,9 @@ export interface Arm {
   id: string;
   dueMs: number;
   /** What happens to the due time of an existing member. `keep`: nothing. `earlier`: it changes to an earlier one; for a leased
-   *  member, `complete` does that. `set`: it changes, unless the member is leased. */
-  mode: 'keep' | 'earlier' | 'set';
+   *  member, `complete` does that. `set`: it changes, unless the member is leased. `later`: the same,
+   *  but only to a later one; this adds no work. */
+  mode: 'keep' | 'earlier' | 'set' | 'later';
 }
 
 /** Later times are wrong, epoch ms. */
@@ -118,3 +115,17 @@ export const SUSPECT_CLAIMS = 3;
 /** After this many, it is retried only at this interval. */
 export const POISON_CLAIMS = 5;
 export const POISON_INTERVAL_MS = 60_000;
+
+/** Copies members with their due times from a partition that is no longer used. If the target has the member, too, the later due
+ *  time wins; if it is leased there, it does not change. */
+export async function copyMembers(
+  queue: DueQueue,
+  from: string,
+  partition: string,
+  ids: readonly string[],
+): Promise<void> {
+  const dueTimes = await queue.dueTimes(from, ids);
+  await queue.arm(
+    dueTimes.flatMap((dueMs, at) => (dueMs === null ? [] : { partition, id: ids[at]!, dueMs, mode: 'later' })),
+  );
+}

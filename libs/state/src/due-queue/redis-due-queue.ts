@@ -10,7 +10,6 @@ import claimDueText from './commands/claimDue-N.lua';
 import claimMembersText from './commands/claimMembers-3.lua';
 import complete from './commands/complete.lua';
 import completeClaimsText from './commands/completeClaims-N.lua';
-import copyDueText from './commands/copyDue-N.lua';
 import extendClaimsText from './commands/extendClaims-N.lua';
 import members from './commands/members.lua';
 import numbers from './commands/numbers.lua';
@@ -42,9 +41,8 @@ const extendClaims = luaCommand('extendClaims-N', extendClaimsText, snippets);
 const completeClaims = luaCommand('completeClaims-N', completeClaimsText, snippets);
 const bringForward = luaCommand('bringForward-N', bringForwardText, snippets);
 const removeUnchanged = luaCommand('removeUnchanged-N', removeUnchangedText, snippets);
-const copyDue = luaCommand('copyDue-N', copyDueText, snippets);
 
-const ARM_MODES: Readonly<Record<Arm['mode'], string>> = { keep: '0', earlier: '1', set: '2' };
+const ARM_MODES: Readonly<Record<Arm['mode'], string>> = { keep: '0', earlier: '1', set: '2', later: '3' };
 
 /** Keys and arguments of the snippet `arm`. They are the last ones of a command. */
 export function armArgs(keys: RedisKeys, queue: string, arms: readonly Arm[]): { keys: string[]; args: string[] } {
@@ -192,13 +190,6 @@ export class RedisDueQueue implements DueQueue {
   async removePartition(partition: string): Promise<void> {
     const { keys, queue, redis } = this.options;
     await redis.commands.unlink(keys.due(queue, partition), keys.dueMeta(queue, partition));
-  }
-
-  async copyPartition(from: string, to: string, ids: readonly string[]): Promise<void> {
-    if (ids.length === 0) return;
-    const { keys, queue } = this.options;
-    const target = [this.counterKey, keys.due(queue, to), keys.dueMeta(queue, to)];
-    await this.run(copyDue, [keys.due(queue, from), ...target], [this.now(), this.wakeChannel, to, ...ids]);
   }
 
   async dueTimes(partition: string, ids: readonly string[]): Promise<readonly (number | null)[]> {

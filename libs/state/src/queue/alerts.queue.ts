@@ -1,6 +1,6 @@
 import { RESOLUTION_REASONS } from '@tocsin/labels/alert';
 import { z } from 'zod';
-import { defineQueue } from './queue';
+import type { QueueDefinition } from './queue';
 
 /** Why an alert resolved. `continuedBy`: the labels of the alert that continues it with the new labels of the rule.
  *  Reasons of newer versions are ignored. */
@@ -36,10 +36,10 @@ export const alertsMessage = z.looseObject({
 export type AlertsMessage = z.infer<typeof alertsMessage>;
 
 /** Carries alerts from evaluators to notifiers: one message per evaluation. */
-export const alertsQueue = defineQueue<AlertsMessage>({
+export const alertsQueue: QueueDefinition<AlertsMessage> = {
   name: 'alerts',
   payload: alertsMessage,
   jobId: ({ ruleGroupId, slotMs }) => `${ruleGroupId}-${slotMs}`,
   attempts: 10,
   backoffMs: 500,
-});
+};

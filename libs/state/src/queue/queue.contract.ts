@@ -1,15 +1,15 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { defineQueue, type QueueConsumer, type QueueProducer } from './queue';
+import { type QueueDefinition, type QueueConsumer, type QueueProducer } from './queue';
 
-export const greetings = defineQueue({
+export const greetings: QueueDefinition<Greeting> = {
   name: 'greetings',
   payload: z.looseObject({ v: z.literal(1), to: z.string() }),
   jobId: ({ to }) => `greet-${to}`,
   attempts: 3,
   backoffMs: 10,
-});
-export type Greeting = z.infer<typeof greetings.payload>;
+};
+export type Greeting = { v: 1; to: string; [more: string]: unknown };
 
 /** An adapter under test. */
 export interface QueueHarness {

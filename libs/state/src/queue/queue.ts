@@ -11,10 +11,6 @@ export interface QueueDefinition<Payload> {
   readonly backoffMs: number;
 }
 
-export function defineQueue<Payload>(definition: QueueDefinition<Payload>): QueueDefinition<Payload> {
-  return definition;
-}
-
 export interface QueueProducer<Payload> {
   /** Resolves when the message would survive a crash of this process. */
   add(payload: Payload): Promise<void>;
@@ -44,14 +40,3 @@ function versionOf(message: unknown): number | null {
   if (typeof message !== 'object' || message === null || !('v' in message)) return null;
   return typeof message.v === 'number' ? message.v : null;
 }
-
-// Codes of `AppError`.
-
-/** The message does not match the definition of its queue. Retrying does not help. */
-export const MESSAGE_INVALID = 'message_invalid';
-
-/** All attempts to handle a message failed. */
-export const MESSAGE_FAILED = 'message_given_up';
-
-/** The queue was closed before the message was handled. */
-export const QUEUE_CLOSED = 'queue_closed';

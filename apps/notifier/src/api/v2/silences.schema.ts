@@ -1,3 +1,4 @@
+import { isRecord } from '@tocsin/common/json';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import type { JsonBody } from '@tocsin/http/server/json-body';
@@ -12,7 +13,7 @@ export function parsePostedSilence(body: JsonBody | undefined, nowMs: number): S
     throw new ProblemError({ kind: 'required', where: 'silence in body' });
   if (body.kind === 'malformed') throw unreadable(body.error);
   const value = body.value ?? {};
-  if (!isObject(value)) throw wrongType(value, 'value of type struct { ID string "json:\\"id,omitempty\\"" }');
+  if (!isRecord(value)) throw wrongType(value, 'value of type struct { ID string "json:\\"id,omitempty\\"" }');
   const draft = draftOf(new FieldReader().read(value));
   // Alertmanager checks the times before the rest of the silence.
   if (draft.startsAtMs >= draft.endsAtMs)
@@ -90,7 +91,7 @@ class FieldReader {
 
   private annotations(value: unknown): Labels | null {
     if (value === null) return null;
-    if (!isObject(value)) return this.wrong(value, 'Silence.annotations', 'models.LabelSet');
+    if (!isRecord(value)) return this.wrong(value, 'Silence.annotations', 'models.LabelSet');
     return labelsOf(Object.entries(value).map(([name, text]) => [name, this.text(text, 'Silence.annotations') ?? '']));
   }
 
@@ -99,7 +100,7 @@ class FieldReader {
     if (!Array.isArray(value)) return this.wrong(value, 'Silence.matchers', 'models.Matchers');
     return value.map((item: unknown) => {
       if (item === null) return null;
-      return isObject(item) ? this.matcher(item) : this.wrong(item, 'Silence.matchers', 'models.Matcher');
+      return isRecord(item) ? this.matcher(item) : this.wrong(item, 'Silence.matchers', 'models.Matcher');
     });
   }
 
@@ -152,10 +153,6 @@ function readTime(value: unknown, field: string): number | null {
 /** Like Go, accepts field names in any case. */
 function fieldsOf(item: Readonly<Record<string, unknown>>): (readonly [name: string, value: unknown])[] {
   return Object.entries(item).map(([name, value]) => [name.toLowerCase(), value]);
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** Go's error message for a wrong JSON type. */

@@ -1,3 +1,4 @@
+import { copyMembers } from '@tocsin/state/due-queue/due-queue';
 import { Reloads } from '@tocsin/common/lifecycle/reloads.service';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
@@ -192,7 +193,7 @@ function* addAlerts(
 export async function copyTimers(queue: DueQueue, from: RouteTree, to: RouteTree, groups: GroupIndex): Promise<void> {
   const kept = [...groups.groups()].filter(({ route }) => from.byId.has(route.id)).map(({ id }) => id);
   for (let start = 0; start < kept.length; start += MAX_BATCH) {
-    await queue.copyPartition(from.partition, to.partition, kept.slice(start, start + MAX_BATCH));
+    await copyMembers(queue, from.partition, to.partition, kept.slice(start, start + MAX_BATCH));
   }
 }
 

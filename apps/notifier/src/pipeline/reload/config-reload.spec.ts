@@ -28,7 +28,7 @@ beforeEach(() => {
 function open(load: ConfigSource['load']): ConfigReloadService {
   const clock = new FakeClock();
   const alertStore = { alerts: new Map() } as never;
-  const queue = { copyPartition: async () => undefined, dueTimes: async () => [], arm: async () => undefined } as never;
+  const queue = { dueTimes: async () => [], arm: async () => undefined } as never;
   return new ConfigReloadService({
     source: { load, buildIntegrations: async () => new IntegrationRegistry([]) },
     active,

@@ -40,7 +40,7 @@ function open(config = groupedBy(1, 'a'), stored = new Map<number, UsedConfig>()
     },
     active,
     alertStore: { alerts },
-    flushQueue: { copyPartition: async () => undefined } as never,
+    flushQueue: { dueTimes: async () => [], arm: async () => undefined } as never,
     timers: { setMissing: async () => undefined, shortenWaits: async () => undefined },
     earlyFlushes: { rememberAll: async () => undefined },
     closeRemoved: { add: (one) => void removed.push(one) },

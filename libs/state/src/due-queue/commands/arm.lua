@@ -3,7 +3,8 @@
   KEYS from `key`  counter of the queue; then the partitions, see the snippet `members`
   args from `arg`  wake channel; number of partitions; their names; then for each member:
                      partition number from 1; member; due time (epoch ms);
-                     mode: 0 keeps an existing due time, 1 changes it to an earlier one, 2 changes it unless the member is leased
+                     mode: 0 keeps an existing due time, 1 changes it to an earlier one, 2 changes it unless the member is leased,
+                       3 as 2, but only to a later one, and keeps the revision
   Returns nothing. Publishes `DUE_TIME PARTITION` if the first due time of a partition is earlier than before. ]]
 local function arm(now, key, args, arg)
   local first = arg + 2 + tonumber(args[arg + 1])
@@ -29,14 +30,14 @@ local function arm(now, key, args, arg)
     if not meta then
       setMember(partition, member, due, '0 ' .. text(revision) .. ' 0 - -')
     else
-      local token, unfinished, claimedDue, requested = string.match(meta, '^(%d+) %d+ (%d+) (%S+) (%S+)$')
+      local token, known, unfinished, claimedDue, requested = string.match(meta, '^(%d+) (%d+) (%d+) (%S+) (%S+)$')
       local newDue = nil
       if unfinished == '0' then
-        if mode == '2' or (mode == '1' and isEarlier(partition, member, due)) then newDue = due end
+        if mode == '2' or (mode ~= '0' and isEarlier(partition, member, due) == (mode == '1')) then newDue = due end
       elseif mode == '1' and (requested == '-' or tonumber(due) < tonumber(requested)) then
         requested = due
       end
-      setMember(partition, member, newDue, table.concat({ token, text(revision), unfinished, claimedDue, requested }, ' '))
+      setMember(partition, member, newDue, table.concat({ token, mode == '3' and known or text(revision), unfinished, claimedDue, requested }, ' '))
     end
   end
   writePartitions(partitions)

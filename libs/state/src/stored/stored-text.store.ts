@@ -1,0 +1,55 @@
+import { text } from '@tocsin/common/shape';
+import type { DiskTable, TableStore } from '../disk/disk-table';
+import type { RedisClient } from '../redis/lua-command.loader';
+
+/** A single text that all instances of an installation share. Writes resolve when they are durable. */
+export interface StoredText {
+  /** Null: there is none. */
+  read(): Promise<string | null>;
+  write(value: string): Promise<void>;
+  /** Stores a text unless there is one, and returns the one that is stored. */
+  keepFirst(value: string): Promise<string>;
+}
+
+export class DiskText implements StoredText {
+  private readonly table: DiskTable<string>;
+
+  constructor(
+    private readonly store: TableStore,
+    table: string,
+    private readonly key: string,
+  ) {
+    this.table = store.table(table, text);
+  }
+
+  async read(): Promise<string | null> {
+    return this.table.get(this.key) ?? null;
+  }
+
+  async write(value: string): Promise<void> {
+    this.table.put(this.key, value);
+    await this.store.committed();
+  }
+
+  async keepFirst(value: string): Promise<string> {
+    return this.table.get(this.key) ?? this.write(value).then(() => value);
+  }
+
+  /** Returns whether there was a text. */
+  remove(): boolean {
+    if (this.table.get(this.key) === undefined) return false;
+    this.table.remove(this.key);
+    return true;
+  }
+}
+
+export function redisText(redis: RedisClient, key: string): StoredText {
+  return {
+    read: () => redis.get(key),
+    write: async (value) => void (await redis.set(key, value)),
+    keepFirst: async (value) => {
+      await redis.set(key, value, 'NX');
+      return (await redis.get(key)) ?? value;
+    },
+  };
+}
