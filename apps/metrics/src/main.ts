@@ -3,7 +3,7 @@ import { fileReason } from '@tocsin/common/errors/input-errors';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
 import { counter } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
-import { type Clock, sleep } from '@tocsin/common/time/clock';
+import { type Clock, resultWithin } from '@tocsin/common/time/clock';
 import { ServiceThread } from '@tocsin/common/worker/service-thread.client';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import type { ApiResponse } from '@tocsin/http/server/api-handler';
@@ -112,10 +112,8 @@ export async function startMetrics(
     },
     reload,
     metrics: async () => {
-      const done = new AbortController();
       const text = thread.call('metrics', undefined).then((result) => (result.kind === 'done' ? result.value : ''));
-      const wait = sleep(clock, METRICS_WAIT_MS, done.signal).then(() => '');
-      const texts = await Promise.all([registry.metrics(), Promise.race([text, wait])]).finally(() => done.abort());
+      const texts = await Promise.all([registry.metrics(), resultWithin(clock, METRICS_WAIT_MS, text)]);
       return texts.join('');
     },
     scrapeSelf: async (servers) => {

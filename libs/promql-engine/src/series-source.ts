@@ -1,3 +1,4 @@
+import { cached } from '@tocsin/common/bounded-maps';
 import { compileRegex } from '@tocsin/go/text/regex';
 import type { Labels } from '@tocsin/labels/label-set';
 import { compileLabelRegex } from '@tocsin/labels/matchers/label-regex';
@@ -36,9 +37,6 @@ export function compileSeriesMatcher({ operator, value }: LabelMatcher): (value:
   return operator === '=~' ? test : (actual) => !test(actual);
 }
 
-const MAX_CACHED = 1_000;
-const cache = new Map<string, SeriesPattern>();
-
 interface SeriesPattern {
   readonly test: (value: string) => boolean;
   /** All values, if the pattern consists of literal alternatives; otherwise null. */
@@ -46,13 +44,7 @@ interface SeriesPattern {
 }
 
 /** Rules select with the same patterns at each evaluation. */
-function knownPattern(pattern: string): SeriesPattern {
-  let known = cache.get(pattern);
-  if (known !== undefined) return known;
-  if (cache.size >= MAX_CACHED) cache.clear();
-  cache.set(pattern, (known = compileDotAll(pattern)));
-  return known;
-}
+const knownPattern = cached(1_000, compileDotAll);
 
 /** In PromQL `.` matches a line break. Values with one are rare, so the faster regexes of `libs/labels` decide about
  *  the others. */

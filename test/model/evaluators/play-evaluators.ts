@@ -1,4 +1,4 @@
-import { SimulatedClock } from '@tocsin/common/time/simulated-clock';
+import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { FakeDatasource, vector } from '@tocsin/evaluator/datasource/fake-datasource';
 import type { SeriesSample, SeriesWriter } from '@tocsin/evaluator/recording/series-writer';
 import { aRuleGroup } from '@tocsin/evaluator/testing/a-rule-group';
@@ -53,7 +53,7 @@ export function reportOfEvaluators(seed: number): Promise<string | null> {
 }
 
 class Trace implements Surroundings {
-  readonly clock = new SimulatedClock(START_MS);
+  readonly clock = new FakeClock(START_MS);
   readonly redis = new ModelRedis(this.clock);
   readonly datasource = new FakeDatasource();
   readonly groups = GROUPS.map((name) => {

@@ -5,6 +5,7 @@ import { openWebGuard, type WebGuard } from '@tocsin/http/server/web-guard.servi
 import { alertmanagerAt } from '@tocsin/prometheus-config/discovery/discovered-endpoints';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 import { withRemoteWriteUrls } from '@tocsin/prometheus-config/remote-write.schema';
+import { diskMap, redisMap } from '@tocsin/state/stored/stored-map.store';
 import type { KubernetesRulesService } from '../kubernetes/kubernetes-rules.service';
 import { type LoadedResources, RuleResources } from '../kubernetes/rule-resources.loader';
 import {
@@ -13,9 +14,7 @@ import {
   type LoadedFiles,
   loadEvaluatorFiles,
 } from '../reload/evaluator-files.loader';
-import { DiskValidRules } from '../rules/disk-valid-rules.store';
 import type { RuleParseOptions } from '../rules/parse-rule-files';
-import { RedisValidRules } from '../rules/redis-valid-rules.store';
 import { RuleFiles } from '../rules/rule-files.service';
 import { ValidRulesService } from '../rules/valid-rules.service';
 import type { EvaluatorOptions } from './evaluator-options';
@@ -100,8 +99,8 @@ function logResourceProblems({ errors, newWarnings }: LoadedResources, log: Log)
 function openValidRules({ backend, log }: EvaluatorOptions, source: 'files' | 'resources'): ValidRulesService {
   const store =
     backend.kind === 'embedded'
-      ? new DiskValidRules(backend.store, source)
-      : new RedisValidRules(backend.redis, backend.keys, source);
+      ? diskMap(backend.store, backend.store.textTable(`valid-rules-${source}`))
+      : redisMap(backend.redis.commands, backend.keys.validRules(source));
   return new ValidRulesService(store, backend.clock, log);
 }
 

@@ -1,8 +1,8 @@
+import { diskMap } from '@tocsin/state/stored/stored-map.store';
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { describe, expect, it } from 'vitest';
-import { DiskValidRules } from '../rules/disk-valid-rules.store';
 import { ValidRulesService } from '../rules/valid-rules.service';
 import { type RuleResource, RuleResources } from './rule-resources.loader';
 
@@ -22,7 +22,7 @@ describe('RuleResources', () => {
     let current: readonly RuleResource[] = [];
     const store = new MemoryStore();
     const open = () => {
-      const saved = new ValidRulesService(new DiskValidRules(store, 'resources'), new FakeClock(0), nullLog);
+      const saved = new ValidRulesService(diskMap(store, store.textTable('resources')), new FakeClock(0), nullLog);
       return new RuleResources(() => current, saved);
     };
     let resources = open();
@@ -45,7 +45,8 @@ describe('RuleResources', () => {
 
   it('warns once about a probable mistake', async () => {
     let current = [rule('a', 'up[5m]')];
-    const saved = new ValidRulesService(new DiskValidRules(new MemoryStore(), 'resources'), new FakeClock(0), nullLog);
+    const disk = new MemoryStore();
+    const saved = new ValidRulesService(diskMap(disk, disk.textTable('resources')), new FakeClock(0), nullLog);
     const resources = new RuleResources(() => current, saved);
     const warning = 'a: group "a", rule 1, "A": returns a range vector: its evaluation always fails (result-type)';
     const load = async () => (await resources.load(options)).newWarnings;

@@ -1,6 +1,5 @@
-import { documentedAs } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { aRuleGroup } from '../testing/a-rule-group';
 import { EvaluatorMetrics, evaluatorMetrics, groupLabel } from './evaluator.metrics';

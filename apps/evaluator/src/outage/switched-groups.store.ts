@@ -1,4 +1,4 @@
-import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import { type Log, loggedAttempts, onReasonChange } from '@tocsin/common/log/log';
 import { type Clock, resultWithin } from '@tocsin/common/time/clock';
 import { Repeated } from '@tocsin/common/time/repeated';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
@@ -50,7 +50,8 @@ export class SwitchedGroups implements GroupStores {
   private copied: readonly string[] = [];
   private readonly copies: Repeated;
   private readonly copyFailure;
-  private readonly returnFailure;
+  /** If it fails, the group is evaluated in memory once more. */
+  private readonly tryToReturn;
 
   constructor(private readonly options: SwitchedGroupsOptions) {
     const { clock, log } = options;
@@ -61,7 +62,11 @@ export class SwitchedGroups implements GroupStores {
     };
     this.copies = new Repeated({ clock, delayMs: () => COPY_INTERVAL_MS, round: () => this.copyAll() });
     this.copyFailure = onReasonChange(log);
-    this.returnFailure = onReasonChange(log);
+    this.tryToReturn = loggedAttempts(
+      log,
+      'Merging the state of a rule group into Redis failed',
+      'States of rule groups are merged into Redis again',
+    );
   }
 
   start(): void {
@@ -85,7 +90,9 @@ export class SwitchedGroups implements GroupStores {
     },
     claimMembers: async (partition, ids, leaseMs) => {
       await this.takeIfAlone(ids);
-      for (const id of ids) if (this.options.mode.isAvailable && this.aloneFromMs.has(id)) await this.tryToReturn(id);
+      for (const id of ids)
+        if (this.options.mode.isAvailable && this.aloneFromMs.has(id))
+          await this.tryToReturn(() => this.returnToRedis(id));
       return this.ask(ids, String, ({ evaluations }, some) => evaluations.claimMembers(partition, some, leaseMs));
     },
     dueTimes: async (partition, ids) => {
@@ -179,16 +186,6 @@ export class SwitchedGroups implements GroupStores {
     if (copy.kind !== 'newer') return { kind: 'missing' };
     await this.options.shared.states.save(groupId, asChange(copy.group));
     return copy;
-  }
-
-  /** If it fails, the group is evaluated in memory once more. */
-  private async tryToReturn(id: string): Promise<void> {
-    try {
-      await this.returnToRedis(id);
-      this.returnFailure.recovered('States of rule groups are merged into Redis again');
-    } catch (error) {
-      this.returnFailure.failed('Merging the state of a rule group into Redis failed', error);
-    }
   }
 
   /** Merges the state under a claim, so that no other evaluator saves one meanwhile. Does nothing if another one has the claim. */

@@ -1,4 +1,5 @@
 import { EventEmitter } from 'node:events';
+import { setNewest } from '@tocsin/common/bounded-maps';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
@@ -149,9 +150,9 @@ export class SendProgress {
 
   add({ remote, groupId, through, rejections }: SentRecords): void {
     const list = `${remote} ${groupId}`;
-    setNewest(this.through, list, through);
+    setNewest(this.through, MAX_REMEMBERED, list, through);
     for (const { ruleId, reason } of rejections) {
-      setNewest(this.rejections, `${groupId} ${ruleId}`, reason);
+      setNewest(this.rejections, MAX_REMEMBERED, `${groupId} ${ruleId}`, reason);
     }
     this.sent.emit(list, through);
   }
@@ -179,13 +180,4 @@ export class SendProgress {
     this.rejections.delete(rule);
     return reason;
   }
-}
-
-/** Removes the oldest entry if there are too many. */
-function setNewest<Value>(entries: Map<string, Value>, key: string, value: Value): void {
-  entries.delete(key);
-  entries.set(key, value);
-  if (entries.size <= MAX_REMEMBERED) return;
-  const [oldest = ''] = entries.keys();
-  entries.delete(oldest);
 }

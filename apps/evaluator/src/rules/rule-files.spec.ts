@@ -1,3 +1,4 @@
+import { diskMap } from '@tocsin/state/stored/stored-map.store';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,7 +7,6 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { machineClock } from '@tocsin/common/time/clock';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { DiskValidRules } from './disk-valid-rules.store';
 import { RuleFiles } from './rule-files.service';
 import { ValidRulesService } from './valid-rules.service';
 
@@ -30,7 +30,7 @@ beforeEach(async () => {
 afterEach(() => rm(folder, { recursive: true }));
 
 function restart(): void {
-  files = new RuleFiles(new ValidRulesService(new DiskValidRules(state, 'files'), new FakeClock(0), nullLog));
+  files = new RuleFiles(new ValidRulesService(diskMap(state, state.textTable('files')), new FakeClock(0), nullLog));
 }
 
 const write = (name: string, text: string): Promise<void> => writeFile(join(folder, name), text);

@@ -1,15 +1,10 @@
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { Repeated } from '@tocsin/common/time/repeated';
+import type { StoredMap } from '@tocsin/state/stored/stored-map.store';
 
 /** Texts by the name of their rule file or resource. */
 export type RuleTexts = ReadonlyMap<string, string>;
-
-/** The texts of rules when all of them were last valid. */
-export interface ValidRulesStore {
-  all(): Promise<RuleTexts>;
-  change(written: RuleTexts, removed: readonly string[]): Promise<void>;
-}
 
 /** Pause after a failure, ms. */
 const RETRY_MS = 5_000;
@@ -32,7 +27,8 @@ export class ValidRulesService {
   private readonly checks: Repeated;
 
   constructor(
-    private readonly store: ValidRulesStore,
+    /** The texts of rules when all of them were last valid. */
+    private readonly store: StoredMap<string>,
     private readonly clock: Clock,
     log: Log,
   ) {

@@ -1,17 +1,14 @@
+import { diskMap } from '@tocsin/state/stored/stored-map.store';
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { describe, expect, it } from 'vitest';
-import { DiskValidRules } from './disk-valid-rules.store';
-import { validRulesContract } from './valid-rules.contract';
 import { ValidRulesService } from './valid-rules.service';
-
-const disk = new MemoryStore();
-validRulesContract('DiskValidRules', (source) => new DiskValidRules(disk, source));
 
 describe('ValidRulesService', () => {
   it('saves the latest rules as soon as that is possible again', async () => {
-    const store = new DiskValidRules(new MemoryStore(), 'files');
+    const disk = new MemoryStore();
+    const store = diskMap(disk, disk.textTable('files'));
     const clock = new FakeClock(0);
     let isAvailable = false;
     const available = async <T>(result: () => Promise<T>): Promise<T> => {
@@ -34,7 +31,8 @@ describe('ValidRulesService', () => {
   });
 
   it('saves the rules again after Redis lost its data, and keeps newer ones of other evaluators', async () => {
-    const store = new DiskValidRules(new MemoryStore(), 'files');
+    const disk = new MemoryStore();
+    const store = diskMap(disk, disk.textTable('files'));
     const clock = new FakeClock(0);
     const rules = new ValidRulesService(store, clock, nullLog);
     rules.save(new Map([['a', 'text']]));

@@ -1,9 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { documentedAs } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { compress } from '@tocsin/common/snappy/snappy';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { labelSetText } from '@tocsin/labels/label-set';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { OUTCOME, type Outcome, type SeriesSink } from '@tocsin/series-store/series-sink';

@@ -1,5 +1,4 @@
-import { documentedAs } from '@tocsin/common/metrics/metric-definition';
-import { documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { describe, expect, it } from 'vitest';
 import { THREAD_METRICS } from '../main';
 

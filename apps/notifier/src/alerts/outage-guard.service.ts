@@ -1,4 +1,4 @@
-import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import { type Log, loggedAttempts } from '@tocsin/common/log/log';
 import { type Clock, untilNextSecond } from '@tocsin/common/time/clock';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { Repeated } from '@tocsin/common/time/repeated';
@@ -30,7 +30,7 @@ export class OutageGuardService {
   private storedAtMs = -Infinity;
   /** Alerts that were restored after the last outage, by fingerprint. */
   private extended = new Map<string, Extension>();
-  private readonly failure;
+  private readonly attempt;
 
   constructor(
     private readonly alertStore: AlertStore,
@@ -42,7 +42,7 @@ export class OutageGuardService {
     private readonly onSetBack: (ahead: TimeAhead) => Promise<void> = async () => {},
     private readonly monotonicMs = () => performance.now(),
   ) {
-    this.failure = onReasonChange(log);
+    this.attempt = loggedAttempts(log, 'Heartbeat could not be stored', 'Heartbeats are stored again');
     this.heartbeats = new Repeated({ clock, delayMs: () => untilNextSecond(clock.nowMs()), round: () => this.beat() });
   }
 
@@ -76,12 +76,9 @@ export class OutageGuardService {
   }
 
   private async beat(): Promise<void> {
-    try {
+    await this.attempt(async () => {
       if (!(await this.sendHeartbeat())) await this.sendHeartbeat();
-      this.failure.recovered('Heartbeats are stored again');
-    } catch (error) {
-      this.failure.failed('Heartbeat could not be stored', error);
-    }
+    });
   }
 
   /** Returns false after alerts were restored: the next heartbeat then succeeds. */

@@ -1,6 +1,5 @@
-import { documentedAs } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { describe, expect, it } from 'vitest';
 import { alwaysZeroMetrics, registerAlwaysZeroMetrics } from './always-zero.metrics';
 

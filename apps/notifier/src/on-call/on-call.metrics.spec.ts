@@ -1,6 +1,5 @@
-import { documentedAs } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { describe, expect, it } from 'vitest';
 import type { FailedNotificationEntry } from '../notifications/notification-log';
 import { INCIDENT } from '../notifications/notification-record';

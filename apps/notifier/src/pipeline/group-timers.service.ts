@@ -1,4 +1,4 @@
-import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import { type Log, loggedAttempts } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { Repeated } from '@tocsin/common/time/repeated';
 import { type Arm, type DueQueue, POISON_INTERVAL_MS } from '@tocsin/state/due-queue/due-queue';
@@ -18,7 +18,7 @@ const INTERVAL_MS = 30_000;
  */
 export class GroupTimersService {
   private readonly rounds: Repeated;
-  private readonly failure;
+  private readonly attempt;
 
   constructor(
     private readonly queue: DueQueue,
@@ -27,7 +27,7 @@ export class GroupTimersService {
     private readonly clock: Clock,
     log: Log,
   ) {
-    this.failure = onReasonChange(log);
+    this.attempt = loggedAttempts(log, 'Group timers could not be set', 'Group timers can be set again');
     this.rounds = new Repeated({ clock, delayMs: () => INTERVAL_MS, round: () => this.setMissing() });
   }
 
@@ -65,16 +65,13 @@ export class GroupTimersService {
     groups: readonly GroupRef[],
     armsOf: (groups: readonly GroupRef[], nowMs: number) => readonly Arm[] | Promise<readonly Arm[]>,
   ): Promise<void> {
-    try {
+    await this.attempt(async () => {
       const nowMs = this.clock.nowMs();
       for (let start = 0; start < groups.length; start += MAX_BATCH) {
         const arms = await armsOf(groups.slice(start, start + MAX_BATCH), nowMs);
         if (arms.length > 0) await this.queue.arm(arms);
       }
-      this.failure.recovered('Group timers can be set again');
-    } catch (error) {
-      this.failure.failed('Group timers could not be set', error);
-    }
+    });
   }
 
   private restarted(groups: readonly GroupRef[], nowMs: number, mode: Arm['mode']): readonly Arm[] {

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { documentedAs } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { buildRouteTree } from '../routing/route';
 import { aNotifierConfig, aRoute } from '../testing/a-config';
@@ -120,9 +119,9 @@ describe('NotifierMetrics', () => {
       [
         'attempts in progress',
         (to) => {
-          to.deliveryStarted(webhook);
-          to.deliveryStarted(webhook);
-          to.deliveryEnded(webhook);
+          to.all.inFlight.inc({ integration: 'webhook' });
+          to.all.inFlight.inc({ integration: 'webhook' });
+          to.all.inFlight.dec({ integration: 'webhook' });
         },
         { 'tocsin_deliveries_in_flight{integration="webhook"}': 1 },
       ],
@@ -137,8 +136,8 @@ describe('NotifierMetrics', () => {
       [
         'due queues and clock skew',
         (to) => {
-          to.dueQueueDepth('groups', 7);
-          to.clockSkew(-250);
+          to.all.queueDepth.set({ queue: 'groups' }, 7);
+          to.all.clockSkew.set(-0.25);
         },
         { 'tocsin_due_queue_depth{queue="groups"}': 7, tocsin_clock_skew_seconds: -0.25 },
       ],

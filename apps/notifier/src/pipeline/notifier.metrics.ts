@@ -1,12 +1,10 @@
 import { type BuildInfo, buildInfoLabels } from '@tocsin/common/metrics/build-info';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
-import type { Counter, Histogram } from 'prom-client';
 import type { NotifierConfig } from '../config/notifier-config';
 import { asksToWait, type DeliveryOutcome, type FailureReason } from '../notifications/delivery';
 import type { Integration } from '../notifications/integration';
 import type { NotifyVerdict } from '../notifications/notification-record';
-import type { SuppressedBy } from '../notifications/suppression';
 import { integrationKinds } from '../receivers/integration-kinds';
 import type { AlertCounts } from './alert-counts';
 import { alertmanagerVersion } from './alertmanager-version';
@@ -47,23 +45,23 @@ const NO_FEATURES: MetricFeatures = {
 };
 
 export class NotifierMetrics {
-  private readonly metrics;
-  private readonly attemptSeries: AttemptSeries;
+  readonly all;
+  /** The labels for which `createAttemptSeries` was called. */
+  private readonly created = new Set<string>();
 
   constructor(
     private readonly registry: MetricsRegistry,
     build: BuildInfo,
     private readonly features: MetricFeatures = NO_FEATURES,
   ) {
-    this.metrics = registerMetrics(registry, notifierMetrics);
-    this.metrics.buildInfo.set({ ...buildInfoLabels(build), version: alertmanagerVersion(build.version) }, 1);
-    this.attemptSeries = new AttemptSeries(this.metrics);
+    this.all = registerMetrics(registry, notifierMetrics);
+    this.all.buildInfo.set({ ...buildInfoLabels(build), version: alertmanagerVersion(build.version) }, 1);
     this.createSeries();
   }
 
   /** Updates the gauges of alerts, groups and cluster at each scrape. */
   observeState(state: ObservedState): void {
-    const { metrics } = this;
+    const metrics = this.all;
     this.registry.beforeScrape(() => {
       this.setAlerts(state);
       metrics.groups.set(state.groups());
@@ -83,95 +81,55 @@ export class NotifierMetrics {
 
   /** An alert was dropped because of `--alerts.per-alertname-limit`. */
   alertLimited(alertname: string): void {
-    this.metrics.limited.inc(this.features.alertNamesInMetrics ? { alertname } : {});
-  }
-
-  perAlertLimit(limit: number): void {
-    this.metrics.perAlertLimit.set(limit);
+    this.all.limited.inc(this.features.alertNamesInMetrics ? { alertname } : {});
   }
 
   /** Also counts invalid alerts. */
   alertsReceived(source: AlertSource, received: { firing: number; resolved: number }): void {
-    if (received.firing > 0) this.metrics.received.inc({ status: 'firing', version: source }, received.firing);
-    if (received.resolved > 0) this.metrics.received.inc({ status: 'resolved', version: source }, received.resolved);
+    if (received.firing > 0) this.all.received.inc({ status: 'firing', version: source }, received.firing);
+    if (received.resolved > 0) this.all.received.inc({ status: 'resolved', version: source }, received.resolved);
   }
 
   alertsInvalid(source: AlertSource, count: number): void {
-    if (count > 0) this.metrics.invalid.inc({ version: source }, count);
+    if (count > 0) this.all.invalid.inc({ version: source }, count);
   }
 
   /** Alerts that had already ended when they arrived. */
   alertsEnded(count: number): void {
-    this.metrics.ended.inc(count);
+    this.all.ended.inc(count);
   }
 
   flushStarted(lateMs: number): void {
-    this.metrics.flushLateness.observe(Math.max(0, lateMs) / 1000);
+    this.all.flushLateness.observe(Math.max(0, lateMs) / 1000);
   }
 
   decided(integration: WithReceiver, verdict: NotifyVerdict): void {
-    if (verdict !== 'none' && verdict !== 'muted') this.metrics.notifications.inc(this.labelsOf(integration));
-  }
-
-  suppressed(reason: SuppressedBy['kind'], alerts: number): void {
-    this.metrics.suppressed.inc({ reason }, alerts);
-  }
-
-  deliveryStarted({ kind }: WithKind): void {
-    this.metrics.inFlight.inc({ integration: kind });
-  }
-
-  deliveryEnded({ kind }: WithKind): void {
-    this.metrics.inFlight.dec({ integration: kind });
+    if (verdict !== 'none' && verdict !== 'muted') this.all.notifications.inc(this.labelsOf(integration));
   }
 
   attempted(integration: WithReceiver, outcome: DeliveryOutcome, durationMs: number): void {
     const labels = this.labelsOf(integration);
-    this.metrics.requests.inc(labels);
-    this.metrics.latency.observe(labels, durationMs / 1000);
+    this.all.requests.inc(labels);
+    this.all.latency.observe(labels, durationMs / 1000);
     if (asksToWait(outcome)) return;
-    if (outcome.kind !== 'delivered') this.metrics.requestsFailed.inc(labels);
-    if (outcome.kind === 'retryable') this.metrics.retries.inc({ integration: integration.kind });
-  }
-
-  deliveredDegraded({ kind }: WithKind): void {
-    this.metrics.degraded.inc({ integration: kind });
-  }
-
-  unrecorded({ kind }: WithKind): void {
-    this.metrics.unrecorded.inc({ integration: kind });
-  }
-
-  rateLimited({ kind }: WithKind): void {
-    this.metrics.rateLimited.inc({ integration: kind });
+    if (outcome.kind !== 'delivered') this.all.requestsFailed.inc(labels);
+    if (outcome.kind === 'retryable') this.all.retries.inc({ integration: integration.kind });
   }
 
   /** `integrations`: all with an open circuit breaker. */
   openCircuits(integrations: readonly WithKind[]): void {
-    this.metrics.circuitOpen.reset();
-    for (const integration of integrationKinds) this.metrics.circuitOpen.set({ integration }, 0);
-    for (const { kind } of integrations) this.metrics.circuitOpen.inc({ integration: kind });
-  }
-
-  failedNotifications(count: number): void {
-    this.metrics.failedStored.set(count);
-  }
-
-  unfinishedRetried(queue: string): void {
-    this.metrics.unfinishedRetries.inc({ queue });
-  }
-
-  dueTimesCorrected(queue: string, count: number): void {
-    this.metrics.dueTimesCorrected.inc({ queue }, count);
+    this.all.circuitOpen.reset();
+    for (const integration of integrationKinds) this.all.circuitOpen.set({ integration }, 0);
+    for (const { kind } of integrations) this.all.circuitOpen.inc({ integration: kind });
   }
 
   failedPermanently(integration: WithReceiver, reason: FailureReason): void {
-    this.metrics.notificationsFailed.inc({ ...this.labelsOf(integration), reason });
-    this.metrics.failedPermanently.inc({ integration: integration.kind });
+    this.all.notificationsFailed.inc({ ...this.labelsOf(integration), reason });
+    this.all.failedPermanently.inc({ integration: integration.kind });
   }
 
   configLoaded(config: NotifierConfig, nowMs: number): void {
-    const { metrics } = this;
+    const metrics = this.all;
     const used = new Set([...config.routes.byId.values()].map(({ receiver }) => receiver));
     const receivers = config.receivers.filter(({ name }) => used.has(name));
     metrics.receivers.set(receivers.length);
@@ -180,7 +138,7 @@ export class NotifierMetrics {
     // The receivers are known only now.
     if (this.features.receiverNameInMetrics) {
       for (const { name, integrations } of receivers)
-        for (const { kind } of integrations) this.attemptSeries.create(this.labelsOf({ kind, receiver: name }));
+        for (const { kind } of integrations) this.createAttemptSeries(this.labelsOf({ kind, receiver: name }));
     }
     metrics.configHash.set(config.hash);
     metrics.reloadOk.set(1);
@@ -188,27 +146,19 @@ export class NotifierMetrics {
   }
 
   configReloadFailed(): void {
-    this.metrics.reloadOk.set(0);
+    this.all.reloadOk.set(0);
   }
 
   timelineRecorded(events: number): void {
-    this.metrics.timelineEvents.inc(events);
+    this.all.timelineEvents.inc(events);
   }
 
   timelineDropped(events: number): void {
-    this.metrics.timelineDropped.inc(events);
-  }
-
-  dueQueueDepth(queue: string, members: number): void {
-    this.metrics.queueDepth.set({ queue }, members);
-  }
-
-  clockSkew(aheadMs: number): void {
-    this.metrics.clockSkew.set(aheadMs / 1000);
+    this.all.timelineDropped.inc(events);
   }
 
   private setAlerts(state: ObservedState): void {
-    const { alerts } = this.metrics;
+    const { alerts } = this.all;
     const { active, suppressed } = state.alerts();
     if (!this.features.groupKeyInMetrics) {
       alerts.set({ state: 'active' }, active);
@@ -227,9 +177,9 @@ export class NotifierMetrics {
     return this.features.receiverNameInMetrics ? { integration: kind, receiver_name: receiver } : { integration: kind };
   }
 
-  /** Creates all series with value 0, see `AttemptSeries`. */
+  /** Creates all series with value 0, because `rate` does not see the first increase of a new series. */
   private createSeries(): void {
-    const { metrics } = this;
+    const metrics = this.all;
     if (!this.features.alertNamesInMetrics) metrics.limited.inc(0);
     metrics.ended.inc(0);
     for (const state of ALERT_STATES) metrics.alerts.set({ state }, 0);
@@ -254,22 +204,21 @@ export class NotifierMetrics {
       ];
       for (const each of ownCounters) each.inc({ integration }, 0);
       metrics.inFlight.set({ integration }, 0);
-      if (!this.features.receiverNameInMetrics) this.attemptSeries.create({ integration });
+      if (!this.features.receiverNameInMetrics) this.createAttemptSeries({ integration });
     }
     metrics.clusterMembers.set(1);
   }
-}
 
-type Label = 'integration' | 'receiver_name';
-
-export type AttemptLabels = Readonly<Partial<Record<Label, string>>>;
-
-interface AttemptMetrics {
-  readonly notifications: Counter<Label>;
-  readonly requests: Counter<Label>;
-  readonly requestsFailed: Counter<Label>;
-  readonly notificationsFailed: Counter<Label | 'reason'>;
-  readonly latency: Histogram<Label>;
+  /** Does not change existing series. */
+  private createAttemptSeries(labels: { integration: string; receiver_name?: string }): void {
+    const key = JSON.stringify(labels);
+    if (this.created.has(key)) return;
+    this.created.add(key);
+    const { notifications, requests, requestsFailed, notificationsFailed, latency } = this.all;
+    for (const each of [notifications, requests, requestsFailed]) each.inc(labels, 0);
+    for (const reason of Object.keys(FAILURE_REASONS)) notificationsFailed.inc({ ...labels, reason }, 0);
+    latency.zero(labels);
+  }
 }
 
 const FAILURE_REASONS: Readonly<Record<FailureReason, true>> = {
@@ -281,21 +230,3 @@ const FAILURE_REASONS: Readonly<Record<FailureReason, true>> = {
   contextDeadlineExceeded: true,
   other: true,
 };
-
-/** Creates the series of attempts with value 0, because `rate` does not see the first increase of a new series. */
-export class AttemptSeries {
-  private readonly created = new Set<string>();
-
-  constructor(private readonly metrics: AttemptMetrics) {}
-
-  /** Does not change existing series. */
-  create(labels: AttemptLabels): void {
-    const key = JSON.stringify(labels);
-    if (this.created.has(key)) return;
-    this.created.add(key);
-    const { notifications, requests, requestsFailed, notificationsFailed, latency } = this.metrics;
-    for (const each of [notifications, requests, requestsFailed]) each.inc(labels, 0);
-    for (const reason of Object.keys(FAILURE_REASONS)) notificationsFailed.inc({ ...labels, reason }, 0);
-    latency.zero(labels);
-  }
-}

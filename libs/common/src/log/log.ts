@@ -68,3 +68,20 @@ export function onReasonChange(log: Log): RepeatedFailure {
     },
   };
 }
+
+/** Runs work whose failure is only logged, as by `RepeatedFailure`. Null: it failed. */
+export type Attempt = <Result>(work: () => Promise<Result>) => Promise<Result | null>;
+
+export function loggedAttempts(log: Log, failed: string, recovered: string): Attempt {
+  const failure = onReasonChange(log);
+  return async (work) => {
+    try {
+      const result = await work();
+      failure.recovered(recovered);
+      return result;
+    } catch (error) {
+      failure.failed(failed, error);
+      return null;
+    }
+  };
+}

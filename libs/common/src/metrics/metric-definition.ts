@@ -52,10 +52,3 @@ export function histogram<const Label extends string = never>(
 ): Definition<'histogram', Label> {
   return { type: 'histogram', name, help, labels, buckets };
 }
-
-/** The row of a metric in `docs/metrics.md`. */
-export function documentedAs({ name, type, labels, help, quantiles = [] }: MetricDefinition): string {
-  const names = labels.map((label) => `\`${label}\``);
-  if (quantiles.length > 0) names.unshift(`\`quantile\` (${quantiles.join(', ')})`);
-  return `| \`${name}\` | ${type} | ${names.join(', ') || '–'} | ${help} |`;
-}

@@ -1,7 +1,6 @@
 import { Gauge } from 'prom-client';
 import { describe, expect, it } from 'vitest';
-import { documentedMetrics } from '../testing/metrics-doc';
-import { documentedAs } from './metric-definition';
+import { documentedAs, documentedMetrics } from '../testing/metrics-doc';
 import { joinMetrics, MetricsRegistry, scrapeMetrics } from './registry.metrics';
 
 describe('scrapeMetrics', () => {

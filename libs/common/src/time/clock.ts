@@ -44,28 +44,6 @@ export async function resultWithin<T>(clock: Clock, ms: number, result: Promise<
   }
 }
 
-/** A pause that others can end early, also before it begins. Cheaper than a `sleep` with a signal. */
-export class Pause {
-  private isOver = false;
-  private wake: () => void = () => undefined;
-
-  end(): void {
-    this.isOver = true;
-    this.wake();
-  }
-
-  async wait(clock: Clock, ms: number): Promise<void> {
-    if (this.isOver) return;
-    await new Promise<void>((resolve) => {
-      const timer = clock.setTimer(ms, resolve);
-      this.wake = () => {
-        timer.cancel();
-        resolve();
-      };
-    });
-  }
-}
-
 /** Timers check the clock at this interval, ms, because they do not run while the machine is suspended. */
 const MAX_TIMER_MS = 60_000;
 

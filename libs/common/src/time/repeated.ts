@@ -1,4 +1,4 @@
-import { type Log, nullLog, onReasonChange } from '../log/log';
+import { type Log, loggedAttempts, nullLog } from '../log/log';
 import type { Clock, Timer } from './clock';
 
 export interface RepeatedOptions {
@@ -17,18 +17,19 @@ export class Repeated {
   isStopped = false;
   private timer: Timer | null = null;
   private running: Promise<void> = Promise.resolve();
-  private readonly failure;
+  private readonly attempt;
 
   constructor(private readonly options: RepeatedOptions) {
-    this.failure = onReasonChange(options.report?.log ?? nullLog);
+    const { log = nullLog, failed = '', recovered = '' } = options.report ?? {};
+    this.attempt = loggedAttempts(log, failed, recovered);
   }
 
   /** The first round is after the delay. */
   start(): void {
     if (this.isStopped) return;
-    const { clock, delayMs } = this.options;
+    const { clock, delayMs, round } = this.options;
     this.timer = clock.setTimer(delayMs(), () => {
-      this.running = this.tryRound().then(() => this.start());
+      this.running = this.attempt(async () => round()).then(() => this.start());
     });
   }
 
@@ -37,15 +38,5 @@ export class Repeated {
     this.isStopped = true;
     this.timer?.cancel();
     await this.running;
-  }
-
-  private async tryRound(): Promise<void> {
-    const { round, report } = this.options;
-    try {
-      await round();
-      this.failure.recovered(report?.recovered ?? '');
-    } catch (error) {
-      this.failure.failed(report?.failed ?? '', error);
-    }
   }
 }

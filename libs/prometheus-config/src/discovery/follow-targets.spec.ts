@@ -1,12 +1,11 @@
-import { nullLog } from '@tocsin/common/log/log';
-import { documentedAs } from '@tocsin/common/metrics/metric-definition';
-import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { FakeClock, settle } from '@tocsin/common/testing/fake-clock';
-import { documentedMetrics } from '@tocsin/common/testing/metrics-doc';
-import { type Clock, MachineClock } from '@tocsin/common/time/clock';
 import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { nullLog } from '@tocsin/common/log/log';
+import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
+import { FakeClock, settle } from '@tocsin/common/testing/fake-clock';
+import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { type Clock, MachineClock } from '@tocsin/common/time/clock';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { DiscoveryMetrics, discoveryMetrics } from './discovery.metrics';
 import { FollowTargetsService } from './follow-targets.service';

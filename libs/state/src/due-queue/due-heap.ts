@@ -63,10 +63,8 @@ export class DueHeap<T> {
   }
 
   private swap(a: number, b: number): void {
-    const left = this.entries[a];
-    const right = this.entries[b];
-    if (!left || !right) return;
-    this.entries[a] = right;
-    this.entries[b] = left;
+    const entry = this.entries[a]!;
+    this.entries[a] = this.entries[b]!;
+    this.entries[b] = entry;
   }
 }

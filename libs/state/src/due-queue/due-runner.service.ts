@@ -1,4 +1,4 @@
-import { type Log, onReasonChange, type RepeatedFailure } from '@tocsin/common/log/log';
+import { type Log, loggedAttempts, onReasonChange } from '@tocsin/common/log/log';
 import { type Clock, type Timer, untilNextSecond } from '@tocsin/common/time/clock';
 import { MAX_AHEAD_MS } from '@tocsin/common/time/set-back';
 import {
@@ -50,7 +50,7 @@ export class DueRunner {
   private readonly active: ActiveLeases;
   private readonly handlers = new Set<Promise<void>>();
   private readonly claimFailure;
-  private readonly handleFailure;
+  private readonly attempt;
   /** Number of failed claims in a row. */
   private failures = 0;
   /** Whether the last claim was limited by `partitions`. */
@@ -66,10 +66,10 @@ export class DueRunner {
   private claiming: Promise<void> | null = null;
 
   constructor(private readonly options: DueRunnerOptions) {
-    const { queue, clock, leaseMs, log } = options;
-    this.active = new ActiveLeases({ queue, clock, leaseMs, failure: onReasonChange(log) });
+    const { log } = options;
+    this.active = new ActiveLeases(options);
     this.claimFailure = onReasonChange(log);
-    this.handleFailure = onReasonChange(log);
+    this.attempt = loggedAttempts(log, 'Due work failed and will be retried', 'Due work succeeds again');
   }
 
   start(): void {
@@ -214,12 +214,7 @@ export class DueRunner {
   }
 
   private async handle(leases: readonly Lease[]): Promise<void> {
-    try {
-      await this.options.handle(leases);
-      this.handleFailure.recovered('Due work succeeds again');
-    } catch (error) {
-      this.handleFailure.failed('Due work failed and will be retried', error);
-    }
+    await this.attempt(() => this.options.handle(leases));
     this.active.remove(leases);
     if (this.isFull) this.wake();
   }
@@ -293,20 +288,15 @@ export async function renewLeases(
   }
 }
 
-interface ActiveLeasesOptions {
-  readonly queue: Pick<DueQueue, 'extend'>;
-  readonly clock: Clock;
-  /** Duration of a normal lease; renewals happen after a third of it. */
-  readonly leaseMs: number;
-  readonly failure: RepeatedFailure;
-}
-
-/** The leases of claims that are being worked on, renewed until they are removed. */
+/** The leases of claims that are being worked on, renewed after each third of `leaseMs` until they are removed. */
 class ActiveLeases {
   private readonly leases = new Set<Lease>();
   private renewal: { readonly timer: Timer; readonly dueMs: number } | null = null;
+  private readonly attempt;
 
-  constructor(private readonly options: ActiveLeasesOptions) {}
+  constructor(private readonly options: DueRunnerOptions) {
+    this.attempt = loggedAttempts(options.log, 'Could not renew leases', 'Leases are renewed again');
+  }
 
   get size(): number {
     return this.leases.size;
@@ -322,17 +312,9 @@ class ActiveLeases {
   }
 
   async renew(): Promise<void> {
-    const { queue, clock, failure } = this.options;
-    try {
-      await renewLeases(
-        queue,
-        clock,
-        [...this.leases].filter((lease) => !lease.isLost),
-      );
-      failure.recovered('Leases are renewed again');
-    } catch (error) {
-      failure.failed('Could not renew leases', error);
-    }
+    const { queue, clock } = this.options;
+    const held = [...this.leases].filter((lease) => !lease.isLost);
+    await this.attempt(() => renewLeases(queue, clock, held));
   }
 
   /** Renews the leases if the process was paused when they were due for renewal. */

@@ -1,3 +1,5 @@
+import { setNewest } from '@tocsin/common/bounded-maps';
+
 /** Identifies a span, also in other processes. Source: W3C Trace Context. */
 export interface SpanRef {
   readonly traceId: string;
@@ -83,7 +85,7 @@ export class TraceCauses {
   armed(groupIds: Iterable<string>, by: SpanRef): void {
     for (const groupId of groupIds) {
       const known = this.requests.get(groupId);
-      if (known === undefined) put(this.requests, groupId, [by]);
+      if (known === undefined) setNewest(this.requests, MAX_GROUPS, groupId, [by]);
       else if (known.length < MAX_REQUESTS && !known.includes(by)) known.push(by);
     }
   }
@@ -97,17 +99,11 @@ export class TraceCauses {
 
   /** Records the flush that created the current notifications of a group. */
   flushed(groupId: string, by: SpanRef): void {
-    put(this.flushes, groupId, by);
+    setNewest(this.flushes, MAX_GROUPS, groupId, by);
   }
 
   /** The flush that created the current notifications of a group. Null: another instance did it. */
   flushOf(groupId: string): SpanRef | null {
     return this.flushes.get(groupId) ?? null;
   }
-}
-
-function put<T>(map: Map<string, T>, key: string, value: T): void {
-  map.delete(key);
-  map.set(key, value);
-  if (map.size > MAX_GROUPS) map.delete(map.keys().next().value!);
 }

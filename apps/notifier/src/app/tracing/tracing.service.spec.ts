@@ -42,7 +42,7 @@ beforeEach(() => {
 });
 
 async function apply(next: TracingConfig | null): Promise<void> {
-  (await tracing.prepare(next)).install();
+  await tracing.replaceWith(next, async () => {});
 }
 
 describe('TracingService', () => {
@@ -53,10 +53,8 @@ describe('TracingService', () => {
       expect(tracing.tracer !== null).toBe(false);
     });
 
-    it('uses the tracer once it is installed', async () => {
-      const prepared = await tracing.prepare(config);
-      expect(tracing.tracer !== null).toBe(false);
-      prepared.install();
+    it('uses the tracer once the integrations are built', async () => {
+      expect(await tracing.replaceWith(config, async () => tracing.tracer)).toBeNull();
       tracing.tracer?.begin({ name: 'x', kind: 'internal' }).end();
       expect(opened[0]?.spans).toHaveLength(1);
     });
@@ -75,11 +73,9 @@ describe('TracingService', () => {
       expect(opened.map(({ stopped }) => stopped)).toEqual([5_000, null]);
     });
 
-    it('uses the old tracer until the new one is installed, and stops a discarded one', async () => {
-      const prepared = await tracing.prepare({ ...config, endpoint: 'other:4318' });
-      expect(opened.map(({ stopped }) => stopped)).toEqual([null, null]);
-      prepared.discard();
-      tracing.tracer?.begin({ name: 'x', kind: 'internal' });
+    it('keeps the old tracer and stops the new one if an integration cannot be built', async () => {
+      const build = () => Promise.reject(new Error('no certificate'));
+      await expect(tracing.replaceWith({ ...config, endpoint: 'other:4318' }, build)).rejects.toThrow('no certificate');
       expect(opened.map(({ stopped, spans }) => [stopped, spans.length])).toEqual([
         [null, 1],
         [0, 0],
@@ -109,7 +105,9 @@ describe('TracingService', () => {
 
   it('keeps the old tracer if a file cannot be used', async () => {
     const failing = new TracingService(() => Promise.reject(new Error('unable to read CA cert')), nullLog);
-    await expect(failing.prepare(config)).rejects.toThrow('unable to read CA cert');
+    await expect(failing.replaceWith(config, async () => {})).rejects.toThrow(
+      'failed to build a new tracer provider: unable to read CA cert',
+    );
     expect(failing.tracer !== null).toBe(false);
   });
 });

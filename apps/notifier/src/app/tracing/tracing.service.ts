@@ -1,7 +1,7 @@
+import { AppError } from '@tocsin/common/errors/app-error';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
 import { Secret } from '@tocsin/config/secret';
 import type { TracingConfig } from '../../config/tracing.schema';
-import type { ConfigSource } from '../../pipeline/reload/config-reload.service';
 import type { Tracer, Tracing } from './tracer';
 
 /** A tracer that sends spans in batches. */
@@ -9,14 +9,6 @@ export interface OpenTracer extends Tracer {
   /** Sends the remaining spans within `limitMs`. Returns false if some were lost. Never rejects. */
   stop(limitMs: number): Promise<boolean>;
 }
-
-/** A tracer for a new configuration. `install` cannot fail. */
-export interface PreparedTracing {
-  install(): void;
-  discard(): void;
-}
-
-const UNCHANGED: PreparedTracing = { install: () => {}, discard: () => {} };
 
 /** Time limit for sending the remaining spans of an old tracer, ms. Source: Alertmanager, `tracing.Manager`. */
 const STOP_LIMIT_MS = 5_000;
@@ -32,19 +24,18 @@ export class TracingService implements Tracing {
     private readonly log: Log,
   ) {}
 
-  /** Creates the tracer of a new configuration. The old one stays in use until `install`. Rejects if `open` fails. */
-  async prepare(config: TracingConfig | null): Promise<PreparedTracing> {
+  /** Replaces the tracer if `build` succeeds, which creates the other parts of a new configuration. Otherwise the old one stays. */
+  async replaceWith<T>(config: TracingConfig | null, build: () => Promise<T>): Promise<T> {
     const key = keyOf(config);
-    if (key === this.key) return UNCHANGED;
-    if (config === null) return { install: () => void this.swap(null, key), discard: () => {} };
-    const opened = await this.open(config);
-    return {
-      install: () => {
-        void this.swap(opened, key);
-        this.log.info('Tracing enabled', { clientType: config.clientType, endpoint: config.endpoint });
-      },
-      discard: () => void opened.stop(0),
-    };
+    if (key === this.key) return build();
+    const opened = config && (await this.open(config).catch(cannotBuild));
+    const built = await build().catch((error: unknown) => {
+      void opened?.stop(0);
+      throw error;
+    });
+    void this.swap(opened, key);
+    if (config !== null) this.log.info('Tracing enabled', { clientType: config.clientType, endpoint: config.endpoint });
+    return built;
   }
 
   /** Disables tracing and sends the remaining spans. */
@@ -72,33 +63,6 @@ function keyOf(config: TracingConfig | null): string {
   });
 }
 
-/** Applies the `tracing` section of a loaded configuration once its integrations were built successfully. */
-export function tracedConfigSource(source: ConfigSource, tracing: Pick<TracingService, 'prepare'>): ConfigSource {
-  let prepared: PreparedTracing | null = null;
-  return {
-    async load() {
-      const loaded = await source.load();
-      if (!loaded.ok) return loaded;
-      prepared?.discard();
-      prepared = null;
-      try {
-        prepared = await tracing.prepare(loaded.config.tracing);
-      } catch (error) {
-        return { ok: false, error: `failed to build a new tracer provider: ${reasonOf(error)}` };
-      }
-      return loaded;
-    },
-    async buildIntegrations(config) {
-      const tracer = prepared;
-      prepared = null;
-      try {
-        const integrations = await source.buildIntegrations(config);
-        tracer?.install();
-        return integrations;
-      } catch (error) {
-        tracer?.discard();
-        throw error;
-      }
-    },
-  };
+function cannotBuild(error: unknown): never {
+  throw new AppError('config.invalid', `failed to build a new tracer provider: ${reasonOf(error)}`);
 }

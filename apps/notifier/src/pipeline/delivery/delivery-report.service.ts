@@ -55,7 +55,7 @@ export class DeliveryReportService {
       this.record(sent, nowMs, 'delivered', message, detail);
       return;
     }
-    this.metrics.deliveredDegraded(integration);
+    this.metrics.all.degraded.inc({ integration: integration.kind });
     if (isNew(this.templateErrors, integration, degraded)) {
       this.log.error('Template failed, fallback message sent', { ...fieldsOf(delivery, attempts), err: degraded });
     }
@@ -80,7 +80,7 @@ export class DeliveryReportService {
   /** The receiver asks to wait, because it gets too many notifications. This is no failure. */
   private askedToWait(delivery: Delivery, message: string, nowMs: number): void {
     const { integration, pending } = delivery;
-    this.metrics.rateLimited(integration);
+    this.metrics.all.rateLimited.inc({ integration: integration.kind });
     const level = isNew(this.attemptFailures, integration, 'wait') ? 'warn' : 'debug';
     this.log[level]('Receiver limits the rate of messages', { ...fieldsOf(delivery, pending.attempts), err: message });
     if (pending.lastError === message) return;

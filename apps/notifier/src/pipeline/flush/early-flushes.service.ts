@@ -1,4 +1,4 @@
-import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import { type Log, loggedAttempts } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { pause } from '@tocsin/common/time/slices';
 import { isResolved } from '@tocsin/labels/alert';
@@ -52,10 +52,10 @@ export class EarlyFlushesService {
   /** Of all in `groupsBy` together. */
   private groupCount = 0;
   private pruneAt = PRUNE_FROM;
-  private readonly failure;
+  private readonly attempt;
 
   constructor(private readonly parts: EarlyFlushesParts) {
-    this.failure = onReasonChange(parts.log);
+    this.attempt = loggedAttempts(parts.log, 'Early flushes could not be armed', 'Early flushes can be armed again');
   }
 
   /** Call it with the result of each flush. */
@@ -182,12 +182,7 @@ export class EarlyFlushesService {
   /** Does not throw: without an early flush, the next regular one notifies. */
   private async arm(arms: readonly Arm[]): Promise<void> {
     if (arms.length === 0) return;
-    try {
-      await this.parts.flushQueue.arm(arms);
-      this.failure.recovered('Early flushes can be armed again');
-    } catch (error) {
-      this.failure.failed('Early flushes could not be armed', error);
-    }
+    await this.attempt(() => this.parts.flushQueue.arm(arms));
   }
 
   private add(suppressor: string, groupId: string): void {

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { ValidRulesStore } from './valid-rules.service';
+import type { StoredMap } from './stored-map.store';
 
-/** The behaviour of every `ValidRulesStore`. `open`: each time with the same data. */
-export function validRulesContract(name: string, open: (source: string) => ValidRulesStore): void {
+/** The behaviour of every `StoredMap`. `open`: each time with the same data. */
+export function storedMapContract(name: string, open: (source: string) => StoredMap<string>): void {
   it(`${name} keeps the texts of each source over a restart`, async () => {
     const files = open('files');
     expect(await files.all()).toEqual(new Map());
