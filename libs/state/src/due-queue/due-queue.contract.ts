@@ -1,7 +1,6 @@
-import { copyMembers } from './due-queue';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { Arm, Claim, DueQueue } from './due-queue';
+import { type Arm, type Claim, copyMembers, type DueQueue } from './due-queue';
 
 /** Creates the implementation under test. */
 export interface DueQueueHarness {

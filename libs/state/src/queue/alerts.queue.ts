@@ -1,8 +1,6 @@
 import { RESOLUTION_REASONS } from '@tocsin/labels/alert';
-import { z } from 'zod';
-import type { QueueDefinition } from './queue';
 import * as z from 'zod';
-import { defineQueue } from './queue';
+import type { QueueDefinition } from './queue';
 
 /** Why an alert resolved. `continuedBy`: the labels of the alert that continues it with the new labels of the rule.
  *  Reasons of newer versions are ignored. */

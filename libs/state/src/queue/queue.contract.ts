@@ -1,8 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { z } from 'zod';
-import type { QueueConsumer, QueueDefinition, QueueProducer } from './queue';
 import * as z from 'zod';
-import { defineQueue, type QueueConsumer, type QueueProducer } from './queue';
+import type { QueueConsumer, QueueDefinition, QueueProducer } from './queue';
 
 export const greetings: QueueDefinition<Greeting> = {
   name: 'greetings',

@@ -1,10 +1,9 @@
-import { copyMembers } from '@tocsin/state/due-queue/due-queue';
 import { Reloads } from '@tocsin/common/lifecycle/reloads.service';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { findingLines } from '@tocsin/config/yaml-document';
-import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
+import { copyMembers, type DueQueue } from '@tocsin/state/due-queue/due-queue';
 import type { AlertStore, AlertView } from '../../alerts/alert-store';
 import { buildIntegrations } from '../../config/build-integrations.service';
 import { type ConfigOptions, loadConfig } from '../../config/config.loader';
