@@ -1,8 +1,5 @@
 /** Remembers the results of `make`. Forgets all of them when there are `max`. */
-export function cached<Input, Result extends {}>(
-  max: number,
-  make: (input: Input) => Result,
-): (input: Input) => Result {
+export function cached<Input, Result>(max: number, make: (input: Input) => Result): (input: Input) => Result {
   const results = new Map<Input, Result>();
   return (input) => {
     let result = results.get(input);

@@ -5,7 +5,7 @@ import { openWebGuard, type WebGuard } from '@tocsin/http/server/web-guard.servi
 import { alertmanagerAt } from '@tocsin/prometheus-config/discovery/discovered-endpoints';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 import { withRemoteWriteUrls } from '@tocsin/prometheus-config/remote-write.schema';
-import { diskMap, redisMap } from '@tocsin/state/stored/stored-map.store';
+import { diskMap, redisMap } from '@tocsin/state/values/stored-map.store';
 import type { KubernetesRulesService } from '../kubernetes/kubernetes-rules.service';
 import { type LoadedResources, RuleResources } from '../kubernetes/rule-resources.loader';
 import {

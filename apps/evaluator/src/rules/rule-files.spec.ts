@@ -1,4 +1,4 @@
-import { diskMap } from '@tocsin/state/stored/stored-map.store';
+import { diskMap } from '@tocsin/state/values/stored-map.store';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -30,7 +30,9 @@ beforeEach(async () => {
 afterEach(() => rm(folder, { recursive: true }));
 
 function restart(): void {
-  files = new RuleFiles(new ValidRulesService(diskMap(state, state.textTable('files')), new FakeClock(0), nullLog));
+  files = new RuleFiles(
+    new ValidRulesService(diskMap(state, state.textTable('valid-rules-files')), new FakeClock(0), nullLog),
+  );
 }
 
 const write = (name: string, text: string): Promise<void> => writeFile(join(folder, name), text);

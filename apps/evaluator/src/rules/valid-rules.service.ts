@@ -1,7 +1,7 @@
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { Repeated } from '@tocsin/common/time/repeated';
-import type { StoredMap } from '@tocsin/state/stored/stored-map.store';
+import type { StoredMap } from '@tocsin/state/values/stored-map.store';
 
 /** Texts by the name of their rule file or resource. */
 export type RuleTexts = ReadonlyMap<string, string>;

@@ -1,4 +1,4 @@
-import { diskMap } from '@tocsin/state/stored/stored-map.store';
+import { diskMap } from '@tocsin/state/values/stored-map.store';
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';

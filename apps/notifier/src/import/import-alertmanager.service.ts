@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
-import type { StoredText } from '@tocsin/state/stored/stored-text.store';
+import type { StoredText } from '@tocsin/state/values/stored-text.store';
 import type { NotificationLog } from '../notifications/notification-log';
 import type { RouteTree } from '../routing/route';
 import type { Silence } from '../silences/silence';

@@ -8,7 +8,7 @@ import { labelHash } from '@tocsin/labels/label-hash';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
-import { DiskText } from '@tocsin/state/stored/stored-text.store';
+import { DiskText } from '@tocsin/state/values/stored-text.store';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { DiskNotificationLog } from '../notifications/disk-notification-log.store';
 import { NO_RECORD } from '../notifications/notification-record';

@@ -41,8 +41,9 @@ describe('NotifierMetrics', () => {
   });
 
   it('are all set', () => {
-    const source = readFileSync(new URL('notifier.metrics.ts', import.meta.url), 'utf8');
-    const isSet = (name: string): boolean => new RegExp(`\\bmetrics\\.${name}\\b`).test(source);
+    const files = ['notifier.metrics.ts', '../app/create-pipeline.ts'];
+    const source = files.map((file) => readFileSync(new URL(file, import.meta.url), 'utf8')).join('');
+    const isSet = (name: string): boolean => new RegExp(`\\b(metrics|all)\\.${name}\\b`).test(source);
     expect(Object.keys(notifierMetrics).filter((name) => !isSet(name))).toEqual([]);
   });
 

@@ -76,6 +76,7 @@ describe('TracingService', () => {
     it('keeps the old tracer and stops the new one if an integration cannot be built', async () => {
       const build = () => Promise.reject(new Error('no certificate'));
       await expect(tracing.replaceWith({ ...config, endpoint: 'other:4318' }, build)).rejects.toThrow('no certificate');
+      tracing.tracer?.begin({ name: 'x', kind: 'internal' });
       expect(opened.map(({ stopped, spans }) => [stopped, spans.length])).toEqual([
         [null, 1],
         [0, 0],
