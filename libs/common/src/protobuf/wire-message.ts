@@ -64,6 +64,13 @@ export class WireMessage {
     return (this.fields.get(field) ?? []).flatMap((value) => (typeof value === 'bigint' ? value : unpack(value)));
   }
 
+  /** A repeated double, packed or unpacked. */
+  doubles(field: number): number[] {
+    const bytes = Buffer.concat((this.fields.get(field) ?? []).map((value) => bytesOf(value, field)));
+    if (bytes.length % 8 !== 0) throw new WireError(`field ${field} is not a list of doubles`);
+    return Array.from({ length: bytes.length / 8 }, (_, at) => bytes.readDoubleLE(8 * at));
+  }
+
   has(field: number): boolean {
     return this.fields.has(field);
   }
