@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { type WireField, wireMessage } from '@tocsin/common/protobuf/testing/wire-bytes';
-import { compress, literalBlock } from '@tocsin/common/snappy/snappy';
+import { compress } from '@tocsin/common/snappy/snappy';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { labelSetText } from '@tocsin/labels/label-set';

@@ -7,7 +7,7 @@ import type { CallMain } from '@tocsin/common/worker/channel.client';
 import { quote } from '@tocsin/go/text/quote';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { headerOf, type HttpResponse, statusText } from '@tocsin/http/client/http-result';
-import { SCRAPE_PROTOCOLS, type ScrapeConfig, type ScrapeProtocol } from '@tocsin/prometheus-config/scrape-config';
+import { SCRAPE_PROTOCOLS, type ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import type { PageFormat } from '../formats/page-reader';
 import { protobufAsText } from '../formats/pushed-protobuf';
 import type { ScrapeTarget } from './target-labels';
