@@ -237,10 +237,12 @@ type Fields = Readonly<Record<string, Decoder<unknown>>>;
 /** A map with these keys. */
 export function object<F extends Fields>(fields: F): Decoder<{ [K in keyof F]: Decoded<F[K]> }> {
   const known = new Map(Object.entries(fields));
+  // A text in place of the map may be its secret, as in `authorization: Bearer …`.
+  const hides = Object.values(fields).find((field) => field.hides)?.hides;
   return {
     shape: { kind: 'object', fields },
     decode: (place, context) => {
-      const entries = uniqueEntries(place, context);
+      const entries = uniqueEntries(place, context, hides);
       if (entries === undefined) return undefined;
       for (const [key, { keyOffset, value }] of entries) {
         if (known.has(key)) continue;

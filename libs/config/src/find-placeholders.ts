@@ -17,7 +17,8 @@ export function* findPlaceholders(
 ): Sliced<YamlFinding[]> {
   // With aliases, a value can be at several places.
   const found = new Map<YamlNode | number, YamlFinding>();
-  for (const { place, isSecret } of textsIn(decoder, document.root, document)) {
+  for (const { place, isText, isSecret } of scalarsIn(decoder, document.root, document)) {
+    if (!isText) continue;
     yield;
     const { node, offset, path } = place;
     const message = isScalar(node)
@@ -43,43 +44,46 @@ function mistakeIn(text: string, isSecret: boolean, variables: Unreplaced): stri
   return isSecret && isPlaceholder(text) ? 'is a placeholder: write the real value' : null;
 }
 
-interface Text {
+interface KnownScalar {
   readonly place: YamlPlace;
+  readonly isText: boolean;
   readonly isSecret: boolean;
 }
 
-/** The texts that a decoder would read. */
-function* textsIn(
+/** The scalars that a decoder would read, without those of settings that can have any value. */
+export function* scalarsIn(
   { shape, hides }: Decoder<unknown>,
   place: YamlPlace,
   document: YamlDocument,
   isSecret = false,
-): Generator<Text> {
+): Generator<KnownScalar> {
   const { node, path } = place;
   const isHidden = isSecret || hides === true;
   switch (shape?.kind) {
-    case 'text':
-      if (isScalar(node) || node === null) yield { place, isSecret: isHidden };
+    case undefined:
       return;
     case 'later':
-      return yield* textsIn(shape.of(), place, document, isHidden);
+      return yield* scalarsIn(shape.of(), place, document, isHidden);
     case 'one of':
-      for (const one of shape.of) yield* textsIn(one, place, document, isHidden);
+      for (const one of shape.of) yield* scalarsIn(one, place, document, isHidden);
       return;
     case 'list':
       if (!isSeq(node)) return;
-      for (const item of document.items(node, path)) yield* textsIn(shape.of, item, document, isHidden);
+      for (const item of document.items(node, path)) yield* scalarsIn(shape.of, item, document, isHidden);
       return;
     case 'map':
       if (!isMap(node)) return;
-      for (const { value } of document.entries(node, path)) yield* textsIn(shape.of, value, document, isHidden);
+      for (const { value } of document.entries(node, path)) yield* scalarsIn(shape.of, value, document, isHidden);
       return;
     case 'object':
       if (!isMap(node)) return;
       for (const { key, value } of document.entries(node, path)) {
         const field = key === null ? undefined : shape.fields[key];
-        if (field !== undefined) yield* textsIn(field, value, document, isHidden);
+        if (field !== undefined) yield* scalarsIn(field, value, document, isHidden);
       }
+      return;
+    default:
+      if (isScalar(node) || node === null) yield { place, isText: shape?.kind === 'text', isSecret: isHidden };
   }
 }
 

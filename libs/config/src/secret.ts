@@ -1,4 +1,4 @@
-const HIDDEN = '<secret>';
+export const HIDDEN = '<secret>';
 
 /* eslint-disable no-restricted-syntax -- Unlike `private value`, `#value` is not copied, compared or serialised. */
 
@@ -30,10 +30,23 @@ export class Secret {
 
 /* eslint-enable no-restricted-syntax */
 
-const PASSWORD = /(:\/\/[^\s/@:"']*):[^\s/@"']*@/g;
-const PARAMETER = /([?&][\w.-]*(?:password|secret|token|key|auth|sig|signature)=)[^\s&#"',]+/gi;
+/** No schema knows the parameters and headers that users add, so only their names can tell. */
+const SECRET_NAME = /(?:password|passphrase|secrets?|token|credentials|key|auth|authorization|cookie|sig|signature)$/i;
+const PASSWORD = /(:\/\/[^\s/@:"']*):[^\s/"']*@/g;
+const PARAMETER = /([?&][\w.-]*)=[^\s&#"',?]+/g;
 
 /** Hides passwords and secret parameters of all URLs in a text. Source: Go `URL.Redacted` for passwords. */
 export function hideUrlSecrets(text: string): string {
-  return text.replace(PASSWORD, '$1:xxxxx@').replace(PARAMETER, '$1xxxxx');
+  const hide = (parameter: string, name: string): string => (isSecretName(name) ? `${name}=xxxxx` : parameter);
+  return text.replace(PASSWORD, '$1:xxxxx@').replace(PARAMETER, hide);
+}
+
+export function isSecretName(name: string): boolean {
+  return SECRET_NAME.test(name);
+}
+
+/** Parameters, headers or labels that users have added, as they may be shown. */
+export function hideSecretValues(values: Readonly<Record<string, string>>): Record<string, string> {
+  const shown = Object.entries(values).map(([name, text]) => [name, isSecretName(name) ? HIDDEN : hideUrlSecrets(text)]);
+  return Object.fromEntries(shown) as Record<string, string>;
 }

@@ -2,6 +2,7 @@ import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { quote } from '@tocsin/go/text/quote';
 import { isScalar, parse, type Scalar, visit } from 'yaml';
 import { YAML_OPTIONS } from './parse-yaml';
+import { isInQuotes, quotesMessage } from './variable-values';
 import { sourceText, type YamlDocument, type YamlFinding } from './yaml-document';
 
 /** Values of environment variables by name. */
@@ -17,6 +18,8 @@ const REFERENCE = /([$%])(\1?)\{([^{}\n]*)\}/g;
  *  can contain anything. These characters are for private use. */
 const MASKS: Readonly<Record<string, string>> = { $: '\ue000', '%': '\ue001', '{': '\ue002', '}': '\ue003' };
 
+const EMPTY_ADVICE = 'give it a value. Docker Compose passes on variables that are not set as empty ones';
+
 /** Prepares a text for `replaceVariables`. All positions stay the same. */
 export function maskReferences(text: string): string {
   return text.replace(REFERENCE, (reference) => reference.replace(/[$%{}]/g, (character) => MASKS[character]!));
@@ -27,15 +30,25 @@ export function unmaskReferences(text: string): string {
   return text.replace(/[\ue000-\ue003]/g, (mask) => '$%{}'[mask.charCodeAt(0) - 0xe000]!);
 }
 
-/** Replaces the references in all values of a document. Returns errors for variables that are not set. */
-export function replaceVariables(document: YamlDocument, variables: Variables): YamlFinding[] {
-  const findings: YamlFinding[] = [];
+export interface VariableFinding extends YamlFinding {
+  /** If not, the variable has a value that is probably a mistake. */
+  readonly isMissing: boolean;
+}
+
+/** Replaces the references in all values of a document. Finds variables that are not set, are empty, or are in quotes. */
+export function replaceVariables(document: YamlDocument, variables: Variables): VariableFinding[] {
+  const findings: VariableFinding[] = [];
   const replaceIn = (scalar: Scalar): void => {
     const masked = sourceText(scalar);
     if (!masked.includes(MASKS['{']!)) return;
-    const text = withValues(unmaskReferences(masked), variables, (name, reference) => {
-      const message = missingMessage(name, reference, variables);
-      findings.push({ ...document.position(scalar.range?.[0] ?? 0), path: [], message });
+    const written = unmaskReferences(masked);
+    const text = withValues(written, variables, (name, reference, value) => {
+      const report = (message: string): void =>
+        void findings.push({ ...document.position(scalar.range?.[0] ?? 0), path: [], message, isMissing: value === undefined });
+      if (value === undefined) report(missingMessage(name, reference, variables));
+      else if (isInQuotes(value)) report(quotesMessage(name));
+      // An empty part of a text can be meant.
+      else if (value === '' && written === reference) report(`environment variable ${name} is empty: ${EMPTY_ADVICE}`);
     });
     scalar.source = text;
     scalar.value = scalar.type === 'PLAIN' && /^[\w.+-]+$/.test(text) ? parse(text, YAML_OPTIONS) : text;
@@ -57,12 +70,12 @@ function missingMessage(name: string, reference: string, variables: Variables): 
 export function withValues(
   text: string,
   variables: Variables,
-  onMissing: (name: string, reference: string) => void = () => undefined,
+  onReference: (name: string, reference: string, value: string | undefined) => void = () => undefined,
 ): string {
   return text.replace(REFERENCE, (reference, _sign: string, escape: string, name: string) => {
     if (escape !== '') return reference.slice(1);
     const value = Object.hasOwn(variables, name) ? variables[name] : undefined;
-    if (value === undefined) onMissing(name, reference);
+    onReference(name, reference, value);
     return value ?? reference;
   });
 }

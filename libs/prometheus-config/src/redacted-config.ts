@@ -1,10 +1,10 @@
 import { runAtOnce } from '@tocsin/common/time/slices';
-import { hideUrlSecrets } from '@tocsin/config/secret';
+import { scalarsIn } from '@tocsin/config/find-placeholders';
+import { parseYaml } from '@tocsin/config/parse-yaml';
+import { HIDDEN, hideUrlSecrets, isSecretName } from '@tocsin/config/secret';
 import { documentsIn } from '@tocsin/config/yaml-documents';
-import { isScalar, type Node, visit } from 'yaml';
-
-/** Settings with secret values, in any section. */
-const SECRET = /(?:password|passphrase|secrets?|token|credentials|key)$/i;
+import { visit } from 'yaml';
+import { prometheusConfig } from './prometheus-config.schema';
 
 /** The configuration file without secrets, for the status API. Source: Prometheus, which also writes `<secret>` and no
  *  comments. */
@@ -12,26 +12,30 @@ export function redactedConfig(text: string): string {
   // The same options as `parseYaml`.
   const [document] = runAtOnce(documentsIn(text, { uniqueKeys: false }));
   if (document === undefined) return '';
+  const shown = publicOffsets(text);
   // A commented-out setting may contain a secret.
   document.comment = document.commentBefore = null;
   visit(document, { Node: (_, node) => void (node.comment = node.commentBefore = null) });
   visit(document, {
-    Pair: (_, { key, value }) => {
-      if (isScalar(key) && SECRET.test(String(key.value)) && value !== null) hideAll(value as Node);
-    },
-    Scalar: (_, node) => {
-      if (typeof node.value === 'string') node.value = hideUrlSecrets(node.value);
+    Scalar: (place, node) => {
+      if (place === 'key' || node.value === null || node.value === '') return;
+      if (!shown.has(node.range?.[0])) node.value = HIDDEN;
+      else if (typeof node.value === 'string') node.value = hideUrlSecrets(node.value);
     },
   });
   return document.toString({ lineWidth: 0, flowCollectionPadding: false });
 }
 
-function hideAll(value: Node): void {
-  visit(value, {
-    Scalar: (place, node) => {
-      if (place === 'key' || node.value === null || node.value === '') return;
-      node.value = '<secret>';
-      delete node.source;
-    },
-  });
+/** Where the values begin that the schema knows not to be secret. Sections that Tocsin does not read can contain any secret. */
+function publicOffsets(text: string): ReadonlySet<number | undefined> {
+  const parsed = parseYaml(text);
+  const isPublic = new Map<number | undefined, boolean>();
+  const scalars = parsed.ok ? scalarsIn(prometheusConfig({}, 'may scrape'), parsed.document.root, parsed.document) : [];
+  for (const { place, isSecret } of scalars) {
+    const offset = place.node?.range?.[0];
+    const name = place.path.findLast((step) => typeof step === 'string') ?? '';
+    // With aliases, a value can be at several places.
+    isPublic.set(offset, isPublic.get(offset) !== false && !isSecret && !isSecretName(name));
+  }
+  return new Set([...isPublic.keys()].filter((offset) => isPublic.get(offset)));
 }

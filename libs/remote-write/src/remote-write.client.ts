@@ -1,5 +1,6 @@
 import { compress } from '@tocsin/common/snappy/snappy';
 import type { Clock } from '@tocsin/common/time/clock';
+import { isSecretName } from '@tocsin/config/secret';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { displayUrl, excerpt, type HttpResult, retryAfter, statusText } from '@tocsin/http/client/http-result';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
@@ -40,7 +41,8 @@ export class RemoteWriteClient {
     const { url, headers, timeoutMs } = this.config;
     const body = compress(Buffer.concat(parts));
     const startedAtMs = this.clock.nowMs();
-    const result = await this.http.post(url, { headers: { ...headers, ...HEADERS }, body, timeoutMs, signal });
+    const secrets = Object.entries(headers).flatMap(([name, value]) => (isSecretName(name) ? [value] : []));
+    const result = await this.http.post(url, { headers: { ...headers, ...HEADERS }, body, timeoutMs, signal, secrets });
     this.onRequest({ bytes: body.length, durationMs: this.clock.nowMs() - startedAtMs });
     return this.outcomeOf(result);
   }

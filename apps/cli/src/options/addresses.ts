@@ -1,3 +1,4 @@
+import { hideUrlSecrets } from '@tocsin/config/secret';
 import { parseListenAddress, type TcpAddress } from '@tocsin/http/server/listen-address';
 import { parseRedisUrl } from '@tocsin/state/redis/redis-url';
 import { UsageError } from '../command-line/command';
@@ -5,7 +6,7 @@ import type { FlagValues } from '../command-line/parse-flags';
 
 export function httpUrl(flag: string, text: string): string {
   if (/^https?:\/\//.test(text) && URL.canParse(text)) return text;
-  throw new UsageError(`--${flag}: expected a URL such as http://localhost:9090, got '${text}'`);
+  throw new UsageError(`--${flag}: expected a URL such as http://localhost:9090, got '${hideUrlSecrets(text)}'`);
 }
 
 /** Null if the flag is not set. Trailing slashes are removed. */

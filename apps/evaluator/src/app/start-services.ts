@@ -164,6 +164,7 @@ function serverOptions({ options, guard, external }: OpenEvaluator): Omit<HttpSe
     bodyLimits: BODY_LIMITS,
     takesTokens: isMetricsInput,
     allowedOrigins: () => [external().url, ...(options.allowedOrigins ?? [])],
-    hosts: readOwnHosts(options.externalUrl, options.hostname),
+    // Also without an external URL: the evaluator has no page that changes anything.
+    hosts: readOwnHosts([external().url, options.notifier?.externalUrl ?? ''], options.hostname),
   };
 }

@@ -98,7 +98,7 @@ describe('PushHandler', () => {
     [
       'GET /api/v1/status',
       '',
-      '200 {"status":"success","data":{"build_information":{"version":"1"},"flags":{"flag":"value"},"start_time":"1970-01-01T00:00:00.000Z"}}',
+      '200 {"status":"success","data":{"build_information":{"version":"1"},"flags":{},"start_time":"1970-01-01T00:00:00.000Z"}}',
     ],
   ])('%s with %j: %s', async (line, body, answer, headers) => {
     expect(await new PushInstance().ask(line, body, headers)).toBe(answer);

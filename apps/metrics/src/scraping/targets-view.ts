@@ -1,6 +1,6 @@
 import type { ActiveTarget, TargetMetadata, Targets } from '@tocsin/api/targets';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import { hideUrlSecrets } from '@tocsin/config/secret';
+import { hideSecretValues, hideUrlSecrets } from '@tocsin/config/secret';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import { compileSeriesMatcher, type SeriesSource } from '@tocsin/promql-engine/series-source';
@@ -44,7 +44,7 @@ function activeTargetsOf({ config, loops }: JobState, hostname: string): ActiveT
   return Array.from(loops, ({ target, last }) => {
     const scrapeUrl = hideUrlSecrets(target.url);
     return {
-      discoveredLabels: target.discoveredLabels,
+      discoveredLabels: hideSecretValues(target.discoveredLabels),
       labels: target.labels,
       scrapePool: config.jobName,
       scrapeUrl,
@@ -63,7 +63,7 @@ const LOCAL_HOST = /^(https?:\/\/)(?:localhost|127\.0\.0\.1|\[::1\])(?=[:/?]|$)/
 
 function droppedTargetsOf({ config, found }: JobState): Targets['droppedTargets'] {
   const kept = found.dropped.slice(0, config.keepDroppedTargets || undefined);
-  return kept.map((discoveredLabels) => ({ discoveredLabels, scrapePool: config.jobName }));
+  return kept.map((labels) => ({ discoveredLabels: hideSecretValues(labels), scrapePool: config.jobName }));
 }
 
 /** Parameters of `/api/v1/targets/metadata`. */

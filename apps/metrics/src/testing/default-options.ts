@@ -19,7 +19,6 @@ export function defaultOptions(): MetricsOptions {
     isWipeAllowed: false,
     hostname: 'host',
     build: NO_BUILD,
-    flags: {},
     queries: { timeoutMs: 120_000, maxConcurrency: 20, maxSamples: 1e6, lookbackMs: 300_000, features: NO_FEATURES },
   };
 }

@@ -6,8 +6,6 @@ import type { Features } from '@tocsin/promql/features';
 export interface MetricsOptions extends MetricsSettings {
   readonly hostname: string;
   readonly build: BuildInfo;
-  /** All flags without secrets, for the status API. */
-  readonly flags: Readonly<Record<string, string>>;
 }
 
 /** What flags set. */

@@ -201,7 +201,7 @@ async function startPushing({ options, store, shared, metadata, registry, clock,
   const { version, revision, branch } = options.build;
   const handler = new PushHandler(service, new PushingMetrics(registry, service), {
     isWipeAllowed: options.isWipeAllowed,
-    status: { startedAtMs: clock.nowMs(), flags: options.flags, build: { version, revision, branch } },
+    status: { startedAtMs: clock.nowMs(), build: { version, revision, branch } },
   });
   return { handle: handler.handle, stop: () => service.stop() };
 }

@@ -120,7 +120,7 @@ function* readDocuments(
   variables: Variables | null,
 ): Sliced<ValidConfig | InvalidConfig> {
   const documents = [document, extensions, onCall].filter((one) => one !== null);
-  const missing = variables === null ? [] : documents.flatMap((one) => replaceVariables(one, variables));
+  const ofVariables = variables === null ? [] : documents.flatMap((one) => replaceVariables(one, variables));
   // The extensions can add settings to the receivers of people.
   const misplaced = [
     ...(onCall === null ? [] : addOnCall(document, onCall)),
@@ -132,10 +132,12 @@ function* readDocuments(
   const people = onCall === null ? null : peopleIn(onCall);
   const file = yield* decodeInSlices(configDecoder({ matcherMode, onWarning }), decoding);
   const invalid = [...misplaced, ...decoding.findings(), ...checkSections(decoding, people)];
-  // A value without its variable is often invalid, too.
-  const others = invalid.filter((finding) => !missing.some((one) => byPosition(one, finding) === 0));
+  // A value without its variable, or with its quotes, is often invalid, too.
+  const others = invalid.filter((finding) => !ofVariables.some((one) => byPosition(one, finding) === 0));
   const explain = (finding: YamlFinding) => (onCall === null ? finding : explainContact(finding, onCall));
-  const findings = [...missing, ...others.map(explain)].sort(byPosition);
-  if (findings.length > 0 || file === undefined) return { ok: false, findings };
+  if (invalid.length > 0 || ofVariables.some(({ isMissing }) => isMissing) || file === undefined) {
+    return { ok: false, findings: [...ofVariables, ...others.map(explain)].sort(byPosition) };
+  }
+  warnings.push(...ofVariables);
   return { ok: true, file: withResolvedForSteps({ ...file, people: people ?? [] }, document), document, warnings };
 }

@@ -35,7 +35,8 @@ export class StateReadiness implements Readiness {
     const { status, writeProblem } = this.options;
     const state = status();
     if (state !== null) return readyNote(state);
-    const problem = writeProblem();
+    // The error behind the colon can name files. The log has it.
+    const problem = writeProblem()?.split(':')[0] ?? null;
     return problem && `${problem}; the notifier works, but keeps new state in memory only`;
   }
 }

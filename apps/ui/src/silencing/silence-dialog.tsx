@@ -135,7 +135,7 @@ function useMatchCount(selected: readonly PlainMatcher[]): number {
   const { alerts } = useLive();
   return useMemo(() => {
     if (selected.length === 0) return 0;
-    const created = selected.map(({ name, op, value }) => createMatcher(name, op, value));
+    const created = selected.map(({ name, op, value }) => createMatcher(name, op, value, 'silence'));
     const matchers = created.flatMap((one) => (one.ok ? [one.matcher] : []));
     return alerts.filter(({ labels }) => matchesLabels(matchers, labels)).length;
   }, [alerts, selected]);

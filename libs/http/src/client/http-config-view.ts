@@ -1,4 +1,4 @@
-import { Secret } from '@tocsin/config/secret';
+import { hideSecretValues, hideUrlSecrets, Secret } from '@tocsin/config/secret';
 import {
   type HttpConfig,
   type OAuth2,
@@ -40,7 +40,7 @@ function oauth2View(oauth2: OAuth2): ConfigView {
   return {
     ...sectionView({ clientId, clientSecret, clientSecretFile }),
     ...(signedGrant && signedGrantView(signedGrant)),
-    ...sectionView({ scopes, tokenUrl, endpointParams }),
+    ...sectionView({ scopes, tokenUrl: hideUrlSecrets(tokenUrl), endpointParams: hideSecretValues(endpointParams) }),
     ...tlsField(oauth2.tls),
     ...proxyView(oauth2.proxy),
   };
@@ -62,7 +62,7 @@ function signedGrantView({ key, keyFile, keyId, algorithm, issuer, audience, cla
 function proxyView({ url, noProxy, fromEnvironment, connectHeader }: ProxyConfig): ConfigView {
   const headers = Object.entries(connectHeader).map(([name, values]) => [name, shown(values)]);
   return set({
-    proxy_url: url.reveal().replace(/^([^/]*\/\/[^/@:]*:)[^/@]*@/, '$1xxxxx@'),
+    proxy_url: hideUrlSecrets(url.reveal()),
     no_proxy: noProxy,
     proxy_from_environment: fromEnvironment,
     proxy_connect_header: Object.fromEntries(headers),

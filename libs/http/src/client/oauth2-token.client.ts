@@ -1,5 +1,6 @@
 import { createPrivateKey, type KeyObject, randomUUID, sign } from 'node:crypto';
 import type { Clock } from '@tocsin/common/time/clock';
+import { isSecretName } from '@tocsin/config/secret';
 import { type OAuth2, SIGNED_GRANT, type SignedGrant } from './http-config';
 import { basicCredentials, CredentialError, secretOrFile } from './http-credentials.client';
 import { excerpt, type HttpResult } from './http-result';
@@ -64,6 +65,8 @@ export class OAuth2Token {
   }
 
   private async fetch(secret: string): Promise<Token> {
+    const { endpointParams } = this.config;
+    const inParams = Object.entries(endpointParams).flatMap(([name, value]) => (isSecretName(name) ? [value] : []));
     let refusal = '';
     for (const way of this.ways) {
       const request = way(this.config, secret, this.clock.nowMs());
@@ -73,7 +76,7 @@ export class OAuth2Token {
         this.ways = [way];
         return token;
       }
-      refusal = redact(refusalText(answer), request.secrets);
+      refusal = refusalText(answer, [...request.secrets, ...inParams]);
     }
     throw new CredentialError(`oauth2: cannot fetch token: ${refusal}`);
   }
@@ -115,10 +118,10 @@ function tokenIn(answer: HttpResult, secret: string, nowMs: number): Token | nul
   return { text, secret, expiresAtMs };
 }
 
-function refusalText(answer: HttpResult): string {
-  if (answer.kind === 'error') return answer.message;
+function refusalText(answer: HttpResult, secrets: readonly string[]): string {
+  if (answer.kind === 'error') return redact(answer.message, secrets);
   if (answer.status >= 200 && answer.status <= 299) return 'server response missing access_token';
-  return `status ${answer.status}: ${excerpt(answer.body)}`;
+  return `status ${answer.status}: ${excerpt(redact(answer.body, secrets))}`;
 }
 
 function jsonFields(text: string): Record<string, unknown> | null {

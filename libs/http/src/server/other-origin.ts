@@ -38,17 +38,17 @@ export function isFromOtherOrigin(
 ): boolean {
   const { origin = '', host = '' } = headers;
   const site = headers['sec-fetch-site'];
-  if (site === 'same-origin' || site === 'none' || (site === undefined && origin === '')) return false;
   if (isOriginOf(origin, allowed())) return false;
+  // Decides alone: after DNS rebinding, the page can send any other header.
+  if (isOriginOf(origin, [`http://${host}`]) && canBeRebound(new URL(origin), hosts)) return true;
+  if (site === 'same-origin' || site === 'none' || (site === undefined && origin === '')) return false;
   if (site !== undefined) return true;
   // Over plain HTTP, browsers send only `Origin`.
   const forwardedHost = String(headers['x-forwarded-host'] ?? '').split(',')[0] ?? '';
   // Any page can make browsers send `Origin: null`. Tocsin's own page does not.
   if (!URL.canParse(origin)) return true;
-  const page = new URL(origin);
-  // Decides alone: after DNS rebinding, the page can send any other header.
-  if (isOriginOf(origin, [`${page.protocol}//${host}`])) return canBeRebound(page, hosts);
-  if (isOriginOf(origin, [`${page.protocol}//${forwardedHost.trim()}`])) return false;
+  const { protocol } = new URL(origin);
+  if (isOriginOf(origin, [`${protocol}//${host}`, `${protocol}//${forwardedHost.trim()}`])) return false;
   // Proxies can replace `Host`. But a request that needs a preflight is from the proxy's own page: others were refused
   // it. After DNS rebinding, an attacker's page counts as that, too, and looks the same as karma with `proxy: true`. Only the proxy
   // knows its own names.
@@ -65,9 +65,9 @@ export function isOriginOf(origin: string, urls: readonly string[]): boolean {
   );
 }
 
-/** Whether the name in the URL can belong to an attacker. With HTTPS he would need its certificate on this server. */
-function canBeRebound({ protocol, hostname }: URL, hosts: readonly string[] | null): boolean {
-  if (hosts === null || protocol === 'https:') return false;
+/** Whether the name of a page with plain HTTP can belong to an attacker. With HTTPS he would need its certificate on this server. */
+function canBeRebound({ hostname }: URL, hosts: readonly string[] | null): boolean {
+  if (hosts === null) return false;
   const name = hostname.replace(/\.$/, '');
   // The last part of an IPv4 address is a number, and an IPv6 address has no dots.
   const isPublic = /\.(?!\d+$)[^.]+$/.test(name) && !PRIVATE_DOMAINS.test(name);

@@ -94,11 +94,10 @@ function refuse(response: ServerResponse, status: number, text: string): void {
   response.end(`${text}\n`);
 }
 
-/** Names at which browsers reach this machine: that of the external URL, and the machine's own. Null without an
- *  external URL, because then any name can be right. */
-export function readOwnHosts(externalUrl: string | undefined, hostname: string): readonly string[] | null {
-  if (externalUrl === undefined || !URL.canParse(externalUrl)) return null;
-  return [new URL(externalUrl).hostname, ...machineNames(hostname, readResolverConfig())];
+/** Names at which browsers reach this machine: those of the external URLs, and the machine's own. */
+export function readOwnHosts(externalUrls: readonly string[], hostname: string): readonly string[] {
+  const external = externalUrls.flatMap((url) => URL.parse(url)?.hostname ?? []);
+  return [...external, ...machineNames(hostname, readResolverConfig())];
 }
 
 /** The host name, alone and in each domain in which the machine looks up names. Source: resolv.conf(5). */

@@ -26,14 +26,14 @@ export type CompiledLabelRegex = { ok: true; regex: LabelRegex } | CompileError;
 /** Where a pattern comes from. Those of silences and queries must not block everything else. */
 export type PatternSource = 'file' | 'silence' | 'query';
 
-/** Compiles `^(?:pattern)$`. Errors read as in Go: `error parsing regexp: …`. */
+/** Compiles `^(?:pattern)$`. In silences, `.` also matches a line break. Errors read as in Go: `error parsing regexp: …`. */
 export function compileLabelRegex(pattern: string, source: PatternSource = 'file'): CompiledLabelRegex {
   const shape = regexShape(pattern);
   const { literals } = shape;
   if (literals !== null) return { ok: true, regex: { ...shape, test: (value) => literals.has(value) } };
   const tooLarge = source === 'query' ? whyTooLarge(pattern) : null;
   if (tooLarge !== null) return { ok: false, error: tooLarge };
-  const native = pattern.length > MAX_NATIVE ? null : nativePattern(pattern);
+  const native = pattern.length > MAX_NATIVE ? null : nativePattern(pattern, source === 'silence');
   let re2 = native === null ? compileWithRe2(pattern, source) : null;
   if (re2?.ok === false) return re2;
   const test = (value: string, otherwise = false): boolean => {
@@ -45,7 +45,7 @@ export function compileLabelRegex(pattern: string, source: PatternSource = 'file
 }
 
 function compileWithRe2(pattern: string, source: PatternSource): { ok: true; test: LimitedTest } | CompileError {
-  const compiled = compileRegex(`^(?:${pattern})$`);
+  const compiled = compileRegex(`^(?${source === 'silence' ? 's' : ''}:${pattern})$`);
   if (!compiled.ok) return compiled;
   const { regex } = compiled;
   return { ok: true, test: source === 'file' ? (value) => regex.test(value) : limitedTest(regex) };
@@ -129,14 +129,14 @@ function textOf(literal: string): string {
  * Only supports syntax that has the same meaning in both, and at most two repetitions, which limits backtracking. Null for other patterns
  * and for invalid ones.
  */
-export function nativePattern(pattern: string): RegExp | null {
+export function nativePattern(pattern: string, isDotAll = false): RegExp | null {
   let source = '';
   let repetitions = 0;
   for (let at = 0; at < pattern.length; at = atom.lastIndex) {
     atom.lastIndex = at;
     const [, literal, dot, members, repeat = ''] = atom.exec(pattern) ?? [];
     if (literal !== undefined) source += escaped(literal.replace(/^\\/, ''));
-    else if (dot !== undefined) source += '[^\\n]';
+    else if (dot !== undefined) source += isDotAll ? '[^]' : '[^\\n]';
     else if (members !== undefined && !hasBadRange(members)) source += members;
     else return null;
     source += repeat;

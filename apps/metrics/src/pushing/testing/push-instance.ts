@@ -41,7 +41,7 @@ export class PushInstance {
     const { metadata } = this;
     this.service = new PushedGroupsService({ store, sink, metadata, clock, log: nullLog, intervalMs: INTERVAL_MS });
     const metrics = new PushingMetrics(this.registry, this.service);
-    const status = { startedAtMs: 0, flags: { flag: 'value' }, build: { version: '1' } };
+    const status = { startedAtMs: 0, build: { version: '1' } };
     this.handler = new PushHandler(this.service, metrics, { isWipeAllowed, status });
   }
 

@@ -15,7 +15,7 @@ import {
   uint,
   withDefault,
 } from '@tocsin/config/decode';
-import type { Secret } from '@tocsin/config/secret';
+import { hideUrlSecrets, type Secret } from '@tocsin/config/secret';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { formatDurationMs, parseDurationMs } from '@tocsin/go/time/duration';
 import type { HttpConfig, TlsConfig } from '@tocsin/http/client/http-config';
@@ -82,7 +82,7 @@ export function secretUrl(key: string): Field<Secret> {
 
 /** An HTTP URL; '' for none. Omitted if it is `omitted`. */
 export function url(key: string, omitted = ''): Field<string> {
-  return field(key, urlOr(''), (value) => (value === '' || value === omitted ? undefined : value));
+  return field(key, urlOr(''), (value) => (value === '' || value === omitted ? undefined : hideUrlSecrets(value)));
 }
 
 /** `host:port`; '' for none. */

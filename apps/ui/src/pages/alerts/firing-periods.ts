@@ -49,7 +49,7 @@ export function silencesDuring(
   for (const { detail } of events) if (!latest.has(detail.id)) latest.set(detail.id, detail);
   return [...latest.values()].filter((silence) => {
     if (silence.startsAtMs > (endMs ?? startMs ?? 0) || silence.endsAtMs < (startMs ?? endMs ?? 0)) return false;
-    const parsed = parseMatchers(silence.matchers, 'fallback');
+    const parsed = parseMatchers(silence.matchers, 'fallback', 'silence');
     return parsed.ok && matchesLabels(parsed.matchers, labels);
   });
 }

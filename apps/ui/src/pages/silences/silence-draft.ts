@@ -74,7 +74,7 @@ export function checkRows(rows: readonly MatcherRow[]): CheckedRows {
     if (hasValueList(row.condition) && row.values.length === 0) {
       return { ok: false, error: 'Value is required.' } as const;
     }
-    return createMatcher(name, op, value);
+    return createMatcher(name, op, value, 'silence');
   });
   const matchers = checked.flatMap((one) => (one.ok ? [one.matcher] : []));
   if (matchers.length === rows.length) return { ok: true, matchers };
