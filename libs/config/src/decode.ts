@@ -19,6 +19,8 @@ import { unknownField, wrongValue } from './yaml-mistakes';
 export interface Decoder<T> {
   /** The value is secret: messages do not contain it. */
   readonly hides?: true;
+  /** Alertmanager refuses a file with this setting. */
+  readonly isTocsinOnly?: true;
   /** For JSON schemas. Default: any value. */
   readonly shape?: Shape;
   /** Null is read as the zero value (0, '', an empty list), as in Go, and not as the default. */
@@ -304,6 +306,10 @@ export function withDefault<T, U>(of: Decoder<T>, value: U): Decoder<T | U> {
   return { ...of, absent: () => value };
 }
 
+export function tocsinOnly<T>(of: Decoder<T>): Decoder<T> {
+  return { ...of, isTocsinOnly: true };
+}
+
 /** A field that can be missing and is then read as an empty object, with the defaults of its fields. */
 export function orEmpty<T>(of: Decoder<T>): Decoder<T> {
   return { ...of, absent: (place, context) => of.decode(place, context) };
@@ -371,4 +377,12 @@ export const secret: Decoder<Secret> = {
 /** The error for a valid setting of Alertmanager or Prometheus that Tocsin does not support. */
 export function notSupportedYet(what: string): string {
   return `${what} is not supported yet by this version of Tocsin`;
+}
+
+/** The fields of an object, or of the objects in a list. */
+export function fieldsOf(decoder: Decoder<unknown> | undefined): Fields {
+  const shape = decoder?.shape;
+  if (shape?.kind === 'object') return shape.fields;
+  if (shape?.kind === 'list') return fieldsOf(shape.of);
+  return shape?.kind === 'later' ? fieldsOf(shape.of()) : {};
 }

@@ -47,6 +47,9 @@ export function isSecretName(name: string): boolean {
 
 /** Parameters, headers or labels that users have added, as they may be shown. */
 export function hideSecretValues(values: Readonly<Record<string, string>>): Record<string, string> {
-  const shown = Object.entries(values).map(([name, text]) => [name, isSecretName(name) ? HIDDEN : hideUrlSecrets(text)]);
+  const shown = Object.entries(values).map(([name, text]) => [
+    name,
+    isSecretName(name) ? HIDDEN : hideUrlSecrets(text),
+  ]);
   return Object.fromEntries(shown) as Record<string, string>;
 }

@@ -44,7 +44,12 @@ export function replaceVariables(document: YamlDocument, variables: Variables): 
     const written = unmaskReferences(masked);
     const text = withValues(written, variables, (name, reference, value) => {
       const report = (message: string): void =>
-        void findings.push({ ...document.position(scalar.range?.[0] ?? 0), path: [], message, isMissing: value === undefined });
+        void findings.push({
+          ...document.position(scalar.range?.[0] ?? 0),
+          path: [],
+          message,
+          isMissing: value === undefined,
+        });
       if (value === undefined) report(missingMessage(name, reference, variables));
       else if (isInQuotes(value)) report(quotesMessage(name));
       // An empty part of a text can be meant.

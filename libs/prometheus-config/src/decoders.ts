@@ -1,27 +1,20 @@
-import { any, type DecodeContext, type Decoder, notSupportedYet, type Shape, shapeOf } from '@tocsin/config/decode';
+import { any, type DecodeContext, type Decoder, fieldsOf, notSupportedYet, shapeOf } from '@tocsin/config/decode';
 import type { YamlFinding, YamlPlace } from '@tocsin/config/yaml-document';
 import type { HttpConfig } from '@tocsin/http/client/http-config';
 import { httpConfig } from '@tocsin/http/client/http-config.schema';
 import { fnv1a64Hex } from '@tocsin/labels/fingerprint';
 import { isMap, Pair, YAMLMap } from 'yaml';
 
-/** Keys of an `http_config` that are inlined among other settings. Source: prometheus/common
- *  `config.HTTPClientConfig`. */
-const HTTP_KEYS: ReadonlySet<string | null> = new Set([
-  ...['basic_auth', 'authorization', 'oauth2', 'bearer_token', 'bearer_token_file', 'tls_config', 'follow_redirects'],
-  ...['enable_http2', 'proxy_url', 'no_proxy', 'proxy_from_environment', 'proxy_connect_header', 'http_headers'],
-]);
-
 /** Adds inlined HTTP client settings to an object, as `http`. */
 export function withInlineHttp<T extends object>(own: Decoder<T>): Decoder<T & { http: HttpConfig }> {
   return {
-    ...bothShapes(own.shape, httpConfig.shape),
+    shape: { kind: 'object', fields: { ...fieldsOf(own), ...fieldsOf(httpConfig) } },
     decode: (place, context) => {
       if (place.node !== null && !isMap(place.node)) {
         own.decode(place, context);
         return undefined;
       }
-      const isHttp = (key: string | null): boolean => HTTP_KEYS.has(key);
+      const isHttp = (key: string | null): boolean => Object.hasOwn(fieldsOf(httpConfig), key ?? '');
       const value = own.decode(
         part(place, context, (key) => !isHttp(key)),
         context,
@@ -30,11 +23,6 @@ export function withInlineHttp<T extends object>(own: Decoder<T>): Decoder<T & {
       return value && http && { ...value, http };
     },
   };
-}
-
-function bothShapes(own: Shape | undefined, http: Shape | undefined): { shape?: Shape } {
-  if (own?.kind !== 'object' || http?.kind !== 'object') return {};
-  return { shape: { kind: 'object', fields: { ...own.fields, ...http.fields } } };
 }
 
 /** The map with only some of its entries, including merged ones. */

@@ -125,7 +125,7 @@ describe('the on-call file', () => {
   });
 
   it('is part of the configuration that the status API shows, which can be read again', () => {
-    const shown = configOf(FILE).original();
+    const shown = configOf(FILE).printed();
     const checked = runAtOnce(checkConfig(shown, 'fallback'));
     if (!checked.ok) throw new Error(checked.findings.map((finding) => findingText('shown', finding)).join('\n'));
     const again = compileConfig(checked.file, shown);

@@ -1,12 +1,12 @@
 import { didYouMean } from '@tocsin/common/errors/input-errors';
-import { type DecodeContext, list, object, withDefault } from '@tocsin/config/decode';
+import { type DecodeContext, fieldsOf, list, object, withDefault } from '@tocsin/config/decode';
+import { HIDDEN } from '@tocsin/config/secret';
 import { sourceText, type YamlDocument, type YamlFinding, type YamlPlace } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { isMap, isScalar, isSeq } from 'yaml';
 import { type Kind, settings, type Written } from '../receivers/integration-kinds';
 import { globalFor, receiver, type ReceiverFields, sectionOf, usedKinds } from '../receivers/receiver.schema';
 import { globalConfig, type GlobalConfig, NEWER_DEFAULTS } from '../receivers/settings/global.schema';
-import { HIDDEN } from '../receivers/settings/url.schema';
 import { isIncomingWebhook } from '../receivers/slack/slack.schema';
 
 /** Checks that concern several sections. They use the document instead of decoded values, so an invalid field does not hide
@@ -37,18 +37,7 @@ export function checkSections(
 }
 
 /** `KEY` and `KEY_file` cannot be set together. */
-const exclusive = [
-  'opsgenie_api_key',
-  'victorops_api_key',
-  'telegram_bot_token',
-  'smtp_auth_password',
-  'rocketchat_token',
-  'rocketchat_token_id',
-  'smtp_auth_secret',
-  'wechat_api_secret',
-  'mattermost_webhook_url',
-  'ntfy_token',
-];
+const exclusive = Object.keys(fieldsOf(globalConfig)).filter((key) => `${key}_file` in fieldsOf(globalConfig));
 
 /** `slack_api_url` may repeat the URL of the app. A redacted URL could be the same. */
 function isSlackAppUrl(url: string, appUrl: string): boolean {
@@ -84,13 +73,11 @@ class SectionChecks {
     const pair = (a: boolean, b: boolean, names: string, place = global): void => {
       if (a && b) this.report(place, `at most one of ${names} must be configured`);
     };
-    const ofFile = (key: string): void => {
+    for (const key of exclusive) {
       // The extensions can add it to the section of the main file.
       const place = this.document.at(global, `${key}_file`);
       pair(value(key) !== '', value(`${key}_file`) !== '', `${key} & ${key}_file`, place);
-    };
-    ofFile('slack_app_token');
-    ofFile('slack_api_url');
+    }
     const hasToken = value('slack_app_token') + value('slack_app_token_file') !== '';
     const hasUrl = value('slack_api_url') + value('slack_api_url_file') !== '';
     pair(
@@ -98,7 +85,6 @@ class SectionChecks {
       hasUrl,
       'slack_app_token/slack_app_token_file & slack_api_url/slack_api_url_file',
     );
-    for (const key of exclusive) ofFile(key);
   }
 
   checkReceiverNames(): void {

@@ -14,7 +14,7 @@ import { checkConfig, type ConfigForm } from './check-config';
 import { compileConfig, resolvePaths } from './compile-config';
 import { configsInManifest } from './configs-in-manifest';
 import { lintAddresses } from './lint-addresses';
-import { lintSchedules } from './lint-config';
+import { lintNobodyNotified, lintSchedules } from './lint-config';
 import { lintTemplates } from './lint-templates';
 import type { LintFinding, NotifierConfig } from './notifier-config';
 import type { ConfigFile } from './notifier-config.schema';
@@ -129,6 +129,7 @@ async function readTexts(text: string, folder: string, options: ConfigOptions): 
     ...missing.findings,
     ...lintTemplates(config, document, !missing.explainsUndefined && !isPart),
     ...lintAddresses(config, document),
+    ...(isPart ? [] : lintNobodyNotified(config, document)),
     ...(await runInSlices(lintSchedules(config, document, nowMs))),
   ].sort(byPosition);
   return { ok: true, config: { ...config, lint }, warnings };

@@ -1,16 +1,13 @@
 import { didYouMean } from '@tocsin/common/errors/input-errors';
-import { type Decoder, list, object, string, withDefault } from '@tocsin/config/decode';
+import { type Decoder, fieldsOf, list, object, string, withDefault } from '@tocsin/config/decode';
 import { sourceText, startOf, type YamlDocument, type YamlFinding, type YamlPlace } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { compareMatchers, type Matcher, matcherText } from '@tocsin/labels/matchers/matcher';
 import { type MatcherMode, parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { isMap, isScalar, isSeq, type Pair } from 'yaml';
-import { tocsinKinds } from '../receivers/integration-kinds';
-import { sectionOf } from '../receivers/receiver.schema';
+import { receiver as receiverDecoder } from '../receivers/receiver.schema';
 import { allMatchers, type MatcherOptions } from '../routing/matchers.schema';
 import { configDecoder } from './notifier-config.schema';
-
-const TOCSIN_SECTIONS: ReadonlySet<string> = new Set(tocsinKinds.map(sectionOf));
 
 /** Adds the settings of the file with extensions to `alertmanager.yml`, as if they were written there. So they are decoded,
  *  checked and shown like all others. */
@@ -69,7 +66,7 @@ class Merge {
     const key = nameOf(setting);
     const integrations = this.main.itemsAt(receiver, key);
     if (settings === undefined) return;
-    if (integrations.length === 0 && TOCSIN_SECTIONS.has(key) && isSeq(settings.node))
+    if (integrations.length === 0 && fieldsOf(receiverDecoder)[key]?.isTocsinOnly && isSeq(settings.node))
       this.addSettings([receiver], [setting]);
     else if (integrations.length === 0) this.report(settings, `the receiver has no ${key}`);
     else if (isMap(settings.node)) this.addSettings(integrations, settingsOf(settings));
@@ -151,8 +148,6 @@ function settingsOf(place: YamlPlace | undefined, except: readonly string[] = []
   return isMap(place?.node) ? place.node.items.filter((setting) => !except.includes(nameOf(setting))) : [];
 }
 
-type Fields = Readonly<Record<string, Decoder<unknown>>>;
-
 /** The form of the file with extensions, for its JSON Schema. `addExtensions` reads the file. */
 export function extensionsForm(options: MatcherOptions): Decoder<unknown> {
   const { route, receivers, ...others } = fieldsOf(configDecoder(options));
@@ -160,11 +155,8 @@ export function extensionsForm(options: MatcherOptions): Decoder<unknown> {
     if (!key.endsWith('_configs')) return [key, field];
     // Settings of integrations apply to all entries of the list.
     const settings = withoutRequired(fieldsOf(field));
-    const canBeAdded = tocsinKinds.some((kind) => sectionOf(kind) === key);
-    return [
-      key,
-      canBeAdded ? withDefault({ ...settings, shape: { kind: 'one of', of: [settings, field] } }, null) : settings,
-    ];
+    const orNew = withDefault({ ...settings, shape: { kind: 'one of', of: [settings, field] } }, null);
+    return [key, field.isTocsinOnly ? orNew : settings];
   });
   const ofRoute = Object.entries(fieldsOf(route)).filter(([key]) => !['match', 'match_re', 'routes'].includes(key));
   return withoutRequired({
@@ -174,15 +166,7 @@ export function extensionsForm(options: MatcherOptions): Decoder<unknown> {
   });
 }
 
-/** The fields of an object, or of the objects in a list. */
-function fieldsOf(decoder: Decoder<unknown> | undefined): Fields {
-  const shape = decoder?.shape;
-  if (shape?.kind === 'object') return shape.fields;
-  if (shape?.kind === 'list') return fieldsOf(shape.of);
-  return shape?.kind === 'later' ? fieldsOf(shape.of()) : {};
-}
-
-function withoutRequired(fields: Fields): Decoder<unknown> {
+function withoutRequired(fields: ReturnType<typeof fieldsOf>): Decoder<unknown> {
   const optional = Object.entries(fields).map(([key, field]) => [key, withDefault(field, null)] as const);
   return withDefault(object(Object.fromEntries(optional)), null);
 }

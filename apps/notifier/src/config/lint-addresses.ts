@@ -1,17 +1,19 @@
+import { HIDDEN } from '@tocsin/config/secret';
 import type { YamlDocument, YamlPath } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { checkHttpUrl } from '@tocsin/http/client/url.schema';
 import { parseAddresses, parseExactly } from '../receivers/email/email-addresses';
 import type { EmailConfig } from '../receivers/email/email.schema';
+import type { IntegrationConfig } from '../receivers/integration-kinds';
 import { sectionOf } from '../receivers/receiver.schema';
-import { HIDDEN } from '../receivers/settings/url.schema';
+import { hasEither } from '../receivers/settings/checks';
 import { typicalGroups } from '../receivers/templates/examples';
 import { NotificationFacts } from '../receivers/templates/notification-facts';
 import type { TemplateFile } from '../receivers/templates/open-templates.loader';
 import type { TemplateLanguage, TemplateLibrary } from '../receivers/templates/templates';
 import type { LintCode, LintFinding, NotifierConfig } from './notifier-config';
 
-/** Finds addresses of mails and webhooks that nothing can be sent to. Templates count if their text is the same for all alerts. */
+/** Finds addresses of mails, webhooks and Slack that nothing can be sent to. Templates count if their text is the same for all alerts. */
 export function lintAddresses(
   { receivers, templates, templateFiles }: Pick<NotifierConfig, 'receivers' | 'templates' | 'templateFiles'>,
   document: YamlDocument,
@@ -20,16 +22,10 @@ export function lintAddresses(
   const texts = new FixedTexts(templates, templateFiles);
   for (const [at, { name, templateLanguage, integrations }] of receivers.entries()) {
     const known = (text: string): string => texts.of(text, templateLanguage, name) ?? text;
-    for (const { kind, index, config } of integrations) {
-      const entry = ['receivers', at, sectionOf(kind), index];
-      const problems =
-        kind === 'email'
-          ? problemsOfMail({ ...config, to: known(config.to), from: known(config.from) })
-          : kind === 'webhook'
-            ? problemsOfUrl(known(config.url.reveal()))
-            : [];
-      for (const { code, field, message } of problems) {
-        const path = placeOf(document, entry, field);
+    for (const integration of integrations) {
+      const entry = ['receivers', at, sectionOf(integration.kind), integration.index];
+      for (const { code, field, message } of problemsOf(integration, known)) {
+        const path = placeOf(document, entry, field, integration.kind === 'email' ? 'smtp' : integration.kind);
         // Several integrations can inherit the same value.
         findings.set(JSON.stringify([path, message]), { ...document.finding(path, message), code });
       }
@@ -44,6 +40,46 @@ interface Problem {
   readonly message: string;
 }
 
+/** `known`: the text of a template if it is the same for all alerts. */
+function problemsOf({ kind, config }: IntegrationConfig, known: (text: string) => string): Problem[] {
+  if (kind === 'email') return problemsOfMail({ ...config, to: known(config.to), from: known(config.from) });
+  if (kind === 'slack') return wrongService(config.apiUrl.reveal(), 'api_url', NOT_FOR_SLACK);
+  if (kind !== 'webhook') return [];
+  const url = known(config.url.reveal());
+  return [...problemsOfUrl(url), ...(config.payload === null ? wrongService(url, 'url', NOT_FOR_WEBHOOKS) : [])];
+}
+
+/** Hosts and paths that refuse every message, and what to do instead. */
+type WrongServices = readonly (readonly [RegExp, string])[];
+
+const NOT_FOR_SLACK: WrongServices = [
+  [
+    /^hooks\.slack\.com\/(?:services(?:\/[^/]+){0,2}\/?)?$/,
+    'lacks its end: copy all of https://hooks.slack.com/services/T…/B…/… from Slack',
+  ],
+  [
+    /^discord(?:app)?\.com\/api\/webhooks\/[^/]+\/[^/]+$/,
+    'is a webhook of Discord: use discord_configs, or add /slack to it',
+  ],
+];
+
+const NOT_FOR_WEBHOOKS: WrongServices = [
+  [
+    /\/api\/v2\/alerts\/?$|:9093\/(?:api\/v1\/alerts\/?)?$/,
+    "is Alertmanager's own API, which takes alerts, not notifications: write the URL of the service that is to be notified",
+  ],
+  [/^hooks\.slack\.com\/services\//, 'is a webhook of Slack, which refuses this format: use slack_configs'],
+  [/^discord(?:app)?\.com\/api\/webhooks\//, 'is a webhook of Discord, which refuses this format: use discord_configs'],
+  [/\.webhook\.office\.com\//, 'is a webhook of Teams, which refuses this format: use msteamsv2_configs'],
+  [/^chat\.googleapis\.com\//, 'is a webhook of Google Chat, which refuses this format: add a payload'],
+];
+
+function wrongService(text: string, key: string, services: WrongServices): Problem[] {
+  const url = URL.parse(text);
+  const [, advice] = services.find(([pattern]) => url !== null && pattern.test(url.host + url.pathname)) ?? [];
+  return advice === undefined ? [] : [{ code: 'address-invalid', field: [key], message: `this URL ${advice}` }];
+}
+
 /** Only a template can give an invalid URL: others were checked. The message does not contain the URL, which is secret. */
 function problemsOfUrl(url: string): Problem[] {
   const begin = isTemplate(url) ? url.slice(0, url.indexOf('{{')) : url;
@@ -53,13 +89,21 @@ function problemsOfUrl(url: string): Problem[] {
   return [{ code: 'address-invalid', field: ['url'], message: `the template gives an invalid URL: ${checked.error}` }];
 }
 
-function problemsOfMail({ to, from, headers }: Pick<EmailConfig, 'to' | 'from' | 'headers'>): Problem[] {
+function problemsOfMail(config: EmailConfig): Problem[] {
+  const { to, from, headers, authUsername, oauth2 } = config;
   const invalid = Object.entries({ to, from }).flatMap(([name, text]): Problem[] => {
     const problem = addressProblem(text);
     return problem === null ? [] : [{ code: 'address-invalid', field: [name], message: problem }];
   });
   if (addressesIn(from).length > 1) {
     invalid.push({ code: 'address-invalid', field: ['from'], message: `${quote(from)} must be only one address` });
+  }
+  if (authUsername === '' && oauth2 === null && hasEither(config, 'authPassword')) {
+    invalid.push({
+      code: 'login-unused',
+      field: ['smarthost'],
+      message: 'the password for this server is not sent: add auth_username, or smtp_auth_username in global',
+    });
   }
   const recipients = new Set(addressesIn(to));
   const copies = ['Cc', 'Bcc'].flatMap((name): Problem[] => {
@@ -94,10 +138,10 @@ function isTemplate(text: string): boolean {
 }
 
 /** The path of a value, or of the setting in `global` from which it is inherited. */
-function placeOf(document: YamlDocument, entry: YamlPath, field: YamlPath): YamlPath {
+function placeOf(document: YamlDocument, entry: YamlPath, field: YamlPath, prefix: string): YamlPath {
   const path = [...entry, ...field];
   const isInherited = document.offsetOf(path) === document.offsetOf(entry);
-  return isInherited ? ['global', `smtp_${field.join('_')}`] : path;
+  return isInherited ? ['global', `${prefix}_${field.join('_')}`] : path;
 }
 
 /** Finds out what templates give if that is the same for all alerts. */

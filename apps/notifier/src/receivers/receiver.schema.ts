@@ -1,4 +1,4 @@
-import { type Decoder, map, object, shapeOf, string, withDefault } from '@tocsin/config/decode';
+import { type Decoder, map, object, shapeOf, string, tocsinOnly, withDefault } from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
 import type { ConfigView } from '@tocsin/http/client/http-config-view';
 import { labelValue } from '@tocsin/labels/label-set';
@@ -31,9 +31,12 @@ const receiverName: Decoder<string> = {
 const fields = object({
   name: receiverName,
   labels: withDefault(map(string), {}),
-  template_language: withDefault(templateLanguage, null),
+  template_language: tocsinOnly(withDefault(templateLanguage, null)),
   ...Object.fromEntries(
-    integrationKinds.map((kind) => [sectionOf(kind), withDefault<unknown, unknown>(settings[kind].entries, [])]),
+    integrationKinds.map((kind) => {
+      const entries = withDefault<unknown, unknown>(settings[kind].entries, []);
+      return [sectionOf(kind), settings[kind].traits.isTocsinOnly ? tocsinOnly(entries) : entries];
+    }),
   ),
 });
 

@@ -8,6 +8,7 @@ import {
   object,
   optional,
   string,
+  tocsinOnly,
   withDefault,
 } from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
@@ -58,10 +59,10 @@ export function routeDecoder(options: MatcherOptions): Decoder<RouteFields> {
     group_wait: optional(duration),
     group_interval: optional(notZero(duration, 'group_interval')),
     repeat_interval: optional(notZero(duration, 'repeat_interval')),
-    resolved_wait: optional(duration),
+    resolved_wait: tocsinOnly(optional(duration)),
     mute_time_intervals: withDefault(list(string), []),
     active_time_intervals: withDefault(list(string), []),
-    on_muted: optional(onMuted),
+    on_muted: tocsinOnly(optional(onMuted)),
     continue: withDefault(bool, false),
     routes: withDefault(list(child), []),
   });

@@ -42,6 +42,7 @@ export function aNotifierConfig(overrides: Partial<NotifierConfig> = {}): Notifi
     templates: { go: fakeTemplates(), handlebars: fakeTemplates() },
     templateFiles: [],
     templateLanguage: 'go',
+    printed: () => '',
     original: () => '',
     hash: 1,
     ...overrides,

@@ -13,9 +13,11 @@ import {
   withDefault,
 } from '@tocsin/config/decode';
 import { Secret } from '@tocsin/config/secret';
+import { canonicalHeaderName } from '@tocsin/go/encoding/mime-encoding';
 import { quote } from '@tocsin/go/text/quote';
 import {
   type Authorization,
+  DEFAULT_HTTP_CONFIG,
   type HttpConfig,
   type OAuth2,
   type ProxyConfig,
@@ -116,6 +118,13 @@ export const httpConfig: Decoder<HttpConfig> = custom(fields, (raw, report) => {
   ];
   for (const problem of problems) report(problem);
   return problems.length > 0 ? undefined : toHttpConfig(raw);
+});
+
+/** An `oauth2` section outside of an `http_config`. */
+export const onlyOAuth2: Decoder<HttpConfig> = custom(oauth2, (raw, report) => {
+  const problems = oauth2Problems(raw);
+  for (const problem of problems) report(problem);
+  return problems.length > 0 ? undefined : { ...DEFAULT_HTTP_CONFIG, oauth2: toOAuth2(raw) };
 });
 
 function authProblems(raw: Fields): string[] {
@@ -254,14 +263,9 @@ const reservedHeaders: ReadonlySet<string> = new Set([
 
 function headerProblems(raw: Fields): string[] {
   return Object.keys(raw.http_headers)
-    .map(canonicalHeader)
+    .map(canonicalHeaderName)
     .filter((name) => reservedHeaders.has(name))
     .map((name) => `setting header ${quote(name)} is not allowed`);
-}
-
-/** `content-type` as `Content-Type`. */
-function canonicalHeader(name: string): string {
-  return name.toLowerCase().replace(/(?:^|-)[a-z]/g, (start) => start.toUpperCase());
 }
 
 function toHttpConfig(raw: Fields): HttpConfig {

@@ -13,10 +13,8 @@ describe('machineNames', () => {
 
 describe('readOwnHosts', () => {
   it('contains the host of the external URL', () => {
-    expect(readOwnHosts('https://alerts.example:8443/x', 'am-1')).toEqual(
+    expect(readOwnHosts(['https://alerts.example:8443/x', ''], 'am-1')).toEqual(
       expect.arrayContaining(['alerts.example', 'am-1']),
     );
   });
-
-  it('is null without an external URL', () => expect(readOwnHosts(undefined, 'am-1')).toBeNull());
 });

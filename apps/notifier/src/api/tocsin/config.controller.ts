@@ -24,8 +24,8 @@ export class ConfigController {
 
   @Get('config')
   get(@Res() reply: FastifyReply): void {
-    const { original, hash } = this.parts.active.config;
-    sendJson(reply, { config: original(), hash: String(hash) } satisfies RunningConfig);
+    const { printed, hash } = this.parts.active.config;
+    sendJson(reply, { config: printed(), hash: String(hash) } satisfies RunningConfig);
   }
 
   @Get('config/lint')

@@ -13,6 +13,8 @@ export interface Mail {
   readonly to: readonly string[];
   /** Headers and body. */
   readonly text: string;
+  /** The `Message-Id` of the first mail since the group began to fire. */
+  readonly thread: string;
 }
 
 export interface MailOrigin {
@@ -25,7 +27,8 @@ const ADDRESS_HEADERS: ReadonlySet<string> = new Set(['From', 'To', 'Cc', 'Reply
 /** All recipients would see them. Source: RFC 5322, 3.6.3. */
 const HIDDEN_HEADERS: ReadonlySet<string> = new Set(['Bcc', 'Resent-Bcc']);
 
-const DEFAULT_SUBJECT = '{{ template "email.default.subject" . }}';
+/** With `Auto-Submitted`, nobody's mailbox answers that its owner is on holiday. Source: RFC 3834. */
+const DEFAULT_HEADERS = { Subject: '{{ template "email.default.subject" . }}', 'Auto-Submitted': 'auto-generated' };
 
 /** Fails if an address is invalid. Source: Alertmanager, `email`. */
 export function emailMessage(
@@ -45,7 +48,7 @@ export function emailMessage(
   const to = parseAddresses(recipients);
   if (!to.ok) return { ok: false, error: `parse 'to' addresses: ${to.error}` };
 
-  const configured = { From: config.from, To: config.to, Subject: DEFAULT_SUBJECT, ...config.headers };
+  const configured = { From: config.from, To: config.to, ...DEFAULT_HEADERS, ...config.headers };
   const headers = Object.entries(configured).flatMap(([name, template]) => {
     if (HIDDEN_HEADERS.has(name)) return [];
     const value = rendering.text(template, name === 'Subject' ? 'subject' : undefined);
@@ -55,12 +58,13 @@ export function emailMessage(
     return address === '' ? [] : [headerLine(name, address.trim())];
   });
   const id = messageId(config, facts, origin.hostname);
+  const root = threadRoot(config, facts, origin.nowMs);
   // Cannot occur in a part: in quoted-printable, a hexadecimal digit follows each `=`.
   const boundary = `=_${sha256([id, origin.nowMs])}`;
   const text = [
     ...headers,
     ...('Message-Id' in configured ? [] : [`Message-Id: ${id}`]),
-    ...threading(config, facts, origin.nowMs),
+    ...(root === null ? [] : [`References: ${root}`, `In-Reply-To: ${root}`]),
     ...('Date' in configured ? [] : [`Date: ${dateHeader(origin.nowMs)}`]),
     `Content-Type: multipart/alternative; boundary="${boundary}"`,
     'MIME-Version: 1.0',
@@ -75,16 +79,40 @@ export function emailMessage(
     `--${boundary}--`,
     '',
   ];
-  return { ok: true, from: only, to: addressesOf(to), text: text.join('\r\n') };
+  return { ok: true, from: only, to: addressesOf(to), text: text.join('\r\n'), thread: root ?? id };
 }
 
 /** The preferred part comes last. A fallback message has only a text. */
 function partsOf(config: EmailConfig, rendering: Rendering): (readonly [type: string, body: string])[] {
   if (rendering.fallback !== null) return [['text/plain', rendering.fallback.body]];
-  return [
-    ...(config.text === '' ? [] : [['text/plain', rendering.text(config.text)] as const]),
-    ...(config.html === '' ? [] : [['text/html', rendering.html(config.html)] as const]),
-  ];
+  const html = rendering.html(config.html);
+  const text = ['text/plain', config.text === '' ? textOfHtml(html) : rendering.text(config.text)] as const;
+  return config.html === '' ? [text] : [text, ['text/html', html]];
+}
+
+const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'", nbsp: ' ' };
+
+/** What a reader sees of a page, with the addresses of its links. */
+function textOfHtml(html: string): string {
+  let text = '';
+  let link = '';
+  let isHidden = false;
+  for (const [piece, end, name = ''] of html.matchAll(/<(\/?)([a-z]+\d?\b|!)[^<>]*>|<?[^<]*/gi)) {
+    if (/^(?:title|style|script)$/i.test(name)) isHidden = end === '';
+    else if (name === '') text += isHidden ? '' : piece.replace(/\s+/g, ' ');
+    else if (/^(?:br|p|div|tr|li|h\d)$/i.test(name)) text += '\n';
+    else if (/^t[dh]$/i.test(name)) text += ' ';
+    else if (/^a$/i.test(name) && end === '') link = /href=["']([^"']+)/i.exec(piece)?.[1] ?? '';
+    else if (/^a$/i.test(name) && link !== '') text += `: ${link}\n`;
+  }
+  const lines = text.split('\n').map((line) => line.trim());
+  const character = (entity: string, code?: string, name = ''): string =>
+    code ? String.fromCodePoint(Number(`0${code}`)) : (ENTITIES[name] ?? entity);
+  return lines
+    .join('\n')
+    .replace(/\n{3,}/g, '\n\n')
+    .trim()
+    .replace(/&(?:#(\d{1,6}|x[\da-f]{1,5})|([a-z]{2,4}));/gi, character);
 }
 
 /** The same in each attempt to send the notification, so that mailboxes recognize duplicates. */
@@ -97,12 +125,14 @@ function messageId(config: EmailConfig, facts: NotificationFacts, hostname: stri
   return `<${id.slice(0, 32)}.${sequence}@${hostname}>`;
 }
 
-/** All mails of a group refer to the same non-existent mail, so mail programs show them as a thread. */
-function threading({ threading }: EmailConfig, { keyHash }: NotificationFacts, nowMs: number): string[] {
-  if (!threading?.enabled) return [];
+/** The mail that this one replies to; null: none. With Alertmanager's `threading`, all mails of a group refer to one that does not exist. */
+function threadRoot({ threading, headers }: EmailConfig, facts: NotificationFacts, nowMs: number): string | null {
+  if (threading === null) {
+    const isOwn = ['References', 'In-Reply-To', 'Message-Id'].some((name) => name in headers);
+    return isOwn ? null : (facts.notification.receiverData['thread']?.toString() ?? null);
+  }
   const day = threading.threadByDate === 'none' ? '' : new Date(nowMs).toISOString().slice(0, 10);
-  const root = `<alert-${keyHash.slice(0, 16)}-${day}@alertmanager>`;
-  return [`References: ${root}`, `In-Reply-To: ${root}`];
+  return threading.enabled ? `<alert-${facts.keyHash.slice(0, 16)}-${day}@alertmanager>` : null;
 }
 
 function headerLine(name: string, value: string): string {
@@ -171,7 +201,5 @@ export class RejectedRecipients {
 /** Identifies the state of a group's alerts, not a notification: each flush creates a new notification. */
 function keyOf({ notification: { groupKey }, alerts }: NotificationFacts): string {
   const reported = alerts.map(({ fingerprint, startsAtMs, endsAtMs }) => [fingerprint, startsAtMs, endsAtMs]);
-  return createHash('sha256')
-    .update(JSON.stringify([groupKey, reported]))
-    .digest('hex');
+  return sha256([groupKey, reported]);
 }

@@ -1,11 +1,19 @@
 import { hostname } from 'node:os';
-import type { Clock } from '@tocsin/common/time/clock';
 import { EgressRefused } from '@tocsin/http/client/egress.client';
+import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { redact } from '@tocsin/http/client/redact';
 import { type TlsConnect, TlsOptions } from '@tocsin/http/client/tls-options.client';
 import type { DeliveryOutcome } from '../../notifications/delivery';
 import { settingOf } from '../sending/secret-file.loader';
-import { abortedOutcome, type Attempt, DELIVERED, NotSent, rejected, retryable, type Sender } from '../sending/sender';
+import {
+  abortedOutcome,
+  type Attempt,
+  NotSent,
+  rejected,
+  retryable,
+  type Sender,
+  untilAborted,
+} from '../sending/sender';
 import { emailMessage, RejectedRecipients } from './email-message';
 import type { EmailConfig } from './email.schema';
 import { type Credential, secretsOf, type SmtpCredentials, smtpReason, smtpServer } from './smtp-auth';
@@ -16,21 +24,30 @@ import { SmtpSessions } from './smtp-sessions.client';
 export class EmailSender implements Sender {
   private readonly sessions: SmtpSessions;
   private readonly recipients = new RejectedRecipients();
+  /** Only fetches tokens. Null: there is no `oauth2`. */
+  private readonly oauth2: HttpClient | null;
   private tls: TlsOptions | null = null;
 
   constructor(
     private readonly config: EmailConfig,
-    private readonly context: Reach & { readonly clock: Clock },
+    private readonly context: Reach & HttpClientOptions,
   ) {
     this.sessions = new SmtpSessions(smtpServer(config), context.clock, context);
+    this.oauth2 = config.oauth2 && new HttpClient(config.oauth2, context);
   }
 
-  async send(attempt: Attempt): Promise<DeliveryOutcome> {
+  /** Several mails can wait for the same token, so its request does not end with the signal. */
+  send(attempt: Attempt): Promise<DeliveryOutcome> {
+    const outcome = this.deliver(attempt);
+    return this.oauth2 === null ? outcome : untilAborted(attempt.signal, outcome);
+  }
+
+  private async deliver(attempt: Attempt): Promise<DeliveryOutcome> {
     const { signal, facts } = attempt;
     const origin = { nowMs: this.context.clock.nowMs(), hostname: hostname() || 'localhost.localdomain' };
     const mail = attempt.render((rendering) => emailMessage(this.config, rendering, origin));
     if (!mail.ok) return rejected(mail.error);
-    const credentials = await this.credentials();
+    const credentials = await this.credentials(mail.from);
     const tls = this.currentTls();
     let isSending = false;
     let session: SmtpSession | undefined;
@@ -43,12 +60,13 @@ export class EmailSender implements Sender {
         throw result.failure;
       }
       this.recipients.forget(facts);
-      return DELIVERED;
+      return { kind: 'delivered', receiverData: { thread: mail.thread } };
     } catch (error) {
       if (signal.aborted) return abortedOutcome(signal, isSending);
       if (error instanceof EgressRefused) return rejected(error.message);
       const { message, replyCode } = error instanceof SmtpFailure ? error : new SmtpFailure(String(error), 0);
       const failure = { reason: smtpReason(replyCode), message: redact(message, secretsOf(credentials)) };
+      if (failure.reason === 'authError') this.oauth2?.token?.invalidate();
       // Without a reply, the server may have accepted the mail.
       return { kind: 'retryable', ...failure, ...(isSending && replyCode === 0 ? { mayBeDelivered: true } : {}) };
     } finally {
@@ -56,18 +74,21 @@ export class EmailSender implements Sender {
     }
   }
 
-  close(): Promise<void> {
-    return this.sessions.close();
+  async close(): Promise<void> {
+    await Promise.all([this.sessions.close(), this.oauth2?.close()]);
   }
 
-  private async credentials(): Promise<SmtpCredentials> {
+  private async credentials(from: string): Promise<SmtpCredentials> {
     const { authUsername: username, authIdentity: identity } = this.config;
     // Only the login that the server offers needs its secret, so an error is kept until then.
     const unreadable = (error: NotSent): Credential => ({ ok: false, error: error.message });
     const read = (text: string): Credential => ({ ok: true, text });
     const password = await settingOf(this.config, 'authPassword').then(read, unreadable);
     const secret = await settingOf(this.config, 'authSecret', 'keep').then(read, unreadable);
-    return { username, identity, password, secret };
+    const token = await this.oauth2?.token?.get().catch((error: Error) => {
+      throw new NotSent({ kind: 'retryable', reason: 'authError', message: error.message });
+    });
+    return { username, identity, password, secret, ...(token && { token, username: username || from }) };
   }
 
   /** Read for each mail, so that a missing file does not prevent the start. */

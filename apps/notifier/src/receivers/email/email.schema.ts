@@ -1,12 +1,13 @@
 import { canonicalHeaderName } from '@tocsin/go/encoding/mime-encoding';
 import { quote } from '@tocsin/go/text/quote';
 import { NO_TLS_CONFIG } from '@tocsin/http/client/http-config';
-import { type Checks, firstSet, isSet, ownOrGlobal } from '../settings/checks';
+import { type Checks, firstSet, hasEither, isSet, ownOrGlobal } from '../settings/checks';
 import {
   file,
   flag,
   flagOrUnset,
   hostPort,
+  oauth2Field,
   secretText,
   subsection,
   text,
@@ -30,6 +31,8 @@ export const email = integrationSettings({
     authSecret: secretText('auth_secret'),
     authSecretFile: file('auth_secret_file'),
     authIdentity: text('auth_identity'),
+    /** Replaces password and secret. */
+    oauth2: oauth2Field,
     headers: textMap('headers'),
     html: text('html', '{{ template "email.default.html" . }}'),
     text: text('text'),
@@ -52,6 +55,9 @@ export const email = integrationSettings({
   inherit: (own, global) => ({
     ...ownOrGlobal(own, 'authPassword', global, 'smtp_auth_password'),
     ...ownOrGlobal(own, 'authSecret', global, 'smtp_auth_secret'),
+    oauth2:
+      own.oauth2 ??
+      (hasEither(own, 'authPassword') || hasEither(own, 'authSecret') ? null : (global.smtp_oauth2 ?? global.oauth2)),
     // The default mail in Handlebars has a text part, too.
     text: own.text === '' && global.template_language === 'handlebars' ? '{{> email.default.text}}' : own.text,
     from: firstSet(own.from, global.smtp_from),

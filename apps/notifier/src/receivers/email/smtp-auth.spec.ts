@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import {
   chooseLogin,
   offeredMechanisms,
-  plainResponse,
+  initialResponse,
   type SmtpCredentials,
   smtpReason,
   smtpServer,
@@ -50,9 +50,9 @@ describe('chooseLogin', () => {
   });
 });
 
-describe('plainResponse', () => {
+describe('initialResponse', () => {
   it('contains identity, user name and password', () => {
-    const response = plainResponse({ ...anyUser, identity: 'me' }, 'pw');
+    const response = initialResponse({ ...anyUser, identity: 'me' }, 'pw');
     expect(Buffer.from(response, 'base64').toString()).toBe('me\0u\0pw');
   });
 });

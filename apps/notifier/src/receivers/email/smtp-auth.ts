@@ -48,10 +48,12 @@ export interface SmtpCredentials {
   readonly password: Credential;
   /** For CRAM-MD5. */
   readonly secret: Credential;
+  /** An access token of OAuth 2. With it, no password is sent. */
+  readonly token?: string;
 }
 
 export type SmtpLogin =
-  | { readonly ok: true; readonly mechanism: 'CRAM-MD5' | 'PLAIN' | 'LOGIN'; readonly secret: string }
+  | { readonly ok: true; readonly mechanism: 'CRAM-MD5' | 'PLAIN' | 'LOGIN' | 'XOAUTH2'; readonly secret: string }
   | { readonly ok: false; readonly error: string };
 
 /** The mechanisms in the response to EHLO; null: it offers no authentication. */
@@ -62,6 +64,10 @@ export function offeredMechanisms(ehlo: string): readonly string[] | null {
 
 /** Selects the first mechanism that has a secret configured. Source: Alertmanager, `Email.auth`. */
 export function chooseLogin(offered: readonly string[], credentials: SmtpCredentials): SmtpLogin {
+  if (credentials.token !== undefined) {
+    if (offered.includes('XOAUTH2')) return { ok: true, mechanism: 'XOAUTH2', secret: credentials.token };
+    return { ok: false, error: `oauth2 needs XOAUTH2, but the server offers ${offered.join(', ')}` };
+  }
   const problems: string[] = [];
   for (const mechanism of offered) {
     if (mechanism !== 'CRAM-MD5' && mechanism !== 'PLAIN' && mechanism !== 'LOGIN') {
@@ -76,9 +82,10 @@ export function chooseLogin(offered: readonly string[], credentials: SmtpCredent
   return { ok: false, error: problems.join('; ') };
 }
 
-/** The initial response of PLAIN. Source: RFC 4616. */
-export function plainResponse({ identity, username }: SmtpCredentials, password: string): string {
-  return Buffer.from(`${identity}\0${username}\0${password}`).toString('base64');
+/** The initial response of XOAUTH2 if there is a token, otherwise of PLAIN. Source: Gmail, "OAuth 2.0 Mechanism"; RFC 4616. */
+export function initialResponse({ identity, username, token }: SmtpCredentials, secret: string): string {
+  const text = token ? `user=${username}\x01auth=Bearer ${secret}\x01\x01` : `${identity}\0${username}\0${secret}`;
+  return Buffer.from(text).toString('base64');
 }
 
 /** Whether a password may be sent unencrypted to this host. Source: Go `smtp.PlainAuth`. */
@@ -91,7 +98,8 @@ export function secretsOf(credentials: SmtpCredentials): string[] {
   const texts = [credentials.password, credentials.secret].flatMap((credential) =>
     credential.ok && credential.text !== '' ? [credential.text] : [],
   );
-  return texts.flatMap((text) => [text, Buffer.from(text).toString('base64'), plainResponse(credentials, text)]);
+  if (credentials.token) texts.push(credentials.token);
+  return texts.flatMap((text) => [text, Buffer.from(text).toString('base64'), initialResponse(credentials, text)]);
 }
 
 /** Source: RFC 4954. */

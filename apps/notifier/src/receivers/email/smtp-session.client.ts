@@ -10,9 +10,9 @@ import type SMTPConnection from 'nodemailer/lib/smtp-connection';
 import type { Mail } from './email-message';
 import {
   chooseLogin,
+  initialResponse,
   isLocalhost,
   offeredMechanisms,
-  plainResponse,
   type SmtpCredentials,
   type SmtpServer,
 } from './smtp-auth';
@@ -68,6 +68,12 @@ export class SmtpSession {
     const socket = await smtpSocket(server, tls, reach, signal).catch((error: unknown) => {
       throw error instanceof EgressRefused ? error : failureOf(connectStep(server), error);
     });
+    const logIn: CustomLogin = async ({ sendCommand, method, auth }) => {
+      const first = await sendCommand(`AUTH ${method} ${initialResponse(credentials, auth.pass ?? '')}`);
+      // After a wrong token, the server waits for an empty line before it says why.
+      const { status, response } = first.status === 334 ? await sendCommand('') : first;
+      if (status !== 235) throw new SmtpFailure(response, status);
+    };
     const connection = new Connection({
       connection: socket,
       host: server.host,
@@ -78,13 +84,8 @@ export class SmtpSession {
       ignoreTLS: !server.requireTls,
       socketCloseTimeout: CLOSE_TIMEOUT_MS,
       tls: tlsFor(server, tls),
-      customAuth: {
-        // Nodemailer's implementation does not support an identity.
-        PLAIN: async ({ sendCommand, auth }) => {
-          const { status, response } = await sendCommand(`AUTH PLAIN ${plainResponse(credentials, auth.pass ?? '')}`);
-          if (status !== 235) throw new SmtpFailure(response, status);
-        },
-      },
+      // Nodemailer's own PLAIN does not support an identity, and its XOAUTH2 fetches tokens past `oauth2`'s proxy and TLS settings.
+      customAuth: { PLAIN: logIn, XOAUTH2: logIn },
     });
     const session = new SmtpSession(connection, server);
     try {
@@ -159,7 +160,8 @@ export class SmtpSession {
     if (!login.ok) throw new SmtpFailure(`find auth mechanism: ${login.error}`, 0);
     const { mechanism, secret } = login;
     const isSafe = this.connection.secure || isLocalhost(this.server.host);
-    if (mechanism === 'PLAIN' && !isSafe) throw new SmtpFailure('PLAIN auth: unencrypted connection', 0);
+    if ((mechanism === 'PLAIN' || mechanism === 'XOAUTH2') && !isSafe)
+      throw new SmtpFailure(`${mechanism} auth: unencrypted connection`, 0);
     const auth = { method: mechanism, user: credentials.username, pass: secret };
     await this.step(`${mechanism} auth`, (done) => this.connection.login(auth, done));
   }
@@ -192,6 +194,8 @@ export class SmtpSession {
     }
   }
 }
+
+type CustomLogin = NonNullable<SMTPConnection['options']['customAuth']>[string];
 
 type Done<T> = (error?: Error | null, result?: T) => void;
 

@@ -1,5 +1,5 @@
 import { map, secret, withDefault } from '@tocsin/config/decode';
-import type { Secret } from '@tocsin/config/secret';
+import { HIDDEN, type Secret } from '@tocsin/config/secret';
 import type { HttpConfig } from '@tocsin/http/client/http-config';
 import { atMostOne, firstSet, hasEither, isSet } from '../settings/checks';
 import {
@@ -14,7 +14,7 @@ import {
   url,
 } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
-import { HIDDEN, ntfyServerOr } from '../settings/url.schema';
+import { ntfyServerOr } from '../settings/url.schema';
 
 /** Source: ntfy, `topicRegex`. */
 const TOPIC = /^[-\w]{1,64}$/;

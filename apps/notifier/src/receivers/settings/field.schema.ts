@@ -13,6 +13,7 @@ import {
   secret,
   string,
   uint,
+  tocsinOnly,
   withDefault,
 } from '@tocsin/config/decode';
 import { hideUrlSecrets, type Secret } from '@tocsin/config/secret';
@@ -20,7 +21,7 @@ import { compareBytes } from '@tocsin/go/text/strings';
 import { formatDurationMs, parseDurationMs } from '@tocsin/go/time/duration';
 import type { HttpConfig, TlsConfig } from '@tocsin/http/client/http-config';
 import { type ConfigView, httpConfigView, tlsConfigView } from '@tocsin/http/client/http-config-view';
-import { httpConfig } from '@tocsin/http/client/http-config.schema';
+import { httpConfig, onlyOAuth2 } from '@tocsin/http/client/http-config.schema';
 import { tlsConfig } from '@tocsin/http/client/tls-config.schema';
 import { type Checks, violations } from './checks';
 import { hostPort as hostPortDecoder, secretUrl as secretUrlDecoder, urlOr } from './url.schema';
@@ -40,6 +41,11 @@ export type ValuesOf<F> = { readonly [K in keyof F]: F[K] extends Field<infer T>
 
 export function field<T>(key: string, decoder: Decoder<T>, show: (value: T) => unknown): Field<T> {
   return { key, decoder, show };
+}
+
+/** A field that Alertmanager does not have. */
+export function tocsinField<T>(of: Field<T>): Field<T> {
+  return { ...of, decoder: tocsinOnly(of.decoder) };
 }
 
 /** A section with these fields. */
@@ -183,6 +189,11 @@ export const httpConfigField: Field<HttpConfig | null> = {
   decoder: orNull(httpConfig),
   show: (value) => (value === null ? undefined : httpConfigView(value)),
 };
+
+/** How to get tokens for a mail server: an `http_config` that has nothing but `oauth2`. Null: none. */
+export const oauth2Field: Field<HttpConfig | null> = tocsinField(
+  field('oauth2', orNull(onlyOAuth2), (value) => (value === null ? undefined : httpConfigView(value)['oauth2'])),
+);
 
 /** Null: the `smtp_tls_config` of `global`. */
 export function tls(key: string): Field<TlsConfig | null> {

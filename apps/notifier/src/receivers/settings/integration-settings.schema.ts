@@ -11,12 +11,14 @@ import { type Checks, isSet, violations } from './checks';
 import { deliveryField } from './delivery-limits.schema';
 import {
   type Field,
+  field,
   type FieldTable,
   orNull,
   section,
   sectionView,
   subsection,
   texts,
+  tocsinField,
   type ValuesOf,
 } from './field.schema';
 import type { GlobalConfig } from './global.schema';
@@ -58,7 +60,7 @@ export interface IntegrationSettings<Written, Config> {
   readonly entries: Decoder<readonly (Written | null | undefined)[]>;
   inherit(written: Written, global: GlobalConfig): Inherited<Config>;
   errorsOfNull(global: GlobalConfig): readonly string[];
-  /** Makes the file names of `http_config` relative to this folder. */
+  /** Makes the file names of `http_config` and `oauth2` relative to this folder. */
   resolveFiles(written: Written, folder: string): Written;
   /** The entry as the status API shows it. */
   view(written: Written, global: GlobalConfig): ConfigView;
@@ -118,11 +120,9 @@ type Complete<F, P> = Omit<Written<F>, keyof P | 'delivery' | 'httpConfig'> &
     ? { readonly httpConfig: HttpConfig; readonly signing: Signing | null }
     : unknown);
 
-const onMutedField: Field<OnMuted | null> = {
-  key: 'on_muted',
-  decoder: orNull(onMuted),
-  show: (value) => value ?? undefined,
-};
+const onMutedField: Field<OnMuted | null> = tocsinField(
+  field('on_muted', orNull(onMuted), (value) => value ?? undefined),
+);
 
 const sendResolvedField: Field<boolean> = { key: 'send_resolved', decoder: bool, show: (value) => value };
 
@@ -137,7 +137,7 @@ export function integrationSettings<F extends FieldTable, P extends object = obj
     sendResolved: { ...sendResolved, decoder: withDefault(bool, spec.sendResolved) },
     ...spec.fields,
     ...tocsinFields,
-    ...('httpConfig' in spec.fields && spec.signs !== false && { signing: signingField }),
+    ...('httpConfig' in spec.fields && spec.signs !== false && { signing: tocsinField(signingField) }),
   };
   const checks = (values: object): Checks => spec.checks?.(values as Written<F>) ?? [];
   const entry = section(fields, checks) as Decoder<Written<F>>;
@@ -173,9 +173,9 @@ export function integrationSettings<F extends FieldTable, P extends object = obj
     },
 
     resolveFiles(written, folder) {
-      const httpConfig = httpConfigOf(written);
-      if (httpConfig === null || spec.resolvesFiles === false) return written;
-      return { ...written, httpConfig: resolveHttpFiles(httpConfig, folder) };
+      const key = 'oauth2' in fields ? 'oauth2' : 'httpConfig';
+      const http = (written as Partial<Record<typeof key, HttpConfig | null>>)[key];
+      return http && spec.resolvesFiles !== false ? { ...written, [key]: resolveHttpFiles(http, folder) } : written;
     },
 
     view(written, global) {

@@ -1,10 +1,7 @@
 import { custom, type Decoder, nullAs, string, withDefault } from '@tocsin/config/decode';
-import { Secret } from '@tocsin/config/secret';
+import { HIDDEN, Secret } from '@tocsin/config/secret';
 import { quote } from '@tocsin/go/text/quote';
 import { checkHttpUrl, httpUrl } from '@tocsin/http/client/url.schema';
-
-/** Shown instead of a secret. Fields for secret URLs accept it, so the shown configuration is valid. */
-export const HIDDEN = '<secret>';
 
 /** An HTTP URL; '' for null, `fallback` if absent. An empty text is invalid. */
 export function urlOr(fallback: string): Decoder<string> {
@@ -19,7 +16,7 @@ export function ntfyServerOr(fallback: string): Decoder<string> {
   return withDefault(nullAs('', server), fallback);
 }
 
-/** A secret HTTP URL; empty if absent or null. */
+/** A secret HTTP URL; empty if absent or null. It may be `<secret>`, so that the shown configuration is valid. */
 export const secretUrl: Decoder<Secret> = {
   ...withDefault(
     nullAs(

@@ -1,4 +1,4 @@
-import { Secret } from '@tocsin/config/secret';
+import { HIDDEN, Secret } from '@tocsin/config/secret';
 import { atMostOne, firstSet, hasEither, isSet, ownOrGlobal } from '../settings/checks';
 import {
   file,
@@ -13,11 +13,11 @@ import {
   text,
   texts,
   timeoutMs,
+  tocsinField,
   url,
 } from '../settings/field.schema';
 import { NEWER_DEFAULTS } from '../settings/global.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
-import { HIDDEN } from '../settings/url.schema';
 
 /** Messages can be updated only if they were posted here. */
 export const POST_MESSAGE = 'https://slack.com/api/chat.postMessage';
@@ -99,7 +99,7 @@ export const slack = integrationSettings({
     /** Of an attempt, ms; 0: that of `delivery`. */
     timeoutMs: timeoutMs('timeout'),
     /** Older name of `post_updates_to_thread`. */
-    thread: flag('thread'),
+    thread: tocsinField(flag('thread')),
   },
   checks: (own) => [
     atMostOne(own, 'apiUrl'),

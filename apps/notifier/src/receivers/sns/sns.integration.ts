@@ -12,6 +12,7 @@ import {
   type IntegrationContext,
   retryable,
   type Sender,
+  untilAborted,
 } from '../sending/sender';
 import { snsMessage } from './sns-message';
 import { SnsHttp, SnsPublisher, SnsTransportError } from './sns-publisher.client';
@@ -93,16 +94,4 @@ interface SdkError {
   readonly name?: string;
   readonly $metadata?: { readonly httpStatusCode?: number };
   readonly $response?: { readonly statusCode?: number; readonly headers?: Readonly<Record<string, string>> };
-}
-
-/** The SDK ignores the signal while it looks for credentials. If it does react to the signal, its outcome is returned. */
-function untilAborted(signal: AbortSignal, outcome: Promise<DeliveryOutcome>): Promise<DeliveryOutcome> {
-  return new Promise((resolve) => {
-    const abort = (): void => void setImmediate(() => resolve(abortedOutcome(signal)));
-    signal.addEventListener('abort', abort);
-    void outcome.then((outcome) => {
-      signal.removeEventListener('abort', abort);
-      resolve(outcome);
-    });
-  });
 }

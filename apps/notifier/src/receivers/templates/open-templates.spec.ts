@@ -97,7 +97,7 @@ describe('openTemplates', () => {
 
   it('shows the template language in the effective configuration', async () => {
     const loaded = await load(config({}, { receiver: { template_language: 'handlebars' } }));
-    expect(loaded.ok && loaded.config.original()).toContain('template_language: handlebars');
+    expect(loaded.ok && loaded.config.printed()).toContain('template_language: handlebars');
   });
 });
 

@@ -1,10 +1,9 @@
 import { custom, type Decoder, string, withDefault } from '@tocsin/config/decode';
-import { Secret } from '@tocsin/config/secret';
+import { HIDDEN, Secret } from '@tocsin/config/secret';
 import { checkHttpUrl } from '@tocsin/http/client/url.schema';
 import { exactlyOne } from '../settings/checks';
 import { anything, count, type Field, file, httpConfigField, timeoutMs } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
-import { HIDDEN } from '../settings/url.schema';
 import { functionAdvice, redactTemplateError, templateSyntaxError } from '../templates/template-errors';
 
 /** Shown by the API instead of the URL, because older versions of `amtool` require a URL. A shown configuration is valid. */

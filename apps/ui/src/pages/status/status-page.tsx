@@ -1,6 +1,6 @@
 import { Code } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
-import type { Cluster, ConfigLint, LintFinding, Status } from '@tocsin/api/status';
+import type { Cluster, ConfigLint, LintFinding, RunningConfig, Status } from '@tocsin/api/status';
 import { request, useApi } from '../../api/request.client';
 import { CopyTextButton } from '../../components/copy-text-button';
 import { DocumentPage, Fact, PageSection } from '../../components/page-layout';
@@ -19,11 +19,12 @@ export default function StatusPage() {
   const statusQuery = useQuery({
     queryKey: ['status', self?.name, self?.config],
     queryFn: async ({ signal }) => {
-      const [status, lint] = await Promise.all([
+      const [status, { config }, lint] = await Promise.all([
         request<Status>('v2/status', { signal }),
+        request<RunningConfig>('tocsin/v1/config', { signal }),
         request<ConfigLint>('tocsin/v1/config/lint', { signal }),
       ]);
-      return { status, warnings: lint.findings };
+      return { status, config, warnings: lint.findings };
     },
     enabled: cluster !== undefined,
     staleTime: Infinity,
@@ -32,7 +33,7 @@ export default function StatusPage() {
   const failed = [clusterQuery, statusQuery].find(({ data, error }) => data === undefined && error !== null);
   if (failed !== undefined) return <NotLoaded query={failed} />;
   if (cluster === undefined || statusQuery.data === undefined) return <Loading />;
-  const { status, warnings } = statusQuery.data;
+  const { status, config, warnings } = statusQuery.data;
   const { version, revision, goVersion: runtime } = status.versionInfo;
   const startMs = Date.parse(status.uptime);
   return (
@@ -58,9 +59,9 @@ export default function StatusPage() {
       <PageSection title="Configuration" {...(warnings.length === 0 && { note: 'No warnings' })}>
         {warnings.length > 0 && <Warnings warnings={warnings} />}
         <div className={classes.config}>
-          <CopyTextButton text={status.config.original}>Copy</CopyTextButton>
+          <CopyTextButton text={config}>Copy</CopyTextButton>
           <Code block tabIndex={0}>
-            {status.config.original}
+            {config}
           </Code>
         </div>
       </PageSection>

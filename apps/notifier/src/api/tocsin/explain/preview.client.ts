@@ -25,7 +25,7 @@ export class PreviewClient {
   /** `config`: the text of a configuration file; null: the running configuration. */
   async simulate(config: string | null, scenario: Scenario): Promise<SimulationAnswer> {
     const { matcherMode, build } = this;
-    const text = config ?? this.active.config.original();
+    const text = config ?? this.active.config.printed();
     return valueOf(await this.worker.run('simulate', { config: text, scenario, matcherMode, build }), 'simulation');
   }
 

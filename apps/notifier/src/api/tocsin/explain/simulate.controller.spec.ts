@@ -11,7 +11,7 @@ import { SimulateController } from './preview.controller';
 
 const startMs = Date.UTC(2026, 0, 5, 12);
 const running = 'route: {receiver: r, group_wait: 10s}\nreceivers: [{name: r, webhook_configs: [{url: <secret>}]}]\n';
-const config = aNotifierConfig({ original: () => running });
+const config = aNotifierConfig({ printed: () => running });
 const preview = new PreviewClient({ config }, 'fallback', NO_BUILD);
 
 @Module({

@@ -67,7 +67,7 @@ export function emailTest() {
   };
 }
 
-/** Sends a notification and checks that its outcome does not contain the secret. */
+/** Sends a notification and checks that its outcome does not contain the secret. Returns it without the thread. */
 export async function notify(
   integration: Integration,
   signal: AbortSignal = new AbortController().signal,
@@ -75,5 +75,7 @@ export async function notify(
   const outcome = await integration.notify(aNotification(), signal);
   expect(JSON.stringify(outcome)).not.toContain(SECRET);
   expect(JSON.stringify(outcome)).not.toContain(Buffer.from(SECRET).toString('base64').slice(0, -4));
-  return outcome;
+  if (outcome.kind !== 'delivered') return outcome;
+  const { receiverData: _, ...rest } = outcome;
+  return rest;
 }
