@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs';
+import { request } from 'node:http';
 import { join } from 'node:path';
 import { nullLog } from '@tocsin/common/log/log';
 import { freePort } from '@tocsin/common/testing/free-port';
@@ -115,5 +116,19 @@ describe('--metrics.listen-address', () => {
     expect(seen).toEqual([]);
     expect(await push({ authorization: 'Bearer secret' })).toBe(200);
     expect((await fetch(`${url}/api/v1/metrics`)).status).toBe(401);
+    expect((await fetch(`${url}/-/ready`)).status).toBe(200);
+  });
+
+  it('refuses pages at foreign names (DNS rebinding) without any flag, but no program', async () => {
+    const url = await startWithPort();
+    const push = (host: string, isPage: boolean) =>
+      new Promise((resolve) => {
+        const headers = { host, ...(isPage && { origin: `http://${host}` }) };
+        request(`${url}/metrics/job/shop`, { method: 'POST', headers }, (answer) =>
+          resolve(answer.resume().statusCode),
+        ).end();
+      });
+    const statuses = [push('evil.test:9091', true), push('tocsin:9091', true), push('tocsin.monitoring:9091', false)];
+    expect(await Promise.all(statuses)).toEqual([403, 200, 200]);
   });
 });

@@ -3,7 +3,15 @@ import { any, decodeDocument } from './decode';
 import { parseYaml } from './parse-yaml';
 import { maskReferences, replaceVariables, unmaskReferences, withValues } from './variables';
 
-const variables = { NAME: 'team', PORT: '8080', ON: 'true', EMPTY: '', TEXT: 'a: "b" # {c}\n- ${NAME}', 'A.B': 'dot' };
+const variables = {
+  NAME: 'team',
+  PORT: '8080',
+  ON: 'true',
+  EMPTY: '',
+  QUOTED: '"s3cret"',
+  TEXT: 'a: "b" # {c}\n- ${NAME}',
+  'A.B': 'dot',
+};
 
 function read(yaml: string): unknown {
   const parsed = parseYaml(maskReferences(yaml));
@@ -27,7 +35,7 @@ describe('replaceVariables', () => {
     ['that are numbers', 'a: ${PORT}', 8080],
     ['that are numbers in quotes', 'a: "${PORT}"', '8080'],
     ['that are booleans', 'a: ${ON}', true],
-    ['that are empty', 'a: ${EMPTY}', ''],
+    ['that are empty', 'a: x${EMPTY}', 'x'],
   ])('replaces variables %s', (_, yaml, a) => expect(read(yaml)).toMatchObject({ a }));
 
   it.each([
@@ -39,6 +47,16 @@ describe('replaceVariables', () => {
       '${{ .X }} {{ $x }} {{ range $i, $x := .Y }}',
     ],
   ])('leaves names %s', (_, yaml, a) => expect(read(yaml)).toEqual({ a }));
+
+  it.each([
+    ['a: ${EMPTY}', '1:4 environment variable EMPTY is empty: give it a value'],
+    [
+      'a: Bearer ${QUOTED}',
+      '1:4 the value of QUOTED is in quotes, which Docker does not remove: write QUOTED=VALUE without them',
+    ],
+  ])('finds what Docker has left in %s', (yaml, message) =>
+    expect(read(yaml)).toEqual([expect.stringContaining(message)]),
+  );
 
   it('ignores comments', () => expect(read('a: 1 # ${NOBODY}\n# ${NOBODY}')).toEqual({ a: 1 }));
 

@@ -94,6 +94,13 @@ describe('parseFlags', () => {
     expect(read(['--config.file=flag.yml'], environment).flags.text('config.file')).toBe('flag.yml');
   });
 
+  it.each(['"redis://:pa55@a"', "'a,b'", '""'])('refuses the quotes that Docker leaves in %s', (REDIS_URL) => {
+    expect(parseFlags(TABLE, [], { REDIS_URL })).toEqual({
+      ok: false,
+      error: 'the value of REDIS_URL is in quotes, which Docker does not remove: write REDIS_URL=VALUE without them',
+    });
+  });
+
   it('ignores an empty variable', () => {
     expect(read([], { TOCSIN_CONFIG_FILE: '' }).flags.text('config.file')).toBe('a.yml');
   });

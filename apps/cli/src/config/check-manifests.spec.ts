@@ -27,7 +27,7 @@ function type(text: string): void {
   vi.spyOn(process, 'stdin', 'get').mockReturnValue(Readable.from([Buffer.from(text)]) as typeof process.stdin);
 }
 
-const CONFIG = 'route: {receiver: a}\nreceivers: [{name: a}]\n';
+const CONFIG = 'route: {receiver: a}\nreceivers: [{name: a, webhook_configs: [url: http://a.test]}]\n';
 
 const secret = (config: string) => `apiVersion: v1
 kind: Secret

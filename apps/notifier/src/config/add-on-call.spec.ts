@@ -194,7 +194,7 @@ escalation_policies:
     [notifying('receiver: db-slack', '    repeat: 1.5'), '4:13: expected a whole number from 0, got 1.5'],
     [
       'people: {alice: {contacts: [{slack: "#db"}]}}',
-      '1:29: no Slack API URL nor App token set either inline or in a file: contacts of this kind need slack_app_token in global',
+      '1:29: no Slack API URL nor App token set either inline or in a file: contacts of this kind need slack_app_token in global. If global has slack_api_url, move that into the api_url of each entry of slack_configs',
     ],
     ['people: {alice: {contacts: [{webhook: alice.example}]}}', '1:39: invalid URL: unsupported scheme "" for URL'],
     [
@@ -260,7 +260,7 @@ escalation_policies:
     const onCall = 'people: {bob: {contacts: [{slack: U024BE7LH}]}}';
     const withGlobal = (settings: string) => errorsOf(onCall, `global: {${settings}}`);
     expect(withGlobal('slack_api_url: "http://slack.example/a"')).toEqual([
-      'oncall.yml:1:27: an incoming webhook of Slack ignores the channel: contacts of this kind need slack_app_token in global',
+      'oncall.yml:1:27: an incoming webhook of Slack ignores the channel: contacts of this kind need slack_app_token in global. If global has slack_api_url, move that into the api_url of each entry of slack_configs',
     ]);
     expect(withGlobal('slack_app_token: xoxb-1')).toEqual([]);
   });

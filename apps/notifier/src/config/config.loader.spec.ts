@@ -68,11 +68,29 @@ describe('loadConfig with valid files', () => {
 
   it('warns of a schedule in which nobody is on call now', async () => {
     const text = `route: {receiver: a}
-receivers: [{name: a}]
+receivers: [{name: a, webhook_configs: [url: http://a.test]}]
 schedules: {db: {rotations: [{people: [a], start: 2099-01-05}]}}
 escalation_policies: {a: {steps: [{notify: [schedule: db]}]}}`;
     const loaded = await readConfig(text, '/', { matcherMode: 'fallback' });
     expect(loaded.ok && loaded.config.lint.map(({ code }) => code)).toEqual(['schedule-gap']);
+  });
+
+  it('warns if no receiver has an integration', async () => {
+    const loaded = await readConfig('route: {receiver: a}\nreceivers: [{name: a}]', '/', { matcherMode: 'fallback' });
+    expect(loaded.ok && loaded.config.lint).toMatchObject([{ line: 2, code: 'nobody-notified' }]);
+  });
+
+  it('names a variable that is empty or in quotes, as an error only if the configuration is invalid', async () => {
+    const read = async (URL: string, PASSWORD: string) => {
+      const hook = '{url: ${URL}, http_config: {basic_auth: {password: ${PASSWORD}}}}';
+      const text = `route: {receiver: a}\nreceivers: [{name: a, webhook_configs: [${hook}]}]`;
+      const loaded = await readConfig(text, '/', { matcherMode: 'fallback', variables: { URL, PASSWORD } });
+      return [loaded.ok, ...(loaded.ok ? loaded.warnings : loaded.findings).map(({ message }) => message)];
+    };
+    expect(await read('"http://a.test"', 'x')).toEqual([false, expect.stringContaining('URL is in quotes')]);
+    expect(await read('', 'x')).toContainEqual(expect.stringContaining('URL is empty'));
+    expect(await read('http://a.test', "'x'")).toEqual([true, expect.stringContaining('PASSWORD is in quotes')]);
+    expect(await read('http://a.test', '')).toEqual([true, expect.stringContaining('PASSWORD is empty')]);
   });
 
   it('has default values', async () => {

@@ -72,3 +72,39 @@ describe('lintAddresses', () => {
     expect(await findingsOf(entries.slice(2))).toEqual([]);
   });
 });
+
+describe('lintAddresses for settings that never work', () => {
+  async function lintOf(integration: string, global = ''): Promise<string[]> {
+    const text = `global: {${global}}\nroute: {receiver: a}\nreceivers: [{name: a, ${integration}}]`;
+    const loaded = await readConfig(text, '/', { matcherMode: 'fallback' });
+    if (!loaded.ok) throw new Error(JSON.stringify(loaded.findings));
+    return loaded.config.lint.map(({ line, message }) => `${line} ${message}`);
+  }
+  const mail = 'to: a@x.org, from: b@x.org, smarthost: "x.org:25", auth_password: pa55';
+
+  it.each([
+    ['webhook_configs: [url: "http://am/prefix/api/v2/alerts"]', "Alertmanager's own API"],
+    ['webhook_configs: [url: "http://localhost:9093"]', "Alertmanager's own API"],
+    ['webhook_configs: [url: "https://hooks.slack.com/services/T1/B2/c3"]', 'use slack_configs'],
+    ['webhook_configs: [url: "https://discord.com/api/webhooks/1/a"]', 'use discord_configs'],
+    ['slack_configs: [api_url: "https://hooks.slack.com/services/"]', 'lacks its end'],
+    ['slack_configs: [api_url: "https://hooks.slack.com/services/T1/B2/"]', 'lacks its end'],
+    ['slack_configs: [api_url: "https://discord.com/api/webhooks/1/a"]', 'add /slack'],
+    [`email_configs: [{${mail}}]`, 'add auth_username'],
+  ])('finds %s', async (integration, advice) => {
+    expect(await lintOf(integration)).toEqual([expect.stringContaining(advice)]);
+  });
+
+  it('names the setting in global from which the URL is inherited', async () => {
+    const found = await lintOf('slack_configs: [{}, {}]', 'slack_api_url: "https://hooks.slack.com/services"');
+    expect(found).toEqual([expect.stringMatching(/^1 this URL lacks its end/)]);
+  });
+
+  it.each([
+    'webhook_configs: [url: "http://other/api/v1/alerts"]',
+    'webhook_configs: [{url: "https://hooks.slack.com/services/T1/B2/c3", payload: {text: a}}]',
+    'slack_configs: [api_url: "https://hooks.slack.com/services/T1/B2/c3"]',
+    'slack_configs: [api_url: "https://discord.com/api/webhooks/1/a/slack"]',
+    `email_configs: [{${mail}, auth_username: me}]`,
+  ])('accepts %s', async (integration) => expect(await lintOf(integration)).toEqual([]));
+});

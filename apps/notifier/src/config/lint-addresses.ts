@@ -52,25 +52,19 @@ function problemsOf({ kind, config }: IntegrationConfig, known: (text: string) =
 /** Hosts and paths that refuse every message, and what to do instead. */
 type WrongServices = readonly (readonly [RegExp, string])[];
 
+const ALERTS_API = /\/api\/v2\/alerts\/?$|:9093\/(?:api\/v1\/alerts\/?)?$/;
+const DISCORD = /^discord(?:app)?\.com\/api\/webhooks\/[^/]+\/[^/]+$/;
+
 const NOT_FOR_SLACK: WrongServices = [
-  [
-    /^hooks\.slack\.com\/(?:services(?:\/[^/]+){0,2}\/?)?$/,
-    'lacks its end: copy all of https://hooks.slack.com/services/T…/B…/… from Slack',
-  ],
-  [
-    /^discord(?:app)?\.com\/api\/webhooks\/[^/]+\/[^/]+$/,
-    'is a webhook of Discord: use discord_configs, or add /slack to it',
-  ],
+  [/^hooks\.slack\.com\/(?:services(?:\/[^/]+){0,2}\/?)?$/, 'lacks its end: copy all of /services/T…/B…/… from Slack'],
+  [DISCORD, 'is a webhook of Discord: use discord_configs, or add /slack to it'],
 ];
 
 const NOT_FOR_WEBHOOKS: WrongServices = [
-  [
-    /\/api\/v2\/alerts\/?$|:9093\/(?:api\/v1\/alerts\/?)?$/,
-    "is Alertmanager's own API, which takes alerts, not notifications: write the URL of the service that is to be notified",
-  ],
+  [ALERTS_API, "is Alertmanager's own API, which refuses notifications: write the URL of the service to notify"],
   [/^hooks\.slack\.com\/services\//, 'is a webhook of Slack, which refuses this format: use slack_configs'],
-  [/^discord(?:app)?\.com\/api\/webhooks\//, 'is a webhook of Discord, which refuses this format: use discord_configs'],
-  [/\.webhook\.office\.com\//, 'is a webhook of Teams, which refuses this format: use msteamsv2_configs'],
+  [DISCORD, 'is a webhook of Discord, which refuses this format: use discord_configs'],
+  [/\.webhook\.office\.com\//, 'is a webhook of Teams, which refuses this format: use msteams_configs'],
   [/^chat\.googleapis\.com\//, 'is a webhook of Google Chat, which refuses this format: add a payload'],
 ];
 
@@ -99,11 +93,8 @@ function problemsOfMail(config: EmailConfig): Problem[] {
     invalid.push({ code: 'address-invalid', field: ['from'], message: `${quote(from)} must be only one address` });
   }
   if (authUsername === '' && oauth2 === null && hasEither(config, 'authPassword')) {
-    invalid.push({
-      code: 'login-unused',
-      field: ['smarthost'],
-      message: 'the password for this server is not sent: add auth_username, or smtp_auth_username in global',
-    });
+    const message = 'the password for this server is not sent: add auth_username, or smtp_auth_username in global';
+    invalid.push({ code: 'login-unused', field: ['smarthost'], message });
   }
   const recipients = new Set(addressesIn(to));
   const copies = ['Cc', 'Bcc'].flatMap((name): Problem[] => {

@@ -206,6 +206,33 @@ templates:
     expect(original('minimal')).not.toMatch(/on_muted|delivery/);
   });
 
+  it('leaves out what only Tocsin has for the clients of Alertmanager', () => {
+    const file = (tocsin: (text: string) => string) => `
+global: {smtp_from: a@x.org, ${tocsin('ntfy_token: a, delivery: {timeout: 1s}, acknowledgement_prefix: A, template_language: go')}}
+route: {receiver: a, routes: [{labels: {on_muted: a}, ${tocsin('on_muted: close, resolved_wait: 1s')}}]}
+receivers:
+- name: a
+  email_configs: [{to: a@x.org, smarthost: 'x:25', ${tocsin('oauth2: {client_id: a, token_url: "http://a"}')}}]
+  webhook_configs: [{url: 'http://a', payload: {delivery: a}, ${tocsin('signing: {secrets: [a]}, on_muted: close')}}]
+  slack_configs: [{app_token: a, post_updates_to_thread: true, ${tocsin('thread: true, delivery: {timeout: 1s}')}}]
+${tocsin(`  ntfy_configs: [topic: a]
+  template_language: go
+schedules: {db: {rotations: [{people: [a], start: 2026-01-05}]}}
+escalation_policies: {a: {steps: [{notify: [schedule: db]}]}}
+buttons: {slack: {secret: a}}`)}`;
+    expect(printConfig(read(file((text) => text)), 'alertmanager')).toBe(print(read(file(() => ''))));
+  });
+
+  it('hides secrets in URLs and parameters', () => {
+    const oauth2 = '{client_id: a, token_url: "http://a?key=s3cret", endpoint_params: {refresh_token: s3cret}}';
+    const global = `global: {oauth2: ${oauth2}, pagerduty_url: "http://me:s3cret@a"}`;
+    const printed = print(
+      read(`${global}\nroute: {receiver: a}\nreceivers: [{name: a, pagerduty_configs: [routing_key: a]}]`),
+    );
+    expect(printed).toContain('refresh_token: <secret>');
+    expect(printed).not.toContain('s3cret');
+  });
+
   it.each(readdirSync(folder).filter((name) => name.startsWith('intervals')))('keeps the meaning of %s', (name) => {
     const file = read(readFileSync(`${folder}/${name}`, 'utf8'));
     const again = read(print(file));

@@ -239,33 +239,18 @@ function proxyProblems(raw: Pick<Fields, keyof typeof proxyFields>): string[] {
   ]);
 }
 
-/** Headers that are set by the client or by receivers. */
-const reservedHeaders: ReadonlySet<string> = new Set([
-  'Authorization',
-  'Host',
-  'Content-Encoding',
-  'Content-Length',
-  'Content-Type',
-  'User-Agent',
-  'Connection',
-  'Keep-Alive',
-  'Proxy-Authenticate',
-  'Proxy-Authorization',
-  'Www-Authenticate',
-  'Accept-Encoding',
-  'X-Prometheus-Remote-Write-Version',
-  'X-Prometheus-Remote-Read-Version',
-  'X-Prometheus-Scrape-Timeout-Seconds',
-  'X-Amz-Date',
-  'X-Amz-Security-Token',
-  'X-Amz-Content-Sha256',
+/** Headers that are set by the client or by receivers, in lower case. Source: Prometheus `config.reservedHeaders`. */
+export const RESERVED_HEADERS: ReadonlySet<string> = new Set([
+  ...['authorization', 'host', 'content-encoding', 'content-length', 'content-type', 'user-agent', 'connection'],
+  ...['keep-alive', 'proxy-authenticate', 'proxy-authorization', 'www-authenticate', 'accept-encoding'],
+  ...['x-prometheus-remote-write-version', 'x-prometheus-remote-read-version', 'x-prometheus-scrape-timeout-seconds'],
+  ...['x-amz-date', 'x-amz-security-token', 'x-amz-content-sha256'],
 ]);
 
 function headerProblems(raw: Fields): string[] {
   return Object.keys(raw.http_headers)
-    .map(canonicalHeaderName)
-    .filter((name) => reservedHeaders.has(name))
-    .map((name) => `setting header ${quote(name)} is not allowed`);
+    .filter((name) => RESERVED_HEADERS.has(name.toLowerCase()))
+    .map((name) => `setting header ${quote(canonicalHeaderName(name))} is not allowed`);
 }
 
 function toHttpConfig(raw: Fields): HttpConfig {

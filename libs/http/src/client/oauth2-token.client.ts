@@ -1,4 +1,5 @@
 import { createPrivateKey, type KeyObject, randomUUID, sign } from 'node:crypto';
+import { isRecord, parseJson } from '@tocsin/common/json';
 import type { Clock } from '@tocsin/common/time/clock';
 import { isSecretName } from '@tocsin/config/secret';
 import { type OAuth2, SIGNED_GRANT, type SignedGrant } from './http-config';
@@ -110,10 +111,11 @@ function signed(grant: SignedGrant): Way {
 
 function tokenIn(answer: HttpResult, secret: string, nowMs: number): Token | null {
   if (answer.kind === 'error' || answer.status < 200 || answer.status > 299) return null;
-  const fields = jsonFields(answer.body);
-  const text = fields?.['access_token'];
+  const fields = parseJson(answer.body);
+  if (!isRecord(fields)) return null;
+  const text = fields['access_token'];
   if (typeof text !== 'string' || text === '') return null;
-  const lifetimeS = Number(fields?.['expires_in'] ?? 0);
+  const lifetimeS = Number(fields['expires_in'] ?? 0);
   const expiresAtMs = lifetimeS > 0 ? nowMs + lifetimeS * 1000 - EXPIRY_MARGIN_MS : Number.POSITIVE_INFINITY;
   return { text, secret, expiresAtMs };
 }
@@ -122,15 +124,6 @@ function refusalText(answer: HttpResult, secrets: readonly string[]): string {
   if (answer.kind === 'error') return redact(answer.message, secrets);
   if (answer.status >= 200 && answer.status <= 299) return 'server response missing access_token';
   return `status ${answer.status}: ${excerpt(redact(answer.body, secrets))}`;
-}
-
-function jsonFields(text: string): Record<string, unknown> | null {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : null;
-  } catch {
-    return null;
-  }
 }
 
 /** Lifetime of the signed token, s. Source: prometheus/common. */

@@ -1,8 +1,9 @@
+import { posix } from 'node:path';
 import { type ArgumentsHost, Catch, type ExceptionFilter, HttpException } from '@nestjs/common';
 import { tookEffect } from '@tocsin/common/errors/disk.errors';
 import { redisProblem } from '@tocsin/common/errors/redis-unreachable';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
-import { quote, quoteMeta } from '@tocsin/go/text/quote';
+import { quote } from '@tocsin/go/text/quote';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type Problem, ProblemError } from './http.errors';
 import { typeRefusal } from './negotiation';
@@ -12,7 +13,6 @@ export interface ErrorStyle {
   readonly routePrefix: string;
   /** Errors below this path are JSON as in go-openapi, others are plain text. Null: all are plain text. */
   readonly jsonBase: string | null;
-  readonly routes: RouteTable;
   /** Time limit of a request in Go's format; '' for none. */
   readonly timeout: string;
 }
@@ -104,7 +104,7 @@ export class ErrorFilter implements ExceptionFilter {
 
   private answerNoRoute(request: FastifyRequest, reply: FastifyReply): void {
     const path = pathOf(request);
-    const methods = this.style.routes.methodsOf(path);
+    const methods = methodsOf(request);
     if (methods.length === 0) {
       return sendFramework(reply, 404, 404, `path ${path.slice(this.style.routePrefix.length)} was not found`);
     }
@@ -115,7 +115,7 @@ export class ErrorFilter implements ExceptionFilter {
 
   private answerText(refusal: Refusal, request: FastifyRequest, reply: FastifyReply): void {
     if (refusal.kind !== 'no-route') return sendText(reply, messageOf(refusal), statuses[refusal.kind]);
-    const methods = this.style.routes.methodsOf(pathOf(request));
+    const methods = methodsOf(request);
     if (methods.length === 0) return sendText(reply, '404 page not found', 404);
     void reply.header('Allow', [...methods, 'OPTIONS'].sort().join(', '));
     if (request.method === 'OPTIONS') void reply.send();
@@ -162,6 +162,12 @@ function messageOf(refusal: Exclude<Refusal, { kind: 'no-route' }>): string {
   }
 }
 
+/** The methods that the path of a request has, sorted; empty for an unknown path. */
+function methodsOf(request: FastifyRequest): string[] {
+  const url = pathOf(request);
+  return ['DELETE', 'GET', 'HEAD', 'POST', 'PUT'].filter((method) => request.server.findRoute({ method, url }));
+}
+
 function isTimeout(error: unknown): boolean {
   return error instanceof Error && 'code' in error && error.code === 'FST_ERR_HANDLER_TIMEOUT';
 }
@@ -198,42 +204,8 @@ export function sendJsonText(reply: FastifyReply, text: string, status = 200): v
   void reply.status(status).header('Content-Type', 'application/json').serializer(String).send(text);
 }
 
-/** The methods of all paths, for responses 404 and 405 and the header `Allow`. */
-export class RouteTable {
-  private readonly routes: { pattern: RegExp; path: string; methods: Set<string> }[] = [];
-
-  /** `path`: in the format of the router, such as `/silence/:id`. */
-  add(method: string, path: string): void {
-    let route = this.routes.find((known) => known.path === path);
-    if (route === undefined) {
-      const source = quoteMeta(path).replace(/:[^/]+/g, '[^/]+');
-      route = { path, pattern: new RegExp(`^${source}$`), methods: new Set() };
-      this.routes.push(route);
-    }
-    route.methods.add(method);
-  }
-
-  /** Sorted; empty for an unknown path. A trailing slash is ignored. */
-  methodsOf(path: string): readonly string[] {
-    const asked = path.length > 1 && path.endsWith('/') ? path.slice(0, -1) : path;
-    const methods = this.routes.filter((route) => route.pattern.test(asked)).flatMap((route) => [...route.methods]);
-    return [...new Set(methods)].sort();
-  }
-}
-
 /** Removes `//`, `.` and `..` from a path; null if it has none. Go's `http.ServeMux` redirects to the result. */
 export function cleanPath(path: string): string | null {
-  const segments = path.split('/').slice(1);
-  if (!segments.slice(0, -1).includes('') && !segments.some(isDots)) return null;
-  const kept: string[] = [];
-  for (const segment of segments) {
-    if (segment === '..') kept.pop();
-    else if (segment !== '' && segment !== '.') kept.push(segment);
-  }
-  const endsWithSlash = kept.length > 0 && segments.at(-1) === '';
-  return `/${kept.join('/')}${endsWithSlash ? '/' : ''}`;
-}
-
-function isDots(segment: string): boolean {
-  return segment === '.' || segment === '..';
+  const cleaned = posix.normalize(path);
+  return cleaned !== path && path.startsWith('/') ? cleaned : null;
 }

@@ -257,9 +257,9 @@ describe('HttpServer with passwords', () => {
       headers: credentials === undefined ? {} : { authorization: `Basic ${btoa(credentials)}` },
     });
 
-  it('requires them for all paths', async () => {
+  it('requires them for other paths than those of probes', async () => {
     await start(users(['alice', 'wonder:land']));
-    for (const path of ['/thing', '/nope', '/-/healthy']) {
+    for (const path of ['/thing', '/nope', '/-/reload', '/metrics', '/-/ready/x']) {
       const refused = await get(path);
       expect([refused.status, refused.headers.get('www-authenticate'), await refused.text()]).toEqual([
         401,
@@ -274,6 +274,8 @@ describe('HttpServer with passwords', () => {
   it('requires none for open paths', async () => {
     await start(users(['alice', 'wonder']));
     expect((await get('/open')).status).toBe(200);
+    // This server has no such routes.
+    expect([(await get('/-/healthy')).status, (await get('/-/ready')).status]).toEqual([404, 404]);
     expect((await get('/open/../thing')).status).toBe(401);
   });
 

@@ -61,6 +61,7 @@ describe('isFromOtherOrigin for a page that the browser takes for the page of th
 
   it.each([
     ['its own headers', {}],
+    ['the claim to be of the same origin', { 'sec-fetch-site': 'same-origin' }],
     ['a header of the real page', { 'x-tocsin-page': '1' }],
     ['headers of a proxy', { 'x-forwarded-for': '10.0.0.9', 'x-forwarded-host': 'evil.test:9093', ...json }],
   ])('is true for an unknown public name with %s', (_, headers) =>

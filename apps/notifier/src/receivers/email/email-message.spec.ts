@@ -30,17 +30,23 @@ function headerOf(own: object, name: string, ...rest: Rest): string | undefined 
 }
 
 describe('emailMessage', () => {
-  it('is HTML by default', () => {
+  it('is HTML with its text by default', () => {
     expect(mailOf({})).toMatchObject({ from: 'tocsin@x.org', to: ['ops@x.org'] });
     expect(linesOf({})).toEqual([
       'From: tocsin@x.org',
       'To: ops@x.org',
       'Subject: email.default.subject',
+      'Auto-Submitted: auto-generated',
       MESSAGE_ID,
       'Date: Sat, 01 Aug 2026 23:30:00 +0000',
       'Content-Type: multipart/alternative; boundary="B"',
       'MIME-Version: 1.0',
       '',
+      '--B',
+      'Content-Transfer-Encoding: quoted-printable',
+      'Content-Type: text/plain; charset=UTF-8',
+      '',
+      'email.default.html',
       '--B',
       'Content-Transfer-Encoding: quoted-printable',
       'Content-Type: text/html; charset=UTF-8',
@@ -49,6 +55,21 @@ describe('emailMessage', () => {
       '--B--',
       '',
     ]);
+  });
+
+  it.each([
+    ['<!DOCTYPE html><title>T</title><style>p{}</style><h1>Disk\n  full</h1>a<BR>b', 'Disk full\na\nb'],
+    ['<a href="http://x/a&amp;b">Open</a> <a name="c">d</a>', 'Open: http://x/a&b\nd'],
+    ['<table><tr><td>a</td><td>1 < 2 &lt;b&gt; &#34;&#x41;&amp;lt;</td></tr></table>', 'a 1 < 2 <b> "A&lt;'],
+  ])('has the text of the HTML %j as a part of its own', (html, text) => {
+    const [, part] = linesOf({ html })
+      .join('\n')
+      .split(/charset=UTF-8\n\n|\n--B\nContent-Transfer-Encoding: quoted-printable\nContent-Type: text\/html/);
+    expect(part).toBe(text);
+  });
+
+  it.each([{ threading: { enabled: false } }, { headers: { references: '<own>' } }])('leaves threads to %j', (own) => {
+    expect(headerOf(own, 'In-Reply-To', { receiverData: { thread: '<first>' } })).toBeUndefined();
   });
 
   it('does not show who gets a hidden copy', () => {
@@ -78,6 +99,7 @@ describe('emailMessage', () => {
       'From: T <t@x.org>',
       'To: A <a@x.org>, b@x.org',
       'Subject: =?utf-8?q?S_=C3=BC?=',
+      'Auto-Submitted: auto-generated',
       'X-Team: ops',
       'Message-Id: <own>',
       'Date: now',

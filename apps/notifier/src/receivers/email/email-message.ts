@@ -101,7 +101,7 @@ function textOfHtml(html: string): string {
     if (/^(?:title|style|script)$/i.test(name)) isHidden = end === '';
     else if (name === '') text += isHidden ? '' : piece.replace(/\s+/g, ' ');
     else if (/^(?:br|p|div|tr|li|h\d)$/i.test(name)) text += '\n';
-    else if (/^t[dh]$/i.test(name)) text += ' ';
+    else if (/^t[dh]$/i.test(name) && end === '') text += ' ';
     else if (/^a$/i.test(name) && end === '') link = /href=["']([^"']+)/i.exec(piece)?.[1] ?? '';
     else if (/^a$/i.test(name) && link !== '') text += `: ${link}\n`;
   }

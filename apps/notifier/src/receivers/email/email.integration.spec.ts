@@ -87,6 +87,21 @@ describe('EmailSender', () => {
     expect(peer.connections).toBe(0);
   });
 
+  it('replies to the first email of an incident in all later ones', async () => {
+    const peer = await peerWith();
+    const integration = integrationTo(peer.port);
+    let receiverData = {};
+    for (const sequence of [1, 2, 3]) {
+      const outcome = await integration.notify(aNotification({ sequence, receiverData }), signal);
+      receiverData = (outcome.kind === 'delivered' && outcome.receiverData) || {};
+    }
+    const header = (name: string) => peer.mails.map(({ text }) => new RegExp(`^${name}: (.*)`, 'm').exec(text)?.[1]);
+    const [first] = header('Message-Id');
+    expect(new Set(header('Message-Id')).size).toBe(3);
+    expect(header('In-Reply-To')).toEqual([undefined, first, first]);
+    expect(header('References')).toEqual([undefined, first, first]);
+  });
+
   it('sends an email for ten thousand alerts', async () => {
     const peer = await peerWith();
     const integration = integrationTo(
@@ -97,7 +112,7 @@ describe('EmailSender', () => {
       },
     );
     const outcome = await integration.notify(aNotification({ alerts: manyAlerts() }), signal);
-    expect(outcome).toEqual({ kind: 'delivered' });
+    expect(outcome).toMatchObject({ kind: 'delivered' });
     expect(peer.only.text.length).toBeGreaterThan(500_000);
   });
 });

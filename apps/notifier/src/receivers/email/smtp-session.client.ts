@@ -68,12 +68,6 @@ export class SmtpSession {
     const socket = await smtpSocket(server, tls, reach, signal).catch((error: unknown) => {
       throw error instanceof EgressRefused ? error : failureOf(connectStep(server), error);
     });
-    const logIn: CustomLogin = async ({ sendCommand, method, auth }) => {
-      const first = await sendCommand(`AUTH ${method} ${initialResponse(credentials, auth.pass ?? '')}`);
-      // After a wrong token, the server waits for an empty line before it says why.
-      const { status, response } = first.status === 334 ? await sendCommand('') : first;
-      if (status !== 235) throw new SmtpFailure(response, status);
-    };
     const connection = new Connection({
       connection: socket,
       host: server.host,
@@ -84,8 +78,16 @@ export class SmtpSession {
       ignoreTLS: !server.requireTls,
       socketCloseTimeout: CLOSE_TIMEOUT_MS,
       tls: tlsFor(server, tls),
-      // Nodemailer's own PLAIN does not support an identity, and its XOAUTH2 fetches tokens past `oauth2`'s proxy and TLS settings.
-      customAuth: { PLAIN: logIn, XOAUTH2: logIn },
+      customAuth: {
+        // Nodemailer's PLAIN does not support an identity, and its XOAUTH2 wants to fetch the tokens itself.
+        OWN: async ({ sendCommand, auth }) => {
+          const mechanism = credentials.token === undefined ? 'PLAIN' : 'XOAUTH2';
+          const first = await sendCommand(`AUTH ${mechanism} ${initialResponse(credentials, auth.pass ?? '')}`);
+          // After a wrong token, the server waits for an empty line before it says why.
+          const { status, response } = first.status === 334 ? await sendCommand('') : first;
+          if (status !== 235) throw new SmtpFailure(response, status);
+        },
+      },
     });
     const session = new SmtpSession(connection, server);
     try {
@@ -160,9 +162,9 @@ export class SmtpSession {
     if (!login.ok) throw new SmtpFailure(`find auth mechanism: ${login.error}`, 0);
     const { mechanism, secret } = login;
     const isSafe = this.connection.secure || isLocalhost(this.server.host);
-    if ((mechanism === 'PLAIN' || mechanism === 'XOAUTH2') && !isSafe)
-      throw new SmtpFailure(`${mechanism} auth: unencrypted connection`, 0);
-    const auth = { method: mechanism, user: credentials.username, pass: secret };
+    const isOwn = mechanism === 'PLAIN' || mechanism === 'XOAUTH2';
+    if (isOwn && !isSafe) throw new SmtpFailure(`${mechanism} auth: unencrypted connection`, 0);
+    const auth = { method: isOwn ? 'OWN' : mechanism, user: credentials.username, pass: secret };
     await this.step(`${mechanism} auth`, (done) => this.connection.login(auth, done));
   }
 
@@ -194,8 +196,6 @@ export class SmtpSession {
     }
   }
 }
-
-type CustomLogin = NonNullable<SMTPConnection['options']['customAuth']>[string];
 
 type Done<T> = (error?: Error | null, result?: T) => void;
 

@@ -1,15 +1,11 @@
 import { Secret } from '@tocsin/config/secret';
+import type { Rules } from '@tocsin/http/client/tls-config.schema';
 
 /** Checks of a section, in the order in which their messages are reported. */
-export type Checks = readonly (readonly [isViolated: boolean, message: string])[];
+export type Checks = Rules;
 
 /** A text, a secret or a file name. Empty: not set. */
 type Setting = string | Secret;
-
-/** The messages of violated checks. */
-export function violations(checks: Checks): string[] {
-  return checks.filter(([isViolated]) => isViolated).map(([, message]) => message);
-}
 
 export function isSet(value: Setting): boolean {
   return (value instanceof Secret ? value.reveal() : value) !== '';

@@ -22,8 +22,8 @@ import { formatDurationMs, parseDurationMs } from '@tocsin/go/time/duration';
 import type { HttpConfig, TlsConfig } from '@tocsin/http/client/http-config';
 import { type ConfigView, httpConfigView, tlsConfigView } from '@tocsin/http/client/http-config-view';
 import { httpConfig, onlyOAuth2 } from '@tocsin/http/client/http-config.schema';
-import { tlsConfig } from '@tocsin/http/client/tls-config.schema';
-import { type Checks, violations } from './checks';
+import { tlsConfig, violations } from '@tocsin/http/client/tls-config.schema';
+import type { Checks } from './checks';
 import { hostPort as hostPortDecoder, secretUrl as secretUrlDecoder, urlOr } from './url.schema';
 
 /** A field of the configuration file. */

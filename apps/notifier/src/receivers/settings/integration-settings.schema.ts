@@ -3,11 +3,12 @@ import { parseYaml } from '@tocsin/config/parse-yaml';
 import type { Secret } from '@tocsin/config/secret';
 import { type HttpConfig, resolveHttpFiles } from '@tocsin/http/client/http-config';
 import type { ConfigView } from '@tocsin/http/client/http-config-view';
+import { violations } from '@tocsin/http/client/tls-config.schema';
 import { type DeliveryLimits, type DeliverySettings, mergeLimits } from '../../notifications/delivery';
 import type { OnMuted } from '../../routing/route';
 import { onMuted } from '../../routing/route.schema';
 import type { TemplateLanguage } from '../templates/templates';
-import { type Checks, isSet, violations } from './checks';
+import { type Checks, isSet } from './checks';
 import { deliveryField } from './delivery-limits.schema';
 import {
   type Field,

@@ -126,6 +126,11 @@ describe('withCondition', () => {
 });
 
 describe('checkRows', () => {
+  it('matches line breaks with a dot, as the silence will', () => {
+    const checked = checkRows([rowFromMatcher({ name: 'a', op: '=~', value: 'x.*' })]);
+    expect(checked.ok && checked.matchers[0]?.matches('x\ny')).toBe(true);
+  });
+
   it('returns the error of each row', () => {
     const rows = [
       rowFromMatcher({ name: 'a', op: '=', value: 'b' }),

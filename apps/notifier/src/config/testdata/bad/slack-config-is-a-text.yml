@@ -3,4 +3,4 @@ route:
 receivers:
   - name: default
     slack_configs: [http://slack.test/]
-# 5:21 expected a map, got "http://..."
+# 5:21 expected a map, got another value

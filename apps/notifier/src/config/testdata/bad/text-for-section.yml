@@ -4,4 +4,4 @@ receivers:
   - name: default
     webhook_configs:
       - http://example.test/
-# 6:9 expected a map, got "http://..."
+# 6:9 expected a map, got another value
