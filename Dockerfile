@@ -56,7 +56,7 @@ EXPOSE 9093 8880
 
 # Set it in containers that do not run a notifier, or that use TLS.
 ENV HEALTH_URL=http://127.0.0.1:9093/-/healthy
-# Without the password of its users, the answer is 401, which also shows that it runs. Its certificate has another name.
+# Any answer below 500 shows that it runs, also that of a rate limit. Its certificate has another name.
 HEALTHCHECK --interval=15s --timeout=5s --start-period=30s --retries=4 \
   CMD ["/app/bin/node", "-e", "process.env.NODE_TLS_REJECT_UNAUTHORIZED = 0; fetch(process.env.HEALTH_URL).then((r) => process.exit(r.status < 500 ? 0 : 1), () => process.exit(1))"]
 

@@ -93,7 +93,7 @@ function amtool(...args: string[]): { status: number | null; text: string } {
 function original(text: string): string {
   const checked = runAtOnce(checkConfig(text, 'fallback'));
   if (!checked.ok) throw new Error(checked.findings.map(({ message }) => message).join());
-  return printConfig(checked.file);
+  return printConfig(checked.file, 'alertmanager');
 }
 
 /** The last line of files that Alertmanager 0.25 reads differently contains the reason. Version 0.34 reads them like
@@ -173,6 +173,12 @@ describe('printed configuration', () => {
     const routes = amtool('config', 'routes', `--config.file=${file}`);
     expect(routes.status).toBe(0);
     expect(amtool('config', 'routes', `--config.file=${shown}`)).toEqual(routes);
+  });
+
+  it.each(['on-muted', 'ntfy', 'signing'])("is valid in amtool without Tocsin's own settings: %s", async (name) => {
+    const folder = await started.add(Promise.resolve(new TempFolder()));
+    const shown = folder.write('shown.yml', original(readFileSync(`${testdata}/good/${name}.yml`, 'utf8')));
+    expect(amtool('config', 'routes', `--config.file=${shown}`).status).toBe(0);
   });
 
   it('is the same as in Alertmanager', async () => {

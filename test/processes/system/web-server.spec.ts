@@ -114,14 +114,15 @@ describe('--web.config.file', () => {
     const own = await folder();
     const running = await start(own, `--web.config.file=${file}`, '--web.route-prefix=/alerts');
     const [address = ''] = running.addresses;
-    const status = (auth?: string) =>
+    const status = (auth?: string, path = 'metrics') =>
       new Promise((resolve, reject) => {
         const options = { ca: authority.ca, ...(auth !== undefined && { auth }) };
-        request(`https://${address}/alerts/-/healthy`, options, (response) => resolve(response.statusCode))
+        request(`https://${address}/alerts/${path}`, options, (response) => resolve(response.statusCode))
           .on('error', reject)
           .end();
       });
     expect(await Promise.all([status(), status('me:wrong'), status('me:secret')])).toEqual([401, 401, 200]);
+    expect(await status(undefined, '-/healthy')).toBe(200);
     await expect(fetch(`http://${address}/alerts/-/healthy`)).rejects.toThrow();
 
     const http = own.write(

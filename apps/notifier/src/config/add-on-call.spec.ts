@@ -124,6 +124,12 @@ describe('the on-call file', () => {
     expect(bob?.integrations[0]?.config.limits.attemptTimeoutMs).toBe(3_000);
   });
 
+  it('leaves only the names of people in the configuration for the clients of Alertmanager', () => {
+    const original = configOf(FILE).original();
+    expect(original).toContain('- name: alice\n- name: bob\n');
+    expect(original).not.toMatch(/escalation_policies|schedules|buttons|_token/);
+  });
+
   it('is part of the configuration that the status API shows, which can be read again', () => {
     const shown = configOf(FILE).printed();
     const checked = runAtOnce(checkConfig(shown, 'fallback'));

@@ -223,6 +223,10 @@ buttons: {slack: {secret: a}}`)}`;
     expect(printConfig(read(file((text) => text)), 'alertmanager')).toBe(print(read(file(() => ''))));
   });
 
+  it('shows the public URL of Slack, without which Alertmanager refuses update_message', () => {
+    expect(original('slack-with-token')).toContain('api_url: https://slack.com/api/chat.postMessage');
+  });
+
   it('hides secrets in URLs and parameters', () => {
     const oauth2 = '{client_id: a, token_url: "http://a?key=s3cret", endpoint_params: {refresh_token: s3cret}}';
     const global = `global: {oauth2: ${oauth2}, pagerduty_url: "http://me:s3cret@a"}`;

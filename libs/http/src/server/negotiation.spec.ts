@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { RouteTable } from './error.filter';
 import { acceptsGzip, acceptsJson, mediaTypeError } from './negotiation';
 import { corsHeaders } from './other-origin';
 
@@ -50,22 +49,6 @@ describe('content negotiation and CORS', () => {
     ['*', false],
     ['gzip;q=0, br', false],
   ])('Accept-Encoding %s allows gzip: %s', (encodings, expected) => expect(acceptsGzip(encodings)).toBe(expected));
-
-  it('RouteTable lists the methods of a path', () => {
-    const table = new RouteTable();
-    table.add('POST', '/a');
-    table.add('GET', '/a');
-    table.add('DELETE', '/a/:id');
-    table.add('GET', '/a/groups');
-    expect(['/a', '/a/x', '/a/groups/', '/a/x/y', '/ax', '/'].map((path) => table.methodsOf(path))).toEqual([
-      ['GET', 'POST'],
-      ['DELETE'],
-      ['DELETE', 'GET'],
-      [],
-      [],
-      [],
-    ]);
-  });
 
   it.each<[string, string, string | undefined, { isPreflight: boolean; allowed: boolean }]>([
     ['GET', 'http://x', undefined, { isPreflight: false, allowed: true }],

@@ -184,11 +184,9 @@ export function subsections<F extends FieldTable>(
 }
 
 /** Null: the `http_config` of `global`. */
-export const httpConfigField: Field<HttpConfig | null> = {
-  key: 'http_config',
-  decoder: orNull(httpConfig),
-  show: (value) => (value === null ? undefined : httpConfigView(value)),
-};
+export const httpConfigField: Field<HttpConfig | null> = field('http_config', orNull(httpConfig), (value) =>
+  value === null ? undefined : httpConfigView(value),
+);
 
 /** How to get tokens for a mail server: an `http_config` that has nothing but `oauth2`. Null: none. */
 export const oauth2Field: Field<HttpConfig | null> = tocsinField(

@@ -33,11 +33,9 @@ export interface Signing {
 
 const MAX_SECRETS = 2;
 
-const secrets: Field<readonly Secret[]> = {
-  key: 'secrets',
-  decoder: withDefault(list(secret), []),
-  show: (values) => (values.length > 0 ? values.map(String) : undefined),
-};
+const secrets = field<readonly Secret[]>('secrets', withDefault(list(secret), []), (values) =>
+  values.length > 0 ? values.map(String) : undefined,
+);
 
 /** The section `signing` of an HTTP integration (Tocsin only). Null: requests are not signed. */
 const signingField: Field<Signing | null> = subsection(
@@ -175,7 +173,7 @@ export function integrationSettings<F extends FieldTable, P extends object = obj
 
     resolveFiles(written, folder) {
       const key = 'oauth2' in fields ? 'oauth2' : 'httpConfig';
-      const http = (written as Partial<Record<typeof key, HttpConfig | null>>)[key];
+      const http = httpConfigOf(written, key);
       return http && spec.resolvesFiles !== false ? { ...written, [key]: resolveHttpFiles(http, folder) } : written;
     },
 
@@ -187,9 +185,9 @@ export function integrationSettings<F extends FieldTable, P extends object = obj
   };
 }
 
-/** Null if the entry has no `http_config`. */
-function httpConfigOf(written: object): HttpConfig | null {
-  return (written as { httpConfig?: HttpConfig | null }).httpConfig ?? null;
+/** Null if the entry has no such section. */
+function httpConfigOf(written: object, key = 'httpConfig'): HttpConfig | null {
+  return (written as Record<string, HttpConfig | null>)[key] ?? null;
 }
 
 /** The `timeout` that some kinds have, as in Alertmanager. It has precedence over that of `delivery`. */
