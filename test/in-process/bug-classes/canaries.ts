@@ -16,6 +16,7 @@ const HTTP_CONFIGS = [
 const KINDS: Readonly<Record<string, readonly string[]>> = {
   discord: ['webhook_url: "http://127.0.0.1:1/CANARY-discord"'],
   email: [
+    'to: a@example.test, oauth2: { client_id: a, client_secret: CANARY-mail-client, token_url: "http://127.0.0.1:1", endpoint_params: { refresh_token: CANARY-mail-refresh } }',
     'to: a@example.test, auth_username: me, auth_password: CANARY-mail, auth_secret: CANARY-mail-secret, tls_config: { cert: cert, key: CANARY-mail-key }',
   ],
   incidentio: ['url: "http://127.0.0.1:1/", alert_source_token: CANARY-incident'],

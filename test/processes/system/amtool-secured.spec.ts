@@ -17,7 +17,8 @@ const SILENCE = {
   matchers: [{ name: 'job', value: 'x', isRegex: false, isEqual: true }],
   startsAt: '2903-01-01T00:00:00Z',
   endsAt: '2904-01-01T00:00:00Z',
-  createdBy: 'import',
+  // The user of the login. Tocsin would add it to another name.
+  createdBy: 'me',
   comment: 'c',
 };
 

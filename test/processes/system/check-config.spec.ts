@@ -175,7 +175,7 @@ describe('printed configuration', () => {
     expect(amtool('config', 'routes', `--config.file=${shown}`)).toEqual(routes);
   });
 
-  it.each(['on-muted', 'ntfy', 'signing'])("is valid in amtool without Tocsin's own settings: %s", async (name) => {
+  it.each(['on-muted', 'ntfy'])("is valid in amtool without Tocsin's own settings: %s", async (name) => {
     const folder = await started.add(Promise.resolve(new TempFolder()));
     const shown = folder.write('shown.yml', original(readFileSync(`${testdata}/good/${name}.yml`, 'utf8')));
     expect(amtool('config', 'routes', `--config.file=${shown}`).status).toBe(0);

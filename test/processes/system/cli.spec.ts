@@ -178,7 +178,9 @@ describe('tocsin check config', () => {
   });
 
   it('prints warnings, except with --no-lint', async () => {
-    const folder = await configured('route:\n  receiver: team\nreceivers:\n  - name: team\n  - name: spare\n');
+    const folder = await configured(
+      'route:\n  receiver: team\nreceivers:\n  - { name: team, webhook_configs: [url: http://a.test] }\n  - name: spare\n',
+    );
     const file = folder.file('alertmanager.yml');
     expect(await tocsin('check', 'config', '--no-lint', file)).toMatchObject({ code: 0, err: '' });
     const { code, out, err } = await tocsin('check', 'config', file);

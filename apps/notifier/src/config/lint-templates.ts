@@ -89,7 +89,7 @@ interface Template {
 }
 
 /** Settings that are not templates, even if they contain `{{`. */
-const NOT_TEMPLATES: ReadonlySet<string> = new Set(['httpConfig', 'signing', 'limits', 'tls', 'sigv4']);
+const NOT_TEMPLATES: ReadonlySet<string> = new Set(['httpConfig', 'oauth2', 'signing', 'limits', 'tls', 'sigv4']);
 
 /** Includes templates within lists and maps. */
 export function templatesOf({ kind, config }: IntegrationConfig): Template[] {

@@ -68,7 +68,10 @@ export const slack = integrationSettings({
   fields: {
     httpConfig: httpConfigField,
     // Alertmanager refuses `update_message` with a hidden URL, and this one is no secret.
-    apiUrl: { ...secretUrl('api_url'), show: (url: Secret) => (url.reveal() === POST_MESSAGE ? POST_MESSAGE : url.toString() || undefined) },
+    apiUrl: {
+      ...secretUrl('api_url'),
+      show: (url: Secret) => (url.reveal() === POST_MESSAGE ? POST_MESSAGE : url.toString() || undefined),
+    },
     apiUrlFile: file('api_url_file'),
     appToken: secretText('app_token'),
     appTokenFile: file('app_token_file'),
