@@ -13,7 +13,7 @@ import type { TemplateFile } from '../receivers/templates/open-templates.loader'
 import type { TemplateLanguage, TemplateLibrary } from '../receivers/templates/templates';
 import type { LintCode, LintFinding, NotifierConfig } from './notifier-config';
 
-/** Finds addresses of mails, webhooks and Slack that nothing can be sent to. Templates count if their text is the same for all alerts. */
+/** Finds addresses of mails, webhooks and chats that nothing can be sent to. Templates count if their text is the same for all alerts. */
 export function lintAddresses(
   { receivers, templates, templateFiles }: Pick<NotifierConfig, 'receivers' | 'templates' | 'templateFiles'>,
   document: YamlDocument,
@@ -44,6 +44,7 @@ interface Problem {
 function problemsOf({ kind, config }: IntegrationConfig, known: (text: string) => string): Problem[] {
   if (kind === 'email') return problemsOfMail({ ...config, to: known(config.to), from: known(config.from) });
   if (kind === 'slack') return wrongService(config.apiUrl.reveal(), 'api_url', NOT_FOR_SLACK);
+  if (kind === 'msteams') return wrongService(config.webhookUrl.reveal(), 'webhook_url', NOT_FOR_TEAMS);
   if (kind !== 'webhook') return [];
   const url = known(config.url.reveal());
   return [...problemsOfUrl(url), ...(config.payload === null ? wrongService(url, 'url', NOT_FOR_WEBHOOKS) : [])];
@@ -53,6 +54,7 @@ function problemsOf({ kind, config }: IntegrationConfig, known: (text: string) =
 type WrongServices = readonly (readonly [RegExp, string])[];
 
 const ALERTS_API = /\/api\/v2\/alerts\/?$|:9093\/(?:api\/v1\/alerts\/?)?$/;
+const CONNECTOR = /^[\w.-]+\.office(?:365)?\.com\//;
 const DISCORD = /^discord(?:app)?\.com\/api\/webhooks\/[^/]+\/[^/]+$/;
 
 const NOT_FOR_SLACK: WrongServices = [
@@ -60,11 +62,15 @@ const NOT_FOR_SLACK: WrongServices = [
   [DISCORD, 'is a webhook of Discord: use discord_configs, or add /slack to it'],
 ];
 
+const NOT_FOR_TEAMS: WrongServices = [
+  [CONNECTOR, 'is a connector, which Microsoft has ended: create a workflow, and use its URL in msteamsv2_configs'],
+];
+
 const NOT_FOR_WEBHOOKS: WrongServices = [
   [ALERTS_API, "is Alertmanager's own API, which refuses notifications: write the URL of the service to notify"],
   [/^hooks\.slack\.com\/services\//, 'is a webhook of Slack, which refuses this format: use slack_configs'],
   [DISCORD, 'is a webhook of Discord, which refuses this format: use discord_configs'],
-  [/\.webhook\.office\.com\//, 'is a webhook of Teams, which refuses this format: use msteams_configs'],
+  [CONNECTOR, 'is a webhook of Teams, which refuses this format: use msteamsv2_configs with the URL of a workflow'],
   [/^chat\.googleapis\.com\//, 'is a webhook of Google Chat, which refuses this format: add a payload'],
 ];
 
