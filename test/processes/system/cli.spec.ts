@@ -190,7 +190,9 @@ describe('tocsin check config', () => {
 
   it('reads matchers according to --enable-feature', async () => {
     const matcher = 'route: { receiver: team, routes: [{ matchers: [\'"a b"=c\'] }] }';
-    const file = (await configured(`${matcher}\nreceivers: [{ name: team }]\n`)).file('alertmanager.yml');
+    const file = (
+      await configured(`${matcher}\nreceivers: [{ name: team, webhook_configs: [url: http://a.test] }]\n`)
+    ).file('alertmanager.yml');
     const check = async (...flags: string[]) => tocsin('check', 'config', ...flags, file);
     expect(await check()).toMatchObject({ code: 0, err: '' });
     expect(await check('--enable-feature=utf8-strict-mode')).toMatchObject({ code: 0, err: '' });

@@ -15,7 +15,7 @@ import { waitFor } from '../../support/wait-for';
 /** Listening, TLS, authentication, log messages and shutdown of the built program. */
 
 const PROGRAM = process.env['TOCSIN_PROGRAM'] ?? fileURLToPath(new URL('../../../bin/tocsin', import.meta.url));
-const CONFIG = 'route: { receiver: a }\nreceivers: [{ name: a }]\n';
+const CONFIG = 'route: { receiver: a }\nreceivers: [{ name: a, webhook_configs: [url: http://a.test] }]\n';
 const run = promisify(execFile);
 
 const started = new Started();
