@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { hideUrlSecrets } from '@tocsin/config/secret';
 import { quote } from '@tocsin/go/text/quote';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
 import { whyNoAddress } from '@tocsin/http/client/http-result';
@@ -49,8 +50,36 @@ export function isTargetAddress(address: string): boolean {
   return address !== '' && !/[/?#\s]/.test(address) && URL.canParse(`http://${address}`);
 }
 
-export function invalidAddress(address: string): string {
-  return whyNoAddress(`http://${address}`) ?? `${quote(address)} is not a valid hostname`;
+/** Says what to write instead. `pathSetting`: the one that takes the path of a URL. */
+export function invalidAddress(address: string, pathSetting = 'path_prefix'): string {
+  const url = URL.parse(address.includes('://') ? address : `http://${address}`);
+  const invalid = `${quote(hideUrlSecrets(address))} is not a valid hostname: write`;
+  if (url === null || url.host === '')
+    return whyNoAddress(`http://${address}`) ?? `${invalid} one HOST:PORT for each target`;
+  // A URL leaves out the usual port of its scheme, which need not be the scheme of the job.
+  const port = url.port === '' ? (/:(?:80|443)(?=[/?#]|$)/.exec(address)?.[0] ?? '') : '';
+  const settings = [
+    `targets: ['${url.host}${port}']`,
+    address.includes('://') && `scheme: ${url.protocol.slice(0, -1)}`,
+    url.pathname !== '/' && `${pathSetting}: ${url.pathname}`,
+    url.search !== '' && 'what follows ? into params',
+    url.username !== '' && 'user and password into basic_auth',
+  ];
+  return `${invalid} ${settings.filter(Boolean).join(', ')}`;
+}
+
+/** Reports the invalid addresses of `static_configs`. */
+export function checkTargets(
+  groups: readonly TargetGroup[],
+  isValid: (address: string) => boolean,
+  pathSetting: string,
+  report: (message: string, at: (string | number)[]) => void,
+): void {
+  for (const [at, { targets }] of groups.entries()) {
+    for (const [index, { [ADDRESS]: address = '' }] of targets.entries()) {
+      if (!isValid(address)) report(invalidAddress(address, pathSetting), ['static_configs', at, 'targets', index]);
+    }
+  }
 }
 
 /** The API path below a prefix. */
