@@ -124,8 +124,14 @@ describe('the on-call file', () => {
     expect(bob?.integrations[0]?.config.limits.attemptTimeoutMs).toBe(3_000);
   });
 
+  it('leaves only the names of people in the configuration for the clients of Alertmanager', () => {
+    const original = configOf(FILE).original();
+    expect(original).toContain('- name: alice\n- name: bob\n');
+    expect(original).not.toMatch(/escalation_policies|schedules|buttons|_token/);
+  });
+
   it('is part of the configuration that the status API shows, which can be read again', () => {
-    const shown = configOf(FILE).original();
+    const shown = configOf(FILE).printed();
     const checked = runAtOnce(checkConfig(shown, 'fallback'));
     if (!checked.ok) throw new Error(checked.findings.map((finding) => findingText('shown', finding)).join('\n'));
     const again = compileConfig(checked.file, shown);
@@ -194,7 +200,7 @@ escalation_policies:
     [notifying('receiver: db-slack', '    repeat: 1.5'), '4:13: expected a whole number from 0, got 1.5'],
     [
       'people: {alice: {contacts: [{slack: "#db"}]}}',
-      '1:29: no Slack API URL nor App token set either inline or in a file: contacts of this kind need slack_app_token in global',
+      '1:29: no Slack API URL nor App token set either inline or in a file: contacts of this kind need slack_app_token in global. If global has slack_api_url, move that into the api_url of each entry of slack_configs',
     ],
     ['people: {alice: {contacts: [{webhook: alice.example}]}}', '1:39: invalid URL: unsupported scheme "" for URL'],
     [
@@ -260,7 +266,7 @@ escalation_policies:
     const onCall = 'people: {bob: {contacts: [{slack: U024BE7LH}]}}';
     const withGlobal = (settings: string) => errorsOf(onCall, `global: {${settings}}`);
     expect(withGlobal('slack_api_url: "http://slack.example/a"')).toEqual([
-      'oncall.yml:1:27: an incoming webhook of Slack ignores the channel: contacts of this kind need slack_app_token in global',
+      'oncall.yml:1:27: an incoming webhook of Slack ignores the channel: contacts of this kind need slack_app_token in global. If global has slack_api_url, move that into the api_url of each entry of slack_configs',
     ]);
     expect(withGlobal('slack_app_token: xoxb-1')).toEqual([]);
   });

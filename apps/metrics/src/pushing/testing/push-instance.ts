@@ -51,7 +51,7 @@ export class PushInstance {
       retentionMs,
     });
     const metrics = new PushingMetrics(this.registry, this.service);
-    const status = { startedAtMs: 0, flags: { flag: 'value' }, build: { version: '1' } };
+    const status = { startedAtMs: 0, build: { version: '1' } };
     this.handler = new PushHandler(this.service, metrics, { isWipeAllowed, status });
   }
 

@@ -10,9 +10,9 @@ import type SMTPConnection from 'nodemailer/lib/smtp-connection';
 import type { Mail } from './email-message';
 import {
   chooseLogin,
+  initialResponse,
   isLocalhost,
   offeredMechanisms,
-  plainResponse,
   type SmtpCredentials,
   type SmtpServer,
 } from './smtp-auth';
@@ -79,9 +79,12 @@ export class SmtpSession {
       socketCloseTimeout: CLOSE_TIMEOUT_MS,
       tls: tlsFor(server, tls),
       customAuth: {
-        // Nodemailer's implementation does not support an identity.
-        PLAIN: async ({ sendCommand, auth }) => {
-          const { status, response } = await sendCommand(`AUTH PLAIN ${plainResponse(credentials, auth.pass ?? '')}`);
+        // Nodemailer's PLAIN does not support an identity, and its XOAUTH2 wants to fetch the tokens itself.
+        OWN: async ({ sendCommand, auth }) => {
+          const mechanism = credentials.token === undefined ? 'PLAIN' : 'XOAUTH2';
+          const first = await sendCommand(`AUTH ${mechanism} ${initialResponse(credentials, auth.pass ?? '')}`);
+          // After a wrong token, the server waits for an empty line before it says why.
+          const { status, response } = first.status === 334 ? await sendCommand('') : first;
           if (status !== 235) throw new SmtpFailure(response, status);
         },
       },
@@ -159,8 +162,9 @@ export class SmtpSession {
     if (!login.ok) throw new SmtpFailure(`find auth mechanism: ${login.error}`, 0);
     const { mechanism, secret } = login;
     const isSafe = this.connection.secure || isLocalhost(this.server.host);
-    if (mechanism === 'PLAIN' && !isSafe) throw new SmtpFailure('PLAIN auth: unencrypted connection', 0);
-    const auth = { method: mechanism, user: credentials.username, pass: secret };
+    const isOwn = mechanism === 'PLAIN' || mechanism === 'XOAUTH2';
+    if (isOwn && !isSafe) throw new SmtpFailure(`${mechanism} auth: unencrypted connection`, 0);
+    const auth = { method: isOwn ? 'OWN' : mechanism, user: credentials.username, pass: secret };
     await this.step(`${mechanism} auth`, (done) => this.connection.login(auth, done));
   }
 
