@@ -97,7 +97,8 @@ export async function startMetrics(
     retentionMs: options.retentionMs,
     lookbackMs: options.queries.lookbackMs,
     lateMs: options.lateMs,
-    queryAll: (expressions, atMs, signal) => thread.call('queryAll', { expressions, atMs }, signal),
+    queryAll: (expressions, atMs, signal, isOfClient = false) =>
+      thread.call('queryAll', { expressions, atMs, isOfClient }, signal),
     scrapeFailures: async () => {
       const failures = await thread.call('scrapeFailures', undefined);
       return failures.kind === 'done' ? failures.value : [];

@@ -17,11 +17,12 @@ export interface MetricsSource {
   /** The text of the configuration file that it uses; '' without a file. */
   readonly configText: string;
   /** Evaluates expressions at an instant (epoch ms). The results are in the same order. Null: an expression has found
-   *  nothing, in less than a millisecond, and nothing is missing. */
+   *  nothing, in less than a millisecond, and nothing is missing. `isOfClient`: the only expression has the limits of a query. */
   queryAll(
     expressions: readonly string[],
     atMs: number,
     signal: AbortSignal,
+    isOfClient?: boolean,
   ): Promise<CallResult<readonly (RuleResult | null)[]>>;
   /** The targets that are down; none while the thread is starting again. */
   scrapeFailures(): Promise<readonly ScrapeFailure[]>;

@@ -7,7 +7,7 @@ export interface QueryOptions {
   /** The most samples that a query may hold in memory. Default 50 million. */
   readonly maxSamples: number;
   /** Removes metric names at the end of the query instead of in each function. Source: Prometheus, feature
-   *  `promql-delayed-name-removal`. Default false. No flag sets it, but Prometheus' test scripts are written for it. */
+   *  `promql-delayed-name-removal`. Default false. */
   readonly delayedNameRemoval: boolean;
 }
 

@@ -40,6 +40,8 @@ export interface StoreOptions {
   /** If the store takes more memory, the oldest samples are removed. New series are refused if the known ones take nearly
    *  all of it without their compressed samples. Default unlimited. */
   readonly maxBytes?: number;
+  /** New series are refused if the texts of labels take this much of it. Default unlimited. */
+  readonly maxTextBytes?: number;
 }
 
 /** The recent samples of all series, compressed in memory. They can be written to disk and restored at the next start. */
@@ -49,23 +51,24 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'series
   private readonly writer: BatchWriter;
   private readonly maxSeries: number;
   private readonly maxBytes: number;
+  private readonly maxTextBytes: number;
   /** `nextSeries` when old series were last removed. */
   private checkedSeries = 0;
   /** Queries do not find series without samples since then. The next `removeBefore` removes them: until then, running queries may
    *  still read them. */
   private endedMs = -Infinity;
 
-  constructor({ lateMs = 0, maxSeries = Infinity, maxBytes = Infinity }: StoreOptions = {}) {
+  constructor({ lateMs = 0, maxSeries = Infinity, maxBytes = Infinity, maxTextBytes = Infinity }: StoreOptions = {}) {
     this.writer = new BatchWriter(this.index, this.samples, lateMs);
     this.maxSeries = maxSeries;
     this.maxBytes = maxBytes;
+    this.maxTextBytes = maxTextBytes;
   }
 
   get seriesCount(): number {
     return this.index.size;
   }
 
-  /** For samples and index, without the texts of labels. */
   get memoryBytes(): number {
     return this.samples.bytes + this.index.bytes;
   }
@@ -118,6 +121,11 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'series
     const rows = Array.from(series, (one) => this.index.numbers.rowOf(one)).filter((row) => row !== NO_ROW);
     if (rows.length > 0) this.samples.addWhenUsed(rows, add);
     this.writer.newestMs = Math.max(this.writer.newestMs, newestMs);
+  }
+
+  /** Whether no samples are waiting. Then queries change nothing. */
+  get isComplete(): boolean {
+    return this.samples.isComplete();
   }
 
   /** Adds all samples that are still waiting. */
@@ -234,7 +242,8 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'series
   /** How many series must be removed until the store is no longer nearly full. */
   private get excessSeries(): number {
     const bytesOfSeries = this.seriesBytes / Math.max(1, this.index.rows);
-    const room = Math.min(this.maxSeries, (SERIES_SHARE * this.maxBytes) / bytesOfSeries);
+    const roomForTexts = this.maxTextBytes / Math.max(1, this.index.pairs.bytes / Math.max(1, this.seriesCount));
+    const room = Math.min(this.maxSeries, roomForTexts, (SERIES_SHARE * this.maxBytes) / bytesOfSeries);
     return this.seriesCount - NEARLY_FULL * room;
   }
 
@@ -259,7 +268,7 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'series
   private mayAdd(isEssential: boolean): boolean {
     if (this.nextSeries > MAX_SERIES_NUMBER) return false;
     if (isEssential) return true;
-    if (this.seriesCount >= this.maxSeries) return false;
+    if (this.seriesCount >= this.maxSeries || this.index.pairs.bytes >= this.maxTextBytes) return false;
     // A new series takes over the memory of a removed one.
     return this.index.hasFreeRow || this.seriesBytes < SERIES_SHARE * this.maxBytes;
   }

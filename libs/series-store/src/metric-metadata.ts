@@ -10,6 +10,9 @@ export interface MetadataEntry {
 /** Different sources may describe a metric differently. */
 const MAX_ENTRIES = 10;
 
+/** Longer descriptions are not kept: they do not count for the memory limit. */
+const MAX_LENGTH = 4_096;
+
 /** What is known about metrics, for completion and help in queries. Nothing else depends on it, so it is in memory
  *  only. */
 export class MetricMetadata {
@@ -24,6 +27,7 @@ export class MetricMetadata {
   }
 
   add(name: string, { type, help, unit }: MetadataEntry): void {
+    if (name.length + help.length + unit.length > MAX_LENGTH) return;
     const known = this.byName.get(name);
     if (known?.some((entry) => entry.type === type && entry.help === help && entry.unit === unit)) return;
     if (known !== undefined) {

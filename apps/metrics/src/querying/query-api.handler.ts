@@ -10,7 +10,7 @@ import { failureOf, instantQuery, rangeQuery } from './evaluate-request';
 import { federate } from './federate';
 import { findLabelNames, findLabelValues, findSeries } from './find-series';
 import type { QueryContext } from './query-context';
-import type { QueryRunner } from './query-runner.service';
+import { oneStep, type QueryRunner } from './query-runner.service';
 import { formatQuery, parseQuery } from './syntax-tree';
 
 type Endpoint = (parameters: RequestParameters, context: QueryContext) => Answer | Job;
@@ -54,7 +54,7 @@ export class QueryApiHandler {
     if (endpoint === null) return null;
     const answer = isMultipart(request)
       ? badData(NO_MULTIPART)
-      : await this.run(endpoint(new RequestParameters(request), this.currentContext()), signal);
+      : await this.run(() => endpoint(new RequestParameters(request), this.currentContext()), signal);
     return compressed(request, {
       status: statusOf(answer),
       headers: { 'Content-Type': 'application/json', 'Access-Control-Allow-Origin': '*' },
@@ -62,7 +62,10 @@ export class QueryApiHandler {
     });
   }
 
-  private async run(prepared: Answer | Job, signal: AbortSignal): Promise<Answer> {
+  private async run(prepare: () => Answer | Job, signal: AbortSignal): Promise<Answer> {
+    // Parsing can take long, too.
+    const prepared = await this.runner.runSearch(oneStep(prepare), signal);
+    if ('reason' in prepared) return failureOf(prepared);
     if (!('work' in prepared)) return prepared;
     const answer =
       prepared.kind === 'query'
@@ -76,7 +79,8 @@ export class QueryApiHandler {
   }
 
   private async federate(request: ApiRequest, signal: AbortSignal): Promise<ApiResponse> {
-    const page = federate(new RequestParameters(request), request.headers['accept'], this.currentContext());
+    const prepare = () => federate(new RequestParameters(request), request.headers['accept'], this.currentContext());
+    const page = await this.runner.runSearch(oneStep(prepare), signal);
     if (!page.ok) return plainAnswer(400, page.error);
     const text = await this.runner.runSearch(page.value, signal);
     if ('reason' in text) return plainAnswer(503, text.error);

@@ -1,7 +1,9 @@
+import { getHeapStatistics } from 'node:v8';
+import { createContext, Script } from 'node:vm';
 import { gauge } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import type { Clock } from '@tocsin/common/time/clock';
-import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
+import { runInSlices, SLICE_MS, type Sliced } from '@tocsin/common/time/slices';
 
 export interface QueryLimits {
   /** Time of a query, ms. Default of the flag 120 000. */
@@ -15,6 +17,9 @@ export interface Timed<Result> {
   readonly durationMs: number;
 }
 
+/** How long work of a client may go on without a pause, ms. */
+const MAX_STEP_MS = 1_000;
+
 /** Runs queries in slices. Those of rules come first. */
 export class QueryRunner {
   private readonly turns = new Turns();
@@ -24,6 +29,8 @@ export class QueryRunner {
   constructor(
     private readonly clock: Clock,
     private readonly limits: QueryLimits,
+    /** False while reading a series may change it. */
+    private readonly mayInterrupt = () => true,
   ) {}
 
   /** The number of running and waiting queries of clients. */
@@ -81,13 +88,33 @@ export class QueryRunner {
     }
   }
 
-  private runUntil<Result>(
+  private async runUntil<Result>(
     deadlineMs: number,
     work: Sliced<Result>,
     signal: AbortSignal,
   ): Promise<Result | StoppedEvaluation> {
     const pacing = { nowMs: () => this.clock.nowMs(), pause: () => this.turns.wait(false) };
-    return runInSlices(stoppable(work, this.clock, deadlineMs, signal), pacing);
+    await pacing.pause();
+    return runInSlices(stoppable(this.interruptible(work), this.clock, deadlineMs, signal), pacing);
+  }
+
+  /** Ends work that does not pause in time, or takes half of the free heap. Nobody can foresee all that is slow in a query,
+   *  so V8 ends it wherever it is: the work must change nothing that others use. Yields after each slice. */
+  private *interruptible<Result>(work: Sliced<Result>): Sliced<Result | StoppedEvaluation> {
+    const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
+    const slice = (): IteratorResult<void, Result> => {
+      for (const endMs = this.clock.nowMs() + SLICE_MS; ;) {
+        const step = work.next();
+        if (step.done === true || this.clock.nowMs() >= endMs) return step;
+      }
+    };
+    while (getHeapStatistics().used_heap_size < (used + limit) / 2) {
+      const step = within(this.mayInterrupt() ? MAX_STEP_MS : undefined, slice);
+      if (step === null) return tooLarge('takes so long without a pause that rules would be late');
+      if (step.done === true) return step.value;
+      yield;
+    }
+    return tooLarge('needs too much memory');
   }
 
   /** Resolves when another query has ended, at the deadline, or when the signal is aborted. */
@@ -109,8 +136,31 @@ export class QueryRunner {
 /** An evaluation that was not completed. */
 export interface StoppedEvaluation {
   readonly ok: false;
-  readonly reason: 'canceled' | 'timeout';
+  readonly reason: 'canceled' | 'timeout' | 'execution';
   readonly error: string;
+}
+
+function tooLarge(why: string): StoppedEvaluation {
+  return { ok: false, reason: 'execution', error: `the request ${why}: make it smaller or simpler` };
+}
+
+const [context, script] = [createContext({}), new Script('work()')];
+
+/** Null: the time was over. */
+function within<Result>(timeout: number | undefined, work: () => Result): Result | null {
+  try {
+    return script.runInContext(Object.assign(context, { work }), { timeout }) as Result;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') return null;
+    throw error;
+  } finally {
+    context['work'] = null;
+  }
+}
+
+/** Work without pauses, which begins when it is its turn. */
+export function* oneStep<Result>(work: () => Result): Sliced<Result> {
+  return work();
 }
 
 /** Ends an evaluation at its deadline (epoch ms), or when the signal is aborted. */

@@ -10,18 +10,16 @@ const MAX_PARSED = 20_000;
 export class RuleExpressions {
   private readonly parsed = new Map<string, ParsedExpression>();
 
-  /** Each evaluation is created when it is its turn. */
-  *evaluations(
-    texts: readonly string[],
+  /** Does nothing before its first step, not even parsing. */
+  *evaluate(
+    text: string,
+    isCached: boolean,
     atMs: number,
     { source, options }: Pick<QueryContext, 'source' | 'options'>,
-  ): Iterable<Evaluation> {
-    for (const text of texts) {
-      // Single queries are not cached: most are about missing data, and their offsets change each time.
-      const parsed = texts.length > 1 ? this.parse(text) : parseExpression(text, ALL_FEATURES);
-      if (parsed.ok) yield startInstant({ text, expression: parsed.expression }, source, atMs, options);
-      else yield invalid(parsed.error);
-    }
+  ): Evaluation {
+    const parsed = isCached ? this.parse(text) : parseExpression(text, ALL_FEATURES);
+    if (!parsed.ok) return { ok: false, reason: 'invalid', error: parsed.error };
+    return yield* startInstant({ text, expression: parsed.expression }, source, atMs, options);
   }
 
   /** Rule files were checked when they were read, with the features that the operator allows. */
@@ -33,8 +31,4 @@ export class RuleExpressions {
     }
     return parsed;
   }
-}
-
-function* invalid(error: string): Evaluation {
-  return { ok: false, reason: 'invalid', error };
 }

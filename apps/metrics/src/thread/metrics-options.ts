@@ -43,5 +43,6 @@ export interface MetricsSettings {
     readonly lookbackMs: number;
     /** Experimental syntax that queries of clients may use, as rules may. Default of the flag: none. */
     readonly features: Features;
+    readonly delayedNameRemoval?: boolean;
   };
 }

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { getHeapStatistics } from 'node:v8';
 import type { Log } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { type Clock, machineClock } from '@tocsin/common/time/clock';
@@ -89,10 +90,15 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
 
   return {
     queryAll: async (
-      { expressions, atMs }: { expressions: readonly string[]; atMs: number },
+      { expressions, atMs, isOfClient }: { expressions: readonly string[]; atMs: number; isOfClient?: boolean },
       signal: AbortSignal,
     ): Promise<readonly PackedResult[]> => {
-      const results = await runner.runForRules(rules.evaluations(expressions, atMs, context()), signal);
+      // Single queries are not cached: most are about missing data, and their offsets change each time.
+      const [isCached, current] = [expressions.length > 1, context()];
+      const evaluations = expressions.map((text) => rules.evaluate(text, isCached, atMs, current));
+      const results = isOfClient
+        ? [{ result: await runner.run(evaluations[0]!, null, signal), durationMs: 0 }]
+        : await runner.runForRules(evaluations, signal);
       const lacksSelf = options.scrapesSelf && selfUrls.length === 0;
       // In this order: the first call of `scrapedTwiceMs` decides which targets are waited for, and they must include our own.
       const isPartial = lacksSelf || atMs < scraping.scrapedTwiceMs;
@@ -134,7 +140,9 @@ function openStore(
   clock: Clock,
   log: Log,
 ): Promise<SeriesStore> {
-  const limits = { lateMs, maxSeries, maxBytes: maxMemoryBytes };
+  // Texts are on the heap, which may be much smaller than the limit. Pushed groups and queries copy them.
+  const maxTextBytes = Math.min(maxMemoryBytes / 2, getHeapStatistics().heap_size_limit / 4);
+  const limits = { lateMs, maxSeries, maxBytes: maxMemoryBytes, maxTextBytes };
   return openSeriesStore({ folder: join(folder, 'series'), windowMs: retentionMs, limits, clock, log, metrics });
 }
 
@@ -207,7 +215,7 @@ async function startPushing({ options, store, shared, metadata, registry, clock,
 }
 
 function queriesOf({ options, config, store, metadata, registry, clock }: Parts, scraped: ScrapeService) {
-  const { lookbackMs, maxSamples, features } = options.queries;
+  const { lookbackMs, maxSamples, features, delayedNameRemoval = false } = options.queries;
   const context = (): Omit<QueryContext, 'nowMs'> => ({
     source: store.source,
     metadata,
@@ -215,9 +223,9 @@ function queriesOf({ options, config, store, metadata, registry, clock }: Parts,
     hostname: options.hostname,
     externalLabels: config.current.externalLabels,
     features,
-    options: { lookbackMs, maxSamples, subqueryStepMs: config.current.evaluationIntervalMs },
+    options: { lookbackMs, maxSamples, delayedNameRemoval, subqueryStepMs: config.current.evaluationIntervalMs },
   });
-  const runner = new QueryRunner(clock, options.queries);
+  const runner = new QueryRunner(clock, options.queries, () => store.source.isComplete);
   registerQueryingMetrics(registry, runner);
   return { context, runner };
 }

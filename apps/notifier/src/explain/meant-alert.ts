@@ -49,8 +49,9 @@ function findMatching(
 ): readonly MatchingAlert[] {
   const current: MatchingAlert[] = [];
   const resolved: MatchingAlert[] = [];
+  const wanted = Object.entries(typed);
   for (const alert of alerts.values()) {
-    if (!hasLabels(alert.labels, typed)) continue;
+    if (!wanted.every(([name, value]) => labelValue(alert.labels, name) === value)) continue;
     if (isResolved(alert, nowMs)) resolved.push({ labels: alert.labels, state: 'resolved' });
     else current.push({ labels: alert.labels, state: 'firing' });
   }
@@ -72,11 +73,11 @@ function ruleLabels(lookup: RuleLookup): Labels {
 export function findSimilar(labels: Labels, alerts: AlertView, nowMs: number): StoredAlert | null {
   const alertname = labelValue(labels, 'alertname');
   let similar: StoredAlert | null = null;
-  let fewest = Infinity;
+  let most = 0;
   for (const alert of alertname === undefined ? [] : alerts.values()) {
     if (labelValue(alert.labels, 'alertname') !== alertname || isResolved(alert, nowMs)) continue;
-    const count = differingLabels(labels, alert.labels).length;
-    if (count < fewest) [similar, fewest] = [alert, count];
+    const same = Object.keys(alert.labels).filter((name) => labelValue(labels, name) === alert.labels[name]).length;
+    if (same > most) [similar, most] = [alert, same];
   }
   return similar;
 }

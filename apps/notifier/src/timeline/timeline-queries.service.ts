@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { EndedAlert, ReceivedDetail } from '@tocsin/api/timeline';
+import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { eventOfAlert } from './alert-events';
 import {
@@ -92,17 +93,18 @@ export class TimelineQueriesService {
   /** Fingerprints of the current and past alerts that match. The event about an alert's end has its labels. */
   private async findAlerts(matchers: readonly Matcher[], fromMs: number | null): Promise<ReadonlySet<string>> {
     const found = new Set<string>();
-    const add = ({ fingerprint, labels }: Pick<EndedAlert, 'fingerprint' | 'labels'>): void => {
-      if (matchesLabels(matchers, labels)) found.add(fingerprint);
-    };
-    for (const alert of this.alerts.values()) add(alert);
+    function* add(alerts: readonly Pick<EndedAlert, 'fingerprint' | 'labels'>[]): Sliced<void> {
+      for (const { fingerprint, labels } of alerts) {
+        if (matchesLabels(matchers, labels)) found.add(fingerprint);
+        yield;
+      }
+    }
+    await runInSlices(add([...this.alerts.values()]));
     const search = new TimelineSearch({ ...ANY_EVENT, kinds: ['received'], fromMs });
     for await (const { id, keptAtMs, text } of this.batches(null)) {
       if (search.isPast(keptAtMs)) break;
-      for (const { event } of search.find(id, text)) {
-        const { alerts = [] } = (event.detail ?? {}) as Partial<ReceivedDetail>;
-        alerts.forEach(add);
-      }
+      const details = Array.from(search.find(id, text), ({ event }) => (event.detail ?? {}) as Partial<ReceivedDetail>);
+      await runInSlices(add(details.flatMap(({ alerts = [] }) => alerts)));
     }
     return found;
   }

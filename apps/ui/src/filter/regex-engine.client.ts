@@ -4,13 +4,14 @@ class NotLoaded extends Error {
   override readonly message = 'Regular expressions are still loading. Try again, or reload the page.';
 }
 
+function startLoading(): never {
+  void loadRegexEngine().then((isLoaded) => isLoaded && resolveLoaded());
+  throw new NotLoaded();
+}
+
 const placeholder: unknown = {
-  RE2JS: {
-    compile() {
-      void loadRegexEngine().then((isLoaded) => isLoaded && resolveLoaded());
-      throw new NotLoaded();
-    },
-  },
+  RE2JS: { compile: startLoading },
+  RE2Set: startLoading,
   RE2JSException: NotLoaded,
   RE2JSSyntaxException: class extends NotLoaded {},
 };
@@ -19,7 +20,7 @@ const placeholder: unknown = {
  * Replaces the package `re2js` in the page (`vite.config.ts`). It is a fifth of all code and needed by few regexes, so it is
  * loaded on demand: until then `compile` fails, and the first failure starts loading it.
  */
-export let { RE2JS, RE2JSException, RE2JSSyntaxException } = placeholder as typeof Engine;
+export let { RE2JS, RE2Set, RE2JSException, RE2JSSyntaxException } = placeholder as typeof Engine;
 
 let loading: Promise<boolean> | null = null;
 let isLoaded = false;
@@ -32,7 +33,7 @@ export const regexEngineLoaded = new Promise<void>((resolve) => (resolveLoaded =
 export function loadRegexEngine(): Promise<boolean> {
   loading ??= import('re2js?whole').then(
     (engine) => {
-      ({ RE2JS, RE2JSException, RE2JSSyntaxException } = engine);
+      ({ RE2JS, RE2Set, RE2JSException, RE2JSSyntaxException } = engine);
       isLoaded = true;
       return true;
     },

@@ -10,3 +10,6 @@ export class AppError extends Error {
     super(message, options);
   }
 }
+
+/** The matchers of a request are invalid or need too much work. The client gets the message, with status 400. */
+export class RefusedQuery extends Error {}

@@ -1,14 +1,14 @@
 import { RE2JS, RE2JSException, RE2JSSyntaxException } from 're2js';
 import { canBackquote, quote } from './quote';
 
-export type CompiledRegex = { ok: true; regex: RE2JS } | { ok: false; error: string };
+export type CompiledRegex<Regex = RE2JS> = { ok: true; regex: Regex } | { ok: false; error: string };
 
 /** Compiles a pattern with RE2 semantics, unanchored. Errors read as in Go: `error parsing regexp: …`. Recent patterns are
  *  cached. Source: Go `regexp.Compile`. */
 export function compileRegex(pattern: string): CompiledRegex {
   const known = cache.get(pattern);
   if (known !== undefined) return known;
-  const compiled = compileNew(pattern);
+  const compiled = compileWith(pattern, (text) => RE2JS.compile(text));
   // Errors are not cached: in the web page, a valid pattern fails until RE2 is loaded.
   if (!compiled.ok) return compiled;
   if (cache.size >= MAX_CACHED) cache.clear();
@@ -19,13 +19,13 @@ export function compileRegex(pattern: string): CompiledRegex {
 const MAX_CACHED = 200;
 const cache = new Map<string, Extract<CompiledRegex, { ok: true }>>();
 
-function compileNew(pattern: string): CompiledRegex {
+export function compileWith<Regex>(pattern: string, compile: (pattern: string) => Regex): CompiledRegex<Regex> {
   try {
-    return { ok: true, regex: RE2JS.compile(pattern) };
+    return { ok: true, regex: compile(pattern) };
   } catch (error) {
     if (!(error instanceof RE2JSException)) throw error;
     const hasTwins = error instanceof RE2JSSyntaxException && error.getDescription() === TWIN_GROUPS;
-    return hasTwins ? compileNew(nameGroupsOnce(pattern)) : { ok: false, error: describe(error, pattern) };
+    return hasTwins ? compileWith(nameGroupsOnce(pattern), compile) : { ok: false, error: describe(error, pattern) };
   }
 }
 
@@ -48,37 +48,6 @@ function describe(error: RE2JSException, pattern: string): string {
   // Errors without a position are about the whole pattern, except for a trailing backslash.
   const where = error.getPattern() ?? (what.startsWith('trailing backslash') ? '' : pattern);
   return `error parsing regexp: ${what}: \`${where}\``;
-}
-
-/** Thrown within this file only. */
-class TooManyStates extends Error {}
-
-export type LimitedTest = (text: string, otherwise: boolean) => boolean;
-
-/**
- * Returns a test that gives `otherwise` once the regex needs more than the 8 MiB that RE2 has for its states.
- *
- * RE2 itself forgets them and goes on, which can take 20 ms for each text. With the limit, all texts together take half a second.
- */
-export function limitedTest(regex: RE2JS): LimitedTest {
-  let isExceeded = false;
-  return (text, otherwise) => {
-    if (isExceeded) return otherwise;
-    const { dfa } = regex.re2();
-    const forgetStates = dfa.clearCache;
-    dfa.clearCache = () => {
-      throw new TooManyStates();
-    };
-    try {
-      return regex.test(text);
-    } catch (error) {
-      if (!(error instanceof TooManyStates)) throw error;
-      isExceeded = true;
-      return otherwise;
-    } finally {
-      dfa.clearCache = forgetStates;
-    }
-  };
 }
 
 export type MatchResult = { ok: true; isMatch: boolean } | { ok: false; error: string };

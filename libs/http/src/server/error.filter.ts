@@ -1,6 +1,7 @@
 import { type ArgumentsHost, Catch, type ExceptionFilter, HttpException } from '@nestjs/common';
 import { tookEffect } from '@tocsin/common/errors/disk.errors';
 import { redisProblem } from '@tocsin/common/errors/redis-unreachable';
+import { RefusedQuery } from '@tocsin/common/errors/app-error';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
 import { quote, quoteMeta } from '@tocsin/go/text/quote';
 import type { FastifyReply, FastifyRequest } from 'fastify';
@@ -77,6 +78,7 @@ export class ErrorFilter implements ExceptionFilter {
 
   private refusalOf(error: unknown, request: FastifyRequest): Refusal {
     if (error instanceof ProblemError) return error.problem;
+    if (error instanceof RefusedQuery) return { kind: 'bad-request', message: error.message };
     const unavailable = unavailability(error);
     if (unavailable !== null) return { kind: 'unavailable', message: unavailable };
     if (isTimeout(error))

@@ -1,6 +1,5 @@
 import { isValidUtf8 } from '../label-set';
-import type { PatternSource } from './label-regex';
-import { type CreatedMatcher, createMatcher, goSpace, type Matcher, type MatchOp } from './matcher';
+import { type CreatedMatcher, createMatcher, goSpace, type Matcher, type MatcherSource, type MatchOp } from './matcher';
 
 export type ParsedList = { ok: true; matchers: Matcher[] } | { ok: false; error: string };
 
@@ -9,7 +8,7 @@ const head = /^[\t\n\f\r ]*([a-zA-Z_:][a-zA-Z0-9_:]*)[\t\n\f\r ]*(=~|=|!=|!~)/;
 const asciiSpace = /[\t\n\f\r ]/;
 
 /** Parses a list in the classic grammar, without UTF-8 names. Source: Alertmanager `pkg/labels.ParseMatchers`. */
-export function parseClassicMatchers(text: string, source?: PatternSource): ParsedList {
+export function parseClassicMatchers(text: string, source?: MatcherSource): ParsedList {
   const matchers: Matcher[] = [];
   for (const segment of splitAtCommas(text.replace(/^\{/, '').replace(/\}$/, ''))) {
     const parsed = parseClassicMatcher(segment, source);
@@ -20,7 +19,7 @@ export function parseClassicMatchers(text: string, source?: PatternSource): Pars
 }
 
 /** Parses one matcher in the classic grammar. Source: Alertmanager `pkg/labels.ParseMatcher`. */
-export function parseClassicMatcher(text: string, source?: PatternSource): CreatedMatcher {
+export function parseClassicMatcher(text: string, source?: MatcherSource): CreatedMatcher {
   const parts = head.exec(text);
   if (parts === null) return { ok: false, error: `bad matcher format: ${text}` };
   const [whole, name = '', op = ''] = parts;

@@ -1,4 +1,6 @@
-import { compileRegex, type LimitedTest, limitedTest } from '@tocsin/go/text/regex';
+import { RefusedQuery } from '@tocsin/common/errors/app-error';
+import { compileLimited, type LimitedTest } from '@tocsin/go/text/limited-regex';
+import { compileRegex } from '@tocsin/go/text/regex';
 
 /** Properties of all values that a regex matches, for indexes. */
 export interface RegexShape {
@@ -12,7 +14,7 @@ export interface RegexShape {
 
 /** An anchored regex with RE2 semantics. */
 export interface LabelRegex extends RegexShape {
-  /** `otherwise`: the result if the pattern of a silence or query takes too long. Default false. */
+  /** `otherwise`: the result if the pattern of a silence takes too long. Default false. That of a query throws `RefusedQuery`. */
   test(value: string, otherwise?: boolean): boolean;
 }
 
@@ -23,7 +25,7 @@ interface CompileError {
 
 export type CompiledLabelRegex = { ok: true; regex: LabelRegex } | CompileError;
 
-/** Where a pattern comes from. Those of silences and queries must not block everything else. */
+/** Where a pattern comes from. Those of silences and queries must not block everything else: ask `whyTooLarge` first. */
 export type PatternSource = 'file' | 'silence' | 'query';
 
 /** Compiles `^(?:pattern)$`. Errors read as in Go: `error parsing regexp: …`. */
@@ -31,28 +33,34 @@ export function compileLabelRegex(pattern: string, source: PatternSource = 'file
   const shape = regexShape(pattern);
   const { literals } = shape;
   if (literals !== null) return { ok: true, regex: { ...shape, test: (value) => literals.has(value) } };
-  const tooLarge = source === 'query' ? whyTooLarge(pattern) : null;
-  if (tooLarge !== null) return { ok: false, error: tooLarge };
   const native = pattern.length > MAX_NATIVE ? null : nativePattern(pattern);
   let re2 = native === null ? compileWithRe2(pattern, source) : null;
   if (re2?.ok === false) return re2;
+  const maxNative = source === 'file' ? MAX_NATIVE : Math.min(MAX_NATIVE, MAX_NATIVE_STEPS / pattern.length);
   const test = (value: string, otherwise = false): boolean => {
-    if (native !== null && value.length <= MAX_NATIVE) return native.test(value);
+    if (native !== null && value.length <= maxNative) return native.test(value);
     re2 ??= compileWithRe2(pattern, source);
-    return re2.ok && re2.test(value, otherwise);
+    const isMatch = re2.ok && re2.test(value);
+    if (isMatch === null && source === 'query') throw new RefusedQuery(TOO_SLOW);
+    return isMatch ?? otherwise;
   };
   return { ok: true, regex: { ...shape, test } };
 }
 
 function compileWithRe2(pattern: string, source: PatternSource): { ok: true; test: LimitedTest } | CompileError {
-  const compiled = compileRegex(`^(?:${pattern})$`);
-  if (!compiled.ok) return compiled;
-  const { regex } = compiled;
-  return { ok: true, test: source === 'file' ? (value) => regex.test(value) : limitedTest(regex) };
+  const anchored = `^(?:${pattern})$`;
+  if (source !== 'file') return compileLimited(anchored);
+  const compiled = compileRegex(anchored);
+  return compiled.ok ? { ok: true, test: (value) => compiled.regex.test(value) } : compiled;
 }
 
 /** RE2 gets longer patterns and values: the time of JavaScript's engine can grow with the cube of their length. */
 const MAX_NATIVE = 256;
+/** The same for the product of both lengths, if anybody may have sent the pattern. */
+const MAX_NATIVE_STEPS = 4_096;
+
+const TOO_SLOW =
+  'a regular expression takes too long to compare with the labels: make it simpler, or add other matchers before it';
 
 export type CheckedPattern = { ok: true; findsEmpty: boolean } | CompileError;
 
@@ -62,26 +70,39 @@ export function checkPattern(pattern: string): CheckedPattern {
   if (literals !== null) return { ok: true, findsEmpty: literals.has('') };
   const native = pattern.length > MAX_NATIVE ? null : nativePattern(pattern);
   if (native !== null) return { ok: true, findsEmpty: native.test('') };
-  const compiled = compileRegex(pattern);
-  return compiled.ok ? { ok: true, findsEmpty: compiled.regex.test('') } : compiled;
+  const compiled = compileLimited(pattern);
+  return compiled.ok ? { ok: true, findsEmpty: compiled.test('') === true } : compiled;
 }
 
+/** Patterns of this size take about a tenth of a second to compile. */
 const MAX_SIZE = 16 * 1_024;
-const TOO_LARGE = `a regular expression can have at most ${MAX_SIZE} characters, unless it is a list of texts such as a|b; a{100} counts as a hundred`;
+const TOO_LARGE =
+  'the matchers are too many or their regular expressions too large: use fewer, or lists of plain texts such as a|b\\.c, which may be much longer';
 
-/** The error for a pattern of a silence or query that takes longer than about half a second to compile; null for others. */
-export function whyTooLarge(pattern: string): string | null {
-  if (regexShape(pattern).literals !== null) return null;
-  let ofChars = 1;
+/** The error for the matchers of a silence or query that take too long to compile or to compare; null for others. */
+export function whyTooLarge(matchers: readonly { readonly op: string; readonly value: string }[]): string | null {
+  let size = 0;
+  for (const { op, value } of matchers) {
+    size += Math.max(64, op.endsWith('~') ? sizeOf(value) : 0);
+    if (size > MAX_SIZE) return TOO_LARGE;
+  }
+  return null;
+}
+
+function sizeOf(pattern: string): number {
+  const ofList = pattern.length / 32;
+  if (ofList > MAX_SIZE || regexShape(pattern).literals !== null) return ofList;
+  // Classes with thousands of characters, such as `\pL`.
+  const largeClasses = pattern.match(/\\[pP]|-(?:[^\0-~]|\\x\{)/g)?.length ?? 0;
+  let size = pattern.length / 4 + (pattern.match(/[.|*+?([\\]/g)?.length ?? 0);
   let ofGroups = 1;
   for (const [, group, from, to] of pattern.matchAll(/(\)?)\{(\d+)(?:,(\d*))?\}/g)) {
     const times = Math.max(1, Number(from), Number(to ?? 0));
-    if (group === '') ofChars = Math.max(ofChars, times);
+    if (group === '') size += times;
     else ofGroups *= times;
   }
-  // Classes with thousands of characters, such as `\pL`.
-  const largeClasses = pattern.match(/\\[pP]|-(?:[^\0-~]|\\x\{)/g)?.length ?? 0;
-  return pattern.length * ofChars * ofGroups + largeClasses * 1_000 > MAX_SIZE ? TOO_LARGE : null;
+  // Even a small one may read all of a long label.
+  return Math.max(512, size * ofGroups + largeClasses * 1_000);
 }
 
 /** The shape of a valid regex without compiling it, which is slow. */

@@ -1,7 +1,8 @@
+import { RefusedQuery } from '@tocsin/common/errors/app-error';
 import { quote } from '@tocsin/go/text/quote';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { type Labels, labelValue, sortedNames } from '../label-set';
-import { compileLabelRegex, type LabelRegex, type PatternSource } from './label-regex';
+import { compileLabelRegex, type LabelRegex, type PatternSource, whyTooLarge } from './label-regex';
 
 export type MatchOp = '=' | '!=' | '=~' | '!~';
 
@@ -18,7 +19,11 @@ export interface Matcher {
 
 export type CreatedMatcher = { ok: true; matcher: Matcher } | { ok: false; error: string };
 
-export function createMatcher(name: string, op: MatchOp, value: string, source?: PatternSource): CreatedMatcher {
+/** `unchecked`: the matcher is only read, and matches nothing. `queryMatchers` makes it usable. */
+export type MatcherSource = PatternSource | 'unchecked';
+
+export function createMatcher(name: string, op: MatchOp, value: string, source?: MatcherSource): CreatedMatcher {
+  if (source === 'unchecked') return { ok: true, matcher: { name, op, value, regex: null, matches: () => false } };
   switch (op) {
     case '=':
       return { ok: true, matcher: { name, op, value, regex: null, matches: (actual) => actual === value } };
@@ -36,6 +41,17 @@ export function createMatcher(name: string, op: MatchOp, value: string, source?:
       };
     }
   }
+}
+
+/** Compiles the matchers of a client's query. Throws a `RefusedQuery` if they are invalid or too large. `prefix`: for its message. */
+export function queryMatchers(written: readonly Pick<Matcher, 'name' | 'op' | 'value'>[], prefix = ''): Matcher[] {
+  const tooLarge = whyTooLarge(written);
+  if (tooLarge !== null) throw new RefusedQuery(prefix + tooLarge);
+  return written.map(({ name, op, value }) => {
+    const created = createMatcher(name, op, value, 'query');
+    if (!created.ok) throw new RefusedQuery(prefix + created.error);
+    return created.matcher;
+  });
 }
 
 /** Whether labels satisfy all matchers. */

@@ -1,6 +1,5 @@
 import { parseClassicMatcher, parseClassicMatchers, type ParsedList } from './classic-parser';
-import type { PatternSource } from './label-regex';
-import { compareMatchers, type Matcher, matcherText } from './matcher';
+import { compareMatchers, type Matcher, type MatcherSource, matcherText } from './matcher';
 import { parseUtf8Matchers } from './utf8-parser';
 
 /** The grammar. `fallback`: UTF-8, or classic if that has another result. Source: Alertmanager, feature flags `classic-mode` and
@@ -18,14 +17,14 @@ export type ParsedMatchers =
 export type ParsedMatcher = { ok: true; matcher: Matcher; warning?: MatcherWarning } | { ok: false; error: string };
 
 /** Parses a list of matchers with or without braces, as in the configuration. */
-export function parseMatchers(text: string, mode: MatcherMode, source?: PatternSource): ParsedMatchers {
+export function parseMatchers(text: string, mode: MatcherMode, source?: MatcherSource): ParsedMatchers {
   if (mode === 'classic') return parseClassicMatchers(text, source);
   if (mode === 'utf8') return parseUtf8Matchers(text, source);
   return preferUtf8(parseUtf8Matchers(text, source), parseClassicMatchers(text, source));
 }
 
 /** Parses one matcher, as in API filters and on the command line. */
-export function parseMatcher(text: string, mode: MatcherMode, source?: PatternSource): ParsedMatcher {
+export function parseMatcher(text: string, mode: MatcherMode, source?: MatcherSource): ParsedMatcher {
   if (mode === 'classic') return parseClassicMatcher(text, source);
   if (text.startsWith('{') || text.endsWith('}')) {
     return { ok: false, error: `unexpected open or close brace: ${text}` };

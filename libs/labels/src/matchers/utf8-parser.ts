@@ -1,11 +1,10 @@
 import { unquote } from '@tocsin/go/text/quote';
 import { isValidUtf8 } from '../label-set';
 import type { ParsedList } from './classic-parser';
-import type { PatternSource } from './label-regex';
-import { createMatcher, goSpace, type Matcher, type MatchOp, reservedChar } from './matcher';
+import { createMatcher, goSpace, type Matcher, type MatcherSource, type MatchOp, reservedChar } from './matcher';
 
 /** Parses a list in the UTF-8 grammar. Columns in errors count characters. Source: Alertmanager `matcher/parse.Matchers`. */
-export function parseUtf8Matchers(text: string, source?: PatternSource): ParsedList {
+export function parseUtf8Matchers(text: string, source?: MatcherSource): ParsedList {
   try {
     return { ok: true, matchers: new Parser(scan(text), source).parse() };
   } catch (error) {
@@ -82,7 +81,7 @@ class Parser {
 
   constructor(
     private readonly tokens: readonly Token[],
-    private readonly source?: PatternSource,
+    private readonly source?: MatcherSource,
   ) {}
 
   parse(): Matcher[] {

@@ -22,12 +22,10 @@ export function whyNoneMatches(matchers: readonly Matcher[], labels: LabelsInUse
     return [{ kind: 'contradiction', message: `no alert can match: ${matchersText(matchers)} contradict each other` }];
   }
   const required = matchers.filter((matcher) => !matcher.matches('')).map(({ name }) => name);
-  return [...new Set(required)]
-    .filter((name) => !labels.has(name))
-    .map((name) => {
-      return {
-        kind: 'unknown label',
-        message: `no alert has the label ${quote(name)}${didYouMean(name, labels.names())}`,
-      };
-    });
+  // An unknown label is looked for in all alerts, so a silence with hundreds of them would take long.
+  const unknown = [...new Set(required)].slice(0, 10).filter((name) => !labels.has(name));
+  return unknown.map((name) => ({
+    kind: 'unknown label',
+    message: `no alert has the label ${quote(name)}${didYouMean(name, labels.names())}`,
+  }));
 }

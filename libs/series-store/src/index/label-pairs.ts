@@ -7,6 +7,8 @@ export interface LabelName {
 
 /** All pairs of a label's name and value, by number. */
 export class LabelPairs {
+  /** The memory that the texts take. */
+  bytes = 0;
   private readonly byName = new Map<string, LabelName>();
   private readonly nameByPair: LabelName[] = [];
   private readonly values: string[] = [];
@@ -55,6 +57,7 @@ export class LabelPairs {
     const { name, pairs } = this.nameByPair[pair]!;
     pairs.delete(this.values[pair]!);
     if (pairs.size === 0) this.byName.delete(name);
+    this.bytes -= bytesOf(name, this.values[pair]!);
     this.values[pair] = '';
     this.removed.push(pair);
   }
@@ -69,6 +72,7 @@ export class LabelPairs {
     entry.pairs.set(value, pair);
     this.nameByPair[pair] = entry;
     this.values[pair] = value;
+    this.bytes += bytesOf(entry.name, value);
     return pair;
   }
 
@@ -77,6 +81,11 @@ export class LabelPairs {
     this.byName.set(name, entry);
     return entry;
   }
+}
+
+/** An estimate, with the entries that find the pair. */
+function bytesOf(name: string, value: string): number {
+  return name.length + value.length + 64;
 }
 
 /** A part of a string keeps the whole string in memory, for example the page that was scraped. A copy does not. */

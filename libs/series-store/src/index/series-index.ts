@@ -43,9 +43,8 @@ export class SeriesIndex {
     return this.freeRows.length > 0;
   }
 
-  /** Without the texts of labels. */
   get bytes(): number {
-    return this.labels.bytes + this.postings.bytes + this.identities.bytes;
+    return this.pairs.bytes + this.labels.bytes + this.postings.bytes + this.identities.bytes;
   }
 
   /** The row of the series with these labels. */

@@ -71,9 +71,9 @@ export class SeriesSamples {
     for (const row of rows) this.waitingOf[row] = this.lastWaiting;
   }
 
-  /** Whether no samples are waiting for the use of this row. */
-  isComplete(row: number): boolean {
-    return this.waitingOf[row] === 0;
+  /** Whether no samples are waiting for the use of this row; without one, of any row. */
+  isComplete(row?: number): boolean {
+    return row === undefined ? this.waiting.size === 0 : this.waitingOf[row] === 0;
   }
 
   /** Adds all samples that are waiting. */

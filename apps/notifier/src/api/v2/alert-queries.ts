@@ -58,16 +58,13 @@ export interface GroupWithAlerts {
 /** What a query finds. It yields nothing where it can be interrupted, because it may look at 100 000 alerts before it finds one. */
 export type Found<T> = Generator<T | void, void, void>;
 
-/** Alerts examined without a pause. Hundreds of matchers may be tried on each. */
-const STEPS = 16;
-
 /** Alerts that are not resolved and match the filter, sorted by fingerprint. */
 export function* queryAlerts(source: AlertQuerySource, filter: AlertFilter, nowMs: number): Found<AlertWithReceivers> {
   const matchesReceiver = receiverTest(source.receivers, filter);
   const buckets: StoredAlert[][] = Array.from({ length: 256 }, () => []);
   const fingerprints = Array.from(source.alerts.values(), ({ fingerprint }) => fingerprint);
-  for (const [at, fingerprint] of fingerprints.entries()) {
-    if (at % STEPS === STEPS - 1) yield;
+  for (const fingerprint of fingerprints) {
+    yield;
     // It may have changed in a pause.
     const alert = source.alerts.get(fingerprint);
     if (alert === undefined || !matchesFilter(alert, source.suppression, filter, nowMs)) continue;
@@ -93,8 +90,8 @@ export function* queryGroups(source: AlertQuerySource, filter: AlertFilter, nowM
     const mutedBy = source.suppression.timeMute(group.route)?.names ?? [];
     if (mutedBy.length > 0 && !filter.muted) continue;
     const alerts: AlertWithReceivers[] = [];
-    for (const [at, fingerprint] of [...source.groups.members(group.id)].entries()) {
-      if (at % STEPS === STEPS - 1) yield;
+    for (const fingerprint of [...source.groups.members(group.id)]) {
+      yield;
       const alert = source.alerts.get(fingerprint);
       if (alert === undefined || !matchesFilter(alert, source.suppression, filter, nowMs)) continue;
       const receivers = receiversOf(source, alert).sorted;
@@ -147,8 +144,9 @@ function filterMatches(matcher: Matcher, labels: Labels): boolean {
 function receiverTest(receivers: readonly Receiver[], filter: AlertFilter): ((name: string) => boolean) | null {
   const { receiver, receiverMatchers } = filter;
   if (receiver === null && receiverMatchers.length === 0) return null;
-  const byLabels = new Set(queryReceivers(receivers, receiverMatchers).map(({ name }) => name));
-  return (name) => byLabels.has(name) && (receiver?.test(name) ?? true);
+  const byLabels = queryReceivers(receivers, receiverMatchers).map(({ name }) => name);
+  const names = new Set(byLabels.filter((name) => receiver?.test(name) ?? true));
+  return (name) => names.has(name);
 }
 
 /** Alerts with the same route and group labels share one array of groups. */
