@@ -1,10 +1,11 @@
+import { runAtOnce } from '@tocsin/common/time/slices';
 import { wireFile, type WireField, type WireInput } from '@tocsin/common/protobuf/testing/wire-bytes';
 import { describe, expect, it } from 'vitest';
 import { METRIC_TYPES, type MetricType } from './metric-family';
 import { readPushedProtobuf } from './pushed-protobuf';
 
 const read = (...families: WireField[][]) => {
-  const result = readPushedProtobuf(wireFile(families));
+  const result = runAtOnce(readPushedProtobuf(wireFile(families)));
   return result.ok ? [...result.families.values()] : result.error;
 };
 
@@ -79,6 +80,6 @@ describe('readPushedProtobuf', () => {
 
   it('refuses a body that is cut', () => {
     const body = wireFile([family('x', 'GAUGE')]);
-    expect(readPushedProtobuf(body.subarray(0, -1))).toEqual({ ok: false, error: 'unexpected EOF' });
+    expect(runAtOnce(readPushedProtobuf(body.subarray(0, -1)))).toEqual({ ok: false, error: 'unexpected EOF' });
   });
 });

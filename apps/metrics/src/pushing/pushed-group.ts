@@ -3,6 +3,8 @@ import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration
 import { type Labels, NO_LABELS, sortedNames, withoutEmpty } from '@tocsin/labels/label-set';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import type { Metric, MetricFamily, MetricType } from '../formats/metric-family';
+import { whyTooLong } from '../ingesting/refused-samples';
+import { MAX_BODY_BYTES } from '../requests/requests';
 
 /** The metrics that were pushed to one path. */
 export interface PushedGroup {
@@ -43,6 +45,29 @@ export function withPush(
     if (name !== PUSH_TIME && name !== REFUSED_TIME) all.set(name, { ...family, pushedAtMs: nowMs });
   }
   return { labels, pushedAtMs: nowMs, refusedAtMs: group?.refusedAtMs ?? 0, families: all };
+}
+
+/** A group is checked and stored at once, while rules wait. */
+export const MAX_SERIES = 200_000;
+export const TOO_LARGE = `a group can have at most ${MAX_SERIES} series, with ${MAX_BODY_BYTES} bytes of names, labels and help: push to several groups`;
+
+/** Null if the group is within the limits. `valueLimit`: see `whyTooLong`. */
+export function whyTooLarge(group: PushedGroup, valueLimit: number): string | null {
+  let [series, length] = [0, 0];
+  for (const { name, help, metrics } of familiesOf(group)) {
+    length += help.length;
+    for (const metric of metrics) {
+      const labels = labelsIn(group, metric);
+      const count = 'points' in metric ? metric.points.length + 2 : 1;
+      series += count;
+      length += count * name.length;
+      for (const label in labels) length += count * (label.length + labels[label]!.length);
+      const tooLong = whyTooLong(name, labels, valueLimit);
+      // Two series are about the group itself.
+      if (tooLong !== null || series > MAX_SERIES + 2 || length > MAX_BODY_BYTES) return tooLong ?? TOO_LARGE;
+    }
+  }
+  return null;
 }
 
 /** The group after a refused push. */

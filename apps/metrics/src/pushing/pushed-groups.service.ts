@@ -1,6 +1,7 @@
 import { type Log, onReasonChange, reasonOf } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { Repeated } from '@tocsin/common/time/repeated';
+import { runAtOnce, runInSlices } from '@tocsin/common/time/slices';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import type { SeriesSink } from '@tocsin/series-store/series-sink';
@@ -16,6 +17,7 @@ import {
   metricsOf,
   type Push,
   type PushedGroup,
+  whyTooLarge,
   withPush,
   withRefusal,
 } from './pushed-group';
@@ -34,6 +36,8 @@ export interface PushedGroupsOptions {
   readonly intervalMs: number;
   /** How long groups stay after their last push, ms. Default 0: forever. */
   readonly retentionMs?: number;
+  /** See `whyTooLong`. */
+  readonly valueLimit?: () => number;
 }
 
 /** `inconsistent`: the metrics contradict each other or those of other groups. `full`: the series store has no room for new
@@ -122,9 +126,12 @@ export class PushedGroupsService {
     return this.change(groupId(push.labels), (known) => {
       const before = known?.group;
       const group = withPush(before, push, nowMs);
-      const metrics = metricsOf(group);
-      const reason = this.index.conflictOf(before, group, metrics);
+      const tooLarge = whyTooLarge(group, this.options.valueLimit?.() ?? 0);
+      const metrics = tooLarge === null ? metricsOf(group) : [];
+      const reason = tooLarge ?? this.index.conflictOf(before, group, metrics);
       if (reason === null) return { group, metrics, outcome: ACCEPTED };
+      // Labels of the path that are too long must not be stored with the time of the refusal.
+      if (tooLarge !== null && before === undefined) return { ...REMOVED, outcome: { kind: 'inconsistent', reason } };
       const refused = withRefusal(before, push, nowMs);
       return { group: refused, metrics: metricsOf(refused), outcome: { kind: 'inconsistent', reason } };
     });
@@ -146,7 +153,7 @@ export class PushedGroupsService {
       for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
         const known = this.known.get(id);
         const { group, metrics, outcome } = decide(known);
-        const series = findOrCreateSeries(metrics, this.options.sink);
+        const series = await runInSlices(findOrCreateSeries(metrics, this.options.sink));
         // If new groups were stored without any of their series, nothing would limit their number.
         const isRefused = known === undefined && !series.isComplete && series.values.size === 0;
         if (isRefused) return outcome.kind === 'accepted' ? FULL : outcome;
@@ -199,7 +206,7 @@ export class PushedGroupsService {
     if (text === null) return this.replace(id, undefined);
     const group = this.unreadable.read('pushed-groups', id, () => decodePushedGroup(text)) ?? undefined;
     const metrics = group ? metricsOf(group) : [];
-    const series = findOrCreateSeries(metrics, this.options.sink);
+    const series = runAtOnce(findOrCreateSeries(metrics, this.options.sink));
     this.replace(id, { revision, group, metrics, series });
   }
 
@@ -233,7 +240,7 @@ export class PushedGroupsService {
     const { sink, clock } = this.options;
     const series: PushedSeries[] = [];
     for (const [id, known] of this.known) {
-      const found = hasAll(sink, known.series) ? known.series : findOrCreateSeries(known.metrics, sink);
+      const found = hasAll(sink, known.series) ? known.series : runAtOnce(findOrCreateSeries(known.metrics, sink));
       if (found !== known.series) this.known.set(id, { ...known, series: found });
       series.push(found);
       this.watchEnd(id);

@@ -1,4 +1,5 @@
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import type { Sliced } from '@tocsin/common/time/slices';
 import { OUTCOME, type Outcome, SampleBatch, type SeriesSink } from '@tocsin/series-store/series-sink';
 import { labelsOfSample, samplesOf } from '../formats/metric-family';
 import type { GroupMetric } from './pushed-group';
@@ -12,11 +13,12 @@ export interface PushedSeries {
 }
 
 /** The series of a group. */
-export function findOrCreateSeries(metrics: readonly GroupMetric[], sink: SeriesSink): PushedSeries {
+export function* findOrCreateSeries(metrics: readonly GroupMetric[], sink: SeriesSink): Sliced<PushedSeries> {
   const values = new Map<number, number>();
   let isComplete = true;
   for (const { name, type, labels, metric } of metrics) {
     for (const sample of samplesOf(metric, type)) {
+      yield;
       const series = sink.seriesOf(labelsOfSample(name, labels, sample));
       if (series === null) isComplete = false;
       // Metrics that differ only in labels without value are one series. The first counts.

@@ -26,7 +26,7 @@ export interface Job {
   readonly kind: 'query' | 'search';
   /** Limit of the client for a query, ms; null or absent: none. */
   readonly timeoutMs?: number | null;
-  readonly work: Sliced<Answer>;
+  readonly work: () => Sliced<Answer>;
 }
 
 export function failure(errorType: PrometheusErrorType, error: string): Failure {

@@ -66,12 +66,11 @@ function queryJob(parameters: RequestParameters, context: QueryContext, limit: n
   if (!parsed.ok) return badParameter('query', parsed.error);
   const lookbackMs = Math.floor(lookback.value ?? 0);
   const options = lookbackMs > 0 ? { ...context.options, lookbackMs } : context.options;
-  const evaluation = start({ text, expression: parsed.expression }, options);
   return {
     ok: true,
     kind: 'query',
     timeoutMs: timeout.value && Math.floor(timeout.value),
-    work: answerOf(evaluation, limit),
+    work: () => answerOf(start({ text, expression: parsed.expression }, options), limit),
   };
 }
 

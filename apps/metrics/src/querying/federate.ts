@@ -25,7 +25,7 @@ export function federate(
   parameters: RequestParameters,
   accept: string | undefined,
   context: QueryContext,
-): Read<Sliced<readonly Uint8Array[]>> {
+): Read<() => Sliced<readonly Uint8Array[]>> {
   const selectors = readSelectors(parameters.all('match[]'));
   if (!selectors.ok) return selectors;
   const { source, nowMs } = context;
@@ -48,7 +48,7 @@ export function federate(
     yield;
     return yield* page(samples, escape({ instance: '', ...context.externalLabels }));
   };
-  return { ok: true, value: find() };
+  return { ok: true, value: find };
 }
 
 /** `added`: labels of samples that do not have them. Without an `instance`, the server that reads the page would set its

@@ -98,7 +98,7 @@ function searchJob(
     const data = yield* listJson(isTruncated ? items.slice(0, limit.value) : items);
     return { ok: true, data, warnings: isTruncated ? [TRUNCATED] : [], infos: [] };
   };
-  return { ok: true, kind: 'search', work: work() };
+  return { ok: true, kind: 'search', work };
 }
 
 /** Returns whether a series has samples in a time range, both ends included. Reads the newest ones first, because older

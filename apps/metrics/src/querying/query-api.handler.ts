@@ -3,6 +3,7 @@ import { gzip } from 'node:zlib';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import { acceptsGzip } from '@tocsin/http/server/negotiation';
+import { oneStep, type QueryRunner } from '../requests/query-runner.service';
 import { plainAnswer, RequestParameters } from '../requests/requests';
 import { type Answer, badData, bodyOf, type Job, statusOf } from './answer';
 import { metadata, queryExemplars, scrapePools, storeStatus, targetMetadata, targets } from './describe-metrics';
@@ -10,7 +11,6 @@ import { failureOf, instantQuery, rangeQuery } from './evaluate-request';
 import { federate } from './federate';
 import { findLabelNames, findLabelValues, findSeries } from './find-series';
 import type { QueryContext } from './query-context';
-import { oneStep, type QueryRunner } from './query-runner.service';
 import { formatQuery, parseQuery } from './syntax-tree';
 
 type Endpoint = (parameters: RequestParameters, context: QueryContext) => Answer | Job;

@@ -3,7 +3,7 @@ import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { describe, expect, it } from 'vitest';
-import { queryingMetrics, QueryRunner, registerQueryingMetrics } from './query-runner.service';
+import { queryingMetrics, QueryRunner, registerQueryingMetrics } from '../requests/query-runner.service';
 
 describe('metrics of queries', () => {
   it('are documented in docs/metrics.md', () => {
@@ -22,7 +22,7 @@ describe('metrics of queries', () => {
         yield;
       }
     };
-    const queries = [1, 2, 3].map(() => runner.run(endless(), null, canceling.signal));
+    const queries = [1, 2, 3].map(() => runner.run(() => endless(), null, canceling.signal));
     expect(await registry.metrics()).toContain('\nprometheus_engine_queries 3\n');
     expect(await registry.metrics()).toContain('\nprometheus_engine_queries_concurrent_max 1\n');
     canceling.abort();

@@ -1,6 +1,7 @@
 import { WireError } from '@tocsin/common/protobuf/wire-cursor';
 import { uncompress, uncompressedLength } from '@tocsin/common/snappy/snappy';
 import type { Clock } from '@tocsin/common/time/clock';
+import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import type { ApiHandler } from '@tocsin/http/server/api-handler';
 import type { SeriesSink } from '@tocsin/series-store/series-sink';
 import type { MetadataSink } from '../formats/page-reader';
@@ -24,27 +25,32 @@ interface Outcome {
 /** Receives remote write 1.0 and 2.0. Senders repeat a request after a 5xx, and drop it after a 4xx. */
 export class RemoteWriteHandler {
   private readonly writer: SampleWriter;
+  /** The request that came last. The writer takes one at a time. */
+  private last: Promise<unknown> = Promise.resolve();
 
   constructor(
     sink: SeriesSink,
     private readonly metadata: MetadataSink,
     private readonly metrics: RemoteWriteReceiverMetrics,
     private readonly clock: Clock,
+    valueLimit = () => 0,
   ) {
-    this.writer = new SampleWriter(sink, metadata);
+    this.writer = new SampleWriter(sink, metadata, 'sender', valueLimit);
   }
 
-  readonly handle: ApiHandler = ({ method, headers, body }) => {
+  readonly handle: ApiHandler = async ({ method, headers, body }) => {
     if (method !== 'POST') return plainAnswer(405, 'remote write uses POST', { allow: 'POST' });
     const type = messageType(headers);
     if ('refused' in type) return plainAnswer(415, type.refused);
-    const { status, reason, written } = this.receive(type.version, body);
+    const outcome = this.last.then(() => runInSlices(this.receive(type.version, body)));
+    this.last = outcome.catch(() => undefined);
+    const { status, reason, written } = await outcome;
     const counts = type.version === 2 ? writtenHeaders(written) : {};
     if (status === 204) return { status, headers: counts, body: '' };
     return plainAnswer(status, reason, { ...counts, ...(status === 503 && REPEAT_LATER) });
   };
 
-  private receive(version: 1 | 2, body: Uint8Array): Outcome {
+  private *receive(version: 1 | 2, body: Uint8Array): Sliced<Outcome> {
     if (body.length > MAX_BODY_BYTES) return refused(413, `the request has more than ${MAX_BODY_BYTES} bytes`);
     const length = uncompressedLength(body);
     if (length !== null && length > MAX_BODY_BYTES) {
@@ -53,7 +59,7 @@ export class RemoteWriteHandler {
     const message = length === null ? null : uncompress(body);
     if (message === null) return refused(400, 'the request is not compressed with snappy (block format)');
     try {
-      return this.write(
+      return yield* this.write(
         version === 1 ? new WriteRequestV1(message, this.metadata) : new WriteRequestV2(message, MAX_BODY_BYTES),
       );
     } catch (error) {
@@ -62,8 +68,8 @@ export class RemoteWriteHandler {
     }
   }
 
-  private write(request: WriteRequest): Outcome {
-    const result = this.writer.write(request, this.clock.nowMs());
+  private *write(request: WriteRequest): Sliced<Outcome> {
+    const result = yield* this.writer.write(request, this.clock.nowMs());
     if (!result.ok) return refused(503, result.reason);
     const { written, refusals } = result;
     this.metrics.written(written.samples + written.histograms, refusals);

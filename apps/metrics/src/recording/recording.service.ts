@@ -1,6 +1,7 @@
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { Repeated } from '@tocsin/common/time/repeated';
+import { runAtOnce } from '@tocsin/common/time/slices';
 import type { RuleSample } from '@tocsin/promql-engine/metrics-source';
 import { encodeLabels, writeRequest } from '@tocsin/remote-write/write-request';
 import { type Outcome, SampleBatch, type SeriesSink } from '@tocsin/series-store/series-sink';
@@ -75,7 +76,7 @@ export class RecordingService {
       for (let requests = await stream?.next(); requests; requests = await stream?.next()) {
         if (this.reads.isStopped) return;
         for (const bytes of requests) {
-          this.writer.write(new WriteRequestV1(bytes, NO_METADATA), this.options.clock.nowMs());
+          runAtOnce(this.writer.write(new WriteRequestV1(bytes, NO_METADATA), this.options.clock.nowMs()));
         }
       }
       this.reading.recovered('Series of rules of other evaluators are read again');

@@ -5,7 +5,7 @@ import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { type Clock, machineClock } from '@tocsin/common/time/clock';
 import type { CallMain } from '@tocsin/common/worker/messages.client';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
-import type { ApiHandler, ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
+import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import { DEFAULT_PROMETHEUS_CONFIG, type PrometheusConfig } from '@tocsin/prometheus-config/prometheus-config';
 import { type LoadedConfig, readPrometheusConfig } from '@tocsin/prometheus-config/prometheus-config.loader';
 import { withRemoteWriteUrls } from '@tocsin/prometheus-config/remote-write.schema';
@@ -23,11 +23,11 @@ import { PushedGroupsService } from '../pushing/pushed-groups.service';
 import { PushingMetrics } from '../pushing/pushing.metrics';
 import { QueryApiHandler } from '../querying/query-api.handler';
 import type { QueryContext } from '../querying/query-context';
-import { QueryRunner, registerQueryingMetrics } from '../querying/query-runner.service';
 import { RuleExpressions } from '../querying/rule-expressions';
 import { RemoteWriteReceiverMetrics } from '../receiving/receiving.metrics';
 import { REMOTE_WRITE_PATHS, RemoteWriteHandler } from '../receiving/remote-write.handler';
 import { RecordingService } from '../recording/recording.service';
+import { QueryRunner, registerQueryingMetrics } from '../requests/query-runner.service';
 import { ScrapeClient, selfPages } from '../scraping/scrape.client';
 import { LISTED_TARGETS, ScrapeService } from '../scraping/scrape.service';
 import { withSelfJob } from '../scraping/self-job';
@@ -74,16 +74,17 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
   scrape();
   const targets = state.table('targets', LISTED_TARGETS);
   scraping.endRemoved(targets.get('listed') ?? []);
-  const pushing = await startPushing(parts);
+  const { runner, context } = queriesOf(parts, scraping);
+  const pushing = await startPushing(parts, runner);
   const recording = new RecordingService({ sink: store, stream: shared.ruleSeries, clock, log });
   await recording.start();
-  const { runner, context } = queriesOf(parts, scraping);
   const api = new QueryApiHandler(context, runner, clock);
   const writes = new RemoteWriteHandler(
     store,
     new NewMetadata(metadata),
     new RemoteWriteReceiverMetrics(registry),
     clock,
+    config.valueLimit,
   );
   const writePaths: ReadonlySet<string> = new Set(REMOTE_WRITE_PATHS);
   const rules = new RuleExpressions();
@@ -94,11 +95,11 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
       signal: AbortSignal,
     ): Promise<readonly PackedResult[]> => {
       // Single queries are not cached: most are about missing data, and their offsets change each time.
-      const [isCached, current] = [expressions.length > 1, context()];
-      const evaluations = expressions.map((text) => rules.evaluate(text, isCached, atMs, current));
+      const current = context();
+      const evaluate = (text: string) => rules.evaluate(text, expressions.length > 1, atMs, current);
       const results = isOfClient
-        ? [{ result: await runner.run(evaluations[0]!, null, signal), durationMs: 0 }]
-        : await runner.runForRules(evaluations, signal);
+        ? [{ result: await runner.run(() => evaluate(expressions[0]!), null, signal), durationMs: 0 }]
+        : await runner.runForRules(expressions.map(evaluate), signal);
       const lacksSelf = options.scrapesSelf && selfUrls.length === 0;
       // In this order: the first call of `scrapedTwiceMs` decides which targets are waited for, and they must include our own.
       const isPartial = lacksSelf || atMs < scraping.scrapedTwiceMs;
@@ -192,10 +193,10 @@ function openScraping(parts: Parts): ScrapeService {
 /** Pushed values are stored again at this interval, ms, so that they do not end. */
 const PUSHED_INTERVAL_MS = 15_000;
 
-async function startPushing({ options, store, shared, metadata, registry, clock, log }: Parts): Promise<{
-  readonly handle: ApiHandler;
-  stop(): Promise<void>;
-}> {
+async function startPushing(
+  { options, config, store, shared, metadata, registry, clock, log }: Parts,
+  runner: QueryRunner,
+) {
   const intervalMs = PUSHED_INTERVAL_MS;
   const service = new PushedGroupsService({
     store: shared.pushedGroups,
@@ -204,14 +205,20 @@ async function startPushing({ options, store, shared, metadata, registry, clock,
     clock,
     log,
     intervalMs,
+    valueLimit: config.valueLimit,
     retentionMs: options.pushedRetentionMs,
   });
   await service.start();
   const { version, revision, branch } = options.build;
-  const handler = new PushHandler(service, new PushingMetrics(registry, service), {
-    isWipeAllowed: options.isWipeAllowed,
-    status: { startedAtMs: clock.nowMs(), build: { version, revision, branch } },
-  });
+  const handler = new PushHandler(
+    service,
+    new PushingMetrics(registry, service),
+    {
+      isWipeAllowed: options.isWipeAllowed,
+      status: { startedAtMs: clock.nowMs(), build: { version, revision, branch } },
+    },
+    runner,
+  );
   return { handle: handler.handle, stop: () => service.stop() };
 }
 
@@ -248,6 +255,8 @@ class ThreadConfig {
   get current(): PrometheusConfig {
     return this.config;
   }
+
+  readonly valueLimit = (): number => this.config.scraping?.defaults.labelValueLengthLimit ?? 0;
 
   /** Uses a new text of the file, unless `apply` throws. Returns an error; null if there is none. */
   async replace(text: string, apply: (next: PrometheusConfig) => Promise<void>): Promise<string | null> {

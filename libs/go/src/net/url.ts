@@ -23,11 +23,14 @@ export function encodeQuery(parameters: Readonly<Record<string, string>>): strin
 /** Query parameters; repeated ones are lists. */
 export type QueryParameters = Readonly<Record<string, string | readonly string[]>>;
 
+/** Go reads no more, either. */
+const MAX_PARAMETERS = 10_000;
+
 /** Reads a query string. Pairs with a `;` or an invalid escape are left out. Source: Go `url.ParseQuery`, whose errors
  *  Alertmanager ignores. */
 export function parseQuery(query: string): QueryParameters {
   const found = new Map<string, string[]>();
-  for (const pair of query.split('&')) {
+  for (const pair of query.split('&', MAX_PARAMETERS)) {
     if (pair === '' || pair.includes(';')) continue;
     const at = pair.indexOf('=');
     const name = queryUnescape(at < 0 ? pair : pair.slice(0, at));

@@ -1,29 +1,13 @@
 import { RE2Set } from 're2js';
-import { compileWith } from './regex';
-
-/** Whether a whole text matches. Null: finding out takes too many steps. */
-export type LimitedTest = (text: string) => boolean | null;
-
-/** Steps that a pattern can save up, and so the most for one text. They take some 20 ms. */
-const MAX_STEPS = 2_000_000;
-
-/** Steps that a pattern gets with each text after it has run out of them. Enough for a list of two thousand names. */
-const FEW_STEPS = 5_000;
+import { type CompiledRegex, compileWith } from './regex';
 
 /**
  * Compiles a pattern that anybody may have sent. Errors read as in Go.
  *
- * `RE2JS` cannot be stopped, and may need seconds to prepare a short pattern. So only its compiler is used, and the steps of
- * the program are counted here. With each text a pattern gets steps in proportion to the sizes of both, so hard texts do not add up.
+ * `RE2JS` cannot be stopped, and may need seconds to prepare a short pattern. So only its compiler is used, and the program runs here.
  */
-export function compileLimited(pattern: string): { ok: true; test: LimitedTest } | { ok: false; error: string } {
-  const compiled = compileWith(pattern, (text) => {
-    const set = new RE2Set();
-    set.add(text);
-    set.compile();
-    return new Program(set.prog.inst as Instruction[], set.prog.start);
-  });
-  return compiled.ok ? { ok: true, test: (text) => compiled.regex.test(text) } : compiled;
+export function compileLimited(pattern: string): CompiledRegex<LimitedRegex> {
+  return compileWith(pattern, (text) => new LimitedRegex(text));
 }
 
 interface Instruction {
@@ -36,47 +20,51 @@ interface Instruction {
 /** Source: Go `syntax.InstOp`, as re2js numbers it. All from `RUNE` on read a character. */
 const OP = { ALT_MATCH: 2, EMPTY_WIDTH: 4, FAIL: 5, MATCH: 6, RUNE: 8 } as const;
 
-class Program {
-  private steps = MAX_STEPS;
-  private hasRunOut = false;
+class LimitedRegex {
+  private readonly program: { readonly inst: readonly Instruction[]; readonly start: number };
   /** The last round in which each instruction ran. Each character is a round. */
   private readonly ranIn: Float64Array;
   private round = 0;
+  /** Enough for a short text, also with a list of thousands of names. */
+  private freeSteps: number;
 
-  constructor(
-    private readonly instructions: readonly Instruction[],
-    private readonly start: number,
-  ) {
-    this.ranIn = new Float64Array(instructions.length);
+  constructor(pattern: string) {
+    const set = new RE2Set();
+    set.add(pattern);
+    set.compile();
+    this.program = set.prog;
+    this.ranIn = new Float64Array(set.prog.inst.length);
+    this.freeSteps = 2_000 + this.ranIn.length;
   }
 
-  /** Follows all ways through the program at once, character by character. */
-  test(text: string): boolean | null {
-    const { instructions, ranIn } = this;
-    const earned = this.hasRunOut ? FEW_STEPS : 1_000 + 8 * (instructions.length + text.length);
-    this.steps = Math.min(MAX_STEPS, this.steps + earned);
-    let [ways, next]: [number[], number[]] = [[this.start], []];
-    for (let at = 0; ways.length > 0; [ways, next] = [next, ways]) {
+  /** Whether the whole text matches. Follows all ways through the program at once. Steps beyond the free ones are taken from
+   *  `reserve`. Null: there are not enough. */
+  test(text: string, reserve = { steps: 0 }): boolean | null {
+    const { program, ranIn } = this;
+    let steps = this.freeSteps + reserve.steps;
+    let isMatch = false;
+    let [ways, next]: [number[], number[]] = [[program.start], []];
+    for (let at = 0; ways.length > 0 && steps > 0; [ways, next] = [next, ways]) {
       const rune = text.codePointAt(at) ?? -1;
       const round = ++this.round;
       for (let way = ways.pop(); way !== undefined; way = ways.pop()) {
         if (ranIn[way] === round) continue;
         ranIn[way] = round;
-        this.steps--;
-        const instruction = instructions[way]!;
+        steps--;
+        const instruction = program.inst[way]!;
         const { op, out, arg } = instruction;
         if (op >= OP.RUNE) {
           if (rune >= 0 && instruction.matchRune(rune)) next.push(out);
         } else if (op <= OP.ALT_MATCH) ways.push(out, arg);
-        else if (op === OP.MATCH) {
-          if (rune < 0) return true;
-        } else if (op === OP.EMPTY_WIDTH ? (arg & ~boundariesAt(text, at)) === 0 : op !== OP.FAIL) ways.push(out);
+        else if (op === OP.MATCH) isMatch = rune < 0;
+        else if (op === OP.EMPTY_WIDTH ? (arg & ~boundariesAt(text, at)) === 0 : op !== OP.FAIL) ways.push(out);
       }
-      this.hasRunOut ||= this.steps < 0;
-      if (this.steps < 0) return null;
       at += rune > 0xffff ? 2 : 1;
     }
-    return false;
+    reserve.steps = Math.max(0, Math.min(reserve.steps, steps));
+    if (ways.length === 0) return isMatch;
+    this.freeSteps = Math.min(this.freeSteps, 5_000);
+    return null;
   }
 }
 

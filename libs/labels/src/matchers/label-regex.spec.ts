@@ -18,6 +18,8 @@ function compiled(pattern: string, source?: PatternSource): LabelRegex {
   return result.regex;
 }
 
+const NAMES = Array.from({ length: 1_000 }, (_, at) => `${(at * 7_919).toString(36)}-web.eu-west-1.example.com`);
+
 const pieces = [
   'a',
   'b',
@@ -51,6 +53,9 @@ const pieces = [
   '[(',
   ']',
   '(?i)',
+  '(?m)',
+  '\\b',
+  '\\B',
 ];
 
 describe('compileRegex', () => {
@@ -63,12 +68,14 @@ describe('compileRegex', () => {
     fc.assert(
       fc.property(pattern, fc.array(value, { minLength: 8, maxLength: 8 }), (source, values) => {
         const ours = compileLabelRegex(source);
-        fc.pre(ours.ok);
+        fc.pre(ours.ok && checkPattern(source).ok);
+        const ofQuery = compiled(source, 'query');
         const { test, prefix, suffix } = compiled(source);
         const re2 = RE2JS.compile(`^(?:${source})$`);
         for (const text of [...values, '', 'a', 'ab', 'a\n', '\n']) {
           const isMatch = re2.test(text);
           expect(test(text), JSON.stringify({ source, text })).toBe(isMatch);
+          expect(ofQuery.test(text), JSON.stringify({ source, text })).toBe(isMatch);
           if (isMatch)
             expect(text.startsWith(prefix) && text.endsWith(suffix), JSON.stringify({ source, text })).toBe(true);
         }
@@ -179,14 +186,37 @@ describe('compileRegex', () => {
     expect(compiled('.*.*ab').test('a'.repeat(50_000))).toBe(false);
   });
 
-  it('gives up patterns of silences and queries that need ever more states, but not those of files', () => {
+  it('gives up patterns of silences and queries that need too many steps, but not those of files', () => {
     const pattern = '[ab]*a[ab]{100}';
     let bits = 1;
     const next = (): string => ((bits = (bits * 16_807) % 2_147_483_647) % 2 === 0 ? 'a' : 'b');
     const value = `${Array.from({ length: 50_000 }, next).join('')}a${'b'.repeat(100)}`;
     expect(compiled(pattern, 'silence').test(value)).toBe(false);
     expect(compiled(pattern, 'silence').test(value, true)).toBe(true);
+    expect(() => compiled(pattern, 'query').test(value)).toThrow('takes too long to compare');
     expect(compiled(pattern, 'file').test(value)).toBe(true);
+  });
+
+  it('still compares short values after a long one was too much, also with a thousand names', () => {
+    const silence = compiled(`(${NAMES.join('|')}):\\d{4}|[ab]*a[ab]{100}`, 'silence');
+    expect(silence.test('a'.repeat(100_000))).toBe(false);
+    expect(NAMES.filter((name) => !silence.test(`${name}:9100`))).toEqual([]);
+  });
+
+  it.each([
+    ['.*timeout.*', true],
+    ['a.*time.*out.*b', true],
+    ['.*out.*time.*', false],
+    ['.*timeout', false],
+    ['.*bb.*timeout.*', false],
+  ])('finds plain texts in values of any length: %j', (pattern, isMatch) => {
+    const value = `${'a'.repeat(900_000)}\ntimeout${'b'.repeat(100_000)}`;
+    expect(compiled(pattern, 'silence').test(value, !isMatch)).toBe(isMatch);
+  });
+
+  it('does not let plain texts overlap', () => {
+    const half = 'a'.repeat(300);
+    expect([`${half}a`, half + half].map((value) => compiled(`${half}.*${half}`).test(value))).toEqual([false, true]);
   });
 });
 
@@ -195,17 +225,27 @@ describe('whyTooLarge', () => {
     ['(?i)node-[a-f0-9]{8}(-[a-f0-9]{4}){3}', false],
     [`${'a|'.repeat(50_000)}`, false],
     [`(${'a|'.repeat(5_000)}):.*`, false],
-    [`(${'a|'.repeat(10_000)}):.*`, true],
+    [`(${'a|'.repeat(20_000)}):.*`, true],
+    [`(${NAMES.join('|')}):\\d{4}`, false],
+    ['a|'.repeat(300_000), true],
     ['(a|b?){999}'.repeat(10), true],
     ['((a{10}b){10}c){10}'.repeat(5), true],
     ['\\pL'.repeat(20), true],
     ['(?i)[B-𞥂]'.repeat(20), true],
-  ])('%.40s: %j', (pattern, isTooLarge) => expect(whyTooLarge(pattern) !== null).toBe(isTooLarge));
+  ])('%.40s: %j', (pattern, isTooLarge) =>
+    expect(whyTooLarge([{ op: '=~', value: pattern }]) !== null).toBe(isTooLarge),
+  );
 
-  it('concerns queries, but not files', () => {
-    const pattern = `(${'a|'.repeat(10_000)}):.*`;
-    expect(compileLabelRegex(pattern, 'query')).toEqual({ ok: false, error: whyTooLarge(pattern) });
-    expect(compiled(pattern).test('a:9100')).toBe(true);
+  it.each([
+    ['=', 256],
+    ['!~', 32],
+  ])('counts all matchers together: %s %i times', (op, most) => {
+    const whyNot = (length: number) => whyTooLarge(Array.from({ length }, () => ({ op, value: 'a.*' })));
+    expect([whyNot(most), whyNot(most + 1)]).toEqual([null, expect.stringContaining('too many')]);
+  });
+
+  it('does not concern files', () => {
+    expect(compiled(`(${'a|'.repeat(20_000)}):.*`).test('a:9100')).toBe(true);
   });
 });
 

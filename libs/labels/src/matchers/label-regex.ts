@@ -1,5 +1,6 @@
 import { RefusedQuery } from '@tocsin/common/errors/app-error';
-import { compileLimited, type LimitedTest } from '@tocsin/go/text/limited-regex';
+import { StepReserve } from '@tocsin/common/time/slices';
+import { compileLimited } from '@tocsin/go/text/limited-regex';
 import { compileRegex } from '@tocsin/go/text/regex';
 
 /** Properties of all values that a regex matches, for indexes. */
@@ -34,11 +35,14 @@ export function compileLabelRegex(pattern: string, source: PatternSource = 'file
   const { literals } = shape;
   if (literals !== null) return { ok: true, regex: { ...shape, test: (value) => literals.has(value) } };
   const native = pattern.length > MAX_NATIVE ? null : nativePattern(pattern, source === 'silence');
+  const parts = pattern.split('.*');
+  const texts = parts.every((part) => PLAIN_TEXTS.test(part) && !part.includes('|')) ? parts.map(textOf) : null;
   let re2 = native === null ? compileWithRe2(pattern, source) : null;
   if (re2?.ok === false) return re2;
   const maxNative = source === 'file' ? MAX_NATIVE : Math.min(MAX_NATIVE, MAX_NATIVE_STEPS / pattern.length);
   const test = (value: string, otherwise = false): boolean => {
     if (native !== null && value.length <= maxNative) return native.test(value);
+    if (texts !== null && (source === 'silence' || !value.includes('\n'))) return hasTexts(value, texts);
     re2 ??= compileWithRe2(pattern, source);
     const isMatch = re2.ok && re2.test(value);
     if (isMatch === null && source === 'query') throw new RefusedQuery(TOO_SLOW);
@@ -47,11 +51,28 @@ export function compileLabelRegex(pattern: string, source: PatternSource = 'file
   return { ok: true, regex: { ...shape, test } };
 }
 
-function compileWithRe2(pattern: string, source: PatternSource): { ok: true; test: LimitedTest } | CompileError {
+/** Whether a value consists of these texts, at least two, with anything between them. Fast for long values, too. */
+function hasTexts(value: string, [first = '', ...others]: readonly string[]): boolean {
+  const last = others.pop() ?? '';
+  let end = first.length;
+  const isNext = (text: string): boolean => (end = value.indexOf(text, end) + text.length) >= text.length;
+  return value.startsWith(first) && value.endsWith(last) && others.every(isNext) && end + last.length <= value.length;
+}
+
+/** However many patterns and labels there are, they take no more than this. Readers cannot use up what silences need. */
+const RESERVES = { silence: new StepReserve(), query: new StepReserve() };
+
+function compileWithRe2(
+  pattern: string,
+  source: PatternSource,
+): { ok: true; test(value: string): boolean | null } | CompileError {
   const anchored = `^(?${source === 'silence' ? 's' : ''}:${pattern})$`;
-  if (source !== 'file') return compileLimited(anchored);
-  const compiled = compileRegex(anchored);
-  return compiled.ok ? { ok: true, test: (value) => compiled.regex.test(value) } : compiled;
+  const compiled = (source === 'file' ? compileRegex : compileLimited)(anchored);
+  if (!compiled.ok) return compiled;
+  return {
+    ok: true,
+    test: (value) => compiled.regex.test(value, source === 'file' ? undefined : RESERVES[source].refilled()),
+  };
 }
 
 /** RE2 gets longer patterns and values: the time of JavaScript's engine can grow with the cube of their length. */
@@ -71,7 +92,7 @@ export function checkPattern(pattern: string): CheckedPattern {
   const native = pattern.length > MAX_NATIVE ? null : nativePattern(pattern);
   if (native !== null) return { ok: true, findsEmpty: native.test('') };
   const compiled = compileLimited(pattern);
-  return compiled.ok ? { ok: true, findsEmpty: compiled.test('') === true } : compiled;
+  return compiled.ok ? { ok: true, findsEmpty: compiled.regex.test('') === true } : compiled;
 }
 
 /** Patterns of this size take about a tenth of a second to compile. */
@@ -83,7 +104,7 @@ const TOO_LARGE =
 export function whyTooLarge(matchers: readonly { readonly op: string; readonly value: string }[]): string | null {
   let size = 0;
   for (const { op, value } of matchers) {
-    size += Math.max(64, op.endsWith('~') ? sizeOf(value) : 0);
+    size += Math.max(64, op.endsWith('~') ? sizeOf(value) : value.length / 128);
     if (size > MAX_SIZE) return TOO_LARGE;
   }
   return null;
@@ -107,6 +128,14 @@ function sizeOf(pattern: string): number {
 
 /** The shape of a valid regex without compiling it, which is slow. */
 export function regexShape(pattern: string): RegexShape {
+  if (lastShape?.pattern !== pattern) lastShape = { pattern, shape: findShape(pattern) };
+  return lastShape.shape;
+}
+
+/** Checking a silence asks several times for the same pattern, which can list many thousands of names. */
+let lastShape: { readonly pattern: string; readonly shape: RegexShape } | undefined;
+
+function findShape(pattern: string): RegexShape {
   // Anchors at the ends change nothing.
   const whole = pattern.replace(/^\^(?![*+?{])/, '').replace(/(?<!\\)\$$/, '');
   const [, inner = whole] = /^\((?:\?:)?([^()]*)\)$/.exec(whole) ?? [];

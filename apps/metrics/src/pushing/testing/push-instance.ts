@@ -8,6 +8,7 @@ import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
+import { QueryRunner } from '../../requests/query-runner.service';
 import { DiskPushedGroupStore } from '../disk-pushed-group.store';
 import { PushHandler } from '../push.handler';
 import type { PushedGroupStore } from '../pushed-group.store';
@@ -42,7 +43,12 @@ export class PushInstance {
     this.service = new PushedGroupsService({ store, sink, metadata, clock, log: nullLog, intervalMs: INTERVAL_MS });
     const metrics = new PushingMetrics(this.registry, this.service);
     const status = { startedAtMs: 0, build: { version: '1' } };
-    this.handler = new PushHandler(this.service, metrics, { isWipeAllowed, status });
+    this.handler = new PushHandler(
+      this.service,
+      metrics,
+      { isWipeAllowed, status },
+      new QueryRunner(clock, { timeoutMs: 1e9, maxConcurrency: 1 }),
+    );
   }
 
   /** `PUT /metrics/job/a`, with a body. */

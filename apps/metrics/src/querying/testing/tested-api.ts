@@ -4,9 +4,9 @@ import type { ApiRequest } from '@tocsin/http/server/api-handler';
 import type { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import { NO_FEATURES } from '@tocsin/promql/features';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
+import { type QueryLimits, QueryRunner } from '../../requests/query-runner.service';
 import { QueryApiHandler } from '../query-api.handler';
 import type { QueriedSeries, QueryContext, ScrapedTargets } from '../query-context';
-import { type QueryLimits, QueryRunner } from '../query-runner.service';
 
 export interface TestedResponse {
   readonly status: number;

@@ -17,6 +17,9 @@ export interface Timed<Result> {
   readonly durationMs: number;
 }
 
+/** Starts work of a client. It may be ended anywhere and started again, so it must change nothing that others use. */
+export type Work<Result> = () => Sliced<Result>;
+
 /** How long work of a client may go on without a pause, ms. */
 const MAX_STEP_MS = 1_000;
 
@@ -62,13 +65,13 @@ export class QueryRunner {
   }
 
   /** Runs other work of clients. As in Prometheus, it does not wait until queries have ended. */
-  runSearch<Result>(work: Sliced<Result>, signal: AbortSignal): Promise<Result | StoppedEvaluation> {
+  runSearch<Result>(work: Work<Result>, signal: AbortSignal): Promise<Result | StoppedEvaluation> {
     return this.runUntil(this.clock.nowMs() + this.limits.timeoutMs, work, signal);
   }
 
   /** Runs a query of a client. `timeoutMs`: limit of the client; null: none. */
   async run<Result>(
-    work: Sliced<Result>,
+    work: Work<Result>,
     timeoutMs: number | null,
     signal: AbortSignal,
   ): Promise<Result | StoppedEvaluation> {
@@ -90,7 +93,7 @@ export class QueryRunner {
 
   private async runUntil<Result>(
     deadlineMs: number,
-    work: Sliced<Result>,
+    work: Work<Result>,
     signal: AbortSignal,
   ): Promise<Result | StoppedEvaluation> {
     const pacing = { nowMs: () => this.clock.nowMs(), pause: () => this.turns.wait(false) };
@@ -99,8 +102,9 @@ export class QueryRunner {
   }
 
   /** Ends work that does not pause in time, or takes half of the free heap. Nobody can foresee all that is slow in a query,
-   *  so V8 ends it wherever it is: the work must change nothing that others use. Yields after each slice. */
-  private *interruptible<Result>(work: Sliced<Result>): Sliced<Result | StoppedEvaluation> {
+   *  so V8 ends it wherever it is. Yields after each slice. */
+  private *interruptible<Result>(start: Work<Result>): Sliced<Result | StoppedEvaluation> {
+    let [work, limitMs] = [start(), MAX_STEP_MS];
     const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
     const slice = (): IteratorResult<void, Result> => {
       for (const endMs = this.clock.nowMs() + SLICE_MS; ;) {
@@ -109,9 +113,15 @@ export class QueryRunner {
       }
     };
     while (getHeapStatistics().used_heap_size < (used + limit) / 2) {
-      const step = within(this.mayInterrupt() ? MAX_STEP_MS : undefined, slice);
-      if (step === null) return tooLarge('takes so long without a pause that rules would be late');
-      if (step.done === true) return step.value;
+      const before = process.threadCpuUsage();
+      const step = within(this.mayInterrupt() ? limitMs : undefined, slice);
+      if (step?.done === true) return step.value;
+      if (step === null) {
+        const { user, system } = process.threadCpuUsage(before);
+        if ((user + system) / 1_000 > MAX_STEP_MS / 2) return tooLarge('would keep rules waiting');
+        // The machine is busy, and the work is not to blame.
+        [work, limitMs] = [start(), 2 * limitMs];
+      }
       yield;
     }
     return tooLarge('needs too much memory');
@@ -159,8 +169,10 @@ function within<Result>(timeout: number | undefined, work: () => Result): Result
 }
 
 /** Work without pauses, which begins when it is its turn. */
-export function* oneStep<Result>(work: () => Result): Sliced<Result> {
-  return work();
+export function oneStep<Result>(work: () => Result): Work<Result> {
+  return function* () {
+    return work();
+  };
 }
 
 /** Ends an evaluation at its deadline (epoch ms), or when the signal is aborted. */
