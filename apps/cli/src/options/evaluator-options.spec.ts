@@ -103,6 +103,7 @@ describe('metricsOptions', () => {
     ['any', ALL_FEATURES],
   ])('with --rule.language=%s, queries may use the same syntax as rules', (language, features) => {
     expect(options(`--rule.language=${language}`)?.queries.features).toEqual(features);
+    expect(options(`--rule.language=${language}`)?.queries.delayedNameRemoval).toBe(language === 'experimental');
   });
 
   it.each(['--metrics.retention=0s', '--metrics.max-series=0', '--query.timeout=0s'])('refuses %s', (flag) => {

@@ -21,6 +21,18 @@ describe('PushHandler', () => {
     expect(await push.page()).toEqual(['x{instance="",job="b"} 4']);
   });
 
+  it.each([
+    ['a long label', 'a', `x{b="${'é'.repeat(8_193)}"} 1\n`, /^400 .*label "b" of "x" has more than 16384 bytes/],
+    ['a long label in the path', `a/b/${'c'.repeat(20_000)}`, 'x 1\n', /^400 .*label_value_length_limit/],
+    ['many labels', 'a', `x{${Array.from({ length: 1_000 }, (_, at) => `l${at}="1"`)}} 1\n`, /more than 1000 labels/],
+    ['many series', 'a', 'x 1\n'.repeat(200_001), /^413 a group can have at most 200000 series/],
+    ['a path that makes all series long', `a/b/${'c'.repeat(16_000)}`, 'x 1\n'.repeat(3_000), /several groups/],
+  ])('refuses %s, and keeps nothing of it', async (_, path, body, answer) => {
+    const push = new PushInstance();
+    expect(await push.ask(`PUT /metrics/job/${path}`, body)).toMatch(answer);
+    expect(push.service.groups).toEqual([]);
+  });
+
   it('removes exactly one group with DELETE, whether it exists or not', async () => {
     const push = new PushInstance();
     await push.ask('PUT /metrics/job/a', 'x 1\n');

@@ -362,6 +362,26 @@ describe('remote write receiver › answers', () => {
   });
 });
 
+describe('limits of remote write', () => {
+  const labelled = (value: string) => series([['__name__', 'a'], ['b', value]], { 1: 1 });
+
+  it.each([
+    [16_385, 'label "b" of "a" has more than 16384 bytes'],
+    [2_000_000, 'its labels have more than 1048576 bytes'],
+  ])('refuses a label of %i bytes in a short answer, and stores the other series', async (length, reason) => {
+    const { status, text } = await sendV1(labelled('x'.repeat(length)), labelled('x'.repeat(16_384)));
+    expect([status, text.length < 300, text]).toEqual([400, true, expect.stringContaining(reason)]);
+    expect(sink.series.select([{ name: '__name__', operator: '=', value: 'a' }])).toHaveLength(1);
+  });
+
+  it('takes longer labels if label_value_length_limit allows them', async () => {
+    const metrics = new RemoteWriteReceiverMetrics(new MetricsRegistry(false));
+    const { handle } = new RemoteWriteHandler(sink, new NewMetadata(metadata), metrics, new FakeClock(0), () => 50_000);
+    const body = compress(labelled('x'.repeat(50_000)));
+    expect(await handle({ method: 'POST', path: '', search: '', headers: {}, body })).toMatchObject({ status: 204 });
+  });
+});
+
 describe('remote write receiver metrics', () => {
   it('are documented in docs/metrics.md', () => {
     const rows = Object.values(remoteWriteReceiverMetrics).map(documentedAs);

@@ -274,6 +274,16 @@ describe('GET /alerts', () => {
     ]);
   });
 
+  it.each([
+    [`filter=v=~"${'.*a.'.repeat(500)}c"`, 'takes too long to compare'],
+    ['filter=v=~"a.*"&'.repeat(33), 'the matchers are too many'],
+    [`receiver=${'.*a'.repeat(7_000)}`, 'regular expressions too large'],
+    [`filter=v="${'a'.repeat(140_000)}"`, 'longer than 128 KiB'],
+  ])('refuses a filter that costs too much: %.20s', async (query, reason) => {
+    await api.post([{ labels: { v: 'a'.repeat(60_000) } }]);
+    expect(await api.get(`/api/v2/alerts?${query}`)).toMatchObject({ status: 400, text: expect.stringContaining(reason) });
+  });
+
   it('returns many alerts, and continues to work after an aborted request', async () => {
     for (let n = 0; n < 5_000; n++) {
       api.alertStore.put(alertOfHost(n));
