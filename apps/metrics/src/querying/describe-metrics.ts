@@ -66,7 +66,7 @@ export function storeStatus(parameters: RequestParameters, context: QueryContext
   const limit = readOptionalInteger(parameters.text('limit'), 10);
   if (limit === null || limit < 1) return badData('limit must be a positive number');
   if (limit > MAX_LIMIT) return badData(`limit must not exceed ${MAX_LIMIT}`);
-  return { ok: true, kind: 'search', work: countAll(context, limit) };
+  return { ok: true, kind: 'search', work: () => countAll(context, limit) };
 }
 
 function* countAll({ source }: QueryContext, limit: number): Sliced<Answer> {

@@ -27,7 +27,7 @@ describe('a search', () => {
     };
     const job = search({ source: observed, nowMs: 0 } as unknown as QueryContext);
     if (!job.ok) throw new Error(job.error);
-    while (job.work.next().done !== true) pauses++;
+    for (const work = job.work(); work.next().done !== true; ) pauses++;
     expect(pauses).toBeGreaterThan(2);
   });
 });
