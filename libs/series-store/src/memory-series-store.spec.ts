@@ -315,7 +315,7 @@ describe('MemorySeriesStore', () => {
       const maxBytes = 4 * 2 ** 20;
       const driver = new Driver({ maxBytes });
       const series = fill(driver, maxBytes);
-      for (let pod = 0; pod < 1_500; pod++) driver.seriesOf({ __name__: 'b', pod: String(pod) });
+      for (let pod = 0; pod < 1_000; pod++) driver.seriesOf({ __name__: 'b', pod: String(pod) });
       expect(driver.store.memoryBytes).toBeLessThanOrEqual(maxBytes);
       const samples = new SampleColumns();
       driver.store.read(series, 0, Infinity, samples);

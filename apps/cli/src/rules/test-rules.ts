@@ -98,7 +98,8 @@ async function runTest(
   const debug = flags.isOn('debug') ? (text: string) => console.err(`DEBUG: ${text}\n`) : null;
   const startedMs = performance.now();
   debug?.(`Starting test ${test.title}`);
-  const run = await runRuleTest(test, file, rules.groups);
+  const delayedNameRemoval = flags.text('rule.language') === 'experimental';
+  const run = await runRuleTest(test, { ...file, delayedNameRemoval }, rules.groups);
   const failures = run.failures.map((failure) => failureText(failure, test.name, flags.isOn('diff')));
   failures.push(...(await notifications(test, run.sent)));
   if (debug !== null) {

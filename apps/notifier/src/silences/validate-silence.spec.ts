@@ -55,7 +55,7 @@ describe('whyInvalidSilence', () => {
   it('rejects long patterns unless they are lists of texts', () => {
     const names = Array.from({ length: 10_000 }, (_, at) => `node-${at}`).join('|');
     expect(whyInvalidSilence(ofSets([`a=~${names}`]), 'utf8')).toBeNull();
-    expect(whyInvalidSilence(ofSets([`a=~(${names}):.*`]), 'utf8')).toContain('unless it is a list of texts');
+    expect(whyInvalidSilence(ofSets([`a=~(${names}):.*`]), 'utf8')).toContain('or lists of plain texts');
   });
 
   it('rejects UTF-8 label names in classic mode', () => {
