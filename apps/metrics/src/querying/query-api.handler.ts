@@ -5,11 +5,12 @@ import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import { acceptsGzip } from '@tocsin/http/server/negotiation';
 import { oneStep, type QueryRunner } from '../requests/query-runner.service';
 import { plainAnswer, RequestParameters } from '../requests/requests';
-import { type Answer, badData, bodyOf, type Job, statusOf } from './answer';
+import { type Answer, badData, bodyOf, type Failure, type Job, statusOf } from './answer';
 import { metadata, queryExemplars, scrapePools, storeStatus, targetMetadata, targets } from './describe-metrics';
 import { failureOf, instantQuery, rangeQuery } from './evaluate-request';
 import { federate } from './federate';
 import { findLabelNames, findLabelValues, findSeries } from './find-series';
+import { BadData } from './parameter-values';
 import type { QueryContext } from './query-context';
 import { formatQuery, parseQuery } from './syntax-tree';
 
@@ -63,8 +64,7 @@ export class QueryApiHandler {
   }
 
   private async run(prepare: () => Answer | Job, signal: AbortSignal): Promise<Answer> {
-    // Parsing can take long, too.
-    const prepared = await this.runner.runSearch(oneStep(prepare), signal);
+    const prepared = await this.parse(prepare, signal);
     if ('reason' in prepared) return failureOf(prepared);
     if (!('work' in prepared)) return prepared;
     const answer =
@@ -74,13 +74,19 @@ export class QueryApiHandler {
     return 'reason' in answer ? failureOf(answer) : answer;
   }
 
+  /** Parsing can take long, too, so it has the limits of all work. */
+  private parse<Parsed>(parse: () => Parsed, signal: AbortSignal) {
+    const work = oneStep(() => orBadData(parse));
+    return this.runner.runSearch(work, signal);
+  }
+
   private currentContext(): QueryContext {
     return { ...this.context(), nowMs: this.clock.nowMs() };
   }
 
   private async federate(request: ApiRequest, signal: AbortSignal): Promise<ApiResponse> {
     const prepare = () => federate(new RequestParameters(request), request.headers['accept'], this.currentContext());
-    const page = await this.runner.runSearch(oneStep(prepare), signal);
+    const page = await this.parse(prepare, signal);
     if (!page.ok) return plainAnswer(400, page.error);
     const text = await this.runner.runSearch(page.value, signal);
     if ('reason' in text) return plainAnswer(503, text.error);
@@ -89,6 +95,15 @@ export class QueryApiHandler {
       headers: { 'Content-Type': 'text/plain; version=0.0.4; charset=utf-8' },
       body: Buffer.concat(text),
     });
+  }
+}
+
+function orBadData<T>(read: () => T): T | Failure {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof BadData) return badData(error.message);
+    throw error;
   }
 }
 
