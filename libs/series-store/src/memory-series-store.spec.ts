@@ -324,15 +324,18 @@ describe('MemorySeriesStore', () => {
       expect(samples.timesMs[0]).toBeLessThanOrEqual(driver.store.removedMs + 1_000);
     });
 
-    it.each([{ maxBytes: 8 * 2 ** 20 }, { maxTextBytes: 8 * 2 ** 20 }])('counts the texts of labels for %j', (limits) => {
-      const driver = new Driver(limits);
-      const create = (at: number) => driver.store.seriesOf({ __name__: 'a', query: String(at).padEnd(2 ** 20) });
-      const created = Array.from({ length: 10 }, (_, at) => create(at)).filter((series) => series !== null);
-      expect(created.length).toBeLessThanOrEqual(8);
-      for (const series of created) driver.append(series, [0, 1]);
-      driver.removeBefore(60);
-      expect(create(10)).not.toBeNull();
-    });
+    it.each([{ maxBytes: 8 * 2 ** 20 }, { maxTextBytes: 8 * 2 ** 20 }])(
+      'counts the texts of labels for %j',
+      (limits) => {
+        const driver = new Driver(limits);
+        const create = (at: number) => driver.store.seriesOf({ __name__: 'a', query: String(at).padEnd(2 ** 20) });
+        const created = Array.from({ length: 10 }, (_, at) => create(at)).filter((series) => series !== null);
+        expect(created.length).toBeLessThanOrEqual(8);
+        for (const series of created) driver.append(series, [0, 1]);
+        driver.removeBefore(60);
+        expect(create(10)).not.toBeNull();
+      },
+    );
 
     it('refuses new series if there is no memory left for them, until others are removed', () => {
       const driver = new Driver({ maxBytes: 8 * 2 ** 20 });

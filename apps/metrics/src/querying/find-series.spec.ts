@@ -26,7 +26,7 @@ describe('a search', () => {
       labels: (one: number) => found(source.labels(one)),
     };
     const job = search({ source: observed, nowMs: 0 } as unknown as QueryContext);
-    for (const work = job.work(); work.next().done !== true; ) pauses++;
+    for (const work = job.work(); work.next().done !== true;) pauses++;
     expect(pauses).toBeGreaterThan(2);
   });
 });

@@ -412,7 +412,14 @@ describe('remote write receiver › answers', () => {
 });
 
 describe('limits of remote write', () => {
-  const labelled = (value: string) => series([['__name__', 'a'], ['b', value]], { 1: 1 });
+  const labelled = (value: string) =>
+    series(
+      [
+        ['__name__', 'a'],
+        ['b', value],
+      ],
+      { 1: 1 },
+    );
 
   it.each([
     [16_385, 'label "b" of "a" has more than 16384 bytes'],

@@ -281,7 +281,10 @@ describe('GET /alerts', () => {
     [`filter=v="${'a'.repeat(140_000)}"`, 'longer than 128 KiB'],
   ])('refuses a filter that costs too much: %.20s', async (query, reason) => {
     await api.post([{ labels: { v: 'a'.repeat(60_000) } }]);
-    expect(await api.get(`/api/v2/alerts?${query}`)).toMatchObject({ status: 400, text: expect.stringContaining(reason) });
+    expect(await api.get(`/api/v2/alerts?${query}`)).toMatchObject({
+      status: 400,
+      text: expect.stringContaining(reason),
+    });
   });
 
   it('returns many alerts, and continues to work after an aborted request', async () => {
