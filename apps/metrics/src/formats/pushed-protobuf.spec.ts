@@ -1,4 +1,3 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
 import { wireFile, type WireField, type WireInput } from '@tocsin/common/protobuf/testing/wire-bytes';
 import { runAtOnce } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';

@@ -5,7 +5,7 @@ import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { type Clock, machineClock } from '@tocsin/common/time/clock';
 import type { CallMain } from '@tocsin/common/worker/messages.client';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
-import type { ApiHandler, ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
+import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import { DEFAULT_PROMETHEUS_CONFIG, type PrometheusConfig } from '@tocsin/prometheus-config/prometheus-config';
 import { type LoadedConfig, readPrometheusConfig } from '@tocsin/prometheus-config/prometheus-config.loader';
 import { withRemoteWriteUrls } from '@tocsin/prometheus-config/remote-write.schema';
