@@ -45,7 +45,7 @@ export class StepReserve {
 
   refilled(): this {
     const nowMs = MACHINE.nowMs();
-    this.steps = Math.min(2_000_000, this.steps + 4_000 * (nowMs - this.refilledMs));
+    this.steps = Math.min(2_000_000, this.steps + 4_000 * Math.max(0, nowMs - this.refilledMs));
     this.refilledMs = nowMs;
     return this;
   }
