@@ -1,5 +1,8 @@
 import { WIRE_TYPE, WireCursor, WireError } from './wire-cursor';
 
+/** A message is read without a pause. */
+const MAX_FIELDS = 2_000_000;
+
 /** Reads the fields of a protobuf message without its definition. */
 export class WireMessage {
   private constructor(private readonly fields: ReadonlyMap<number, readonly WireValue[]>) {}
@@ -8,7 +11,8 @@ export class WireMessage {
   static parse(bytes: Uint8Array): WireMessage {
     const fields = new Map<number, WireValue[]>();
     const reader = new WireCursor(bytes);
-    while (reader.at < bytes.length) {
+    for (let count = 1; reader.at < bytes.length; count++) {
+      if (count > MAX_FIELDS) throw new WireError(`a message has more than ${MAX_FIELDS} fields`);
       const tag = reader.varint();
       const field = Math.floor(tag / 8);
       const values = fields.get(field);
