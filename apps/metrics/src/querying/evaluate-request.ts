@@ -49,8 +49,8 @@ function queryJob(parameters: RequestParameters, context: QueryContext, limit: n
   const parsed = parseExpression(text, context.features);
   if (!parsed.ok) refuse(parsed.error, 'query');
   const options = lookbackMs > 0 ? { ...context.options, lookbackMs } : context.options;
-  const evaluation = start({ text, expression: parsed.expression }, options);
-  return { ok: true, kind: 'query', timeoutMs: timeoutMs && Math.floor(timeoutMs), work: answerOf(evaluation, limit) };
+  const work = () => answerOf(start({ text, expression: parsed.expression }, options), limit);
+  return { ok: true, kind: 'query', timeoutMs: timeoutMs && Math.floor(timeoutMs), work };
 }
 
 const ERROR_TYPES: Readonly<Record<FailureReason, PrometheusErrorType>> = {

@@ -25,7 +25,7 @@ export function federate(
   parameters: RequestParameters,
   accept: string | undefined,
   context: QueryContext,
-): { readonly ok: true; readonly value: Sliced<readonly Uint8Array[]> } {
+): { readonly ok: true; readonly value: () => Sliced<readonly Uint8Array[]> } {
   const selectors = parameters.all('match[]').map((text) => readSelector(text));
   const { source, nowMs } = context;
   const escape = acceptsUtf8Names(accept) ? (labels: Labels) => labels : withClassicNames;
@@ -47,7 +47,7 @@ export function federate(
     yield;
     return yield* page(samples, escape({ instance: '', ...context.externalLabels }));
   };
-  return { ok: true, value: find() };
+  return { ok: true, value: find };
 }
 
 /** `added`: labels of samples that do not have them. Without an `instance`, the server that reads the page would set its
