@@ -30,7 +30,7 @@ export function redactedConfig(text: string): string {
 function publicOffsets(text: string): ReadonlySet<number | undefined> {
   const parsed = parseYaml(text);
   const isPublic = new Map<number | undefined, boolean>();
-  const scalars = parsed.ok ? scalarsIn(prometheusConfig({}, 'may scrape'), parsed.document.root, parsed.document) : [];
+  const scalars = parsed.ok ? scalarsIn(prometheusConfig({}, 'scrapes'), parsed.document.root, parsed.document) : [];
   for (const { place, isSecret } of scalars) {
     const offset = place.node?.range?.[0];
     const name = place.path.findLast((step) => typeof step === 'string') ?? '';
