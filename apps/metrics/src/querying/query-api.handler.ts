@@ -3,6 +3,7 @@ import { gzip } from 'node:zlib';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import { acceptsGzip } from '@tocsin/http/server/negotiation';
+import { oneStep, type QueryRunner } from '../requests/query-runner.service';
 import { plainAnswer, RequestParameters } from '../requests/requests';
 import { type Answer, badData, bodyOf, type Failure, type Job, statusOf } from './answer';
 import { metadata, queryExemplars, scrapePools, storeStatus, targetMetadata, targets } from './describe-metrics';
@@ -11,7 +12,6 @@ import { federate } from './federate';
 import { findLabelNames, findLabelValues, findSeries } from './find-series';
 import { BadData } from './parameter-values';
 import type { QueryContext } from './query-context';
-import type { QueryRunner } from './query-runner.service';
 import { formatQuery, parseQuery } from './syntax-tree';
 
 type Endpoint = (parameters: RequestParameters, context: QueryContext) => Answer | Job;
@@ -55,10 +55,7 @@ export class QueryApiHandler {
     if (endpoint === null) return null;
     const answer = isMultipart(request)
       ? badData(NO_MULTIPART)
-      : await this.run(
-          orBadData(() => endpoint(new RequestParameters(request), this.currentContext())),
-          signal,
-        );
+      : await this.run(() => endpoint(new RequestParameters(request), this.currentContext()), signal);
     return compressed(request, {
       status: statusOf(answer),
       headers: { 'Content-Type': 'application/json', 'Access-Control-Allow-Origin': '*' },
@@ -66,7 +63,9 @@ export class QueryApiHandler {
     });
   }
 
-  private async run(prepared: Answer | Job, signal: AbortSignal): Promise<Answer> {
+  private async run(prepare: () => Answer | Job, signal: AbortSignal): Promise<Answer> {
+    const prepared = await this.parse(prepare, signal);
+    if ('reason' in prepared) return failureOf(prepared);
     if (!('work' in prepared)) return prepared;
     const answer =
       prepared.kind === 'query'
@@ -75,14 +74,19 @@ export class QueryApiHandler {
     return 'reason' in answer ? failureOf(answer) : answer;
   }
 
+  /** Parsing can take long, too, so it has the limits of all work. */
+  private parse<Parsed>(parse: () => Parsed, signal: AbortSignal) {
+    const work = oneStep(() => orBadData(parse));
+    return this.runner.runSearch(work, signal);
+  }
+
   private currentContext(): QueryContext {
     return { ...this.context(), nowMs: this.clock.nowMs() };
   }
 
   private async federate(request: ApiRequest, signal: AbortSignal): Promise<ApiResponse> {
-    const page = orBadData(() =>
-      federate(new RequestParameters(request), request.headers['accept'], this.currentContext()),
-    );
+    const prepare = () => federate(new RequestParameters(request), request.headers['accept'], this.currentContext());
+    const page = await this.parse(prepare, signal);
     if (!page.ok) return plainAnswer(400, page.error);
     const text = await this.runner.runSearch(page.value, signal);
     if ('reason' in text) return plainAnswer(503, text.error);

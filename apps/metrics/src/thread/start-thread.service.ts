@@ -1,10 +1,11 @@
 import { join } from 'node:path';
+import { getHeapStatistics } from 'node:v8';
 import type { Log } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { type Clock, machineClock } from '@tocsin/common/time/clock';
-import type { CallMain } from '@tocsin/common/worker/messages.client';
+import type { CallMain } from '@tocsin/common/worker/channel.client';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
-import type { ApiHandler, ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
+import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import { DEFAULT_PROMETHEUS_CONFIG, type PrometheusConfig } from '@tocsin/prometheus-config/prometheus-config';
 import { type LoadedConfig, readPrometheusConfig } from '@tocsin/prometheus-config/prometheus-config.loader';
 import { withRemoteWriteUrls } from '@tocsin/prometheus-config/remote-write.schema';
@@ -22,11 +23,11 @@ import { PushedGroupsService } from '../pushing/pushed-groups.service';
 import { PushingMetrics } from '../pushing/pushing.metrics';
 import { QueryApiHandler } from '../querying/query-api.handler';
 import type { QueryContext } from '../querying/query-context';
-import { QueryRunner, registerQueryingMetrics } from '../querying/query-runner.service';
 import { RuleExpressions } from '../querying/rule-expressions';
 import { RemoteWriteReceiverMetrics } from '../receiving/receiving.metrics';
 import { REMOTE_WRITE_PATHS, RemoteWriteHandler } from '../receiving/remote-write.handler';
 import { RecordingService } from '../recording/recording.service';
+import { QueryRunner, registerQueryingMetrics } from '../requests/query-runner.service';
 import { ScrapeClient, selfPages } from '../scraping/scrape.client';
 import { LISTED_TARGETS, ScrapeService } from '../scraping/scrape.service';
 import { withSelfJob } from '../scraping/self-job';
@@ -76,26 +77,32 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
   scrape();
   const targets = state.table('targets', LISTED_TARGETS);
   scraping.endRemoved(targets.get('listed') ?? []);
-  const pushing = await startPushing(parts);
+  const { runner, context } = queriesOf(parts, scraping);
+  const pushing = await startPushing(parts, runner);
   const recording = new RecordingService({ sink: store, stream: shared.ruleSeries, clock, log });
   await recording.start();
-  const { runner, context } = queriesOf(parts, scraping);
   const api = new QueryApiHandler(context, runner, clock);
   const writes = new RemoteWriteHandler(
     store,
     new NewMetadata(metadata),
     new RemoteWriteReceiverMetrics(registry),
     clock,
+    valueLimitOf(config),
   );
   const writePaths: ReadonlySet<string> = new Set(REMOTE_WRITE_PATHS);
   const rules = new RuleExpressions();
 
   return {
     queryAll: async (
-      { expressions, atMs }: { expressions: readonly string[]; atMs: number },
+      { expressions, atMs, isOfClient }: { expressions: readonly string[]; atMs: number; isOfClient?: boolean },
       signal: AbortSignal,
     ): Promise<readonly PackedResult[]> => {
-      const results = await runner.runForRules(rules.evaluations(expressions, atMs, context()), signal);
+      // Single queries are not cached: most are about missing data, and their offsets change each time.
+      const current = context();
+      const evaluate = (text: string) => rules.evaluate(text, expressions.length > 1, atMs, current);
+      const results = isOfClient
+        ? [{ result: await runner.run(() => evaluate(expressions[0]!), null, signal), durationMs: 0 }]
+        : await runner.runForRules(expressions.map(evaluate), signal);
       const lacksSelf = options.scrapesSelf && selfUrls.length === 0;
       // In this order: the first call of `scrapedTwiceMs` decides which targets are waited for, and they must include our own.
       const isPartial = lacksSelf || atMs < scraping.scrapedTwiceMs;
@@ -140,7 +147,9 @@ function openStore(
   clock: Clock,
   log: Log,
 ): Promise<SeriesStore> {
-  const limits = { lateMs, maxSeries, maxBytes: maxMemoryBytes };
+  // Texts are on the heap, which may be much smaller than the limit. Pushed groups and queries copy them.
+  const maxTextBytes = Math.min(maxMemoryBytes / 2, getHeapStatistics().heap_size_limit / 4);
+  const limits = { lateMs, maxSeries, maxBytes: maxMemoryBytes, maxTextBytes };
   return openSeriesStore({ folder: join(folder, 'series'), windowMs: retentionMs, limits, clock, log, metrics });
 }
 
@@ -175,6 +184,10 @@ async function applyForwarding(
   await metadata.apply(targets);
 }
 
+function valueLimitOf(config: Parts['config']): () => number {
+  return () => config.current.scraping?.defaults.labelValueLengthLimit ?? 0;
+}
+
 function httpOf({ options, clock }: Parts): HttpClientOptions {
   return { userAgent: `Tocsin/${options.build.version}`, clock, environment: process.env };
 }
@@ -190,10 +203,10 @@ function openScraping(parts: Parts): ScrapeService {
 /** Pushed values are stored again at this interval, ms, so that they do not end. */
 const PUSHED_INTERVAL_MS = 15_000;
 
-async function startPushing({ options, store, shared, metadata, registry, clock, log }: Parts): Promise<{
-  readonly handle: ApiHandler;
-  stop(): Promise<void>;
-}> {
+async function startPushing(
+  { options, config, store, shared, metadata, registry, clock, log }: Parts,
+  runner: QueryRunner,
+) {
   const intervalMs = PUSHED_INTERVAL_MS;
   const service = new PushedGroupsService({
     store: shared.pushedGroups,
@@ -202,19 +215,25 @@ async function startPushing({ options, store, shared, metadata, registry, clock,
     clock,
     log,
     intervalMs,
+    valueLimit: valueLimitOf(config),
     retentionMs: options.pushedRetentionMs,
   });
   await service.start();
   const { version, revision, branch } = options.build;
-  const handler = new PushHandler(service, new PushingMetrics(registry, service), {
-    isWipeAllowed: options.isWipeAllowed,
-    status: { startedAtMs: clock.nowMs(), flags: options.flags, build: { version, revision, branch } },
-  });
+  const handler = new PushHandler(
+    service,
+    new PushingMetrics(registry, service),
+    {
+      isWipeAllowed: options.isWipeAllowed,
+      status: { startedAtMs: clock.nowMs(), build: { version, revision, branch } },
+    },
+    runner,
+  );
   return { handle: handler.handle, stop: () => service.stop() };
 }
 
 function queriesOf({ options, config, store, metadata, registry, clock }: Parts, scraped: ScrapeService) {
-  const { lookbackMs, maxSamples, features } = options.queries;
+  const { lookbackMs, maxSamples, features, delayedNameRemoval = false } = options.queries;
   const context = (): Omit<QueryContext, 'nowMs'> => ({
     source: store.source,
     metadata,
@@ -222,9 +241,9 @@ function queriesOf({ options, config, store, metadata, registry, clock }: Parts,
     hostname: options.hostname,
     externalLabels: config.current.externalLabels,
     features,
-    options: { lookbackMs, maxSamples, subqueryStepMs: config.current.evaluationIntervalMs },
+    options: { lookbackMs, maxSamples, delayedNameRemoval, subqueryStepMs: config.current.evaluationIntervalMs },
   });
-  const runner = new QueryRunner(clock, options.queries);
+  const runner = new QueryRunner(clock, options.queries, () => store.source.isComplete);
   registerQueryingMetrics(registry, runner);
   return { context, runner };
 }

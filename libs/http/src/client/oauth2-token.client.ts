@@ -1,5 +1,7 @@
 import { createPrivateKey, type KeyObject, randomUUID, sign } from 'node:crypto';
+import { isRecord, parseJson } from '@tocsin/common/json';
 import type { Clock } from '@tocsin/common/time/clock';
+import { isSecretName } from '@tocsin/config/secret';
 import { type OAuth2, SIGNED_GRANT, type SignedGrant } from './http-config';
 import { basicCredentials, CredentialError, secretOrFile } from './http-credentials.client';
 import { excerpt, type HttpResult } from './http-result';
@@ -64,6 +66,8 @@ export class OAuth2Token {
   }
 
   private async fetch(secret: string): Promise<Token> {
+    const { endpointParams } = this.config;
+    const inParams = Object.entries(endpointParams).flatMap(([name, value]) => (isSecretName(name) ? [value] : []));
     let refusal = '';
     for (const way of this.ways) {
       const request = way(this.config, secret, this.clock.nowMs());
@@ -73,7 +77,7 @@ export class OAuth2Token {
         this.ways = [way];
         return token;
       }
-      refusal = redact(refusalText(answer), request.secrets);
+      refusal = refusalText(answer, [...request.secrets, ...inParams]);
     }
     throw new CredentialError(`oauth2: cannot fetch token: ${refusal}`);
   }
@@ -107,27 +111,19 @@ function signed(grant: SignedGrant): Way {
 
 function tokenIn(answer: HttpResult, secret: string, nowMs: number): Token | null {
   if (answer.kind === 'error' || answer.status < 200 || answer.status > 299) return null;
-  const fields = jsonFields(answer.body);
-  const text = fields?.['access_token'];
+  const fields = parseJson(answer.body);
+  if (!isRecord(fields)) return null;
+  const text = fields['access_token'];
   if (typeof text !== 'string' || text === '') return null;
-  const lifetimeS = Number(fields?.['expires_in'] ?? 0);
+  const lifetimeS = Number(fields['expires_in'] ?? 0);
   const expiresAtMs = lifetimeS > 0 ? nowMs + lifetimeS * 1000 - EXPIRY_MARGIN_MS : Number.POSITIVE_INFINITY;
   return { text, secret, expiresAtMs };
 }
 
-function refusalText(answer: HttpResult): string {
-  if (answer.kind === 'error') return answer.message;
+function refusalText(answer: HttpResult, secrets: readonly string[]): string {
+  if (answer.kind === 'error') return redact(answer.message, secrets);
   if (answer.status >= 200 && answer.status <= 299) return 'server response missing access_token';
-  return `status ${answer.status}: ${excerpt(answer.body)}`;
-}
-
-function jsonFields(text: string): Record<string, unknown> | null {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : null;
-  } catch {
-    return null;
-  }
+  return `status ${answer.status}: ${excerpt(redact(answer.body, secrets))}`;
 }
 
 /** Lifetime of the signed token, s. Source: prometheus/common. */
