@@ -32,7 +32,7 @@ const BACKGROUND = new Set([
 ]);
 
 /** That many alerts show which labels differ. More would make long lists slow. */
-const SAMPLE = 500;
+const SAMPLE = 200;
 
 /** What Kubernetes appends to the name of a deployment, a daemon set or a stateful set. */
 const POD_SUFFIX = /-(?:(?=[a-z]{0,9}\d)[a-z\d]{6,10}-[a-z\d]{5}|[b-df-hj-np-tv-z\d]{5}|\d{1,4})$/;
@@ -104,7 +104,7 @@ export class RowTexts {
 
   private tellingAmong(name: string): readonly string[] {
     if (!this.telling.has(name)) {
-      const alike = this.alerts.filter(({ labels }) => labelOf(labels, 'alertname') === name);
+      const alike = this.alerts.filter(({ labels }) => (labels['alertname'] ?? '') === name);
       this.telling.set(name, tellingLabels(alike.slice(0, SAMPLE).map(ownLabels)));
     }
     return this.telling.get(name)!;
@@ -120,7 +120,7 @@ function tellingLabels(all: readonly Labels[]): string[] {
   names.sort((a, b) => Number(BACKGROUND.has(a)) - Number(BACKGROUND.has(b)) || counts.get(b)! - counts.get(a)!);
   const telling: string[] = [];
   let told = 1;
-  for (const name of names) {
+  for (const name of names.filter((one) => counts.get(one)! > 1)) {
     const count = told < all.length ? countOf([...telling, name]) : told;
     if (count > told) telling.push(name);
     told = count;
