@@ -1,3 +1,4 @@
+import { cached } from '@tocsin/common/bounded-maps';
 import { RefusedQuery } from '@tocsin/common/errors/app-error';
 import { StepReserve } from '@tocsin/common/time/slices';
 import { compileLimited } from '@tocsin/go/text/limited-regex';
@@ -32,15 +33,17 @@ export type PatternSource = 'file' | 'silence' | 'query';
 /** Compiles `^(?:pattern)$`. In silences, `.` also matches a line break. Errors read as in Go: `error parsing regexp: …`. */
 export function compileLabelRegex(pattern: string, source: PatternSource = 'file'): CompiledLabelRegex {
   const shape = regexShape(pattern);
-  const { literals } = shape;
+  const { literals, prefix, suffix } = shape;
   if (literals !== null) return { ok: true, regex: { ...shape, test: (value) => literals.has(value) } };
-  const native = pattern.length > MAX_NATIVE ? null : nativePattern(pattern, source === 'silence');
+  const native = source === 'silence' ? nativeOfSilence(pattern) : nativePattern(pattern);
   const parts = pattern.split('.*');
   const texts = parts.every((part) => PLAIN_TEXTS.test(part) && !part.includes('|')) ? parts.map(textOf) : null;
   let re2 = native === null ? compileWithRe2(pattern, source) : null;
   if (re2?.ok === false) return re2;
   const maxNative = source === 'file' ? MAX_NATIVE : Math.min(MAX_NATIVE, MAX_NATIVE_STEPS / pattern.length);
   const test = (value: string, otherwise = false): boolean => {
+    // Most values end here. V8 compiles a regex only when it first runs, which is much of the cost of a new silence.
+    if (!value.startsWith(prefix) || !value.endsWith(suffix)) return false;
     if (native !== null && value.length <= maxNative) return native.test(value);
     if (texts !== null && (source === 'silence' || !value.includes('\n'))) return hasTexts(value, texts);
     re2 ??= compileWithRe2(pattern, source);
@@ -87,10 +90,10 @@ export type CheckedPattern = { ok: true; findsEmpty: boolean } | CompileError;
 
 /** Compiles a pattern without anchors. `findsEmpty`: whether the empty string contains a match. */
 export function checkPattern(pattern: string): CheckedPattern {
-  const { literals } = regexShape(pattern);
+  const { literals, prefix, suffix } = regexShape(pattern);
   if (literals !== null) return { ok: true, findsEmpty: literals.has('') };
-  const native = pattern.length > MAX_NATIVE ? null : nativePattern(pattern);
-  if (native !== null) return { ok: true, findsEmpty: native.test('') };
+  const native = nativeOfSilence(pattern);
+  if (native !== null) return { ok: true, findsEmpty: prefix + suffix === '' && native.test('') };
   const compiled = compileLimited(pattern);
   return compiled.ok ? { ok: true, findsEmpty: compiled.regex.test('') === true } : compiled;
 }
@@ -126,8 +129,10 @@ function sizeOf(pattern: string): number {
   return Math.max(512, size * ofGroups + largeClasses * 1_000);
 }
 
-/** The shape of a valid regex without compiling it, which is slow. */
-export function regexShape(pattern: string): RegexShape {
+/** The shape of a valid regex without compiling it, which is slow. A new silence asks for it four times. */
+export const regexShape = cached(8, shapeOf);
+
+function shapeOf(pattern: string): RegexShape {
   if (lastShape?.pattern !== pattern) lastShape = { pattern, shape: findShape(pattern) };
   return lastShape.shape;
 }
@@ -173,32 +178,36 @@ function textOf(literal: string): string {
 }
 
 /**
- * Compiles patterns such as `node-[0-9]+\.example` and `.*text.*` with JavaScript's regex engine, which is ten to a hundred times as fast
+ * Compiles patterns such as `(db|web)-[0-9]+\.example` and `.*text.*` with JavaScript's regex engine, which is ten to a hundred times as fast
  * as RE2, for compiling and for matching.
  *
- * Only supports syntax that has the same meaning in both, and at most two repetitions, which limits backtracking. Null for other patterns
- * and for invalid ones.
+ * Only supports syntax that has the same meaning in both, and at most two repetitions or choices, which limits backtracking. Null for
+ * other patterns and for invalid ones.
  */
 export function nativePattern(pattern: string, isDotAll = false): RegExp | null {
+  if (pattern.length > MAX_NATIVE) return null;
   let source = '';
   let repetitions = 0;
   for (let at = 0; at < pattern.length; at = atom.lastIndex) {
     atom.lastIndex = at;
-    const [, literal, dot, members, repeat = ''] = atom.exec(pattern) ?? [];
-    if (literal !== undefined) source += escaped(literal.replace(/^\\/, ''));
+    const [, words, literal, dot, members, repeat = ''] = atom.exec(pattern) ?? [];
+    if (words !== undefined) source += `(?:${words})`;
+    else if (literal !== undefined) source += escaped(literal.replace(/^\\/, ''));
     else if (dot !== undefined) source += isDotAll ? '[^]' : '[^\\n]';
     else if (members !== undefined && !hasBadRange(members)) source += members;
     else return null;
     source += repeat;
-    repetitions += repeat.length;
+    repetitions += words === undefined ? repeat.length : 1;
     if (repetitions > 2) return null;
   }
   return new RegExp(`^${source}$`, 'u');
 }
 
-/** A literal character, `.` or a class, with an optional quantifier that is not followed by another one. */
+const nativeOfSilence = cached(8, (pattern: string) => nativePattern(pattern, true));
+
+/** A choice of words; or a literal character, `.` or a class, with an optional quantifier that is not followed by another one. */
 const atom =
-  /(?:([^\\.+*?()|[\]{}^$]|\\[!-/:-@[-`{-~ ])|(\.)|(\[\^?(?:[A-Za-z0-9]-[A-Za-z0-9]|[A-Za-z0-9_ ,./:@])+\]))([*+?](?![*+?]))?/uy;
+  /\(([\w-]*\|[\w|-]*)\)|(?:([^\\.+*?()|[\]{}^$]|\\[!-/:-@[-`{-~ ])|(\.)|(\[\^?(?:[A-Za-z0-9]-[A-Za-z0-9]|[A-Za-z0-9_ ,./:@])+\]))([*+?](?![*+?]))?/uy;
 
 function escaped(char: string): string {
   return /[\\^$.*+?()[\]{}|/]/.test(char) ? `\\${char}` : char;
