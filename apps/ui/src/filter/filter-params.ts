@@ -1,7 +1,6 @@
 import { createMatcher, matchersText } from '@tocsin/labels/matchers/matcher';
-import { param, type Params, withParams } from '../browser/address';
+import { formatAddress, param, type Params, withParams } from '../browser/address';
 import { equalTerm, parseTerms, type Term, termText } from './term';
-import { formatAddress } from '../browser/address';
 
 export interface AddressFilter {
   readonly terms: readonly Term[];
