@@ -70,7 +70,7 @@ async function people(): Promise<string[]> {
 
 /** Whether all of it is on the screen, and nothing covers its lower edge. */
 function isInSight(locator: Locator): Promise<boolean> {
-  return locator.evaluate<boolean>(
+  return locator.evaluate(
     new Function(
       'element',
       `const { left, right, bottom } = element.getBoundingClientRect();
