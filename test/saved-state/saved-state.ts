@@ -29,6 +29,7 @@ const ADDED_FIELDS: ReadonlySet<string> = new Set([
   'lastResult',
   'expr',
   'resolvedWaitMs',
+  'degraded',
   'suppression',
   'by',
   'untilMs',

@@ -52,6 +52,8 @@ export interface Statement {
   readonly sentence: string;
   /** The sentence in pieces, to show times in another time zone, and links. */
   readonly parts: readonly SentencePart[];
+  /** The raw errors behind the sentence. Absent: none. */
+  readonly errors?: readonly string[];
 }
 
 export type SentencePart =

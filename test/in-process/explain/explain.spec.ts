@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import type { Statement } from '@tocsin/api/explanation';
 import type { TimelinePage } from '@tocsin/api/timeline';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../../support/started';
@@ -13,12 +14,15 @@ import { arrivesEnded, configOf, explain, fires, isSilenced, LABELS, passes, res
 const started = new Started();
 afterEach(() => started.stopAll());
 
+/** Raw errors stand below the sentence. */
+const shown = ({ sentence, errors = [] }: Statement): string => [sentence, ...errors].join('<br>');
+
 describe('the answer to "Why was I (not) notified?"', () => {
   it.each(NOTIFICATIONS)('$what', async ({ config = {}, steps, at, state, answer }) => {
     const run = await NotifierRun.start(started, configOf(config));
     for (const step of steps) await step(run);
     const { answers } = await explain(run, LABELS, at);
-    expect(answers.map(({ state, sentence }) => ({ state, sentence }))).toEqual([{ state, sentence: answer }]);
+    expect(answers.map((one) => ({ state: one.state, sentence: shown(one) }))).toEqual([{ state, sentence: answer }]);
   });
 
   it('stays the same if the end of the alert is repeated after the alert was deleted', async () => {
@@ -95,10 +99,7 @@ describe('the answer to "Is it firing?"', () => {
     const run = await EvaluatorRun.start(started);
     await play(run, situation);
     const { firing, answers } = await explain(run.notifier);
-    expect([firing.sentence, ...answers.map(({ sentence }) => sentence)]).toEqual([
-      situation.firing,
-      situation.notified,
-    ]);
+    expect([firing, ...answers].map(shown)).toEqual([situation.firing, situation.notified]);
   });
 });
 

@@ -121,7 +121,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
     what: 'The receiver fails',
     steps: [receiverBehaves({ kind: 'status', status: 500, retryAfter: 40 }), fires(), passes('90s')],
     state: 'failing',
-    answer: 'Not delivered: 2 attempts failed (unexpected status code 500), next attempt at 12:01:50, until 12:05:30.',
+    answer: 'Not delivered: 2 attempts failed. Next attempt at 12:01:50.<br>unexpected status code 500',
   },
   {
     what: 'The receiver failed until the deadline',
@@ -129,7 +129,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
     steps: [receiverBehaves({ kind: 'status', status: 500, retryAfter: 8 }), fires(), passes('1m')],
     state: 'failing',
     answer:
-      'Not delivered: failed at 12:00:46 after 2 attempts (unexpected status code 500). Next notification at 12:05:30 (group_interval 5m).',
+      'Not delivered: failed at 12:00:46 after 2 attempts. Next notification at 12:05:30 (group_interval 5m).<br>unexpected status code 500',
   },
   {
     what: 'The receiver has been failing for several notifications',
@@ -137,7 +137,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
     steps: [receiverBehaves({ kind: 'status', status: 500, retryAfter: 8 }), fires(), passes('4m')],
     state: 'failing',
     answer:
-      'Not delivered: failed at 12:03:46 after 2 attempts (unexpected status code 500). 3 earlier notifications failed since 12:00:46. Next notification at 12:04:30 (group_interval 1m).',
+      'Not delivered: failed at 12:03:46 after 2 attempts. 3 earlier notifications failed since 12:00:46. Next notification at 12:04:30 (group_interval 1m).<br>unexpected status code 500',
   },
   {
     what: 'The last attempt before the deadline failed',
@@ -145,7 +145,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
     steps: [receiverBehaves({ kind: 'status', status: 500, retryAfter: 40 }), fires(), passes('4m')],
     state: 'failing',
     answer:
-      'Not delivered: 1 attempt failed (unexpected status code 500), no further attempt before the deadline at 12:04:30. 3 earlier notifications failed since 12:01:30. Next notification at 12:04:30 (group_interval 1m).',
+      'Not delivered: 1 attempt failed. 3 earlier notifications failed since 12:01:30. Next notification at 12:04:30 (group_interval 1m).<br>unexpected status code 500',
   },
   {
     what: 'The alert resolved before the receiver accepted a notification',
@@ -159,7 +159,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
     ],
     state: 'failing',
     answer:
-      'Not notified: the first notification failed at 12:00:46 after 2 attempts (unexpected status code 500), then the alert resolved.',
+      'Not notified: the first notification failed at 12:00:46 after 2 attempts, then the alert resolved.<br>unexpected status code 500',
   },
   {
     what: 'The alert resolved while its first notification is tried again',
@@ -171,14 +171,14 @@ export const NOTIFICATIONS: readonly Situation[] = [
       passes('30s'),
     ],
     state: 'failing',
-    answer: 'Not delivered: 2 attempts failed (unexpected status code 500), next attempt at 12:01:50, until 12:05:30.',
+    answer: 'Not delivered: 2 attempts failed. Next attempt at 12:01:50.<br>unexpected status code 500',
   },
   {
     what: 'The receiver rejected the notification',
     steps: [receiverBehaves({ kind: 'status', status: 404 }), fires(), passes('1m')],
     state: 'failing',
     answer:
-      'Not delivered: failed at 12:00:30 after 1 attempt (unexpected status code 404). Next notification at 12:05:30 (group_interval 5m).',
+      'Not delivered: failed at 12:00:30 after 1 attempt. Next notification at 12:05:30 (group_interval 5m).<br>unexpected status code 404',
   },
   {
     what: 'The receiver accepted the first notification, but not the next one',
@@ -191,15 +191,14 @@ export const NOTIFICATIONS: readonly Situation[] = [
     ],
     state: 'failing',
     answer:
-      'Notified at 12:00:30, but the next notification is not delivered: failed at 12:05:30 after 1 attempt (unexpected status code 404). Next notification at 12:10:30 (group_interval 5m).',
+      'Notified at 12:00:30, but the next notification is not delivered: failed at 12:05:30 after 1 attempt. Next notification at 12:10:30 (group_interval 5m).<br>unexpected status code 404',
   },
   {
     what: 'The receiver failed so often that attempts pause',
     config: { webhook: 'delivery: { circuit_breaker: { failures: 2, pause: 1m } }' },
     steps: [receiverBehaves({ kind: 'status', status: 500 }), fires(), passes('35s')],
     state: 'failing',
-    answer:
-      'Not delivered: 2 attempts failed (unexpected status code 500), next attempt at 12:01:30, when the circuit breaker ends its pause of 1m, until 12:05:30.',
+    answer: 'Not delivered: 2 attempts failed. Next attempt at 12:01:30.<br>unexpected status code 500',
   },
   {
     what: 'Attempts pause because of another group',
@@ -213,7 +212,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
     ],
     state: 'failing',
     answer:
-      'Not delivered: earlier notifications to this receiver failed (unexpected status code 500), next attempt at 12:01:30, when the circuit breaker ends its pause of 1m, until 12:05:35.',
+      'Not delivered: earlier notifications to this receiver failed. Next attempt at 12:01:30.<br>unexpected status code 500',
   },
   {
     what: 'Attempts paused until the deadline',
@@ -221,14 +220,14 @@ export const NOTIFICATIONS: readonly Situation[] = [
     steps: [receiverBehaves({ kind: 'status', status: 500 }), fires(), passes('9m')],
     state: 'failing',
     answer:
-      'Not delivered: failed at 12:08:30 without an attempt because of earlier failures (unexpected status code 500). An earlier notification failed at 12:05:30. Next notification at 12:10:30 (group_interval 5m).',
+      'Not delivered: failed at 12:08:30 without an attempt because of earlier failures. An earlier notification failed at 12:05:30. Next notification at 12:10:30 (group_interval 5m).<br>unexpected status code 500',
   },
   {
     what: 'The receiver asks to wait',
     steps: [receiverBehaves({ kind: 'status', status: 429, retryAfter: 60 }), fires(), passes('35s')],
     state: 'scheduled',
     answer:
-      'Not delivered: the receiver limits the rate of messages (unexpected status code 429), next attempt at 12:01:30.',
+      'Not delivered: the receiver limits the rate of messages. Next attempt at 12:01:30.<br>unexpected status code 429',
   },
   {
     what: 'The rate limit of the integration is reached',
@@ -236,7 +235,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
     steps: [fires({ alertname: 'DiskSlow' }), passes('5s'), fires(), passes('35s')],
     state: 'scheduled',
     answer:
-      'Not delivered: the rate limit of this integration is reached (rate_limit: 0.01 per second), next attempt at 12:02:10.',
+      'Not delivered: the rate limit of this integration is reached (rate_limit: 0.01 per second). Next attempt at 12:02:10.',
   },
   {
     what: 'The alert resolved, and the receiver was notified',
@@ -293,8 +292,8 @@ export const NOTIFICATIONS: readonly Situation[] = [
   {
     what: 'The alert resolved while it was silenced, and the silence has expired',
     steps: [isSilenced(1_800_000), fires(), passes('20m'), resolves, passes('11m')],
-    state: 'not sent',
-    answer: 'Not notified: it resolved at 12:20 before a notification was sent. See the timeline for the reason.',
+    state: 'suppressed',
+    answer: 'Not notified: it resolved at 12:20 while it was silenced by jane: moving eu1.',
   },
   {
     what: 'The alert had already ended when it arrived',
@@ -306,9 +305,8 @@ export const NOTIFICATIONS: readonly Situation[] = [
   {
     what: 'The alert resolved, and its group was notified of other alerts later',
     steps: [fires(), passes('1m'), resolves, passes('5m'), fires({ alertname: 'DiskSlow' }), passes('10m')],
-    state: 'unknown',
-    answer:
-      'Not known any more: a later notification of the group was sent at 12:06:30. The timeline shows earlier ones.',
+    state: 'notified',
+    answer: 'Last notified at 12:05:30.',
   },
   {
     what: 'The message has no room for the alert',

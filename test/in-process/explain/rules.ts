@@ -74,7 +74,7 @@ export const RULES: readonly RuleSituation[] = [
     what: 'The datasource is unavailable',
     metrics: [['datasource unavailable', 3]],
     firing:
-      'It may be firing or not: the rule DiskFull failed at 12:02:42 (metrics source unavailable: connection refused).',
+      'Nobody knows whether it fires: the rule DiskFull failed at 12:02:42.<br>metrics source unavailable: connection refused',
     notified: 'If it fired now, a notification would be sent at 12:03:30 (group_wait 30s).',
   },
   {
@@ -84,7 +84,7 @@ export const RULES: readonly RuleSituation[] = [
       ['datasource unavailable', 3],
     ],
     firing:
-      'Firing since 12:05:42, but this may have changed: the rule DiskFull failed at 12:12:42 (metrics source unavailable: connection refused).',
+      'Firing since 12:05:42, but this may have changed: the rule DiskFull failed at 12:12:42.<br>metrics source unavailable: connection refused',
     notified: 'Notified at 12:06:12. Nothing changed since; next repeat at 16:11:12 (repeat_interval 4h).',
   },
   {
@@ -99,7 +99,7 @@ export const RULES: readonly RuleSituation[] = [
     metrics: [['disk is full', 3]],
     reach: 'unavailable',
     firing:
-      'Not firing here. It may be pending: the evaluator cannot be asked (evaluator unavailable: connection refused).',
+      'Not firing here. It may be pending: the evaluator cannot be asked.<br>evaluator unavailable: connection refused',
     notified: 'If it fired now, a notification would be sent at 12:03:30 (group_wait 30s).',
   },
 ];
@@ -125,24 +125,25 @@ export const RULE_CHANGES: readonly RuleChange[] = [
     what: 'The rule has a new label',
     edit: ADDED_LABEL,
     after: ['disk is full', 4],
-    firing: 'Resolved at 12:12: the labels of its rule were changed. It continues as DiskFull with team="storage".',
+    firing:
+      'Not over: it continues as DiskFull with team="storage", because the labels of its rule were changed at 12:12.',
   },
   {
     what: 'The same, but its expression does not return the alert any more',
     edit: ADDED_LABEL,
     after: ['disk is not full', 4],
-    firing: 'Resolved at 12:12: the labels of its rule were changed.',
+    firing: 'Resolved at 12:12 only because the labels of its rule were changed: the problem may still be there.',
   },
   {
     what: 'The rule has another expression, which does not return the alert',
     edit: [EXPRESSION, 'disk_free < 0.01'],
     after: ['disk is not full', 1],
-    firing: 'Resolved at 12:10: the expression of its rule was changed.',
+    firing: 'Resolved at 12:10 only because the expression of its rule was changed: the problem may still be there.',
   },
   {
     what: 'The rule was removed',
     edit: ['alert: DiskFull', 'alert: DiskAlmostFull'],
     after: ['disk is full', 4],
-    firing: 'Resolved at 12:12: its rule was removed.',
+    firing: 'Resolved at 12:12 only because its rule was removed: the problem may still be there.',
   },
 ];

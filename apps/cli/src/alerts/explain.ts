@@ -1,7 +1,7 @@
-import type { ExplainedGroup, ExplainedIntegration, ExplainedRoute, Explanation } from '@tocsin/api/explanation';
+import type * as api from '@tocsin/api/explanation';
 import { integrationText } from '@tocsin/api/timeline';
 import { quote } from '@tocsin/go/text/quote';
-import { labelSetText } from '@tocsin/labels/label-set';
+import { labelSetText, pickLabels } from '@tocsin/labels/label-set';
 import { callNotifier } from '../client/call-api';
 import { labelsFromArguments } from '../command-line/arguments';
 import type { RunCommand } from '../command-line/command';
@@ -9,7 +9,7 @@ import { formatOutput } from '../command-line/text-output';
 
 export const explain: RunCommand = async (flags, args, console) => {
   const at = flags.text('at');
-  const explanation = await callNotifier<Explanation>(flags, {
+  const explanation = await callNotifier<api.Explanation>(flags, {
     method: 'POST',
     path: '/api/tocsin/v1/explain',
     body: { labels: labelsFromArguments(args), ...(at !== '' && { at }) },
@@ -18,20 +18,24 @@ export const explain: RunCommand = async (flags, args, console) => {
   return 0;
 };
 
-function matchingText({ matching }: Explanation): string {
-  const alerts = matching.map(({ labels, state }) => `  ${state}  ${labelSetText(labels)}`);
-  return `${['Several alerts have these labels. Add labels to choose one:', ...alerts].join('\n')}\n`;
+function matchingText({ matching }: api.Explanation): string {
+  const first = matching[0]?.labels ?? {};
+  const shared = Object.keys(first).filter((name) => matching.every(({ labels }) => labels[name] === first[name]));
+  const alerts = matching.map(({ labels, state }) => {
+    const own = Object.keys(labels).filter((name) => !shared.includes(name));
+    return `  ${state}  ${labelSetText(pickLabels(labels, own))}\n`;
+  });
+  return `Several alerts have ${labelSetText(pickLabels(first, shared))}. Add labels to choose one:\n${alerts.join('')}`;
 }
 
-export function explanationText(view: Explanation): string {
+export function explanationText(view: api.Explanation): string {
   const { answers, at } = view;
   const lines = [
     `${labelSetText(view.labels)}  ${view.fingerprint}`,
-    `As of ${at.slice(0, 19).replace('T', ' ')} UTC: ${view.firing.sentence}`,
+    `As of ${at.slice(0, 19).replace('T', ' ')} UTC: ${statementText(view.firing)}`,
     '',
     ...answers.map(
-      ({ receiver, integration, sentence }) =>
-        `${integration === null ? receiver : integrationText(integration)}: ${sentence}`,
+      (one) => `${one.integration === null ? one.receiver : integrationText(one.integration)}: ${statementText(one)}`,
     ),
     '',
     'Route',
@@ -42,14 +46,21 @@ export function explanationText(view: Explanation): string {
   return `${lines.join('\n')}\n`;
 }
 
-function routeLines(route: ExplainedRoute, depth: number): string[] {
+function statementText({ sentence, errors = [] }: api.Statement): string {
+  return [sentence, ...errors].join('\n  Error: ');
+}
+
+function routeLines(route: api.ExplainedRoute, depth: number): string[] {
   const indent = '  '.repeat(depth);
   const mark = { matched: '+', 'not matched': '-', 'not asked': ' ' }[route.outcome];
   const text = routeText(route, depth === 1);
   return [`${indent}${mark} ${text}`, ...route.routes.flatMap((child) => routeLines(child, depth + 1))];
 }
 
-function routeText({ outcome, matchers, receiver, notifies, ...route }: ExplainedRoute, isDefault: boolean): string {
+function routeText(
+  { outcome, matchers, receiver, notifies, ...route }: api.ExplainedRoute,
+  isDefault: boolean,
+): string {
   const all = matchers.map(({ matcher }) => matcher).join(', ');
   if (outcome === 'not asked') return `${receiver}: not evaluated, an earlier route matched (${all || 'no matchers'})`;
   if (outcome === 'not matched') {
@@ -64,7 +75,7 @@ function routeText({ outcome, matchers, receiver, notifies, ...route }: Explaine
   ].join(', ');
 }
 
-function suppressionLines({ inhibitedBy, silencedBy }: Explanation): string[] {
+function suppressionLines({ inhibitedBy, silencedBy }: api.Explanation): string[] {
   const lines = silencedBy.map(
     ({ id, matchers, createdBy, comment, endsAt }) =>
       `  silence ${id} ${matchers.join(' or ')} by ${createdBy || '(no author)'} until ${endsAt}: ${quote(comment)}`,
@@ -76,7 +87,7 @@ function suppressionLines({ inhibitedBy, silencedBy }: Explanation): string[] {
   return lines.length === 0 ? [] : ['', 'Suppressed', ...lines];
 }
 
-function groupLines({ receiver, key, id, alerts, exists, nextFlush, integrations }: ExplainedGroup): string[] {
+function groupLines({ receiver, key, id, alerts, exists, nextFlush, integrations }: api.ExplainedGroup): string[] {
   return [
     `Group of ${receiver}: ${key}  ${id}`,
     exists
@@ -87,7 +98,7 @@ function groupLines({ receiver, key, id, alerts, exists, nextFlush, integrations
 }
 
 /** What is recorded for the whole group. */
-function integrationLines(integration: ExplainedIntegration): string[] {
+function integrationLines(integration: api.ExplainedIntegration): string[] {
   const { told: lastNotified, pending, deadLetter: lastFailed } = integration;
   const lines: string[] = [];
   if (lastNotified !== null) {

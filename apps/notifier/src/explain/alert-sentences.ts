@@ -26,8 +26,8 @@ import type { GroupTrace, TimeMuteTrace } from './trace-group';
 /** Whether the alert is firing, and why or why not. */
 export function firingSentence(explanation: Explanation): Sentence {
   const { latePush, nowMs } = explanation;
-  const pushed = latePush === null ? '' : ` Its metrics were ${lastPushedText(latePush, nowMs)}.`;
-  return sentence`${stateText(explanation)}${pushed}`;
+  const state = stateText(explanation);
+  return latePush === null ? state : sentence`Its data is old, ${lastPushedText(latePush, nowMs)}. ${state}`;
 }
 
 /** What the evaluator knows comes first. */
@@ -37,7 +37,7 @@ function stateText(explanation: Explanation): Sentence {
   const known = isFiring && alert !== null ? sentence`Firing since ${{ atMs: firingSinceMs(alert) }}` : null;
   const failing = rules.kind === 'rules' ? rules.rules.find(({ health }) => health === 'err') : undefined;
   if (failing !== undefined)
-    return sentence`${known === null ? 'It may be firing or not' : sentence`${known}, but this may have changed`}: ${failureText(failing)}.`;
+    return sentence`${known === null ? 'Nobody knows whether it fires' : sentence`${known}, but this may have changed`}: ${failureText(failing)}.`;
   if (found !== null) {
     const { rule, alert: atRule } = found;
     const sinceMs = Date.parse(atRule.activeAt);
@@ -73,9 +73,13 @@ function endText(alert: StoredAlert, { nowMs, labels, data }: Explanation): Sent
   const missing = missingText(data);
   // With `on_no_data: resolve`, the evaluator says `no-result` also if the data was missing.
   const isSuspect = missing !== null && (noData !== undefined || why?.because === 'no-result');
-  const now = isSuspect ? ` The rule has no data: ${missing}.${dataText(data)}` : '';
+  const now = isSuspect ? sentence` The rule has no data: ${missing}.${dataText(data)}` : '';
   if (noData !== undefined) return sentence`Ended at ${at}. ${unknownEndText(noData)}.${now}`;
-  return sentence`Resolved at ${at}: ${resolvedText(alert, nowMs) ?? ''}.${successorText(labels, why?.continuedBy)}${now}`;
+  if (why?.continuedBy !== undefined) return successorText(labels, why.continuedBy, at);
+  const reason = resolvedText(alert, nowMs) ?? '';
+  if (why === null || why.because === 'sender' || why.because === 'no-result')
+    return sentence`Resolved at ${at}: ${reason}.${now}`;
+  return sentence`Resolved at ${at} only because ${reason}: the problem may still be there.`;
 }
 
 function notFiringText({ labels, rules, matching, similar, data }: Explanation): Sentence {
@@ -87,11 +91,10 @@ function notFiringText({ labels, rules, matching, similar, data }: Explanation):
   return sentence`Not firing, but its rule has no data: ${missing}.${dataText(data)}${other}`;
 }
 
-function successorText(labels: Labels, successor: Labels | undefined): Sentence {
-  if (successor === undefined) return [];
+function successorText(labels: Labels, successor: Labels, at: SentencePart): Sentence {
   const changed = new Set([...differingLabels(successor, labels), ...differingLabels(labels, successor)]);
   const link = linkTo({ fingerprint: fingerprint(successor), labels: successor });
-  return sentence` It continues as ${link} with ${labelTexts([...changed], successor)}.`;
+  return sentence`Not over: it continues as ${link} with ${labelTexts([...changed], successor)}, because the labels of its rule were changed at ${at}.`;
 }
 
 function similarText(wanted: Labels, similar: NonNullable<Explanation['similar']>): Sentence {
@@ -108,7 +111,7 @@ function linkTo({ fingerprint, labels }: NonNullable<Explanation['similar']>): S
 
 function failureText({ name, lastError = 'unknown error', lastEvaluation }: EvaluatedRule): Sentence {
   const at = { atMs: Date.parse(lastEvaluation) };
-  return sentence`the rule ${name} failed at ${at} (${lastError})`;
+  return sentence`the rule ${name} failed at ${at}${{ error: lastError }}`;
 }
 
 function whyNot(lookup: RuleLookup, labels: Labels): Sentence {
@@ -119,7 +122,7 @@ function whyNot(lookup: RuleLookup, labels: Labels): Sentence {
     case 'no evaluator':
       return [' here. It may be pending: no evaluator is known that could be asked (--evaluator.url)'];
     case 'failed':
-      return sentence` here. It may be pending: the evaluator cannot be asked (${lookup.reason})`;
+      return sentence` here. It may be pending: the evaluator cannot be asked${{ error: lookup.reason }}`;
     case 'rules': {
       const [rule] = lookup.rules;
       const [other] = lookup.others;

@@ -7,6 +7,7 @@ import {
   openFingerprints,
 } from '../notifications/notification-record';
 import { ENDED_HINTS } from '../pipeline/ingest/ingest-alerts.service';
+import { suppressionIn } from '../timeline/alert-events';
 import { suppressionSentence } from './alert-sentences';
 import { type Answer, failedAnswer, isListed, isOpen, type Subject, undeliveredAnswer } from './delivery-answer';
 import type { Explanation, LaterExplanation } from './explain-alert';
@@ -16,18 +17,20 @@ import type { GroupTrace, IntegrationTrace, StepTrace } from './trace-group';
 
 /** Answers "Why was I (not) notified?" for one integration. Command line and web page show this sentence first. */
 export function answerFor(explanation: Explanation, group: GroupTrace, integration: IntegrationTrace): Answer {
-  const { nowMs, alert, isFiring, ended } = explanation;
+  const { nowMs, alert, isFiring, ended, past } = explanation;
   const suppression = suppressionSentence(explanation, group);
   if (alert === null) return answerIfItFired(explanation, group, integration, suppression);
   if (explanation.later !== null) return answerForLater(explanation.later, group, integration, suppression);
-  const subject = { nowMs, alert, ended, group, integration, suppression };
+  const subject = { nowMs, alert, ended, past, group, integration, suppression };
   const undelivered = undeliveredAnswer(subject);
   if (undelivered !== null) return undelivered;
   return isFiring ? answerForFiring(subject) : answerForResolved(subject);
 }
 
 /** For a receiver without integrations. */
-export function answerWithoutIntegrations({ group: { route } }: GroupTrace): Answer {
+export function answerWithoutIntegrations({ group: { route }, hasPolicy }: GroupTrace): Answer {
+  if (hasPolicy)
+    return { state: 'failing', sentence: sentence`Not notified: nobody is on call for ${route.receiver}.` };
   return { state: 'not sent', sentence: sentence`Not sent: the receiver ${route.receiver} has no integrations.` };
 }
 
@@ -105,7 +108,12 @@ function answerForFiring(subject: Subject): Answer {
   const { acknowledgement } = group;
   const isKnown = last.acknowledged?.[alert.fingerprint] !== undefined;
   if (acknowledgement !== null && isKnown) return knowingAnswer(acknowledgement);
-  return { state: 'notified', sentence: sentence`Notified at ${{ atMs: last.atMs }}. ${whatIsNext(subject)}` };
+  return { state: 'notified', sentence: sentence`Notified ${sentText(last)}. ${whatIsNext(subject)}` };
+}
+
+function sentText({ atMs, degraded }: DeliveredNotification): Sentence {
+  const how = degraded === undefined ? '' : sentence`, but only with a fallback message${{ error: degraded }}`;
+  return sentence`at ${{ atMs }}${how}`;
 }
 
 function beforeSuppression({ alert, integration: { record, onMuted } }: Subject): Sentence {
@@ -148,14 +156,15 @@ function answerForResolved(subject: Subject): Answer {
     return { state: 'not sent', sentence: text };
   }
   if (isSent && integration.isBeyondMaxAlerts) return beyondMaxAlerts(integration, last);
-  if (isSent) return { state: 'notified', sentence: sentence`${notification} sent at ${{ atMs: last.atMs }}.` };
+  if (isSent) return { state: 'notified', sentence: sentence`${notification} sent ${sentText(last)}.` };
   const failed = failedAnswer(subject);
   if (failed !== null) return failed;
   if (suppression !== null && onMuted === 'ignore') {
     return { state: 'suppressed', sentence: sentence`Notified, but not that ${resolved}: ${suppression}.` };
   }
   if (alert.settledIn.includes(group.group.id)) {
-    return { state: 'suppressed', sentence: sentence`Notified, but not that ${resolved}: it was suppressed then.` };
+    const why = subject.past.map(suppressionIn).find(Boolean) ?? 'suppressed';
+    return { state: 'suppressed', sentence: sentence`Notified, but not that ${resolved}: it was ${why}.` };
   }
   return { state: 'scheduled', sentence: sentence`${notification} will be sent ${nextFlush(group, nowMs)}.` };
 }
@@ -177,9 +186,14 @@ function answerForNeverNotified(subject: Subject, resolved: Sentence): Answer {
   const { lastNotified: last } = integration.record;
   const failed = failedAnswer(subject);
   if (failed !== null) return failed;
+  const past = subject.past.filter((event) => event.group === group.group.id);
+  const sent = past.find((event) => event.kind === 'delivered' && event.integration === integration.key);
+  if (sent !== undefined) return { state: 'notified', sentence: sentence`Last notified at ${{ atMs: sent.atMs }}.` };
   if (suppression !== null) return { state: 'suppressed', sentence: sentence`Not notified: ${suppression}.` };
-  if (last !== null && last.atMs >= alert.startsAtMs) {
-    const text = sentence`Not known any more: a later notification of the group was sent at ${{ atMs: last.atMs }}. The timeline shows earlier ones.`;
+  const why = past.map(suppressionIn).find(Boolean);
+  if (why) return { state: 'suppressed', sentence: sentence`Not notified: ${resolved} while it was ${why}.` };
+  if (past.length === 0 && last !== null && last.atMs >= alert.startsAtMs) {
+    const text = sentence`Not known any more: a later notification of the group was sent at ${{ atMs: last.atMs }}.`;
     return { state: 'unknown', sentence: text };
   }
   const { groupWaitMs, groupIntervalMs } = group.group.route;
@@ -193,7 +207,7 @@ function answerForNeverNotified(subject: Subject, resolved: Sentence): Answer {
   const isShort = alert.endsAtMs - alert.startsAtMs <= timerMs + (afterMs > 0 ? groupWaitMs : 0);
   const reason = isShort
     ? sentence`${resolved}, before a notification was due (${settingText(name, timerMs)})`
-    : sentence`${resolved} before a notification was sent. See the timeline for the reason`;
+    : sentence`${resolved} before a notification was sent`;
   return { state: 'not sent', sentence: sentence`Not notified: ${reason}.` };
 }
 

@@ -1,4 +1,3 @@
-import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { isResolved } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../alerts/alert-store';
 import {
@@ -6,10 +5,10 @@ import {
   type FailedNotification,
   isNotifiedAsFiring,
   type PendingNotification,
-  wasHeldBack,
 } from '../notifications/notification-record';
 import type { EndedOnArrival } from '../pipeline/ingest/ingest-alerts.service';
 import { openAlerts } from '../pipeline/steps/notify-of-changes';
+import type { TimelineEvent } from '../timeline/timeline-event';
 import { type Sentence, sentence, settingText } from './sentence';
 import type { GroupTrace, IntegrationTrace } from './trace-group';
 
@@ -39,6 +38,7 @@ export interface Subject {
   readonly alert: StoredAlert;
   /** See `Explanation`. */
   readonly ended: EndedOnArrival | null;
+  readonly past: readonly TimelineEvent[];
   readonly group: GroupTrace;
   readonly integration: IntegrationTrace;
   /** Why the alert is suppressed at this route. Null: it is not. */
@@ -63,21 +63,21 @@ export function undeliveredAnswer(subject: Subject): Answer | null {
   if (!pending || notified === undefined) return null;
   const what = notDelivered(subject, !isNotifiedAsFiring(notified));
   const { attempts, lastError, deadlineMs, decidedAtMs } = pending;
-  const next = nextAttempt(integration, pending, nowMs);
+  const atMs = integration.nextAttemptMs ?? nowMs;
+  const next = atMs <= nowMs ? ['Next attempt now.'] : sentence`Next attempt at ${{ atMs }}.`;
   if (attempts > 0) {
-    const failures = sentence`${countText(attempts)} failed (${lastError ?? 'unknown error'})`;
+    const failures = sentence`${countText(attempts)} failed${{ error: lastError ?? 'unknown error' }}`;
     const earlier = lastFailed && {
       count: (lastFailed.earlier?.count ?? 0) + 1,
       sinceMs: lastFailed.earlier?.sinceMs ?? lastFailed.atMs,
     };
-    const isLastAttempt = (integration.nextAttemptMs ?? nowMs) >= deadlineMs;
-    const later = isLastAttempt ? nextNotification(subject) : '';
-    return { state: 'failing', sentence: sentence`${what}: ${failures}, ${next}.${earlierText(earlier)}${later}` };
+    const later = atMs >= deadlineMs ? nextNotification(subject) : sentence` ${next}`;
+    return { state: 'failing', sentence: sentence`${what}: ${failures}.${earlierText(earlier)}${later}` };
   }
   const reason = waitReason(integration, pending);
   if (reason !== null) {
     const state = integration.gate?.circuit.phase === 'open' ? 'failing' : 'scheduled';
-    return { state, sentence: sentence`${what}: ${reason}, ${next}.` };
+    return { state, sentence: sentence`${what}: ${reason}. ${next}` };
   }
   const times = sentence`since ${{ atMs: decidedAtMs }}, until ${{ atMs: deadlineMs }} at the latest`;
   return { state: 'scheduled', sentence: sentence`Being sent ${times}.` };
@@ -93,11 +93,11 @@ function notDelivered({ alert, integration, nowMs }: Subject, saysResolved: bool
 
 /** Why a notification was not tried yet. Null: it is being sent. */
 function waitReason({ gate, limits }: IntegrationTrace, { lastError }: PendingNotification): Sentence | null {
-  if (lastError !== null) return sentence`the receiver limits the rate of messages (${lastError})`;
+  if (lastError !== null) return sentence`the receiver limits the rate of messages${{ error: lastError }}`;
   if (gate === null) return null;
   const { circuit, waitUntilMs, last, rateLimitedUntilMs } = gate;
   if (circuit.phase === 'open') {
-    const error = last === null || last.outcome.kind === 'delivered' ? '' : ` (${last.outcome.message})`;
+    const error = last === null || last.outcome.kind === 'delivered' ? '' : { error: last.outcome.message };
     return sentence`earlier notifications to this receiver failed${error}`;
   }
   if (waitUntilMs !== null) return ['the receiver asked to wait (Retry-After)'];
@@ -105,27 +105,6 @@ function waitReason({ gate, limits }: IntegrationTrace, { lastError }: PendingNo
     return sentence`the rate limit of this integration is reached (rate_limit: ${limits.rate.perSecond} per second)`;
   }
   return null;
-}
-
-/** `next attempt at 12:01:04, until 12:05:30`. */
-function nextAttempt(
-  { nextAttemptMs, gate, limits }: IntegrationTrace,
-  pending: PendingNotification,
-  nowMs: number,
-): Sentence {
-  const { deadlineMs, attempts, waits = 0 } = pending;
-  const atMs = nextAttemptMs ?? nowMs;
-  const until = { atMs: deadlineMs };
-  if (attempts > 0 && atMs >= deadlineMs) return sentence`no further attempt before the deadline at ${until}`;
-  const isOpen = gate?.circuit.phase === 'open';
-  const pause =
-    isOpen && limits.circuit !== null
-      ? `, when the circuit breaker ends its pause of ${formatPrometheusDuration(limits.circuit.pauseMs)}`
-      : '';
-  const next = atMs <= nowMs ? ['next attempt now'] : sentence`next attempt at ${{ atMs }}${pause}`;
-  // Without a failed attempt, waiting for a rate limit has no deadline.
-  const isWaiting = attempts === 0 && (waits > 0 || wasHeldBack(pending, gate?.heldBackUntilMs ?? -Infinity));
-  return isWaiting ? next : sentence`${next}, until ${until}`;
 }
 
 /** The answer if the last notification failed and no later one was delivered. Null: this is not so. */
@@ -136,7 +115,7 @@ export function failedAnswer(subject: Subject): Answer | null {
   // Behind an open circuit breaker there may have been no attempt.
   const how =
     failed.attempts === 0 ? 'without an attempt because of earlier failures' : `after ${countText(failed.attempts)}`;
-  const failure = sentence`failed at ${{ atMs: failed.atMs }} ${how} (${failed.error})`;
+  const failure = sentence`failed at ${{ atMs: failed.atMs }} ${how}${{ error: failed.error }}`;
   const earlier = earlierText(failed.earlier);
   // A sequence number is the time of the decision: then the alert was still firing.
   if (isResolved(alert, nowMs) && failed.sequence < alert.endsAtMs) {

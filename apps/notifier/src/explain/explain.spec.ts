@@ -91,6 +91,7 @@ beforeEach(() => {
     silences,
     acknowledgements: new Map(),
     endedOnArrival: new Map(),
+    history: { query: async () => ({ events: [], next: null, latest: null }) },
     evaluator,
     datasource: { ruleData: async () => null, lastPushes: async () => [] },
   });

@@ -36,6 +36,6 @@ describe('the text about the data of a rule', () => {
   ])('%#', (values, targets, missing, text) => {
     const queries = queriesOf('used > 0.9')!;
     const data = readRuleData(queries, (query) => (query === queries.down ? targets : values));
-    expect([missingText(data), dataText(data)]).toEqual([missing, text]);
+    expect([missingText(data), dataText(data)]).toEqual([missing, [text]]);
   });
 });

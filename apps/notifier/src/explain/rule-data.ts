@@ -8,6 +8,7 @@ import { type Input, inputsOf } from '@tocsin/promql/inputs-of';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { printExpression } from '@tocsin/promql/print-expression';
 import type { EvaluatedRule } from './rule-lookup';
+import type { Sentence } from './sentence';
 
 export type RuleData =
   | {
@@ -19,6 +20,8 @@ export type RuleData =
       /** The lowest and the highest value that the rule compares. Empty: unknown. */
       readonly values: readonly number[];
       readonly threshold: number | null;
+      /** Labels of the series with these values. */
+      readonly series: readonly Labels[];
     }
   | { readonly kind: 'failed'; readonly reason: string };
 
@@ -83,13 +86,14 @@ function downTargets(text: string, selector: VectorSelector): string {
 export function readRuleData(queries: DataQueries, resultOf: (query: string) => readonly Series[]): RuleData {
   const down = resultOf(queries.down);
   const names = down.flatMap(({ labels }) => labelValue(labels, 'instance') ?? labelValue(labels, 'job') ?? []);
-  const values = queries.values === null ? [] : resultOf(queries.values).map(({ value }) => value);
+  const values = queries.values === null ? [] : resultOf(queries.values);
   return {
     kind: 'data',
     missing: [...queries.counts].flatMap(([selector, query]) => (resultOf(query).length === 0 ? [selector] : [])),
     // The result has the targets with the value 0, and their count as one more series.
     down: { names: names.sort(), count: Math.max(0, ...down.map(({ value }) => value)) },
-    values: [...new Set(values)].sort((a, b) => a - b),
+    values: [...new Set(values.map(({ value }) => value))].sort((a, b) => a - b),
+    series: values.map(({ labels }) => labels),
     threshold: queries.threshold,
   };
 }
@@ -101,17 +105,17 @@ export function missingText(data: RuleData | null): string | null {
 }
 
 /** Sentences about the value and the targets that are down, each after a space. */
-export function dataText(data: RuleData | null): string {
-  if (data === null) return '';
-  if (data.kind === 'failed') return ` Whether the rule has data is not known (${data.reason}).`;
+export function dataText(data: RuleData | null): Sentence {
+  if (data === null) return [];
+  if (data.kind === 'failed') return [' Whether the rule has data is not known.', { error: data.reason }];
   const { values, threshold, down } = data;
   const subject = values.length === 1 ? 'The value is' : 'The values are';
   const limit = threshold === null ? '' : `, threshold ${numberText(threshold)}`;
   const value = values.length === 0 ? '' : ` ${subject} now ${values.map(numberText).join(' to ')}${limit}.`;
-  if (down.names.length === 0) return value;
+  if (down.names.length === 0) return [value];
   const more = down.count > down.names.length ? ` and ${down.count - down.names.length} more` : '';
   const targets = `${down.names.join(', ')}${more}`;
-  return `${value} ${down.count === 1 ? `Target ${targets} is` : `Targets ${targets} are`} down.`;
+  return [`${value} ${down.count === 1 ? `Target ${targets} is` : `Targets ${targets} are`} down.`];
 }
 
 function numberText(value: number): string {

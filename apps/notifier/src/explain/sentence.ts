@@ -10,7 +10,9 @@ export type SentencePart =
   /** `silence`: its ID. */
   | { readonly text: string; readonly silence: string }
   /** `alert`: its fingerprint. */
-  | { readonly text: string; readonly alert: string };
+  | { readonly text: string; readonly alert: string }
+  /** A raw error. It stands below the sentence, wherever this part is. */
+  | { readonly error: string };
 
 /** Makes a sentence from a template: ``sentence`Notified at ${{ atMs }}.` ``. */
 export function sentence(texts: TemplateStringsArray, ...values: (SentencePart | Sentence | number)[]): Sentence {
@@ -39,7 +41,7 @@ export function sentenceText(parts: Sentence, nowMs: number): string {
   return parts
     .map((part) => {
       if (typeof part === 'string') return part;
-      if (!('atMs' in part)) return part.text;
+      if (!('atMs' in part)) return 'text' in part ? part.text : '';
       return `${utcTime(part.atMs, nowMs)}${part.isZoneNamed ? ' UTC' : ''}`;
     })
     .join('');

@@ -64,6 +64,8 @@ export interface DeliveredNotification {
   readonly withoutData?: Readonly<Record<string, string>>;
   /** `calledAtMs` of the last call that the receiver accepted. Absent: there was none. */
   readonly calledAtMs?: number;
+  /** Why it was a fallback message. Absent: it was the configured one. */
+  readonly degraded?: string;
   /** The record was imported from Alertmanager's notification log: the lists may contain its label hashes, too. */
   readonly hashing?: 'xxhash';
   /** What the integration needs for the next notification. */

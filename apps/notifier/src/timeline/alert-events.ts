@@ -36,6 +36,12 @@ function suppressedOf(event: TimelineEvent, fingerprint: string): TimelineEvent 
   return { ...event, message: own.text, detail: own.kind === undefined ? {} : { suppressedBy: [own.kind] } };
 }
 
+/** `silenced by jane: moving eu1`, without the ID of the silence. `event`: about one alert. Null: it says no such thing. */
+export function suppressionIn({ message, detail }: TimelineEvent): string | null {
+  const { suppressedBy = [] } = (detail ?? {}) as Partial<SuppressionDetail>;
+  return suppressedBy.length === 0 ? null : message.replace(/^silenced by [\da-f-]{36} \((.*)\)$/s, 'silenced by $1');
+}
+
 /** Replaces the numbers of alerts by the state in which this one was sent. */
 function deliveredOf(event: TimelineEvent, count: number, fingerprint: string): TimelineEvent {
   const resolved = (event.detail?.['resolved'] ?? []) as readonly string[];

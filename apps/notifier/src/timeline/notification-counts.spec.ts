@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { TimelineEvent } from './timeline-event';
-import { HOUR_MS, NotificationCounts } from './timeline-query';
+import { HOUR_MS, notificationCounts as count } from './timeline-query';
 
 const event = (atMs: number, kind: 'delivered' | 'dead-letter', detail: object = {}): TimelineEvent => ({
   atMs,
@@ -10,13 +10,7 @@ const event = (atMs: number, kind: 'delivered' | 'dead-letter', detail: object =
   detail: { reason: 'first notification', attempts: 1, ...detail },
 });
 
-const count = (events: readonly TimelineEvent[]) => {
-  const counts = new NotificationCounts();
-  events.forEach((each) => counts.add(each));
-  return counts.all();
-};
-
-describe('NotificationCounts', () => {
+describe('notificationCounts', () => {
   it('counts notifications by hour, also if their events are not in order', () => {
     const events = [
       event(2 * HOUR_MS, 'delivered'),
@@ -28,9 +22,9 @@ describe('NotificationCounts', () => {
       {
         integration: 'team/slack/0',
         hours: [
-          { fromMs: 0, sent: 1, retried: 0, failed: 0 },
-          { fromMs: HOUR_MS, sent: 0, retried: 0, failed: 1 },
-          { fromMs: 2 * HOUR_MS, sent: 2, retried: 1, failed: 0 },
+          { from: '1970-01-01T00:00:00.000Z', sent: 1, retried: 0, failed: 0 },
+          { from: '1970-01-01T01:00:00.000Z', sent: 0, retried: 0, failed: 1 },
+          { from: '1970-01-01T02:00:00.000Z', sent: 2, retried: 1, failed: 0 },
         ],
         fallback: null,
       },
@@ -43,7 +37,7 @@ describe('NotificationCounts', () => {
       event(20, 'delivered', { degraded: 'newer error' }),
       event(10, 'delivered', { degraded: 'older error' }),
     ]);
-    expect(counts?.fallback).toEqual({ sent: 2, atMs: 20, error: 'newer error' });
+    expect(counts?.fallback).toEqual({ sent: 2, at: '1970-01-01T00:00:00.020Z', error: 'newer error' });
   });
 
   it('ignores test notifications, and failed notifications that were dismissed', () => {

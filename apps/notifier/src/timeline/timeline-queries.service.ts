@@ -1,12 +1,15 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { EndedAlert, ReceivedDetail } from '@tocsin/api/timeline';
+import type { EndedAlert, History, NotificationHistory, ReceivedDetail, TimelineKind } from '@tocsin/api/timeline';
+import { runInSlices } from '@tocsin/common/time/slices';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { eventOfAlert } from './alert-events';
+import { HISTORY_KINDS, historyOf, type HistoryQuestion, isForHistory } from './history';
+import type { TimelineEvent } from './timeline-event';
 import {
-  type CountedNotifications,
   type FoundEvent,
   HOUR_MS,
-  NotificationCounts,
+  notificationCounts,
   startOfHour,
   type TimelineCursor,
   type TimelineFilter,
@@ -18,7 +21,7 @@ import type { TimelineService } from './timeline.service';
 /** Characters that are searched in one turn of the event loop. */
 const SEARCHED_PER_TURN = 512 * 1024;
 
-const ANY_EVENT: TimelineFilter = {
+export const ANY_EVENT: TimelineFilter = {
   fingerprint: null,
   group: null,
   receiver: null,
@@ -52,7 +55,7 @@ export class TimelineQueriesService {
     private readonly store: TimelineStore,
     private readonly timeline: Pick<TimelineService, 'flush'>,
     /** The current alerts. */
-    private readonly alerts: { values(): Iterable<Pick<EndedAlert, 'fingerprint' | 'labels'>> },
+    private readonly alerts: { values(): Iterable<EndedAlert> },
   ) {}
 
   /** Includes events that this instance has not stored yet. */
@@ -74,19 +77,19 @@ export class TimelineQueriesService {
     return { events, next: null, latest: latest ?? after };
   }
 
+  async history(question: HistoryQuestion, nowMs: number): Promise<History> {
+    const events: TimelineEvent[] = [];
+    // Also later events: the end of an alert has its labels.
+    await this.scan(HISTORY_KINDS, question.fromMs, (event) => isForHistory(event) && events.push(event));
+    return runInSlices(historyOf(events, [...this.alerts.values()], question, nowMs));
+  }
+
   /** Counts the notifications of the last 24 hours. */
-  async countNotifications(nowMs: number): Promise<CountedNotifications> {
-    await this.timeline.flush();
+  async countNotifications(nowMs: number): Promise<NotificationHistory> {
     const fromMs = startOfHour(nowMs) - 23 * HOUR_MS;
-    const search = new TimelineSearch({ ...ANY_EVENT, kinds: ['delivered', 'dead-letter'], fromMs });
-    const counts = new NotificationCounts();
-    let oldestMs = fromMs;
-    for await (const { id, keptAtMs, text } of this.batches(null)) {
-      if (search.isPast(keptAtMs)) return { fromMs, integrations: counts.all() };
-      for (const { event } of search.find(id, text)) counts.add(event);
-      oldestMs = keptAtMs;
-    }
-    return { fromMs: oldestMs, integrations: counts.all() };
+    const events: TimelineEvent[] = [];
+    const oldestMs = await this.scan(['delivered', 'dead-letter'], fromMs, (event) => events.push(event));
+    return { from: formatRfc3339Millis(oldestMs ?? fromMs), integrations: notificationCounts(events) };
   }
 
   /** Fingerprints of the current and past alerts that match. The event about an alert's end has its labels. */
@@ -105,6 +108,19 @@ export class TimelineQueriesService {
       }
     }
     return found;
+  }
+
+  /** Visits events, newest first. Returns when the timeline begins, if that is after `fromMs`. */
+  private async scan(kinds: readonly TimelineKind[], fromMs: number | null, visit: (event: TimelineEvent) => void) {
+    await this.timeline.flush();
+    const search = new TimelineSearch({ ...ANY_EVENT, kinds, fromMs });
+    let oldestMs: number | null = null;
+    for await (const { id, keptAtMs, text } of this.batches(null)) {
+      if (search.isPast(keptAtMs)) return null;
+      for (const { event } of search.find(id, text)) visit(event);
+      oldestMs = keptAtMs;
+    }
+    return oldestMs;
   }
 
   /** Newest first. Lets other work run in between. */

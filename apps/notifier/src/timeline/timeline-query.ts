@@ -1,4 +1,10 @@
-import { isFailedNotification, isTestNotification, type TimelineKind } from '@tocsin/api/timeline';
+import {
+  type IntegrationHistory,
+  isFailedNotification,
+  isTestNotification,
+  type TimelineKind,
+} from '@tocsin/api/timeline';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { TimelineEvent } from './timeline-event';
 import { decodeEvent } from './timeline-store';
 
@@ -106,68 +112,26 @@ export function startOfHour(ms: number): number {
   return Math.floor(ms / HOUR_MS) * HOUR_MS;
 }
 
-export interface CountedNotifications {
-  /** No notification before this time is counted. */
-  readonly fromMs: number;
-  readonly integrations: readonly IntegrationCounts[];
-}
-
-/** Notifications to one integration. */
-interface IntegrationCounts {
-  readonly integration: string;
-  /** Hours with notifications, oldest first. */
-  readonly hours: readonly HourCounts[];
-  /** Fallback messages; time and template error are those of the last one. Null: none. */
-  readonly fallback: { readonly sent: number; readonly atMs: number; readonly error: string } | null;
-}
-
-interface HourCounts {
-  readonly fromMs: number;
-  readonly sent: number;
-  /** Those of `sent` that needed several attempts. */
-  readonly retried: number;
-  readonly failed: number;
-}
-
-interface Draft {
-  /** By start of the hour. */
-  readonly hours: Map<number, Omit<HourCounts, 'fromMs'>>;
-  fallback: IntegrationCounts['fallback'];
-}
-
-/** Counts the notifications in timeline events. */
-export class NotificationCounts {
-  private readonly byIntegration = new Map<string, Draft>();
-
-  /** Newest events first. */
-  add(event: TimelineEvent): void {
-    const { atMs, kind, integration, detail = {} } = event;
-    const isCounted = kind === 'delivered' ? !isTestNotification(event) : isFailedNotification(event);
-    if (integration === undefined || !isCounted) return;
-    const { attempts = 1, degraded } = detail as { attempts?: number; degraded?: string };
-    const draft = this.draftOf(integration);
-    const fromMs = startOfHour(atMs);
-    const { sent, retried, failed } = draft.hours.get(fromMs) ?? { sent: 0, retried: 0, failed: 0 };
-    const counts =
-      kind === 'delivered'
-        ? { sent: sent + 1, retried: attempts > 1 ? retried + 1 : retried, failed }
-        : { sent, retried, failed: failed + 1 };
-    draft.hours.set(fromMs, counts);
-    if (degraded === undefined) return;
-    draft.fallback = { atMs, error: degraded, ...draft.fallback, sent: (draft.fallback?.sent ?? 0) + 1 };
-  }
-
-  all(): readonly IntegrationCounts[] {
-    return Array.from(this.byIntegration, ([integration, { hours, fallback }]) => ({
-      integration,
-      hours: Array.from(hours, ([fromMs, counts]) => ({ fromMs, ...counts })).sort((a, b) => a.fromMs - b.fromMs),
-      fallback,
-    }));
-  }
-
-  private draftOf(integration: string): Draft {
-    const draft = this.byIntegration.get(integration) ?? { hours: new Map(), fallback: null };
-    this.byIntegration.set(integration, draft);
-    return draft;
-  }
+/** Counts the notifications in timeline events, by integration and hour. Newest events first. */
+export function notificationCounts(events: readonly TimelineEvent[]): IntegrationHistory[] {
+  const counted = events.filter((one) =>
+    one.kind === 'delivered' ? !isTestNotification(one) : isFailedNotification(one),
+  );
+  return Array.from(
+    Map.groupBy(counted, ({ integration }) => integration ?? ''),
+    ([integration, own]) => {
+      const byHour = [...Map.groupBy(own, ({ atMs }) => startOfHour(atMs))].sort(([a], [b]) => a - b);
+      const hours = byHour.map(([fromMs, all]) => {
+        const sent = all.filter(({ kind }) => kind === 'delivered');
+        const retried = sent.filter(({ detail }) => Number(detail?.['attempts']) > 1).length;
+        return { from: formatRfc3339Millis(fromMs), sent: sent.length, retried, failed: all.length - sent.length };
+      });
+      const degraded = own.filter(({ detail }) => detail?.['degraded'] !== undefined);
+      const last = degraded[0] && {
+        at: formatRfc3339Millis(degraded[0].atMs),
+        error: String(degraded[0].detail?.['degraded']),
+      };
+      return { integration, hours, fallback: last ? { sent: degraded.length, ...last } : null };
+    },
+  );
 }

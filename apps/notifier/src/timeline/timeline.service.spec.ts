@@ -1,6 +1,6 @@
+import type { EndedAlert } from '@tocsin/api/timeline';
 import { type Log, nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import type { Labels } from '@tocsin/labels/label-set';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { TimelineEvent } from './timeline-event';
@@ -136,7 +136,7 @@ describe('TimelineQueriesService', () => {
     before: null,
     after: null,
   };
-  const firing = new Map<string, { fingerprint: string; labels: Labels }>();
+  const firing = new Map<string, EndedAlert>();
   const query = (question: Partial<TimelineQuestion> = {}) =>
     new TimelineQueriesService(store, timeline, firing).query({ ...anything, ...question });
 
@@ -149,7 +149,7 @@ describe('TimelineQueriesService', () => {
 
   it('finds events about firing and past alerts by their labels', async () => {
     const [disk, load] = [{ alertname: 'DiskFull' }, { alertname: 'HighLoad' }];
-    firing.set('a', { fingerprint: 'a', labels: disk });
+    firing.set('a', { fingerprint: 'a', labels: disk, annotations: {}, startsAtMs: 0, endsAtMs: 1 });
     const ended = [
       { fingerprint: 'b', labels: disk },
       { fingerprint: 'c', labels: load },
@@ -217,8 +217,9 @@ describe('TimelineQueriesService', () => {
     }
     const countAt = async (hour: number) => {
       const queries = new TimelineQueriesService(store, timeline, firing);
-      const { fromMs, integrations } = await queries.countNotifications((hour + 0.5) * HOUR_MS);
-      return { from: fromMs / HOUR_MS, hours: integrations[0]?.hours.map((counts) => counts.fromMs / HOUR_MS) };
+      const { from, integrations } = await queries.countNotifications((hour + 0.5) * HOUR_MS);
+      const hourOf = (time: string) => Date.parse(time) / HOUR_MS;
+      return { from: hourOf(from), hours: integrations[0]?.hours.map((counts) => hourOf(counts.from)) };
     };
     expect(await countAt(30)).toEqual({ from: 10, hours: [10, 11, 30] });
     expect(await countAt(34)).toEqual({ from: 11, hours: [11, 30] });

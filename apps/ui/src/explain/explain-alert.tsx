@@ -1,5 +1,5 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query';
-import type { ExplainedGroup, Explanation, SentencePart } from '@tocsin/api/explanation';
+import type { ExplainedGroup, Explanation, Statement } from '@tocsin/api/explanation';
 import type { Alert } from '@tocsin/api/live-events';
 import { integrationName } from '@tocsin/api/timeline';
 import type { Labels } from '@tocsin/labels/label-set';
@@ -68,8 +68,8 @@ export function AnswersAndRoute({ explanation }: { explanation: Explanation }) {
 export function Answers({ explanation }: { explanation: Explanation }) {
   return (
     <div className={classes.explanation}>
-      <p className="dimmed">
-        <Sentence parts={explanation.firing.parts} />
+      <p>
+        <Sentence {...explanation.firing} />
       </p>
       {explanation.groups.map((group) => (
         <Receiver key={group.id} explanation={explanation} group={group} />
@@ -93,11 +93,11 @@ function Receiver({ explanation, group }: { explanation: Explanation; group: Exp
         </span>
       </h4>
       <ul className={classes.answers}>
-        {answers.map(({ integration, state, parts }) => (
+        {answers.map(({ integration, state, ...statement }) => (
           <li key={integration} data-state={state}>
             <span className="dimmed">{integration && nameIn(receiver, integration)}</span>
             <span>
-              <Sentence parts={parts} />
+              <Sentence {...statement} />
             </span>
           </li>
         ))}
@@ -133,9 +133,9 @@ function Silences({ silences }: { silences: Explanation['silencedBy'] }) {
   );
 }
 
-/** A sentence of the notifier, with its times in the chosen time zone and links to the silences and alerts it names. */
-function Sentence({ parts }: { parts: readonly SentencePart[] }) {
-  return parts.map((part, index) => {
+/** A sentence of the notifier, with its times in the chosen time zone and links to the silences and alerts it names. Raw errors stand below it. */
+function Sentence({ parts, errors = [] }: Statement) {
+  const sentence = parts.map((part, index) => {
     if (typeof part === 'string') return <LinkedText key={index}>{part}</LinkedText>;
     if ('time' in part) return <ClockTime key={index} ms={Date.parse(part.time)} seconds />;
     const address = 'silence' in part ? formatAddress(['silences', part.silence]) : alertAddress(part.alert);
@@ -145,4 +145,5 @@ function Sentence({ parts }: { parts: readonly SentencePart[] }) {
       </a>
     );
   });
+  return [...sentence, ...errors.map((error) => <samp key={error}>{error}</samp>)];
 }

@@ -41,7 +41,7 @@ export function withTerms(params: Params, terms: readonly Term[]): Params {
 }
 
 /** The address of a page with a filter for these labels or fields. */
-export function addressWith(page: 'alerts' | 'explain', values: Readonly<Record<string, string>>): string {
+export function addressWith(page: 'alerts' | 'explain' | 'history', values: Readonly<Record<string, string>>): string {
   const terms = Object.entries(values).map(([name, value]) => equalTerm(name, value));
   return formatAddress([page], withTerms([], terms));
 }

@@ -9,7 +9,7 @@ import { type Period, rangeAround, shortNumber } from './chart-data';
 import { type Condition, conditionOf, onlySeries, seriesOfAlert } from './condition';
 import classes from './graph.module.css';
 import { LazyGraph } from './lazy-graph';
-import { queryAt, queryRange } from './metrics.client';
+import { numberAt, queryAt, queryRange } from './metrics.client';
 
 const REFRESH_MS = 30_000;
 const HEIGHT = 170;
@@ -97,9 +97,7 @@ async function queryFor(
     return answer && (labels === null ? expr : onlySeries(measured, labels));
   }
   if (thresholds.length === 0) return expr;
-  const answer = await queryAt(`count(${measured}\n)`, atMs, signal);
-  const counted = answer?.data.resultType === 'vector' ? answer.data.result[0]?.value?.[1] : undefined;
-  return answer && (Number(counted ?? 0) > MAX_SERIES ? expr : measured);
+  return ((await numberAt(`count(${measured}\n)`, atMs, signal)) ?? 0) > MAX_SERIES ? expr : measured;
 }
 
 function queryParams(expr: string, rangeSeconds: number, endSeconds?: number): Params {

@@ -23,6 +23,21 @@ export function queryRange(expr: string, range: TimeRange, signal: AbortSignal):
   return query('query_range', { query: expr, start: start!, end: end!, step: step! }, signal);
 }
 
+/** The value of an expression with one series. Null: it has none. */
+export async function numberAt(expr: string, atMs: number, signal: AbortSignal): Promise<number | null> {
+  const data = (await queryAt(expr, atMs, signal))?.data;
+  return data?.resultType === 'vector' && data.result.length > 0 ? Number(data.result[0]?.value?.[1]) : null;
+}
+
+/** When an expression last had a result, epoch ms. The longer ago, the less exact. Null: not in 15 days. */
+export async function lastSeenMs(expr: string, atMs: number, signal: AbortSignal): Promise<number | null> {
+  for (const steps of ['10m:1s', '6h:30s', '15d:5m']) {
+    const seconds = await numberAt(`max(last_over_time(timestamp(${expr})[${steps}]))`, atMs, signal);
+    if (seconds !== null) return seconds * 1_000;
+  }
+  return null;
+}
+
 type Success<Data> = Extract<PrometheusResponse<Data>, { status: 'success' }> & {
   readonly warnings?: readonly string[];
   readonly infos?: readonly string[];

@@ -1,135 +1,95 @@
-import { Button } from '@mantine/core';
-import { type TimelinePage, unknownEndText } from '@tocsin/api/timeline';
+import type { History, HistoryRow, TimelinePage } from '@tocsin/api/timeline';
 import { type Matcher, matchersText } from '@tocsin/labels/matchers/matcher';
-import { useEffect, useState } from 'react';
+import { useState } from 'react';
 import { useApi } from '../api/request.client';
 import { alertAddress } from '../browser/address';
-import { LabelList } from '../components/label-list';
-import { LinkedText } from '../components/links';
-import { EmptyState, Loading, NotLoaded } from '../components/states';
-import { addressWith } from '../filter/filter-params';
-import { doubtOf } from '../live/alert-properties';
+import { AcknowledgeIcon } from '../components/icons';
+import { EmptyState, NotLoaded } from '../components/states';
+import { labelOf, severityOf } from '../live/alert-properties';
 import { durationText } from '../time/format-time';
-import { ClockTime } from '../time/times';
-import { Repetitions } from '../timeline/timeline';
-import { useTimeline } from '../timeline/use-timeline';
-import {
-  type GroupEntry,
-  historyEntries,
-  type HistoryEntry,
-  type JoinedEntry,
-  joinRepeated,
-  type PastAlert,
-} from './history-entries';
+import { ClockTime, TimeFromNow } from '../time/times';
+import { AlertChoices } from './alert-choices';
 import classes from './history-list.module.css';
+import { affectedText, differingNames } from './history-texts';
 
 const REFRESH_MS = 10_000;
-const PAGE_SIZE = 100;
-/** Many events have no entry, so more are loaded until there are this many, or until so many pages were searched. */
-const MIN_ENTRIES = 30;
-const SEARCHED_PAGES = 10;
 
 interface Props {
-  /** Parameters of `GET /api/tocsin/v1/timeline`. */
+  /** Parameters of `GET /api/tocsin/v1/timeline/history`. */
   readonly query: Readonly<Record<string, string>>;
   readonly matchers?: readonly Matcher[];
-  /** Fingerprints of the only past alerts to show. Absent: all. */
+  /** Only the rows with one of these fingerprints. Absent: all. */
   readonly only?: ReadonlySet<string> | undefined;
 }
 
-/** Notifications, acknowledgements and past alerts, newest first. */
-export function HistoryList({ query, matchers = [], only }: Props) {
-  const filter = matchers.length === 0 ? '' : matchersText(matchers);
-  const found = useTimeline({ ...query, ...(filter && { filter }) }, PAGE_SIZE, REFRESH_MS);
-  const { data, error, hasNextPage, fetchNextPage, isFetching } = found;
-  const entries = historyEntries(data?.pages.flatMap(({ events }) => events) ?? [], matchers, only);
-  const pages = data?.pages.length ?? 0;
-  const [maxPages, setMaxPages] = useState(SEARCHED_PAGES);
-  const isSearching = hasNextPage && error === null && entries.length < MIN_ENTRIES && pages < maxPages;
-  const needsMore = isSearching && !isFetching;
-  useEffect(() => {
-    if (needsMore) void fetchNextPage();
-  }, [needsMore, fetchNextPage]);
+export function useHistory({ query, matchers = [] }: Props) {
+  const params = { limit: '300', ...query, filter: matchers.length === 0 ? '' : matchersText(matchers) };
+  const search = new URLSearchParams(Object.entries(params).filter(([, value]) => value !== ''));
+  return useApi<History>(`tocsin/v1/timeline/history?${search}`, { refetchInterval: REFRESH_MS });
+}
 
-  if (data === undefined) return <NotLoaded query={found} />;
-  if (entries.length === 0 && isSearching) return <Loading />;
-  if (entries.length === 0 && !hasNextPage) return <EmptyState title="No entries found" />;
-  const loadOlder = (): void => {
-    setMaxPages(pages + SEARCHED_PAGES);
-    void fetchNextPage();
-  };
+/** When each alert fired, what became of it, and who was notified. */
+export function HistoryList({ only, ...props }: Props) {
+  const found = useHistory(props);
+  if (found.data === undefined) return <NotLoaded query={found} />;
+  const { rows: all, total } = found.data;
+  const rows = all.filter(({ alerts }) => alerts.some(({ fingerprint }) => only?.has(fingerprint) !== false));
+  if (rows.length === 0) return <EmptyState title="No entries found" />;
+  const names = differingNames(rows.flatMap(({ alerts }) => alerts));
   return (
-    <>
-      {entries.length === 0 && <p role="status">No entries found among the latest events.</p>}
-      <ol className={classes.entries}>
-        {joinRepeated(entries).map((joined) => (
-          <Entry key={joined.entry.key} joined={joined} />
-        ))}
-      </ol>
-      {error !== null && <p role="alert">Could not load all entries: {error.message}</p>}
-      {hasNextPage && (
-        <Button variant="subtle" size="compact-sm" loading={isFetching} onClick={loadOlder}>
-          Load older
-        </Button>
-      )}
-    </>
+    <ol className={classes.rows}>
+      {rows.map((row) => (
+        <Row key={row.alerts[0]!.fingerprint} row={row} names={names} />
+      ))}
+      {total > all.length && <li className={classes.note}>and {total - all.length} more. Filter to see them.</li>}
+    </ol>
   );
 }
 
-const outcomes = {
-  notified: 'Notified',
-  failed: 'Failed',
-  acknowledged: 'Acknowledged',
-  withdrawn: 'Withdrawn',
-  resolved: 'Resolved',
-} as const satisfies Record<HistoryEntry['kind'], string>;
-
-function Entry({ joined: { entry, count, sinceMs } }: { joined: JoinedEntry }) {
-  const isUnknown = entry.kind === 'resolved' && doubtOf(entry.alert) !== undefined;
+/** A link to its alert. If it has several, it opens a list of them. */
+function Row({ row, names }: { row: HistoryRow; names: readonly string[] }) {
+  const { alerts, total, place, summary, times, startsAtMs, endsAtMs, state, outcome, receivers } = row;
+  const { fingerprint, labels } = alerts[0]!;
+  const [isOpen, setOpen] = useState(false);
+  const error = receivers.find((one) => one.error !== undefined)?.error;
+  const duration = endsAtMs === null ? <TimeFromNow ms={startsAtMs} /> : durationText(endsAtMs - startsAtMs);
+  const Head = total === 1 ? 'a' : 'button';
+  const action = { onClick: () => setOpen(!isOpen), 'aria-expanded': isOpen };
   return (
-    <li data-kind={isUnknown ? 'no data' : entry.kind}>
-      <ClockTime ms={entry.atMs} seconds />
-      <span className={classes.outcome}>{isUnknown ? 'Ended' : outcomes[entry.kind]}</span>
-      <span className={classes.what}>
-        {entry.kind === 'resolved' ? <PastAlertText entry={entry} /> : <GroupEntryText entry={entry} />}
-        <Repetitions count={count} sinceMs={sinceMs} />
-      </span>
+    <li data-severity={severityOf(labels)} data-state={state}>
+      <Head className={classes.row} {...(total === 1 ? { href: alertAddress(fingerprint) } : action)}>
+        <ClockTime ms={startsAtMs} />
+        <span className={classes.name}>
+          <b>{labelOf(labels, 'alertname')}</b> {place && `· ${place}`}
+        </span>
+        <span className={classes.what} title={error}>
+          {affectedText(row, names)} <span className={error ? 'error' : 'dimmed'}>{error ?? summary}</span>
+        </span>
+        <span className={classes.result}>
+          <span className={classes.outcome} title={outcome}>
+            {state === 'acknowledged' && <AcknowledgeIcon />} {outcome}
+          </span>{' '}
+          <span className={classes.who}>
+            {receivers.length === 0 ? 'nobody notified' : receivers.map(receiverText)}
+          </span>
+        </span>
+        <span className={classes.duration}>{times > 1 ? `${times} times` : duration}</span>
+      </Head>
+      {isOpen && <AlertChoices alerts={alerts} total={total} addressOf={(alert) => alertAddress(alert.fingerprint)} />}
     </li>
   );
 }
 
-function PastAlertText({ entry: { alert } }: { entry: PastAlert }) {
-  const { fingerprint, labels, startsAtMs, endsAtMs, reason } = alert;
-  const noData = doubtOf(alert);
-  const why = noData === undefined ? reason : unknownEndText(noData);
+function receiverText({ name, sent, failed, isCalled }: HistoryRow['receivers'][number], index: number) {
+  const Name = isCalled ? 'b' : 'span';
   return (
-    <>
-      <a href={alertAddress(fingerprint)}>{labels['alertname'] ?? 'Alert'}</a>
-      <LabelList labels={labels} without={['alertname']} />
-      <span className="dimmed">
-        {why !== undefined && `${why}; `}was firing for {durationText(endsAtMs - startsAtMs)}
-      </span>
-    </>
+    <span key={name}>
+      {index > 0 && ', '}
+      {sent === 0 ? <b className="error">{name} not reached</b> : <Name>{name}</Name>}
+      {sent > 2 && ` (${sent}×)`}
+      {sent > 0 && failed > 0 && <span className="error"> ({failed} failed)</span>}
+    </span>
   );
-}
-
-function GroupEntryText({ entry }: { entry: GroupEntry }) {
-  const { receiver, groupLabels, text } = entry;
-  return (
-    <>
-      <a href={groupAddress(entry)}>{receiver}</a>
-      <LabelList labels={groupLabels} />
-      <span className="dimmed">
-        <LinkedText>{text}</LinkedText>
-      </span>
-    </>
-  );
-}
-
-/** The only alert that it is about, or its group. */
-function groupAddress({ fingerprints: [first, ...others], receiver, groupLabels }: GroupEntry): string {
-  if (first !== undefined && others.length === 0) return alertAddress(first);
-  return addressWith('alerts', { ...groupLabels, '@receiver': receiver });
 }
 
 /** The most that the server returns at once. */

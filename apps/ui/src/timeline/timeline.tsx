@@ -21,7 +21,12 @@ export function Timeline({ query, limit }: { query: TimelineQuery; limit?: numbe
             <ClockTime ms={Date.parse(at)} seconds />
             <span>
               <LinkedText>{message}</LinkedText>
-              <Repetitions count={count} sinceMs={Date.parse(since)} />
+              {count > 1 && (
+                <span className="dimmed">
+                  {' '}
+                  ({count} times since <ClockTime ms={Date.parse(since)} seconds />)
+                </span>
+              )}
             </span>
           </li>
         ))}
@@ -32,16 +37,5 @@ export function Timeline({ query, limit }: { query: TimelineQuery; limit?: numbe
         </Button>
       )}
     </>
-  );
-}
-
-/** `(14 times since 15:42:44)`; nothing for a single event. */
-export function Repetitions({ count, sinceMs }: { count: number; sinceMs: number }) {
-  if (count === 1) return null;
-  return (
-    <span className="dimmed">
-      {' '}
-      ({count} times since <ClockTime ms={sinceMs} seconds />)
-    </span>
   );
 }

@@ -1,4 +1,4 @@
-import { integrationText, notificationMessageStart } from '@tocsin/api/timeline';
+import { integrationText } from '@tocsin/api/timeline';
 import type { Log } from '@tocsin/common/log/log';
 import { asksToWait, type DeliveryOutcome, type FailureReason } from '../../notifications/delivery';
 import type { Integration } from '../../notifications/integration';
@@ -47,7 +47,7 @@ export class DeliveryReportService {
     this.permanentFailures.delete(integration.key);
     this.log[wasFailing ? 'info' : 'debug']('Notify success', fieldsOf(delivery, attempts));
     const reason = reasonText(pending.reason, addedAlerts(previous, firing), alerts);
-    const message = `${notificationMessageStart('delivered', integration.key)}(${reason}): ${countsText(firing.length, resolved.length, noData.length)}`;
+    const message = `notified ${integrationText(integration.key)} (${reason}): ${countsText(firing.length, resolved.length, noData.length)}`;
     const sent = { ...delivery, pending: { ...pending, alerts } };
     const detail = { attempts, ...(resolved.length > 0 && { resolved }), ...(noData.length > 0 && { noData }) };
     if (degraded === null) {
@@ -106,7 +106,7 @@ export class DeliveryReportService {
     this.metrics.failedPermanently(integration, reason);
     const level = isNew(this.permanentFailures, integration, reason) ? 'error' : 'debug';
     this.log[level]('Notify for alerts failed', { ...fieldsOf(delivery, attempts), err: error });
-    const message = `${notificationMessageStart('dead-letter', integration.key)}(${pending.reason}): ${error}`;
+    const message = `notification to ${integrationText(integration.key)} failed (${pending.reason}): ${error}`;
     this.record(delivery, nowMs, 'dead-letter', message, { attempts, failure: reason });
   }
 
@@ -126,16 +126,23 @@ export class DeliveryReportService {
     message: string,
     detail: Readonly<Record<string, unknown>>,
   ): void {
+    const { reason, sequence, group, loudness, calledAtMs } = pending;
     this.timeline.record({
       atMs,
       kind,
       fingerprints: pending.alerts.map(({ fingerprint }) => fingerprint),
       group: groupId,
-      groupKey: pending.group.groupKey,
+      groupKey: group.groupKey,
       receiver: integration.receiver,
       integration: integration.key,
       message,
-      detail: { reason: pending.reason, sequence: pending.sequence, groupLabels: pending.group.groupLabels, ...detail },
+      detail: {
+        reason,
+        sequence,
+        groupLabels: group.groupLabels,
+        ...(loudness === 'call' && { calledAtMs }),
+        ...detail,
+      },
     });
   }
 }

@@ -3,15 +3,16 @@ import type { Labels } from '@tocsin/labels/label-set';
 import { useMemo } from 'react';
 import { navigate, useAddress } from '../../browser/use-address';
 import { LabelList } from '../../components/label-list';
-import { EmptyState, NotLoaded } from '../../components/states';
+import { DocumentPage, PageSection } from '../../components/page-layout';
+import { NotLoaded } from '../../components/states';
 import { AnswersAndRoute, useExplanation } from '../../explain/explain-alert';
 import { FilterBar } from '../../filter/filter-bar';
 import { addressWith, parseFilterParams, withTerms } from '../../filter/filter-params';
-import { alertFilter, hasAge, isSearch, questionLabels, type Term } from '../../filter/term';
+import { alertFilter, equalTerm, hasAge, isSearch, questionLabels, type Term } from '../../filter/term';
+import { AlertChoices } from '../../history/alert-choices';
 import { labelOf } from '../../live/alert-properties';
 import { useShown } from '../../live/use-live';
 import { useNow } from '../../time/times';
-import classes from './explain-page.module.css';
 
 const MAX_CHOICES = 20;
 
@@ -24,9 +25,7 @@ export default function ExplainPage() {
   const { data } = query;
   const hasLabels = Object.keys(labels).length > 0;
   return (
-    <div className={classes.page}>
-      <h1>Why was I (not) notified?</h1>
-      <p>Enter the labels of an alert, firing or not.</p>
+    <DocumentPage title="Why was I (not) notified?" intro="Choose an alert, or enter the labels of one, firing or not.">
       <FilterBar
         terms={terms}
         onChange={(next) => navigate(['explain'], withTerms(params, next), { replace: true })}
@@ -34,11 +33,16 @@ export default function ExplainPage() {
         placeholder={'alertname="DiskFull", node="db-3"'}
         errors={errors}
       />
-      {terms.length === 0 && <EmptyState title="No labels entered">For example alertname="DiskFull".</EmptyState>}
+      {terms.length === 0 &&
+        OFFERS.map(([title, name, value]) => (
+          <FoundAlerts key={title} title={title} terms={[equalTerm(name, value)]} limit={5} />
+        ))}
       {hasLabels && data === undefined && <NotLoaded query={query} />}
       {hasLabels && data !== undefined && <Explained explanation={data} />}
-      {isSearch(terms) && !data?.alert && !data?.matching.length && <FoundAlerts terms={terms} />}
-    </div>
+      {isSearch(terms) && (data ? !data.alert && !data.matching.length : !hasLabels) && (
+        <FoundAlerts title="Firing alerts found by this search:" terms={terms} />
+      )}
+    </DocumentPage>
   );
 }
 
@@ -47,44 +51,32 @@ function Explained({ explanation }: { explanation: Explanation }) {
   const { labels, matching } = explanation;
   if (matching.length > 0) return <Choices title="Several alerts have these labels. Choose one:" alerts={matching} />;
   return (
-    <>
-      <h2>
-        {labelOf(labels, 'alertname')} <LabelList labels={labels} without={['alertname']} />
-      </h2>
+    <PageSection title={labelOf(labels, 'alertname')} note={<LabelList labels={labels} without={['alertname']} />}>
       <AnswersAndRoute explanation={explanation} />
-    </>
+    </PageSection>
   );
 }
 
-/** Firing alerts that a text, a regular expression or a field such as `@state` finds. */
-function FoundAlerts({ terms }: { terms: readonly Term[] }) {
+const OFFERS = [
+  ['Notification failed', '@notification', 'failed'],
+  ['Firing', '@state', 'active'],
+  ['Silenced, inhibited or muted', '@state', 'suppressed'],
+] as const;
+
+/** The latest firing alerts that the terms find. */
+function FoundAlerts({ title, terms, limit }: { title: string; terms: readonly Term[]; limit?: number }) {
   const { alerts, groups } = useShown();
   const nowMs = useNow(hasAge(terms) ? 10_000 : 86_400_000);
-  const found = useMemo(() => alerts.filter(alertFilter(terms, groups, nowMs)), [terms, alerts, groups, nowMs]);
-  if (found.length === 0) return null;
-  return <Choices title="Firing alerts found by this search:" alerts={found} />;
+  const found = alerts.filter(alertFilter(terms, groups, nowMs)).sort((a, b) => b.startsAt - a.startsAt);
+  return found.length > 0 && <Choices title={title} alerts={found} limit={limit} />;
 }
 
-function Choices({ title, alerts }: { title: string; alerts: readonly Choice[] }) {
+function Choices(props: { title: string; alerts: readonly { labels: Labels }[]; limit?: number | undefined }) {
+  const { title, alerts, limit = MAX_CHOICES } = props;
+  const addressOf = ({ labels }: { labels: Labels }): string => addressWith('explain', labels);
   return (
-    <section className={classes.matching}>
-      <h2>{title}</h2>
-      <ul>
-        {alerts.slice(0, MAX_CHOICES).map(({ labels, state }) => (
-          <li key={JSON.stringify(labels)}>
-            <a href={addressWith('explain', labels)}>
-              <strong>{labelOf(labels, 'alertname')}</strong> <LabelList labels={labels} without={['alertname']} />
-            </a>
-            {state !== undefined && ` ${state}`}
-          </li>
-        ))}
-      </ul>
-      {alerts.length > MAX_CHOICES && <p>{`and ${alerts.length - MAX_CHOICES} more. Add labels to see them.`}</p>}
-    </section>
+    <PageSection title={title}>
+      <AlertChoices alerts={alerts.slice(0, limit)} total={alerts.length} addressOf={addressOf} />
+    </PageSection>
   );
-}
-
-interface Choice {
-  readonly labels: Labels;
-  readonly state?: string;
 }

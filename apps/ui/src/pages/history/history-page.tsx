@@ -1,88 +1,133 @@
-import { Box, NativeSelect } from '@mantine/core';
-import type { Receivers } from '@tocsin/api/receivers';
-import { useApi } from '../../api/request.client';
+import { Box, Button } from '@mantine/core';
+import type { History } from '@tocsin/api/timeline';
+import { Fragment, useState } from 'react';
 import { param, timeParam } from '../../browser/address';
+import { useSettings } from '../../browser/local-storage.client';
 import { changeParams, navigate, useAddress } from '../../browser/use-address';
 import { ListPage } from '../../components/list-page';
+import { plural } from '../../components/texts';
 import { FilterBar } from '../../filter/filter-bar';
 import { parseFilterParams, withTerms } from '../../filter/filter-params';
-import { isOnLabel, termText } from '../../filter/term';
-import { HistoryList } from '../../history/history-list';
-import { TimeInput } from '../../time/times';
+import { isOnLabel, isOnReceiver, termText } from '../../filter/term';
+import { HistoryList, useHistory } from '../../history/history-list';
+import { HOUR_MS, lastNight } from '../../history/history-texts';
+import { clockText } from '../../time/format-time';
+import { ClockTime, TimeInput, useNow } from '../../time/times';
+import classes from './history-page.module.css';
 
-/** Keys are values of the address parameter `show`. */
-const contents = {
-  all: { label: 'All', kind: 'delivered,dead-letter,acknowledgement,received' },
-  notifications: { label: 'Notifications', kind: 'delivered,dead-letter' },
-  failed: { label: 'Failed notifications', kind: 'dead-letter' },
-  alerts: { label: 'Past alerts', kind: 'received' },
-} as const;
-type Content = keyof typeof contents;
+const timeText = (ms: number | null): string => (ms === null ? '' : new Date(ms).toISOString());
 
-/** Only notifications have a receiver. */
-const withReceiver: readonly Content[] = ['notifications', 'failed'];
-
-/** `#/history`: notifications, acknowledgements and past alerts by time. */
+/** `#/history`: the alerts of a day or of last night, and who was called for them. */
 export default function HistoryPage() {
   const { params } = useAddress();
-  const receiver = param(params, 'to');
-  const show = param(params, 'show');
-  const available = receiver === '' ? (Object.keys(contents) as Content[]) : withReceiver;
-  const content = available.find((name) => name === show) ?? available[0] ?? 'all';
+  const [isOpen, setOpen] = useState(false);
+  const [people, night] = [param(params, 'people'), param(params, 'night')];
   const untilMs = timeParam(params, 'until');
+  // The period stays for an hour: with each new one, the list is loaded again.
+  const [nowMs, { zone }] = [useNow(HOUR_MS), useSettings()];
+  const day = { fromMs: (untilMs ?? nowMs) - 24 * HOUR_MS, toMs: untilMs };
+  const { fromMs, toMs } = night ? lastNight(nowMs, zone) : day;
   const { terms, errors } = parseFilterParams(params);
-  const others = terms.filter((term) => !isOnLabel(term)).map(termText);
+  const text = terms.find((term) => term.kind === 'text');
+  const failed = terms.find((term) => termText(term) === '@notification="failed"');
+  const matchers = terms.flatMap((term) => (isOnLabel(term) || isOnReceiver(term) ? [term.matcher] : []));
+  const isUnused = terms.length > matchers.length + Number(!!text) + Number(!!failed);
+  const endAt = (ms: number | null): void => changeParams({ until: timeText(ms), night: '' });
   const toolbar = (
     <>
-      <Box flex="1 1 18rem" miw={0}>
-        <FilterBar
-          terms={terms}
-          onChange={(next) => navigate(['history'], withTerms(params, next), { replace: true })}
-          label="Filter history"
-          placeholder={'alertname="DiskFull", team="web"'}
-          errors={[...errors, ...others.map((text) => `${text}: the history can only be filtered by labels`)]}
-        />
+      <Toggle label="Last night" isOn={!!night} onClick={() => changeParams({ night: night ? '' : 'true' })} />
+      <Toggle label="People only" isOn={!!people} onClick={() => changeParams({ people: people ? '' : 'true' })} />
+      <Box hiddenFrom="40em" ml="auto">
+        <Toggle label="Filters" isOn={isOpen} onClick={() => setOpen(!isOpen)} />
       </Box>
-      <ReceiverSelect value={receiver} onChange={(to) => changeParams({ to })} />
-      <NativeSelect
-        size="sm"
-        aria-label="Show"
-        value={content}
-        data={available.map((value) => ({ value, label: contents[value].label }))}
-        onChange={(event) => changeParams({ show: event.currentTarget.value })}
-      />
-      <TimeInput
-        label="Until"
-        prefix="to"
-        ms={untilMs}
-        onChange={(ms) => changeParams({ until: ms === null ? '' : new Date(ms).toISOString() })}
-      />
+      <div className={classes.filters} data-closed={(!isOpen && terms.length === 0) || undefined}>
+        <Box flex="1 1 18rem" miw={0}>
+          <FilterBar
+            terms={terms}
+            onChange={(next) => navigate(['history'], withTerms(params, next), { replace: true })}
+            label="Filter history"
+            placeholder="Name, label, person or text"
+            errors={[
+              ...errors,
+              isUnused ? 'Only labels, @receiver, @notification="failed" and one text count here' : '',
+            ]}
+          />
+        </Box>
+        <TimeInput label="Until" prefix="to" ms={toMs} onChange={endAt} />
+      </div>
     </>
   );
-  const query = {
-    kind: contents[content].kind,
-    ...(receiver !== '' && { receiver }),
-    ...(untilMs !== null && { to: new Date(untilMs).toISOString() }),
-  };
+  const period = { from: timeText(fromMs), to: timeText(toMs) };
+  const query = { ...period, kind: failed ? 'dead-letter' : '', people, text: text?.text ?? '' };
+  const { data } = useHistory({ query, matchers });
   return (
     <ListPage title="History" toolbar={toolbar}>
       <div className="scrolling">
-        <HistoryList query={query} matchers={terms.filter(isOnLabel).map(({ matcher }) => matcher)} />
+        <div className={classes.period}>
+          <span>
+            <ClockTime ms={fromMs} /> – {toMs === null ? 'now' : <ClockTime ms={toMs} />}
+          </span>
+          <a href="#/explain">Why was I (not) notified?</a>
+        </div>
+        {data && <Calls calls={data.calls} fromMs={fromMs} toMs={toMs ?? nowMs + HOUR_MS} />}
+        <HistoryList query={query} matchers={matchers} />
+        {data && (
+          <Button variant="subtle" size="md" onClick={() => endAt(fromMs)}>
+            Earlier
+          </Button>
+        )}
       </div>
     </ListPage>
   );
 }
 
-function ReceiverSelect({ value, onChange }: { value: string; onChange: (receiver: string) => void }) {
-  const receivers = useApi<Receivers>('tocsin/v1/receivers').data?.receivers ?? [];
-  const names = new Set([...receivers.map(({ name }) => name), value].filter(Boolean));
+function Toggle({ label, isOn, onClick }: { label: string; isOn: boolean; onClick: () => void }) {
   return (
-    <NativeSelect
-      size="sm"
-      aria-label="Receiver"
-      value={value}
-      data={[{ value: '', label: 'All receivers' }, ...[...names].sort()]}
-      onChange={(event) => onChange(event.currentTarget.value)}
-    />
+    <Button
+      h={{ base: 44, xs: 36 }}
+      px="sm"
+      variant={isOn ? 'filled' : 'default'}
+      aria-pressed={isOn}
+      onClick={onClick}
+    >
+      {label}
+    </Button>
+  );
+}
+
+/** A line for each person, a dot for each call. */
+function Calls({ calls, fromMs, toMs }: Pick<History, 'calls'> & { fromMs: number; toMs: number }) {
+  const { zone } = useSettings();
+  if (calls.length === 0) return null;
+  const at = (ms: number) => ({ left: `${(100 * (ms - fromMs)) / (toMs - fromMs)}%` });
+  const stepMs = Math.round((toMs - fromMs) / 7 / HOUR_MS) * HOUR_MS;
+  const hours = [1, 2, 3, 4, 5, 6].map((step) => fromMs + step * stepMs);
+  return (
+    <section className={classes.calls} aria-label="Calls">
+      {Array.from(new Set(calls.map(({ receiver }) => receiver)), (name) => {
+        const own = calls.filter(({ receiver }) => receiver === name);
+        const count = own.filter(({ isReached }) => isReached).length;
+        return (
+          <Fragment key={name}>
+            <b className="ellipsis">{name}</b>
+            <span className={classes.track} aria-hidden>
+              {own.map(({ atMs, isReached }, index) => (
+                <b key={index} style={at(atMs)} className={isReached ? '' : 'error'}>
+                  {isReached ? '●' : '✕'}
+                </b>
+              ))}
+            </span>
+            {count === 0 ? <b className="error">not reached</b> : <span>{`${count} ${plural(count, 'call')}`}</span>}
+          </Fragment>
+        );
+      })}
+      <span className={classes.track} style={{ border: 0 }} aria-hidden>
+        {hours.map((ms) => (
+          <span key={ms} className="dimmed" style={at(ms)}>
+            {clockText(ms, ms, zone)}
+          </span>
+        ))}
+      </span>
+    </section>
   );
 }

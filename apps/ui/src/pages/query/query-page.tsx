@@ -16,6 +16,7 @@ import { type QueryAnswer, queryAt, queryRange, useLastPushes } from '../../grap
 import { ClockTime, currentMs, useNow } from '../../time/times';
 import { ExpressionEditor } from './expression-editor';
 import classes from './query.module.css';
+import { whyEmpty } from './why-empty.client';
 
 const REFRESH_MS = 15_000;
 
@@ -200,11 +201,19 @@ function Answer<Data extends NonNullable<QueryAnswer<InstantQueryData>>>({
         </p>
       ))}
       {isNow && <LatePushes data={data.data} />}
-      {children(data) || (
-        <EmptyState title="No data">No series matches at this time. Check names, labels and the time range.</EmptyState>
-      )}
+      {children(data) || <NoData />}
     </>
   );
+}
+
+function NoData() {
+  const expr = param(useAddress().params, 'expr');
+  const { endMs, isNow } = useEndMs();
+  const { data, error } = useQuery({
+    queryKey: ['metrics', 'why empty', expr, isNow ? 'now' : endMs],
+    queryFn: ({ signal }) => whyEmpty(expr, isNow ? currentMs() : endMs, signal),
+  });
+  return <EmptyState title="No data">{data ?? (error && 'Check names, labels and the time range.')}</EmptyState>;
 }
 
 const MAX_LATE_GROUPS = 3;

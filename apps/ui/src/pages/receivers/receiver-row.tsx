@@ -4,7 +4,7 @@ import type { Integration, IntegrationTest, Receiver, ReceiverTest } from '@tocs
 import { type IntegrationHistory, integrationName } from '@tocsin/api/timeline';
 import { useState } from 'react';
 import { request } from '../../api/request.client';
-import { formatAddress } from '../../browser/address';
+import { addressWith } from '../../filter/filter-params';
 import { useSettings } from '../../browser/local-storage.client';
 import { clockText } from '../../time/format-time';
 import { ClockTime, TimeFromNow, useNow } from '../../time/times';
@@ -158,10 +158,6 @@ interface NotificationChartProps {
 function NotificationChart({ receiver, history: { hours } }: NotificationChartProps) {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
-  const params = [
-    ['to', receiver],
-    ['show', 'notifications'],
-  ] as const;
   return (
     <div className={classes.history}>
       <svg className={classes.chart} width={CHART_HOURS * HOUR_WIDTH} height={CHART_HEIGHT + 1} aria-hidden>
@@ -175,7 +171,7 @@ function NotificationChart({ receiver, history: { hours } }: NotificationChartPr
         ))}
         <line x2="100%" y1={CHART_HEIGHT + 0.5} y2={CHART_HEIGHT + 0.5} />
       </svg>
-      <a href={formatAddress(['history'], params)}>{countsText(hours)}</a>
+      <a href={addressWith('history', { '@receiver': receiver })}>{countsText(hours)}</a>
     </div>
   );
 }

@@ -37,7 +37,8 @@ export default function ReceiversPage() {
   const onCall = useApi<Schedules>('tocsin/v1/schedules', { refetchInterval: SCHEDULES_REFRESH_MS });
   const schedules = onCall.data?.schedules ?? [];
   const { data } = receivers;
-  if (data === undefined) return <NotLoaded query={receivers} />;
+  // Failed notifications stand at the top: if they came later, everything would jump.
+  if (data === undefined || deadLetters.isPending) return <NotLoaded query={receivers} />;
   const failed = deadLetters.data?.deadLetters ?? [];
   return (
     <DocumentPage title="Receivers" intro="Delivery status of all receivers.">

@@ -8,7 +8,7 @@ import { ExpandableRow } from '../../components/list-page';
 import { Loading } from '../../components/states';
 import { plural } from '../../components/texts';
 import { addressWith } from '../../filter/filter-params';
-import { LazyConditionGraph, SourceLink } from '../../graph/lazy-condition-graph';
+import { LazyConditionGraph } from '../../graph/lazy-condition-graph';
 import { labelOf } from '../../live/alert-properties';
 import { useShown } from '../../live/use-live';
 import { clockText, durationText } from '../../time/format-time';
@@ -81,7 +81,11 @@ function RuleDetails({ entry: { rule, group, status } }: { entry: RuleEntry }) {
       <LabelList labels={rule.labels} />
       <p className={classes.links}>
         {rule.type === 'recording' && <a href={formatAddress(['query'], [['expr', rule.query]])}>Show graph</a>}
-        {rule.type === 'alerting' && <a href={addressWith('alerts', { alertname: rule.name })}>Show alerts</a>}
+        {rule.type === 'alerting' && (
+          <a href={addressWith(rule.state === 'firing' ? 'alerts' : 'explain', { alertname: rule.name })}>
+            {rule.state === 'firing' ? 'Show alerts' : 'Why is it not firing?'}
+          </a>
+        )}
       </p>
       {rule.type === 'alerting' && <RuleGraph rule={rule} />}
       <Evaluations groupId={group.id} ruleId={rule.id} />
@@ -96,9 +100,7 @@ function RuleGraph({ rule: { name, query } }: { rule: AlertingRule }) {
   );
   const [first] = alerts.toSorted((a, b) => a.startsAt - b.startsAt);
   return (
-    <LazyConditionGraph expr={query} alert={null} firing={first ? [{ startMs: first.startsAt, endMs: null }] : []}>
-      {first?.generatorURL !== undefined && <SourceLink generatorURL={first.generatorURL} />}
-    </LazyConditionGraph>
+    <LazyConditionGraph expr={query} alert={null} firing={first ? [{ startMs: first.startsAt, endMs: null }] : []} />
   );
 }
 

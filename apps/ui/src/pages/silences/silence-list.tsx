@@ -85,7 +85,7 @@ export function SilenceList({ openId }: { openId: string }) {
               silence={silence}
               state={state}
               alertCount={alertCounts.get(silence.id) ?? 0}
-              lastMatch={lastMatches[silence.id]}
+              lastMatch={lastMatches && lastMatches[silence.id]}
               isOpen={silence.id === openId}
               href={formatAddress(silence.id === openId ? ['silences'] : ['silences', silence.id], params)}
               isSelected={selectedIds.has(silence.id)}

@@ -22,8 +22,8 @@ interface Props {
   readonly state: SilenceState;
   /** Number of currently silenced alerts. */
   readonly alertCount: number;
-  /** RFC 3339; undefined: it never matched an alert. */
-  readonly lastMatch: string | undefined;
+  /** RFC 3339; undefined: it never matched an alert; null: not loaded yet. */
+  readonly lastMatch: string | undefined | null;
   readonly isOpen: boolean;
   /** Opens or closes the details. */
   readonly href: string;
@@ -152,7 +152,8 @@ function Expiry({ silence, state }: Pick<Props, 'silence' | 'state'>) {
   }
 }
 
-function LastMatch({ at }: { at: string | undefined }) {
+function LastMatch({ at }: { at: Props['lastMatch'] }) {
+  if (at === null) return null;
   if (at === undefined) return <span>never matched</span>;
   return (
     <span>
@@ -174,7 +175,7 @@ function ElapsedBar({ startMs, endMs }: { startMs: number; endMs: number }) {
 interface SilenceDetailsProps {
   readonly silence: Silence;
   /** RFC 3339; undefined: it never matched an alert. */
-  readonly lastMatch: string | undefined;
+  readonly lastMatch: string | undefined | null;
 }
 
 /** Shown when a silence in the list is opened. */
@@ -189,14 +190,8 @@ function SilenceDetails({ silence, lastMatch }: SilenceDetailsProps) {
         <Fact name={isUntilResolved(silence) ? 'Expires when resolved, no later than' : 'Expires'}>
           <ClockTime ms={Date.parse(endsAt)} />
         </Fact>
-        <Fact name="Last matched">
-          {lastMatch === undefined ? (
-            'never'
-          ) : (
-            <>
-              <TimeFromNow ms={Date.parse(lastMatch)} /> ago
-            </>
-          )}
+        <Fact name="Alerts">
+          <LastMatch at={lastMatch} />
         </Fact>
         <Fact name="Updated">
           <ClockTime ms={Date.parse(updatedAt)} />

@@ -10,15 +10,15 @@ export interface Silences {
   readonly isLoading: boolean;
   /** Number of currently silenced alerts by silence ID; absent: none. */
   readonly alertCounts: ReadonlyMap<string, number>;
-  /** When a silence last matched an alert, RFC 3339, by silence ID; absent: never. */
-  readonly lastMatches: SilenceMatches;
+  /** When a silence last matched an alert, RFC 3339, by silence ID; absent: never. Null: not loaded. */
+  readonly lastMatches: SilenceMatches | null;
 }
 
 /** Live updates include silences until an hour after they expire. `withOld` loads all others, too. */
 export function useSilences({ withOld }: { withOld: boolean }): Silences {
   const { silences: recent, alerts, isLoaded } = useLive();
   const { data, isLoading } = useApi<Silence[]>('v2/silences', { queryKey: ['silences'], enabled: withOld });
-  const { data: lastMatches = {} } = useApi<SilenceMatches>('tocsin/v1/silence-matches', {
+  const { data: lastMatches = null } = useApi<SilenceMatches>('tocsin/v1/silence-matches', {
     // Starts like the key above, so that invalidating that one also refreshes this.
     queryKey: ['silences', 'matches'],
     staleTime: 0,

@@ -1,14 +1,17 @@
+import { useQuery } from '@tanstack/react-query';
 import { isLate, lastPushedText, type LatePush } from '@tocsin/api/pushes';
 import type { ActiveTarget, Targets } from '@tocsin/api/targets';
 import { labelSetText } from '@tocsin/labels/label-set';
 import { useApi } from '../../api/request.client';
 import { choiceParam, formatAddress, param } from '../../browser/address';
+import { useSettings } from '../../browser/local-storage.client';
 import { changeParams, useAddress } from '../../browser/use-address';
 import { LabelList } from '../../components/label-list';
 import { ExpandableRow, ListPage, LongList, SearchInput, StateTabs } from '../../components/list-page';
 import { EmptyState, NoEvaluator, NotLoaded, StaleNote } from '../../components/states';
-import { useLastPushes } from '../../graph/metrics.client';
-import { ClockTime, TimeFromNow, useNow } from '../../time/times';
+import { lastSeenMs, useLastPushes } from '../../graph/metrics.client';
+import { clockText } from '../../time/format-time';
+import { ClockTime, currentMs, TimeFromNow, useNow } from '../../time/times';
 import { secondsText } from '../rules/rules';
 import { filterTargets, healthFilters } from './targets';
 import classes from './targets.module.css';
@@ -107,14 +110,30 @@ function LatePushRow({ push, ...props }: RowProps & { push: LatePush }) {
   );
 }
 
-const STATUS = { up: '', down: 'down', unknown: 'not scraped yet' } as const;
+/** `down since 03:12`. The series `up` knows that also after a restart. */
+function useStatus(target: ActiveTarget): string {
+  const [nowMs, { zone }] = [useNow(60_000), useSettings()];
+  const { data: upMs } = useQuery({
+    queryKey: ['last up', target.labels, target.health],
+    queryFn: ({ signal }) => lastSeenMs(`${upSeries(target)} == 1`, currentMs(), signal),
+    enabled: target.health === 'down',
+    gcTime: 0,
+  });
+  if (target.health !== 'down') return target.health === 'up' ? '' : 'not scraped yet';
+  if (upMs === undefined) return 'down';
+  return upMs === null ? 'down, never seen up' : `down since ${clockText(upMs, nowMs, zone)}`;
+}
+
+function upSeries({ labels }: ActiveTarget): string {
+  return `up${labelSetText(labels)}`;
+}
 
 function TargetRow({ target, isOpen, onToggle }: RowProps & { target: ActiveTarget }) {
   const { scrapePool, scrapeUrl, health, labels, lastError, lastScrapeDuration } = target;
   return (
     <ExpandableRow
       title={labels['instance'] ?? scrapeUrl}
-      status={STATUS[health]}
+      status={useStatus(target)}
       level={health === 'down' ? 'critical' : 'normal'}
       note={scrapePool}
       summary={lastError || scrapeUrl}
@@ -130,7 +149,6 @@ function TargetRow({ target, isOpen, onToggle }: RowProps & { target: ActiveTarg
 
 function TargetDetails({ target }: { target: ActiveTarget }) {
   const { scrapeUrl, health, labels, discoveredLabels, lastError, lastScrape, scrapeInterval, scrapeTimeout } = target;
-  const instance = Object.entries(labels).map(([name, value]) => `${name}=${JSON.stringify(value)}`);
   return (
     <div className={classes.details}>
       {lastError !== '' && <p className="error">{lastError}</p>}
@@ -149,7 +167,7 @@ function TargetDetails({ target }: { target: ActiveTarget }) {
       <h3>Before relabelling</h3>
       <LabelList labels={discoveredLabels} />
       <p>
-        <a href={formatAddress(['query'], [['expr', `up{${instance.join(', ')}}`]])}>Show when it was up</a>
+        <a href={formatAddress(['query'], [['expr', upSeries(target)]])}>Show when it was up</a>
       </p>
     </div>
   );

@@ -39,6 +39,7 @@ const explanation: Explanation = {
   rules: { kind: 'not asked' },
   matching: [{ labels: { alertname: 'a', c: 'd' }, state: 'pending' }],
   similar: null,
+  past: [],
   data: null,
   latePush: null,
   later: null,
@@ -75,6 +76,7 @@ const explanation: Explanation = {
       exists: true,
       acknowledgement: null,
       called: [],
+      hasPolicy: false,
       integrations: [
         { ...integration, key: 'chat/webhook/0', verdict: 'muted', record: NO_RECORD, nextRepeatMs: null },
         {

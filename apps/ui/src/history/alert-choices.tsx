@@ -1,0 +1,29 @@
+import { type Labels, pickLabels } from '@tocsin/labels/label-set';
+import { LabelList } from '../components/label-list';
+import { labelOf } from '../live/alert-properties';
+import classes from './history-list.module.css';
+import { differingNames } from './history-texts';
+
+interface Props<Alert> {
+  readonly alerts: readonly Alert[];
+  /** With those that are not listed. */
+  readonly total: number;
+  readonly addressOf: (alert: Alert) => string;
+}
+
+/** Links to alerts, with only the labels that differ. */
+export function AlertChoices<Alert extends { labels: Labels; state?: string }>(props: Props<Alert>) {
+  const { alerts, total, addressOf } = props;
+  const names = differingNames(alerts);
+  return (
+    <div className={classes.choices}>
+      {alerts.map((alert) => (
+        <a key={addressOf(alert)} href={addressOf(alert)}>
+          <strong>{labelOf(alert.labels, 'alertname')}</strong> <LabelList labels={pickLabels(alert.labels, names)} />{' '}
+          {alert.state}
+        </a>
+      ))}
+      {total > alerts.length && <p>and {total - alerts.length} more. Add labels to see them.</p>}
+    </div>
+  );
+}

@@ -1,0 +1,56 @@
+import { similarName } from '@tocsin/common/errors/input-errors';
+import type { VectorSelector } from '@tocsin/promql/ast';
+import { ALL_FEATURES } from '@tocsin/promql/features';
+import { inputsOf } from '@tocsin/promql/inputs-of';
+import { parseExpression } from '@tocsin/promql/parse-expression';
+import { printExpression } from '@tocsin/promql/print-expression';
+import { request } from '../../api/request.client';
+import { lastSeenMs, numberAt } from '../../graph/metrics.client';
+import { durationText } from '../../time/format-time';
+
+const MAX_SHOWN = 5;
+
+/** Why an expression has no result at a time: a misspelt name, a label value that no series has, or series that have ended. */
+export async function whyEmpty(expr: string, atMs: number, signal: AbortSignal): Promise<string> {
+  const parsed = parseExpression(expr, ALL_FEATURES);
+  const inputs = parsed.ok ? inputsOf(parsed.expression).slice(0, MAX_SHOWN) : [];
+  for (const { selector } of inputs) {
+    const text = printExpression(selector);
+    if ((await numberAt(`count(${text})`, atMs, signal)) !== null) continue;
+    const mistake = await mistakeIn(selector, signal);
+    if (mistake !== null) return mistake;
+    const lastMs = await lastSeenMs(text, atMs, signal);
+    if (lastMs === null) return `${text} has no values at this time. Try another time range.`;
+    const down = await numberAt(`count(up == 0 and on (job, instance) last_over_time(${text}[15d]))`, atMs, signal);
+    const why = down === null ? '' : down === 1 ? '; its target is down' : `; ${down} of its targets are down`;
+    return `Last value of ${text} ${durationText(atMs - lastMs)} ago${why}.`;
+  }
+  if (inputs.length === 0) return 'The expression returns nothing at this time.';
+  return 'Its series exist, but the expression leaves none: a comparison is false, labels do not match, or a range is too short.';
+}
+
+/** The first part of a selector that no series of any time has. Null: there is none. */
+async function mistakeIn(selector: VectorSelector, signal: AbortSignal): Promise<string | null> {
+  const { name, matchers } = selector;
+  if (!name) return null;
+  const first = (count: number): string => printExpression({ ...selector, matchers: matchers.slice(0, count) });
+  const valuesOf = async (label: string, match?: string): Promise<string[]> => {
+    const search = new URLSearchParams(match === undefined ? {} : { 'match[]': match });
+    const path = `tocsin/v1/metrics/label/${encodeURIComponent(label)}/values?${search}`;
+    return (await request<{ data: string[] | null }>(path, { signal })).data ?? [];
+  };
+  if ((await valuesOf('__name__', first(0))).length === 0) {
+    const meant = similarName(name, await valuesOf('__name__'));
+    return `No metric ${name}.${meant === null ? '' : ` Did you mean ${meant}?`}`;
+  }
+  for (const [index, { name: label, operator, value }] of matchers.entries()) {
+    if ((await valuesOf('__name__', first(index + 1))).length > 0) continue;
+    const values = await valuesOf(label, first(index));
+    const similar = values.filter((one) => one.includes(value) || similarName(value, [one]) !== null);
+    const shown = (similar.length > 0 ? similar : values).slice(0, MAX_SHOWN);
+    const list = new Intl.ListFormat('en').format(shown);
+    const others = shown.length === 0 ? `it has no label ${label}` : `there ${shown.length > 1 ? 'are' : 'is'} ${list}`;
+    return `${first(index)} exists, but not with ${label}${operator}${JSON.stringify(value)}; ${others}.`;
+  }
+  return null;
+}
