@@ -51,6 +51,20 @@ describe('the answer after the end of a shift', () => {
 schedules: { db: { rotations: [{ people: [alice, bob], start: 2026-01-05 11:00, shift: 2h }] } }
 `;
 
+  it.each([
+    ['', 'Not notified: nobody is on call in schedule db.'],
+    [
+      ', receiver: bob',
+      'Nobody is on call in schedule db. Notified at 12:00:30. bob was called at 12:00:30; all steps have run.',
+    ],
+  ])('says that nobody is on call%s', async (others, answer) => {
+    const withGap = (url: string) =>
+      config(url).replace('2026-01-05', '2027-01-05').replace('schedule: db', `$&${others}`);
+    const run = await NotifierRun.start(started, withGap);
+    for (const step of [fires(), passes('1m')]) await step(run);
+    expect((await explain(run)).answers.map(shown)).toEqual([answer]);
+  });
+
   it('says who is on call now', async () => {
     const run = await NotifierRun.start(started, config);
     for (const step of [fires(), passes('62m'), fires({ alertname: 'DiskSlow' })]) await step(run);

@@ -118,6 +118,19 @@ export const NOTIFICATIONS: readonly Situation[] = [
       'Resolved notification sent at 12:05:30 although it fires (on_muted: close): silenced until 14:01 (1h55m) by jane: "moving eu1".',
   },
   {
+    what: 'The template of the message failed',
+    config: { webhook: `payload: { text: '{{ index .Alerts 7 }}' }` },
+    steps: [fires(), passes('1m')],
+    state: 'notified',
+    answer: 'XXX',
+  },
+  {
+    what: 'The alert was silenced until it resolved, before any notification',
+    steps: [fires(), isSilencedUntilResolved, passes('2m'), resolves, passes('5s')],
+    state: 'suppressed',
+    answer: 'Not notified: it resolved at 12:02 while it was silenced by jane: moving eu1.',
+  },
+  {
     what: 'The receiver fails',
     steps: [receiverBehaves({ kind: 'status', status: 500, retryAfter: 40 }), fires(), passes('90s')],
     state: 'failing',

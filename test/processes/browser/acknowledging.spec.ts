@@ -302,7 +302,7 @@ describe('acknowledged alerts', () => {
     await page.goto(`${notifier.url}/#/history`);
     await page
       .getByRole('listitem')
-      .filter({ hasText: /Acknowledged.*HighLoad.*by jane/ })
+      .filter({ hasText: /HighLoad.*jane acknowledged after/ })
       .first()
       .waitFor();
   });

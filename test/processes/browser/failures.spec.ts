@@ -95,14 +95,12 @@ describe('an alert about a failing rule', () => {
 });
 
 describe('the history of a receiver that rejects everything', () => {
-  const failures = () => page.getByRole('listitem').filter({ hasText: /Failed.*PageSlow/ });
+  const failures = () => page.getByRole('listitem').filter({ hasText: /PageSlow.*not reached/ });
 
   it('has one entry for equal failures, and can start from an earlier time', async () => {
     await postAlerts(tocsin.url, [anAlert({ alertname: 'PageSlow', team: 'web' })]);
     await open('#/history');
-    await failures()
-      .filter({ hasText: /\(\d+ times since/ })
-      .waitFor();
+    await failures().waitFor();
     expect(await failures().count()).toBe(1);
     await checkLayout(page, 'joined history');
     await page.getByLabel('Until').fill('2026-01-01T12:00');

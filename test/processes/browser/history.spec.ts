@@ -30,10 +30,15 @@ beforeAll(async () => {
   const config = `
 route:
   { receiver: team, group_by: [alertname], group_wait: 1s, group_interval: 2s, routes: [
-    { matchers: [alertname="Rejected"], receiver: pager, group_interval: 1h }] }
+    { matchers: [alertname="Rejected"], receiver: pager, group_interval: 1h },
+    { matchers: [alertname="HighLoad"], receiver: team, continue: true },
+    { matchers: [alertname="HighLoad"], receiver: on-call }] }
 receivers:
   - { name: team, webhook_configs: [{ url: '${team.url}' }] }
   - { name: pager, webhook_configs: [{ url: '${pager.url}' }] }
+  - { name: on-call }
+  - { name: bob, webhook_configs: [{ url: '${team.url}' }] }
+escalation_policies: { on-call: { steps: [{ notify: [receiver: bob] }] } }
 `;
   notifier = await started.add(startNotifier({ config }));
   browser = await startBrowser();
@@ -67,22 +72,49 @@ const entry = (text: string | RegExp) => page.getByRole('listitem').filter({ has
 const panel = () => page.getByRole('complementary', { name: 'Alert' });
 
 describe('the history', () => {
-  it('lists notifications and past alerts with their outcome, by label and receiver', async () => {
+  it('has a row for each alert with its outcome and receivers, by label and receiver', async () => {
     await page.goto(`${notifier.url}/#/history`);
-    await entry(/Notified.*HighLoad/).waitFor();
-    await entry(/Failed.*pager.*Rejected/).waitFor();
-    await entry(/Resolved.*DiskFull.*was firing for/).waitFor();
+    await entry(/HighLoad.*still firing.*team/).waitFor();
+    await entry(/Rejected.*pager not reached/).waitFor();
+    await entry(/DiskFull.*db-3.*resolved by itself.*team/).waitFor();
     await page.getByLabel('Filter history').fill('node="db-3"');
     await page.keyboard.press('Enter');
     await entry(/HighLoad/).waitFor({ state: 'detached' });
-    await entry(/Notified.*DiskFull.*1 firing/).waitFor();
-    await page.goto(`${notifier.url}/#/history?to=pager`);
-    await entry(/team/).first().waitFor({ state: 'detached' });
-    await expect.poll(() => entry('pager').count()).toBe(1);
+    await entry(/DiskFull/).waitFor();
+    await page.goto(`${notifier.url}/#/history?receiver=pager`);
+    await entry(/pager/).waitFor();
+    await expect.poll(() => entry('team').count()).toBe(0);
+  });
+
+  it.each([390, 1360])('says who was called last night after two clicks, at a width of %i', async (width) => {
+    // There it is between 03:00 and 04:00 now.
+    const hours = ((new Date().getUTCHours() + 11) % 24) - 14;
+    const options = { timezoneId: `Etc/GMT${hours < 0 ? '' : '+'}${hours}`, viewport: { width, height: 844 } };
+    const night = (await openPage(browser, `${notifier.url}/#/alerts`, options)).page;
+    await night.getByRole('link', { name: 'History' }).click();
+    await night.getByRole('button', { name: 'Last night' }).click();
+    await night.getByText(/18:00 – 08:00/).waitFor();
+    await night
+      .getByRole('region', { name: 'Calls' })
+      .filter({ hasText: /bob.*1 call/ })
+      .waitFor();
+    await night.getByRole('button', { name: 'People only' }).click();
+    await expect
+      .poll(() => night.locator('main li').allTextContents())
+      .toEqual([expect.stringMatching(/HighLoad.*bob/)]);
+    await night.context().close();
+  });
+
+  it('leads to Explain, which offers alerts to choose from', async () => {
+    await page.goto(`${notifier.url}/#/history`);
+    await page.getByRole('link', { name: 'Why was I (not) notified?' }).click();
+    await page.getByRole('heading', { name: 'Notification failed' }).waitFor();
+    await page.getByRole('link', { name: 'Rejected' }).first().click();
+    await page.locator('samp', { hasText: 'unexpected status code 400' }).waitFor();
   });
 
   it('leads to a resolved alert with its labels, annotations, duration and notifications', async () => {
-    await page.goto(`${notifier.url}/#/history?show=alerts`);
+    await page.goto(`${notifier.url}/#/history`);
     await page.getByRole('link', { name: 'DiskFull' }).click();
     await panel()
       .getByText(/Resolved at .*, was firing for 1m$/)
@@ -93,18 +125,18 @@ describe('the history', () => {
 
   it('has the notifications of an alert that the notifier has deleted', async () => {
     await forgetAlerts();
-    await page.goto(`${notifier.url}/#/history?show=alerts`);
+    await page.goto(`${notifier.url}/#/history`);
     await page.getByRole('link', { name: 'DiskFull' }).click();
     await panel()
       .getByRole('listitem')
-      .filter({ hasText: /Notified.*team.*resolved$/ })
+      .filter({ hasText: /resolved.*team/ })
       .waitFor();
   });
 
   it('shows the past alerts of a group to which a notification links', async () => {
     await page.goto(`${notifier.url}/#/alerts?receiver=team&filter=%7Balertname%3D%22DiskFull%22%7D`);
     await page.getByRole('heading', { name: 'Past alerts' }).waitFor();
-    await entry(/Resolved.*DiskFull/).waitFor();
+    await entry(/DiskFull.*resolved/).waitFor();
     await page.goto(`${notifier.url}/#/alerts?receiver=other&filter=%7Balertname%3D%22DiskFull%22%7D`);
     await page.getByText('No entries found').waitFor();
   });

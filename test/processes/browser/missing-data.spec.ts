@@ -86,7 +86,7 @@ describe('missing data', () => {
     expect(await panel.innerText()).not.toContain('Resolved');
     await page.goto(`${tocsin.url}/#/history`);
     const entry = page.getByRole('listitem').filter({ hasText: 'ReplicaLag' });
-    expect(await entry.innerText()).toMatch(/Ended[^]*No data for one hour: nobody knows/);
+    expect(await entry.innerText()).toMatch(/No data for one hour: nobody knows/);
     expect(errors).toEqual([]);
     await page.context().close();
   });

@@ -24,13 +24,22 @@ export function answerFor(explanation: Explanation, group: GroupTrace, integrati
   const subject = { nowMs, alert, ended, past, group, integration, suppression };
   const undelivered = undeliveredAnswer(subject);
   if (undelivered !== null) return undelivered;
-  return isFiring ? answerForFiring(subject) : answerForResolved(subject);
+  if (!isFiring) return answerForResolved(subject);
+  const answer = answerForFiring(subject);
+  if (group.uncovered.length === 0 || suppression !== null) return answer;
+  return {
+    ...answer,
+    sentence: sentence`Nobody is on call in schedule ${group.uncovered.join(', ')}. ${answer.sentence}`,
+  };
 }
 
 /** For a receiver without integrations. */
-export function answerWithoutIntegrations({ group: { route }, hasPolicy }: GroupTrace): Answer {
-  if (hasPolicy)
-    return { state: 'failing', sentence: sentence`Not notified: nobody is on call for ${route.receiver}.` };
+export function answerWithoutIntegrations({ group: { route }, uncovered }: GroupTrace): Answer {
+  if (uncovered.length > 0)
+    return {
+      state: 'failing',
+      sentence: sentence`Not notified: nobody is on call in schedule ${uncovered.join(', ')}.`,
+    };
   return { state: 'not sent', sentence: sentence`Not sent: the receiver ${route.receiver} has no integrations.` };
 }
 

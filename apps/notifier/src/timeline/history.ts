@@ -139,10 +139,11 @@ function receiversIn(events: readonly TimelineEvent[]): api.HistoryRow['receiver
   return Array.from(
     Map.groupBy(notifications, ({ receiver }) => receiver ?? ''),
     ([name, own]) => {
-      const { kind, message, detail } = own[0]!;
-      const error = kind === 'dead-letter' || detail?.['degraded'] !== undefined ? { error: message } : {};
-      const sent = own.filter((event) => event.kind === 'delivered').length;
-      return { name, sent, failed: own.length - sent, isCalled: callsIn(own).length > 0, ...error };
+      const bad = own.find(({ kind, detail }) => kind === 'dead-letter' || detail?.['degraded'] !== undefined);
+      const problem =
+        bad && ({ kind: bad.kind === 'delivered' ? 'fallback message' : 'failed', message: bad.message } as const);
+      const sent = own.filter(({ kind }) => kind === 'delivered').length;
+      return { name, sent, calls: callsIn(own).length, ...(problem && { problem }) };
     },
   );
 }

@@ -2,7 +2,7 @@ import { type Labels, pickLabels } from '@tocsin/labels/label-set';
 import { LabelList } from '../components/label-list';
 import { labelOf } from '../live/alert-properties';
 import classes from './history-list.module.css';
-import { differingNames } from './history-texts';
+import { tellingNames } from './history-texts';
 
 interface Props<Alert> {
   readonly alerts: readonly Alert[];
@@ -14,7 +14,7 @@ interface Props<Alert> {
 /** Links to alerts, with only the labels that differ. */
 export function AlertChoices<Alert extends { labels: Labels; state?: string }>(props: Props<Alert>) {
   const { alerts, total, addressOf } = props;
-  const names = differingNames(alerts);
+  const names = tellingNames(alerts);
   return (
     <div className={classes.choices}>
       {alerts.map((alert) => (

@@ -10,7 +10,7 @@ import { durationText } from '../time/format-time';
 import { ClockTime, TimeFromNow } from '../time/times';
 import { AlertChoices } from './alert-choices';
 import classes from './history-list.module.css';
-import { affectedText, differingNames } from './history-texts';
+import { affectedText } from './history-texts';
 
 const REFRESH_MS = 10_000;
 
@@ -35,11 +35,10 @@ export function HistoryList({ only, ...props }: Props) {
   const { rows: all, total } = found.data;
   const rows = all.filter(({ alerts }) => alerts.some(({ fingerprint }) => only?.has(fingerprint) !== false));
   if (rows.length === 0) return <EmptyState title="No entries found" />;
-  const names = differingNames(rows.flatMap(({ alerts }) => alerts));
   return (
     <ol className={classes.rows}>
       {rows.map((row) => (
-        <Row key={row.alerts[0]!.fingerprint} row={row} names={names} />
+        <Row key={row.alerts[0]!.fingerprint} row={row} affected={affectedText(row, rows)} />
       ))}
       {total > all.length && <li className={classes.note}>and {total - all.length} more. Filter to see them.</li>}
     </ol>
@@ -47,11 +46,10 @@ export function HistoryList({ only, ...props }: Props) {
 }
 
 /** A link to its alert. If it has several, it opens a list of them. */
-function Row({ row, names }: { row: HistoryRow; names: readonly string[] }) {
+function Row({ row, affected }: { row: HistoryRow; affected: string }) {
   const { alerts, total, place, summary, times, startsAtMs, endsAtMs, state, outcome, receivers } = row;
   const { fingerprint, labels } = alerts[0]!;
   const [isOpen, setOpen] = useState(false);
-  const error = receivers.find((one) => one.error !== undefined)?.error;
   const duration = endsAtMs === null ? <TimeFromNow ms={startsAtMs} /> : durationText(endsAtMs - startsAtMs);
   const Head = total === 1 ? 'a' : 'button';
   const action = { onClick: () => setOpen(!isOpen), 'aria-expanded': isOpen };
@@ -60,13 +58,13 @@ function Row({ row, names }: { row: HistoryRow; names: readonly string[] }) {
       <Head className={classes.row} {...(total === 1 ? { href: alertAddress(fingerprint) } : action)}>
         <ClockTime ms={startsAtMs} />
         <span className={classes.name}>
-          <b>{labelOf(labels, 'alertname')}</b> {place && `· ${place}`}
+          <b>{labelOf(labels, 'alertname')}</b> {(place || affected) && <span>· {place || affected}</span>}
         </span>
-        <span className={classes.what} title={error}>
-          {affectedText(row, names)} <span className={error ? 'error' : 'dimmed'}>{error ?? summary}</span>
+        <span className={classes.what}>
+          {place && affected} <span className="dimmed">{summary}</span>
         </span>
         <span className={classes.result}>
-          <span className={classes.outcome} title={outcome}>
+          <span className={classes.outcome}>
             {state === 'acknowledged' && <AcknowledgeIcon />} {outcome}
           </span>{' '}
           <span className={classes.who}>
@@ -80,14 +78,14 @@ function Row({ row, names }: { row: HistoryRow; names: readonly string[] }) {
   );
 }
 
-function receiverText({ name, sent, failed, isCalled }: HistoryRow['receivers'][number], index: number) {
-  const Name = isCalled ? 'b' : 'span';
+function receiverText({ name, sent, calls, problem }: HistoryRow['receivers'][number], index: number) {
+  const Name = calls > 0 ? 'b' : 'span';
   return (
-    <span key={name}>
+    <span key={name} title={problem?.message}>
       {index > 0 && ', '}
       {sent === 0 ? <b className="error">{name} not reached</b> : <Name>{name}</Name>}
-      {sent > 2 && ` (${sent}×)`}
-      {sent > 0 && failed > 0 && <span className="error"> ({failed} failed)</span>}
+      {(calls > 0 ? calls > 1 : sent > 5) && ` (${calls || sent} times)`}
+      {sent > 0 && problem && <span className="error"> ({problem.kind})</span>}
     </span>
   );
 }

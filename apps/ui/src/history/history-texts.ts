@@ -5,25 +5,31 @@ import { inputMs, inputText, type Zone } from '../time/format-time';
 
 type Labelled = { readonly labels: Labels };
 
-/** They say where a series comes from, not what it is about. */
-const TECHNICAL = new Set(['job', 'instance', 'container', 'endpoint', 'service', 'uid', 'prometheus', 'severity']);
+/** They say where an alert comes from or goes to, not what it is about. */
+const TECHNICAL = /^(job|instance|container|endpoint|service|uid|prometheus|severity|cluster|team|env)$/;
 
-/** Names of the labels in which the alerts differ, the most telling first. Without `alertname`. */
-export function differingNames(alerts: readonly Labelled[]): string[] {
-  const names = new Set(alerts.flatMap(({ labels }) => Object.keys(labels)).filter((name) => name !== 'alertname'));
-  const weighed = Array.from(names, (name) => {
-    const others = new Set(alerts.map(({ labels }) => labelOf(labels, name))).size - 1;
-    return { name, weight: TECHNICAL.has(name) ? others / 3 : others };
-  });
-  return weighed.sort((a, b) => b.weight - a.weight).flatMap(({ name, weight }) => (weight > 0 ? name : []));
+/** The fewest labels that, with `alertname`, tell the alerts apart. The most telling one first. */
+export function tellingNames(alerts: readonly Labelled[]): string[] {
+  const countOf = (...names: string[]): number =>
+    new Set(alerts.map(({ labels }) => ['alertname', ...names].map((name) => labelOf(labels, name)).join('\0'))).size;
+  const names = [...new Set(alerts.flatMap(({ labels }) => Object.keys(labels)))];
+  const telling: string[] = [];
+  for (const name of ranked(names, countOf)) if (countOf(...telling, name) > countOf(...telling)) telling.push(name);
+  return telling;
 }
 
-/** `web-api, web-cache and 4 more`. `names`: those that differ in the whole list, for a row with one alert. */
-export function affectedText({ alerts, total, place }: HistoryRow, names: readonly string[]): string {
-  const valuesOf = (name: string) => [...new Set(alerts.map(({ labels }) => labelOf(labels, name)))].filter(Boolean);
-  const candidates = [...differingNames(alerts), ...names].filter((name) => name !== 'severity').map(valuesOf);
-  const values = candidates.find(([first]) => first !== undefined && first !== place) ?? [];
-  return values.slice(0, 2).join(', ') + (total > 2 ? ` and ${total - Math.min(2, values.length)} more` : '');
+/** `web-api, web-cache and 4 more`. Of a single alert: the value that the fewest other rows have. */
+export function affectedText({ alerts, total, place }: HistoryRow, rows: readonly HistoryRow[]): string {
+  const { labels } = alerts[0]!;
+  const own = Object.keys(labels).filter((name) => !/^(alertname|severity)$/.test(name) && labels[name] !== place);
+  const rarity = (name: string): number => -rows.filter((row) => row.alerts[0]!.labels[name] === labels[name]).length;
+  const [name = ''] = total > 1 ? tellingNames(alerts) : ranked(own, rarity);
+  const values = [...new Set(alerts.map((alert) => labelOf(alert.labels, name)))].filter(Boolean).slice(0, 2);
+  return values.join(', ') + (total > 2 ? ` and ${total - values.length} more` : '');
+}
+
+function ranked(names: readonly string[], scoreOf: (name: string) => number): string[] {
+  return names.toSorted((a, b) => Number(TECHNICAL.test(a)) - Number(TECHNICAL.test(b)) || scoreOf(b) - scoreOf(a));
 }
 
 export const HOUR_MS = 3_600_000;

@@ -37,7 +37,7 @@ export default function HistoryPage() {
     <>
       <Toggle label="Last night" isOn={!!night} onClick={() => changeParams({ night: night ? '' : 'true' })} />
       <Toggle label="People only" isOn={!!people} onClick={() => changeParams({ people: people ? '' : 'true' })} />
-      <Box hiddenFrom="40em" ml="auto">
+      <Box hiddenFrom="sm" ml="auto">
         <Toggle label="Filters" isOn={isOpen} onClick={() => setOpen(!isOpen)} />
       </Box>
       <div className={classes.filters} data-closed={(!isOpen && terms.length === 0) || undefined}>
@@ -84,7 +84,7 @@ export default function HistoryPage() {
 function Toggle({ label, isOn, onClick }: { label: string; isOn: boolean; onClick: () => void }) {
   return (
     <Button
-      h={{ base: 44, xs: 36 }}
+      h={{ base: 44, sm: 36 }}
       px="sm"
       variant={isOn ? 'filled' : 'default'}
       aria-pressed={isOn}
