@@ -15,7 +15,8 @@ const started = new Started();
 afterEach(() => started.stopAll());
 
 /** Raw errors stand below the sentence. */
-const shown = ({ sentence, errors = [] }: Statement): string => [sentence, ...errors].join('<br>');
+const shown = ({ sentence, errors = [] }: Statement): string =>
+  [sentence, ...errors.map((error) => `\`${error}\``)].join('<br>');
 
 describe('the answer to "Why was I (not) notified?"', () => {
   it.each(NOTIFICATIONS)('$what', async ({ config = {}, steps, at, state, answer }) => {

@@ -122,7 +122,8 @@ export const NOTIFICATIONS: readonly Situation[] = [
     config: { webhook: `payload: { text: '{{ index .Alerts 7 }}' }` },
     steps: [fires(), passes('1m')],
     state: 'notified',
-    answer: 'XXX',
+    answer:
+      'Notified at 12:00:30, but only with a fallback message. Nothing changed since; next repeat at 16:05:30 (repeat_interval 4h).<br>`template: :1:3: executing "" at <index .Alerts 7>: error calling index: index out of range: 7`',
   },
   {
     what: 'The alert was silenced until it resolved, before any notification',
@@ -134,7 +135,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
     what: 'The receiver fails',
     steps: [receiverBehaves({ kind: 'status', status: 500, retryAfter: 40 }), fires(), passes('90s')],
     state: 'failing',
-    answer: 'Not delivered: 2 attempts failed. Next attempt at 12:01:50.<br>unexpected status code 500',
+    answer: 'Not delivered: 2 attempts failed. Next attempt at 12:01:50.<br>`unexpected status code 500`',
   },
   {
     what: 'The receiver failed until the deadline',
@@ -142,7 +143,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
     steps: [receiverBehaves({ kind: 'status', status: 500, retryAfter: 8 }), fires(), passes('1m')],
     state: 'failing',
     answer:
-      'Not delivered: failed at 12:00:46 after 2 attempts. Next notification at 12:05:30 (group_interval 5m).<br>unexpected status code 500',
+      'Not delivered: failed at 12:00:46 after 2 attempts. Next notification at 12:05:30 (group_interval 5m).<br>`unexpected status code 500`',
   },
   {
     what: 'The receiver has been failing for several notifications',
@@ -150,7 +151,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
     steps: [receiverBehaves({ kind: 'status', status: 500, retryAfter: 8 }), fires(), passes('4m')],
     state: 'failing',
     answer:
-      'Not delivered: failed at 12:03:46 after 2 attempts. 3 earlier notifications failed since 12:00:46. Next notification at 12:04:30 (group_interval 1m).<br>unexpected status code 500',
+      'Not delivered: failed at 12:03:46 after 2 attempts. 3 earlier notifications failed since 12:00:46. Next notification at 12:04:30 (group_interval 1m).<br>`unexpected status code 500`',
   },
   {
     what: 'The last attempt before the deadline failed',
@@ -158,7 +159,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
     steps: [receiverBehaves({ kind: 'status', status: 500, retryAfter: 40 }), fires(), passes('4m')],
     state: 'failing',
     answer:
-      'Not delivered: 1 attempt failed. 3 earlier notifications failed since 12:01:30. Next notification at 12:04:30 (group_interval 1m).<br>unexpected status code 500',
+      'Not delivered: 1 attempt failed. 3 earlier notifications failed since 12:01:30. Next notification at 12:04:30 (group_interval 1m).<br>`unexpected status code 500`',
   },
   {
     what: 'The alert resolved before the receiver accepted a notification',
@@ -172,7 +173,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
     ],
     state: 'failing',
     answer:
-      'Not notified: the first notification failed at 12:00:46 after 2 attempts, then the alert resolved.<br>unexpected status code 500',
+      'Not notified: the first notification failed at 12:00:46 after 2 attempts, then the alert resolved.<br>`unexpected status code 500`',
   },
   {
     what: 'The alert resolved while its first notification is tried again',
@@ -184,14 +185,14 @@ export const NOTIFICATIONS: readonly Situation[] = [
       passes('30s'),
     ],
     state: 'failing',
-    answer: 'Not delivered: 2 attempts failed. Next attempt at 12:01:50.<br>unexpected status code 500',
+    answer: 'Not delivered: 2 attempts failed. Next attempt at 12:01:50.<br>`unexpected status code 500`',
   },
   {
     what: 'The receiver rejected the notification',
     steps: [receiverBehaves({ kind: 'status', status: 404 }), fires(), passes('1m')],
     state: 'failing',
     answer:
-      'Not delivered: failed at 12:00:30 after 1 attempt. Next notification at 12:05:30 (group_interval 5m).<br>unexpected status code 404',
+      'Not delivered: failed at 12:00:30 after 1 attempt. Next notification at 12:05:30 (group_interval 5m).<br>`unexpected status code 404`',
   },
   {
     what: 'The receiver accepted the first notification, but not the next one',
@@ -204,14 +205,14 @@ export const NOTIFICATIONS: readonly Situation[] = [
     ],
     state: 'failing',
     answer:
-      'Notified at 12:00:30, but the next notification is not delivered: failed at 12:05:30 after 1 attempt. Next notification at 12:10:30 (group_interval 5m).<br>unexpected status code 404',
+      'Notified at 12:00:30, but the next notification is not delivered: failed at 12:05:30 after 1 attempt. Next notification at 12:10:30 (group_interval 5m).<br>`unexpected status code 404`',
   },
   {
     what: 'The receiver failed so often that attempts pause',
     config: { webhook: 'delivery: { circuit_breaker: { failures: 2, pause: 1m } }' },
     steps: [receiverBehaves({ kind: 'status', status: 500 }), fires(), passes('35s')],
     state: 'failing',
-    answer: 'Not delivered: 2 attempts failed. Next attempt at 12:01:30.<br>unexpected status code 500',
+    answer: 'Not delivered: 2 attempts failed. Next attempt at 12:01:30.<br>`unexpected status code 500`',
   },
   {
     what: 'Attempts pause because of another group',
@@ -225,7 +226,7 @@ export const NOTIFICATIONS: readonly Situation[] = [
     ],
     state: 'failing',
     answer:
-      'Not delivered: earlier notifications to this receiver failed. Next attempt at 12:01:30.<br>unexpected status code 500',
+      'Not delivered: earlier notifications to this receiver failed. Next attempt at 12:01:30.<br>`unexpected status code 500`',
   },
   {
     what: 'Attempts paused until the deadline',
@@ -233,14 +234,14 @@ export const NOTIFICATIONS: readonly Situation[] = [
     steps: [receiverBehaves({ kind: 'status', status: 500 }), fires(), passes('9m')],
     state: 'failing',
     answer:
-      'Not delivered: failed at 12:08:30 without an attempt because of earlier failures. An earlier notification failed at 12:05:30. Next notification at 12:10:30 (group_interval 5m).<br>unexpected status code 500',
+      'Not delivered: failed at 12:08:30 without an attempt because of earlier failures. An earlier notification failed at 12:05:30. Next notification at 12:10:30 (group_interval 5m).<br>`unexpected status code 500`',
   },
   {
     what: 'The receiver asks to wait',
     steps: [receiverBehaves({ kind: 'status', status: 429, retryAfter: 60 }), fires(), passes('35s')],
     state: 'scheduled',
     answer:
-      'Not delivered: the receiver limits the rate of messages. Next attempt at 12:01:30.<br>unexpected status code 429',
+      'Not delivered: the receiver limits the rate of messages. Next attempt at 12:01:30.<br>`unexpected status code 429`',
   },
   {
     what: 'The rate limit of the integration is reached',

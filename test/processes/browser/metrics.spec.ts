@@ -73,6 +73,26 @@ describe('the query page', () => {
     expect(opened.errors.splice(0).every((error) => error.includes('400'))).toBe(true);
   });
 
+  it('says why a result is empty', async () => {
+    const group = `${tocsin.evaluatorUrl}/metrics/job/once`;
+    await fetch(group, { method: 'POST', body: 'gone_ratio 1\n' });
+    await page.goto(`${tocsin.url}/#/query?view=table&expr=gone_ratio`);
+    await page.getByRole('listitem').waitFor();
+    // Its last value is looked for in steps of a second.
+    await page.waitForTimeout(1_000);
+    await fetch(group, { method: 'DELETE' });
+    const answers = {
+      queue_lengths: 'No metric queue_lengths. Did you mean queue_length?',
+      'queue_length{queue="order"}': 'queue_length exists, but not with queue="order"; there is orders.',
+      'queue_length > 1000': 'Its series exist, but the expression leaves none',
+      'sum(gone_ratio)': /^Last value of gone_ratio \w+ ago/,
+    };
+    for (const [expr, answer] of Object.entries(answers)) {
+      await page.goto(`${tocsin.url}/#/query?view=table&expr=${encodeURIComponent(expr)}`);
+      await page.getByText(answer).waitFor();
+    }
+  });
+
   it('is linked from a rule', async () => {
     await page.goto(`${tocsin.url}/#/rules`);
     await page.getByRole('button', { name: /^QueueTooLong/ }).click();

@@ -14,6 +14,7 @@ const rules = `groups:
     rules:
       - { alert: DiskFull, expr: disk_used_ratio > 0.9 }
       - { alert: BackupSmall, expr: backup_files < 10 }
+      - { alert: BackupEmpty, expr: backup_files < 1 }
 `;
 const DAY_S = 86_400;
 
@@ -94,12 +95,16 @@ describe('missing data', () => {
   it('includes a pushed group whose last push is older than usual', async () => {
     const { page, errors } = await openPage(browser, `${tocsin.url}/#/alerts`);
     await row(page, 'BackupSmall').getByText('last pushed 3 days ago').click();
-    await page.getByText(/^Firing since .* Its metrics were last pushed 3 days ago.$/).waitFor();
+    await page.getByText(/^Its data is old, last pushed 3 days ago. Firing since /).waitFor();
     for (const path of ['query?expr=backup_files', 'targets']) {
       await page.goto(`${tocsin.url}/#/${path}`);
       await page.getByRole('complementary', { name: 'Alert' }).waitFor({ state: 'detached' });
       await page.getByText('last pushed 3 days ago').waitFor();
     }
+    await page.goto(`${tocsin.url}/#/rules`);
+    await page.getByRole('button', { name: /^BackupEmpty/ }).click();
+    await page.getByRole('link', { name: 'Why is it not firing?' }).click();
+    await page.getByText(/^Its data is old, last pushed 3 days ago. Not firing/).waitFor();
     expect(errors).toEqual([]);
     await page.context().close();
   });

@@ -170,9 +170,9 @@ describe('tocsin explain', () => {
     const { out } = await notifier.tocsin('explain', 'Full');
     notifier.stop();
     expect(out.split('\n')).toEqual([
-      'Several alerts have these labels. Add labels to choose one:',
-      '  firing  {alertname="Full", b="c"}',
-      '  pending  {alertname="Full", b="d"}',
+      'Several alerts have {alertname="Full"}. Add labels to choose one:',
+      '  firing  {b="c"}',
+      '  pending  {b="d"}',
       '',
     ]);
   });

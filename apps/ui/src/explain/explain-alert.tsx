@@ -6,10 +6,12 @@ import type { Labels } from '@tocsin/labels/label-set';
 import { useEffect } from 'react';
 import { request } from '../api/request.client';
 import { alertAddress, formatAddress } from '../browser/address';
+import { useAddress } from '../browser/use-address';
 import { LabelList } from '../components/label-list';
 import { LinkedText } from '../components/links';
 import { NotLoaded } from '../components/states';
 import { plural } from '../components/texts';
+import { addressWith } from '../filter/filter-params';
 import { ClockTime } from '../time/times';
 import classes from './explain-alert.module.css';
 import { RouteTree } from './route-tree';
@@ -66,6 +68,7 @@ export function AnswersAndRoute({ explanation }: { explanation: Explanation }) {
 
 /** Whether the alert is firing, and whether and why each integration is notified. */
 export function Answers({ explanation }: { explanation: Explanation }) {
+  const isElsewhere = useAddress().path[0] !== 'explain';
   return (
     <div className={classes.explanation}>
       <p>
@@ -75,6 +78,7 @@ export function Answers({ explanation }: { explanation: Explanation }) {
         <Receiver key={group.id} explanation={explanation} group={group} />
       ))}
       <Silences silences={explanation.silencedBy} />
+      {isElsewhere && <a href={addressWith('explain', explanation.labels)}>Open in Explain, to try other labels</a>}
     </div>
   );
 }
