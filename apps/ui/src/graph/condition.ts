@@ -1,7 +1,6 @@
 import type { InstantQueryData } from '@tocsin/api/queries';
 import type { Labels } from '@tocsin/api/labels';
-import type { Expression } from '@tocsin/promql/ast';
-import { isComparison } from '@tocsin/promql/expressions';
+import type { BinaryOperation, Expression } from '@tocsin/promql/ast';
 import { ALL_FEATURES } from '@tocsin/promql/features';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 
@@ -12,6 +11,8 @@ export interface Condition {
   /** The constants that it is compared with. */
   readonly thresholds: readonly number[];
 }
+
+const COMPARISONS: ReadonlySet<string> = new Set(['==', '!=', '<=', '<', '>=', '>']);
 
 /** Of `a > 5 and b`, it is `a` with the threshold 5. */
 export function conditionOf(expr: string): Condition {
@@ -28,7 +29,7 @@ function nextOf(node: Expression, thresholds: number[]): Expression | null {
   if (node.kind === 'parentheses') return node.inner;
   if (node.kind !== 'binary') return null;
   if (node.operator === 'and' || node.operator === 'unless') return node.left;
-  if (!isComparison(node.operator) || node.returnsBool) return null;
+  if (!COMPARISONS.has(node.operator) || node.returnsBool) return null;
   const [left, right] = [constantOf(node.left), constantOf(node.right)];
   if ((left === null) === (right === null)) return null;
   thresholds.push((left ?? right)!);
@@ -43,11 +44,28 @@ function constantOf(node: Expression): number | null {
     const value = constantOf(node.operand);
     return value !== null && node.operator === '-' ? -value : value;
   }
-  if (node.kind !== 'binary') return null;
-  const [a, b] = [constantOf(node.left), constantOf(node.right)];
+  return node.kind === 'binary' ? constantResult(node) : null;
+}
+
+function constantResult({ operator, left, right }: BinaryOperation): number | null {
+  const [a, b] = [constantOf(left), constantOf(right)];
   if (a === null || b === null) return null;
-  const results: Record<string, number> = { '+': a + b, '-': a - b, '*': a * b, '/': a / b, '%': a % b, '^': a ** b };
-  return results[node.operator] ?? null;
+  switch (operator) {
+    case '+':
+      return a + b;
+    case '-':
+      return a - b;
+    case '*':
+      return a * b;
+    case '/':
+      return a / b;
+    case '%':
+      return a % b;
+    case '^':
+      return a ** b;
+    default:
+      return null;
+  }
 }
 
 /** The labels of the series that caused an alert: all of them are labels of the alert, too. Null: there is none. */

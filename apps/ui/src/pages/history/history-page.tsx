@@ -24,9 +24,10 @@ export default function HistoryPage() {
   const [people, night] = [param(params, 'people'), param(params, 'night')];
   const untilMs = timeParam(params, 'until');
   // The period stays for an hour: with each new one, the list is loaded again.
-  const [nowMs, { zone }] = [useNow(HOUR_MS), useSettings()];
+  const nowMs = useNow(HOUR_MS);
+  const nightPeriod = lastNight(useNow(60_000), useSettings().zone);
   const day = { fromMs: (untilMs ?? nowMs) - 24 * HOUR_MS, toMs: untilMs };
-  const { fromMs, toMs } = night ? lastNight(nowMs, zone) : day;
+  const { fromMs, toMs } = night ? nightPeriod : day;
   const { terms, errors } = parseFilterParams(params);
   const text = terms.find((term) => term.kind === 'text');
   const failed = terms.find((term) => termText(term) === '@notification="failed"');
