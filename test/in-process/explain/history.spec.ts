@@ -43,7 +43,7 @@ describe('the history', () => {
     const [lost, joined, silenced] = [
       '1 Lost ×1, still firing, team 0 0 failed',
       '2 Slow ×1, still firing, team 1 0',
-      '1 DiskFull ×1, silenced by jane: moving eu1',
+      '1 DiskFull ×1, silenced by jane',
     ];
     expect(await lines(run)).toEqual([lost, joined, silenced]);
     expect(await lines(run, 'kind=dead-letter')).toEqual([lost]);

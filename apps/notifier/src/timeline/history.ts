@@ -127,11 +127,13 @@ function outcomeOf(alert: api.EndedAlert, events: readonly TimelineEvent[], star
   // A notification after it shows that the suppression has ended.
   const latest = events.find((one) => one.kind !== 'received' && one.fingerprints?.includes(alert.fingerprint));
   const suppression = latest && suppressionIn(eventOfAlert(latest, alert.fingerprint));
-  if (suppression) return { state: 'suppressed', outcome: suppression } as const;
+  if (suppression) return { state: 'suppressed', outcome: suppression.replace(/^(silenced.*?): .*/s, '$1') } as const;
   if (isFiring) return { state: 'firing', outcome: 'still firing' } as const;
-  const { reason = api.RESOLVED_TEXTS['no-result'] } = alert;
-  const outcome = reason === api.RESOLVED_TEXTS['no-result'] ? 'resolved by itself' : `resolved: ${reason}`;
-  return { state: 'resolved', outcome } as const;
+  // Any other reason is the value at the end.
+  const isInferred = Object.entries(api.RESOLVED_TEXTS).some(
+    ([why, text]) => text === alert.reason && why !== 'no-result',
+  );
+  return { state: 'resolved', outcome: isInferred ? `resolved: ${alert.reason}` : 'resolved by itself' } as const;
 }
 
 function receiversIn(events: readonly TimelineEvent[]): api.HistoryRow['receivers'] {

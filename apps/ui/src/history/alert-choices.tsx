@@ -20,7 +20,7 @@ export function AlertChoices<Alert extends { labels: Labels; state?: string }>(p
       {alerts.map((alert) => (
         <a key={addressOf(alert)} href={addressOf(alert)}>
           <strong>{labelOf(alert.labels, 'alertname')}</strong> <LabelList labels={pickLabels(alert.labels, names)} />{' '}
-          {alert.state}
+          <span className="small-print">{alert.state}</span>
         </a>
       ))}
       {total > alerts.length && <p>and {total - alerts.length} more. Add labels to see them.</p>}

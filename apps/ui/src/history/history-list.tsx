@@ -51,6 +51,8 @@ function Row({ row, affected }: { row: HistoryRow; affected: string }) {
   const { fingerprint, labels } = alerts[0]!;
   const [isOpen, setOpen] = useState(false);
   const duration = endsAtMs === null ? <TimeFromNow ms={startsAtMs} /> : durationText(endsAtMs - startsAtMs);
+  // If people were called, the chat of their team is of no interest.
+  const named = receivers.filter(({ calls, problem }) => calls > 0 || problem || receivers.every((one) => !one.calls));
   const Head = total === 1 ? 'a' : 'button';
   const action = { onClick: () => setOpen(!isOpen), 'aria-expanded': isOpen };
   return (
@@ -67,9 +69,7 @@ function Row({ row, affected }: { row: HistoryRow; affected: string }) {
           <span className={classes.outcome}>
             {state === 'acknowledged' && <AcknowledgeIcon />} {outcome}
           </span>{' '}
-          <span className={classes.who}>
-            {receivers.length === 0 ? 'nobody notified' : receivers.map(receiverText)}
-          </span>
+          <span className={classes.who}>{named.length === 0 ? 'nobody notified' : named.map(receiverText)}</span>
         </span>
         <span className={classes.duration}>{times > 1 ? `${times} times` : duration}</span>
       </Head>
@@ -84,7 +84,7 @@ function receiverText({ name, sent, calls, problem }: HistoryRow['receivers'][nu
     <span key={name} title={problem?.message}>
       {index > 0 && ', '}
       {sent === 0 ? <b className="error">{name} not reached</b> : <Name>{name}</Name>}
-      {(calls > 0 ? calls > 1 : sent > 5) && ` (${calls || sent} times)`}
+      {(calls > 0 ? calls > 1 : sent > 5) && ` (${calls || sent}×)`}
       {sent > 0 && problem && <span className="error"> ({problem.kind})</span>}
     </span>
   );

@@ -8,6 +8,9 @@ type Labelled = { readonly labels: Labels };
 /** They say where an alert comes from or goes to, not what it is about. */
 const TECHNICAL = /^(job|instance|container|endpoint|service|uid|prometheus|severity|cluster|team|env)$/;
 
+/** What Kubernetes appends to the name of a deployment. */
+const POD_SUFFIX = /-[a-z\d]{8,10}-[b-df-hj-np-tv-z\d]{5}$/;
+
 /** The fewest labels that, with `alertname`, tell the alerts apart. The most telling one first. */
 export function tellingNames(alerts: readonly Labelled[]): string[] {
   const countOf = (...names: string[]): number =>
@@ -21,11 +24,15 @@ export function tellingNames(alerts: readonly Labelled[]): string[] {
 /** `web-api, web-cache and 4 more`. Of a single alert: the value that the fewest other rows have. */
 export function affectedText({ alerts, total, place }: HistoryRow, rows: readonly HistoryRow[]): string {
   const { labels } = alerts[0]!;
-  const own = Object.keys(labels).filter((name) => !/^(alertname|severity)$/.test(name) && labels[name] !== place);
+  const own = Object.keys(labels).filter(
+    (name) => !/^(alertname|severity|cluster|team|env)$/.test(name) && labels[name] !== place,
+  );
   const rarity = (name: string): number => -rows.filter((row) => row.alerts[0]!.labels[name] === labels[name]).length;
   const [name = ''] = total > 1 ? tellingNames(alerts) : ranked(own, rarity);
-  const values = [...new Set(alerts.map((alert) => labelOf(alert.labels, name)))].filter(Boolean).slice(0, 2);
-  return values.join(', ') + (total > 2 ? ` and ${total - values.length} more` : '');
+  const all = alerts.map((alert) => labelOf(alert.labels, name).replace(POD_SUFFIX, ''));
+  const values = [...new Set(all)].filter(Boolean).slice(0, 2);
+  const more = total - all.filter((value) => values.includes(value)).length;
+  return values.join(', ') + (total > 1 && more > 0 ? ` and ${more} more` : '');
 }
 
 function ranked(names: readonly string[], scoreOf: (name: string) => number): string[] {
