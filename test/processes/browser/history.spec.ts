@@ -74,7 +74,7 @@ const panel = () => page.getByRole('complementary', { name: 'Alert' });
 describe('the history', () => {
   it('has a row for each alert with its outcome and receivers, by label and receiver', async () => {
     await page.goto(`${notifier.url}/#/history`);
-    await entry(/HighLoad.*still firing.*team/).waitFor();
+    await entry(/HighLoad.*still firing.*bob/).waitFor();
     await entry(/Rejected.*pager not reached/).waitFor();
     await entry(/DiskFull.*db-3.*resolved by itself.*team/).waitFor();
     await page.getByLabel('Filter history').fill('node="db-3"');
