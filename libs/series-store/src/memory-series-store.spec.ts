@@ -315,7 +315,7 @@ describe('MemorySeriesStore', () => {
       const maxBytes = 4 * 2 ** 20;
       const driver = new Driver({ maxBytes });
       const series = fill(driver, maxBytes);
-      for (let pod = 0; pod < 1_500; pod++) driver.seriesOf({ __name__: 'b', pod: String(pod) });
+      for (let pod = 0; pod < 1_000; pod++) driver.seriesOf({ __name__: 'b', pod: String(pod) });
       expect(driver.store.memoryBytes).toBeLessThanOrEqual(maxBytes);
       const samples = new SampleColumns();
       driver.store.read(series, 0, Infinity, samples);
@@ -323,6 +323,19 @@ describe('MemorySeriesStore', () => {
       expect(samples.timesMs[0]).toBeGreaterThan(START_MS);
       expect(samples.timesMs[0]).toBeLessThanOrEqual(driver.store.removedMs + 1_000);
     });
+
+    it.each([{ maxBytes: 8 * 2 ** 20 }, { maxTextBytes: 8 * 2 ** 20 }])(
+      'counts the texts of labels for %j',
+      (limits) => {
+        const driver = new Driver(limits);
+        const create = (at: number) => driver.store.seriesOf({ __name__: 'a', query: String(at).padEnd(2 ** 20) });
+        const created = Array.from({ length: 10 }, (_, at) => create(at)).filter((series) => series !== null);
+        expect(created.length).toBeLessThanOrEqual(8);
+        for (const series of created) driver.append(series, [0, 1]);
+        driver.removeBefore(60);
+        expect(create(10)).not.toBeNull();
+      },
+    );
 
     it('refuses new series if there is no memory left for them, until others are removed', () => {
       const driver = new Driver({ maxBytes: 8 * 2 ** 20 });

@@ -21,6 +21,18 @@ describe('PushHandler', () => {
     expect(await push.page()).toEqual(['x{instance="",job="b"} 4']);
   });
 
+  it.each([
+    ['a long label', 'a', `x{b="${'é'.repeat(8_193)}"} 1\n`, /^400 .*label "b" of "x" has more than 16384 bytes/],
+    ['a long label in the path', `a/b/${'c'.repeat(20_000)}`, 'x 1\n', /^400 .*label_value_length_limit/],
+    ['many labels', 'a', `x{${Array.from({ length: 1_000 }, (_, at) => `l${at}="1"`)}} 1\n`, /more than 1000 labels/],
+    ['many series', 'a', 'x 1\n'.repeat(200_001), /^413 a group can have at most 200000 series/],
+    ['a path that makes all series long', `a/b/${'c'.repeat(16_000)}`, 'x 1\n'.repeat(3_000), /several groups/],
+  ])('refuses %s, and keeps nothing of it', async (_, path, body, answer) => {
+    const push = new PushInstance();
+    expect(await push.ask(`PUT /metrics/job/${path}`, body)).toMatch(answer);
+    expect(push.service.groups).toEqual([]);
+  });
+
   it('removes exactly one group with DELETE, whether it exists or not', async () => {
     const push = new PushInstance();
     await push.ask('PUT /metrics/job/a', 'x 1\n');
@@ -98,10 +110,40 @@ describe('PushHandler', () => {
     [
       'GET /api/v1/status',
       '',
-      '200 {"status":"success","data":{"build_information":{"version":"1"},"flags":{"flag":"value"},"start_time":"1970-01-01T00:00:00.000Z"}}',
+      '200 {"status":"success","data":{"build_information":{"version":"1"},"flags":{},"start_time":"1970-01-01T00:00:00.000Z"}}',
     ],
   ])('%s with %j: %s', async (line, body, answer, headers) => {
     expect(await new PushInstance().ask(line, body, headers)).toBe(answer);
+  });
+
+  it.each([
+    ['a', 'x 10 \n', 'Remove the blank'],
+    ['a', 'x 1', '--data-binary'],
+    ['a', 'x 1\r\n', 'Windows'],
+    ['a', '# TYPE x gauge\r\nx 1\r\n', 'Windows'],
+    ['a', 'x 1\\ny 2\n', 'printf'],
+    ['a', 'x 1 1700000000\n', 'always current'],
+    ['a', 'x \n', 'Is a variable empty?'],
+    ['a', 'x 1,5\n', 'decimal point'],
+    ['a', 'x 5%\n', 'without quotes or unit'],
+    ['a', 'my-metric 1\n', 'replace other characters'],
+    ['a', 'x{a=b} 1\n', 'double quotes'],
+    ['a', 'x{a-b="c"} 1\n', 'Names consist of'],
+    ['a', 'x{a="C:\\temp"} 1\n', 'write \\\\ for \\'],
+    ['a', '\ufeffx 1\n', 'without BOM'],
+    ['a', '{"x": 1}\n', 'not JSON'],
+    ['a', 'x 1\n# TYPE x gauge\n', 'before its first sample'],
+    ['a', '# TYPE x number\n', 'Write counter, gauge'],
+    ['a', 'x 1\nx 2\n', 'each series once'],
+    ['a/branch/feature%2F17', '', 'base64'],
+    ['a/branch/feature/my-login/x', '', 'base64'],
+    ['a/b@base64/Y+', '', 'base64url'],
+    ['a', '# TYPE old counter\nold 1\n', 'DELETE /metrics/job/b/branch@base64/YS9i'],
+  ])('says what to do instead of pushing to %s the text %j', async (path, body, advice) => {
+    const push = new PushInstance();
+    await push.ask('PUT /metrics/job/b/branch@base64/YS9i', 'old 1\n');
+    const answer = await push.request(`PUT /metrics/job/${path}`, body);
+    expect(`${answer.body}`.split('\n')).toEqual([expect.any(String), expect.stringContaining(advice), '']);
   });
 
   it('limits the size of bodies without compression', async () => {

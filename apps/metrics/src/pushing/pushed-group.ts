@@ -1,7 +1,10 @@
 import { createHash } from 'node:crypto';
+import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { type Labels, NO_LABELS, sortedNames, withoutEmpty } from '@tocsin/labels/label-set';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import type { Metric, MetricFamily, MetricType } from '../formats/metric-family';
+import { whyTooLong } from '../ingesting/refused-samples';
+import { MAX_BODY_BYTES } from '../requests/requests';
 
 /** The metrics that were pushed to one path. */
 export interface PushedGroup {
@@ -44,9 +47,42 @@ export function withPush(
   return { labels, pushedAtMs: nowMs, refusedAtMs: group?.refusedAtMs ?? 0, families: all };
 }
 
+/** A group is checked and stored at once, while rules wait. */
+export const MAX_SERIES = 200_000;
+export const TOO_LARGE = `a group can have at most ${MAX_SERIES} series, with ${MAX_BODY_BYTES} bytes of names, labels and help: push to several groups`;
+
+/** Null if the group is within the limits. `valueLimit`: see `whyTooLong`. */
+export function whyTooLarge(group: PushedGroup, valueLimit: number): string | null {
+  let [series, length] = [0, 0];
+  for (const { name, help, metrics } of familiesOf(group)) {
+    length += help.length;
+    for (const metric of metrics) {
+      const labels = labelsIn(group, metric);
+      const count = 'points' in metric ? metric.points.length + 2 : 1;
+      series += count;
+      length += count * name.length;
+      for (const label in labels) length += count * (label.length + labels[label]!.length);
+      const tooLong = whyTooLong(name, labels, valueLimit);
+      // Two series are about the group itself.
+      if (tooLong !== null || series > MAX_SERIES + 2 || length > MAX_BODY_BYTES) return tooLong ?? TOO_LARGE;
+    }
+  }
+  return null;
+}
+
 /** The group after a refused push. */
 export function withRefusal(group: PushedGroup | undefined, { labels }: Push, nowMs: number): PushedGroup {
   return { labels, pushedAtMs: 0, families: new Map(), ...group, refusedAtMs: nowMs };
+}
+
+/** With this label in its path, a group has its own retention. Unlike a header, every client can send it. */
+export const RETENTION_LABEL = 'tocsin_retention';
+
+/** When a group is removed unless it is pushed again, epoch ms. A retention of 0 is forever. */
+export function endOfGroupMs({ labels, pushedAtMs, refusedAtMs }: PushedGroup, defaultRetentionMs: number): number {
+  const own = labels[RETENTION_LABEL] ? parsePrometheusDuration(labels[RETENTION_LABEL]) : null;
+  // Refused pushes must not keep old values alive.
+  return (pushedAtMs || refusedAtMs) + ((own?.ok ? own.ms : defaultRetentionMs) || Infinity);
 }
 
 /** The version with the later push. */

@@ -1,7 +1,7 @@
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import type { Sliced } from '@tocsin/common/time/slices';
 import { OUTCOME, type Outcome, SampleBatch, type SeriesSink } from '@tocsin/series-store/series-sink';
-import { samplesOf } from '../formats/metric-family';
-import { floatLabel } from '../formats/sample-value';
+import { labelsOfSample, samplesOf } from '../formats/metric-family';
 import type { GroupMetric } from './pushed-group';
 
 /** The series of a group in the store, with their current values. */
@@ -13,16 +13,16 @@ export interface PushedSeries {
 }
 
 /** The series of a group. */
-export function findOrCreateSeries(metrics: readonly GroupMetric[], sink: SeriesSink): PushedSeries {
+export function* findOrCreateSeries(metrics: readonly GroupMetric[], sink: SeriesSink): Sliced<PushedSeries> {
   const values = new Map<number, number>();
   let isComplete = true;
   for (const { name, type, labels, metric } of metrics) {
-    for (const { suffix, point, value } of samplesOf(metric, type)) {
-      const pointLabel = point && { [point[0]]: floatLabel(String(point[1])) };
-      const series = sink.seriesOf({ ...labels, __name__: name + suffix, ...pointLabel });
+    for (const sample of samplesOf(metric, type)) {
+      yield;
+      const series = sink.seriesOf(labelsOfSample(name, labels, sample));
       if (series === null) isComplete = false;
       // Metrics that differ only in labels without value are one series. The first counts.
-      else if (!values.has(series)) values.set(series, value);
+      else if (!values.has(series)) values.set(series, sample.value);
     }
   }
   return { values, isComplete };

@@ -16,10 +16,10 @@ export function defaultOptions(): MetricsOptions {
     maxSeries: 1000,
     maxMemoryBytes: 1e9,
     lateMs: 0,
+    pushedRetentionMs: 0,
     isWipeAllowed: false,
     hostname: 'host',
     build: NO_BUILD,
-    flags: {},
     queries: { timeoutMs: 120_000, maxConcurrency: 20, maxSamples: 1e6, lookbackMs: 300_000, features: NO_FEATURES },
   };
 }

@@ -6,8 +6,6 @@ import type { Features } from '@tocsin/promql/features';
 export interface MetricsOptions extends MetricsSettings {
   readonly hostname: string;
   readonly build: BuildInfo;
-  /** All flags without secrets, for the status API. */
-  readonly flags: Readonly<Record<string, string>>;
 }
 
 /** What flags set. */
@@ -30,6 +28,8 @@ export interface MetricsSettings {
   readonly maxMemoryBytes: number;
   /** How much older than the newest sample of all series late samples may be, ms. Default of the flag 0. */
   readonly lateMs: number;
+  /** How long pushed groups stay after their last push, ms. Default of the flag 0: forever. */
+  readonly pushedRetentionMs: number;
   /** Whether clients can remove all pushed metrics at once. Default of the flag false. */
   readonly isWipeAllowed: boolean;
   readonly queries: {
@@ -43,5 +43,6 @@ export interface MetricsSettings {
     readonly lookbackMs: number;
     /** Experimental syntax that queries of clients may use, as rules may. Default of the flag: none. */
     readonly features: Features;
+    readonly delayedNameRemoval?: boolean;
   };
 }

@@ -3,20 +3,23 @@ import { parseYaml } from '@tocsin/config/parse-yaml';
 import type { Secret } from '@tocsin/config/secret';
 import { type HttpConfig, resolveHttpFiles } from '@tocsin/http/client/http-config';
 import type { ConfigView } from '@tocsin/http/client/http-config-view';
+import { violations } from '@tocsin/http/client/tls-config.schema';
 import { type DeliveryLimits, type DeliverySettings, mergeLimits } from '../../notifications/delivery';
 import type { OnMuted } from '../../routing/route';
 import { onMuted } from '../../routing/route.schema';
 import type { TemplateLanguage } from '../templates/templates';
-import { type Checks, isSet, violations } from './checks';
+import { type Checks, isSet } from './checks';
 import { deliveryField } from './delivery-limits.schema';
 import {
   type Field,
+  field,
   type FieldTable,
   orNull,
   section,
   sectionView,
   subsection,
   texts,
+  tocsinField,
   type ValuesOf,
 } from './field.schema';
 import type { GlobalConfig } from './global.schema';
@@ -30,11 +33,9 @@ export interface Signing {
 
 const MAX_SECRETS = 2;
 
-const secrets: Field<readonly Secret[]> = {
-  key: 'secrets',
-  decoder: withDefault(list(secret), []),
-  show: (values) => (values.length > 0 ? values.map(String) : undefined),
-};
+const secrets = field<readonly Secret[]>('secrets', withDefault(list(secret), []), (values) =>
+  values.length > 0 ? values.map(String) : undefined,
+);
 
 /** The section `signing` of an HTTP integration (Tocsin only). Null: requests are not signed. */
 const signingField: Field<Signing | null> = subsection(
@@ -58,7 +59,7 @@ export interface IntegrationSettings<Written, Config> {
   readonly entries: Decoder<readonly (Written | null | undefined)[]>;
   inherit(written: Written, global: GlobalConfig): Inherited<Config>;
   errorsOfNull(global: GlobalConfig): readonly string[];
-  /** Makes the file names of `http_config` relative to this folder. */
+  /** Makes the file names of `http_config` and `oauth2` relative to this folder. */
   resolveFiles(written: Written, folder: string): Written;
   /** The entry as the status API shows it. */
   view(written: Written, global: GlobalConfig): ConfigView;
@@ -118,11 +119,9 @@ type Complete<F, P> = Omit<Written<F>, keyof P | 'delivery' | 'httpConfig'> &
     ? { readonly httpConfig: HttpConfig; readonly signing: Signing | null }
     : unknown);
 
-const onMutedField: Field<OnMuted | null> = {
-  key: 'on_muted',
-  decoder: orNull(onMuted),
-  show: (value) => value ?? undefined,
-};
+const onMutedField: Field<OnMuted | null> = tocsinField(
+  field('on_muted', orNull(onMuted), (value) => value ?? undefined),
+);
 
 const sendResolvedField: Field<boolean> = { key: 'send_resolved', decoder: bool, show: (value) => value };
 
@@ -137,7 +136,7 @@ export function integrationSettings<F extends FieldTable, P extends object = obj
     sendResolved: { ...sendResolved, decoder: withDefault(bool, spec.sendResolved) },
     ...spec.fields,
     ...tocsinFields,
-    ...('httpConfig' in spec.fields && spec.signs !== false && { signing: signingField }),
+    ...('httpConfig' in spec.fields && spec.signs !== false && { signing: tocsinField(signingField) }),
   };
   const checks = (values: object): Checks => spec.checks?.(values as Written<F>) ?? [];
   const entry = section(fields, checks) as Decoder<Written<F>>;
@@ -173,9 +172,9 @@ export function integrationSettings<F extends FieldTable, P extends object = obj
     },
 
     resolveFiles(written, folder) {
-      const httpConfig = httpConfigOf(written);
-      if (httpConfig === null || spec.resolvesFiles === false) return written;
-      return { ...written, httpConfig: resolveHttpFiles(httpConfig, folder) };
+      const key = 'oauth2' in fields ? 'oauth2' : 'httpConfig';
+      const http = httpConfigOf(written, key);
+      return http && spec.resolvesFiles !== false ? { ...written, [key]: resolveHttpFiles(http, folder) } : written;
     },
 
     view(written, global) {
@@ -186,9 +185,9 @@ export function integrationSettings<F extends FieldTable, P extends object = obj
   };
 }
 
-/** Null if the entry has no `http_config`. */
-function httpConfigOf(written: object): HttpConfig | null {
-  return (written as { httpConfig?: HttpConfig | null }).httpConfig ?? null;
+/** Null if the entry has no such section. */
+function httpConfigOf(written: object, key = 'httpConfig'): HttpConfig | null {
+  return (written as Record<string, HttpConfig | null>)[key] ?? null;
 }
 
 /** The `timeout` that some kinds have, as in Alertmanager. It has precedence over that of `delivery`. */
