@@ -7,11 +7,9 @@ import { eventOfAlert } from './alert-events';
 import { HISTORY_KINDS, historyOf, type HistoryQuestion, isForHistory } from './history';
 import type { TimelineEvent } from './timeline-event';
 import {
-  type CountedNotifications,
   type FoundEvent,
   HOUR_MS,
   notificationCounts,
-  NotificationCounts,
   startOfHour,
   type TimelineCursor,
   type TimelineFilter,
