@@ -24,6 +24,7 @@ RUN npm ci
 COPY nx.json tsconfig.json LICENSE ./
 COPY bin bin
 COPY examples/quickstart examples/quickstart
+COPY examples/demo examples/demo
 COPY examples/oncall examples/oncall
 COPY examples/monitoring examples/monitoring
 COPY scripts scripts

@@ -115,7 +115,7 @@ export interface Schedule {
   readonly name: string;
   /** The time zone in which shifts begin, such as `Europe/Berlin`. */
   readonly location: string;
-  /** For the next four weeks, without gaps. The first one is the current one. */
+  /** For as many weeks as the parameter `weeks` says, by default four. Without gaps. The first one is the current one. */
   readonly shifts: readonly Shift[];
 }
 
@@ -126,6 +126,14 @@ export interface Shift {
   readonly from: string;
   /** Null: it does not end within these weeks. */
   readonly until: string | null;
+}
+
+/** Answer of `GET /api/tocsin/v1/incidents`: the groups whose receiver has an escalation policy. */
+export interface Incidents {
+  /** `group`: its ID. `called`: who was called and who is next, as a text with times. Empty while no step runs. */
+  readonly incidents: readonly { readonly group: string; readonly called: readonly (string | { time: string })[] }[];
+  /** Number of further groups that are left out. */
+  readonly more: number;
 }
 
 /** Answer of `POST /api/tocsin/v1/templates/render`. Status 400 has an error, which begins with its position. */

@@ -148,6 +148,8 @@ export interface EvaluationStatus {
   readonly jobsWithoutData: readonly JobWithoutData[];
   /** Since when the evaluator has evaluated all rules alone, RFC 3339. Absent while Redis is usable. */
   readonly aloneSince?: string;
+  /** Number of targets whose last scrape failed. Absent: none. */
+  readonly targetsDown?: number;
 }
 
 /** A job of which no target delivers metrics, because its targets are down or its sender is silent. */

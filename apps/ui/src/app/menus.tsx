@@ -1,18 +1,12 @@
-import {
-  ActionIcon,
-  Button,
-  Kbd,
-  type MantineColorScheme,
-  Menu,
-  Modal,
-  useMantineColorScheme,
-  VisuallyHidden,
-} from '@mantine/core';
-import { changeSettings, type Settings, useSettings } from '../browser/local-storage.client';
-import { GearIcon, MenuIcon } from '../components/icons';
+import { ActionIcon, Button, Input, Kbd, Menu, Modal, SegmentedControl, useMantineColorScheme } from '@mantine/core';
+import { useMemo, useState } from 'react';
+import { changeSettings, rememberUserName, userName, useSettings } from '../browser/local-storage.client';
+import { Dialog, UserNameField } from '../components/dialog';
+import { DotsIcon, ThemeIcon } from '../components/icons';
 import { plural } from '../components/texts';
+import { isActive, severityOf } from '../live/alert-properties';
 import { setPaused, useIsPaused, useLive } from '../live/use-live';
-import { type PageEntry, pages } from '../pages/pages';
+import { pages } from '../pages/pages';
 import { failingRuleCount } from '../pages/rules/rules';
 import classes from './shell.module.css';
 
@@ -24,7 +18,7 @@ export function LiveButton() {
   const healths = { live: 'good', loading: 'idle', updating: 'idle', disconnected: 'failing' };
   return (
     <Button
-      className={classes.live ?? ''}
+      fw={400}
       variant="subtle"
       color="gray"
       size="compact-sm"
@@ -38,111 +32,128 @@ export function LiveButton() {
   );
 }
 
-/** All pages in a menu, for phones. */
-export function PageMenu({ current }: { current: PageEntry | undefined }) {
+export function ThemeButton() {
+  const { toggleColorScheme } = useMantineColorScheme();
   return (
-    <Menu position="bottom-start" width={220}>
-      <Menu.Target>
-        <Button className={classes.pageMenu ?? ''} variant="subtle" color="gray" leftSection={<MenuIcon />}>
-          {current?.title ?? 'Menu'}
-        </Button>
-      </Menu.Target>
-      <Menu.Dropdown>
-        {pages.map((page) => (
-          <Menu.Item
-            key={page.path}
-            component="a"
-            href={`#/${page.path}`}
-            aria-current={page === current ? 'page' : undefined}
-            rightSection={<PageCount path={page.path} />}
-          >
-            {page.title}
-          </Menu.Item>
-        ))}
-      </Menu.Dropdown>
-    </Menu>
+    <ActionIcon aria-label="Light or dark" size="lg" onClick={toggleColorScheme}>
+      <ThemeIcon />
+    </ActionIcon>
   );
 }
 
-/** What has failed, beside the name of the page in the menu. */
-export function PageCount({ path }: { path: string }) {
-  const { alerts, failedNotifications } = useLive();
-  if (path === 'rules') return <Count count={failingRuleCount(alerts)} word="failing rule" />;
-  if (path === 'receivers') return <Count count={failedNotifications} word="failed notification" />;
-  return null;
+/** `current`: the path of the open page. */
+export function PageMenu({ current, onSettings }: { current: string; onSettings: () => void }) {
+  const { alerts, groups, failedNotifications, evaluator } = useLive();
+  const critical = useMemo(
+    () => alerts.filter((alert) => severityOf(alert.labels) === 'critical' && isActive(alert, groups)).length,
+    [alerts, groups],
+  );
+  const failingRules = useMemo(() => failingRuleCount(alerts), [alerts]);
+  const { targetsDown = 0 } = evaluator;
+  const problems = failedNotifications + failingRules + targetsDown;
+  const more = [
+    ['routing', 'who gets which alert'],
+    ['receivers', 'Slack, mail, webhooks', <Count count={failedNotifications} word="failed" isRed />],
+    ['rules', 'what is checked, and errors', <Count count={failingRules} word="failing" isRed />],
+    ['targets', 'what is measured', <Count count={targetsDown} word="down" />],
+    ['query', 'metrics as a graph'],
+    ['status', 'version, configuration'],
+  ] as const;
+  // Explain is not in the menu: History leads to it.
+  const link = (path: string) =>
+    ({ href: `#/${path}`, 'aria-current': path === current.replace(/^explain$/, 'history') && 'page' }) as const;
+  return (
+    <nav className={classes.menu} aria-label="Pages">
+      {pages.map(
+        ({ path, title, Icon }) =>
+          Icon && (
+            <a key={path} {...link(path)}>
+              <Icon />
+              {title}
+              {path === 'alerts' && <Count count={critical} word="critical" isRed />}
+            </a>
+          ),
+      )}
+      <Menu position="bottom-start" offset={3} withOverlay overlayProps={{ className: classes.overlay ?? '' }}>
+        <Menu.Target>
+          <button type="button" aria-current={more.some(([path]) => path === current)}>
+            <DotsIcon />
+            More
+            <Count count={problems} word={plural(problems, 'problem')} />
+          </button>
+        </Menu.Target>
+        <Menu.Dropdown className={classes.more ?? ''}>
+          {more.map(([path, hint, count]) => (
+            <Menu.Item key={path} component="a" {...link(path)} rightSection={count}>
+              <b>{pages.find((page) => page.path === path)?.title}</b> <span className="small-print">{hint}</span>
+            </Menu.Item>
+          ))}
+          <Menu.Divider />
+          <Menu.Item onClick={onSettings}>
+            <b>Settings</b> <span className="small-print">your name, UTC, light or dark</span>
+          </Menu.Item>
+        </Menu.Dropdown>
+      </Menu>
+    </nav>
+  );
 }
 
-function Count({ count, word }: { count: number; word: string }) {
+/** In the menu bar, only screen readers get the word. */
+function Count({ count, word, isRed }: { count: number; word: string; isRed?: true }) {
   if (count === 0) return null;
   const number = count === Infinity ? '10+' : String(count);
   return (
-    <span className={classes.count} title={`${number} ${plural(count, word)}`}>
-      {number}
-      <VisuallyHidden> {plural(count, word)}</VisuallyHidden>
+    <span className={classes.count} data-severity={isRed ? 'critical' : 'warning'} title={`${number} ${word}`}>
+      {number} <span>{word}</span>
     </span>
   );
 }
 
-const schemes = { auto: 'System', light: 'Light', dark: 'Dark' } satisfies Record<MantineColorScheme, string>;
-const zones = { browser: 'Browser', utc: 'UTC' } satisfies Record<Settings['zone'], string>;
-const densities = { normal: 'Normal', dense: 'Compact' } satisfies Record<Settings['density'], string>;
-
-export function SettingsMenu({ onHelp }: { onHelp: () => void }) {
+export function SettingsDialog({ close, onHelp }: { close: () => void; onHelp: () => void }) {
   const { colorScheme, setColorScheme } = useMantineColorScheme();
   const { zone, density } = useSettings();
+  const [name, setName] = useState(userName);
+  const rename = (typed: string): void => {
+    setName(typed);
+    rememberUserName(typed.trim());
+  };
   return (
-    <Menu position="bottom-end" withinPortal width={200} closeOnItemClick={false}>
-      <Menu.Target>
-        <ActionIcon aria-label="Settings" size="lg">
-          <GearIcon />
-        </ActionIcon>
-      </Menu.Target>
-      <Menu.Dropdown>
-        <Options title="Theme" options={schemes} selected={colorScheme} select={setColorScheme} />
-        <Options
-          title="Time zone"
-          options={zones}
-          selected={zone}
-          select={(value) => changeSettings({ zone: value })}
-        />
+    <Dialog title="Settings" isSending={false} onClose={close}>
+      <div className={classes.settings}>
+        <UserNameField value={name} onChange={rename} />
+        <Options title="Theme" options={schemes} value={colorScheme} select={setColorScheme} />
+        <Options title="Time zone" options={zones} value={zone} select={(zone) => changeSettings({ zone })} />
         <Options
           title="Density"
           options={densities}
-          selected={density}
-          select={(value) => changeSettings({ density: value })}
+          value={density}
+          select={(density) => changeSettings({ density })}
         />
-        <Menu.Divider />
-        <Menu.Item onClick={onHelp} closeMenuOnClick>
+        <Button variant="subtle" onClick={onHelp}>
           Keyboard shortcuts
-        </Menu.Item>
-      </Menu.Dropdown>
-    </Menu>
+        </Button>
+      </div>
+    </Dialog>
   );
 }
+
+const schemes = { auto: 'System', light: 'Light', dark: 'Dark' };
+const zones = { browser: 'Browser', utc: 'UTC' };
+const densities = { normal: 'Normal', dense: 'Compact' };
 
 interface OptionsProps<Name extends string> {
   readonly title: string;
   readonly options: Readonly<Record<Name, string>>;
-  readonly selected: Name;
+  readonly value: Name;
   readonly select: (name: Name) => void;
 }
 
-function Options<Name extends string>({ title, options, selected, select }: OptionsProps<Name>) {
+function Options<Name extends string>({ title, options, value, select }: OptionsProps<Name>) {
+  const data = (Object.keys(options) as Name[]).map((name) => ({ value: name, label: options[name] }));
   return (
-    <>
-      <Menu.Label>{title}</Menu.Label>
-      {(Object.keys(options) as Name[]).map((name) => (
-        <Menu.Item
-          key={name}
-          role="menuitemradio"
-          aria-checked={name === selected}
-          onClick={() => select(name)}
-          rightSection={name === selected ? '✓' : null}
-        >
-          {options[name]}
-        </Menu.Item>
-      ))}
-    </>
+    <Input.Wrapper label={title} labelElement="div">
+      <SegmentedControl fullWidth size="lg" aria-label={title} data={data} value={value} onChange={select} />
+    </Input.Wrapper>
   );
 }
 

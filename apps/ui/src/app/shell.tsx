@@ -20,7 +20,7 @@ import { activeCount } from '../live/alert-properties';
 import { useLive } from '../live/use-live';
 import { type PageEntry, pages } from '../pages/pages';
 import { Banners, ConnectionBanner, UndeliveredBanner } from './banners';
-import { KeyboardHelp, LiveButton, PageCount, PageMenu, SettingsMenu } from './menus';
+import { KeyboardHelp, LiveButton, PageMenu, SettingsDialog, ThemeButton } from './menus';
 import classes from './shell.module.css';
 
 const lazyPages = new Map<PageEntry, LazyExoticComponent<ComponentType>>(pages.map((page) => [page, lazy(page.load)]));
@@ -32,14 +32,14 @@ export function Shell() {
   const page = pages.find(({ path: target }) => target === name);
   const Page = page && lazyPages.get(page);
   const { zone } = useSettings();
-  const [isHelpOpen, setHelpOpen] = useState(false);
+  const [dialog, setDialog] = useState<'help' | 'settings' | null>(null);
 
   const title = useNamedTitle() || (page?.title ?? 'Page not found');
   useEffect(() => {
     document.title = `${title} · Tocsin`;
   }, [title]);
   useKeys({
-    '?': () => setHelpOpen(true),
+    '?': () => setDialog('help'),
     ...Object.fromEntries(pages.map(({ key, path: target }) => [`g ${key}`, () => navigate([target])])),
   });
 
@@ -52,19 +52,11 @@ export function Shell() {
         <a className={classes.brand} href="#/alerts" aria-label="Tocsin: alerts">
           Tocsin
         </a>
-        <PageMenu current={page} />
-        <nav className={classes.menu} aria-label="Pages">
-          {pages.map(({ path: target, title }) => (
-            <a key={target} href={`#/${target}`} aria-current={target === name ? 'page' : undefined}>
-              {title}
-              <PageCount path={target} />
-            </a>
-          ))}
-        </nav>
+        <PageMenu current={name} onSettings={() => setDialog('settings')} />
         <div className={classes.tools}>
           {zone === 'utc' && <span title="All times are in UTC">UTC</span>}
           <LiveButton />
-          <SettingsMenu onHelp={() => setHelpOpen(true)} />
+          <ThemeButton />
         </div>
       </header>
       <ConnectionBanner />
@@ -78,7 +70,8 @@ export function Shell() {
       </main>
       <Acknowledging />
       <Notes />
-      <KeyboardHelp isOpen={isHelpOpen} close={() => setHelpOpen(false)} />
+      {dialog === 'settings' && <SettingsDialog close={() => setDialog(null)} onHelp={() => setDialog('help')} />}
+      <KeyboardHelp isOpen={dialog === 'help'} close={() => setDialog(null)} />
     </div>
   );
 }

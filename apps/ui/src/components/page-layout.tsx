@@ -26,7 +26,7 @@ export function DocumentPage({ title, intro, children }: DocumentPageProps) {
 }
 
 /** `note`: beside the title. */
-export function PageSection({ title, note, children }: { title: string; note?: ReactNode; children: ReactNode }) {
+export function PageSection({ title, note, children }: { title: ReactNode; note?: ReactNode; children: ReactNode }) {
   return (
     <section className={classes.section}>
       <h2>

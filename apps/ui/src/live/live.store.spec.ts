@@ -185,7 +185,7 @@ describe('LiveStore', () => {
 
   it('fetches changes every 5 s, and stays live, while other windows have the streams', async () => {
     const store = new LiveStore(new URL('http://notifier/events'), {
-      announce: () => undefined,
+      announce: () => undefined, onOther: () => undefined,
       mayStream: () => false,
     });
     store.start();

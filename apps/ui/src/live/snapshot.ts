@@ -7,7 +7,7 @@ export interface Snapshot {
   readonly alertById: ReadonlyMap<string, Alert>;
   readonly groups: ReadonlyMap<string, Group>;
   readonly silences: ReadonlyMap<string, Silence>;
-  /** Number of failed notifications. */
+  /** Number of failed notifications of groups with firing alerts. */
   readonly failedNotifications: number;
   /** Since when Redis has been unavailable, epoch ms; null: it is available, or not used. */
   readonly redisUnavailableSince: number | null;

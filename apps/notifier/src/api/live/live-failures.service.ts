@@ -15,6 +15,8 @@ import type { DeliverDueService } from '../../pipeline/delivery/deliver-due.serv
 export interface LiveFailures {
   /** Number of all failed notifications, also those of groups without alerts. */
   readonly count: number;
+  /** The group of each one that was loaded. */
+  readonly groupIds: readonly string[];
   /** By group ID. */
   readonly groups: ReadonlyMap<string, GroupFailures>;
   /** Of the groups for which nobody on call can be reached. */
@@ -32,7 +34,7 @@ export interface GroupFailures {
   readonly hasNotified: (fingerprint: string) => boolean;
 }
 
-export const NO_FAILURES: LiveFailures = { count: 0, groups: new Map(), unreached: [] };
+export const NO_FAILURES: LiveFailures = { count: 0, groupIds: [], groups: new Map(), unreached: [] };
 
 /** Only this many failed notifications, and groups with pending ones, are loaded, so that a receiver that fails for every group
  *  costs little. */
@@ -91,7 +93,8 @@ export class LiveFailuresService {
       this.records.failedNotifications(MAX_MARKED, ''),
       this.waitingGroups(),
     ]);
-    const ids = [...new Set([...entries.map(({ groupId }) => groupId), ...waiting])];
+    const groupIds = entries.map(({ groupId }) => groupId);
+    const ids = [...new Set([...groupIds, ...waiting])];
     if (ids.length === 0) return NO_FAILURES;
     const { records } = await this.records.load(ids);
     const groups = new Map<string, GroupFailures>();
@@ -100,7 +103,7 @@ export class LiveFailuresService {
       if (failures.integrations.length + failures.retrying.length > 0) groups.set(id, failures);
     }
     const unreached = entries.flatMap(({ integration, failed }) => (integration === INCIDENT ? [failed] : []));
-    return { count: next === null ? entries.length : await this.records.failedCount(), groups, unreached };
+    return { count: next === null ? entries.length : await this.records.failedCount(), groupIds, groups, unreached };
   }
 
   private async waitingGroups(): Promise<readonly string[]> {

@@ -108,13 +108,14 @@ function receive(name: string, changes: Partial<StoredAlert> = {}): void {
 function fail(...notified: string[]): void {
   const hasNotified = (name: string): boolean => notified.includes(name);
   const failed = { integrations: ['team/webhook/0'], retrying: [], isLasting: true, hasNotified };
-  failures = { count: 1, groups: new Map(Array.from(groups.groups(), ({ id }) => [id, failed])), unreached: [] };
+  const groupIds = Array.from(groups.groups(), ({ id }) => id);
+  failures = { count: 1, groupIds, groups: new Map(groupIds.map((id) => [id, failed])), unreached: [] };
 }
 
 /** The notification of the only group is retried. `isLasting`: for a while. */
 function retry(isLasting: boolean): void {
   const retried = { integrations: [], retrying: ['team/webhook/0'], isLasting, hasNotified: () => false };
-  failures = { count: 0, groups: new Map(Array.from(groups.groups(), ({ id }) => [id, retried])), unreached: [] };
+  failures = { ...NO_FAILURES, groups: new Map(Array.from(groups.groups(), ({ id }) => [id, retried])) };
 }
 
 /** Somebody acknowledges the only group. */
@@ -263,6 +264,16 @@ describe('LiveFeedService', () => {
         alerts: [expect.not.objectContaining({ undelivered: true })],
       }),
     ]);
+  });
+
+  it('no longer counts a failed notification when its alerts are over', async () => {
+    receive('a');
+    fail();
+    const client = await openClient();
+    expect(client.changes()).toMatchObject([{ failedNotifications: 1 }]);
+    receive('a', { endsAtMs: clock.nowMs() - 1 });
+    await clock.advance(5_000);
+    expect(client.changes()).toMatchObject([{ failedNotifications: 0 }]);
   });
 
   it('marks a group after the first failed attempt, and its alerts as undelivered if that lasts', async () => {

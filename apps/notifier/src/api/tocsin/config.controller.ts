@@ -1,15 +1,12 @@
 import { Controller, Get, Inject, Res } from '@nestjs/common';
 import type { ConfigLint, RunningConfig } from '@tocsin/api/status';
 import type * as api from '@tocsin/api/routes';
-import type { Schedule as ShownSchedule, Schedules } from '@tocsin/api/receivers';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { sendJson } from '@tocsin/http/server/error.filter';
 import { matcherText } from '@tocsin/labels/matchers/matcher';
 import type { FastifyReply } from 'fastify';
 import type { NotifierConfig } from '../../config/notifier-config';
-import { type Schedule, shiftsBetween } from '../../on-call/schedule';
 import type { GroupIndex } from '../../pipeline/groups';
 import type { Route } from '../../routing/route';
 import { spansOf } from '../../time-intervals/interval-spans';
@@ -46,13 +43,6 @@ export class ConfigController {
   routes(@Res() reply: FastifyReply): void {
     const { active, clock } = this.parts;
     sendJson(reply, routesJson(active.config, active.groups, clock.nowMs()));
-  }
-
-  /** Who is on call, now and in the next weeks. */
-  @Get('schedules')
-  async schedules(@Res() reply: FastifyReply): Promise<void> {
-    const { active, clock } = this.parts;
-    sendJson(reply, await runInSlices(schedulesJson(active.config.schedules, clock.nowMs())));
   }
 }
 
@@ -99,27 +89,4 @@ function intervalsJson(intervals: TimeIntervals, nowMs: number): api.TimeInterva
       to: formatRfc3339Millis(span.toMs),
     })),
   }));
-}
-
-/** Clients may be in another time zone. */
-const LOCAL_NAME = new Intl.DateTimeFormat().resolvedOptions().timeZone;
-
-const SHOWN_MS = 28 * 24 * 3_600_000;
-
-function* schedulesJson(schedules: readonly Schedule[], nowMs: number): Sliced<Schedules> {
-  const shown: ShownSchedule[] = [];
-  const endMs = nowMs + SHOWN_MS;
-  for (const schedule of schedules) {
-    const shifts = yield* shiftsBetween(schedule, nowMs, endMs);
-    shown.push({
-      name: schedule.name,
-      location: schedule.zone.name === 'Local' ? LOCAL_NAME : schedule.zone.name,
-      shifts: shifts.map((shift) => ({
-        person: shift.person,
-        from: formatRfc3339Millis(shift.startMs),
-        until: shift.endMs === endMs ? null : formatRfc3339Millis(shift.endMs),
-      })),
-    });
-  }
-  return { schedules: shown };
 }

@@ -65,6 +65,11 @@ export function fallbackText({ sent }: NonNullable<IntegrationHistory['fallback'
   return `${sent === 1 ? 'One fallback message' : `${sent} fallback messages`}, because a template failed`;
 }
 
+/** Without a pause that is over: it stays in the answer until the next notification is tried. */
+export function asOf(integration: Integration, nowMs: number): Integration {
+  return Date.parse(integration.pausedUntil ?? '') > nowMs ? integration : { ...integration, pausedUntil: null };
+}
+
 /** `failing`: someone should look at it. `paused`: rate limited. `idle`: no notifications since the start. */
 type Health = 'failing' | 'paused' | 'good' | 'idle';
 

@@ -10,6 +10,7 @@ import { clockText } from '../../time/format-time';
 import { ClockTime, TimeFromNow, useNow } from '../../time/times';
 import { Timeline } from '../../timeline/timeline';
 import {
+  asOf,
   CHART_HEIGHT,
   CHART_HOURS,
   countsText,
@@ -98,7 +99,8 @@ interface IntegrationRowProps {
   readonly history: IntegrationHistory | undefined;
 }
 
-function IntegrationRow({ receiver, name, integration, history }: IntegrationRowProps) {
+function IntegrationRow({ receiver, name, integration: loaded, history }: IntegrationRowProps) {
+  const integration = asOf(loaded, useNow());
   return (
     <li>
       <span className={classes.dot} data-health={integrationHealth(integration)} aria-hidden />
@@ -127,9 +129,10 @@ function DeliveryStatus({ integration }: { integration: Integration }) {
           failed <TimeFromNow ms={Date.parse(lastAttempt.at)} /> ago: {lastAttempt.error}
         </>
       )}
+      {circuit === 'open' && '; circuit breaker open'}
       {pausedUntil !== null && (
         <>
-          {circuit === 'open' ? '; circuit breaker open, next attempt at ' : '; rate limited until '}
+          {circuit === 'open' ? ', next attempt at ' : '; rate limited until '}
           <ClockTime ms={Date.parse(pausedUntil)} seconds />
         </>
       )}

@@ -1,20 +1,14 @@
 import { Button } from '@mantine/core';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import type {
-  FailedNotification,
-  FailedNotifications,
-  Receivers,
-  Schedule,
-  Schedules,
-  Shift,
-} from '@tocsin/api/receivers';
+import type { FailedNotification, FailedNotifications, Receivers } from '@tocsin/api/receivers';
 import type { NotificationHistory } from '@tocsin/api/timeline';
-import { useState } from 'react';
+import { useMemo } from 'react';
 import { requestChange, useApi } from '../../api/request.client';
 import { LabelList } from '../../components/label-list';
 import { DocumentPage, PageSection } from '../../components/page-layout';
 import { NotLoaded, StaleNote } from '../../components/states';
 import { plural } from '../../components/texts';
+import { useLive } from '../../live/use-live';
 import { ClockTime } from '../../time/times';
 import { ReceiverRow } from './receiver-row';
 import classes from './receivers.module.css';
@@ -22,7 +16,6 @@ import classes from './receivers.module.css';
 const REFRESH_MS = 5_000;
 /** The notifier reads a day of the timeline for it. */
 const HISTORY_REFRESH_MS = 60_000;
-const SCHEDULES_REFRESH_MS = 30_000;
 
 const MAX_FAILED = 200;
 const FAILED_PATH = `tocsin/v1/dead-letters?limit=${MAX_FAILED}`;
@@ -34,8 +27,8 @@ export default function ReceiversPage() {
   const history = useApi<NotificationHistory>('tocsin/v1/timeline/notifications', {
     refetchInterval: HISTORY_REFRESH_MS,
   }).data;
-  const onCall = useApi<Schedules>('tocsin/v1/schedules', { refetchInterval: SCHEDULES_REFRESH_MS });
-  const schedules = onCall.data?.schedules ?? [];
+  const { alerts, isLoaded } = useLive();
+  const firing = useMemo(() => new Set(alerts.flatMap(({ groups }) => groups)), [alerts]);
   const { data } = receivers;
   if (data === undefined) return <NotLoaded query={receivers} />;
   const failed = deadLetters.data?.deadLetters ?? [];
@@ -45,21 +38,15 @@ export default function ReceiversPage() {
       {deadLetters.data === undefined && deadLetters.error && (
         <NotLoaded query={deadLetters} title="Could not load failed notifications" />
       )}
-      {onCall.data === undefined && onCall.error && <NotLoaded query={onCall} title="Could not load who is on call" />}
-      {schedules.length > 0 && (
-        <PageSection title="On call">
-          <ul className={classes.list}>
-            {schedules.map((schedule) => (
-              <ScheduleRow key={schedule.name} schedule={schedule} />
-            ))}
-          </ul>
-        </PageSection>
-      )}
       {failed.length > 0 && (
         <PageSection title="Failed notifications" note="The latest for each group">
           <ul className={classes.list}>
             {failed.map((notification) => (
-              <FailedRow key={notification.id} notification={notification} />
+              <FailedRow
+                key={notification.id}
+                notification={notification}
+                isOver={isLoaded && !firing.has(notification.group)}
+              />
             ))}
           </ul>
           {deadLetters.data?.next !== null && <p className={classes.note}>Showing the first {MAX_FAILED}.</p>}
@@ -84,52 +71,8 @@ function HistoryNote({ from }: { from: string }) {
   );
 }
 
-/** Who is on call now and next. */
-function ScheduleRow({ schedule: { name, shifts } }: { schedule: Schedule }) {
-  const [isOpen, setOpen] = useState(false);
-  const [current, next] = shifts;
-  if (current === undefined) return null;
-  return (
-    <li className={classes.receiver}>
-      <div className={classes.head}>
-        <h3>{name}</h3>
-        <span>
-          <Person shift={current} />
-          {current.until !== null && (
-            <span className={classes.note}>
-              {' '}
-              until <ClockTime ms={Date.parse(current.until)} />
-              {next !== undefined && <>, then {next.person ?? 'nobody'}</>}
-            </span>
-          )}
-        </span>
-        {shifts.length > 1 && (
-          <span className={classes.actions}>
-            <Button size="compact-xs" variant="subtle" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
-              {isOpen ? 'Hide shifts' : 'Shifts'}
-            </Button>
-          </span>
-        )}
-      </div>
-      {isOpen && (
-        <ul className={classes.shifts}>
-          {shifts.map((shift, at) => (
-            <li key={shift.from}>
-              <span className={classes.note}>{at === 0 ? 'now' : <ClockTime ms={Date.parse(shift.from)} />}</span>
-              <Person shift={shift} />
-            </li>
-          ))}
-        </ul>
-      )}
-    </li>
-  );
-}
-
-function Person({ shift: { person } }: { shift: Shift }) {
-  return person === null ? <strong className={classes.error}>nobody</strong> : <strong>{person}</strong>;
-}
-
-function FailedRow({ notification }: { notification: FailedNotification }) {
+/** `isOver`: no alert of its group fires, so there is nothing to retry. */
+function FailedRow({ notification, isOver }: { notification: FailedNotification; isOver: boolean }) {
   const { id, integration, groupLabels, attempts, error, givenUpAt } = notification;
   const queryClient = useQueryClient();
   const path = `tocsin/v1/dead-letters/${encodeURIComponent(id)}`;
@@ -146,9 +89,13 @@ function FailedRow({ notification }: { notification: FailedNotification }) {
         <h3>{integration}</h3>
         <LabelList labels={groupLabels} />
         <span className={classes.actions}>
-          <Button size="compact-xs" variant="default" loading={isPending} onClick={() => mutate('retry')}>
-            Retry
-          </Button>
+          {isOver ? (
+            <span className={classes.note}>Its alerts are over</span>
+          ) : (
+            <Button size="compact-xs" variant="default" loading={isPending} onClick={() => mutate('retry')}>
+              Retry
+            </Button>
+          )}
           <Button size="compact-xs" variant="subtle" disabled={isPending} onClick={() => mutate('dismiss')}>
             Dismiss
           </Button>

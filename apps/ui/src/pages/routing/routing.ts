@@ -1,7 +1,6 @@
 import type { Route } from '@tocsin/api/routes';
 import { routesOf } from '../../live/alert-properties';
 import type { Snapshot } from '../../live/snapshot';
-import type { Zone } from '../../time/format-time';
 
 /** The settings in which a route differs from its parent; all settings of the root. */
 export function routeSettings(route: Route, parent: Route | null): string[] {
@@ -28,22 +27,4 @@ export function countByRoute({ alerts, groups }: Pick<Snapshot, 'alerts' | 'grou
     for (const route of routesOf(alert, groups)) counts.set(route, (counts.get(route) ?? 0) + 1);
   }
   return counts;
-}
-
-/** The midnights around `days` days, starting with the day of `ms`. A day with a clock change has 23 or 25 hours. */
-export function midnights(ms: number, zone: Zone, days: number): number[] {
-  const date = new Date(ms);
-  return Array.from({ length: days + 1 }, (_, day) =>
-    zone === 'utc'
-      ? Date.UTC(date.getUTCFullYear(), date.getUTCMonth(), date.getUTCDate() + day)
-      : new Date(date.getFullYear(), date.getMonth(), date.getDate() + day).getTime(),
-  );
-}
-
-/** Position in days from the first midnight: 1.5 is noon of the second day. Clamped to the first and last midnight. */
-export function dayPosition(midnightsMs: readonly number[], ms: number): number {
-  const day = midnightsMs.findLastIndex((startMs) => startMs <= ms);
-  const [startMs, endMs] = [midnightsMs[day], midnightsMs[day + 1]];
-  if (startMs === undefined) return 0;
-  return endMs === undefined ? midnightsMs.length - 1 : day + (ms - startMs) / (endMs - startMs);
 }

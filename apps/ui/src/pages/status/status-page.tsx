@@ -55,8 +55,10 @@ export default function StatusPage() {
           <ClusterMembers cluster={cluster} />
         </PageSection>
       )}
-      <PageSection title="Configuration" {...(warnings.length === 0 && { note: 'No warnings' })}>
+      <PageSection title="Warnings" note={warnings.length === 0 ? 'None' : 'Their lines are those of your files'}>
         {warnings.length > 0 && <Warnings warnings={warnings} />}
+      </PageSection>
+      <PageSection title="Running configuration" note="Not your file: it has all defaults, and no secrets">
         <div className={classes.config}>
           <CopyTextButton text={status.config.original}>Copy</CopyTextButton>
           <Code block tabIndex={0}>
@@ -105,12 +107,12 @@ function ClusterMembers({ cluster: { self, instances } }: { cluster: Cluster }) 
 function Warnings({ warnings }: { warnings: readonly LintFinding[] }) {
   return (
     <ul className={classes.warnings}>
-      {warnings.map(({ code, line, column, message }) => (
-        <li key={`${line} ${column} ${code}`}>
-          <span className={classes.position}>
-            {line}:{column}
+      {warnings.map(({ file = 'your configuration file', line, message }, at) => (
+        <li key={at}>
+          {message}{' '}
+          <span className="small-print">
+            ({file}, line {line})
           </span>
-          {message}
         </li>
       ))}
     </ul>

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { dayPosition, midnights } from './routing';
+import { dayPosition, midnights } from './days';
 
 afterEach(() => void vi.unstubAllEnvs());
 

@@ -1,0 +1,86 @@
+import { type Labels, labelSetText } from '@tocsin/labels/label-set';
+import type { RuleSample } from '@tocsin/promql-engine/metrics-source';
+
+/** The content of `examples/demo/day.yml`, which explains it. Times are minutes before the start of the demo. */
+export interface Day {
+  readonly targets: readonly Target[];
+  readonly actions: readonly Action[];
+}
+
+interface Target {
+  readonly job: string;
+  readonly instance: string;
+  readonly downSince?: number;
+  readonly series: readonly Series[];
+}
+
+interface Series {
+  readonly name: string;
+  readonly labels: Labels;
+  readonly each?: Readonly<Record<string, readonly string[]>>;
+  readonly values: Readonly<Record<number, number>>;
+  readonly noise?: number;
+}
+
+export interface Action {
+  readonly at: number;
+  readonly by: string;
+  readonly alertname: string;
+  readonly note: string;
+  readonly hours?: number;
+}
+
+export const MINUTE_MS = 60_000;
+export const DAY_MINUTES = 24 * 60;
+
+/** What the target answers to a scrape. Null: it is down. */
+export function pageOf({ series, downSince = -Infinity }: Target, ago: number): string | null {
+  if (ago <= downSince) return null;
+  return series
+    .flatMap((one) => samplesOf(one, ago).map(([labels, value]) => `${one.name}${labelSetText(labels)} ${value}\n`))
+    .join('');
+}
+
+/** What a scrape would have stored. */
+export function scrapeOf(
+  { job, instance, series, downSince = -Infinity }: Target,
+  ago: number,
+  atMs: number,
+): RuleSample[] {
+  const isUp = ago > downSince;
+  const samples = series.flatMap((one) =>
+    samplesOf(one, ago).map(([labels, value]): RuleSample => {
+      return { labels: { __name__: one.name, job, instance, ...labels }, value: isUp ? value : 'stale', atMs };
+    }),
+  );
+  return [{ labels: { __name__: 'up', job, instance }, value: Number(isUp), atMs }, ...samples];
+}
+
+function samplesOf({ labels, each = {}, values, noise = 0 }: Series, ago: number): [Labels, number][] {
+  // Keys that are numbers come in ascending order.
+  const times = Object.keys(values).map(Number);
+  const before = times.find((time) => time >= ago) ?? times.at(-1)!;
+  const after = times.findLast((time) => time <= ago) ?? times[0]!;
+  const value = values[after]! + ((values[before]! - values[after]!) * (ago - after)) / (before - after || Infinity);
+  const sets = Object.entries(each).flatMap(([name, texts]) => texts.map((text) => ({ ...labels, [name]: text })));
+  return (sets.length === 0 ? [labels] : sets).map((set, at) => {
+    const wave = (Math.sin(ago / 7 + at) + Math.sin(ago * 1.7 + at)) / 2;
+    return [set, Number((value * (1 + noise * wave)).toPrecision(3))];
+  });
+}
+
+/** The minutes that are played, the earliest first: all of them for a while after each change, and otherwise a few. */
+export function playedMinutes({ targets, actions }: Day): number[] {
+  const changes = targets.flatMap(({ series }) => series.flatMap(({ values }) => Object.keys(values).map(Number)));
+  changes.push(...actions.map(({ at }) => at));
+  const isPlayed = (ago: number): boolean =>
+    ago % 30 === 0 || ago < 25 || changes.some((at) => at >= ago && at - ago < 7);
+  return Array.from({ length: DAY_MINUTES + 1 }, (_, at) => DAY_MINUTES - at).filter(isPlayed);
+}
+
+/** Replaces `DAY+2` by the date of the day after tomorrow, so that the shifts are the same on whichever day the demo runs. */
+export function withDates(text: string, nowMs: number): string {
+  // Sweden writes dates like ISO 8601.
+  const dateIn = (days: string) => new Date(nowMs + Number(days) * DAY_MINUTES * MINUTE_MS).toLocaleDateString('sv-SE');
+  return text.replace(/DAY([+-]\d+)/g, (_, days: string) => dateIn(days));
+}

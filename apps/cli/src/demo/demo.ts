@@ -1,0 +1,146 @@
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type RequestListener } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { FiringGroups } from '@tocsin/api/acknowledgements';
+import type { Receivers } from '@tocsin/api/receivers';
+import type { Rules } from '@tocsin/api/rules';
+import { type Clock, machineClock, sleep, type Timer } from '@tocsin/common/time/clock';
+import type { RunningEvaluator } from '@tocsin/evaluator/main';
+import type { RunningMetrics } from '@tocsin/metrics/main';
+import { parse } from 'yaml';
+import { type Action, type Day, DAY_MINUTES, MINUTE_MS, pageOf, playedMinutes, scrapeOf, withDates } from './day';
+
+export type Demo = Awaited<ReturnType<typeof openDemo>>;
+
+/**
+ * What turns a standalone Tocsin into the demo. It starts with a clock that is a day late and with the metrics of that day, and then
+ * the clock catches up. So alerts, calls and history are those of the real rules and the real pipeline.
+ */
+export async function openDemo(example: (name: string) => string) {
+  const startMs = machineClock.nowMs();
+  const timeOf = (ago: number): number => startMs - ago * MINUTE_MS;
+  const day = parse(readFileSync(example('day.yml'), 'utf8')) as Day;
+  const proxy = createServer(otherHosts(day, startMs)).listen(0, '127.0.0.1').unref();
+  await once(proxy, 'listening');
+  const proxyUrl = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+  const folder = mkdtempSync(join(tmpdir(), 'tocsin-demo-'));
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  for (const name of ['alertmanager.yml', 'oncall.yml', 'prometheus.yml', 'rules.yml']) {
+    const text = readFileSync(example(name), 'utf8').replaceAll('DEMO_PROXY', proxyUrl);
+    writeFileSync(join(folder, name), withDates(text, startMs));
+  }
+  const clock = new LateClock(DAY_MINUTES * MINUTE_MS);
+  return {
+    clock,
+    args: [
+      `--config.file=${join(folder, 'alertmanager.yml')}`,
+      `--oncall.file=${join(folder, 'oncall.yml')}`,
+      `--evaluator.config.file=${join(folder, 'prometheus.yml')}`,
+      `--storage.path=${join(folder, 'data')}`,
+      ...['--metrics.retention=2d', '--metrics.out-of-order-window=2d', '--rules.no-data-grace=30d'],
+      '--no-metrics.scrape-self',
+      // Both would report each jump of the clock.
+      ...['--rules.system-alerts=none', '--log.level=error'],
+    ],
+
+    async withPast(metrics: RunningMetrics): Promise<RunningMetrics> {
+      for (let ago = DAY_MINUTES; ago > 0; ago -= 60) {
+        const hour = Array.from({ length: 60 }, (_, at) => ago - at);
+        await metrics.write(hour.flatMap((at) => day.targets.flatMap((target) => scrapeOf(target, at, timeOf(at)))));
+      }
+      // The source takes all results from before its first scrapes as partial, and those resolve no alerts.
+      const queryAll: RunningMetrics['queryAll'] = async (...query) => {
+        const answer = await metrics.queryAll(...query);
+        if (answer.kind !== 'done') return answer;
+        return { ...answer, value: answer.value.map((result) => result && { ...result, isPartial: false }) };
+      };
+      return { ...metrics, queryAll };
+    },
+
+    async play(url: string, evaluator: RunningEvaluator, stopping: AbortSignal): Promise<void> {
+      for (const ago of [...playedMinutes(day), -Infinity]) {
+        // The notifier takes a long jump for an outage, and notifies again only after its next heartbeat.
+        for (const atMs of [timeOf(ago) - 2_000, timeOf(ago)]) {
+          clock.moveTo(atMs);
+          do await sleep(machineClock, 2);
+          while (!stopping.aborted && (await isBusy(url, evaluator, clock.nowMs())));
+        }
+        stopping.throwIfAborted();
+        for (const action of day.actions) if (action.at === ago) await act(url, action, clock.nowMs());
+      }
+    },
+  };
+}
+
+/** Answers for the targets and for all receivers. */
+function otherHosts({ targets }: Day, startMs: number): RequestListener {
+  return (request, response) => {
+    const target = targets.find(({ instance }) => instance === request.headers.host);
+    const page = target && pageOf(target, (startMs - machineClock.nowMs()) / MINUTE_MS);
+    let body = request.url ?? '';
+    request.on('data', (chunk: Buffer) => (body += chunk.toString()));
+    request.on('end', () => {
+      if (page === null) response.destroy();
+      else if (body.includes('old-phone')) response.writeHead(404).end('topic not found');
+      else if (body.includes('ntfy.example.org')) response.end('{"id":"demo","event":"message"}');
+      else response.writeHead(200, { 'content-type': 'text/plain' }).end(page ?? 'ok');
+    });
+  };
+}
+
+/** While the notifier or the evaluator has work, the clock must not jump: time limits would end it. */
+async function isBusy(url: string, evaluator: RunningEvaluator, nowMs: number): Promise<boolean> {
+  const { data } = JSON.parse((await evaluator.get('/api/v1/rules?exclude_alerts=true')).body) as { data: Rules };
+  if (data.groups.some(({ lastEvaluation }) => Date.parse(lastEvaluation) < nowMs - MINUTE_MS)) return true;
+  const { receivers } = await call<Receivers>(`${url}/api/tocsin/v1/receivers`);
+  return receivers.some(({ integrations }) => integrations.some(({ waiting }) => waiting > 0));
+}
+
+async function act(url: string, { by, alertname, note, hours }: Action, nowMs: number): Promise<void> {
+  if (hours === undefined) {
+    const { groups } = await call<FiringGroups>(`${url}/api/tocsin/v1/groups?filter=alertname=${alertname}`);
+    for (const { id } of groups) await call(`${url}/api/tocsin/v1/groups/${id}/acknowledgement`, { by, note });
+    return;
+  }
+  const matchers = [{ name: 'alertname', value: alertname, isRegex: false }];
+  const [startsAt, endsAt] = [new Date(nowMs), new Date(nowMs + hours * 60 * MINUTE_MS)];
+  await call(`${url}/api/v2/silences`, { matchers, startsAt, endsAt, createdBy: by, comment: note });
+}
+
+async function call<Answer>(url: string, body?: object): Promise<Answer> {
+  const post = body && { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
+  return (await (await fetch(url, post)).json()) as Answer;
+}
+
+/** Runs as fast as the machine's clock, but behind it. */
+class LateClock implements Clock {
+  /** For each timer, a function that sets it again. */
+  private readonly timers = new Set<() => void>();
+
+  constructor(private lateMs: number) {}
+
+  nowMs(): number {
+    return machineClock.nowMs() - this.lateMs;
+  }
+
+  setTimer(delayMs: number, run: () => void): Timer {
+    const dueMs = this.nowMs() + delayMs;
+    let timer: Timer | undefined;
+    const set = (): void => {
+      timer?.cancel();
+      timer = machineClock.setTimer(dueMs - this.nowMs(), () => this.timers.delete(set) && run());
+    };
+    this.timers.add(set);
+    set();
+    return { cancel: () => this.timers.delete(set) && timer?.cancel() };
+  }
+
+  /** Never back, and never beyond the machine's time. */
+  moveTo(atMs: number): void {
+    this.lateMs = Math.max(0, Math.min(this.lateMs, machineClock.nowMs() - atMs));
+    for (const set of this.timers) set();
+  }
+}

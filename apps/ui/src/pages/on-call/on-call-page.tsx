@@ -1,0 +1,174 @@
+import type { Incidents, Schedules } from '@tocsin/api/receivers';
+import { type ReactNode, useMemo } from 'react';
+import { useApi } from '../../api/request.client';
+import { alertAddress } from '../../browser/address';
+import { userName, useSettings } from '../../browser/local-storage.client';
+import { DocumentPage, PageSection } from '../../components/page-layout';
+import { NotLoaded, StaleNote } from '../../components/states';
+import { addressWith } from '../../filter/filter-params';
+import { labelOf } from '../../live/alert-properties';
+import { useLive } from '../../live/use-live';
+import { Calendar, type CalendarRow } from '../../time/calendar';
+import { dayText, dayTimeText, midnights } from '../../time/days';
+import type { Zone } from '../../time/format-time';
+import { ClockTime, useNow } from '../../time/times';
+import { type OpenIncident, openIncidents, periodText, type Shift, shiftsOf, tomorrowOf } from './on-call';
+import classes from './on-call.module.css';
+
+const WEEKS = 5;
+const REFRESH_MS = 10_000;
+/** A schedule for office hours has a gap each night. */
+const MAX_LISTED = 4;
+
+/** `#/on-call`: who is on call when, when nobody is, and for what people are being called. */
+export default function OnCallPage() {
+  const query = useApi<Schedules>(`tocsin/v1/schedules?weeks=${WEEKS}`, { refetchInterval: REFRESH_MS });
+  const { zone } = useSettings();
+  const nowMs = useNow(60_000);
+  if (query.data === undefined) return <NotLoaded query={query} />;
+  const schedules = query.data.schedules.map((schedule) => shiftsOf(schedule, nowMs));
+  const all = schedules.flat().sort((a, b) => a.fromMs - b.fromMs);
+  const [gaps, mine] = [all.filter(({ person }) => person === null), all.filter(isMine)];
+  const items = (shifts: readonly Shift[], nameOf: (shift: Shift) => ReactNode) =>
+    shifts.map((shift, at) => (
+      <li key={at}>
+        <b>{nameOf(shift)}</b> <div className="small-print">{periodText(shift, nowMs, zone)}</div>
+      </li>
+    ));
+  const section = (title: ReactNode, shifts: readonly Shift[]) =>
+    shifts.length > 0 && (
+      <PageSection title={title} note={shifts.length > MAX_LISTED && `the next ${MAX_LISTED} of ${shifts.length}`}>
+        <ul className={classes.items}>{items(shifts.slice(0, MAX_LISTED), ({ schedule }) => schedule)}</ul>
+      </PageSection>
+    );
+  return (
+    <DocumentPage title="On call" {...(all.length === 0 && { intro: NO_SCHEDULES })}>
+      <StaleNote query={query} />
+      {all.length > 0 && (
+        <div className={classes.calendar}>
+          <Calendar days={7 * WEEKS} rows={schedules.map((shifts) => calendarRow(shifts, nowMs, zone))} />
+        </div>
+      )}
+      <div className={classes.halves}>
+        <div>
+          {all.length > 0 && <NowAndTomorrow schedules={schedules} nowMs={nowMs} zone={zone} />}
+          <OpenIncidents />
+        </div>
+        <div>
+          {section(<b className="error">Nobody is on call</b>, gaps)}
+          {section('Your next shifts', mine)}
+          {all.length > 0 && (
+            <PageSection title="All shifts" note={gaps.length === 0 && 'No gaps in the next five weeks'}>
+              <div className={classes.items}>
+                {schedules.map((shifts, at) => (
+                  <details key={at}>
+                    <summary>{shifts[0]?.schedule}</summary>
+                    <ul>{items(shifts, nameOf)}</ul>
+                  </details>
+                ))}
+              </div>
+            </PageSection>
+          )}
+        </div>
+      </div>
+    </DocumentPage>
+  );
+}
+
+const NO_SCHEDULES = 'There are no schedules. Add them to the file that --oncall.file names.';
+
+function isMine({ person }: Shift): boolean {
+  return person?.toLowerCase() === userName().toLowerCase();
+}
+
+function nameOf({ person }: Shift): ReactNode {
+  return person ?? <span className="error">nobody</span>;
+}
+
+function untilText({ toMs }: Shift, nowMs: number, zone: Zone): string {
+  return toMs === Infinity ? 'for five weeks or more' : `until ${dayTimeText(toMs, nowMs, zone)}`;
+}
+
+function calendarRow(shifts: readonly Shift[], nowMs: number, zone: Zone): CalendarRow {
+  const spans = shifts.map((shift) => {
+    const kind = shift.person === null ? 'gap' : isMine(shift) ? 'mine' : 'plain';
+    return { ...shift, text: shift.person ?? 'nobody', kind } as const;
+  });
+  return { name: shifts[0]!.schedule, note: `${spans[0]!.text} ${untilText(shifts[0]!, nowMs, zone)}`, spans };
+}
+
+function NowAndTomorrow({ schedules, nowMs, zone }: { schedules: readonly Shift[][]; nowMs: number; zone: Zone }) {
+  return (
+    <table className={classes.people}>
+      <thead>
+        <tr>
+          <td />
+          <th>Now</th>
+          <th>
+            Tomorrow <div className="small-print">{dayText(midnights(nowMs, zone, 1)[1]!, zone)}</div>
+          </th>
+        </tr>
+      </thead>
+      <tbody>
+        {schedules.map((shifts) => (
+          <tr key={shifts[0]!.schedule}>
+            <th scope="row">{shifts[0]!.schedule}</th>
+            <td>
+              <b>{nameOf(shifts[0]!)}</b>
+              <div className="small-print">
+                {untilText(shifts[0]!, nowMs, zone)}
+                {shifts[1] && <>, then {nameOf(shifts[1])}</>}
+              </div>
+            </td>
+            <td>
+              {tomorrowOf(shifts, nowMs, zone).map((shift) => (
+                <div key={shift.fromMs}>
+                  <b>{nameOf(shift)}</b> <span className="small-print">{shift.hours}</span>
+                </div>
+              ))}
+            </td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+function OpenIncidents() {
+  const query = useApi<Incidents>('tocsin/v1/incidents', { refetchInterval: REFRESH_MS });
+  const { alerts, groups, isLoaded } = useLive();
+  const { data } = query;
+  const open = useMemo(() => data && openIncidents(data, { alerts, groups }), [data, alerts, groups]);
+  if (open === undefined || !isLoaded) return <NotLoaded query={query} title="Could not load incidents" />;
+  return (
+    <PageSection title="Open incidents" note={data?.more ? `${data.more} more groups are not shown` : undefined}>
+      <ul className={classes.items}>
+        {open.length === 0 && <li className="dimmed">None: nobody is being called.</li>}
+        {open.map((incident) => (
+          <IncidentRow key={incident.group.id} {...incident} />
+        ))}
+      </ul>
+    </PageSection>
+  );
+}
+
+function IncidentRow({ group: { labels, receiver }, called, alerts, people }: OpenIncident) {
+  const names = new Set(alerts.map((alert) => labelOf(alert.labels, 'alertname')));
+  const places = Object.values(labels).filter((value) => !names.has(value));
+  const all = addressWith('alerts', { ...labels, '@receiver': receiver });
+  return (
+    <li>
+      <a href={alerts.length === 1 ? alertAddress(alerts[0]!.fingerprint) : all}>
+        <b>{[...names].slice(0, 3).join(', ') || receiver}</b> {places.map((place) => `· ${place} `)}
+        {alerts.length > 1 && `(${alerts.length})`}
+        <div className="small-print">
+          {people.length > 0
+            ? `Acknowledged by ${people.join(' and ')}`
+            : called.map((part, at) =>
+                typeof part === 'string' ? part : <ClockTime key={at} ms={Date.parse(part.time)} />,
+              )}
+        </div>
+      </a>
+    </li>
+  );
+}

@@ -1,0 +1,62 @@
+import { useSettings } from '../browser/local-storage.client';
+import classes from './calendar.module.css';
+import { dayPosition, dayText, dayTimeText, midnights } from './days';
+import { useNow } from './times';
+
+export interface CalendarRow {
+  readonly name: string;
+  /** Below the name. */
+  readonly note: string;
+  readonly spans: readonly {
+    readonly fromMs: number;
+    /** Infinity: it goes on. */
+    readonly toMs: number;
+    readonly text: string;
+    readonly kind: 'plain' | 'mine' | 'gap' | 'muted';
+  }[];
+}
+
+/** Periods as bars over some days from today on, in the chosen time zone. */
+export function Calendar({ days, rows }: { days: number; rows: readonly CalendarRow[] }) {
+  const { zone } = useSettings();
+  const nowMs = useNow(60_000);
+  const starts = midnights(nowMs, zone, days);
+  const percent = (ms: number): number => (100 * dayPosition(starts, ms)) / days;
+  const timeText = (ms: number): string => (ms === Infinity ? '…' : dayTimeText(ms, nowMs, zone));
+  return (
+    <div className={classes.calendar}>
+      <div className={classes.days} aria-hidden>
+        {starts.slice(0, days).map((ms) => (
+          <span
+            key={ms}
+            title={dayText(ms, zone)}
+            data-weekday={new Date(ms)[zone === 'utc' ? 'getUTCDay' : 'getDay']()}
+          >
+            {dayText(ms, zone, { weekday: 'short' })} <br /> {dayText(ms, zone, { day: 'numeric' })}
+          </span>
+        ))}
+        <i style={{ left: `${percent(nowMs)}%` }} />
+      </div>
+      {rows.map(({ name, note, spans }) => (
+        <div key={name} className={classes.row}>
+          <div>
+            <b>{name}</b> <div className="small-print">{note}</div>
+          </div>
+          <div className={classes.spans}>
+            {spans.map(({ fromMs, toMs, text, kind }) => {
+              const style = { left: `${percent(fromMs)}%`, right: `${100 - percent(toMs)}%` };
+              const title = `${text} ${timeText(fromMs)} – ${timeText(toMs)}`.trim();
+              return (
+                percent(fromMs) < percent(toMs) && (
+                  <span key={fromMs} data-kind={kind} style={style} title={title}>
+                    {text}
+                  </span>
+                )
+              );
+            })}
+          </div>
+        </div>
+      ))}
+    </div>
+  );
+}

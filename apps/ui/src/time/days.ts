@@ -1,0 +1,34 @@
+import { clockText, type Zone } from './format-time';
+
+/** The midnights around `days` days, starting with the day of `ms`. A day with a clock change has 23 or 25 hours. */
+export function midnights(ms: number, zone: Zone, days: number): number[] {
+  const date = new Date(ms);
+  return Array.from({ length: days + 1 }, (_, day) =>
+    zone === 'utc'
+      ? Date.UTC(date.getUTCFullYear(), date.getUTCMonth(), date.getUTCDate() + day)
+      : new Date(date.getFullYear(), date.getMonth(), date.getDate() + day).getTime(),
+  );
+}
+
+/** Position in days from the first midnight: 1.5 is noon of the second day. Clamped to the first and last midnight. */
+export function dayPosition(midnightsMs: readonly number[], ms: number): number {
+  const day = midnightsMs.findLastIndex((startMs) => startMs <= ms);
+  const [startMs, endMs] = [midnightsMs[day], midnightsMs[day + 1]];
+  if (startMs === undefined) return 0;
+  return endMs === undefined ? midnightsMs.length - 1 : day + (ms - startMs) / (endMs - startMs);
+}
+
+/** `Mon 28 Dec`, or other parts of the date. */
+export function dayText(ms: number, zone: Zone, parts: Intl.DateTimeFormatOptions = WHOLE_DAY): string {
+  return new Date(ms)
+    .toLocaleDateString(undefined, { ...parts, ...(zone === 'utc' && { timeZone: 'UTC' }) })
+    .replace(',', '');
+}
+
+const WHOLE_DAY = { weekday: 'short', day: 'numeric', month: 'short' } as const;
+
+/** `09:00` today, then `tomorrow 09:00` and `Mon 28 Dec 09:00`: people plan by weekdays. */
+export function dayTimeText(ms: number, nowMs: number, zone: Zone): string {
+  const day = Math.floor(dayPosition(midnights(nowMs, zone, 2), ms));
+  return `${['', 'tomorrow '][day] ?? `${dayText(ms, zone)} `}${clockText(ms, ms, zone)}`;
+}

@@ -1,0 +1,52 @@
+# `tocsin demo`: a company with a Kubernetes cluster. Nothing leaves the machine: the demo is the proxy, and answers for all hosts.
+global:
+  http_config: { proxy_url: DEMO_PROXY }
+  slack_api_url: http://slack.example.org/hook
+  ntfy_api_url: http://ntfy.example.org
+
+route:
+  receiver: platform-chat
+  group_by: [alertname, namespace, node]
+  group_wait: 30s
+  group_interval: 5m
+  repeat_interval: 4h
+  routes:
+    - matchers: [alertname="Watchdog"]
+      receiver: deadmansswitch
+      repeat_interval: 5m
+    - matchers: [severity="critical"]
+      receiver: platform-oncall
+      routes:
+        - { matchers: [team="payments"], receiver: payments-oncall }
+        - { matchers: [team="search"], receiver: search-oncall }
+        - { matchers: [team="data"], receiver: data-oncall }
+    - { matchers: [severity="info"], repeat_interval: 1d }
+    - { matchers: [team="payments"], receiver: payments-chat }
+    - { matchers: [team="web"], receiver: web-chat }
+    - { matchers: [team="search"], receiver: search-chat }
+    - { matchers: [team="data"], receiver: data-chat }
+    - { matchers: [team="office"], active_time_intervals: [office-hours], mute_time_intervals: [maintenance] }
+
+inhibit_rules:
+  - source_matchers: [severity="critical"]
+    target_matchers: [severity="warning"]
+    equal: [alertname, namespace]
+
+receivers:
+  - { name: payments-oncall, slack_configs: [{ channel: '#payments', send_resolved: true }] }
+  - { name: platform-oncall, slack_configs: [{ channel: '#platform', send_resolved: true }] }
+  - { name: search-oncall, slack_configs: [{ channel: '#search', send_resolved: true }] }
+  - { name: data-oncall, slack_configs: [{ channel: '#data', send_resolved: true }] }
+  - { name: payments-chat, slack_configs: [{ channel: '#payments' }] }
+  - { name: platform-chat, slack_configs: [{ channel: '#platform' }] }
+  - { name: web-chat, slack_configs: [{ channel: '#web' }] }
+  - { name: search-chat, slack_configs: [{ channel: '#search' }] }
+  - { name: data-chat, slack_configs: [{ channel: '#data' }] }
+  - { name: deadmansswitch, webhook_configs: [{ url: 'http://deadmansswitch.example.org/' }] }
+
+time_intervals:
+  - name: office-hours
+    time_intervals:
+      [{ weekdays: ['monday:friday'], times: [{ start_time: '09:00', end_time: '18:00' }], location: Local }]
+  - name: maintenance
+    time_intervals: [{ weekdays: [wednesday], times: [{ start_time: '20:00', end_time: '23:00' }], location: Local }]

@@ -1,0 +1,44 @@
+# The demo replaces DAY+2 by the date of the day after tomorrow.
+people:
+  # She has a new phone, and ntfy no longer knows this topic.
+  alice: { contacts: [{ ntfy: alice-old-phone }] }
+  bob: { contacts: [{ ntfy: bob }] }
+  carol: { contacts: [{ ntfy: carol }] }
+  dave: { contacts: [{ ntfy: dave }] }
+  erin: { contacts: [{ ntfy: erin }] }
+
+schedules:
+  payments:
+    location: Local
+    rotations: [{ people: [alice, erin, bob], start: DAY-2 09:00 }]
+  platform:
+    location: Local
+    rotations: [{ people: [bob, carol, dave], start: DAY-2 09:00 }]
+    overrides: [{ person: carol, start: DAY+1 09:00, end: DAY+4 09:00 }]
+  search:
+    location: Local
+    rotations: [{ people: [erin, dave], start: DAY-2 09:00 }]
+  # With a gap, of which Tocsin warns.
+  data:
+    location: Local
+    rotations: [{ people: [dave, erin], start: DAY+5 09:00 }]
+    overrides: [{ person: erin, start: DAY-2 09:00, end: DAY+2 18:00 }]
+
+escalation_policies:
+  payments-oncall:
+    steps:
+      - { notify: [schedule: payments] }
+      - { after: 5m, notify: [schedule: platform] }
+      - { after: 15m, notify: [person: carol] }
+  platform-oncall:
+    steps:
+      - { notify: [schedule: platform] }
+      - { after: 15m, notify: [person: carol] }
+  search-oncall:
+    steps:
+      - { notify: [schedule: search] }
+      - { after: 15m, notify: [schedule: platform] }
+  data-oncall:
+    steps:
+      - { notify: [schedule: data] }
+      - { after: 15m, notify: [schedule: platform] }
