@@ -56,7 +56,7 @@ groups:
         labels: { severity: info }
         annotations:
           summary: Processes experience elevated CPU throttling.
-          description: '{{ $labels.pod }} is throttled {{ $value | humanizePercentage }} of the time.'
+          description: '{{ $labels.pod }} is throttled more than a quarter of the time.'
           runbook_url: https://runbooks.example.org/CPUThrottlingHigh
   - name: kubernetes-system
     rules:

@@ -61,15 +61,18 @@ export async function openDemo(example: (name: string) => string) {
     },
 
     async play(url: string, evaluator: RunningEvaluator, stopping: AbortSignal): Promise<void> {
+      const moveTo = async (atMs: number): Promise<void> => {
+        clock.moveTo(atMs);
+        do {
+          await sleep(machineClock, 5);
+          stopping.throwIfAborted();
+        } while (await isBusy(url, evaluator, clock.nowMs()));
+      };
       for (const ago of [...playedMinutes(day), -Infinity]) {
         // The notifier takes a long jump for an outage, and notifies again only after its next heartbeat.
-        for (const atMs of [timeOf(ago) - 2_000, timeOf(ago)]) {
-          clock.moveTo(atMs);
-          do await sleep(machineClock, 2);
-          while (!stopping.aborted && (await isBusy(url, evaluator, clock.nowMs())));
-        }
-        stopping.throwIfAborted();
+        await moveTo(timeOf(ago) - 2_000);
         for (const action of day.actions) if (action.at === ago) await act(url, action, clock.nowMs());
+        await moveTo(timeOf(ago));
       }
     },
   };

@@ -1,4 +1,4 @@
-import { ActionIcon, Button, Input, Kbd, Menu, Modal, SegmentedControl, useMantineColorScheme } from '@mantine/core';
+import { ActionIcon, Button, Input, Kbd, Menu, SegmentedControl, useMantineColorScheme } from '@mantine/core';
 import { useMemo, useState } from 'react';
 import { changeSettings, rememberUserName, userName, useSettings } from '../browser/local-storage.client';
 import { Dialog, UserNameField } from '../components/dialog';
@@ -158,7 +158,7 @@ function Options<Name extends string>({ title, options, value, select }: Options
 }
 
 const alertShortcuts = [
-  ['/', 'filter'],
+  ['/', 'filter alerts'],
   ['j  k', 'next, previous alert or group'],
   ['Enter', 'open alert; expand or collapse group'],
   ['w', 'why was I (not) notified?'],
@@ -168,35 +168,23 @@ const alertShortcuts = [
   ['Esc', 'close alert, back to the list'],
 ] as const;
 
-export function KeyboardHelp({ isOpen, close }: { isOpen: boolean; close: () => void }) {
-  const pageShortcuts = pages.map(({ key, title }) => [`g  ${key}`, title] as const);
-  return (
-    <Modal opened={isOpen} onClose={close} title="Keyboard shortcuts" size="lg">
-      <div className={classes.shortcuts}>
-        <Shortcuts title="Alerts" shortcuts={alertShortcuts} />
-        <Shortcuts title="Global" shortcuts={[...pageShortcuts, ['?', 'this help']]} />
-      </div>
-    </Modal>
-  );
-}
-
 /** Keys of a sequence are separated by two spaces. */
-function Shortcuts({ title, shortcuts }: { title: string; shortcuts: readonly (readonly [string, string])[] }) {
+export function KeyboardHelp({ close }: { close: () => void }) {
+  const pageShortcuts = pages.map(({ key, title }) => [`g  ${key}`, `go to ${title}`] as const);
   return (
-    <section>
-      <h3>{title}</h3>
-      <dl>
-        {shortcuts.map(([keys, action]) => (
-          <div key={keys}>
-            <dt>
-              {keys.split('  ').map((key) => (
-                <Kbd key={key}>{key}</Kbd>
-              ))}
-            </dt>
-            <dd>{action}</dd>
-          </div>
-        ))}
-      </dl>
-    </section>
+    <Dialog title="Keyboard shortcuts" isSending={false} onClose={close}>
+      {[...alertShortcuts, ...pageShortcuts, ['?', 'this help']].map(([keys, action]) => (
+        <div key={keys} className={classes.shortcut}>
+          <span>
+            {keys.split('  ').map((key) => (
+              <Kbd key={key} mr={4}>
+                {key}
+              </Kbd>
+            ))}
+          </span>
+          {action}
+        </div>
+      ))}
+    </Dialog>
   );
 }

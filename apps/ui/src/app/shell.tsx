@@ -71,7 +71,7 @@ export function Shell() {
       <Acknowledging />
       <Notes />
       {dialog === 'settings' && <SettingsDialog close={() => setDialog(null)} onHelp={() => setDialog('help')} />}
-      <KeyboardHelp isOpen={dialog === 'help'} close={() => setDialog(null)} />
+      {dialog === 'help' && <KeyboardHelp close={() => setDialog(null)} />}
     </div>
   );
 }

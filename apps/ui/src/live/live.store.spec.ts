@@ -185,7 +185,8 @@ describe('LiveStore', () => {
 
   it('fetches changes every 5 s, and stays live, while other windows have the streams', async () => {
     const store = new LiveStore(new URL('http://notifier/events'), {
-      announce: () => undefined, onOther: () => undefined,
+      announce: () => undefined,
+      onLater: () => undefined,
       mayStream: () => false,
     });
     store.start();

@@ -1,25 +1,22 @@
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { OpenWindows } from './live.store';
 
-let windows: OpenWindows[] = [];
-
-afterEach(() => {
-  for (const one of windows) one.close();
-  windows = [];
-  vi.useRealTimers();
-});
-
 describe('OpenWindows', () => {
-  it('lets three windows stream, and another one when one of them is closed', async () => {
-    vi.useFakeTimers({ toFake: ['Date'] });
-    windows = [5, 1, 4, 2, 3].map((id) => new OpenWindows(id));
+  it('lets the three latest windows stream, also when one is closed or shown again', async () => {
+    const windows: OpenWindows[] = [];
     const streaming = () => windows.map((one) => one.mayStream());
-    for (const one of windows) one.announce();
-    await vi.waitFor(() => expect(streaming()).toEqual([false, true, false, true, true]));
+    while (windows.length < 5) {
+      const channel = new BroadcastChannel('windows of this test');
+      onTestFinished(() => channel.close());
+      windows.push(new OpenWindows(channel));
+      windows.at(-1)!.announce(true);
+    }
+    await vi.waitFor(() => expect(streaming()).toEqual([false, false, true, true, true]));
 
-    windows.splice(1, 1)[0]?.close();
-    vi.setSystemTime(Date.now() + 41_000);
-    for (const one of windows) one.announce();
+    windows.pop()!.announce(false);
     await vi.waitFor(() => expect(streaming()).toEqual([false, true, true, true]));
+
+    windows[0]!.announce(true);
+    await vi.waitFor(() => expect(streaming()).toEqual([true, false, true, true]));
   });
 });

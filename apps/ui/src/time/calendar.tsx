@@ -6,7 +6,7 @@ import { useNow } from './times';
 export interface CalendarRow {
   readonly name: string;
   /** Below the name. */
-  readonly note: string;
+  readonly note?: string;
   readonly spans: readonly {
     readonly fromMs: number;
     /** Infinity: it goes on. */

@@ -17,8 +17,8 @@ import classes from './on-call.module.css';
 
 const WEEKS = 5;
 const REFRESH_MS = 10_000;
-/** A schedule for office hours has a gap each night. */
-const MAX_LISTED = 4;
+/** Of each schedule: one for office hours has a gap each night. */
+const MAX_LISTED = 3;
 
 /** `#/on-call`: who is on call when, when nobody is, and for what people are being called. */
 export default function OnCallPage() {
@@ -28,47 +28,54 @@ export default function OnCallPage() {
   if (query.data === undefined) return <NotLoaded query={query} />;
   const schedules = query.data.schedules.map((schedule) => shiftsOf(schedule, nowMs));
   const all = schedules.flat().sort((a, b) => a.fromMs - b.fromMs);
-  const [gaps, mine] = [all.filter(({ person }) => person === null), all.filter(isMine)];
-  const items = (shifts: readonly Shift[], nameOf: (shift: Shift) => ReactNode) =>
-    shifts.map((shift, at) => (
-      <li key={at}>
-        <b>{nameOf(shift)}</b> <div className="small-print">{periodText(shift, nowMs, zone)}</div>
-      </li>
-    ));
-  const section = (title: ReactNode, shifts: readonly Shift[]) =>
-    shifts.length > 0 && (
-      <PageSection title={title} note={shifts.length > MAX_LISTED && `the next ${MAX_LISTED} of ${shifts.length}`}>
-        <ul className={classes.items}>{items(shifts.slice(0, MAX_LISTED), ({ schedule }) => schedule)}</ul>
-      </PageSection>
+  const line = (shift: Shift, name: ReactNode) => (
+    <div key={`${shift.schedule} ${shift.fromMs}`}>
+      <b>{name}</b> <div className="small-print">{periodText(shift, nowMs, zone)}</div>
+    </div>
+  );
+  const section = (title: ReactNode, shifts: readonly Shift[]) => {
+    const listed = shifts.filter(
+      (one) => shifts.filter(({ schedule }) => schedule === one.schedule).indexOf(one) < MAX_LISTED,
     );
+    return (
+      shifts.length > 0 && (
+        <PageSection title={title} note={shifts.length > listed.length && `${listed.length} of ${shifts.length}`}>
+          <div className="card entries">{listed.map((shift) => line(shift, shift.schedule))}</div>
+        </PageSection>
+      )
+    );
+  };
+  if (all.length === 0) {
+    return (
+      <DocumentPage title="On call" intro={NO_SCHEDULES}>
+        <OpenIncidents />
+      </DocumentPage>
+    );
+  }
   return (
-    <DocumentPage title="On call" {...(all.length === 0 && { intro: NO_SCHEDULES })}>
+    <DocumentPage title="On call">
       <StaleNote query={query} />
-      {all.length > 0 && (
-        <div className={classes.calendar}>
-          <Calendar days={7 * WEEKS} rows={schedules.map((shifts) => calendarRow(shifts, nowMs, zone))} />
-        </div>
-      )}
+      <div className={classes.calendar}>
+        <Calendar days={7 * WEEKS} rows={schedules.map(calendarRow)} />
+      </div>
       <div className={classes.halves}>
         <div>
-          {all.length > 0 && <NowAndTomorrow schedules={schedules} nowMs={nowMs} zone={zone} />}
+          <NowAndTomorrow schedules={schedules} nowMs={nowMs} zone={zone} />
           <OpenIncidents />
         </div>
         <div>
-          {section(<b className="error">Nobody is on call</b>, gaps)}
-          {section('Your next shifts', mine)}
-          {all.length > 0 && (
-            <PageSection title="All shifts" note={gaps.length === 0 && 'No gaps in the next five weeks'}>
-              <div className={classes.items}>
-                {schedules.map((shifts, at) => (
-                  <details key={at}>
-                    <summary>{shifts[0]?.schedule}</summary>
-                    <ul>{items(shifts, nameOf)}</ul>
-                  </details>
-                ))}
-              </div>
-            </PageSection>
-          )}
+          {section(<b className="error">Nobody is on call</b>, all.filter(isGap))}
+          {section('Your next shifts', all.filter(isMine))}
+          <PageSection title="All shifts" note={!all.some(isGap) && 'No gaps in the next five weeks'}>
+            <div className="card entries">
+              {schedules.map((shifts, at) => (
+                <details key={at}>
+                  <summary>{shifts[0]?.schedule}</summary>
+                  {shifts.map((shift) => line(shift, nameOf(shift)))}
+                </details>
+              ))}
+            </div>
+          </PageSection>
         </div>
       </div>
     </DocumentPage>
@@ -77,24 +84,16 @@ export default function OnCallPage() {
 
 const NO_SCHEDULES = 'There are no schedules. Add them to the file that --oncall.file names.';
 
-function isMine({ person }: Shift): boolean {
-  return person?.toLowerCase() === userName().toLowerCase();
-}
+const isGap = ({ person }: Shift): boolean => person === null;
+const isMine = ({ person }: Shift): boolean => person?.toLowerCase() === userName().toLowerCase();
+const nameOf = ({ person }: Shift): ReactNode => person ?? <span className="error">nobody</span>;
 
-function nameOf({ person }: Shift): ReactNode {
-  return person ?? <span className="error">nobody</span>;
-}
-
-function untilText({ toMs }: Shift, nowMs: number, zone: Zone): string {
-  return toMs === Infinity ? 'for five weeks or more' : `until ${dayTimeText(toMs, nowMs, zone)}`;
-}
-
-function calendarRow(shifts: readonly Shift[], nowMs: number, zone: Zone): CalendarRow {
+function calendarRow(shifts: readonly Shift[]): CalendarRow {
   const spans = shifts.map((shift) => {
-    const kind = shift.person === null ? 'gap' : isMine(shift) ? 'mine' : 'plain';
+    const kind = isGap(shift) ? 'gap' : isMine(shift) ? 'mine' : 'plain';
     return { ...shift, text: shift.person ?? 'nobody', kind } as const;
   });
-  return { name: shifts[0]!.schedule, note: `${spans[0]!.text} ${untilText(shifts[0]!, nowMs, zone)}`, spans };
+  return { name: shifts[0]!.schedule, spans };
 }
 
 function NowAndTomorrow({ schedules, nowMs, zone }: { schedules: readonly Shift[][]; nowMs: number; zone: Zone }) {
@@ -116,8 +115,13 @@ function NowAndTomorrow({ schedules, nowMs, zone }: { schedules: readonly Shift[
             <td>
               <b>{nameOf(shifts[0]!)}</b>
               <div className="small-print">
-                {untilText(shifts[0]!, nowMs, zone)}
-                {shifts[1] && <>, then {nameOf(shifts[1])}</>}
+                {shifts[1] ? (
+                  <>
+                    until {dayTimeText(shifts[1].fromMs, nowMs, zone)}, then {nameOf(shifts[1])}
+                  </>
+                ) : (
+                  'for five weeks or more'
+                )}
               </div>
             </td>
             <td>
@@ -142,7 +146,7 @@ function OpenIncidents() {
   if (open === undefined || !isLoaded) return <NotLoaded query={query} title="Could not load incidents" />;
   return (
     <PageSection title="Open incidents" note={data?.more ? `${data.more} more groups are not shown` : undefined}>
-      <ul className={classes.items}>
+      <ul className="card entries">
         {open.length === 0 && <li className="dimmed">None: nobody is being called.</li>}
         {open.map((incident) => (
           <IncidentRow key={incident.group.id} {...incident} />
@@ -158,7 +162,7 @@ function IncidentRow({ group: { labels, receiver }, called, alerts, people }: Op
   const all = addressWith('alerts', { ...labels, '@receiver': receiver });
   return (
     <li>
-      <a href={alerts.length === 1 ? alertAddress(alerts[0]!.fingerprint) : all}>
+      <a className={classes.incident} href={alerts.length === 1 ? alertAddress(alerts[0]!.fingerprint) : all}>
         <b>{[...names].slice(0, 3).join(', ') || receiver}</b> {places.map((place) => `· ${place} `)}
         {alerts.length > 1 && `(${alerts.length})`}
         <div className="small-print">

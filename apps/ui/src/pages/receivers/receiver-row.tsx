@@ -32,11 +32,11 @@ export function ReceiverRow({ receiver: { name, integrations, escalation }, hist
   const testPath = `tocsin/v1/receivers/${encodeURIComponent(name)}/test`;
   const test = useMutation({ mutationFn: () => request<ReceiverTest>(testPath, { method: 'POST' }) });
   return (
-    <li className={classes.receiver}>
+    <li>
       <div className={classes.head}>
         <h3>{name}</h3>
-        {integrations.length === 0 && <span className={classes.note}>no integrations</span>}
-        {escalation && <span className={classes.note}>{escalationText(escalation)}</span>}
+        {integrations.length === 0 && <span className="dimmed">no integrations</span>}
+        {escalation && <span className="dimmed">{escalationText(escalation)}</span>}
         <span className={classes.actions}>
           <Button
             size="compact-xs"
@@ -104,8 +104,8 @@ function IntegrationRow({ receiver, name, integration: loaded, history }: Integr
   return (
     <li>
       <span className={classes.dot} data-health={integrationHealth(integration)} aria-hidden />
-      <span className={classes.kind}>{name}</span>
-      <div className={classes.status}>
+      <span>{name}</span>
+      <div className="dimmed">
         <DeliveryStatus integration={integration} />
         {history?.fallback && <FallbackNote fallback={history.fallback} />}
       </div>

@@ -40,7 +40,7 @@ export default function ReceiversPage() {
       )}
       {failed.length > 0 && (
         <PageSection title="Failed notifications" note="The latest for each group">
-          <ul className={classes.list}>
+          <ul className="card entries">
             {failed.map((notification) => (
               <FailedRow
                 key={notification.id}
@@ -49,11 +49,11 @@ export default function ReceiversPage() {
               />
             ))}
           </ul>
-          {deadLetters.data?.next !== null && <p className={classes.note}>Showing the first {MAX_FAILED}.</p>}
+          {deadLetters.data?.next !== null && <p className="dimmed">Showing the first {MAX_FAILED}.</p>}
         </PageSection>
       )}
       <PageSection title="All receivers" note={history && <HistoryNote from={history.from} />}>
-        <ul className={classes.list}>
+        <ul className="card entries">
           {data.receivers.map((receiver) => (
             <ReceiverRow key={receiver.name} receiver={receiver} history={history?.integrations} />
           ))}
@@ -84,13 +84,13 @@ function FailedRow({ notification, isOver }: { notification: FailedNotification;
   });
   const { isPending, mutate } = mutation;
   return (
-    <li className={classes.receiver}>
+    <li>
       <div className={classes.head}>
         <h3>{integration}</h3>
         <LabelList labels={groupLabels} />
         <span className={classes.actions}>
           {isOver ? (
-            <span className={classes.note}>Its alerts are over</span>
+            <span className="dimmed">Its alerts are over</span>
           ) : (
             <Button size="compact-xs" variant="default" loading={isPending} onClick={() => mutate('retry')}>
               Retry

@@ -126,6 +126,7 @@ function Expiry({ silence, state }: Pick<Props, 'silence' | 'state'>) {
   const { startsAt, endsAt, updatedAt, changedBy } = silence;
   const isExpiredByHand = changedBy !== undefined && updatedAt === endsAt;
   const [startMs, endMs] = [Date.parse(startsAt), Date.parse(endsAt)];
+  const nowMs = useNow(30_000);
   switch (state) {
     case 'active':
       if (isUntilResolved(silence)) return <span>expires when resolved</span>;
@@ -134,7 +135,7 @@ function Expiry({ silence, state }: Pick<Props, 'silence' | 'state'>) {
           <span>
             expires in <TimeFromNow ms={endMs} />
           </span>
-          <ElapsedBar startMs={startMs} endMs={endMs} />
+          <progress className={classes.elapsed} value={nowMs - startMs} max={endMs - startMs} aria-hidden />
         </>
       );
     case 'pending':
@@ -157,16 +158,6 @@ function LastMatch({ at }: { at: string | undefined }) {
   return (
     <span>
       last matched <TimeFromNow ms={Date.parse(at)} /> ago
-    </span>
-  );
-}
-
-function ElapsedBar({ startMs, endMs }: { startMs: number; endMs: number }) {
-  const nowMs = useNow(30_000);
-  const elapsed = Math.min(1, Math.max(0, (nowMs - startMs) / (endMs - startMs)));
-  return (
-    <span className={classes.elapsed} aria-hidden>
-      <span style={{ width: `${elapsed * 100}%` }} />
     </span>
   );
 }

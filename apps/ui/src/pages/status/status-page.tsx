@@ -92,7 +92,7 @@ function StorageState({ cluster }: { cluster: Cluster }) {
 function ClusterMembers({ cluster: { self, instances } }: { cluster: Cluster }) {
   const ownConfig = instances.find(({ name }) => name === self)?.config;
   return (
-    <ul className={classes.members}>
+    <ul className="card entries">
       {instances.map(({ name, address, config }) => (
         <li key={name}>
           <strong>{address}</strong> <span className="small-print">{name}</span>
@@ -106,7 +106,7 @@ function ClusterMembers({ cluster: { self, instances } }: { cluster: Cluster }) 
 
 function Warnings({ warnings }: { warnings: readonly LintFinding[] }) {
   return (
-    <ul className={classes.warnings}>
+    <ul className="card entries warning">
       {warnings.map(({ file = 'your configuration file', line, message }, at) => (
         <li key={at}>
           {message}{' '}
