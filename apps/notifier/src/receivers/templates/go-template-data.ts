@@ -91,6 +91,7 @@ const METHODS: Parameters<typeof structType<TemplateData>>[2] = {
   GroupReceiver: textMethod(({ facts, receiver }) => (facts ? quoteMeta(facts.groupReceiver) : receiver)),
   GroupFilter: textMethod(({ groupLabels }) => labelMatchersText(groupLabels)),
   State: textMethod(({ facts, status }) => facts?.state ?? status),
+  News: textMethod(({ facts, status }) => facts?.news ?? (status === 'resolved' ? status : 'call')),
   Suppression: textMethod(({ facts }) => facts?.suppression),
   Acknowledgement: textMethod(({ facts }) => facts?.acknowledgement),
   Notes: textMethod(({ facts }) => facts && notesOf(facts.alerts).join('\n')),
@@ -134,12 +135,8 @@ function alertsValue(alerts: readonly TemplateAlert[]): GoList {
 }
 
 function withStatus(list: GoList, status: string): GoList {
-  const items = list.items.filter((item) => isAlert(item) && item.self.status === status);
+  const items = list.items.filter((item) => item instanceof GoStruct && (item.self as TemplateAlert).status === status);
   return new GoList(ALERT_LIST, items);
-}
-
-function isAlert(value: Value): value is GoStruct<TemplateAlert> {
-  return value instanceof GoStruct && value.type === ALERT;
 }
 
 function zoneOf(offsetMin: number): Zone {
