@@ -13,7 +13,8 @@ route:
   routes:
     - matchers: [alertname="Watchdog"]
       receiver: deadmansswitch
-      repeat_interval: 5m
+      group_interval: 1m
+      repeat_interval: 25m
     - matchers: [severity="critical"]
       receiver: platform-oncall
       routes:

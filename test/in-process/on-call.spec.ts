@@ -118,6 +118,12 @@ schedules:
       { person: 'alice', from: '2026-01-05T15:00:00.000Z', until: '2026-01-05T17:00:00.000Z' },
     ]);
     expect(schedules[0]?.shifts.at(-1)?.until).toBeNull();
+    const longer = (await notifier.request('GET', '/api/tocsin/v1/schedules?weeks=5')) as Schedules;
+    expect(longer.schedules[0]!.shifts.length - schedules[0]!.shifts.length).toBe(7 * 12);
+    const { incidents } = (await notifier.request('GET', '/api/tocsin/v1/incidents')) as Incidents;
+    expect(incidents).toMatchObject([
+      { called: expect.arrayContaining([', bob at ', { time: '2026-01-05T13:00:00.000Z' }]) },
+    ]);
     const metrics = await fetch(`${notifier.url}/metrics`);
     expect(await metrics.text()).toContain('tocsin_oncall_uncovered{schedule="db"} 0');
   });

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { postAlerts } from '../../support/alertmanager-api';
 import { anAlert, asResolved } from '../../support/alerts';
 import { startNotifier, type Tocsin } from '../../support/tocsin';
+import { waitFor } from '../../support/wait-for';
 import { openPage, startBrowser } from './browser';
 import { saveScreenshot } from './page-checks';
 
@@ -37,13 +38,14 @@ async function fingerprintOf(alertname: string): Promise<string> {
 describe('eight windows of a browser, which opens six connections to a server', () => {
   it('all show new alerts', async () => {
     const { page } = await openPage(browser, `${notifier.url}/#/alerts`);
-    const pages = [page];
-    while (pages.length < 8) {
-      const next = await page.context().newPage();
-      pages.push(next);
-      await next.goto(`${notifier.url}/#/alerts`);
-      await row(next, 'DiskFull').waitFor();
-    }
+    // All at once, as when a browser restores its session.
+    const pages = [page, ...(await Promise.all(Array.from({ length: 7 }, () => page.context().newPage())))];
+    const streams = new Set<unknown>();
+    page.context().on('request', (request) => request.url().includes('/events') && streams.add(request));
+    page.context().on('requestfailed', (request) => streams.delete(request));
+    await Promise.all(pages.slice(1).map((one) => one.goto(`${notifier.url}/#/alerts`)));
+    await Promise.all(pages.map((one) => row(one, 'DiskFull').waitFor()));
+    await waitFor('all but three windows to close their streams', () => streams.size <= 3);
     const later = alertNamed('Later');
     await postAlerts(notifier.url, [later]);
     await Promise.all(pages.map((one) => row(one, 'Later').waitFor()));

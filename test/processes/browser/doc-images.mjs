@@ -1,114 +1,99 @@
-// `node test/processes/browser/doc-images.mjs [NAMES]`: takes the screenshots of docs/ui.md, after `npm run build`. Needs Chromium.
+// `node test/processes/browser/doc-images.mjs [NAMES]`: takes the pictures of docs/images/ from `tocsin demo`, after `npm run build`.
+// Needs Chromium. They look best with the font Inter (Debian: fonts-inter).
+import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { chromium } from 'playwright-core';
-import { endAlert, notificationsOfADay, startDemo } from './demo.mjs';
+import { messageImages } from './message-images.mjs';
 
+const PROGRAM = process.env.TOCSIN_PROGRAM ?? fileURLToPath(new URL('../../../bin/tocsin', import.meta.url));
 const FOLDER = fileURLToPath(new URL('../../../docs/images/', import.meta.url));
-const WIDTH = 1280;
-const QUALITY = 80;
+const QUALITY = 85;
+const PHONE = { width: 390, height: 844, scale: 2 };
 
-/** `prepare`: what to do, and to wait for, once the page is open. */
-const images = [
-  { name: 'alerts', height: 760, address: '#/alerts' },
-  {
-    name: 'alert',
-    height: 980,
-    address: '#/alerts',
-    prepare: async (page) => {
-      await page.locator('[data-row] button').filter({ hasText: 'db-3' }).first().click();
-      await page
-        .getByText(/^Notified at/)
-        .first()
-        .waitFor({ timeout: 90_000 });
-    },
-  },
-  {
-    name: 'silences',
-    height: 420,
-    address: '#/silences',
-    prepare: (page) => page.getByRole('link', { name: 'alertname="HighLatency"' }).click(),
-  },
-  {
-    name: 'silence',
-    height: 760,
-    address:
-      '#/silences/new?filter=%7Bteam%3D%22checkout%22%7D&comment=Load%20test,%20https://tickets.example.org/OPS-1423',
-    prepare: async (page) => {
-      await page.getByLabel('Creator').fill('jane');
-      await page.getByLabel('Creator').blur();
-    },
-  },
-  {
-    name: 'routing',
-    height: 760,
-    address: '#/routing?filter=%7Balertname%3D%22DiskFull%22,severity%3D%22critical%22,team%3D%22storage%22%7D',
-  },
-  {
-    name: 'receivers',
-    height: 700,
-    address: '#/receivers',
-    // The demo has been running for a minute only.
-    prepare: async (page) => {
-      await page.route('**/timeline/notifications', (route) => route.fulfill({ json: notificationsOfADay() }));
-      await page.getByRole('heading', { name: 'Failed notifications' }).waitFor({ timeout: 90_000 });
-      await page.reload();
-      await page.getByText('because a template failed').waitFor();
-    },
-  },
-  {
-    name: 'history',
-    height: 620,
-    address: '#/history',
-    prepare: async (page) => {
-      await endAlert(new URL(page.url()).origin, 'NodeDown');
-      const entries = page.getByRole('listitem');
-      await entries.filter({ hasText: /Resolved.*NodeDown/ }).waitFor();
-    },
-  },
-  {
-    name: 'rules',
-    height: 640,
-    address: '#/rules',
-    prepare: (page) => page.getByRole('button', { name: /^DiskWillFill/ }).click(),
-  },
-  {
-    name: 'targets',
-    height: 560,
-    address: '#/targets',
-    prepare: (page) => page.getByRole('button', { name: /down/ }).click(),
-  },
-  {
-    name: 'query',
-    height: 700,
-    address: '#/query?expr=rate(process_cpu_seconds_total%5B30s%5D)&range=5m',
-    // Some minutes of metrics.
-    prepare: (page) => page.waitForTimeout(150_000),
-  },
-  { name: 'status', height: 640, address: '#/status' },
-];
+/** A time zone in which it is three in the morning. The signs of these names are the wrong way round. */
+const hoursBehind = ((new Date().getUTCHours() - 3 + 35) % 24) - 11;
+const TIME_ZONE = `Etc/GMT${hoursBehind < 0 ? '' : '+'}${hoursBehind}`;
 
-const executablePath = process.env.TOCSIN_TEST_CHROMIUM ?? '/usr/bin/chromium';
-const browser = await chromium.launch({ executablePath, args: ['--disable-gpu'] });
-const demo = await startDemo();
-try {
-  const page = await browser.newPage({ colorScheme: 'light', reducedMotion: 'reduce', timezoneId: 'UTC' });
-  const devTools = await page.context().newCDPSession(page);
-  const names = process.argv.slice(2);
-  for (const { name, height, address, prepare } of images) {
-    if (names.length > 0 && !names.includes(name)) continue;
-    await page.setViewportSize({ width: WIDTH, height });
-    await page.goto('about:blank');
-    await page.goto(`${demo.url}/${address}`);
-    await page.locator('h1').first().waitFor({ state: 'attached' });
+/** `prepare`: what to do once the page is open. */
+async function pageImages(url) {
+  const get = async (path) => (await fetch(`${url}/api/${path}`)).json();
+  const [{ fingerprint }] = await get('v2/alerts?filter=alertname=KubePersistentVolumeFillingUp');
+  const silence = (await get('v2/silences')).find(({ createdBy }) => createdBy === 'dave');
+  const filter = (text) => `filter=${encodeURIComponent(text)}`;
+  const open = (name) => (page) => page.getByRole('button', { name }).first().click();
+  return [
+    { name: 'alerts', height: 760, address: 'alerts' },
+    { name: 'alerts-phone', ...PHONE, address: 'alerts' },
+    { name: 'alert', height: 860, address: `alerts?alert=${fingerprint}` },
+    { name: 'alert-phone', ...PHONE, address: `alerts?alert=${fingerprint}` },
+    { name: 'on-call', height: 880, address: 'on-call' },
+    { name: 'on-call-phone', ...PHONE, address: 'on-call' },
+    { name: 'history', height: 860, address: 'history' },
+    { name: 'silences', height: 340, address: `silences/${silence.id}` },
+    { name: 'silence', height: 640, address: `silences/new?${filter('{namespace="payments"}')}&comment=Load%20test` },
+    { name: 'routing', height: 1000, address: `routing?${filter('{severity="critical",team="search"}')}` },
+    { name: 'receivers', height: 700, address: 'receivers' },
+    { name: 'rules', height: 720, address: 'rules?text=kubernetes-system', prepare: open(/^KubePersistentVolume/) },
+    { name: 'targets', height: 640, address: 'targets', prepare: open(/worker-7/) },
+    { name: 'query', height: 700, address: 'query?expr=http_request_duration_p99_seconds&range=6h' },
+    { name: 'status', height: 640, address: 'status' },
+  ];
+}
+
+/** Resolves with the address of the page when the demo has played its day. */
+function startDemo() {
+  const ports = ['--web.listen-address=127.0.0.1:0', '--evaluator.web.listen-address=127.0.0.1:0'];
+  const env = { ...process.env, TZ: TIME_ZONE };
+  const demo = spawn(PROGRAM, ['demo', ...ports], { env, stdio: ['ignore', 'pipe', 'inherit'] });
+  process.once('exit', () => demo.kill());
+  return new Promise((resolve, reject) => {
+    demo.once('exit', () => reject(new Error('the demo has ended')));
+    demo.stdout.on('data', (text) => {
+      const [url] = /http:\S+/.exec(text) ?? [];
+      if (url !== undefined) resolve(url);
+    });
+  });
+}
+
+/** Runs in the page, before its own scripts. */
+function setUp() {
+  localStorage.setItem('tocsin.author', '"bob"');
+  document.addEventListener('readystatechange', () => {
+    document.documentElement.style.setProperty('--mantine-font-family', 'Inter, Arial, sans-serif');
+  });
+}
+
+async function takeImage(browser, url, { name, width = 1280, height = 100, scale = 1, address, html, prepare }) {
+  const looks = { colorScheme: 'light', reducedMotion: 'reduce', timezoneId: TIME_ZONE, locale: 'en-GB' };
+  const page = await browser.newPage({ ...looks, viewport: { width, height } });
+  if (html === undefined) {
+    await page.addInitScript(setUp);
+    await page.goto(`${url}/#/${address}`);
+    await page.getByRole('button', { name: /^More.*2/ }).waitFor({ state: 'attached' });
     await prepare?.(page);
     await page.mouse.move(0, 0);
-    // Charts, explanations and the timeline load after the rest of the page.
-    await page.waitForTimeout(1_500);
-    const { data } = await devTools.send('Page.captureScreenshot', { format: 'webp', quality: QUALITY });
-    writeFileSync(`${FOLDER}${name}.webp`, Buffer.from(data, 'base64'));
+    // Charts and explanations load after the rest of the page.
+    await page.waitForTimeout(3_000);
+    await page.getByText('Loading …').first().waitFor({ state: 'detached' });
+  } else {
+    await page.setContent(html);
+    height = await page.evaluate(() => document.documentElement.scrollHeight);
+    await page.setViewportSize({ width, height });
   }
-} finally {
-  await browser.close();
-  await demo.stop();
+  const devTools = await page.context().newCDPSession(page);
+  const clip = { x: 0, y: 0, width, height, scale };
+  const { data } = await devTools.send('Page.captureScreenshot', { format: 'webp', quality: QUALITY, clip });
+  writeFileSync(`${FOLDER}${name}.webp`, Buffer.from(data, 'base64'));
+  await page.close();
 }
+
+const url = await startDemo();
+const executablePath = process.env.TOCSIN_TEST_CHROMIUM ?? '/usr/bin/chromium';
+const browser = await chromium.launch({ executablePath, args: ['--disable-gpu'] });
+const names = process.argv.slice(2);
+for (const image of [...(await pageImages(url)), ...(await messageImages(url))]) {
+  if (names.length === 0 || names.includes(image.name)) await takeImage(browser, url, image);
+}
+await browser.close();
+process.exit();

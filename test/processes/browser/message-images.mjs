@@ -1,20 +1,6 @@
-// `node test/processes/browser/message-images.mjs`: takes the pictures of messages in docs/messages.md from `test/messages/`. Needs Chromium.
-import { readFileSync, writeFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
-import { chromium } from 'playwright-core';
-
-const MESSAGES = fileURLToPath(new URL('../../messages/', import.meta.url));
-const IMAGES = fileURLToPath(new URL('../../../docs/images/', import.meta.url));
-const QUALITY = 80;
+// The pictures of docs/messages.md, for doc-images.mjs: the built-in messages about alerts of the demo.
 
 const escapeHtml = (text) => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
-
-/** Title and text of an example, such as `twelve pods`. */
-function messageOf(file, example) {
-  const part = readFileSync(`${MESSAGES}${file}.txt`, 'utf8').split(`==== ${example}\n==== `)[1] ?? '';
-  const [title, ...lines] = part.split('\n\n==== ')[0].split('\n');
-  return { title, text: lines.join('\n').trim() };
-}
 
 /** The markup that the built-in messages use. */
 const markdown = (text) =>
@@ -32,7 +18,7 @@ function card(receiver, { title, text }, toHtml, isFiring = true) {
 }
 
 const STYLE = `
-  body { margin: 0; padding: 20px; width: 820px; font: 15px/1.45 'Segoe UI', Roboto, Helvetica, Arial, sans-serif; background: #fff; color: #24282c }
+  body { margin: 0; padding: 20px; width: 820px; font: 15px/1.45 Inter, 'Segoe UI', Roboto, Helvetica, Arial, sans-serif; background: #fff; color: #24282c }
   section + section { margin-top: 20px } h1 { font-size: 13px; color: #6b7280; margin: 0 0 6px }
   h2 { font-size: 15px; margin: 0 0 6px; overflow-wrap: anywhere } p { margin: 0; white-space: pre-wrap; overflow-wrap: anywhere }
   a { color: #1a6fb5 } .card { border: 1px solid #dfe2e6; border-left: 4px solid #c8401f; border-radius: 4px; padding: 10px 14px }
@@ -40,46 +26,59 @@ const STYLE = `
 
 const page = (...sections) => `<!DOCTYPE html><meta charset="utf-8"><style>${STYLE}</style>${sections.join('')}`;
 
-const images = [
-  { name: 'message-mail', width: 680, html: readFileSync(`${MESSAGES}email/no-group_by.html`, 'utf8') },
-  {
-    name: 'message-chat',
-    width: 860,
-    html: page(
-      card('Discord, Mattermost, Rocket.Chat', messageOf('discord.default.message', 'twelve pods'), markdown),
-      card('Slack', messageOf('slack.default.text', 'a disk'), slack),
-    ),
-  },
-  {
-    name: 'message-incident',
-    width: 860,
-    html: page(
-      card('Opsgenie, Splunk On-Call, Jira', messageOf('opsgenie.default.description', 'some resolved'), escapeHtml),
-    ),
-  },
-  {
-    name: 'message-phone',
-    width: 430,
-    html: page(
-      card('Pushover', messageOf('pushover.default.message', 'a disk'), escapeHtml),
-      card('Pushover', messageOf('pushover.default.message', 'all resolved'), escapeHtml, false),
-    ).replace('width: 820px', 'width: 390px'),
-  },
-];
-
-const executablePath = process.env.TOCSIN_TEST_CHROMIUM ?? '/usr/bin/chromium';
-const browser = await chromium.launch({ executablePath, args: ['--disable-gpu'] });
-try {
-  const tab = await browser.newPage({ colorScheme: 'light' });
-  const devTools = await tab.context().newCDPSession(tab);
-  for (const { name, width, html } of images) {
-    await tab.setViewportSize({ width, height: 100 });
-    await tab.setContent(html);
-    const height = await tab.evaluate(() => document.documentElement.scrollHeight);
-    await tab.setViewportSize({ width, height });
-    const { data } = await devTools.send('Page.captureScreenshot', { format: 'webp', quality: QUALITY });
-    writeFileSync(`${IMAGES}${name}.webp`, Buffer.from(data, 'base64'));
-  }
-} finally {
-  await browser.close();
+/** `url`: of the demo. */
+export async function messageImages(url) {
+  const firing = async (alertname) => {
+    const alerts = await (await fetch(`${url}/api/v2/alerts?filter=alertname=${alertname}`)).json();
+    return alerts.map(({ labels, annotations, startsAt, generatorURL }) => ({
+      labels,
+      annotations,
+      startsAt,
+      generatorURL,
+    }));
+  };
+  const resolved = (alert) => ({ ...alert, status: 'resolved', endsAt: new Date().toISOString() });
+  const render = async (name, alerts, type = 'text') => {
+    const { alertname, namespace } = alerts[0].labels;
+    const request = {
+      template: `{{> ${name}}}`,
+      language: 'handlebars',
+      type,
+      alerts,
+      groupLabels: { alertname, namespace },
+    };
+    const options = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(request) };
+    const answer = await (await fetch(`${url}/api/tocsin/v1/templates/render`, options)).json();
+    if (answer.text === undefined) throw new Error(`${name}: ${JSON.stringify(answer)}`);
+    return answer.text.trim();
+  };
+  const message = async (name, alerts) => ({
+    title: await render('ntfy.default.title', alerts),
+    text: await render(name, alerts),
+  });
+  const volume = await firing('KubePersistentVolumeFillingUp');
+  const [crashed, ...crashing] = await firing('KubePodCrashLooping');
+  const pods = await message('discord.default.message', await firing('KubePodNotReady'));
+  const incident = await message('opsgenie.default.description', [...crashing, resolved(crashed)]);
+  const phone = page(
+    card('Pushover', await message('pushover.default.message', volume), escapeHtml),
+    card('Pushover', await message('pushover.default.message', volume.map(resolved)), escapeHtml, false),
+  );
+  return [
+    {
+      name: 'message-mail',
+      width: 680,
+      html: await render('email.default.html', await firing('KubeHpaMaxedOut'), 'html'),
+    },
+    {
+      name: 'message-chat',
+      width: 860,
+      html: page(
+        card('Discord, Mattermost, Rocket.Chat', pods, markdown),
+        card('Slack', await message('slack.default.text', volume), slack),
+      ),
+    },
+    { name: 'message-incident', width: 860, html: page(card('Opsgenie, Splunk On-Call, Jira', incident, escapeHtml)) },
+    { name: 'message-phone', width: 430, html: phone.replace('width: 820px', 'width: 390px') },
+  ];
 }

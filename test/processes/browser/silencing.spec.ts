@@ -289,7 +289,7 @@ describe('over plain HTTP', () => {
 describe('the menu on a phone', () => {
   it('has all pages', async () => {
     await open('#/alerts', { viewport: { width: 390, height: 844 } });
-    await button('Alerts').click();
+    await page.getByRole('navigation').getByRole('button', { name: 'More' }).click();
     await page.getByRole('menuitem', { name: 'Status' }).click();
     await page.getByRole('heading', { name: 'Status' }).waitFor();
     await expect.poll(() => page.title()).toBe('Status · Tocsin');

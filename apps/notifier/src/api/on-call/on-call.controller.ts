@@ -27,7 +27,10 @@ export const RECORDS = Symbol('Records');
 
 @Controller('api/tocsin/v1')
 export class OnCallController {
-  constructor(@Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'active' | 'clock'>, @Inject(RECORDS) private readonly records: Records) {}
+  constructor(
+    @Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'active' | 'clock'>,
+    @Inject(RECORDS) private readonly records: Records,
+  ) {}
 
   /** Who is on call, now and in the next weeks. */
   @Get('schedules')
@@ -48,7 +51,9 @@ export class OnCallController {
     const incidents = groups.map(({ id, route }) => {
       const run = loaded.records.get(id)?.get(INCIDENT)?.incident?.run ?? null;
       const text = incidentText(run, stepsAt(policies.get(route.receiver)!, clock.nowMs()));
-      const called = text.map((part) => (typeof part === 'string' ? part : { time: formatRfc3339Millis(part.atMs) }));
+      const called = text.map((part) =>
+        typeof part === 'string' ? part : 'atMs' in part ? { time: formatRfc3339Millis(part.atMs) } : '',
+      );
       return { group: id, called };
     });
     sendJson(reply, { incidents, more: all.length - groups.length } satisfies api.Incidents);

@@ -1,7 +1,7 @@
 import type { Integration } from '@tocsin/api/receivers';
 import type { NotificationHour } from '@tocsin/api/timeline';
 import { describe, expect, it } from 'vitest';
-import { countsText, hourBars, integrationHealth } from './notification-history';
+import { asOf, countsText, hourBars, integrationHealth } from './notification-history';
 
 const hour = (from: string, sent: number, retried = 0, failed = 0): NotificationHour => ({
   from: `2026-01-0${from}:00:00.000Z`,
@@ -67,5 +67,13 @@ describe('integrationHealth', () => {
     ['failing', 'while the circuit breaker is open', { circuit: 'open', pausedUntil: at }],
   ] as const)('is "%s" %s', (health, _, changes) => {
     expect(integrationHealth({ ...integration, ...changes })).toBe(health);
+  });
+});
+
+describe('asOf', () => {
+  it('announces no attempt for a time that has passed', () => {
+    const paused = { pausedUntil: '2026-12-22T08:46:33Z' } as Parameters<typeof asOf>[0];
+    expect(asOf(paused, Date.parse('2026-12-22T08:46:00Z')).pausedUntil).toBe(paused.pausedUntil);
+    expect(asOf(paused, Date.parse('2026-12-22T08:47:00Z')).pausedUntil).toBeNull();
   });
 });

@@ -1,0 +1,54 @@
+import type { Alert } from '@tocsin/api/live-events';
+import { describe, expect, it } from 'vitest';
+import { openIncidents, periodText, shiftsOf, tomorrowOf } from './on-call';
+
+/** A Tuesday. */
+const NOW_MS = Date.parse('2026-12-22T03:12:00Z');
+
+/** `changes`: day and time in December at which the next person begins, such as `23T09:00`. */
+function shifts(people: readonly (string | null)[], ...changes: string[]) {
+  const times = ['22T03:00', ...changes].map((time) => `2026-12-${time}:00Z`);
+  const all = people.map((person, at) => ({ person, from: times[at]!, until: times[at + 1] ?? null }));
+  return shiftsOf({ name: 'db', location: 'UTC', shifts: all }, NOW_MS);
+}
+
+describe('tomorrowOf', () => {
+  it.each([
+    [shifts(['alice']), ['alice all day']],
+    [shifts(['alice', 'bob', 'carol'], '23T00:00', '24T00:00'), ['bob all day']],
+    [shifts(['alice', 'bob'], '23T09:00'), ['alice until 09:00', 'bob from 09:00']],
+    [shifts([null, 'bob', null], '23T09:00', '23T18:00'), ['null until 09:00', 'bob 09:00 – 18:00', 'null from 18:00']],
+  ])('says who is on call when: %#', (all, expected) => {
+    expect(tomorrowOf(all, NOW_MS, 'utc').map(({ person, hours }) => `${person} ${hours}`)).toEqual(expected);
+  });
+});
+
+describe('periodText', () => {
+  it('leaves out shifts that have ended, names weekdays, and dates from next week on', () => {
+    const all = shifts(['old', 'a', 'b', 'c', 'd'], '22T03:05', '23T09:00', '28T09:00', '29T09:00');
+    expect(all.map((shift) => periodText(shift, NOW_MS, 'utc'))).toEqual([
+      'now – tomorrow 09:00',
+      'tomorrow 09:00 – Mon 09:00',
+      expect.stringMatching(/^Mon 09:00 – Tue (29 Dec|Dec 29) 09:00$/),
+      expect.stringMatching(/^from Tue (29 Dec|Dec 29) 09:00 on$/),
+    ]);
+  });
+});
+
+describe('openIncidents', () => {
+  it('puts those first on which nobody works, and leaves out silenced and resolved ones', () => {
+    const ids = ['taken', 'partly', 'silenced', 'resolved'];
+    const alert = (group: string, more: Partial<Alert> = {}): Alert => {
+      return { fingerprint: '', labels: {}, annotations: {}, startsAt: 0, groups: [group], ...more };
+    };
+    const taken = (group: string) => alert(group, { acknowledgements: { [group]: { by: 'bob', at: 1 } } });
+    const open = openIncidents(
+      { incidents: ids.map((group) => ({ group, called: [] })), more: 0 },
+      {
+        groups: new Map(ids.map((id) => [id, { id, route: '', receiver: 'db', labels: {} }])),
+        alerts: [taken('taken'), taken('partly'), alert('partly'), alert('silenced', { silencedBy: ['1'] })],
+      },
+    );
+    expect(open.map(({ group, people }) => [group.id, ...people])).toEqual([['partly'], ['taken', 'bob']]);
+  });
+});

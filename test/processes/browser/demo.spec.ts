@@ -1,0 +1,62 @@
+import type { Browser } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { RunningProcess } from '../../support/process';
+import { PROGRAM } from '../../support/tocsin';
+import { waitFor } from '../../support/wait-for';
+import { openPage, startBrowser } from './browser';
+import { checkLayout } from './page-checks';
+
+const START_LIMIT_MS = 240_000;
+const PHONE = { viewport: { width: 390, height: 844 } };
+
+let demo: RunningProcess;
+let browser: Browser;
+let url: string;
+
+beforeAll(async () => {
+  const args = ['demo', '--web.listen-address=127.0.0.1:0', '--evaluator.web.listen-address=127.0.0.1:0'];
+  // The demo ignores it, so that it cannot notify real people.
+  demo = await RunningProcess.spawn({ command: PROGRAM, args, env: { REDIS_URL: 'redis://127.0.0.1:1' } });
+  await waitFor(
+    () => `the demo; it printed:\n${demo.output}`,
+    () => demo.output.includes('Ctrl-C'),
+    { limitMs: START_LIMIT_MS },
+  );
+  url = /open (\S+)/.exec(demo.output)![1]!;
+  browser = await startBrowser();
+}, START_LIMIT_MS);
+afterAll(async () => {
+  await demo.kill();
+  await browser.close();
+});
+
+describe('tocsin demo', () => {
+  it('has firing alerts, and calls of the day before', async () => {
+    expect(await (await fetch(`${url}/api/v2/alerts`)).json()).toHaveLength(41);
+    const until = new Date(Date.now() - 12 * 3_600_000).toISOString();
+    const earlier = await (await fetch(`${url}/api/tocsin/v1/timeline?receiver=erin&until=${until}`)).text();
+    expect(earlier).toContain('SearchLatencyHigh');
+  });
+
+  it('shows on a phone, with one tap and without scrolling, who is on call tomorrow', async () => {
+    const { page, errors } = await openPage(browser, `${url}/#/silences`, PHONE);
+    await page.getByRole('link', { name: 'On call' }).click();
+    const tomorrow = page.getByRole('row', { name: /^search/ }).getByRole('cell', { name: 'erin all day' });
+    expect((await tomorrow.boundingBox())!.y).toBeLessThan(700);
+    await page.getByRole('heading', { name: 'Nobody is on call' }).waitFor();
+    await page.getByRole('link', { name: /^KubePersistentVolumeFillingUp.*alice was called.*failed/ }).waitFor();
+    await checkLayout(page, 'on call');
+    expect(errors).toEqual([]);
+  });
+
+  it('counts critical alerts, failed notifications and targets that are down in the menu', async () => {
+    const { page } = await openPage(browser, `${url}/#/silences`, PHONE);
+    await page.getByRole('link', { name: 'Alerts 3 critical' }).waitFor();
+    await page.getByRole('button', { name: 'More 2 problems' }).click();
+    await page.getByRole('menuitem', { name: /^Receivers.*1 failed/ }).waitFor();
+    await page.getByRole('menuitem', { name: /^Targets.*1 down/ }).waitFor();
+    await page.getByRole('menuitem', { name: /^Settings/ }).click();
+    await page.getByText('UTC', { exact: true }).click();
+    await page.getByTitle('All times are in UTC').waitFor();
+  });
+});
