@@ -1,5 +1,5 @@
 import type { FiringGroups } from '@tocsin/api/acknowledgements';
-import type { Receivers, Schedules } from '@tocsin/api/receivers';
+import type { Incidents, Receivers, Schedules } from '@tocsin/api/receivers';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { afterEach, describe, expect, it } from 'vitest';
 import { postAlerts } from '../support/alertmanager-api';
@@ -122,7 +122,7 @@ schedules:
     expect(longer.schedules[0]!.shifts.length - schedules[0]!.shifts.length).toBe(7 * 12);
     const { incidents } = (await notifier.request('GET', '/api/tocsin/v1/incidents')) as Incidents;
     expect(incidents).toMatchObject([
-      { called: expect.arrayContaining([', bob at ', { time: '2026-01-05T13:00:00.000Z' }]) },
+      { called: expect.arrayContaining(['bob was called at ', { time: '2026-01-05T13:00:00.000Z' }]) },
     ]);
     const metrics = await fetch(`${notifier.url}/metrics`);
     expect(await metrics.text()).toContain('tocsin_oncall_uncovered{schedule="db"} 0');
