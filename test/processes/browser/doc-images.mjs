@@ -44,8 +44,12 @@ async function pageImages(url) {
 /** Resolves with the address of the page when the demo has played its day. */
 function startDemo() {
   const ports = ['--web.listen-address=127.0.0.1:0', '--evaluator.web.listen-address=127.0.0.1:0'];
+  const urls = [
+    '--web.external-url=http://alerts.example.org',
+    '--evaluator.web.external-url=http://metrics.example.org',
+  ];
   const env = { ...process.env, TZ: TIME_ZONE };
-  const demo = spawn(PROGRAM, ['demo', ...ports], { env, stdio: ['ignore', 'pipe', 'inherit'] });
+  const demo = spawn(PROGRAM, ['demo', ...ports, ...urls], { env, stdio: ['ignore', 'pipe', 'inherit'] });
   process.once('exit', () => demo.kill());
   return new Promise((resolve, reject) => {
     demo.once('exit', () => reject(new Error('the demo has ended')));
@@ -70,7 +74,7 @@ async function takeImage(browser, url, { name, width = 1280, height = 100, scale
   if (html === undefined) {
     await page.addInitScript(setUp);
     await page.goto(`${url}/#/${address}`);
-    await page.getByRole('button', { name: /^More.*2/ }).waitFor({ state: 'attached' });
+    await page.getByRole('button', { name: /^More \d/ }).waitFor({ state: 'attached' });
     await prepare?.(page);
     await page.mouse.move(0, 0);
     // Charts and explanations load after the rest of the page.

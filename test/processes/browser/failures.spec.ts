@@ -85,7 +85,7 @@ describe('an alert about a failing rule', () => {
     };
     await postAlerts(tocsin.url, [anAlert({ alertname: 'TocsinRuleFailing', ...place })]);
     await open('#/alerts');
-    await page.getByRole('button', { name: 'More 1 problem' }).click();
+    await page.getByRole('button', { name: /^More \d problem/ }).click();
     await page.getByRole('menuitem', { name: /^Rules.*1 failing/ }).waitFor();
     await page.keyboard.press('Escape');
     await page.getByRole('button', { name: /^TocsinRuleFailing rule/ }).click();

@@ -39,10 +39,11 @@ export async function messageImages(url) {
   };
   const resolved = (alert) => ({ ...alert, status: 'resolved', endsAt: new Date().toISOString() });
   const render = async (name, alerts, type = 'text') => {
-    const { alertname, namespace } = alerts[0].labels;
+    const { alertname, namespace, team } = alerts[0].labels;
     const request = {
       template: `{{> ${name}}}`,
       language: 'handlebars',
+      receiver: `${team}-chat`,
       type,
       alerts,
       groupLabels: { alertname, namespace },

@@ -64,7 +64,7 @@ export default function OnCallPage() {
           <OpenIncidents />
         </div>
         <div>
-          {section(<b className="error">Nobody is on call</b>, all.filter(isGap))}
+          {section(<b className="error">Gaps: nobody is on call</b>, all.filter(isGap))}
           {section('Your next shifts', all.filter(isMine))}
           <PageSection title="All shifts" note={!all.some(isGap) && 'No gaps in the next five weeks'}>
             <div className="card entries">
@@ -117,7 +117,7 @@ function NowAndTomorrow({ schedules, nowMs, zone }: { schedules: readonly Shift[
               <div className="small-print">
                 {shifts[1] ? (
                   <>
-                    until {dayTimeText(shifts[1].fromMs, nowMs, zone)}, then {nameOf(shifts[1])}
+                    until {dayTimeText(shifts[1].fromMs, nowMs, zone)}, then&nbsp;{nameOf(shifts[1])}
                   </>
                 ) : (
                   'for five weeks or more'
