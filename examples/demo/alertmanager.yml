@@ -12,7 +12,7 @@ route:
   repeat_interval: 4h
   routes:
     - matchers: [alertname="Watchdog"]
-      receiver: deadmansswitch
+      receiver: heartbeat
       group_interval: 1m
       repeat_interval: 25m
     - matchers: [severity="critical"]
@@ -43,7 +43,7 @@ receivers:
   - { name: web-chat, slack_configs: [{ channel: '#web' }] }
   - { name: search-chat, slack_configs: [{ channel: '#search' }] }
   - { name: data-chat, slack_configs: [{ channel: '#data' }] }
-  - { name: deadmansswitch, webhook_configs: [{ url: 'http://deadmansswitch.example.org/' }] }
+  - { name: heartbeat, webhook_configs: [{ url: 'http://heartbeat.example.org/' }] }
 
 time_intervals:
   - name: office-hours

@@ -30,8 +30,8 @@ targets:
               tempo-0,
               thanos-query-5c7d9f8b6-k2x9d,
               kube-state-metrics-7d6b5f4c8-p8m4z,
-              blackbox-exporter-8f6c5d7b9-n5q7r,
-              promtail-x7k2m,
+              probe-exporter-8f6c5d7b9-n5q7r,
+              log-agent-x7k2m,
               node-exporter-b4n9w,
             ]
         values: { 364: 0.08, 362: 0.37 }

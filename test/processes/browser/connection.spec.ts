@@ -42,6 +42,7 @@ describe('eight windows of a browser, which opens six connections to a server', 
     const pages = [page, ...(await Promise.all(Array.from({ length: 7 }, () => page.context().newPage())))];
     const streams = new Set<unknown>();
     page.context().on('request', (request) => request.url().includes('/events') && streams.add(request));
+    // cspell:ignore requestfailed
     page.context().on('requestfailed', (request) => streams.delete(request));
     await Promise.all(pages.slice(1).map((one) => one.goto(`${notifier.url}/#/alerts`)));
     await Promise.all(pages.map((one) => row(one, 'DiskFull').waitFor()));
