@@ -7,6 +7,7 @@ import type { SeriesSink } from '@tocsin/series-store/series-sink';
 import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import { MetricIndex } from './metric-index';
 import {
+  endOfGroupMs,
   groupId,
   type GroupMetric,
   type KnownPushedGroup,
@@ -31,12 +32,15 @@ export interface PushedGroupsOptions {
   readonly log: Log;
   /** Time between two samples of a pushed value, ms. */
   readonly intervalMs: number;
+  /** How long groups stay after their last push, ms. Default 0: forever. */
+  readonly retentionMs?: number;
 }
 
-/** `inconsistent`: the metrics contradict each other or those of other groups. `full`: the series store has no room for new
- *  series; the others have their new values. `not-stored`: the change may be lost after a restart, or had no effect at all. */
+/** `inconsistent`: the metrics contradict each other or those of other groups. `series_limit`: the series store has no room for new
+ *  series; the others have their new values. `not_stored`: the change may be lost after a restart, or had no effect at all. */
 export type PushOutcome =
-  { readonly kind: 'accepted' | 'full' } | { readonly kind: 'inconsistent' | 'not-stored'; readonly reason: string };
+  | { readonly kind: 'accepted' | 'series_limit' }
+  | { readonly kind: 'inconsistent' | 'not_stored'; readonly reason: string };
 
 /** What a group becomes. */
 interface Change {
@@ -59,7 +63,7 @@ const FOLLOW_MS = 1_000;
 const MAX_ATTEMPTS = 100;
 
 const ACCEPTED: PushOutcome = { kind: 'accepted' };
-const FULL: PushOutcome = { kind: 'full' };
+const FULL: PushOutcome = { kind: 'series_limit' };
 const REMOVED: Change = { group: undefined, metrics: [], outcome: ACCEPTED };
 
 /** Keeps what was pushed, and writes it to the series store: when it arrives, and then at every interval. */
@@ -160,10 +164,10 @@ export class PushedGroupsService {
           this.inMemoryOnly.add(id);
         }
         if (outcome.kind !== 'accepted') return outcome;
-        if (result.problem !== null) return { kind: 'not-stored', reason: result.problem };
+        if (result.problem !== null) return { kind: 'not_stored', reason: result.problem };
         return series.isComplete ? ACCEPTED : FULL;
       }
-      return { kind: 'not-stored', reason: `other instances changed the group ${MAX_ATTEMPTS} times in a row` };
+      return { kind: 'not_stored', reason: `other instances changed the group ${MAX_ATTEMPTS} times in a row` };
     });
   }
 
@@ -206,9 +210,24 @@ export class PushedGroupsService {
     else this.known.delete(id);
     this.writer.replace(before?.series, after?.series, this.options.clock.nowMs());
     this.index.replace(before, after);
+    this.watchEnd(id);
     for (const family of after?.group?.families.values() ?? []) {
       this.options.metadata.add(family.name, metadataOf(family));
     }
+  }
+
+  /** Sets a timer if the group ends before the next interval. */
+  private watchEnd(id: string): void {
+    const { clock, intervalMs, retentionMs = 0 } = this.options;
+    const leftMs = (known?: Known) =>
+      known?.group ? endOfGroupMs(known.group, retentionMs) - clock.nowMs() : Infinity;
+    const delayMs = leftMs(this.known.get(id));
+    if (delayMs > intervalMs) return;
+    clock.setTimer(Math.max(0, delayMs), () => {
+      if (this.writes.isStopped || leftMs(this.known.get(id)) > 0) return;
+      // Another instance may have got a push meanwhile.
+      void this.change(id, (known) => (known && leftMs(known) > 0 ? { ...known, outcome: ACCEPTED } : REMOVED));
+    });
   }
 
   private writeAll(): void {
@@ -218,6 +237,7 @@ export class PushedGroupsService {
       const found = hasAll(sink, known.series) ? known.series : findOrCreateSeries(known.metrics, sink);
       if (found !== known.series) this.known.set(id, { ...known, series: found });
       series.push(found);
+      this.watchEnd(id);
     }
     this.writer.writeAll(series, clock.nowMs());
   }
@@ -266,6 +286,6 @@ export class PushedGroupsService {
         return { group, metrics: group ? metricsOf(group) : [], outcome: ACCEPTED };
       });
     });
-    return (await Promise.all(changes)).every(({ kind }) => kind !== 'not-stored');
+    return (await Promise.all(changes)).every(({ kind }) => kind !== 'not_stored');
   }
 }
