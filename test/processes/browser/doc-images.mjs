@@ -27,7 +27,7 @@ async function pageImages(url) {
     { name: 'alerts-phone', ...PHONE, address: 'alerts' },
     { name: 'alert', height: 860, address: `alerts?alert=${fingerprint}` },
     { name: 'alert-phone', ...PHONE, address: `alerts?alert=${fingerprint}` },
-    { name: 'on-call', height: 880, address: 'on-call' },
+    { name: 'on-call', height: 980, address: 'on-call' },
     { name: 'on-call-phone', ...PHONE, address: 'on-call' },
     { name: 'history', height: 860, address: 'history' },
     { name: 'silences', height: 340, address: `silences/${silence.id}` },

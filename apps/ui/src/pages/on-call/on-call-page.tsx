@@ -64,7 +64,7 @@ export default function OnCallPage() {
           <OpenIncidents />
         </div>
         <div>
-          {section(<b className="error">Gaps: nobody is on call</b>, all.filter(isGap))}
+          {section(<div className="error">Gaps: nobody is on call</div>, all.filter(isGap))}
           {section('Your next shifts', all.filter(isMine))}
           <PageSection title="All shifts" note={!all.some(isGap) && 'No gaps in the next five weeks'}>
             <div className="card entries">
