@@ -58,7 +58,7 @@ export function storeStatus(parameters: RequestParameters, context: QueryContext
   const limit = readInteger(parameters, 'limit', 10, 'a positive number');
   if (limit < 1) refuse('limit must be a positive number');
   if (limit > MAX_LIMIT) refuse(`limit must not exceed ${MAX_LIMIT}`);
-  return { ok: true, kind: 'search', work: countAll(context, limit) };
+  return { ok: true, kind: 'search', work: () => countAll(context, limit) };
 }
 
 function* countAll({ source }: QueryContext, limit: number): Sliced<Answer> {
