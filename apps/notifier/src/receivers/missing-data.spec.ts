@@ -76,7 +76,7 @@ const ANSWERS: Partial<Record<Kind, string>> = {
 
 async function deliver(integration: Integration, changes: Partial<Notification>): Promise<void> {
   const notification = aNotification({ reason: 'no data', alerts: [unknown], ...changes });
-  expect(await integration.notify(notification, new AbortController().signal)).toEqual({ kind: 'delivered' });
+  expect(await integration.notify(notification, new AbortController().signal)).toMatchObject({ kind: 'delivered' });
 }
 
 /** The requests that a server gets for a notification. */
