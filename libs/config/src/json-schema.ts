@@ -8,7 +8,11 @@ const DURATION = '^(?:0|(?=.)(?:\\d+y)?(?:\\d+w)?(?:\\d+d)?(?:\\d+h)?(?:\\d+m)?(
 
 /** A schema for editors with the keys and types of a file. The decoder also checks values, so it can refuse a file that matches the
  *  schema. */
-export function jsonSchemaOf(decoder: Decoder<unknown>, title: string): JsonSchema {
+export function jsonSchemaOf(
+  decoder: Decoder<unknown>,
+  title: string,
+  descriptionOf: (section: Shape, key: string) => string | undefined = () => undefined,
+): JsonSchema {
   const definitions = new Map<Shape & { kind: 'object' }, { name: string; schema: JsonSchema }>();
 
   /** Each object is defined once, named after the first key that contains it. */
@@ -20,7 +24,12 @@ export function jsonSchemaOf(decoder: Decoder<unknown>, title: string): JsonSche
     for (let count = 2; taken.has(name); count++) name = `${key}-${count}`;
     const definition = { name, schema: {} };
     definitions.set(shape, definition);
-    const properties = Object.entries(shape.fields).map(([field, of]) => [field, schemaOf(of, field)]);
+    const properties = Object.entries(shape.fields).map(([field, of]) => {
+      const schema = schemaOf(of, field);
+      const description = descriptionOf(shape, field);
+      if (description === undefined) return [field, schema];
+      return [field, { description, ...('$ref' in schema ? { allOf: [schema] } : schema) }];
+    });
     const required = Object.entries(shape.fields).filter(([, of]) => of.absent === undefined);
     definition.schema = {
       type: ['object', 'null'],

@@ -5,13 +5,14 @@ import { runAtOnce } from '@tocsin/common/time/slices';
 import { jsonSchemaOf } from '@tocsin/config/json-schema';
 import { describe, expect, it } from 'vitest';
 import { onCallForm } from '../on-call/people.schema';
+import { descriptionOf } from '../receivers/testing/reference-pages';
 import { checkConfig } from './check-config';
 import { extensionsForm } from './extensions';
 import { configDecoder } from './notifier-config.schema';
 
 const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 const options = { matcherMode: 'fallback', onWarning: () => undefined } as const;
-const schema = jsonSchemaOf(configDecoder(options), 'alertmanager.yml, as Tocsin reads it');
+const schema = jsonSchemaOf(configDecoder(options), 'alertmanager.yml, as Tocsin reads it', descriptionOf);
 const verdict = schemaValidator(schema);
 
 function testFiles(kind: 'good' | 'bad'): [name: string, text: string][] {
@@ -45,7 +46,7 @@ describe('the JSON Schema of alertmanager.yml', () => {
 });
 
 describe('the JSON Schema of the file with extensions', () => {
-  const extensions = jsonSchemaOf(extensionsForm(options), "Tocsin's own settings, for --extensions.file");
+  const extensions = jsonSchemaOf(extensionsForm(options), "Tocsin's own settings, for --extensions.file", descriptionOf);
   const errorsOf = schemaValidator(extensions);
 
   it('is equal to docs/schemas/extensions.json', async () => {
@@ -71,7 +72,7 @@ describe('the JSON Schema of the file with extensions', () => {
 });
 
 describe('the JSON Schema of the on-call file', () => {
-  const onCall = jsonSchemaOf(onCallForm, 'People, schedules and escalation policies, for --oncall.file');
+  const onCall = jsonSchemaOf(onCallForm, 'People, schedules and escalation policies, for --oncall.file', descriptionOf);
   const errorsOf = schemaValidator(onCall);
 
   it('is equal to docs/schemas/oncall.json', async () => {
