@@ -17,7 +17,7 @@ const MINUTE = 60_000;
 const RULE = 'Rule {{ $labels.rule }} of {{ $labels.rule_group }}';
 const GROUP = 'Rule group {{ $labels.rule_group }}';
 
-/** The alerts about rules, by name. They are documented in `docs/operations.md`. */
+/** The alerts about rules, by name. They are documented in `docs/monitoring.md`. */
 const SYSTEM_ALERTS = {
   TocsinRuleFailing: {
     series: 'tocsin_rule_failing',

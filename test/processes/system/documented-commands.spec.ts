@@ -1,0 +1,75 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { Reader, ROOT } from '../../support/documentation/reader';
+import { stepsOf, type Step } from '../../support/documentation/steps';
+import { startSurroundings, type Surroundings } from '../../support/documentation/surroundings';
+import { Started } from '../../support/started';
+import { waitFor } from '../../support/wait-for';
+
+/** Runs the commands of all pages as they are written. Those of `examples/metrics` are in `metrics-examples.spec.ts`. */
+
+const NOT_RUN: Readonly<Record<string, RegExp>> = {
+  'needs Docker or Kubernetes': /\b(docker|helm|kubectl) |manifests\//,
+  'changes the machine': /^sudo |^npm install --global|\/run\/secrets\//,
+  'needs an account or a server with a certificate': /api\.telegram\.org|https:\/\/tocsin\.example/,
+  'has started this test, or takes an hour': /^npm (test|run build|run bench)\b/,
+  'is run by victoria-metrics.spec.ts': /^vmagent /,
+};
+
+/** `packages.spec.ts` builds the packages and installs them. */
+const NEEDS_PACKAGES = 'docs/install.md';
+
+/** Its output is about an alert that `explain.spec.ts` sets up. */
+const OTHER_OUTPUT = 'docs/explaining.md';
+
+/** One reader follows these in this order, and never deletes a file or a state folder. */
+const TUTORIALS = ['README.md', 'docs/quick-start.md', 'docs/oncall.md', 'docs/first-alert.md'];
+
+/** All other pages expect the files of the last tutorial, and its server. */
+const START = 'tocsin standalone --config.file=alertmanager.yml --evaluator.config.file=prometheus.yml';
+
+/** What pages expect besides. */
+const BEFORE: Readonly<Record<string, string>> = {
+  'docs/migrating.md': `
+    for name in alertmanager prometheus tocsin; do mkdir -p /etc/$name; cp -r *.yml rules /etc/$name; done
+    echo '  - { name: db-team, webhook_configs: [{ url: "http://localhost:9100" }] }' >> /etc/alertmanager/alertmanager.yml`,
+};
+
+const otherPages = readdirSync(`${ROOT}docs`, { encoding: 'utf8' })
+  .map((name) => `docs/${name}`)
+  .filter((page) => page.endsWith('.md') && page !== NEEDS_PACKAGES && !TUTORIALS.includes(page));
+
+function stepsToRun(page: string): Step[] {
+  return stepsOf(readFileSync(ROOT + page, 'utf8'))
+    .filter((step) => step.kind !== 'command' || !Object.values(NOT_RUN).some((pattern) => pattern.test(step.text)))
+    .map((step) => (page === OTHER_OUTPUT && step.kind === 'command' ? { ...step, output: [] } : step));
+}
+
+const started = new Started();
+let surroundings: Surroundings;
+let reader: Reader;
+
+beforeAll(async () => {
+  surroundings = await startSurroundings(started);
+  reader = await started.add(Reader.create(surroundings.standIns));
+});
+afterAll(() => started.stopAll());
+
+describe('the commands of the documentation', () => {
+  it.each(TUTORIALS)('work in %s, after the pages before it', async (page) => {
+    for (const step of stepsToRun(page)) await reader.follow(step);
+  });
+
+  it('have sent a mail about the full disk, one about its end, and none about the quick start', async () => {
+    const subjects = () =>
+      surroundings.mails.map((mail) => /^Subject: (.*(\r\n .*)*)/m.exec(mail)?.[1] ?? '').filter((text) => !text.includes('DRILL'));
+    await waitFor('two mails', () => subjects().length >= 2);
+    expect(subjects()).toEqual([expect.stringMatching(/FIRING.*DiskFull/s), expect.stringMatching(/RESOLVED.*DiskFull/s)]);
+  });
+
+  it.each(otherPages.filter((page) => stepsToRun(page).length > 0))('work in %s', async (page) => {
+    if (reader.serverCommand !== START) await reader.follow({ kind: 'command', text: START, output: [] });
+    if (BEFORE[page] !== undefined) await reader.run(BEFORE[page]);
+    for (const step of stepsToRun(page)) await reader.follow(step);
+  });
+});

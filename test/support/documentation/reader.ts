@@ -1,0 +1,124 @@
+import { appendFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { freePort } from '@tocsin/common/testing/free-port';
+import { RunningProcess } from '../process';
+import { TempFolder } from '../temp-folder';
+import { waitFor } from '../wait-for';
+import { missingLines, type Step } from './steps';
+
+export const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+
+/** A text of the documentation, and what a test has in its place. */
+export type StandIn = readonly [documented: string | RegExp, actual: string];
+
+const SERVER = /^(\w+=\S+ )?(npm start\b|tocsin (standalone|notifier|evaluator)\b)/;
+
+/**
+ * Somebody who follows pages of the documentation, with a home folder and a copy of the repository. One terminal runs Tocsin, and a
+ * command that starts it stops the one before. The other terminal runs all other commands.
+ */
+export class Reader {
+  readonly home = new TempFolder();
+  /** What the first terminal runs. */
+  serverCommand = '';
+  private folder = this.home.file('tocsin');
+  private server: RunningProcess | null = null;
+
+  private constructor(
+    private readonly standIns: readonly StandIn[],
+    private readonly notifier: string,
+    private readonly evaluator: string,
+  ) {
+    mkdirSync(this.folder);
+    for (const name of ['bin', 'examples', 'scripts']) symlinkSync(ROOT + name, join(this.folder, name));
+  }
+
+  static async create(standIns: readonly StandIn[]): Promise<Reader> {
+    return new Reader(standIns, `127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`);
+  }
+
+  async follow(step: Step): Promise<void> {
+    if (step.kind === 'file') {
+      const path = join(this.folder, step.name);
+      mkdirSync(dirname(path), { recursive: true });
+      (step.isAppended ? appendFileSync : writeFileSync)(path, this.adapt(step.text));
+    } else if (step.kind === 'log') {
+      await this.see(step.output, async () => this.server?.output ?? '');
+    } else if (SERVER.test(step.text)) {
+      await this.startServer(step.text);
+    } else {
+      // The reader is slower than a test: what a page shows may take a moment to become true.
+      await (step.output.some((line) => line !== '') ? this.see(step.output, () => this.run(step.text)) : this.run(step.text));
+    }
+  }
+
+  /** Returns what the command prints, and throws if it fails. */
+  async run(command: string): Promise<string> {
+    const curl = 'curl() { command curl --fail-with-body --no-progress-meter "$@"; }';
+    const shell = await this.spawn(`${curl}\n${command}\npwd > ~/.folder`, {
+      TOCSIN_NOTIFIER_URL: `http://${this.notifier}`,
+      TOCSIN_EVALUATOR_URL: `http://${this.evaluator}`,
+    });
+    if ((await shell.exited).code !== 0) throw new Error(`${command}\nfailed:\n${shell.output}`);
+    this.folder = readFileSync(this.home.file('.folder'), 'utf8').trim();
+    return shell.output;
+  }
+
+  async stop(): Promise<void> {
+    await this.server?.stop(30_000);
+    await this.home.stop();
+  }
+
+  private async startServer(command: string): Promise<void> {
+    await this.server?.stop(30_000);
+    this.serverCommand = command;
+    const hasNotifier = !command.includes('tocsin evaluator');
+    const hasEvaluator = !command.includes('tocsin notifier');
+    // With `exec`, signals reach the server. npm would not pass them on.
+    const line = command.replace(/^npm start( --)?/, 'sh scripts/start.sh');
+    const server = (this.server = await this.spawn(`exec env ${line}`, {
+      INIT_CWD: this.folder,
+      TOCSIN_WEB_LISTEN_ADDRESS: hasNotifier ? this.notifier : this.evaluator,
+      TOCSIN_EVALUATOR_WEB_LISTEN_ADDRESS: this.evaluator,
+      // `npm start` would use the folder of the real repository.
+      ...(line === command ? {} : { TOCSIN_STORAGE_PATH: join(this.folder, 'data') }),
+    }));
+    for (const address of [...(hasNotifier ? [this.notifier] : []), ...(hasEvaluator ? [this.evaluator] : [])]) {
+      await waitFor(
+        () => `${command}\nto be ready; it printed:\n${server.tail()}`,
+        async () => server.hasEnded || (await fetch(`http://${address}/-/ready`)).ok,
+        { everyMs: 200 },
+      );
+    }
+    if (server.hasEnded) throw new Error(`${command}\nended:\n${server.output}`);
+  }
+
+  private async see(documented: readonly string[], read: () => Promise<string>): Promise<void> {
+    let output = '';
+    await waitFor(
+      () => `the lines\n${missingLines(documented, output).join('\n')}\nin:\n${output}`,
+      async () => missingLines(documented, (output = await read())).length === 0,
+      { everyMs: 2000 },
+    );
+  }
+
+  private spawn(script: string, env: Readonly<Record<string, string>>): Promise<RunningProcess> {
+    return RunningProcess.spawn({
+      command: 'bash',
+      args: ['-eo', 'pipefail', '-c', this.adapt(script)],
+      cwd: this.folder,
+      env: { HOME: this.home.path, PATH: `${ROOT}bin:${process.env['PATH']}`, REDIS_URL: '', ...env },
+    });
+  }
+
+  private adapt(text: string): string {
+    const standIns: StandIn[] = [
+      ...this.standIns,
+      [/\b(localhost|tocsin(-\d)?):9093/g, this.notifier],
+      [/\b(localhost|tocsin(-\d)?):8880/g, this.evaluator],
+      [/(?<=[ =])\/(etc|var\/lib)\//g, `${this.home.path}/$1/`],
+    ];
+    return standIns.reduce((adapted, [documented, actual]) => adapted.replaceAll(documented, actual), text);
+  }
+}

@@ -1,0 +1,64 @@
+import { createServer } from 'node:http';
+import { text } from 'node:stream/consumers';
+import { freePort } from '@tocsin/common/testing/free-port';
+import { SMTPServer } from 'smtp-server';
+import { RunningProcess } from '../process';
+import { startOwnRedis } from '../redis';
+import type { Started } from '../started';
+import { TempFolder } from '../temp-folder';
+import { waitFor } from '../wait-for';
+import type { StandIn } from './reader';
+
+/** The servers that the documentation expects its reader to have. */
+export interface Surroundings {
+  readonly standIns: readonly StandIn[];
+  /** The mails that have arrived, with their headers. */
+  readonly mails: readonly string[];
+}
+
+const NODE_METRICS = 'node_filesystem_avail_bytes{mountpoint="/"} 60\nnode_filesystem_size_bytes{mountpoint="/"} 100\n';
+
+export async function startSurroundings(started: Started): Promise<Surroundings> {
+  const mails: string[] = [];
+  const [web, smtp, prometheus, sentinel] = [await freePort(), await freePort(), await freePort(), await freePort()];
+
+  // A node exporter, and each receiver that takes HTTP.
+  const webServer = createServer(({ url }, response) => {
+    response.setHeader('content-type', 'text/plain').end(url === '/metrics' ? NODE_METRICS : 'ok');
+  }).listen(web, '127.0.0.1');
+  const mailServer = new SMTPServer({
+    disabledCommands: ['STARTTLS'],
+    disableReverseLookup: true,
+    authOptional: true,
+    onAuth: ({ username }, _, done) => done(null, { user: username }),
+    onData: (stream, _, done) => void text(stream).then((mail) => done(void mails.push(mail))),
+  });
+  mailServer.listen(smtp, '127.0.0.1');
+  await started.add({ stop: async () => [webServer.close(), mailServer.close()] });
+
+  const redis = new URL((await started.add(startOwnRedis(['--requirepass', 'PASSWORD']))).url).port;
+  const folder = await started.add(new TempFolder());
+  const spawn = async (ready: string, command: string, ...args: string[]) => {
+    const server = await started.add(RunningProcess.spawn({ command, args, cwd: folder.path }));
+    await waitFor(command, () => server.output.includes(ready));
+  };
+  const watch = `sentinel monitor tocsin 127.0.0.1 ${redis} 1\nsentinel auth-pass tocsin PASSWORD\n`;
+  const sentinelFile = folder.write('sentinel.conf', `bind 127.0.0.1\nport ${sentinel}\nrequirepass PASSWORD\n${watch}`);
+  await spawn('+monitor', 'redis-server', sentinelFile, '--sentinel');
+  folder.write('prometheus.yml', '');
+  await spawn('Server is ready', 'prometheus', '--config.file=prometheus.yml', '--storage.tsdb.path=data', `--web.listen-address=127.0.0.1:${prometheus}`);
+
+  const standIns: StandIn[] = [
+    [/localhost:9100/g, `127.0.0.1:${web}`],
+    [/https:\/\/(hooks\.slack\.com|hc-ping\.com)/g, `http://127.0.0.1:${web}`],
+    ['smtp.example.com:587', `127.0.0.1:${smtp}\n  smtp_require_tls: false`],
+    [/(localhost|prometheus):9090|victoria-metrics:8428/g, `127.0.0.1:${prometheus}`],
+    ['tocsin-1:6379', `127.0.0.1:${redis}`],
+    [/tocsin-\d:26379/g, `127.0.0.1:${sentinel}`],
+    ['redis-cli ', `redis-cli -e -p ${redis} -a PASSWORD `],
+    // Only so that the test need not wait for minutes.
+    ['_interval: 15s', '_interval: 2s'],
+    ['  group_by: [alertname]\nreceivers', '  group_by: [alertname]\n  group_wait: 1s\n  group_interval: 3s\nreceivers'],
+  ];
+  return { standIns, mails };
+}
