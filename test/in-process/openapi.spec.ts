@@ -1,0 +1,177 @@
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import type { FiringGroups } from '@tocsin/api/acknowledgements';
+import type { FailedNotifications } from '@tocsin/api/receivers';
+import { aRuleGroup } from '@tocsin/evaluator/testing/a-rule-group';
+import { startApi } from '@tocsin/evaluator/testing/an-api';
+import { Ajv2020 } from 'ajv/dist/2020.js';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { evaluatorRoutes, notifierRoutes, type Route } from '../support/hostile/routes';
+import type { Schema } from '../support/openapi/api-types';
+import { answerSchema, BASE, openApi, schemaOf } from '../support/openapi/document';
+import { type Operation, OPERATIONS } from '../support/openapi/operations';
+import { waitFor } from '../support/wait-for';
+import { InProcessNotifier } from './support/in-process-notifier';
+import { MovableClock } from './support/movable-clock';
+
+const docs = (name: string) => fileURLToPath(new URL(`../../docs/${name}`, import.meta.url));
+const endpointOf = ({ method, path }: Route) => `${method} ${path.replace(/:\w+/g, '{}').replace(/(?<=.)\/$/, '')}`;
+const withoutNames = (endpoint: string) => endpoint.replace(/\{\w+\}/g, '{}');
+
+describe('docs/schemas/openapi.json', () => {
+  it('is up to date', async () => {
+    await expect(`${JSON.stringify(openApi, null, 2)}\n`).toMatchFileSnapshot(docs('schemas/openapi.json'));
+  });
+
+  it('has exactly the routes of the servers', () => {
+    const routes = [...notifierRoutes(), ...evaluatorRoutes()].filter(({ path }) => path.startsWith(BASE));
+    const described = OPERATIONS.map(({ endpoint }) => withoutNames(endpoint).replace(' ', ` ${BASE}`));
+    expect(new Set(described)).toEqual(new Set(routes.map(endpointOf)));
+  });
+});
+
+describe('docs/api.md', () => {
+  const page = readFileSync(docs('api.md'), 'utf8');
+
+  it("has a row for each of Tocsin's own endpoints", async () => {
+    const rows = OPERATIONS.map(({ endpoint, summary, server, isInternal }) => {
+      const where = server === 'evaluator' ? ' (on the evaluator)' : '';
+      return `| \`${endpoint}\` | ${summary}${where} | ${isInternal ? 'no' : 'yes'} |\n`;
+    });
+    const table = /(?<=\| Stable \|\n\|---\|---\|---\|\n)(?:\|.*\n)*/;
+    await expect(page.replace(table, rows.join(''))).toMatchFileSnapshot(docs('api.md'));
+  });
+
+  it('names all other paths', () => {
+    const paths = [...notifierRoutes(), ...evaluatorRoutes()].map((route) => endpointOf(route).split(' ')[1]!);
+    const isNamed = (path: string) => new RegExp(`[\` ]${path.replace(/[*{}.]/g, '\\$&')}\``).test(withoutNames(page));
+    expect([...new Set(paths)].filter((path) => !path.startsWith(BASE) && !isNamed(path))).toEqual([]);
+  });
+});
+
+/** Clients must accept further fields, but a field that the description lacks is a mistake of ours. */
+function strict(schema: object): object {
+  return JSON.parse(JSON.stringify(schema), (_, value: Schema | null) =>
+    value?.['type'] === 'object' && 'properties' in value ? { ...value, additionalProperties: false } : value,
+  ) as object;
+}
+
+function errorsOf(schema: Schema, value: unknown): unknown[] {
+  const validate = new Ajv2020({ strict: false, validateSchema: false }).compile(
+    strict({ ...schema, components: openApi.components }),
+  );
+  return validate(value) ? [] : (validate.errors ?? []);
+}
+
+const config = `
+route:
+  receiver: dead
+  group_by: [alertname]
+  group_wait: 1ms
+  routes: [{ matchers: [team="db"], mute_time_intervals: [always] }]
+receivers:
+  - name: dead
+    webhook_configs: [{ url: "http://127.0.0.1:1/", delivery: { retry_for: 1ms } }]
+  - name: alice
+time_intervals: [{ name: always, time_intervals: [{}] }]
+schedules:
+  db: { people: [alice], start: '2020-01-06 09:00', shift: 1w, location: UTC }
+`;
+
+describe('the answers of the servers', () => {
+  const group = aRuleGroup({ rules: [{ alert: 'Down', expr: 'up == 0' }] });
+  const labels = { alertname: 'A' };
+  const ids = { group: '', failed: [''] };
+  let notifier: InProcessNotifier;
+  let evaluator: Awaited<ReturnType<typeof startApi>>;
+
+  const get = async <Answer>(path: string) => (await fetch(notifier.url + BASE + path)).json() as Promise<Answer>;
+  const send = (method: string, url: string, body: object | undefined) =>
+    fetch(url, { method, ...(body && { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }) });
+
+  beforeAll(async () => {
+    evaluator = await startApi({ groups: () => [group] });
+    notifier = await InProcessNotifier.start(config, new MovableClock());
+    await notifier.halt();
+    await notifier.resume(null, { evaluator: () => evaluator.url });
+    await send('POST', `${notifier.url}/api/v2/alerts`, [{ labels }, { labels: { alertname: 'B' } }, { labels: { alertname: 'C' } }]);
+    ids.failed = await waitFor('failed notifications', async () => {
+      const { deadLetters } = await get<FailedNotifications>('/dead-letters');
+      return deadLetters.length === 3 ? deadLetters.map(({ id }) => encodeURIComponent(id)) : null;
+    });
+    ids.group = (await get<FiringGroups>('/groups')).groups[0]!.id;
+  });
+  afterAll(() => Promise.all([notifier.stop(), evaluator.close()]));
+
+  const at = '2030-01-01T00:00:00Z';
+  const annotations = { summary: 'a' };
+  /** With all fields that the description has. */
+  const bodies: Readonly<Record<string, object>> = {
+    acknowledge: { by: 'alice', note: 'looking', until: '2h', replace: true },
+    withdrawAcknowledgement: {},
+    explain: { labels, at, exact: true },
+    testReceiver: { labels, annotations, status: 'firing', integration: 'webhook/0', resolve: false },
+    simulate: {
+      config,
+      start: at,
+      duration: '10m',
+      alerts: [{ labels, annotations, at: '1m', startsAt: '0s', endsAt: '5m' }],
+      silences: [{ id: 's', matchers: ['alertname="A"'], startsAt: '3m', endsAt: '4m', createdBy: 'a', comment: 'b' }],
+      acknowledgements: [{ by: 'alice', at: '2m', until: '3m', note: 'c' }],
+    },
+    renderTemplate: {
+      template: '{{ .Status }}',
+      language: 'go',
+      type: 'text',
+      receiver: 'dead',
+      alerts: [{ labels, annotations, status: 'resolved', startsAt: at, endsAt: at, generatorURL: 'http://a' }],
+      groupLabels: labels,
+      reason: 'first notification',
+    },
+    evaluateRule: { alert: 'Down', expr: 'up == 0', for: '5m', labels, annotations, time: at },
+  };
+
+  function request({ endpoint, id, server }: Operation, query = ''): Promise<Response> {
+    const [method = '', pattern = ''] = endpoint.split(' ');
+    const path = pattern
+      .replace('groups/{id}', `groups/${ids.group}`)
+      .replace('{id}', ids.failed[id === 'retryNotification' ? 0 : 1]!)
+      .replace('{name}', 'dead')
+      .replace('{group}/{rule}', `${group.id}/${group.rules[0]!.id}`);
+    return send(method, (server === 'evaluator' ? evaluator : notifier).url + BASE + path + query, bodies[id]);
+  }
+
+  // This evaluator has no datasource. Its tests compare these answers with those of Prometheus.
+  const needsMetrics = ({ endpoint }: Operation) => /\/metrics\/|\/evaluate$/.test(endpoint);
+  // The last one retries what is left.
+  const ordered = OPERATIONS.toSorted((a, b) => Number(a.id === 'retryReceiver') - Number(b.id === 'retryReceiver'));
+
+  it.each(ordered.filter(({ id }) => id !== 'streamEvents'))('fit the description of $endpoint', async (operation) => {
+    if (operation.body !== undefined) expect(errorsOf(schemaOf(operation.body), bodies[operation.id])).toEqual([]);
+    const response = await request(operation, operation.id === 'retryReceiver' ? '?receiver=dead' : '');
+    const text = await response.text();
+    if (needsMetrics(operation)) return expect(JSON.parse(text)).toMatchObject({ error: expect.any(String) });
+    expect(response.status, text).toBe(200);
+    const schema = answerSchema(operation);
+    expect(schema ? errorsOf(schema, JSON.parse(text)) : [...text]).toEqual([]);
+  });
+
+  it.each(OPERATIONS.filter(({ query }) => query?.['limit']))('name the parameters of $endpoint', async (operation) => {
+    const response = await request(operation, '?unknown=1');
+    expect([response.status, response.headers.get('content-type')]).toEqual([400, expect.stringContaining('text/plain')]);
+    const [, available = ''] = (await response.text()).trim().split('available: ');
+    expect(available.split(', ').sort()).toEqual(Object.keys(operation.query!).sort());
+  });
+
+  it('fit the description of the event stream', async () => {
+    let text = '';
+    for await (const piece of (await fetch(`${notifier.url}${BASE}/events`)).body!.pipeThrough(new TextDecoderStream())) {
+      text += piece;
+      if (text.includes('event: ready')) break;
+    }
+    for (const type of ['Hello', 'Changes']) {
+      const [, data = ''] = new RegExp(`event: ${type.toLowerCase()}\ndata: (.*)`).exec(text) ?? [];
+      expect(errorsOf(schemaOf(type), JSON.parse(data))).toEqual([]);
+    }
+  });
+});
