@@ -6,7 +6,7 @@ import { protobufAsText, readPushedProtobuf } from './pushed-protobuf';
 import { side } from './testing/native-histograms';
 
 const read = (...families: WireField[][]) => {
-  const result = readPushedProtobuf(wireFile(families));
+  const result = runAtOnce(readPushedProtobuf(wireFile(families)));
   return result.ok ? [...result.families.values()] : result.error;
 };
 
@@ -87,7 +87,7 @@ describe('readPushedProtobuf', () => {
 
   it('refuses a body that is cut', () => {
     const body = wireFile([family('x', 'GAUGE')]);
-    expect(readPushedProtobuf(body.subarray(0, -1))).toEqual({ ok: false, error: 'unexpected EOF' });
+    expect(runAtOnce(readPushedProtobuf(body.subarray(0, -1)))).toEqual({ ok: false, error: 'unexpected EOF' });
   });
 });
 

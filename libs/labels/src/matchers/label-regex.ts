@@ -1,4 +1,8 @@
-import { compileRegex, type LimitedTest, limitedTest } from '@tocsin/go/text/regex';
+import { cached } from '@tocsin/common/bounded-maps';
+import { RefusedQuery } from '@tocsin/common/errors/app-error';
+import { StepReserve } from '@tocsin/common/time/slices';
+import { compileLimited } from '@tocsin/go/text/limited-regex';
+import { compileRegex } from '@tocsin/go/text/regex';
 
 /** Properties of all values that a regex matches, for indexes. */
 export interface RegexShape {
@@ -12,7 +16,7 @@ export interface RegexShape {
 
 /** An anchored regex with RE2 semantics. */
 export interface LabelRegex extends RegexShape {
-  /** `otherwise`: the result if the pattern of a silence or query takes too long. Default false. */
+  /** `otherwise`: the result if the pattern of a silence takes too long. Default false. That of a query throws `RefusedQuery`. */
   test(value: string, otherwise?: boolean): boolean;
 }
 
@@ -23,69 +27,120 @@ interface CompileError {
 
 export type CompiledLabelRegex = { ok: true; regex: LabelRegex } | CompileError;
 
-/** Where a pattern comes from. Those of silences and queries must not block everything else. */
+/** Where a pattern comes from. Those of silences and queries must not block everything else: ask `whyTooLarge` first. */
 export type PatternSource = 'file' | 'silence' | 'query';
 
 /** Compiles `^(?:pattern)$`. In silences, `.` also matches a line break. Errors read as in Go: `error parsing regexp: …`. */
 export function compileLabelRegex(pattern: string, source: PatternSource = 'file'): CompiledLabelRegex {
   const shape = regexShape(pattern);
-  const { literals } = shape;
+  const { literals, prefix, suffix } = shape;
   if (literals !== null) return { ok: true, regex: { ...shape, test: (value) => literals.has(value) } };
-  const tooLarge = source === 'query' ? whyTooLarge(pattern) : null;
-  if (tooLarge !== null) return { ok: false, error: tooLarge };
-  const native = pattern.length > MAX_NATIVE ? null : nativePattern(pattern, source === 'silence');
+  const native = source === 'silence' ? nativeOfSilence(pattern) : nativePattern(pattern);
+  const parts = pattern.split('.*');
+  const texts = parts.every((part) => PLAIN_TEXTS.test(part) && !part.includes('|')) ? parts.map(textOf) : null;
   let re2 = native === null ? compileWithRe2(pattern, source) : null;
   if (re2?.ok === false) return re2;
+  const maxNative = source === 'file' ? MAX_NATIVE : Math.min(MAX_NATIVE, MAX_NATIVE_STEPS / pattern.length);
   const test = (value: string, otherwise = false): boolean => {
-    if (native !== null && value.length <= MAX_NATIVE) return native.test(value);
+    // Most values end here. V8 compiles a regex only when it first runs, which is much of the cost of a new silence.
+    if (!value.startsWith(prefix) || !value.endsWith(suffix)) return false;
+    if (native !== null && value.length <= maxNative) return native.test(value);
+    if (texts !== null && (source === 'silence' || !value.includes('\n'))) return hasTexts(value, texts);
     re2 ??= compileWithRe2(pattern, source);
-    return re2.ok && re2.test(value, otherwise);
+    const isMatch = re2.ok && re2.test(value);
+    if (isMatch === null && source === 'query') throw new RefusedQuery(TOO_SLOW);
+    return isMatch ?? otherwise;
   };
   return { ok: true, regex: { ...shape, test } };
 }
 
-function compileWithRe2(pattern: string, source: PatternSource): { ok: true; test: LimitedTest } | CompileError {
-  const compiled = compileRegex(`^(?${source === 'silence' ? 's' : ''}:${pattern})$`);
+/** Whether a value consists of these texts, at least two, with anything between them. Fast for long values, too. */
+function hasTexts(value: string, [first = '', ...others]: readonly string[]): boolean {
+  const last = others.pop() ?? '';
+  let end = first.length;
+  const isNext = (text: string): boolean => (end = value.indexOf(text, end) + text.length) >= text.length;
+  return value.startsWith(first) && value.endsWith(last) && others.every(isNext) && end + last.length <= value.length;
+}
+
+/** However many patterns and labels there are, they take no more than this. Readers cannot use up what silences need. */
+const RESERVES = { silence: new StepReserve(), query: new StepReserve() };
+
+function compileWithRe2(
+  pattern: string,
+  source: PatternSource,
+): { ok: true; test(value: string): boolean | null } | CompileError {
+  const anchored = `^(?${source === 'silence' ? 's' : ''}:${pattern})$`;
+  const compiled = (source === 'file' ? compileRegex : compileLimited)(anchored);
   if (!compiled.ok) return compiled;
-  const { regex } = compiled;
-  return { ok: true, test: source === 'file' ? (value) => regex.test(value) : limitedTest(regex) };
+  return {
+    ok: true,
+    test: (value) => compiled.regex.test(value, source === 'file' ? undefined : RESERVES[source].refilled()),
+  };
 }
 
 /** RE2 gets longer patterns and values: the time of JavaScript's engine can grow with the cube of their length. */
 const MAX_NATIVE = 256;
+/** The same for the product of both lengths, if anybody may have sent the pattern. */
+const MAX_NATIVE_STEPS = 4_096;
+
+const TOO_SLOW =
+  'a regular expression takes too long to compare with the labels: make it simpler, or add other matchers before it';
 
 export type CheckedPattern = { ok: true; findsEmpty: boolean } | CompileError;
 
 /** Compiles a pattern without anchors. `findsEmpty`: whether the empty string contains a match. */
 export function checkPattern(pattern: string): CheckedPattern {
-  const { literals } = regexShape(pattern);
+  const { literals, prefix, suffix } = regexShape(pattern);
   if (literals !== null) return { ok: true, findsEmpty: literals.has('') };
-  const native = pattern.length > MAX_NATIVE ? null : nativePattern(pattern);
-  if (native !== null) return { ok: true, findsEmpty: native.test('') };
-  const compiled = compileRegex(pattern);
-  return compiled.ok ? { ok: true, findsEmpty: compiled.regex.test('') } : compiled;
+  const native = nativeOfSilence(pattern);
+  if (native !== null) return { ok: true, findsEmpty: prefix + suffix === '' && native.test('') };
+  const compiled = compileLimited(pattern);
+  return compiled.ok ? { ok: true, findsEmpty: compiled.regex.test('') === true } : compiled;
 }
 
+/** Patterns of this size take about a tenth of a second to compile. */
 const MAX_SIZE = 16 * 1_024;
-const TOO_LARGE = `a regular expression can have at most ${MAX_SIZE} characters, unless it is a list of texts such as a|b; a{100} counts as a hundred`;
+const TOO_LARGE =
+  'the matchers are too many or their regular expressions too large: use fewer, or lists of plain texts such as a|b\\.c, which may be much longer';
 
-/** The error for a pattern of a silence or query that takes longer than about half a second to compile; null for others. */
-export function whyTooLarge(pattern: string): string | null {
-  if (regexShape(pattern).literals !== null) return null;
-  let ofChars = 1;
+/** The error for the matchers of a silence or query that take too long to compile or to compare; null for others. */
+export function whyTooLarge(matchers: readonly { readonly op: string; readonly value: string }[]): string | null {
+  let size = 0;
+  for (const { op, value } of matchers) {
+    size += Math.max(64, op.endsWith('~') ? sizeOf(value) : value.length / 128);
+    if (size > MAX_SIZE) return TOO_LARGE;
+  }
+  return null;
+}
+
+function sizeOf(pattern: string): number {
+  const ofList = pattern.length / 32;
+  if (ofList > MAX_SIZE || regexShape(pattern).literals !== null) return ofList;
+  // Classes with thousands of characters, such as `\pL`.
+  const largeClasses = pattern.match(/\\[pP]|-(?:[^\0-~]|\\x\{)/g)?.length ?? 0;
+  let size = pattern.length / 4 + (pattern.match(/[.|*+?([\\]/g)?.length ?? 0);
   let ofGroups = 1;
   for (const [, group, from, to] of pattern.matchAll(/(\)?)\{(\d+)(?:,(\d*))?\}/g)) {
     const times = Math.max(1, Number(from), Number(to ?? 0));
-    if (group === '') ofChars = Math.max(ofChars, times);
+    if (group === '') size += times;
     else ofGroups *= times;
   }
-  // Classes with thousands of characters, such as `\pL`.
-  const largeClasses = pattern.match(/\\[pP]|-(?:[^\0-~]|\\x\{)/g)?.length ?? 0;
-  return pattern.length * ofChars * ofGroups + largeClasses * 1_000 > MAX_SIZE ? TOO_LARGE : null;
+  // Even a small one may read all of a long label.
+  return Math.max(512, size * ofGroups + largeClasses * 1_000);
 }
 
-/** The shape of a valid regex without compiling it, which is slow. */
-export function regexShape(pattern: string): RegexShape {
+/** The shape of a valid regex without compiling it, which is slow. A new silence asks for it four times. */
+export const regexShape = cached(8, shapeOf);
+
+function shapeOf(pattern: string): RegexShape {
+  if (lastShape?.pattern !== pattern) lastShape = { pattern, shape: findShape(pattern) };
+  return lastShape.shape;
+}
+
+/** Checking a silence asks several times for the same pattern, which can list many thousands of names. */
+let lastShape: { readonly pattern: string; readonly shape: RegexShape } | undefined;
+
+function findShape(pattern: string): RegexShape {
   // Anchors at the ends change nothing.
   const whole = pattern.replace(/^\^(?![*+?{])/, '').replace(/(?<!\\)\$$/, '');
   const [, inner = whole] = /^\((?:\?:)?([^()]*)\)$/.exec(whole) ?? [];
@@ -123,32 +178,36 @@ function textOf(literal: string): string {
 }
 
 /**
- * Compiles patterns such as `node-[0-9]+\.example` and `.*text.*` with JavaScript's regex engine, which is ten to a hundred times as fast
+ * Compiles patterns such as `(db|web)-[0-9]+\.example` and `.*text.*` with JavaScript's regex engine, which is ten to a hundred times as fast
  * as RE2, for compiling and for matching.
  *
- * Only supports syntax that has the same meaning in both, and at most two repetitions, which limits backtracking. Null for other patterns
- * and for invalid ones.
+ * Only supports syntax that has the same meaning in both, and at most two repetitions or choices, which limits backtracking. Null for
+ * other patterns and for invalid ones.
  */
 export function nativePattern(pattern: string, isDotAll = false): RegExp | null {
+  if (pattern.length > MAX_NATIVE) return null;
   let source = '';
   let repetitions = 0;
   for (let at = 0; at < pattern.length; at = atom.lastIndex) {
     atom.lastIndex = at;
-    const [, literal, dot, members, repeat = ''] = atom.exec(pattern) ?? [];
-    if (literal !== undefined) source += escaped(literal.replace(/^\\/, ''));
+    const [, words, literal, dot, members, repeat = ''] = atom.exec(pattern) ?? [];
+    if (words !== undefined) source += `(?:${words})`;
+    else if (literal !== undefined) source += escaped(literal.replace(/^\\/, ''));
     else if (dot !== undefined) source += isDotAll ? '[^]' : '[^\\n]';
     else if (members !== undefined && !hasBadRange(members)) source += members;
     else return null;
     source += repeat;
-    repetitions += repeat.length;
+    repetitions += words === undefined ? repeat.length : 1;
     if (repetitions > 2) return null;
   }
   return new RegExp(`^${source}$`, 'u');
 }
 
-/** A literal character, `.` or a class, with an optional quantifier that is not followed by another one. */
+const nativeOfSilence = cached(8, (pattern: string) => nativePattern(pattern, true));
+
+/** A choice of words; or a literal character, `.` or a class, with an optional quantifier that is not followed by another one. */
 const atom =
-  /(?:([^\\.+*?()|[\]{}^$]|\\[!-/:-@[-`{-~ ])|(\.)|(\[\^?(?:[A-Za-z0-9]-[A-Za-z0-9]|[A-Za-z0-9_ ,./:@])+\]))([*+?](?![*+?]))?/uy;
+  /\(([\w-]*\|[\w|-]*)\)|(?:([^\\.+*?()|[\]{}^$]|\\[!-/:-@[-`{-~ ])|(\.)|(\[\^?(?:[A-Za-z0-9]-[A-Za-z0-9]|[A-Za-z0-9_ ,./:@])+\]))([*+?](?![*+?]))?/uy;
 
 function escaped(char: string): string {
   return /[\\^$.*+?()[\]{}|/]/.test(char) ? `\\${char}` : char;
