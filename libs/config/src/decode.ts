@@ -19,6 +19,8 @@ import { unknownField, wrongValue } from './yaml-mistakes';
 export interface Decoder<T> {
   /** The value is secret: messages do not contain it. */
   readonly hides?: true;
+  /** Alertmanager refuses a file with this setting. */
+  readonly isTocsinOnly?: true;
   /** For JSON schemas. Default: any value. */
   readonly shape?: Shape;
   /** Null is read as the zero value (0, '', an empty list), as in Go, and not as the default. */
@@ -237,10 +239,12 @@ type Fields = Readonly<Record<string, Decoder<unknown>>>;
 /** A map with these keys. */
 export function object<F extends Fields>(fields: F): Decoder<{ [K in keyof F]: Decoded<F[K]> }> {
   const known = new Map(Object.entries(fields));
+  // A text in place of the map may be its secret, as in `authorization: Bearer …`.
+  const hides = Object.values(fields).find((field) => field.hides)?.hides;
   return {
     shape: { kind: 'object', fields },
     decode: (place, context) => {
-      const entries = uniqueEntries(place, context);
+      const entries = uniqueEntries(place, context, hides);
       if (entries === undefined) return undefined;
       for (const [key, { keyOffset, value }] of entries) {
         if (known.has(key)) continue;
@@ -300,6 +304,10 @@ export function optional<T>(of: Decoder<T>): Decoder<T | undefined> {
 /** A field with a default value. */
 export function withDefault<T, U>(of: Decoder<T>, value: U): Decoder<T | U> {
   return { ...of, absent: () => value };
+}
+
+export function tocsinOnly<T>(of: Decoder<T>): Decoder<T> {
+  return { ...of, isTocsinOnly: true };
 }
 
 /** A field that can be missing and is then read as an empty object, with the defaults of its fields. */
@@ -369,4 +377,12 @@ export const secret: Decoder<Secret> = {
 /** The error for a valid setting of Alertmanager or Prometheus that Tocsin does not support. */
 export function notSupportedYet(what: string): string {
   return `${what} is not supported yet by this version of Tocsin`;
+}
+
+/** The fields of an object, or of the objects in a list. */
+export function fieldsOf(decoder: Decoder<unknown> | undefined): Fields {
+  const shape = decoder?.shape;
+  if (shape?.kind === 'object') return shape.fields;
+  if (shape?.kind === 'list') return fieldsOf(shape.of);
+  return shape?.kind === 'later' ? fieldsOf(shape.of()) : {};
 }

@@ -178,7 +178,9 @@ describe('tocsin check config', () => {
   });
 
   it('prints warnings, except with --no-lint', async () => {
-    const folder = await configured('route:\n  receiver: team\nreceivers:\n  - name: team\n  - name: spare\n');
+    const folder = await configured(
+      'route:\n  receiver: team\nreceivers:\n  - { name: team, webhook_configs: [url: http://a.test] }\n  - name: spare\n',
+    );
     const file = folder.file('alertmanager.yml');
     expect(await tocsin('check', 'config', '--no-lint', file)).toMatchObject({ code: 0, err: '' });
     const { code, out, err } = await tocsin('check', 'config', file);
@@ -188,7 +190,9 @@ describe('tocsin check config', () => {
 
   it('reads matchers according to --enable-feature', async () => {
     const matcher = 'route: { receiver: team, routes: [{ matchers: [\'"a b"=c\'] }] }';
-    const file = (await configured(`${matcher}\nreceivers: [{ name: team }]\n`)).file('alertmanager.yml');
+    const file = (
+      await configured(`${matcher}\nreceivers: [{ name: team, webhook_configs: [url: http://a.test] }]\n`)
+    ).file('alertmanager.yml');
     const check = async (...flags: string[]) => tocsin('check', 'config', ...flags, file);
     expect(await check()).toMatchObject({ code: 0, err: '' });
     expect(await check('--enable-feature=utf8-strict-mode')).toMatchObject({ code: 0, err: '' });

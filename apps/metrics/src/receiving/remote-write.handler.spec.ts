@@ -1,10 +1,9 @@
 import { readFileSync } from 'node:fs';
-import { documentedAs } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { type WireField, wireMessage } from '@tocsin/common/protobuf/testing/wire-bytes';
-import { compress, literalBlock } from '@tocsin/common/snappy/snappy';
+import { compress } from '@tocsin/common/snappy/snappy';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { labelSetText } from '@tocsin/labels/label-set';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { OUTCOME, type Outcome, type SeriesSink } from '@tocsin/series-store/series-sink';
@@ -404,10 +403,37 @@ describe('remote write receiver › answers', () => {
     });
     await fc.assert(
       fc.asyncProperty(fc.oneof(fc.uint8Array(), damaged), fc.constantFrom('', V2), async (body, type) => {
-        expect([204, 400]).toContain((await send(literalBlock(body), { 'content-type': type })).status);
+        expect([204, 400]).toContain((await send(compress(body), { 'content-type': type })).status);
       }),
       { numRuns: 5_000 },
     );
+  });
+});
+
+describe('limits of remote write', () => {
+  const labelled = (value: string) =>
+    series(
+      [
+        ['__name__', 'a'],
+        ['b', value],
+      ],
+      { 1: 1 },
+    );
+
+  it.each([
+    [16_385, 'label "b" of "a" has more than 16384 bytes'],
+    [2_000_000, 'its labels have more than 1048576 bytes'],
+  ])('refuses a label of %i bytes in a short answer, and stores the other series', async (length, reason) => {
+    const { status, text } = await sendV1(labelled('x'.repeat(length)), labelled('x'.repeat(16_384)));
+    expect([status, text.length < 300, text]).toEqual([400, true, expect.stringContaining(reason)]);
+    expect(sink.series.select([{ name: '__name__', operator: '=', value: 'a' }])).toHaveLength(1);
+  });
+
+  it('takes longer labels if label_value_length_limit allows them', async () => {
+    const metrics = new RemoteWriteReceiverMetrics(new MetricsRegistry(false));
+    const { handle } = new RemoteWriteHandler(sink, new NewMetadata(metadata), metrics, new FakeClock(0), () => 50_000);
+    const body = compress(labelled('x'.repeat(50_000)));
+    expect(await handle({ method: 'POST', path: '', search: '', headers: {}, body })).toMatchObject({ status: 204 });
   });
 });
 

@@ -6,8 +6,6 @@ import type { Features } from '@tocsin/promql/features';
 export interface MetricsOptions extends MetricsSettings {
   readonly hostname: string;
   readonly build: BuildInfo;
-  /** All flags without secrets, for the status API. */
-  readonly flags: Readonly<Record<string, string>>;
 }
 
 /** What flags set. */
@@ -45,5 +43,6 @@ export interface MetricsSettings {
     readonly lookbackMs: number;
     /** Experimental syntax that queries of clients may use, as rules may. Default of the flag: none. */
     readonly features: Features;
+    readonly delayedNameRemoval?: boolean;
   };
 }
