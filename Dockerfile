@@ -23,9 +23,7 @@ COPY libs/series-store/package.json libs/series-store/
 RUN npm ci
 COPY nx.json tsconfig.json LICENSE ./
 COPY bin bin
-COPY examples/quickstart examples/quickstart
-COPY examples/oncall examples/oncall
-COPY examples/monitoring examples/monitoring
+COPY examples examples
 COPY scripts scripts
 COPY apps apps
 COPY libs libs

@@ -1,10 +1,10 @@
 // `npm test [-- FILTERS]`: sets everything up, runs the quick suites, or those files of any suite that match a filter, and ends
 // with one line: `N passed, N failed[, N skipped]`. `--rest` runs what is left out without it; `--all` every suite with new
-// seeds, then the quick ones on each later version of Node.js.
+// seeds, then the quick ones on each later version of Node.js. System packages are installed only in CI or with `--install`.
 import { chmodSync, mkdtempSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { run } from './lib/process.mjs';
+import { root, run } from './lib/process.mjs';
 import { endProcessesWith, provideServers } from './lib/servers.mjs';
 import { build } from './lib/setup.mjs';
 import { TestResults } from './lib/test-results.mjs';
@@ -27,10 +27,11 @@ const args = process.argv.slice(2);
 const filters = args.filter((arg) => !arg.startsWith('--'));
 const isAll = args.includes('--all');
 const isRest = args.includes('--rest');
+const mayInstall = isTrue(process.env.CI) || args.includes('--install');
 
-const [{ env: servers, missing }] = await Promise.all([provideServers(), build()]);
-if (missing.length > 0) console.log(missing.join('\n'));
-if (missing.length > 0 && isTrue(process.env.CI)) finish({ passed: 0, failed: 1, skipped: 0 });
+const [{ env: servers, missing, leftOut }] = await Promise.all([provideServers(mayInstall), build()]);
+if (missing) console.log(`\n${missing}\n`);
+if (missing && mayInstall) finish({ passed: 0, failed: 1, skipped: 0 });
 
 const env = { ...withoutSettings(process.env), ...servers, TOCSIN_TEST_IS_BUILT: '1' };
 if (isAll || isRest) env.TOCSIN_TEST_ALL = '1';
@@ -47,9 +48,8 @@ process.on('exit', () => {
   rmSync(scratch, { recursive: true, force: true, maxRetries: 5 });
 });
 
-// Suites that need a Redis altogether are left out and counted; others leave out single tests themselves.
-const unrunnable = servers.TOCSIN_TEST_REDIS_URL === undefined && !isRest ? await countTests('redis') : 0;
 const projects = isRest ? LONG : isAll || filters.length > 0 ? [...QUICK, ...LONG] : QUICK;
+const chosen = projects.flatMap((name) => ['--project', name]);
 
 const results = await runTests(filters);
 const secondTries = results.failedFiles.filter((file) => MAY_BE_FLAKY.test(file));
@@ -62,8 +62,9 @@ if (secondTries.length <= MOST_SECOND_TRIES) {
 for (const name of results.flaky) console.log(`Flaky: ${name} failed, then passed alone`);
 const failedVersions = isAll ? await testNodeVersions() : [];
 for (const version of failedVersions) console.log(`Failed: the quick tests on Node.js ${version}`);
+const notTested = missing ? await reportLeftOut() : 0;
 const { passed, failed, skipped } = results.counts;
-finish({ passed, failed: failed + failedVersions.length, skipped: skipped + unrunnable });
+finish({ passed, failed: failed + failedVersions.length, skipped: skipped + notTested });
 
 /** Returns the versions on which the quick tests fail. npm has a package with each version of Node.js. */
 async function testNodeVersions() {
@@ -82,9 +83,8 @@ async function testNodeVersions() {
 async function runTests(files) {
   const report = join(scratch, 'report.json');
   rmSync(report, { force: true });
-  const chosen = projects.flatMap((name) => ['--project', name]);
   const reporters = ['--reporter=default', '--reporter=./scripts/lib/test-results.mjs'];
-  const options = { show: true, env: { ...env, TOCSIN_TEST_REPORT: report } };
+  const options = { show: true, env: { ...env, TOCSIN_TEST_REPORT: report, TOCSIN_TEST_LEFT_OUT: leftOut.join(' ') } };
   const { code } = await vitest(['run', ...reporters, ...chosen, ...files], options);
   return new TestResults(readJson(report), code);
 }
@@ -93,10 +93,15 @@ function vitest(vitestArgs, options) {
   return run('node_modules/.bin/vitest', vitestArgs, { env, ...options });
 }
 
-async function countTests(project) {
+/** Names the files of this run that need a missing program, and returns the number of their tests. */
+async function reportLeftOut() {
+  const asked = leftOut.filter((file) => filters.length === 0 || filters.some((filter) => file.includes(filter)));
   const listFile = join(scratch, 'list.json');
-  await vitest(['list', '--project', project, `--json=${listFile}`, ...filters]);
-  return readJson(listFile)?.length ?? 0;
+  if (asked.length > 0) await vitest(['list', ...chosen, `--json=${listFile}`, ...asked]);
+  const files = readJson(listFile)?.map(({ file }) => `  ${file.replace(root, '')}`) ?? asked;
+  const lines = [...new Set(files.sort()), '  single tests that were skipped above, if any'];
+  console.log(`\nNOT TESTED, because programs are missing:\n${lines.join('\n')}\n\n${missing}`);
+  return files.length;
 }
 
 /** Whether a file system is there and has some GiB left. */

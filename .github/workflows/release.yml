@@ -100,8 +100,9 @@ jobs:
     permissions:
       contents: write
       packages: write
-      # npm shows which workflow built the package.
+      # Signatures name this workflow and its commit, so there is no key to keep.
       id-token: write
+      attestations: write
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
@@ -118,11 +119,32 @@ jobs:
           name=${IMAGE,,}
           image=$name:${GITHUB_REF_NAME#v}
           docker buildx imagetools create --tag "$image" --tag "$name:$CHANNEL" "$image-x64" "$image-arm64"
+      - name: Find the digest of the image
+        id: image
+        run: |
+          name=${IMAGE,,}
+          digest=$(docker buildx imagetools inspect "$name:${GITHUB_REF_NAME#v}" --format '{{ json .Manifest }}' | jq -r .digest)
+          printf 'name=%s\ndigest=%s\n' "$name" "$digest" >> "$GITHUB_OUTPUT"
+      - uses: sigstore/cosign-installer@v3
+      - name: Sign the image and the checksums
+        run: |
+          cosign sign --yes --recursive "$SIGNED_IMAGE"
+          cd packages
+          sha256sum -- * > SHA256SUMS
+          cosign sign-blob --yes --bundle SHA256SUMS.bundle SHA256SUMS
+        env:
+          SIGNED_IMAGE: ${{ steps.image.outputs.name }}@${{ steps.image.outputs.digest }}
+      - uses: actions/attest-build-provenance@v3
+        with:
+          subject-name: ${{ steps.image.outputs.name }}
+          subject-digest: ${{ steps.image.outputs.digest }}
+          push-to-registry: true
+      - uses: actions/attest-build-provenance@v3
+        with: { subject-checksums: packages/SHA256SUMS }
       - run: npm publish ./packages/tocsin-*.tgz --tag "$CHANNEL" --provenance --access public
         env:
           NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
       - run: |
-          (cd packages && sha256sum -- * > SHA256SUMS)
           gh release create "$GITHUB_REF_NAME" packages/* --verify-tag --title "$GITHUB_REF_NAME" \
             --notes 'See CHANGELOG.md.' --prerelease="$IS_PRERELEASE"
         env:

@@ -12,6 +12,9 @@ route:
     - matchers: [alertname = Watchdog]
       receiver: console
       repeat_interval: 12h
+    # The command that the quick start prints gives each alert another id, so each has a notification of its own.
+    - matchers: [alertname = HelloTocsin]
+      group_by: [alertname, id]
     # Somebody has to act on these. `examples/oncall/` says who.
     - matchers: [severity = critical]
       receiver: critical

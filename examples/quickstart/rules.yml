@@ -26,7 +26,7 @@ groups:
         annotations:
           summary: '{{ $labels.job }} on {{ $labels.instance }} does not answer'
 
-      # The README pushes this metric.
+      # The quick start prints a command that pushes this metric.
       - alert: QueueTooLong
         expr: queue_length > 100
         labels:

@@ -1,11 +1,11 @@
 // Finds, installs and starts the servers that tests need, and ends what they leave behind.
 import { spawn } from 'node:child_process';
-import { accessSync, constants, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { accessSync, constants, existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { run } from './process.mjs';
+import { root, run } from './process.mjs';
 
 /** Names of programs that differ between distributions. */
 const REDIS = ['redis-server', 'valkey-server'];
@@ -14,20 +14,46 @@ const ALERTMANAGER = ['prometheus-alertmanager', 'alertmanager'];
 const CHROMIUM = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
 
 /** `programs`: the names of each program. `package`: the Debian package. `files`: others that it installs.
- *  `preferred`: installed if possible, also if another name is there. */
+ *  `preferred`: installed if possible, also if another name is there. `usedBy`: finds the test files that cannot run without it;
+ *  others skip single tests themselves. */
 const needed = [
-  { what: 'Redis', package: 'redis-server', programs: [REDIS] },
-  { what: 'Prometheus', package: 'prometheus', programs: [['prometheus'], ['promtool']] },
-  { what: 'Alertmanager', package: 'prometheus-alertmanager', programs: [ALERTMANAGER, ['amtool']] },
-  { what: 'Pushgateway', package: 'prometheus-pushgateway', programs: [['prometheus-pushgateway']] },
+  {
+    what: 'Redis',
+    package: 'redis-server',
+    programs: [REDIS],
+    usedBy: /\.redis\.spec\.ts|\b(start(Own)?Redis|RedisServer|SimulatedCluster|monitored-situations)\b/,
+  },
+  {
+    what: 'Prometheus',
+    package: 'prometheus',
+    programs: [['prometheus'], ['promtool']],
+    usedBy: /support\/prometheus'|^test\/processes[^]*'promtool'/,
+  },
+  {
+    what: 'Alertmanager',
+    package: 'prometheus-alertmanager',
+    programs: [ALERTMANAGER, ['amtool']],
+    usedBy: /support\/(alertmanager|amtool)'|^test\/processes[^]*'amtool'/,
+  },
+  {
+    what: 'Pushgateway',
+    package: 'prometheus-pushgateway',
+    programs: [['prometheus-pushgateway']],
+    usedBy: /support\/pushgateway'/,
+  },
   {
     what: "Prometheus' client for Python",
     package: 'python3-prometheus-client',
     programs: [['python3']],
     files: ['/usr/lib/python3/dist-packages/prometheus_client/__init__.py'],
   },
-  { what: 'VictoriaMetrics', package: 'victoria-metrics', programs: [['victoria-metrics']] },
-  { what: 'Chromium', package: CHROMIUM[0], programs: [CHROMIUM], preferred: CHROMIUM[0] },
+  {
+    what: 'VictoriaMetrics',
+    package: 'victoria-metrics',
+    programs: [['victoria-metrics']],
+    usedBy: /\/victoria-metrics'/,
+  },
+  { what: 'Chromium', package: CHROMIUM[0], programs: [CHROMIUM], preferred: CHROMIUM[0], usedBy: /\/browser['/]/ },
   // Makes the empty system on which packages are installed.
   { what: 'debootstrap', package: 'debootstrap', programs: [['debootstrap']] },
   { what: 'ip', package: 'iproute2', programs: [['ip']] },
@@ -36,15 +62,15 @@ const needed = [
 ];
 
 /**
- * Finds the servers, installs missing ones from Debian's packages if it runs as root, and starts a Redis.
- * @returns {Promise<{ env: Record<string, string>, missing: string[] }>} `env`: where tests find the servers. `missing`: a
- *   sentence for each server that could not be installed.
+ * Finds the servers and starts a Redis. With `mayInstall`, it first installs missing ones from Debian's packages.
+ * @returns {Promise<{ env: Record<string, string>, missing: string, leftOut: string[] }>} `env`: where tests find the servers.
+ *   `missing`: says which are missing and how to get them; empty if none is. `leftOut`: the test files that need those.
  */
-export async function provideServers() {
+export async function provideServers(mayInstall) {
   const redisUrl = process.env.REDIS_URL;
   const wanted = needed.filter(({ what }) => what !== 'Redis' || !redisUrl);
   const toInstall = wanted.filter((server) => !isInstalled(server) || (server.preferred && !find([server.preferred])));
-  if (toInstall.length > 0 && canInstall()) await install(toInstall);
+  if (toInstall.length > 0 && mayInstall && existsSync('/usr/bin/apt-get')) await install(toInstall);
   const absent = wanted.filter((server) => !isInstalled(server));
 
   const env = {};
@@ -61,13 +87,22 @@ export async function provideServers() {
     const path = find(programs);
     if (path) env[name] = path;
   }
-  return { env, missing: absent.map(howToGet) };
+  return absent.length > 0
+    ? { env, missing: howToGet(absent), leftOut: usersOf(absent) }
+    : { env, missing: '', leftOut: [] };
 }
 
-function howToGet({ what, package: name, programs }) {
-  const files = programs.map((names) => names.join(' or ')).join(' and ');
-  const otherwise = what === 'Redis' ? ', or set REDIS_URL' : '';
-  return `${what} is missing: put ${files} on the PATH (Debian: apt-get install ${name})${otherwise}.`;
+function howToGet(servers) {
+  return `Missing on this machine: ${servers.map(({ what }) => what).join(', ')}.
+On Debian, \`npm test -- --install\` installs them, or:
+  sudo apt-get install --no-install-recommends ${servers.map((server) => server.package).join(' ')}`;
+}
+
+function usersOf(servers) {
+  return globSync('{apps/*/src,libs/*/src,test}/**/*.spec.ts', { cwd: root }).filter((file) => {
+    const pathAndText = `${file}\n${readFileSync(root + file, 'utf8')}`;
+    return servers.some(({ usedBy }) => usedBy?.test(pathAndText));
+  });
 }
 
 const isInstalled = ({ programs, files = [] }) =>
@@ -91,14 +126,13 @@ function isExecutable(path) {
   }
 }
 
-const canInstall = () => process.getuid?.() === 0 && existsSync('/usr/bin/apt-get');
-
 async function install(servers) {
   const names = servers.map((server) => server.package);
   console.log(`Installing ${names.join(', ')} (apt-get) …`);
-  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
-  const updated = await run('apt-get', ['update', '-qq'], { env });
-  const installed = await run('apt-get', ['install', '-y', '-qq', '--no-install-recommends', ...names], { env });
+  const asRoot = process.getuid?.() === 0 ? 'env' : 'sudo';
+  const aptGet = (...args) => run(asRoot, ['DEBIAN_FRONTEND=noninteractive', 'apt-get', '-qq', ...args]);
+  const updated = await aptGet('update');
+  const installed = await aptGet('install', '-y', '--no-install-recommends', ...names);
   if (installed.code !== 0) console.log(`${updated.output}${installed.output}`.trimEnd());
 }
 

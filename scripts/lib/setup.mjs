@@ -1,27 +1,56 @@
 // Installs packages and builds the program, as far as that is needed.
 import { existsSync, readFileSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
 import { fail, root, run } from './process.mjs';
+
+const CHECK_NETWORK = 'Check your connection, your proxy, and `npm config get registry`.';
 
 /** Installs packages if node_modules does not match package-lock.json. `folder`: where both are, with a slash at the end. */
 export async function ensureInstalled(folder = root) {
   if (isInstalled(folder)) return;
-  console.log('Installing packages (npm ci); the first time this takes a minute …');
-  const options = ['--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
+  const done = showProgress('Installing packages (npm ci), the first time for about a minute');
+  // Without a network, npm would try for minutes. What is in its cache may be enough.
+  const network = (await isRegistryUnreachable()) ? ['--offline'] : [];
+  const options = ['--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', ...network];
   const { code, output } = await run('npm', ['ci', `--prefix=${folder}`, ...options]);
+  if (code !== 0 && network.length > 0) fail(`No network: npm cannot reach its package registry. ${CHECK_NETWORK}`);
   if (code !== 0) fail(`${output}npm ci failed: see above. npm needs access to a package registry.`);
+  done('Installed the packages');
+}
+
+/** One that is only slow counts as reachable. So does one that answers with an error: not all know `npm ping`. */
+async function isRegistryUnreachable() {
+  const ping = run('npm', ['ping', '--fetch-retries=0', '--fetch-timeout=15000']);
+  const answer = await Promise.race([ping, setTimeout(6_000, null, { ref: false })]);
+  if (answer === null) console.log(`\nNo network? The package registry has not answered yet. ${CHECK_NETWORK}`);
+  return /\b(?:ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ENETUNREACH|EHOSTUNREACH)\b/.test(answer?.output ?? '');
+}
+
+/** Shows the seconds that pass: in one line of a terminal, else in a line every five. Returns the function that ends it. */
+function showProgress(what) {
+  const { stdout } = process;
+  const startedMs = Date.now();
+  const show = (text) => stdout.write(stdout.isTTY ? `\r\x1b[K${text}` : `${text}\n`);
+  const seconds = () => `${Math.round((Date.now() - startedMs) / 1000)} s`;
+  const timer = setInterval(() => show(`${what} … ${seconds()}`), stdout.isTTY ? 1_000 : 5_000);
+  show(`${what} …`);
+  return (result) => {
+    clearInterval(timer);
+    show(`${result} (${seconds()}).${stdout.isTTY ? '\n' : ''}`);
+  };
 }
 
 /** Builds dist/. Nx does nothing if no source has changed. */
 export async function build() {
   // Tests run `npm start` and `npm run package`. Nx would replace dist/ by its cached copy while other tests use it.
   if (process.env.TOCSIN_TEST_IS_BUILT) return;
-  const startedMs = Date.now();
+  const done = showProgress('Building the program and its web page');
   const { code, output } = await run('node_modules/.bin/nx', ['run-many', '-t', 'build'], {
     env: { ...process.env, NX_DAEMON: 'false', NX_TUI: 'false' },
   });
   if (code !== 0) fail(`${output}The build failed: see above.`);
   const cached = /from the cache .* (\d+) out of \1 tasks/.test(output) && existsSync(`${root}dist/tocsin.cjs`);
-  console.log(cached ? 'Build is up to date.' : `Built in ${((Date.now() - startedMs) / 1000).toFixed(1)} s.`);
+  done(cached ? 'Build is up to date' : 'Built the program and its web page');
 }
 
 /** npm writes node_modules/.package-lock.json at the end of an installation, so an interrupted one has none. */

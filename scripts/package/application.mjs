@@ -57,8 +57,7 @@ function fillCompileCache(folder) {
 /** The built program without what depends on this Node.js, and what belongs to it in every package. */
 export function copyProgram(folder) {
   cpSync(`${root}dist`, `${folder}/dist`, { recursive: true, filter: (path) => !/\.map$|\/dist\/cache$/.test(path) });
-  for (const name of ['quickstart', 'oncall', 'monitoring'])
-    cpSync(`${root}examples/${name}`, `${folder}/examples/${name}`, { recursive: true });
+  cpSync(`${root}examples`, `${folder}/examples`, { recursive: true });
   for (const name of ['rules.yml', 'rules_test.yml']) linkToWebsite(`${folder}/examples/monitoring/${name}`);
   copyFileSync(`${root}LICENSE`, `${folder}/LICENSE`);
   writeFileSync(`${folder}/LICENSES.md`, licensesOfBundle());

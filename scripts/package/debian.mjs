@@ -53,9 +53,10 @@ export async function buildDebianPackage(application, architecture, output, prog
     write(`lib/systemd/system/${service.name}.service`, unit(service));
     copy(`etc/default/${service.name}`, `packaging/debian/default/${service.name}`);
   }
-  copy('etc/tocsin/alertmanager.yml', 'packaging/debian/alertmanager.yml');
-  copy('etc/tocsin/prometheus.yml', 'examples/quickstart/tocsin.yml');
-  copy('etc/tocsin/rules.yml', 'examples/quickstart/rules.yml');
+  symlinkSync('../../../lib/tocsin/examples', `${folder}/usr/share/doc/tocsin/examples`);
+  for (const name of readdirSync(`${root}packaging/debian/etc`))
+    copy(`etc/tocsin/${name}`, `packaging/debian/etc/${name}`);
+  write('etc/tocsin/rules.yml', readFileSync(`${application}/examples/monitoring/rules.yml`));
   const settings = ['etc/default', 'etc/tocsin'].flatMap((path) =>
     readdirSync(`${folder}/${path}`).map((name) => `${path}/${name}`),
   );

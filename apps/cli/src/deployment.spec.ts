@@ -11,6 +11,7 @@ import { parseFlags } from './command-line/parse-flags';
 import { notifierOptions } from './options/notifier-options';
 import { COMMANDS } from './run';
 import { STOP_LIMIT_MS } from './servers/serve';
+import { tocsin } from './testing/fake-server';
 import { parseCommandLine } from './testing/parse-command-line';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -165,6 +166,13 @@ describe('the release', () => {
     );
   });
 
+  it('signs image and packages before it publishes the release', () => {
+    const steps = jobs.publish.steps.map((step) => JSON.stringify(step)).join('\n');
+    expect(steps).toMatch(
+      /cosign sign [^]*sha256sum[^]*sign-blob[^]*subject-digest[^]*subject-checksums[^]*gh release create/,
+    );
+  });
+
   it('uploads each package once', () => {
     const built = (arch: string, debianArch: string) => [
       `packages/tocsin-${version}.tgz`,
@@ -177,6 +185,16 @@ describe('the release', () => {
       return (files[arch] ?? []).filter((file) => pattern.test(file));
     });
     expect(uploaded?.sort()).toEqual([...new Set(Object.values(files).flat())].sort());
+  });
+});
+
+describe('the Debian package', () => {
+  it.each([
+    ['Watchdog', 'nobody'],
+    ['TocsinDown', 'team'],
+  ])('routes %s to %s', async (name, receiver) => {
+    const { out } = await tocsin('simulate', name, `--config.file=${root}packaging/debian/etc/alertmanager.yml`);
+    expect(out.match(/\b(?:nobody|team)\b/)?.[0]).toBe(receiver);
   });
 });
 

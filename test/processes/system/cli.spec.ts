@@ -332,51 +332,57 @@ describe('quick start', () => {
   }
 
   it.each([
-    ['', async () => undefined],
-    [', also if another program uses the port of its receiver', () => takePort(5001)],
-  ])('prints the notification of the example alert in its banner%s', async (_, prepare) => {
+    [', also after a restart', async () => undefined, true],
+    [', also if another program uses the port of its receiver', () => takePort(5001), false],
+  ])('prints the notification of the example alert in its banner%s', async (_, prepare, restarts) => {
     await prepare();
     const folder = await started.add(new TempFolder());
     const [port, evaluatorPort] = [await freePort(), await freePort()];
-    const server = await started.add(
-      RunningProcess.start({
-        command: 'sh',
-        args: [`${ROOT}scripts/start.sh`, `--web.listen-address=127.0.0.1:${port}`],
-        cwd: folder.path,
-        env: {
-          INIT_CWD: folder.path,
-          REDIS_URL: '',
-          TOCSIN_STORAGE_PATH: 'data',
-          TOCSIN_EVALUATOR_WEB_LISTEN_ADDRESS: `127.0.0.1:${evaluatorPort}`,
-        },
-        listeners: 2,
-        startLimitMs: 60_000,
-      }),
-    );
-    await waitFor('the banner', () => server.output.includes('/metrics/job/demo'));
-    const [, body = '', url = ''] =
-      /curl -H 'Content-Type: application\/json' -d '([^']*)' (\S+)\n/.exec(server.output) ?? [];
-    expect(url).toBe(`http://127.0.0.1:${port}/api/v2/alerts`);
-    const posted = await fetch(url, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body });
-    expect(posted.status).toBe(200);
-    await waitFor('the notification', () =>
-      /\[FIRING\] {2}1 firing {2}to console.*\n.*\n.*HelloTocsin/.test(server.output),
-    );
+    const start = async () => {
+      const server = await started.add(
+        RunningProcess.spawn({
+          command: 'sh',
+          args: [`${ROOT}scripts/start.sh`, `--web.listen-address=127.0.0.1:${port}`],
+          cwd: folder.path,
+          env: {
+            INIT_CWD: folder.path,
+            REDIS_URL: '',
+            TOCSIN_STORAGE_PATH: 'data',
+            TOCSIN_EVALUATOR_WEB_LISTEN_ADDRESS: `127.0.0.1:${evaluatorPort}`,
+          },
+        }),
+      );
+      await waitFor('the banner', () => server.output.includes('/metrics/job/demo'), { limitMs: 60_000 });
+      return server;
+    };
+    const paste = async (server: RunningProcess, ...commands: RegExp[]) => {
+      for (const command of commands)
+        execFileSync('sh', ['-c', command.exec(server.output)?.[0] ?? 'false'], { stdio: 'pipe' });
+      const notified = () => server.output.match(/\[FIRING\] {2}1 firing {2}to console.*\n.*\n.*HelloTocsin/g) ?? [];
+      await waitFor('the notifications', () => notified().length === commands.length);
+    };
+    const first = await start();
+    await paste(first, /.* alert add .*/, /.* alert add .*/, /curl .*alerts/);
     await scrapesItself(`127.0.0.1:${port}`, `127.0.0.1:${evaluatorPort}`);
+    expect(first.output).not.toMatch(/level=INFO|from before/);
+    if (!restarts) return;
+    await first.stop();
+    const second = await start();
+    expect(second.output).toMatch(/It continues with [3-5] alerts from before/);
+    await paste(second, /.* alert add .*/);
   });
 
   it('takes other ports if another program uses the usual ones, and scrapes itself there', async () => {
     for (const port of [9093, 8880]) await takePort(port);
     const folder = await started.add(new TempFolder());
     const env = { REDIS_URL: '' };
-    const server = await started.add(
-      RunningProcess.start({ command: PROGRAM, args: [], cwd: folder.path, env, listeners: 2 }),
-    );
-    await waitFor('the banner', () => server.output.includes('/metrics/job/demo'));
+    const server = await started.add(RunningProcess.spawn({ command: PROGRAM, args: [], cwd: folder.path, env }));
+    await waitFor('the banner', () => server.output.includes('/metrics/job/demo'), { limitMs: 60_000 });
     const [, notifier = '', evaluator = ''] =
       /export TOCSIN_NOTIFIER_URL=http:\/\/(\S+) TOCSIN_EVALUATOR_URL=http:\/\/(\S+)\n/.exec(server.output) ?? [];
     expect(server.output).toContain(`another program uses port 9093, so Tocsin uses http://${notifier}\n`);
     expect(server.output).toContain(`another program uses port 8880, so Tocsin uses http://${evaluator}\n`);
+    expect(`${notifier} ${evaluator}`).toMatch(/^127\.0\.0\.1:\d+ 127\.0\.0\.1:\d+$/);
     await scrapesItself(notifier, evaluator);
   });
 });

@@ -21,6 +21,8 @@ describe('the introduction to on-call', () => {
     const env = {
       REDIS_URL: '',
       INIT_CWD: ROOT,
+      // The test waits for `Listening on`.
+      TOCSIN_LOG_LEVEL: 'info',
       TOCSIN_STORAGE_PATH: (await started.add(new TempFolder())).file('data'),
       TOCSIN_WEB_LISTEN_ADDRESS: `127.0.0.1:${ports[0]}`,
       TOCSIN_EVALUATOR_WEB_LISTEN_ADDRESS: `127.0.0.1:${ports[1]}`,

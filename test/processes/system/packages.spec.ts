@@ -43,10 +43,11 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
       tar -xf /packages/tocsin-*-linux-*.tar.gz
       cd tocsin-*
       ./tocsin --version
+      ./tocsin test routes examples/testing/routes_test.yml
       grep --max-count=1 documentation: examples/monitoring/rules.yml
       ${quickStart('./tocsin')}`);
     expect(output).toContain('[FIRING]  1 firing  to console (first notification)');
-    expect(output).toContain('msg=Stopped');
+    expect(output).toContain('  ./tocsin alert add HelloTocsin');
     expect(output).toMatch(/documentation: https:\/\/\S+\w\/docs\/operations\.html#processes/);
   });
 
@@ -122,8 +123,9 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
       systemctl is-enabled tocsin
       dpkg --purge tocsin
       echo Left: $(find / -mount -name 'tocsin*' -not -path '/old*')`);
-    expect(output).toContain('file=/etc/tocsin/alertmanager.yml receivers=1');
-    expect(output).toContain('rules=6');
+    expect(output).toContain('file=/etc/tocsin/alertmanager.yml receivers=2');
+    expect(output).toContain('TocsinDown');
+    expect(output).not.toContain('TocsinStarted');
     expect(output).not.toContain('Alerts are not sent');
     for (const service of ['tocsin', 'tocsin-notifier', 'tocsin-evaluator'])
       expect(output).toContain(`storagePath=/var/lib/${service}\n`);
@@ -132,7 +134,9 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
     expect(Array.from(restored, ([, alerts]) => Number(alerts) > 0)).toEqual([false, true, true, false]);
     expect(output).toMatch(/NRestarts=1\n/);
     expect(output).toMatch(/# mine\nroot:tocsin 640\ntocsin:tocsin 750\nroot:root 640\n/);
-    expect(output).toMatch(/\nalertmanager.yml\nprometheus.yml\nrules.yml\n[^]*\nenabled\n[^]*\nLeft:\n$/);
+    expect(output).toMatch(
+      /\nalertmanager.yml\nprometheus.yml\nrules.yml\nwatchdog.yml\n[^]*\nenabled\n[^]*\nLeft:\n$/,
+    );
   });
 
   it('the npm package runs the quick start', async () => {

@@ -46,7 +46,11 @@ describe('tocsin alert add', () => {
   it('posts the alert', async () => {
     notifier = await FakeServer.start();
     notifier.responses = { 'POST /api/v2/alerts': '' };
-    expect(await notifier.tocsin('alert', 'add', 'X')).toEqual({ code: 0, out: '', err: '' });
+    expect(await notifier.tocsin('alert', 'add', 'X')).toEqual({
+      code: 0,
+      out: 'Posted the alert {alertname="X"}\n',
+      err: '',
+    });
     expect(notifier.requests[0]?.body).toBe('[{"labels":{"alertname":"X"},"annotations":{}}]');
   });
 

@@ -8,9 +8,11 @@ import type { FlagValues } from '../command-line/parse-flags';
 import { formatOutput, textTable, timeText } from '../command-line/text-output';
 
 /** Source: `amtool alert add`. */
-export const alertAdd: RunCommand = async (flags, args) => {
+export const alertAdd: RunCommand = async (flags, args, console) => {
   const alert = alertFromArguments(flags, args);
   await callServer(flags, { method: 'POST', path: '/api/v2/alerts', body: [alert] });
+  const labels = Object.entries(alert.labels).map(([name, value]) => `${name}=${JSON.stringify(value)}`);
+  console.out(`Posted the alert {${labels.join(', ')}}\n`);
   return 0;
 };
 

@@ -34,10 +34,19 @@ async function render(...argv: string[]) {
 
 describe('tocsin template render', () => {
   it.each([
-    ['sample alerts', ['--template.text={{ .Receiver }} {{ len .Alerts }} {{ .Status }}'], 'receiver 2 alertstatus'],
+    [
+      'typical alerts',
+      ['--template.text={{ len .Alerts.Firing }} {{ .CommonLabels.severity }} {{ .CommonAnnotations.summary }}'],
+      '2 critical Template check',
+    ],
+    [
+      "amtool's alerts",
+      ['--template.glob=@*.tmpl', '--template.text={{ .Receiver }} {{ len .Alerts }} {{ .Status }}'],
+      'receiver 2 alertstatus',
+    ],
     [
       'built-in templates',
-      ['--template.text={{ template "__alertmanagerURL" . }}'],
+      ['--template.glob=@*.tmpl', '--template.text={{ template "__alertmanagerURL" . }}'],
       'https://example.com/#/alerts?receiver=receiver&filter=%7Bgrouplabelkey1%3D%22grouplabelvalue1%22%2Cgrouplabelkey2%3D%22grouplabelvalue2%22%7D',
     ],
     ['templates of files', ['--template.glob=@*.tmpl', '--template.text={{ template "own" . }}'], 'own receiver'],

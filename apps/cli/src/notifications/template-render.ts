@@ -22,7 +22,8 @@ export const renderTemplate: RunCommand = async (flags, _args, console) => {
       ? await templatesOfGlobs(globs, language || 'go')
       : await templatesOfConfig(configFile, language, flags);
   const form = flags.choice<'text' | 'html'>('template.type');
-  const rendered = chosen.templates[chosen.language].once(await dataOf(flags))[form](flags.text('template.text'));
+  const data = await dataOf(flags, globs.length > 0 && chosen.language === 'go');
+  const rendered = chosen.templates[chosen.language].once(data)[form](flags.text('template.text'));
   if (!rendered.ok) throw new UsageError(rendered.error);
   console.out(rendered.text);
   return 0;
@@ -47,11 +48,12 @@ async function templatesOfGlobs(globs: readonly string[], language: TemplateLang
   throw new UsageError(opened.errors.map(({ at, message }) => `${globs[at] ?? ''}: ${message}`).join('\n'));
 }
 
-async function dataOf(flags: FlagValues): Promise<TemplateData> {
+/** `isAsAmtool`: amtool accepts these flags, too, so the result must be the same. Its sample has no `severity` and no `summary`. */
+async function dataOf(flags: FlagValues, isAsAmtool: boolean): Promise<TemplateData> {
   const file = flags.text('template.data');
   if (file === '') {
-    const { amtoolSample } = await import('@tocsin/notifier/receivers/templates/examples');
-    return amtoolSample(machineClock.nowMs());
+    const { amtoolSample, typicalSample } = await import('@tocsin/notifier/receivers/templates/examples');
+    return (isAsAmtool ? amtoolSample : typicalSample)(machineClock.nowMs());
   }
   const { parseTemplateData } = await import('@tocsin/notifier/explain/templates/template-data.schema');
   const json = await readTextFile(file).catch((error: unknown) => {

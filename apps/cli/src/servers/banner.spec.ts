@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { banner } from './banner';
 
@@ -7,9 +8,21 @@ const FACTS = {
   evaluatorUrl: 'http://127.0.0.1:8880',
   datasourceUrl: null,
   takesMetrics: true,
-  hasWebConfig: false,
+  program: 'bin/tocsin',
+  restored: { alerts: 0, silences: 0 },
+  isSet: (): boolean => false,
   state: 'data/',
 };
+
+const withFlag = (name: string) => banner({ ...FACTS, isSet: (flag) => flag === name });
+
+/** The arguments that a shell gives to the program of the first line that has this text. */
+function pasted(text: string, part: string): string[] {
+  const line = text.split('\n').find((one) => one.includes(part));
+  return execFileSync('sh', ['-c', `printf '%s\\n' ${line}`], { encoding: 'utf8' })
+    .trimEnd()
+    .split('\n');
+}
 
 describe('banner', () => {
   it('shows version, state and addresses', () => {
@@ -20,7 +33,7 @@ describe('banner', () => {
   });
 
   it('shows the web page first', () => {
-    expect(banner(FACTS).indexOf('Web page   http://localhost:9093 ')).toBeLessThan(banner(FACTS).indexOf('Notifier'));
+    expect(banner(FACTS).indexOf('Web page   http://localhost:9093 ')).toBeLessThan(banner(FACTS).indexOf('Evaluator'));
     expect(banner(FACTS)).toContain('Web page');
   });
 
@@ -37,14 +50,51 @@ describe('banner', () => {
 
   it('says that clients may need a password', () => {
     expect(banner(FACTS)).not.toContain('--user');
-    expect(banner({ ...FACTS, hasWebConfig: true })).toContain('curl may need --user');
+    expect(withFlag('web.config.file')).toContain('curl may need --user');
   });
 
-  it('prints a command that posts a valid alert', () => {
-    const [, body = '', url] =
-      /curl -H 'Content-Type: application\/json' -d '([^']*)' (\S+)\n/.exec(banner(FACTS)) ?? [];
+  it('prints commands that post a valid alert', () => {
+    const id = expect.stringMatching(/^id=\d+/) as string;
+    expect(pasted(banner(FACTS), 'alert add')).toEqual([
+      'bin/tocsin',
+      'alert',
+      'add',
+      'HelloTocsin',
+      'instance=my-machine',
+      id,
+    ]);
+    const [body = '', url] = pasted(banner(FACTS), 'api/v2/alerts').slice(-2);
     expect(url).toBe('http://localhost:9093/api/v2/alerts');
     expect(JSON.parse(body)).toMatchObject([{ labels: { alertname: 'HelloTocsin' } }]);
+  });
+
+  it.each(['alert add', 'api/v2/alerts'])('posts another alert each time that `%s` is pasted', async (part) => {
+    const first = pasted(banner(FACTS), part);
+    // An older `date` of macOS knows only seconds.
+    await expect.poll(() => pasted(banner(FACTS), part)).not.toEqual(first);
+  });
+
+  it('prints a command that works with any path and port', () => {
+    const words = pasted(
+      banner({ ...FACTS, program: "/al's files/tocsin", notifierUrl: 'http://[::1]:9094' }),
+      'alert add',
+    );
+    expect([words[0], words.at(-1)]).toEqual(["/al's files/tocsin", '--notifier.url=http://[::1]:9094']);
+  });
+
+  it.each([
+    [5, 1, 'It continues with 5 alerts, 1 silence from before.'],
+    [1, 0, 'It continues with 1 alert from before.'],
+    [0, 0, ''],
+  ])('says that it continues with %i alerts and %i silences', (alerts, silences, line) => {
+    expect(banner({ ...FACTS, restored: { alerts, silences } }).split('\n')[2]).toBe(line);
+  });
+
+  it('names the demo', () => expect(banner(FACTS)).toContain('bin/tocsin demo\n'));
+
+  it("promises nothing of the example files if it reads the user's", () => {
+    expect(withFlag('config.file')).not.toContain('HelloTocsin');
+    expect(withFlag('evaluator.config.file')).not.toContain('QueueTooLong');
   });
 
   it('prints a command that pushes a metric, unless rules are evaluated elsewhere', () => {

@@ -1,76 +1,90 @@
 import { hideUrlSecrets } from '@tocsin/config/secret';
 
-/** What the quick start prints once all servers run. */
-export function banner(facts: {
-  version: string;
-  notifierUrl: string;
-  evaluatorUrl: string;
+interface Facts {
+  readonly version: string;
+  /** How the user calls this program, such as `bin/tocsin`. */
+  readonly program: string;
+  readonly notifierUrl: string;
+  readonly evaluatorUrl: string;
   /** Several are separated by commas. Null: the built-in metrics source. */
-  datasourceUrl: string | null;
+  readonly datasourceUrl: string | null;
   /** Whether metrics can be pushed to the evaluator. */
-  takesMetrics: boolean;
-  /** Whether `--web.config.file` may ask clients for a password or a certificate. */
-  hasWebConfig: boolean;
+  readonly takesMetrics: boolean;
   /** The data directory, or `Redis`. */
-  state: string;
-}): string {
-  const { version, notifierUrl, evaluatorUrl, datasourceUrl, takesMetrics, hasWebConfig, state } = facts;
-  return [
-    '',
-    `Tocsin ${version} is running. Stop with Ctrl-C. State: ${state}`,
-    '',
-    `  Web page   ${notifierUrl}  alerts, silences, notifications`,
-    `  Notifier   ${notifierUrl}  Alertmanager API`,
-    `  Evaluator  ${evaluatorUrl}  ${evaluates(datasourceUrl, takesMetrics)}`,
-    '',
-    'Post a first alert from another terminal. Its notification is printed here after a few seconds:',
-    '',
-    `  ${firstAlert(notifierUrl)}`,
-    ...(takesMetrics && datasourceUrl === null
-      ? ['', 'Or push a metric, for which the rule QueueTooLong fires:', '', `  ${firstMetric(evaluatorUrl)}`]
-      : []),
-    ...addressesForCommands(notifierUrl, evaluatorUrl),
-    ...(hasWebConfig
-      ? ['', 'Because of --web.config.file, curl may need --user and --cacert, and `tocsin` a --http.config.file.']
-      : []),
-    '',
-    '',
-  ].join('\n');
+  readonly state: string;
+  readonly restored: { readonly alerts: number; readonly silences: number };
+  /** Whether the user has set this flag. */
+  readonly isSet: (flag: string) => boolean;
 }
 
-function evaluates(datasourceUrl: string | null, takesMetrics: boolean): string {
+/** The shell puts in another value each time. The same alert again would not be notified before `repeat_interval`. */
+const NEW_ID = '$(date +%s%N)';
+
+/** What the quick start prints once all servers run. */
+export function banner(facts: Facts): string {
+  const { version, program, notifierUrl, evaluatorUrl, state, isSet } = facts;
+  const paragraphs = [
+    [`Tocsin ${version} is running. Stop with Ctrl-C. State: ${state}`, ...continuesWith(facts.restored)],
+    [
+      `  Web page   ${notifierUrl}  alerts, silences, notifications; Alertmanager's API`,
+      `  Evaluator  ${evaluatorUrl}  ${evaluates(facts)}`,
+    ],
+    isSet('web.listen-address') ? [] : ['Only this machine can reach them. For others: --web.listen-address=:9093'],
+    ...(isSet('config.file') ? [] : thingsToTry(facts)),
+    ...addressesForCommands(facts),
+    isSet('web.config.file')
+      ? ['Because of --web.config.file, curl may need --user and --cacert, and `tocsin` a --http.config.file.']
+      : [],
+    [`To see the page with a day of alerts and people on call: ${inShell(program)} demo`],
+  ];
+  return `\n${paragraphs.flatMap((lines) => (lines.length > 0 ? `${lines.join('\n')}\n\n` : [])).join('')}`;
+}
+
+function continuesWith({ alerts, silences }: Facts['restored']): string[] {
+  const counted = (count: number, noun: string) => (count === 0 ? [] : [`${count} ${noun}${count === 1 ? '' : 's'}`]);
+  const parts = [...counted(alerts, 'alert'), ...counted(silences, 'silence')];
+  return parts.length === 0 ? [] : [`It continues with ${parts.join(', ')} from before.`];
+}
+
+function evaluates({ datasourceUrl, takesMetrics }: Facts): string {
   if (datasourceUrl !== null) return `evaluates rules on ${hideUrlSecrets(datasourceUrl)}`;
   return takesMetrics ? 'stores metrics and evaluates rules on them' : 'evaluates no rules: no datasource configured';
 }
 
-function firstAlert(notifierUrl: string): string {
-  const alert = {
-    labels: { alertname: 'HelloTocsin', severity: 'info', instance: 'my-machine' },
-    annotations: { summary: 'The bell rings' },
-  };
-  const url = inShell(`${notifierUrl}/api/v2/alerts`);
-  return `curl -H 'Content-Type: application/json' -d '${JSON.stringify([alert])}' ${url}`;
+function thingsToTry({ program, notifierUrl, evaluatorUrl, datasourceUrl, takesMetrics, isSet }: Facts): string[][] {
+  const address = isUsual(notifierUrl, 9093) ? '' : ` --notifier.url=${inShell(notifierUrl)}`;
+  const alerts = JSON.stringify([{ labels: { alertname: 'HelloTocsin', instance: 'my-machine', id: `'${NEW_ID}'` } }]);
+  const hasExampleRule = takesMetrics && datasourceUrl === null && !isSet('evaluator.config.file');
+  const push = `echo 'queue_length 120' | curl --data-binary @- ${inShell(`${evaluatorUrl}/metrics/job/demo`)}`;
+  return [
+    ['Post a first alert from another terminal. Its notification is printed here after five seconds:'],
+    [`  ${inShell(program)} alert add HelloTocsin instance=my-machine id=${NEW_ID}${address}`],
+    [
+      hasExampleRule
+        ? 'With curl, post an alert, or push a metric for which the rule QueueTooLong fires:'
+        : 'With curl:',
+    ],
+    [
+      `  curl -H 'Content-Type: application/json' -d '${alerts}' ${inShell(`${notifierUrl}/api/v2/alerts`)}`,
+      ...(hasExampleRule ? [`  ${push}`] : []),
+    ],
+  ];
 }
 
-function firstMetric(evaluatorUrl: string): string {
-  return `echo 'queue_length 120' | curl --data-binary @- ${inShell(`${evaluatorUrl}/metrics/job/demo`)}`;
+/** Paths can have spaces. For zsh, the brackets of an IPv6 address are a file pattern. */
+function inShell(word: string): string {
+  return /^[\w./:@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
-/** For zsh, the brackets of an IPv6 address are a file pattern. */
-function inShell(url: string): string {
-  return url.includes('[') ? `'${url}'` : url;
+function isUsual(url: string, port: number): boolean {
+  return ['localhost', '127.0.0.1', '[::1]'].some((host) => url === `http://${host}:${port}`);
 }
 
 /** By default, commands use the usual ports, where another Alertmanager may run in production. */
-function addressesForCommands(notifierUrl: string, evaluatorUrl: string): string[] {
-  const isUsual = (url: string, port: number): boolean =>
-    ['localhost', '127.0.0.1', '[::1]'].some((host) => url === `http://${host}:${port}`);
+function addressesForCommands({ notifierUrl, evaluatorUrl }: Facts): string[][] {
   if (isUsual(notifierUrl, 9093) && isUsual(evaluatorUrl, 8880)) return [];
-  const variables = `TOCSIN_NOTIFIER_URL=${inShell(notifierUrl)} TOCSIN_EVALUATOR_URL=${inShell(evaluatorUrl)}`;
   return [
-    '',
-    'Commands such as `tocsin alert add` need these addresses. Set them first in that terminal:',
-    '',
-    `  export ${variables}`,
+    ['Other commands, such as `tocsin explain`, need these addresses. Set them first in that terminal:'],
+    [`  export TOCSIN_NOTIFIER_URL=${inShell(notifierUrl)} TOCSIN_EVALUATOR_URL=${inShell(evaluatorUrl)}`],
   ];
 }

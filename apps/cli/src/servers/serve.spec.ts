@@ -1,11 +1,11 @@
 import { EventEmitter } from 'node:events';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { serve, type Start } from './serve';
 
 type Stops = Record<string, () => Promise<void>>;
 
 /** Starts `servers`, then waits for `startRest`. `log`: calls to the servers and what is printed. */
-function serving(servers: Stops, { startRest = atOnce as Start, stopLimitMs = 5_000 } = {}) {
+function serving(servers: Stops, { startRest = atOnce as Start, stopLimitMs = 5_000, isBelowNpm = false } = {}) {
   const signals = new EventEmitter() as EventEmitter & Pick<NodeJS.Process, 'on' | 'off'>;
   const log: string[] = [];
   const start: Start = async (onStarted, stopping) => {
@@ -21,7 +21,11 @@ function serving(servers: Stops, { startRest = atOnce as Start, stopLimitMs = 5_
     }
     await startRest(onStarted, stopping);
   };
-  const exitCode = serve(start, { out: () => {}, err: (text) => void log.push(text) }, { signals, stopLimitMs });
+  const exitCode = serve(
+    start,
+    { out: () => {}, err: (text) => void log.push(text) },
+    { signals, stopLimitMs, isBelowNpm },
+  );
   return { signals, log, exitCode };
 }
 
@@ -76,6 +80,20 @@ describe('serve', () => {
     await Promise.resolve();
     signals.emit('SIGINT');
     expect(await exitCode).toBe(1);
+  });
+
+  it.each([
+    ['ignores the copy of a signal that npm passes on', 20, 0],
+    ['returns at once on a later signal below npm', 1_000, 1],
+  ])('%s', async (_, laterMs, code) => {
+    const now = vi.spyOn(performance, 'now').mockReturnValue(0);
+    onTestFinished(() => now.mockRestore());
+    const { signals, exitCode } = serving({ one: () => new Promise(setImmediate) }, { isBelowNpm: true });
+    signals.emit('SIGINT');
+    await Promise.resolve();
+    now.mockReturnValue(laterMs);
+    signals.emit('SIGINT');
+    expect(await exitCode).toBe(code);
   });
 
   it('stops waiting at its time limit', async () => {

@@ -19,6 +19,9 @@ export type Start = (onStarted: (server: RunningServer) => void, stopping: Abort
 /** Less than the 30 s after which Kubernetes, and Docker as our files start it, kill a container. */
 export const STOP_LIMIT_MS = 25_000;
 
+/** Ctrl-C reaches both npm and the program that it has started, and npm passes it on: one signal arrives twice. */
+const SAME_SIGNAL_MS = 1_000;
+
 type Signals = Pick<NodeJS.Process, 'on' | 'off'>;
 
 /**
@@ -28,7 +31,11 @@ type Signals = Pick<NodeJS.Process, 'on' | 'off'>;
 export async function serve(
   start: Start,
   console: Console,
-  { signals = process as Signals, stopLimitMs = STOP_LIMIT_MS } = {},
+  {
+    signals = process as Signals,
+    stopLimitMs = STOP_LIMIT_MS,
+    isBelowNpm = process.env['npm_lifecycle_event'] === 'start',
+  } = {},
 ): Promise<number> {
   const servers: RunningServer[] = [];
   const stopping = new AbortController();
@@ -38,13 +45,13 @@ export async function serve(
     for (const server of servers) reload(server, console);
   };
   signals.on('SIGHUP', reloadAll);
-  const firstSignal = nextStopSignal(signals);
+  const [firstSignal, secondSignal] = stopSignals(signals, isBelowNpm ? SAME_SIGNAL_MS : 0);
   const aborted = firstSignal.then((signal) => {
     for (const server of servers) server.onStopSignal?.(signal);
     stopping.abort();
     // As long as nothing is open, there is nothing to close.
     if (servers.length === 0) return 0;
-    return Promise.race([nextStopSignal(signals).then(() => 1), timeLimit(stopLimitMs, console)]);
+    return Promise.race([secondSignal.then(() => 1), timeLimit(stopLimitMs, console)]);
   });
   const onStarted = (server: RunningServer): void => {
     servers.push(server);
@@ -87,14 +94,18 @@ async function stopAll(servers: readonly RunningServer[], console: Console): Pro
   return code;
 }
 
-function nextStopSignal(signals: Signals): Promise<string> {
-  return new Promise((resolve) => {
-    const [terminate, interrupt] = ['SIGTERM', 'SIGINT'].map((signal) => () => {
-      signals.off('SIGTERM', terminate).off('SIGINT', interrupt);
-      resolve(signal);
-    }) as [() => void, () => void];
-    signals.on('SIGTERM', terminate).on('SIGINT', interrupt);
-  });
+/** The first signal, and the next one that comes at least `apartMs` later. */
+function stopSignals(signals: Signals, apartMs: number): [Promise<string>, Promise<string>] {
+  const [first, second] = [Promise.withResolvers<string>(), Promise.withResolvers<string>()];
+  let firstAtMs: number | null = null;
+  for (const signal of ['SIGTERM', 'SIGINT']) {
+    signals.on(signal, () => {
+      if (firstAtMs !== null && performance.now() - firstAtMs >= apartMs) second.resolve(signal);
+      firstAtMs ??= performance.now();
+      first.resolve(signal);
+    });
+  }
+  return [first.promise, second.promise];
 }
 
 function timeLimit(limitMs: number, console: Console): Promise<number> {

@@ -68,7 +68,8 @@ export function isReadOnlyError(error: unknown): boolean {
 
 function inUse(path: string, holder: Holder): AppError {
   const who = ownSockets.has(holder.socket) ? 'this process already' : `another Tocsin process (pid ${holder.pid})`;
-  return new AppError(STORAGE_IN_USE, `storage path ${resolve(path)} is in use by ${who}`);
+  const advice = 'stop it, or give this one another folder with --storage.path';
+  return new AppError(STORAGE_IN_USE, `storage path ${resolve(path)} is in use by ${who}: ${advice}`);
 }
 
 /** Listens in the folder, or in the system's temporary folder if the path is too long for a socket (about 100 bytes) or the file

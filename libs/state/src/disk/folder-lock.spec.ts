@@ -31,7 +31,7 @@ describe('lockFolder', () => {
     const holder = await startHolder();
     await expect(lockFolder(folder)).rejects.toMatchObject({
       code: STORAGE_IN_USE,
-      message: `storage path ${folder} is in use by another Tocsin process (pid ${holder.pid})`,
+      message: `storage path ${folder} is in use by another Tocsin process (pid ${holder.pid}): stop it, or give this one another folder with --storage.path`,
     });
   });
 

@@ -9,7 +9,7 @@ import {
   type NotifiedAlert,
   type NotifyReason,
 } from '../../notifications/notification-record';
-import type { TemplateAlert, TemplateData } from './go-template-data';
+import { notificationData, type TemplateAlert, type TemplateData } from './go-template-data';
 import { commonPairs, NotificationFacts } from './notification-facts';
 
 export interface ExampleAlert {
@@ -128,10 +128,22 @@ const cases: readonly (Parameters<typeof madeUpNotification>[0] & { description:
   },
 ];
 
+/** The default data of `template render`: two alerts that have fired for five minutes. */
+export function typicalSample(nowMs: number): TemplateData {
+  const startsAtMs = nowMs - 300_000;
+  const alerts = [
+    alert({ startsAtMs }),
+    alert({ startsAtMs, labels: { ...LABELS, instance: 'other:9100' }, fingerprint: '0000000000000002' }),
+  ];
+  return notificationData(
+    new NotificationFacts(madeUpNotification({ alerts, groupLabels: group }), 'receiver', 'https://example.com'),
+  );
+}
+
 const commonLabels = numbered('commonlabel');
 const commonAnnotations = numbered('commonannotation');
 
-/** The default data of `template render`. Source: `amtool`, which has the same values, even the status `alertstatus`. */
+/** Source: `amtool template render`, which has the same values, even the status `alertstatus`. */
 export function amtoolSample(nowMs: number): TemplateData {
   const alert = (at: number, minutes: number, labels: Labels, annotations: Labels): TemplateAlert => ({
     status: STATUS,

@@ -3,8 +3,14 @@
 route:
   receiver: team
   group_by: [alertname]
+  routes:
+    # Watchdog always fires. Send it to a service that calls you when it stops, never to people.
+    - matchers: [alertname = Watchdog]
+      receiver: nobody
 
 receivers:
+  - name: nobody
+
   # It shows alerts on the web page, and notifies nobody until you add an integration.
   - name: team
     # email_configs:
