@@ -11,9 +11,10 @@ export async function ensureInstalled(folder = root) {
   const done = showProgress('Installing packages (npm ci), the first time for about a minute');
   // Without a network, npm would try for minutes. What is in its cache may be enough.
   const network = (await isRegistryUnreachable()) ? ['--offline'] : [];
+  if (network.length > 0) console.log("\nNo network: npm cannot reach its package registry. Trying npm's cache.");
   const options = ['--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', ...network];
   const { code, output } = await run('npm', ['ci', `--prefix=${folder}`, ...options]);
-  if (code !== 0 && network.length > 0) fail(`No network: npm cannot reach its package registry. ${CHECK_NETWORK}`);
+  if (code !== 0 && network.length > 0) fail(`The packages cannot be installed without a network. ${CHECK_NETWORK}`);
   if (code !== 0) fail(`${output}npm ci failed: see above. npm needs access to a package registry.`);
   done('Installed the packages');
 }
