@@ -3,7 +3,7 @@ import { type Log, reasonOf } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { findingLines } from '@tocsin/config/yaml-document';
-import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
+import { copyMembers, type DueQueue } from '@tocsin/state/due-queue/due-queue';
 import type { AlertStore, AlertView } from '../../alerts/alert-store';
 import { buildIntegrations } from '../../config/build-integrations.service';
 import { type ConfigOptions, loadConfig } from '../../config/config.loader';
@@ -192,7 +192,7 @@ function* addAlerts(
 export async function copyTimers(queue: DueQueue, from: RouteTree, to: RouteTree, groups: GroupIndex): Promise<void> {
   const kept = [...groups.groups()].filter(({ route }) => from.byId.has(route.id)).map(({ id }) => id);
   for (let start = 0; start < kept.length; start += MAX_BATCH) {
-    await queue.copyPartition(from.partition, to.partition, kept.slice(start, start + MAX_BATCH));
+    await copyMembers(queue, from.partition, to.partition, kept.slice(start, start + MAX_BATCH));
   }
 }
 
