@@ -13,7 +13,7 @@ const NOT_RUN: Readonly<Record<string, RegExp>> = {
   'changes the machine': /^sudo |^npm install --global|\/run\/secrets\//,
   'needs an account or a server with a certificate': /api\.telegram\.org|https:\/\/tocsin\.example/,
   'has started this test, or takes an hour': /^npm (test|run build|run bench)\b/,
-  'is run by victoria-metrics.spec.ts': /^vmagent /,
+  'runs for ever; metrics-examples.spec.ts starts one': /^vmagent /,
 };
 
 /** `packages.spec.ts` builds the packages and installs them. */
