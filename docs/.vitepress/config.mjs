@@ -1,9 +1,12 @@
 // The documentation as a website: `npm run docs`. Pages and files have the same paths as in the repository.
+import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitepress';
-import { deadLinks, slugify, targetOf } from './links';
+import { deadLinks, slugify, targetOf, urlOf } from './links';
+import { menu } from './menu.mjs';
+import { missedSearches, searchOptions } from './search.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -11,18 +14,13 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 const linkedFiles = new Set();
 const dead = [];
 
-const searchOptions = {
-  // `group_wait` is two words for it.
-  combineWith: 'AND',
-  // What users look for comes before how it is built.
-  boostDocument: (id) => (/adr|architecture|mechanisms|CHANGELOG|CONTRIBUTING/.test(id) ? 0.2 : 1),
-};
-
+const { version } = JSON.parse(readFileSync(`${root}package.json`, 'utf8'));
+const repository = repositoryUrl();
 const icon = encodeURIComponent(readFileSync(`${root}apps/ui/src/app/bell.svg`, 'utf8'));
 
 export default defineConfig({
   title: 'Tocsin',
-  description: 'Evaluates Prometheus rules and sends notifications for their alerts',
+  description: 'Alertmanager that remembers, explains and escalates',
   head: [['link', { rel: 'icon', href: `data:image/svg+xml,${icon}` }]],
   srcDir: '..',
   srcExclude: ['**/testdata/**', 'packaging/**', 'data/**', 'packages/**'],
@@ -36,6 +34,8 @@ export default defineConfig({
     languageAlias: { alloy: 'hcl' },
     config: (markdown) =>
       markdown.core.ruler.push('tocsin', ({ tokens, env }) => {
+        // On the start page, `hero` replaces the title and the first paragraph of the README.
+        if (env.relativePath === 'index.md' && tokens[0]?.tag === 'h1') tokens.splice(0, 6);
         const inline = tokens.flatMap(({ children }) => children ?? []);
         resolveLinks(inline, env.relativePath);
         // Vue would evaluate Go templates.
@@ -44,38 +44,47 @@ export default defineConfig({
   },
   vite: { plugins: [{ name: 'vue-for-pages', enforce: 'pre', resolveId: resolveVue }] },
   themeConfig: {
-    sidebar: sidebar(),
+    nav: [
+      { text: 'Documentation', link: '/docs/', activeMatch: '^/docs/$' },
+      { text: 'Receivers', link: '/docs/receivers.html' },
+      { text: 'API', link: '/docs/api.html' },
+      { text: `Version ${version}`, link: '/CHANGELOG.html' },
+      ...(repository === null ? [] : [{ text: 'Repository', link: repository }]),
+    ],
+    sidebar: menu(),
     outline: [2, 3],
     search: { provider: 'local', options: { miniSearch: { searchOptions } } },
   },
-  transformPageData({ filePath }) {
+  transformPageData({ filePath, frontmatter }) {
+    if (filePath === 'README.md') Object.assign(frontmatter, { layout: 'home', hero: hero() });
     dead.push(...deadLinks(filePath).map((link) => `${filePath}: no such file or heading: ${link}`));
   },
-  buildEnd({ outDir }) {
-    if (dead.length > 0) throw new Error(dead.join('\n'));
+  async buildEnd({ outDir }) {
     for (const path of linkedFiles) cpSync(root + path, join(outDir, path));
+    const problems = [...dead, ...(await missedSearches(outDir))];
+    if (problems.length > 0) throw new Error(problems.join('\n'));
   },
 });
 
-/** The table at the end of the README: a group for each row. */
-function sidebar() {
-  const rows = readFileSync(`${root}README.md`, 'utf8').matchAll(/^\| (?!To )([^|]*) \| (.*\]\(.*) \|$/gm);
-  return Array.from(rows, ([, purpose, links]) => ({
-    text: capitalize(purpose),
-    items: Array.from(links.matchAll(/\[([^\]]*)\]\(([^)]*)\)/g), ([, text, link]) => ({
-      // Names of files stay as they are.
-      text: text.endsWith('.yml') ? text : capitalize(text),
-      link: urlOf(targetOf('README.md', link).path),
-    })),
-  }));
+/** The top of the start page, from the first paragraph of the README. */
+function hero() {
+  const [, text, rest] = /^\*\*(.*?)\*\*(.*?)\n\n/ms.exec(readFileSync(`${root}README.md`, 'utf8'));
+  const actions = [
+    { text: 'Start from nothing', link: '/docs/first-alert.html' },
+    { text: 'Replace your Alertmanager', link: '/docs/migrating.html', theme: 'alt' },
+    { text: 'Documentation', link: '/docs/', theme: 'alt' },
+  ];
+  return { name: 'Tocsin', text, tagline: rest.replaceAll('`', ''), actions };
 }
 
-function capitalize(text) {
-  return text.charAt(0).toUpperCase() + text.slice(1);
-}
-
-function urlOf(path) {
-  return `/${path.replace(/README\.md$/, '').replace(/\.md$/, '.html')}`;
+/** That of the release workflow, otherwise where the checkout was cloned from. Null: that has no website. */
+function repositoryUrl() {
+  const { GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: name } = process.env;
+  if (server && name) return `${server}/${name}`;
+  const { stdout } = spawnSync('git', ['remote', 'get-url', 'origin'], { cwd: root, encoding: 'utf8' });
+  // Without the user and password that the URL may have.
+  const [, host, path] = /^(?:https:\/\/(?:[^@/]*@)?|git@)([^/:]+)[/:](.*?)(?:\.git)?$/.exec(stdout?.trim()) ?? [];
+  return host === undefined ? null : `https://${host}/${path}`;
 }
 
 function resolveLinks(tokens, page) {

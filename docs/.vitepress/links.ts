@@ -25,6 +25,11 @@ export function targetOf(page: string, link: string): { path: string; anchor: st
   return { path: existsSync(root + readme) ? readme : path, anchor };
 }
 
+/** Of a page on the website. */
+export function urlOf(path: string): string {
+  return `/${path.replace(/README\.md$/, '').replace(/\.md$/, '.html')}`;
+}
+
 /** The links of a page that lead to no file, or to no heading of it. */
 export function deadLinks(page: string): string[] {
   return linksOf(page).filter((link) => leadsNowhere(page, link));

@@ -72,10 +72,10 @@ route:
 receivers:
   - name: dead
     webhook_configs: [{ url: "http://127.0.0.1:1/", delivery: { retry_for: 1ms } }]
-  - name: alice
+  - { name: alice, webhook_configs: [{ url: "http://127.0.0.1:1/" }] }
 time_intervals: [{ name: always, time_intervals: [{}] }]
 schedules:
-  db: { people: [alice], start: '2020-01-06 09:00', shift: 1w, location: UTC }
+  db: { location: UTC, rotations: [{ people: [alice], start: '2020-01-06 09:00' }] }
 `;
 
 describe('the answers of the servers', () => {

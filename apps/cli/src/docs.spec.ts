@@ -94,7 +94,7 @@ describe('examples/monitoring/rules.yml', () => {
 
 describe('every page', () => {
   it.each([
-    ['README.md', 'docs/'],
+    ['docs/README.md', 'docs/'],
     ['docs/adr/README.md', 'docs/adr/'],
   ])('is linked from %s, which is the navigation of the website', (index, folder) => {
     const linked = linksOf(index).map((link) => targetOf(index, link)?.path);
@@ -102,7 +102,7 @@ describe('every page', () => {
   });
 });
 
-describe.each([...pages(''), ...pages('docs/'), ...pages('docs/adr/')])('%s', (page) => {
+describe.each([...pages(''), ...pages('docs/'), ...pages('docs/receivers/'), ...pages('docs/adr/')])('%s', (page) => {
   it('links only to existing files and headings', () => {
     expect(deadLinks(page)).toEqual([]);
   });
