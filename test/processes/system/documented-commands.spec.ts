@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Reader, ROOT } from '../../support/documentation/reader';
+import { Reader, ROOT, startsServer } from '../../support/documentation/reader';
 import { stepsOf, type Step } from '../../support/documentation/steps';
 import { startSurroundings, type Surroundings } from '../../support/documentation/surroundings';
 import { Started } from '../../support/started';
@@ -62,14 +62,26 @@ describe('the commands of the documentation', () => {
 
   it('have sent a mail about the full disk, one about its end, and none about the quick start', async () => {
     const subjects = () =>
-      surroundings.mails.map((mail) => /^Subject: (.*(\r\n .*)*)/m.exec(mail)?.[1] ?? '').filter((text) => !text.includes('DRILL'));
+      surroundings.mails
+        .map((mail) => /^Subject: (.*(\r\n .*)*)/m.exec(mail)?.[1] ?? '')
+        .filter((text) => !text.includes('DRILL'));
     await waitFor('two mails', () => subjects().length >= 2);
-    expect(subjects()).toEqual([expect.stringMatching(/FIRING.*DiskFull/s), expect.stringMatching(/RESOLVED.*DiskFull/s)]);
+    expect(subjects()).toEqual([
+      expect.stringMatching(/FIRING.*DiskFull/s),
+      expect.stringMatching(/RESOLVED.*DiskFull/s),
+    ]);
   });
 
   it.each(otherPages.filter((page) => stepsToRun(page).length > 0))('work in %s', async (page) => {
-    if (reader.serverCommand !== START) await reader.follow({ kind: 'command', text: START, output: [] });
     if (BEFORE[page] !== undefined) await reader.run(BEFORE[page]);
-    for (const step of stepsToRun(page)) await reader.follow(step);
+    let hasOwnNotifier = false;
+    for (const step of stepsToRun(page)) {
+      if (step.kind === 'command' && startsServer(step.text)) {
+        hasOwnNotifier = !step.text.includes('tocsin evaluator');
+      } else if (!hasOwnNotifier && reader.serverCommand !== START) {
+        await reader.follow({ kind: 'command', text: START, output: [] });
+      }
+      await reader.follow(step);
+    }
   });
 });

@@ -12,7 +12,8 @@ export const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 /** A text of the documentation, and what a test has in its place. */
 export type StandIn = readonly [documented: string | RegExp, actual: string];
 
-const SERVER = /^(\w+=\S+ )?(npm start\b|tocsin (standalone|notifier|evaluator)\b)/;
+export const startsServer = (command: string) =>
+  /^(\w+=\S+ )?(npm start|tocsin (standalone|notifier|evaluator))\b/.test(command);
 
 /**
  * Somebody who follows pages of the documentation, with a home folder and a copy of the repository. One terminal runs Tocsin, and a
@@ -31,7 +32,7 @@ export class Reader {
     private readonly evaluator: string,
   ) {
     mkdirSync(this.folder);
-    for (const name of ['bin', 'examples', 'scripts']) symlinkSync(ROOT + name, join(this.folder, name));
+    for (const name of ['bin', 'examples']) symlinkSync(ROOT + name, join(this.folder, name));
   }
 
   static async create(standIns: readonly StandIn[]): Promise<Reader> {
@@ -45,11 +46,13 @@ export class Reader {
       (step.isAppended ? appendFileSync : writeFileSync)(path, this.adapt(step.text));
     } else if (step.kind === 'log') {
       await this.see(step.output, async () => this.server?.output ?? '');
-    } else if (SERVER.test(step.text)) {
+    } else if (startsServer(step.text)) {
       await this.startServer(step.text);
     } else {
       // The reader is slower than a test: what a page shows may take a moment to become true.
-      await (step.output.some((line) => line !== '') ? this.see(step.output, () => this.run(step.text)) : this.run(step.text));
+      await (step.output.some((line) => line !== '')
+        ? this.see(step.output, () => this.run(step.text))
+        : this.run(step.text));
     }
   }
 
@@ -76,7 +79,7 @@ export class Reader {
     const hasNotifier = !command.includes('tocsin evaluator');
     const hasEvaluator = !command.includes('tocsin notifier');
     // With `exec`, signals reach the server. npm would not pass them on.
-    const line = command.replace(/^npm start( --)?/, 'sh scripts/start.sh');
+    const line = command.replace(/^npm start( --)?/, `sh ${ROOT}scripts/start.sh`);
     const server = (this.server = await this.spawn(`exec env ${line}`, {
       INIT_CWD: this.folder,
       TOCSIN_WEB_LISTEN_ADDRESS: hasNotifier ? this.notifier : this.evaluator,
@@ -88,7 +91,7 @@ export class Reader {
       await waitFor(
         () => `${command}\nto be ready; it printed:\n${server.tail()}`,
         async () => server.hasEnded || (await fetch(`http://${address}/-/ready`)).ok,
-        { everyMs: 200 },
+        { everyMs: 200, limitMs: 120_000 },
       );
     }
     if (server.hasEnded) throw new Error(`${command}\nended:\n${server.output}`);

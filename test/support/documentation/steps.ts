@@ -37,7 +37,12 @@ function commandsOf(block: string): string[] {
 
 /** The documented lines that the output lacks. Times and spaces may differ, and `…` stands for any text. */
 export function missingLines(documented: readonly string[], output: string): string[] {
-  const plain = (line: string) => line.replace(/\b\d\d:\d\d(:\d\d)?\b/g, 'TIME').replace(/\b\d+ ms\b/g, 'MS').replace(/\s+/g, ' ').trim();
+  const plain = (line: string) =>
+    line
+      .replace(/\b\d\d:\d\d(:\d\d)?\b/g, 'TIME')
+      .replace(/\b\d+ ms\b/g, 'MS')
+      .replace(/\s+/g, ' ')
+      .trim();
   const lines = output.split('\n').map(plain);
   return documented.filter((wanted) => {
     const parts = plain(wanted).split('…');

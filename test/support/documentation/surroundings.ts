@@ -43,10 +43,19 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
     await waitFor(command, () => server.output.includes(ready));
   };
   const watch = `sentinel monitor tocsin 127.0.0.1 ${redis} 1\nsentinel auth-pass tocsin PASSWORD\n`;
-  const sentinelFile = folder.write('sentinel.conf', `bind 127.0.0.1\nport ${sentinel}\nrequirepass PASSWORD\n${watch}`);
+  const sentinelFile = folder.write(
+    'sentinel.conf',
+    `bind 127.0.0.1\nport ${sentinel}\nrequirepass PASSWORD\n${watch}`,
+  );
   await spawn('+monitor', 'redis-server', sentinelFile, '--sentinel');
   folder.write('prometheus.yml', '');
-  await spawn('Server is ready', 'prometheus', '--config.file=prometheus.yml', '--storage.tsdb.path=data', `--web.listen-address=127.0.0.1:${prometheus}`);
+  await spawn(
+    'Server is ready',
+    'prometheus',
+    '--config.file=prometheus.yml',
+    '--storage.tsdb.path=data',
+    `--web.listen-address=127.0.0.1:${prometheus}`,
+  );
 
   const standIns: StandIn[] = [
     [/localhost:9100/g, `127.0.0.1:${web}`],
@@ -58,7 +67,10 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
     ['redis-cli ', `redis-cli -e -p ${redis} -a PASSWORD `],
     // Only so that the test need not wait for minutes.
     ['_interval: 15s', '_interval: 2s'],
-    ['  group_by: [alertname]\nreceivers', '  group_by: [alertname]\n  group_wait: 1s\n  group_interval: 3s\nreceivers'],
+    [
+      '  group_by: [alertname]\nreceivers',
+      '  group_by: [alertname]\n  group_wait: 1s\n  group_interval: 3s\nreceivers',
+    ],
   ];
   return { standIns, mails };
 }
