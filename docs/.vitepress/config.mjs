@@ -21,7 +21,7 @@ const icon = encodeURIComponent(readFileSync(`${root}apps/ui/src/app/bell.svg`, 
 export default defineConfig({
   title: 'Tocsin',
   description: 'Alertmanager that remembers, explains and escalates',
-  head: [['link', { rel: 'icon', href: `data:image/svg+xml,${icon}` }]],
+  head: [['link', { rel: 'icon', href: `data:image/svg+xml,${icon}` }], ['style', {}, readFileSync(`${root}docs/.vitepress/settings.css`, 'utf8')]],
   srcDir: '..',
   srcExclude: ['**/testdata/**', 'packaging/**', 'data/**', 'packages/**'],
   rewrites: (page) => page.replace(/README\.md$/, 'index.md'),
@@ -32,7 +32,8 @@ export default defineConfig({
     linkify: false,
     anchor: { slugify },
     languageAlias: { alloy: 'hcl' },
-    config: (markdown) =>
+    config: (markdown) => {
+      markdown.renderer.rules.table_open = openTable;
       markdown.core.ruler.push('tocsin', ({ tokens, env }) => {
         // On the start page, `hero` replaces the title and the first paragraph of the README.
         if (env.relativePath === 'index.md' && tokens[0]?.tag === 'h1') tokens.splice(0, 6);
@@ -40,7 +41,8 @@ export default defineConfig({
         resolveLinks(inline, env.relativePath);
         // Vue would evaluate Go templates.
         for (const token of inline) if (token.type === 'code_inline') token.attrSet('v-pre', '');
-      }),
+      });
+    },
   },
   vite: { plugins: [{ name: 'vue-for-pages', enforce: 'pre', resolveId: resolveVue }] },
   themeConfig: {
@@ -57,6 +59,8 @@ export default defineConfig({
   },
   transformPageData({ filePath, frontmatter }) {
     if (filePath === 'README.md') Object.assign(frontmatter, { layout: 'home', hero: hero() });
+    // Their tables need the room.
+    if (filePath.startsWith('docs/receivers/')) frontmatter.aside = false;
     dead.push(...deadLinks(filePath).map((link) => `${filePath}: no such file or heading: ${link}`));
   },
   async buildEnd({ outDir }) {
@@ -74,7 +78,7 @@ function hero() {
     { text: 'Replace your Alertmanager', link: '/docs/migrating.html', theme: 'alt' },
     { text: 'Documentation', link: '/docs/', theme: 'alt' },
   ];
-  return { name: 'Tocsin', text, tagline: rest.replaceAll('`', ''), actions };
+  return { name: 'Tocsin', text, tagline: rest.trim().replaceAll('`', '').replaceAll('\n', ' '), actions };
 }
 
 /** That of the release workflow, otherwise where the checkout was cloned from. Null: that has no website. */
@@ -85,6 +89,12 @@ function repositoryUrl() {
   // Without the user and password that the URL may have.
   const [, host, path] = /^(?:https:\/\/(?:[^@/]*@)?|git@)([^/:]+)[/:](.*?)(?:\.git)?$/.exec(stdout?.trim()) ?? [];
   return host === undefined ? null : `https://${host}/${path}`;
+}
+
+/** Tables of settings get a class for settings.css. */
+function openTable(tokens, at) {
+  const header = tokens.slice(at, at + 15).map(({ content }) => content);
+  return `<table tabindex="0"${header.join('') === 'SettingTypeDefaultMeaning' ? ' class="settings"' : ''}>\n`;
 }
 
 function resolveLinks(tokens, page) {

@@ -38,6 +38,8 @@ export interface ClusterInstance {
   readonly address: string;
   /** Hash of its configuration. */
   readonly config?: string;
+  /** Differs between instances that would give the same group different IDs. */
+  readonly routes?: string;
 }
 
 /** Absent in `standalone` mode, which has no Redis. */
