@@ -21,7 +21,10 @@ const icon = encodeURIComponent(readFileSync(`${root}apps/ui/src/app/bell.svg`, 
 export default defineConfig({
   title: 'Tocsin',
   description: 'Alertmanager that remembers, explains and escalates',
-  head: [['link', { rel: 'icon', href: `data:image/svg+xml,${icon}` }], ['style', {}, readFileSync(`${root}docs/.vitepress/settings.css`, 'utf8')]],
+  head: [
+    ['link', { rel: 'icon', href: `data:image/svg+xml,${icon}` }],
+    ['style', {}, readFileSync(`${root}docs/.vitepress/settings.css`, 'utf8')],
+  ],
   srcDir: '..',
   srcExclude: ['**/testdata/**', 'packaging/**', 'data/**', 'packages/**'],
   rewrites: (page) => page.replace(/README\.md$/, 'index.md'),

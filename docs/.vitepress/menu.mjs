@@ -30,6 +30,9 @@ function linksIn(text) {
     const { path, anchor } = targetOf('docs/README.md', link);
     // Names of files and products stay as they are.
     const isName = name.includes('.') || path.startsWith('docs/receivers/');
-    return { text: isName ? name : name[0].toUpperCase() + name.slice(1), link: urlOf(path) + (anchor && `#${anchor}`) };
+    return {
+      text: isName ? name : name[0].toUpperCase() + name.slice(1),
+      link: urlOf(path) + (anchor && `#${anchor}`),
+    };
   });
 }

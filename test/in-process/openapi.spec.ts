@@ -87,14 +87,21 @@ describe('the answers of the servers', () => {
 
   const get = async <Answer>(path: string) => (await fetch(notifier.url + BASE + path)).json() as Promise<Answer>;
   const send = (method: string, url: string, body: object | undefined) =>
-    fetch(url, { method, ...(body && { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }) });
+    fetch(url, {
+      method,
+      ...(body && { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }),
+    });
 
   beforeAll(async () => {
     evaluator = await startApi({ groups: () => [group] });
     notifier = await InProcessNotifier.start(config, new MovableClock());
     await notifier.halt();
     await notifier.resume(null, { evaluator: () => evaluator.url });
-    await send('POST', `${notifier.url}/api/v2/alerts`, [{ labels }, { labels: { alertname: 'B' } }, { labels: { alertname: 'C' } }]);
+    await send('POST', `${notifier.url}/api/v2/alerts`, [
+      { labels },
+      { labels: { alertname: 'B' } },
+      { labels: { alertname: 'C' } },
+    ]);
     ids.failed = await waitFor('failed notifications', async () => {
       const { deadLetters } = await get<FailedNotifications>('/dead-letters');
       return deadLetters.length === 3 ? deadLetters.map(({ id }) => encodeURIComponent(id)) : null;
@@ -158,14 +165,19 @@ describe('the answers of the servers', () => {
 
   it.each(OPERATIONS.filter(({ query }) => query?.['limit']))('name the parameters of $endpoint', async (operation) => {
     const response = await request(operation, '?unknown=1');
-    expect([response.status, response.headers.get('content-type')]).toEqual([400, expect.stringContaining('text/plain')]);
+    expect([response.status, response.headers.get('content-type')]).toEqual([
+      400,
+      expect.stringContaining('text/plain'),
+    ]);
     const [, available = ''] = (await response.text()).trim().split('available: ');
     expect(available.split(', ').sort()).toEqual(Object.keys(operation.query!).sort());
   });
 
   it('fit the description of the event stream', async () => {
     let text = '';
-    for await (const piece of (await fetch(`${notifier.url}${BASE}/events`)).body!.pipeThrough(new TextDecoderStream())) {
+    for await (const piece of (await fetch(`${notifier.url}${BASE}/events`)).body!.pipeThrough(
+      new TextDecoderStream(),
+    )) {
       text += piece;
       if (text.includes('event: ready')) break;
     }

@@ -15,7 +15,12 @@ export class ApiTypes {
 
   constructor() {
     const files = readdirSync(FOLDER).flatMap((name) => (name.endsWith('.spec.ts') ? [] : FOLDER + name));
-    const options = { strict: true, lib: ['lib.es5.d.ts'], types: [], moduleResolution: ts.ModuleResolutionKind.Bundler };
+    const options = {
+      strict: true,
+      lib: ['lib.es5.d.ts'],
+      types: [],
+      moduleResolution: ts.ModuleResolutionKind.Bundler,
+    };
     const program = ts.createProgram(files, options);
     const checker = (this.checker = program.getTypeChecker());
     this.exported = files.flatMap((file) =>
@@ -47,7 +52,8 @@ export class ApiTypes {
     if (type.isUnion()) return this.union(type.types.filter(({ flags }) => !(flags & ts.TypeFlags.Undefined)));
     if (type.isStringLiteral() || type.isNumberLiteral()) return { type: typeof type.value, const: type.value };
     if (type.flags & ts.TypeFlags.BooleanLiteral) return { type: 'boolean' };
-    if (type.flags & (ts.TypeFlags.String | ts.TypeFlags.Number | ts.TypeFlags.Null)) return { type: checker.typeToString(type) };
+    if (type.flags & (ts.TypeFlags.String | ts.TypeFlags.Number | ts.TypeFlags.Null))
+      return { type: checker.typeToString(type) };
     if (type.flags & ts.TypeFlags.Unknown) return {};
     if (type.flags & ts.TypeFlags.Any) throw new Error('a type of libs/api was not found');
     const items = () => checker.getTypeArguments(type as ts.TypeReference).map((item) => this.schemaOf(item));
@@ -56,13 +62,17 @@ export class ApiTypes {
     const values = type.getStringIndexType();
     if (values) return { type: 'object', additionalProperties: this.schemaOf(values) };
     const fields = type.getProperties();
-    const properties = fields.map((field) => [field.name, this.described(field, this.schemaOf(checker.getTypeOfSymbol(field)))]);
+    const properties = fields.map((field) => [
+      field.name,
+      this.described(field, this.schemaOf(checker.getTypeOfSymbol(field))),
+    ]);
     const required = fields.filter(({ flags }) => !(flags & ts.SymbolFlags.Optional)).map(({ name }) => name);
     return { type: 'object', properties: Object.fromEntries(properties), required };
   }
 
   private union(types: readonly ts.Type[]): Schema {
-    if (types.every((type) => type.isStringLiteral())) return { type: 'string', enum: types.map(({ value }) => value).sort() };
+    if (types.every((type) => type.isStringLiteral()))
+      return { type: 'string', enum: types.map(({ value }) => value).sort() };
     // `boolean` is a union of `true` and `false`. The compiler's order of members depends on what it has seen before.
     const texts = new Set(types.map((type) => JSON.stringify(this.schemaOf(type))));
     const anyOf = [...texts].sort().map((text) => JSON.parse(text) as Schema);

@@ -31,7 +31,8 @@ function responsesOf(operation: Operation): Schema {
     content: { ...plainText, ...((server !== undefined || id === 'renderTemplate') && jsonError) },
   });
   const events = {
-    description: 'The event `hello` with `Hello`, then `changes` with `Changes`, and `ready` whenever the client is up to date.',
+    description:
+      'The event `hello` with `Hello`, then `changes` with `Changes`, and `ready` whenever the client is up to date.',
     content: { 'text/event-stream': { schema: { anyOf: [types.ref('Hello'), types.ref('Changes')] } } },
   };
   return {

@@ -167,10 +167,20 @@ export const OPERATIONS: readonly Operation[] = [
     answer: 'DismissResult',
     errors: { 404: 'There is no such notification.' },
   },
-  { endpoint: 'GET /config', id: 'getConfig', summary: 'The running configuration, without secrets', answer: 'RunningConfig' },
+  {
+    endpoint: 'GET /config',
+    id: 'getConfig',
+    summary: 'The running configuration, without secrets',
+    answer: 'RunningConfig',
+  },
   { endpoint: 'GET /config/lint', id: 'lintConfig', summary: 'Warnings about the configuration', answer: 'ConfigLint' },
   { endpoint: 'GET /routes', id: 'getRoutes', summary: 'The routing tree and the time intervals', answer: 'Routes' },
-  { endpoint: 'GET /cluster', id: 'getCluster', summary: 'The notifiers, and whether they reach Redis', answer: 'Cluster' },
+  {
+    endpoint: 'GET /cluster',
+    id: 'getCluster',
+    summary: 'The notifiers, and whether they reach Redis',
+    answer: 'Cluster',
+  },
   {
     endpoint: 'POST /simulate',
     id: 'simulate',
@@ -286,7 +296,13 @@ export const OPERATIONS: readonly Operation[] = [
     isInternal: true,
     query: { after: 'ID of the last event `ready`: only later changes follow.' },
   },
-  { endpoint: 'GET /pushes', id: 'listLatePushes', summary: 'Jobs that push late', isInternal: true, answer: 'LastPush[]' },
+  {
+    endpoint: 'GET /pushes',
+    id: 'listLatePushes',
+    summary: 'Jobs that push late',
+    isInternal: true,
+    answer: 'LastPush[]',
+  },
   {
     endpoint: 'GET /rules',
     id: 'listRules',

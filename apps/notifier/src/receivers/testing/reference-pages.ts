@@ -147,9 +147,8 @@ function defaultOf(setting: Setting): string | undefined {
 
 function typeOf(setting: Setting, key: string, text: string): string {
   const { shape } = setting;
-  switch (shape?.kind) {
-    case undefined:
-      return text === 'template' ? text : 'value';
+  if (shape === undefined) return text === 'template' ? text : 'value';
+  switch (shape.kind) {
     case 'text':
       if (/(?:^|_)files?$/.test(key)) return 'file';
       return setting.hides ? `secret ${formatOf(setting, text)}`.replace(' text', '') : formatOf(setting, text);
