@@ -112,6 +112,18 @@ export const OPERATIONS: readonly Operation[] = [
     answer: 'TimelinePage',
   },
   {
+    endpoint: 'GET /timeline/history',
+    id: 'getHistory',
+    summary: 'What became of the alerts of a period',
+    isInternal: true,
+    query: {
+      ...ofEvents,
+      text: 'In a label, an annotation, or the name of somebody who was notified or has acknowledged.',
+      people: '`true`: only alerts for which somebody was called, or that somebody acknowledged.',
+    },
+    answer: 'History',
+  },
+  {
     endpoint: 'GET /timeline/notifications',
     id: 'countNotifications',
     summary: 'Numbers of notifications in the last 24 hours',
