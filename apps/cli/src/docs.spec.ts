@@ -77,7 +77,8 @@ describe('examples/monitoring/rules.yml', () => {
   const alerts = groups.flatMap(({ rules }) => rules);
 
   it('has the alerts of docs/monitoring.md, in the same order', () => {
-    const documented = read('docs/monitoring.md').matchAll(/^\| `(Tocsin\w+)`/gm);
+    const [section = ''] = read('docs/monitoring.md').split('## Alerts about rules');
+    const documented = section.matchAll(/^\| `(Tocsin\w+)`/gm);
     expect(alerts.map(({ alert }) => alert)).toEqual(Array.from(documented, ([, name]) => name));
   });
 

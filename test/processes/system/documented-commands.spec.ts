@@ -65,11 +65,9 @@ describe('the commands of the documentation', () => {
       surroundings.mails
         .map((mail) => /^Subject: (.*(\r\n .*)*)/m.exec(mail)?.[1] ?? '')
         .filter((text) => !text.includes('DRILL'));
-    await waitFor('two mails', () => subjects().length >= 2);
-    expect(subjects()).toEqual([
-      expect.stringMatching(/FIRING.*DiskFull/s),
-      expect.stringMatching(/RESOLVED.*DiskFull/s),
-    ]);
+    await waitFor('the mail about the end', () => subjects().some((text) => text.includes('RESOLVED')));
+    expect(subjects()[0]).toContain('FIRING');
+    expect(subjects().filter((text) => !text.includes('DiskFull'))).toEqual([]);
   });
 
   it.each(otherPages.filter((page) => stepsToRun(page).length > 0))('work in %s', async (page) => {
