@@ -38,7 +38,7 @@ console.log('\nverify passed');
 async function report({ name, command }) {
   const startedMs = Date.now();
   const [program, ...args] = command.split(' ');
-  const { code, output } = await run(program === 'node' ? process.execPath : `node_modules/.bin/${program}`, args);
+  const { code, output } = await run(`node_modules/.bin/${program}`, args);
   const seconds = ((Date.now() - startedMs) / 1000).toFixed(1).padStart(6);
   console.log(`${code === 0 ? 'ok  ' : 'FAIL'} ${name.padEnd(13)} ${seconds} s`);
   if (code === 0) return;

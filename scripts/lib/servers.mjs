@@ -1,64 +1,37 @@
 // Finds, installs and starts the servers that tests need, and ends what they leave behind.
 import { spawn } from 'node:child_process';
-import { accessSync, constants, existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { once } from 'node:events';
+import { existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { root, run } from './process.mjs';
 
+const ALERTMANAGER = 'prometheus-alertmanager';
 /** Names of programs that differ between distributions. */
 const REDIS = ['redis-server', 'valkey-server'];
-const ALERTMANAGER = ['prometheus-alertmanager', 'alertmanager'];
 /** The first one opens a page with less than half the processor time. */
 const CHROMIUM = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
 
-/** `programs`: the names of each program. `package`: the Debian package. `files`: others that it installs.
- *  `preferred`: installed if possible, also if another name is there. `usedBy`: finds the test files that cannot run without it;
- *  others skip single tests themselves. */
+const USES_REDIS = /\.redis\.spec\.ts|\b(start(Own)?Redis|RedisServer|SimulatedCluster|monitored-situations)\b/;
+const uses = (helper, program) => new RegExp(`support/${helper}'|^test/processes[^]*'${program}'`);
+
+/** Debian's packages. `has`: shows that one is there; by default a program of its name. `usedBy`: matches path or text of the test
+ *  files that cannot run without it. Tests of the others skip themselves. */
 const needed = [
-  {
-    what: 'Redis',
-    package: 'redis-server',
-    programs: [REDIS],
-    usedBy: /\.redis\.spec\.ts|\b(start(Own)?Redis|RedisServer|SimulatedCluster|monitored-situations)\b/,
-  },
-  {
-    what: 'Prometheus',
-    package: 'prometheus',
-    programs: [['prometheus'], ['promtool']],
-    usedBy: /support\/prometheus'|^test\/processes[^]*'promtool'/,
-  },
-  {
-    what: 'Alertmanager',
-    package: 'prometheus-alertmanager',
-    programs: [ALERTMANAGER, ['amtool']],
-    usedBy: /support\/(alertmanager|amtool)'|^test\/processes[^]*'amtool'/,
-  },
-  {
-    what: 'Pushgateway',
-    package: 'prometheus-pushgateway',
-    programs: [['prometheus-pushgateway']],
-    usedBy: /support\/pushgateway'/,
-  },
-  {
-    what: "Prometheus' client for Python",
-    package: 'python3-prometheus-client',
-    programs: [['python3']],
-    files: ['/usr/lib/python3/dist-packages/prometheus_client/__init__.py'],
-  },
-  {
-    what: 'VictoriaMetrics',
-    package: 'victoria-metrics',
-    programs: [['victoria-metrics']],
-    usedBy: /\/victoria-metrics'/,
-  },
-  { what: 'Chromium', package: CHROMIUM[0], programs: [CHROMIUM], preferred: CHROMIUM[0], usedBy: /\/browser['/]/ },
+  { name: REDIS[0], has: () => process.env.REDIS_URL || find(REDIS), usedBy: USES_REDIS },
+  { name: 'prometheus', has: () => findAll('prometheus', 'promtool'), usedBy: uses('prometheus', 'promtool') },
+  { name: ALERTMANAGER, has: () => findAll(ALERTMANAGER, 'amtool'), usedBy: uses('(alertmanager|amtool)', 'amtool') },
+  { name: 'prometheus-pushgateway', usedBy: /support\/pushgateway'/ },
+  { name: 'python3-prometheus-client', has: () => existsSync('/usr/lib/python3/dist-packages/prometheus_client') },
+  { name: 'victoria-metrics', usedBy: /\/victoria-metrics'/ },
+  { name: CHROMIUM[0], has: () => find(CHROMIUM), usedBy: /\/browser['/]/ },
   // Makes the empty system on which packages are installed.
-  { what: 'debootstrap', package: 'debootstrap', programs: [['debootstrap']] },
-  { what: 'ip', package: 'iproute2', programs: [['ip']] },
+  { name: 'debootstrap' },
+  { name: 'iproute2', has: () => find(['ip']) },
   // Runs one process of a cluster with a wrong clock.
-  { what: 'faketime', package: 'faketime', programs: [['faketime']] },
+  { name: 'faketime' },
 ];
 
 /**
@@ -67,35 +40,18 @@ const needed = [
  *   `missing`: says which are missing and how to get them; empty if none is. `leftOut`: the test files that need those.
  */
 export async function provideServers(mayInstall) {
-  const redisUrl = process.env.REDIS_URL;
-  const wanted = needed.filter(({ what }) => what !== 'Redis' || !redisUrl);
-  const toInstall = wanted.filter((server) => !isInstalled(server) || (server.preferred && !find([server.preferred])));
-  if (toInstall.length > 0 && mayInstall && existsSync('/usr/bin/apt-get')) await install(toInstall);
-  const absent = wanted.filter((server) => !isInstalled(server));
+  const isMissing = ({ name, has = () => find([name]) }) => !has();
+  // The fastest Chromium is worth installing beside another one.
+  const wanted = needed.filter((server) => isMissing(server.name === CHROMIUM[0] ? { name: server.name } : server));
+  if (wanted.length > 0 && mayInstall && existsSync('/usr/bin/apt-get')) await install(wanted.map(({ name }) => name));
+  const absent = needed.filter(isMissing);
 
-  const env = {};
-  const redisServer = find(REDIS);
-  if (redisUrl) env.TOCSIN_TEST_REDIS_URL = redisUrl;
-  else if (redisServer) env.TOCSIN_TEST_REDIS_URL = await startRedis(redisServer);
-  for (const [name, programs] of [
-    ['TOCSIN_TEST_PROMETHEUS', ['prometheus']],
-    ['TOCSIN_TEST_PROMTOOL', ['promtool']],
-    ['TOCSIN_TEST_ALERTMANAGER', ALERTMANAGER],
-    ['TOCSIN_TEST_AMTOOL', ['amtool']],
-    ['TOCSIN_TEST_CHROMIUM', CHROMIUM],
-  ]) {
-    const path = find(programs);
-    if (path) env[name] = path;
-  }
-  return absent.length > 0
-    ? { env, missing: howToGet(absent), leftOut: usersOf(absent) }
-    : { env, missing: '', leftOut: [] };
-}
-
-function howToGet(servers) {
-  return `Missing on this machine: ${servers.map(({ what }) => what).join(', ')}.
-On Debian, \`npm test -- --install\` installs them, or:
-  sudo apt-get install --no-install-recommends ${servers.map((server) => server.package).join(' ')}`;
+  const redisUrl = process.env.REDIS_URL || (find(REDIS) && (await startRedis(find(REDIS))));
+  const env = { TOCSIN_TEST_REDIS_URL: redisUrl, TOCSIN_TEST_CHROMIUM: find(CHROMIUM) };
+  if (absent.length === 0) return { env, missing: '', leftOut: [] };
+  const missing = `Tests need packages that this machine does not have. On Debian, run \`npm test -- --install\`, or:
+  sudo apt-get install --no-install-recommends ${absent.map(({ name }) => name).join(' ')}`;
+  return { env, missing, leftOut: usersOf(absent) };
 }
 
 function usersOf(servers) {
@@ -105,29 +61,15 @@ function usersOf(servers) {
   });
 }
 
-const isInstalled = ({ programs, files = [] }) =>
-  programs.every((names) => find(names) !== null) && files.every((file) => existsSync(file));
+const findAll = (...names) => names.every((name) => find([name]));
 
+/** The path of the first of these programs that is there. */
 function find(names) {
   const folders = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin', '/usr/local/bin'];
-  for (const name of names) {
-    const path = folders.map((folder) => join(folder, name)).find(isExecutable);
-    if (path !== undefined) return path;
-  }
-  return null;
+  return names.flatMap((name) => folders.map((folder) => join(folder, name))).find((path) => existsSync(path));
 }
 
-function isExecutable(path) {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-async function install(servers) {
-  const names = servers.map((server) => server.package);
+async function install(names) {
   console.log(`Installing ${names.join(', ')} (apt-get) …`);
   const asRoot = process.getuid?.() === 0 ? 'env' : 'sudo';
   const aptGet = (...args) => run(asRoot, ['DEBIAN_FRONTEND=noninteractive', 'apt-get', '-qq', ...args]);
@@ -153,14 +95,12 @@ async function startRedis(program) {
   return `redis://127.0.0.1:${port}`;
 }
 
-function freePort() {
-  return new Promise((resolve, reject) => {
-    const server = createServer().on('error', reject);
-    server.listen(0, '127.0.0.1', () => {
-      const { port } = server.address();
-      server.close(() => resolve(port));
-    });
-  });
+async function freePort() {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address();
+  await once(server.close(), 'close');
+  return port;
 }
 
 /**

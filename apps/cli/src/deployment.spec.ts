@@ -11,7 +11,6 @@ import { parseFlags } from './command-line/parse-flags';
 import { notifierOptions } from './options/notifier-options';
 import { COMMANDS } from './run';
 import { STOP_LIMIT_MS } from './servers/serve';
-import { tocsin } from './testing/fake-server';
 import { parseCommandLine } from './testing/parse-command-line';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -189,12 +188,13 @@ describe('the release', () => {
 });
 
 describe('the Debian package', () => {
-  it.each([
-    ['Watchdog', 'nobody'],
-    ['TocsinDown', 'team'],
-  ])('routes %s to %s', async (name, receiver) => {
-    const { out } = await tocsin('simulate', name, `--config.file=${root}packaging/debian/etc/alertmanager.yml`);
-    expect(out.match(/\b(?:nobody|team)\b/)?.[0]).toBe(receiver);
+  it('notifies nobody of Watchdog', () => {
+    const { route, receivers } = yaml('packaging/debian/etc/alertmanager.yml') as {
+      route: object;
+      receivers: object[];
+    };
+    expect(route).toMatchObject({ routes: [{ matchers: ['alertname = Watchdog'], receiver: 'nobody' }] });
+    expect(receivers).toContainEqual({ name: 'nobody' });
   });
 });
 

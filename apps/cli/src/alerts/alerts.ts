@@ -1,5 +1,6 @@
 import type { Labels } from '@tocsin/api/labels';
 import { NO_DATA } from '@tocsin/labels/alert';
+import { labelSetText } from '@tocsin/labels/label-set';
 import { matcherText } from '@tocsin/labels/matchers/matcher';
 import { callNotifier, callServer } from '../client/call-api';
 import { labelsFromArguments, matchersFromArguments, parsePairs, timeFromFlag } from '../command-line/arguments';
@@ -11,8 +12,7 @@ import { formatOutput, textTable, timeText } from '../command-line/text-output';
 export const alertAdd: RunCommand = async (flags, args, console) => {
   const alert = alertFromArguments(flags, args);
   await callServer(flags, { method: 'POST', path: '/api/v2/alerts', body: [alert] });
-  const labels = Object.entries(alert.labels).map(([name, value]) => `${name}=${JSON.stringify(value)}`);
-  console.out(`Posted the alert {${labels.join(', ')}}\n`);
+  console.out(`Posted the alert ${labelSetText(alert.labels)}\n`);
   return 0;
 };
 

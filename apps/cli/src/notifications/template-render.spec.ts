@@ -79,7 +79,7 @@ describe('tocsin template render', () => {
     [
       'another language',
       ['--config.file=@hbs.yml', '--template.language=go', '--template.text={{ .Status }}'],
-      'alertstatus',
+      'firing',
     ],
     [
       'a language that the configuration does not use',

@@ -53,7 +53,7 @@ async function dataOf(flags: FlagValues, isAsAmtool: boolean): Promise<TemplateD
   const file = flags.text('template.data');
   if (file === '') {
     const { amtoolSample, typicalSample } = await import('@tocsin/notifier/receivers/templates/examples');
-    return (isAsAmtool ? amtoolSample : typicalSample)(machineClock.nowMs());
+    return isAsAmtool ? amtoolSample(machineClock.nowMs()) : typicalSample();
   }
   const { parseTemplateData } = await import('@tocsin/notifier/explain/templates/template-data.schema');
   const json = await readTextFile(file).catch((error: unknown) => {

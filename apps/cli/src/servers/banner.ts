@@ -59,11 +59,7 @@ function thingsToTry({ program, notifierUrl, evaluatorUrl, datasourceUrl, takesM
   return [
     ['Post a first alert from another terminal. Its notification is printed here after five seconds:'],
     [`  ${inShell(program)} alert add HelloTocsin instance=my-machine id=${NEW_ID}${address}`],
-    [
-      hasExampleRule
-        ? 'With curl, post an alert, or push a metric for which the rule QueueTooLong fires:'
-        : 'With curl:',
-    ],
+    [`With curl, post an alert${hasExampleRule ? ', or push a metric for which the rule QueueTooLong fires' : ''}:`],
     [
       `  curl -H 'Content-Type: application/json' -d '${alerts}' ${inShell(`${notifierUrl}/api/v2/alerts`)}`,
       ...(hasExampleRule ? [`  ${push}`] : []),

@@ -128,17 +128,8 @@ const cases: readonly (Parameters<typeof madeUpNotification>[0] & { description:
   },
 ];
 
-/** The default data of `template render`: two alerts that have fired for five minutes. */
-export function typicalSample(nowMs: number): TemplateData {
-  const startsAtMs = nowMs - 300_000;
-  const alerts = [
-    alert({ startsAtMs }),
-    alert({ startsAtMs, labels: { ...LABELS, instance: 'other:9100' }, fingerprint: '0000000000000002' }),
-  ];
-  return notificationData(
-    new NotificationFacts(madeUpNotification({ alerts, groupLabels: group }), 'receiver', 'https://example.com'),
-  );
-}
+/** The default data of `template render`. */
+export const typicalSample = () => notificationData(typicalGroups('receiver', 'https://example.com')[0]!.facts);
 
 const commonLabels = numbered('commonlabel');
 const commonAnnotations = numbered('commonannotation');
