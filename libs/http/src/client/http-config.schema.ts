@@ -13,9 +13,11 @@ import {
   withDefault,
 } from '@tocsin/config/decode';
 import { Secret } from '@tocsin/config/secret';
+import { canonicalHeaderName } from '@tocsin/go/encoding/mime-encoding';
 import { quote } from '@tocsin/go/text/quote';
 import {
   type Authorization,
+  DEFAULT_HTTP_CONFIG,
   type HttpConfig,
   type OAuth2,
   type ProxyConfig,
@@ -116,6 +118,13 @@ export const httpConfig: Decoder<HttpConfig> = custom(fields, (raw, report) => {
   ];
   for (const problem of problems) report(problem);
   return problems.length > 0 ? undefined : toHttpConfig(raw);
+});
+
+/** An `oauth2` section outside of an `http_config`. */
+export const onlyOAuth2: Decoder<HttpConfig> = custom(oauth2, (raw, report) => {
+  const problems = oauth2Problems(raw);
+  for (const problem of problems) report(problem);
+  return problems.length > 0 ? undefined : { ...DEFAULT_HTTP_CONFIG, oauth2: toOAuth2(raw) };
 });
 
 function authProblems(raw: Fields): string[] {
@@ -230,38 +239,18 @@ function proxyProblems(raw: Pick<Fields, keyof typeof proxyFields>): string[] {
   ]);
 }
 
-/** Headers that are set by the client or by receivers. */
-const reservedHeaders: ReadonlySet<string> = new Set([
-  'Authorization',
-  'Host',
-  'Content-Encoding',
-  'Content-Length',
-  'Content-Type',
-  'User-Agent',
-  'Connection',
-  'Keep-Alive',
-  'Proxy-Authenticate',
-  'Proxy-Authorization',
-  'Www-Authenticate',
-  'Accept-Encoding',
-  'X-Prometheus-Remote-Write-Version',
-  'X-Prometheus-Remote-Read-Version',
-  'X-Prometheus-Scrape-Timeout-Seconds',
-  'X-Amz-Date',
-  'X-Amz-Security-Token',
-  'X-Amz-Content-Sha256',
+/** Headers that are set by the client or by receivers, in lower case. Source: Prometheus `config.reservedHeaders`. */
+export const RESERVED_HEADERS: ReadonlySet<string> = new Set([
+  ...['authorization', 'host', 'content-encoding', 'content-length', 'content-type', 'user-agent', 'connection'],
+  ...['keep-alive', 'proxy-authenticate', 'proxy-authorization', 'www-authenticate', 'accept-encoding'],
+  ...['x-prometheus-remote-write-version', 'x-prometheus-remote-read-version', 'x-prometheus-scrape-timeout-seconds'],
+  ...['x-amz-date', 'x-amz-security-token', 'x-amz-content-sha256'],
 ]);
 
 function headerProblems(raw: Fields): string[] {
   return Object.keys(raw.http_headers)
-    .map(canonicalHeader)
-    .filter((name) => reservedHeaders.has(name))
-    .map((name) => `setting header ${quote(name)} is not allowed`);
-}
-
-/** `content-type` as `Content-Type`. */
-function canonicalHeader(name: string): string {
-  return name.toLowerCase().replace(/(?:^|-)[a-z]/g, (start) => start.toUpperCase());
+    .filter((name) => RESERVED_HEADERS.has(name.toLowerCase()))
+    .map((name) => `setting header ${quote(canonicalHeaderName(name))} is not allowed`);
 }
 
 function toHttpConfig(raw: Fields): HttpConfig {
