@@ -29,7 +29,7 @@ export function banner(facts: Facts): string {
       `  Web page   ${notifierUrl}  alerts, silences, notifications; Alertmanager's API`,
       `  Evaluator  ${evaluatorUrl}  ${evaluates(facts)}`,
     ],
-    isSet('web.listen-address') ? [] : ['Only this machine can reach them. For others: --web.listen-address=:9093'],
+    isSet('web.listen-address') ? [] : ['Only this machine can open the page. For others: --web.listen-address=:9093'],
     ...(isSet('config.file') ? [] : thingsToTry(facts)),
     ...addressesForCommands(facts),
     isSet('web.config.file')
