@@ -1,7 +1,6 @@
 import { createMatcher, matchersText } from '@tocsin/labels/matchers/matcher';
-import { param, type Params, withParams } from '../browser/address';
+import { formatAddress, param, type Params, withParams } from '../browser/address';
 import { equalTerm, parseTerms, type Term, termText } from './term';
-import { formatAddress } from '../browser/address';
 
 export interface AddressFilter {
   readonly terms: readonly Term[];
@@ -41,7 +40,7 @@ export function withTerms(params: Params, terms: readonly Term[]): Params {
 }
 
 /** The address of a page with a filter for these labels or fields. */
-export function addressWith(page: 'alerts' | 'explain', values: Readonly<Record<string, string>>): string {
+export function addressWith(page: 'alerts' | 'explain' | 'history', values: Readonly<Record<string, string>>): string {
   const terms = Object.entries(values).map(([name, value]) => equalTerm(name, value));
   return formatAddress([page], withTerms([], terms));
 }

@@ -88,6 +88,12 @@ export function labelOf(labels: Labels, name: string): string {
   return labelValue(labels, name) ?? '';
 }
 
+/** Labels that all have with the same value. Of a single set: none. */
+export function commonLabels(all: readonly Labels[]): Labels {
+  const common = Object.entries(all[1] ?? {}).filter(([name, value]) => all.every((labels) => labels[name] === value));
+  return Object.fromEntries(common);
+}
+
 /** Severities that have a colour. */
 export type Severity = 'critical' | 'warning' | 'info' | 'none';
 
@@ -119,6 +125,12 @@ export type AlertClass = Severity | 'acknowledged' | 'suppressed';
 export function classOf({ labels }: Alert, inactivity: ReturnType<typeof inactivityOf>): AlertClass {
   if (inactivity === null) return severityOf(labels);
   return typeof inactivity === 'string' ? 'suppressed' : 'acknowledged';
+}
+
+/** Orders the values of a label: for `severity`, the most urgent one first and `none` last. Those of other labels are equal. */
+export function urgencyOf(name: string, value: string): number {
+  if (name !== 'severity') return 0;
+  return value === 'none' ? byUrgency.length : byUrgency.indexOf(severityOf({ severity: value }));
 }
 
 /** The most urgent one first. */
