@@ -10,6 +10,7 @@ import { clockText } from '../../time/format-time';
 import { ClockTime, TimeFromNow, useNow } from '../../time/times';
 import { Timeline } from '../../timeline/timeline';
 import {
+  asOf,
   CHART_HEIGHT,
   CHART_HOURS,
   countsText,
@@ -31,11 +32,11 @@ export function ReceiverRow({ receiver: { name, integrations, escalation }, hist
   const testPath = `tocsin/v1/receivers/${encodeURIComponent(name)}/test`;
   const test = useMutation({ mutationFn: () => request<ReceiverTest>(testPath, { method: 'POST' }) });
   return (
-    <li className={classes.receiver}>
+    <li>
       <div className={classes.head}>
         <h3>{name}</h3>
-        {integrations.length === 0 && <span className={classes.note}>no integrations</span>}
-        {escalation && <span className={classes.note}>{escalationText(escalation)}</span>}
+        {integrations.length === 0 && <span className="dimmed">no integrations</span>}
+        {escalation && <span className="dimmed">{escalationText(escalation)}</span>}
         <span className={classes.actions}>
           <Button
             size="compact-xs"
@@ -98,12 +99,13 @@ interface IntegrationRowProps {
   readonly history: IntegrationHistory | undefined;
 }
 
-function IntegrationRow({ receiver, name, integration, history }: IntegrationRowProps) {
+function IntegrationRow({ receiver, name, integration: loaded, history }: IntegrationRowProps) {
+  const integration = asOf(loaded, useNow());
   return (
     <li>
       <span className={classes.dot} data-health={integrationHealth(integration)} aria-hidden />
-      <span className={classes.kind}>{name}</span>
-      <div className={classes.status}>
+      <span>{name}</span>
+      <div className="dimmed">
         <DeliveryStatus integration={integration} />
         {history?.fallback && <FallbackNote fallback={history.fallback} />}
       </div>
@@ -127,9 +129,10 @@ function DeliveryStatus({ integration }: { integration: Integration }) {
           failed <TimeFromNow ms={Date.parse(lastAttempt.at)} /> ago: {lastAttempt.error}
         </>
       )}
+      {circuit === 'open' && '; circuit breaker open'}
       {pausedUntil !== null && (
         <>
-          {circuit === 'open' ? '; circuit breaker open, next attempt at ' : '; rate limited until '}
+          {circuit === 'open' ? ', next attempt at ' : '; rate limited until '}
           <ClockTime ms={Date.parse(pausedUntil)} seconds />
         </>
       )}
