@@ -3,7 +3,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { buildScenario, scenarioFields } from '@tocsin/notifier/explain/simulation/scenario.schema';
 import { SimulateService } from '@tocsin/notifier/explain/simulation/simulate.service';
-import { DEFAULT_SCENARIO_LIMITS, type Scenario } from '@tocsin/notifier/explain/simulation/simulation';
+import { type Scenario } from '@tocsin/notifier/explain/simulation/simulation';
 import { z } from 'zod';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { randomRuns } from '@tocsin/common/testing/random-runs';
@@ -102,7 +102,7 @@ function scenarioFrom({ alerts, silences }: Made<typeof scenarios>): Scenario {
       endsAt: `${startsAt + lasts}s${300 + index}ms`,
     })),
   };
-  const built = buildScenario(z.strictObject(scenarioFields).parse(written), startMs, DEFAULT_SCENARIO_LIMITS);
+  const built = buildScenario(z.strictObject(scenarioFields).parse(written), startMs);
   if (!built.ok) throw new Error(JSON.stringify(built.errors));
   return built.scenario;
 }

@@ -1,11 +1,7 @@
 import { inputErrorLines, inputErrors } from '@tocsin/common/errors/input-errors';
 import { buildScenario, scenarioFields } from '@tocsin/notifier/explain/simulation/scenario.schema';
 import { SimulateService } from '@tocsin/notifier/explain/simulation/simulate.service';
-import {
-  DEFAULT_SCENARIO_LIMITS,
-  type SimulatedNotification,
-  type Simulation,
-} from '@tocsin/notifier/explain/simulation/simulation';
+import type { SimulatedNotification, Simulation } from '@tocsin/notifier/explain/simulation/simulation';
 import { z } from 'zod';
 import { DEFAULT_OPTIONS } from './in-process-notifier';
 import { NOON_MS } from './notifier-run';
@@ -17,7 +13,7 @@ export async function simulated(config: string, written: unknown, startMs = NOON
   if (!read.ok) throw new Error(read.error);
   const parsed = z.strictObject(scenarioFields).safeParse(written);
   const built = parsed.success
-    ? buildScenario(parsed.data, startMs, DEFAULT_SCENARIO_LIMITS)
+    ? buildScenario(parsed.data, startMs)
     : { ok: false as const, errors: inputErrors(parsed.error) };
   if (!built.ok) throw new Error(inputErrorLines(built.errors));
   return service.simulate(read.config, built.scenario);

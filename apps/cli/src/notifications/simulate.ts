@@ -17,9 +17,9 @@ export const simulate: RunCommand = async (flags, args, console) => {
   const [file = '', unexpected] = args;
   if (unexpected !== undefined) throw new UsageError(`unexpected ${unexpected}: expected one file`);
   const { loadYamlFile } = await import('@tocsin/notifier/explain/yaml-file.loader');
-  const { parseScenarioFile } = await import('@tocsin/notifier/explain/simulation/scenario.schema');
+  const { parseScenario } = await import('@tocsin/notifier/explain/simulation/scenario.schema');
   const nowMs = machineClock.nowMs();
-  const loaded = await loadYamlFile(file, (body) => ({ ...parseScenarioFile(body, nowMs), body }));
+  const loaded = await loadYamlFile(file, (body) => ({ ...parseScenario(body, nowMs), body }));
   if (!loaded.ok) throw new UsageError(loaded.error);
   const { config, scenario, body } = loaded.value;
   const configFile = flags.text('config.file') || (config === null ? '' : resolve(dirname(file), config));

@@ -47,6 +47,8 @@ export interface FormatRules {
 
 /** Longest part of a page in an error. */
 const MAX_EXCERPT = 80;
+/** For the name and labels of a sample, and for a help text: they are read without a pause. */
+const MAX_BYTES = 1024 * 1024;
 
 /**
  * Reads a page of metrics from sample to sample. The bytes from `keyStart` to `keyEnd` (exclusive) are the key
@@ -117,6 +119,7 @@ export abstract class PageReader {
     if (metricEnd === start && bytes[braces] !== BRACE_OPEN) return this.failExpecting('the name of a metric', start);
     const end = bytes[braces] === BRACE_OPEN ? bracesEnd(bytes, braces) : metricEnd;
     if (end < 0) return this.fail(start, 'the labels have no closing }');
+    if (end - start > MAX_BYTES) return this.fail(start, 'the name and labels have more than 1 MiB: shorten them');
     this.keyEnd = end;
     return true;
   }
@@ -141,7 +144,7 @@ export abstract class PageReader {
     const line = { field, start, nameStart, nameEnd, textStart, end };
     if (field === 'type' && !this.readType(line)) return false;
     if (field === 'unit' && !this.checkUnit(line)) return false;
-    this.metadataLines.push(line);
+    if (end - start <= MAX_BYTES) this.metadataLines.push(line);
     this.at = end + 1;
     return true;
   }

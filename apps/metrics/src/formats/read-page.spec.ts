@@ -31,6 +31,15 @@ function read(page: string | Uint8Array, format: PageFormat = 'text'): string[] 
 }
 
 describe('readPage › text', () => {
+  it('refuses labels of more than 1 MiB, and only skips such a help text', () => {
+    const long = 'x'.repeat(1024 * 1024);
+    expect(read(`a 1\nb{l="${long}"} 1`)).toBe('line 2: the name and labels have more than 1 MiB: shorten them');
+    const names: string[] = [];
+    const sink = { isKnown: () => false, add: (name: string) => void names.push(name) };
+    const reader = readPage(Buffer.from(`# HELP a ${long}\na 1\n# HELP b short\nb 1`), 'text', sink);
+    expect([samplesOf(reader).length, names]).toEqual([2, ['b']]);
+  });
+
   it.each([
     ['no line feed at the end', 'a 1', ['a{} 1']],
     ['nothing behind a line that begins with NUL', 'a 1\n\0b 1\n{', ['a{} 1']],

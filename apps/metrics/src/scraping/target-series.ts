@@ -36,6 +36,8 @@ interface PageResult {
 
 /** They take about 2 ms. */
 const NEW_A_SLICE = 100;
+/** A new series with a longer key, in bytes, is a slice of its own. */
+const LONG_KEY = 16 * 1024;
 /** Interval at which all unknown keys of a page are looked up while the store is full, ms. */
 const LOOK_UP_ALL_MS = 10 * 60_000;
 const NO_BYTES = new Uint8Array();
@@ -119,7 +121,7 @@ export class TargetSeries {
         if (typeof series !== 'number') return;
         isFull ||= series === UNKNOWN;
         if (isFull && timeMs < this.lookUpAllMs) return;
-        if (++created % NEW_A_SLICE === 0) yield;
+        if (++created % NEW_A_SLICE === 0 || reader.keyEnd - reader.keyStart > LONG_KEY) yield;
         if (signal.aborted || known !== this.known) return;
       }
       if (series !== DROPPED && series !== UNKNOWN) kept++;
@@ -151,7 +153,8 @@ export class TargetSeries {
       scraped++;
       let series: number | ScrapeError = known.find(reader.keyStart, reader.keyEnd);
       if (series === UNKNOWN) {
-        if (++created > maxNew) return null;
+        created += reader.keyEnd - reader.keyStart > LONG_KEY ? maxNew + 1 : 1;
+        if (created > maxNew) return null;
         const isLookedUp = refusedSeries === 0 || timeMs >= this.lookUpAllMs;
         // Labels of series beyond the limit only matter to relabelling, which may drop them.
         if (isLookedUp && (kept < limit || mayDrop)) series = this.findOrCreate(reader, kept < limit);

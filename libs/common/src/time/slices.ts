@@ -38,14 +38,14 @@ export async function runInSlices<T>(work: Sliced<T>, pacing: Partial<Pacing> = 
   }
 }
 
-/** Limits work that cannot pause to about a tenth of the time, and to 50 ms at once. A step takes some 25 ns. */
+/** Limits work that cannot pause to about a tenth of the time, and to 15 ms at once. A step takes some 25 ns. */
 export class StepReserve {
   steps = 0;
   private refilledMs = -Infinity;
 
   refilled(): this {
     const nowMs = MACHINE.nowMs();
-    this.steps = Math.min(2_000_000, this.steps + 4_000 * Math.max(0, nowMs - this.refilledMs));
+    this.steps = Math.min(600_000, this.steps + 4_000 * Math.max(0, nowMs - this.refilledMs));
     this.refilledMs = nowMs;
     return this;
   }

@@ -199,7 +199,8 @@ describe('compileRegex', () => {
 
   it('still compares short values after a long one was too much, also with a thousand names', () => {
     const silence = compiled(`(${NAMES.join('|')}):\\d{4}|[ab]*a[ab]{100}`, 'silence');
-    expect(silence.test('a'.repeat(100_000))).toBe(false);
+    const long = Array.from({ length: 10_000 }, (_, at) => at.toString(2).replaceAll('1', 'a').replaceAll('0', 'b'));
+    expect(silence.test(`${long.join('')}c`, true)).toBe(true);
     expect(NAMES.filter((name) => !silence.test(`${name}:9100`))).toEqual([]);
   });
 
@@ -213,6 +214,20 @@ describe('compileRegex', () => {
     const value = `${'a'.repeat(900_000)}\ntimeout${'b'.repeat(100_000)}`;
     expect(compiled(pattern, 'silence').test(value, !isMatch)).toBe(isMatch);
   });
+
+  it.each(['.*(error|timeout).*', '(?i).*\\b\\d+ ERRORS.*'])(
+    'never gives up %j, also with long values after other patterns have used up the time',
+    (pattern) => {
+      const value = `${'GET /api/v1?x=y failed with 503; trying again. '.repeat(1_300)}12 errors`;
+      const slow = Array.from({ length: 10_000 }, (_, at) => at.toString(2)).join('');
+      expect(compiled('.*1.{500}x', 'silence').test(slow, true)).toBe(true);
+      expect(() => compiled('.*1.{500}x', 'query').test(slow)).toThrow('takes too long');
+      for (const source of ['silence', 'query'] as const) {
+        const regex = compiled(pattern, source);
+        expect(Array.from({ length: 20 }, () => regex.test(value))).not.toContain(false);
+      }
+    },
+  );
 
   it('does not let plain texts overlap', () => {
     const half = 'a'.repeat(300);

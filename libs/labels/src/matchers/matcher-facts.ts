@@ -96,10 +96,16 @@ function indexKeysOf({ name, op, value, regex }: Matcher): readonly string[] {
 
 const NO_FACTS: LabelFacts = { own: [], possible: null };
 
+/** Anybody can send a silence with a long list and slow patterns for the same label. */
+const MAX_COMPARISONS = 256;
+
 function possibleValues(own: readonly Matcher[]): readonly string[] | null {
   for (const { op, value, regex } of own) {
     const listed = op === '=' ? [value] : op === '=~' ? regex?.literals : null;
-    if (listed) return [...listed].filter((candidate) => own.every((matcher) => matcher.matches(candidate)));
+    if (!listed) continue;
+    const candidates = [...listed];
+    if (candidates.length * (own.length - 1) > MAX_COMPARISONS) return null;
+    return candidates.filter((candidate) => own.every((matcher) => matcher.matches(candidate)));
   }
   return null;
 }

@@ -19,6 +19,10 @@ describe('whyNoneMatches', () => {
     ['{alertname="a",zone=~".+"}', 'unknown label: no alert has the label "zone"'],
   ])('explains %s', (matchers, reason) => expect(why(matchers)).toEqual([reason]));
 
+  it('does not compare each of thousands of names with the other matchers', () => {
+    expect(why(`{team=~"${Array.from({ length: 2_000 }, (_, at) => at).join('|')}",team=~"a.*"}`)).toEqual([]);
+  });
+
   it.each(['{team="a"}', '{alertname="a",zone!="b"}', '{alertname="a",zone=""}', '{alertname="a",zone=~"b?"}'])(
     'accepts %s',
     (matchers) => expect(why(matchers)).toEqual([]),

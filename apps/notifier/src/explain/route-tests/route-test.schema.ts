@@ -3,7 +3,7 @@ import type { Labels } from '@tocsin/labels/label-set';
 import * as z from 'zod';
 import { timestamp } from '../request-fields.schema';
 import { buildScenario, scenarioFields, scenarioTime, toEpochMs } from '../simulation/scenario.schema';
-import { DEFAULT_SCENARIO_LIMITS, type Scenario } from '../simulation/simulation';
+import { type Scenario } from '../simulation/simulation';
 
 /** Default start of a test: a Monday at noon, so that the result does not depend on the current day. */
 const DEFAULT_START_MS = Date.UTC(2026, 0, 5, 12);
@@ -80,7 +80,7 @@ export function parseRouteTests(content: unknown): ParsedRouteTests {
     if (Object.keys(fields.expect).length === 0) {
       errors.push({ path: ['tests', index, 'expect'], message: 'expected receivers, groups or notifications' });
     }
-    const built = buildScenario(fields, startMs, DEFAULT_SCENARIO_LIMITS);
+    const built = buildScenario(fields, startMs);
     if (!built.ok) {
       errors.push(...built.errors.map(({ path, message }) => ({ path: ['tests', index, ...path], message })));
       return [];

@@ -2,12 +2,11 @@ import { inputErrors, inputErrorText } from '@tocsin/common/errors/input-errors'
 import { describe, expect, it } from 'vitest';
 import * as z from 'zod';
 import { buildScenario, scenarioFields } from './scenario.schema';
-import { DEFAULT_SCENARIO_LIMITS } from './simulation';
 
 function errorsIn(fields: unknown): string[] {
   const parsed = z.strictObject(scenarioFields).safeParse(fields);
   if (!parsed.success) return inputErrors(parsed.error).map(inputErrorText);
-  const built = buildScenario(parsed.data, Date.UTC(2026, 0, 5, 12), DEFAULT_SCENARIO_LIMITS);
+  const built = buildScenario(parsed.data, Date.UTC(2026, 0, 5, 12));
   return built.ok ? [] : built.errors.map(inputErrorText);
 }
 

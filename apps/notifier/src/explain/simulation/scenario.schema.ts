@@ -6,15 +6,10 @@ import { parseMatcher } from '@tocsin/labels/matchers/parse-matchers';
 import * as z from 'zod';
 import type { SilenceMatcher, StoredSilence } from '../../silences/silence';
 import { labelSet, timestamp } from '../request-fields.schema';
-import {
-  DEFAULT_SCENARIO_LIMITS,
-  type ReceivedAlert,
-  type Scenario,
-  type ScenarioLimits,
-  type SimulatedAcknowledgement,
-} from './simulation';
+import type { ReceivedAlert, Scenario, SimulatedAcknowledgement } from './simulation';
 
 const DEFAULT_DURATION_MS = 3_600_000;
+const MAX_DURATION_MS = 31 * 24 * 3_600_000;
 
 /** Epoch ms, or ms since the start of the scenario. */
 export type ScenarioTime = { kind: 'absolute'; ms: number } | { kind: 'relative'; ms: number };
@@ -84,31 +79,22 @@ const acknowledgement = z.strictObject({
 export const scenarioFields = {
   start: timestamp.optional(),
   duration: duration.optional(),
-  alerts: z.array(alert).default([]),
-  silences: z.array(silence).default([]),
-  acknowledgements: z.array(acknowledgement).default([]),
+  alerts: z.array(alert).max(1_000, 'expected at most 1000 items').default([]),
+  silences: z.array(silence).max(100, 'expected at most 100 items').default([]),
+  acknowledgements: z.array(acknowledgement).max(100, 'expected at most 100 items').default([]),
 };
 
-type ScenarioFields = z.output<z.ZodObject<typeof scenarioFields>>;
-
-export type ScenarioInput = Omit<ScenarioFields, 'start'> & Partial<Pick<ScenarioFields, 'start'>>;
+type ScenarioInput = z.output<z.ZodObject<typeof scenarioFields>>;
 
 export type BuiltScenario = { ok: true; scenario: Scenario } | { ok: false; errors: readonly InputError[] };
 
 /** Fills in defaults and checks times and limits. `defaultStartMs`: used without `start`. */
-export function buildScenario(input: ScenarioInput, defaultStartMs: number, limits: ScenarioLimits): BuiltScenario {
+export function buildScenario(input: ScenarioInput, defaultStartMs: number): BuiltScenario {
   const startMs = input.start ?? defaultStartMs;
   const endMs = startMs + (input.duration ?? DEFAULT_DURATION_MS);
   const errors: InputError[] = [];
-  if (endMs - startMs > limits.maxDurationMs) {
-    errors.push({ path: ['duration'], message: `expected at most ${formatPrometheusDuration(limits.maxDurationMs)}` });
-  }
-  for (const [list, max] of [
-    ['alerts', limits.maxAlerts],
-    ['silences', limits.maxSilences],
-    ['acknowledgements', limits.maxAcknowledgements],
-  ] as const) {
-    if (input[list].length > max) errors.push({ path: [list], message: `expected at most ${max} items` });
+  if (endMs - startMs > MAX_DURATION_MS) {
+    errors.push({ path: ['duration'], message: `expected at most ${formatPrometheusDuration(MAX_DURATION_MS)}` });
   }
   const resolve = (time: ScenarioTime | undefined, defaultMs: number): number =>
     time === undefined ? defaultMs : toEpochMs(time, startMs);
@@ -174,20 +160,20 @@ function alertOf({ labels, annotations }: z.output<typeof alert>, atMs: number) 
 }
 
 const scenarioFile = z.strictObject({
-  /** Relative to the file. */
-  config: z.string().min(1, 'expected a file name').optional(),
+  /** In a file: the name of a configuration file, relative to it. In a request: its text. */
+  config: z.string().min(1, 'must not be empty').nullish(),
   ...scenarioFields,
 });
 
-export type ParsedScenarioFile =
+export type ParsedScenario =
   | { ok: true; /** Null: not set. */ config: string | null; scenario: Scenario }
   | { ok: false; errors: readonly InputError[] };
 
-/** Parses the content of a file for `tocsin simulate`. */
-export function parseScenarioFile(content: unknown, nowMs: number): ParsedScenarioFile {
+/** Parses the content of a file for `tocsin simulate`, or the body of a request. */
+export function parseScenario(content: unknown, nowMs: number): ParsedScenario {
   const parsed = scenarioFile.safeParse(content);
   if (!parsed.success) return { ok: false, errors: inputErrors(parsed.error) };
   const { config = null, ...input } = parsed.data;
-  const built = buildScenario(input, nowMs, DEFAULT_SCENARIO_LIMITS);
+  const built = buildScenario(input, nowMs);
   return built.ok ? { ok: true, config, scenario: built.scenario } : built;
 }

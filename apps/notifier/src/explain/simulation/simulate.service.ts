@@ -35,7 +35,7 @@ export class SimulateService {
     return this.notifier(config, scenario).run();
   }
 
-  /** For scenarios of others. `maxWork`: see `ScenarioLimits`. */
+  /** For scenarios of others. `maxWork`: see `MAX_WORK`. */
   simulateWithin(maxWork: number, config: NotifierConfig, scenario: Scenario): Promise<SimulationResult> {
     return this.notifier(config, scenario).runWithin(maxWork);
   }

@@ -4,14 +4,14 @@ import { describe, expect, it } from 'vitest';
 import * as z from 'zod';
 import { buildScenario, scenarioFields } from './scenario.schema';
 import { SimulateService } from './simulate.service';
-import { DEFAULT_SCENARIO_LIMITS, type Scenario, type Simulation } from './simulation';
+import { MAX_WORK, type Scenario, type Simulation } from './simulation';
 
 const startMs = Date.UTC(2026, 0, 5, 12);
 
 const service = new SimulateService('fallback', NO_BUILD);
 
 function parseScenario(fields: unknown): Scenario {
-  const built = buildScenario(z.strictObject(scenarioFields).parse(fields), startMs, DEFAULT_SCENARIO_LIMITS);
+  const built = buildScenario(z.strictObject(scenarioFields).parse(fields), startMs);
   if (!built.ok) throw new Error(built.errors.map(inputErrorText).join('\n'));
   return built.scenario;
 }
@@ -181,8 +181,7 @@ receivers:
     if (!read.ok) throw new Error(read.error);
     const alerts = Array.from({ length: 1_000 }, (_, at) => critical(`${at}`));
     const scenario = parseScenario({ duration: '30m', alerts });
-    const { maxWork } = DEFAULT_SCENARIO_LIMITS;
-    expect(await service.simulateWithin(maxWork, read.config, scenario)).toEqual({ kind: 'too much work' });
+    expect(await service.simulateWithin(MAX_WORK, read.config, scenario)).toEqual({ kind: 'too much work' });
     expect((await service.simulate(read.config, scenario)).notifications).toHaveLength(3);
   });
 

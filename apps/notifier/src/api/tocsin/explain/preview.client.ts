@@ -2,7 +2,6 @@ import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { type TaskResult, WorkerThread } from '@tocsin/common/worker/worker-thread.client';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
-import type { Scenario } from '../../../explain/simulation/simulation';
 import type { TemplatePreview } from '../../../explain/templates/render-template.service';
 import type { ActiveConfig } from '../../../pipeline/active-config';
 import type { Rendered } from '../../../receivers/templates/templates';
@@ -22,11 +21,12 @@ export class PreviewClient {
     private readonly build: BuildInfo,
   ) {}
 
-  /** `config`: the text of a configuration file; null: the running configuration. */
-  async simulate(config: string | null, scenario: Scenario): Promise<SimulationAnswer> {
+  /** `body` is checked in the other thread, too: its regular expressions may take seconds to compile. */
+  async simulate(body: unknown, nowMs: number): Promise<SimulationAnswer> {
     const { matcherMode, build } = this;
-    const text = config ?? this.active.config.printed();
-    return valueOf(await this.worker.run('simulate', { config: text, scenario, matcherMode, build }), 'simulation');
+    const request = jsonOf(body);
+    const running = this.active.config.printed();
+    return valueOf(await this.worker.run('simulate', { request, nowMs, running, matcherMode, build }), 'simulation');
   }
 
   /** With the templates of the running configuration. */
@@ -37,6 +37,14 @@ export class PreviewClient {
 
   close(): Promise<void> {
     return this.worker.close();
+  }
+}
+
+function jsonOf(body: unknown): string {
+  try {
+    return JSON.stringify(body);
+  } catch {
+    throw badRequest('the body is nested too deeply');
   }
 }
 

@@ -1,18 +1,22 @@
 import { isDeepStrictEqual } from 'node:util';
+import { inputErrorLines } from '@tocsin/common/errors/input-errors';
 import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { serveTasks } from '@tocsin/common/worker/serve.processor';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
+import { parseScenario } from '../../../explain/simulation/scenario.schema';
 import { SimulateService } from '../../../explain/simulation/simulate.service';
-import { DEFAULT_SCENARIO_LIMITS, type Scenario } from '../../../explain/simulation/simulation';
+import { MAX_WORK } from '../../../explain/simulation/simulation';
 import { renderPreview, type TemplatePreview } from '../../../explain/templates/render-template.service';
 import { buildTemplates, type TemplateFile } from '../../../receivers/templates/open-templates.loader';
 import type { Rendered, TemplateLibrary } from '../../../receivers/templates/templates';
 import { simulationJson } from './simulation-json';
 
 export interface SimulationTask {
-  /** The text of a configuration file. */
-  readonly config: string;
-  readonly scenario: Scenario;
+  /** JSON. */
+  readonly request: string;
+  readonly nowMs: number;
+  /** The text of the running configuration, for requests without one. */
+  readonly running: string;
   readonly matcherMode: MatcherMode;
   readonly build: BuildInfo;
 }
@@ -34,11 +38,13 @@ export type PreviewTasks = typeof tasks;
 
 serveTasks(tasks);
 
-async function simulate({ config, scenario, matcherMode, build }: SimulationTask): Promise<SimulationAnswer> {
+async function simulate({ request, nowMs, running, matcherMode, build }: SimulationTask): Promise<SimulationAnswer> {
+  const parsed = parseScenario(JSON.parse(request), nowMs);
+  if (!parsed.ok) return { ok: false, error: inputErrorLines(parsed.errors) };
   const service = new SimulateService(matcherMode, build);
-  const read = await service.prepareConfig(config);
+  const read = await service.prepareConfig(parsed.config ?? running);
   if (!read.ok) return read;
-  const result = await service.simulateWithin(DEFAULT_SCENARIO_LIMITS.maxWork, read.config, scenario);
+  const result = await service.simulateWithin(MAX_WORK, read.config, parsed.scenario);
   if (result.kind === 'done') return { ok: true, json: JSON.stringify(simulationJson(result.simulation)) };
   return { ok: false, error: 'too many flushes: use a shorter duration or fewer alerts' };
 }

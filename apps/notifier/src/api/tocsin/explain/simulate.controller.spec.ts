@@ -84,6 +84,7 @@ describe('POST /api/tocsin/v1/simulate', () => {
 
   it.each([
     ['an invalid alert', { alerts: [{}] }, 'alerts[0].labels: expected an object\n'],
+    ['an invalid pattern', { silences: [{ matchers: ['a=~"("'] }] }, /^silences\[0\]\.matchers\[0\]: /],
     ['an invalid configuration', { config: 'route: 1' }, /^config:1:\d+: /],
     ['too many alerts', { alerts: Array(1_001).fill(alerts[0]) }, 'alerts: expected at most 1000 items\n'],
     [
@@ -99,6 +100,12 @@ describe('POST /api/tocsin/v1/simulate', () => {
     expect(status).toBe(400);
     if (typeof message === 'string') expect(text).toBe(message);
     else expect(text).toMatch(message);
+  });
+
+  it('rejects a body that is too deep to be passed to a thread', async () => {
+    const body = `{"alerts":${'['.repeat(100_000)}${']'.repeat(100_000)}}`;
+    const response = await fetch(url, { method: 'POST', headers: { 'content-type': 'application/json' }, body });
+    expect(response.status).toBe(400);
   });
 
   it('lists the first 100 errors', async () => {
