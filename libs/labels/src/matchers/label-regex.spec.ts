@@ -222,8 +222,8 @@ describe('compileRegex', () => {
     (pattern) => {
       const value = `${'GET /api/v1?x=y failed with 503; trying again. '.repeat(1_300)}12 errors`;
       const slow = Array.from({ length: 10_000 }, (_, at) => at.toString(2)).join('');
-      expect(compiled('.*1.{500}x', 'silence').test(slow, true)).toBe(true);
-      expect(() => compiled('.*1.{500}x', 'query').test(slow)).toThrow('takes too long');
+      expect(compiled('.*1.{500}[x]', 'silence').test(slow, true)).toBe(true);
+      expect(() => compiled('.*1.{500}[x]', 'query').test(slow)).toThrow('takes too long');
       for (const source of ['silence', 'query'] as const) {
         const regex = compiled(pattern, source);
         expect(Array.from({ length: 20 }, () => regex.test(value))).not.toContain(false);

@@ -130,15 +130,7 @@ function sizeOf(pattern: string): number {
 }
 
 /** The shape of a valid regex without compiling it, which is slow. A new silence asks for it four times. */
-export const regexShape = cached(8, shapeOf);
-
-function shapeOf(pattern: string): RegexShape {
-  if (lastShape?.pattern !== pattern) lastShape = { pattern, shape: findShape(pattern) };
-  return lastShape.shape;
-}
-
-/** Checking a silence asks several times for the same pattern, which can list many thousands of names. */
-let lastShape: { readonly pattern: string; readonly shape: RegexShape } | undefined;
+export const regexShape = cached(8, findShape);
 
 function findShape(pattern: string): RegexShape {
   // Anchors at the ends change nothing.

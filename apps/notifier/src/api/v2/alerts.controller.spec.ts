@@ -275,7 +275,7 @@ describe('GET /alerts', () => {
   });
 
   it.each([
-    [`filter=v=~"${'.*a.'.repeat(500)}c"`, 'takes too long to compare'],
+    [`filter=v=~"${'.*a.'.repeat(500)}[c]"`, 'takes too long to compare'],
     ['filter=v=~"a.*"&'.repeat(33), 'the matchers are too many'],
     [`receiver=${'.*a'.repeat(7_000)}`, 'regular expressions too large'],
     [`filter=v="${'a'.repeat(140_000)}"`, 'longer than 128 KiB'],
