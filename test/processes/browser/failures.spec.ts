@@ -85,8 +85,10 @@ describe('an alert about a failing rule', () => {
     };
     await postAlerts(tocsin.url, [anAlert({ alertname: 'TocsinRuleFailing', ...place })]);
     await open('#/alerts');
-    await page.getByRole('link', { name: 'Rules 1 failing rule' }).waitFor();
-    await page.getByRole('button', { name: /^TocsinRuleFailing rule/ }).click();
+    await page.getByRole('button', { name: /^More \d problem/ }).click();
+    await page.getByRole('menuitem', { name: /^Rules.*1 failing/ }).waitFor();
+    await page.keyboard.press('Escape');
+    await page.getByRole('button', { name: /^TocsinRuleFailing.* rule/ }).click();
     await page.getByRole('link', { name: 'Open rule' }).waitFor();
     await checkLayout(page, 'failing rule');
     await page.getByRole('link', { name: 'Open rule' }).click();
@@ -95,14 +97,12 @@ describe('an alert about a failing rule', () => {
 });
 
 describe('the history of a receiver that rejects everything', () => {
-  const failures = () => page.getByRole('listitem').filter({ hasText: /Failed.*PageSlow/ });
+  const failures = () => page.getByRole('listitem').filter({ hasText: /PageSlow.*not reached/ });
 
   it('has one entry for equal failures, and can start from an earlier time', async () => {
     await postAlerts(tocsin.url, [anAlert({ alertname: 'PageSlow', team: 'web' })]);
     await open('#/history');
-    await failures()
-      .filter({ hasText: /\(\d+ times since/ })
-      .waitFor();
+    await failures().waitFor();
     expect(await failures().count()).toBe(1);
     await checkLayout(page, 'joined history');
     await page.getByLabel('Until').fill('2026-01-01T12:00');

@@ -14,7 +14,7 @@ const started = new Started();
 afterAll(() => started.stopAll());
 
 const LONG = process.env['TOCSIN_LONG'] === '1';
-const KILLS = Number(process.env['TOCSIN_KILLS'] ?? (LONG ? 300 : 6));
+const KILLS = Number(process.env['TOCSIN_TEST_KILLS'] ?? (LONG ? 300 : 6));
 
 describe('kill -9 of a standalone process', () => {
   it.concurrent(
