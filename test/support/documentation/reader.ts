@@ -31,8 +31,8 @@ export class Reader {
     private readonly notifier: string,
     private readonly evaluator: string,
   ) {
-    mkdirSync(this.folder);
-    for (const name of ['bin', 'examples']) symlinkSync(ROOT + name, join(this.folder, name));
+    mkdirSync(join(this.folder, 'bin'), { recursive: true });
+    for (const name of ['bin/tocsin', 'examples']) symlinkSync(ROOT + name, join(this.folder, name));
   }
 
   static async create(standIns: readonly StandIn[]): Promise<Reader> {
@@ -75,11 +75,14 @@ export class Reader {
 
   private async startServer(command: string): Promise<void> {
     await this.server?.stop(30_000);
+    // Checking packages and build once is enough.
+    const isFirst = this.server === null;
     this.serverCommand = command;
     const hasNotifier = !command.includes('tocsin evaluator');
     const hasEvaluator = !command.includes('tocsin notifier');
     // With `exec`, signals reach the server. npm would not pass them on.
-    const line = command.replace(/^npm start( --)?/, `sh ${ROOT}scripts/start.sh`);
+    const npmStart = isFirst ? `sh ${ROOT}scripts/start.sh` : 'tocsin quickstart';
+    const line = command.replace(/^npm start( --)?/, npmStart);
     const server = (this.server = await this.spawn(`exec env ${line}`, {
       INIT_CWD: this.folder,
       TOCSIN_WEB_LISTEN_ADDRESS: hasNotifier ? this.notifier : this.evaluator,
