@@ -58,7 +58,7 @@ export class Reader {
 
   /** Returns what the command prints, and throws if it fails. */
   async run(command: string): Promise<string> {
-    const curl = 'curl() { command curl --fail-with-body --no-progress-meter "$@"; }';
+    const curl = 'curl() { command curl --fail --no-progress-meter "$@"; }';
     const shell = await this.spawn(`${curl}\n${command}\npwd > ~/.folder`, {
       TOCSIN_NOTIFIER_URL: `http://${this.notifier}`,
       TOCSIN_EVALUATOR_URL: `http://${this.evaluator}`,
