@@ -81,7 +81,15 @@ export const OPERATIONS: readonly Operation[] = [
     endpoint: 'GET /schedules',
     id: 'listSchedules',
     summary: 'Who is on call, now and in the next weeks',
+    query: { weeks: 'From 1 to 9. Default: 4.' },
     answer: 'Schedules',
+  },
+  {
+    endpoint: 'GET /incidents',
+    id: 'listIncidents',
+    summary: 'Who was called for each group with an escalation policy, and who is next',
+    isInternal: true,
+    answer: 'Incidents',
   },
   {
     endpoint: 'POST /explain',

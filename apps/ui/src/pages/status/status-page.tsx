@@ -56,8 +56,10 @@ export default function StatusPage() {
           <ClusterMembers cluster={cluster} />
         </PageSection>
       )}
-      <PageSection title="Configuration" {...(warnings.length === 0 && { note: 'No warnings' })}>
+      <PageSection title="Warnings" note={warnings.length === 0 ? 'None' : 'Their lines are those of your files'}>
         {warnings.length > 0 && <Warnings warnings={warnings} />}
+      </PageSection>
+      <PageSection title="Running configuration" note="Not your file: it has all defaults, and no secrets">
         <div className={classes.config}>
           <CopyTextButton text={config}>Copy</CopyTextButton>
           <Code block tabIndex={0}>
@@ -91,7 +93,7 @@ function StorageState({ cluster }: { cluster: Cluster }) {
 function ClusterMembers({ cluster: { self, instances } }: { cluster: Cluster }) {
   const ownConfig = instances.find(({ name }) => name === self)?.config;
   return (
-    <ul className={classes.members}>
+    <ul className="card entries">
       {instances.map(({ name, address, config }) => (
         <li key={name}>
           <strong>{address}</strong> <span className="small-print">{name}</span>
@@ -105,13 +107,13 @@ function ClusterMembers({ cluster: { self, instances } }: { cluster: Cluster }) 
 
 function Warnings({ warnings }: { warnings: readonly LintFinding[] }) {
   return (
-    <ul className={classes.warnings}>
-      {warnings.map(({ code, line, column, message }) => (
-        <li key={`${line} ${column} ${code}`}>
-          <span className={classes.position}>
-            {line}:{column}
+    <ul className="card entries warning">
+      {warnings.map(({ file = 'your configuration file', line, message }, at) => (
+        <li key={at}>
+          {message}{' '}
+          <span className="small-print">
+            ({file}, line {line})
           </span>
-          {message}
         </li>
       ))}
     </ul>
