@@ -124,7 +124,7 @@ function showAcknowledged({ groups, alerts, by }: Acknowledged): void {
     'acknowledged',
     <UndoNote
       key={text}
-      text={`${text} Everybody who was notified gets a message.`}
+      text={text}
       undo={() => withdrawOwn({ groups, alerts }, by, live.get().alertById)}
       stillDone="Still acknowledged"
       onClose={() => close()}
@@ -258,6 +258,10 @@ function AcknowledgeDialog({ opened }: { opened: OpenDialog }) {
             </Button>
           )}
         </div>
+        <p className="small-print">
+          Without a time, it lasts until the alerts resolve, or as long as their escalation policy allows. Everybody who
+          was notified gets a message.
+        </p>
       </form>
     </Dialog>
   );

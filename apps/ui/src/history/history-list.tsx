@@ -82,7 +82,7 @@ function receiverText({ name, sent, calls, problem }: HistoryRow['receivers'][nu
   const Name = calls > 0 ? 'b' : 'span';
   return (
     <span key={name} title={problem?.message}>
-      {index > 0 && ', '}
+      {index > 0 && (sent === 0 ? ' · ' : ', ')}
       {sent === 0 ? <b className="error">{name} not reached</b> : <Name>{name}</Name>}
       {(calls > 0 ? calls > 1 : sent > 5) && ` (${calls || sent}×)`}
       {sent > 0 && problem && <span className="error"> ({problem.kind})</span>}

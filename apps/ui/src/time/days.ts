@@ -27,9 +27,9 @@ export function dayText(ms: number, zone: Zone, parts: Intl.DateTimeFormatOption
 
 const WHOLE_DAY = { weekday: 'short', day: 'numeric', month: 'short' } as const;
 
-/** `09:00` today, then `tomorrow 09:00`, `Mon 09:00`, and from next week on `Mon 4 Jan 09:00`: people plan by weekdays. */
+/** `09:00` today, then `Mon 09:00`, and from next week on `Mon 4 Jan 09:00`. At night, "tomorrow" could mean this morning. */
 export function dayTimeText(ms: number, nowMs: number, zone: Zone): string {
   const day = Math.floor(dayPosition(midnights(nowMs, zone, 7), ms));
-  const date = ['', 'tomorrow'][day] ?? dayText(ms, zone, day < 7 ? { weekday: 'short' } : WHOLE_DAY);
+  const date = day === 0 ? '' : dayText(ms, zone, day < 7 ? { weekday: 'short' } : WHOLE_DAY);
   return `${date} ${clockText(ms, ms, zone)}`.trim();
 }

@@ -27,8 +27,8 @@ describe('periodText', () => {
   it('leaves out shifts that have ended, names weekdays, and dates from next week on', () => {
     const all = shifts(['old', 'a', 'b', 'c', 'd'], '22T03:05', '23T09:00', '28T09:00', '29T09:00');
     expect(all.map((shift) => periodText(shift, NOW_MS, 'utc'))).toEqual([
-      'now – tomorrow 09:00',
-      'tomorrow 09:00 – Mon 09:00',
+      'now – Wed 09:00',
+      'Wed 09:00 – Mon 09:00',
       expect.stringMatching(/^Mon 09:00 – Tue (29 Dec|Dec 29) 09:00$/),
       expect.stringMatching(/^from Tue (29 Dec|Dec 29) 09:00 on$/),
     ]);

@@ -24,7 +24,7 @@ export function shiftsOf({ name: schedule, shifts }: Schedule, nowMs: number): S
     .filter(({ toMs }) => toMs > nowMs);
 }
 
-/** `now – tomorrow 09:00`, or `Mon 28 Dec 09:00 – Mon 4 Jan 09:00`. */
+/** `now – Wed 09:00`, or `Mon 28 Dec 09:00 – Mon 4 Jan 09:00`. */
 export function periodText({ fromMs, toMs }: Shift, nowMs: number, zone: Zone): string {
   const from = fromMs <= nowMs ? 'now' : dayTimeText(fromMs, nowMs, zone);
   return toMs === Infinity ? `from ${from} on` : `${from} – ${dayTimeText(toMs, nowMs, zone)}`;
