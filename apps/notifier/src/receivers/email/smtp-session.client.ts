@@ -1,3 +1,4 @@
+import { addAbortListener, once } from 'node:events';
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
@@ -37,22 +38,24 @@ export interface RejectedAddresses {
 /** How long to wait for the server to close its side of a connection, ms. */
 const CLOSE_TIMEOUT_MS = 1_000;
 
-/** An authenticated connection. */
+/** An authenticated connection for one mail. It is closed when the signal aborts. */
 export class SmtpSession {
-  mails = 0;
   private reject: ((error: Error) => void) | null = null;
   private isClosed = false;
 
   private constructor(
     private readonly connection: SMTPConnection,
     private readonly server: SmtpServer,
+    private readonly signal: AbortSignal,
   ) {
+    const abort = addAbortListener(signal, () => connection.close());
     const fail = (error: Error): void => {
       this.isClosed = true;
       this.reject?.(error);
     };
     connection.on('error', fail);
     connection.on('end', () => fail(new Error('connection closed')));
+    connection.on('end', () => abort[Symbol.dispose]());
   }
 
   /** Rejects with `SmtpFailure` or `EgressRefused`; with any error if it is aborted. */
@@ -89,13 +92,11 @@ export class SmtpSession {
         },
       },
     });
-    const session = new SmtpSession(connection, server);
+    const session = new SmtpSession(connection, server, signal);
     try {
-      await session.guard(signal, async () => {
-        await session.step(connectStep(server), (done) => connection.connect(done));
-        session.checkTls();
-        await session.login(credentials);
-      });
+      await session.step(connectStep(server), (done) => connection.connect(done));
+      session.checkTls();
+      await session.login(credentials);
       return session;
     } catch (error) {
       session.close();
@@ -103,29 +104,8 @@ export class SmtpSession {
     }
   }
 
-  get isOpen(): boolean {
-    return !this.isClosed;
-  }
-
-  /** Whether the server still responds. */
-  async isAlive(signal: AbortSignal): Promise<boolean> {
-    try {
-      await this.guard(signal, () => this.step('send RSET command', (done) => this.connection.reset(done)));
-      return true;
-    } catch {
-      this.close();
-      return false;
-    }
-  }
-
   /** Sends a mail. `onSending` is called when the server starts to receive its text. */
-  async send(
-    mail: Mail,
-    to: readonly string[],
-    signal: AbortSignal,
-    onSending: () => void,
-  ): Promise<RejectedAddresses> {
-    this.mails++;
+  async send(mail: Mail, to: readonly string[], onSending: () => void): Promise<RejectedAddresses> {
     // Read after the server has accepted the addresses.
     const text = Readable.from(
       (function* () {
@@ -134,10 +114,8 @@ export class SmtpSession {
       })(),
     );
     const envelope = { from: mail.from, to: [...to], size: Buffer.byteLength(mail.text) };
-    const { rejected, rejectedErrors } = await this.guard(signal, () =>
-      this.step<{ rejected: string[]; rejectedErrors?: Error[] | undefined }>('deliver', (done) =>
-        this.connection.send(envelope, text, done),
-      ),
+    const { rejected, rejectedErrors } = await this.step<SentMail>('deliver', (done) =>
+      this.connection.send(envelope, text, done),
     );
     const [error] = rejectedErrors ?? [];
     return { addresses: rejected, failure: error === undefined ? null : failureOf('deliver', error) };
@@ -168,20 +146,9 @@ export class SmtpSession {
     await this.step(`${mechanism} auth`, (done) => this.connection.login(auth, done));
   }
 
-  /** Closes the connection if the signal aborts. */
-  private async guard<T>(signal: AbortSignal, work: () => Promise<T>): Promise<T> {
-    const abort = (): void => this.connection.close();
-    signal.addEventListener('abort', abort);
-    try {
-      signal.throwIfAborted();
-      return await work();
-    } finally {
-      signal.removeEventListener('abort', abort);
-    }
-  }
-
   private async step<T>(what: string, run: (done: Done<T>) => void): Promise<T> {
     try {
+      this.signal.throwIfAborted();
       return await new Promise<T>((resolve, reject) => {
         this.reject = reject;
         run((error, result) => {
@@ -197,6 +164,7 @@ export class SmtpSession {
   }
 }
 
+type SentMail = { rejected: string[]; rejectedErrors?: Error[] | undefined };
 type Done<T> = (error?: Error | null, result?: T) => void;
 
 function connectStep({ implicitTls }: SmtpServer): string {
@@ -254,18 +222,11 @@ async function smtpSocket(
   const lookup = egress === undefined ? plainLookup : lookupWithin(egress, plainLookup);
   const options = { host, port, lookup };
   const socket = implicitTls ? connectTls({ ...tlsFor(server, tls), ...options }) : connect(options);
-  const abort = (): void => void socket.destroy(new Error('aborted'));
-  signal.addEventListener('abort', abort);
   try {
-    return await new Promise<Socket>((resolve, reject) => {
-      socket.once('error', reject);
-      socket.once('close', () => reject(new Error('connection closed')));
-      socket.once(implicitTls ? 'secureConnect' : 'connect', () => {
-        socket.off('error', reject);
-        resolve(socket);
-      });
-    });
-  } finally {
-    signal.removeEventListener('abort', abort);
+    await once(socket, implicitTls ? 'secureConnect' : 'connect', { signal });
+    return socket;
+  } catch (error) {
+    socket.destroy();
+    throw error;
   }
 }
