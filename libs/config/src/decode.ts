@@ -254,7 +254,8 @@ export function object<F extends Fields>(fields: F): Decoder<{ [K in keyof F]: D
       for (const [key, decoder] of known) {
         const written = entries.get(key);
         if (written !== undefined) values[key] = decoder.decode(written.value, context);
-        else if (decoder.absent) values[key] = decoder.absent(new MissingPlace(place, key), context);
+        else if (decoder.absent)
+          values[key] = decoder.absent({ node: null, offset: place.offset, path: [...place.path, key] }, context);
         else context.report(place.offset, [...place.path, key], `missing field ${quote(key)}`);
       }
       return values as { [K in keyof F]: Decoded<F[K]> };
@@ -269,23 +270,6 @@ function fieldsWith(name: string, fields: Fields): string[] {
     const inner = shape?.kind === 'list' ? shape.of.shape : shape;
     return inner?.kind === 'object' && Object.hasOwn(inner.fields, name);
   });
-}
-
-/** Most fields are missing, and few of their decoders need the path. */
-class MissingPlace implements YamlPlace {
-  readonly node = null;
-  readonly offset: number;
-
-  constructor(
-    private readonly parent: YamlPlace,
-    private readonly key: string,
-  ) {
-    this.offset = parent.offset;
-  }
-
-  get path(): YamlPath {
-    return [...this.parent.path, this.key];
-  }
 }
 
 /** Reads null as this value. */

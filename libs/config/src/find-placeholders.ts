@@ -1,6 +1,6 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { quote } from '@tocsin/go/text/quote';
-import { isMap, isScalar, isSeq } from 'yaml';
+import { isScalar } from 'yaml';
 import type { Decoder } from './decode';
 import { VARIABLE_NOT_REPLACED } from './variables';
 import { sourceText, type YamlDocument, type YamlFinding, type YamlNode, type YamlPlace } from './yaml-document';
@@ -57,7 +57,7 @@ export function* scalarsIn(
   document: YamlDocument,
   isSecret = false,
 ): Generator<KnownScalar> {
-  const { node, path } = place;
+  const { node } = place;
   const isHidden = isSecret || hides === true;
   switch (shape?.kind) {
     case undefined:
@@ -68,16 +68,13 @@ export function* scalarsIn(
       for (const one of shape.of) yield* scalarsIn(one, place, document, isHidden);
       return;
     case 'list':
-      if (!isSeq(node)) return;
-      for (const item of document.items(node, path)) yield* scalarsIn(shape.of, item, document, isHidden);
+      for (const item of document.itemsAt(place)) yield* scalarsIn(shape.of, item, document, isHidden);
       return;
     case 'map':
-      if (!isMap(node)) return;
-      for (const { value } of document.entries(node, path)) yield* scalarsIn(shape.of, value, document, isHidden);
+      for (const { value } of document.entriesAt(place)) yield* scalarsIn(shape.of, value, document, isHidden);
       return;
     case 'object':
-      if (!isMap(node)) return;
-      for (const { key, value } of document.entries(node, path)) {
+      for (const { key, value } of document.entriesAt(place)) {
         const field = key === null ? undefined : shape.fields[key];
         if (field !== undefined) yield* scalarsIn(field, value, document, isHidden);
       }

@@ -14,7 +14,6 @@ export interface YamlValues {
 
 /** Reads a document in which all scalars are strings. */
 export function yamlValues(document: YamlDocument): YamlValues {
-  const offsets = new Map<string, number>();
   const findings: YamlFinding[] = [];
   const at = (offset: number, path: YamlPath, message: string): YamlFinding => ({
     ...document.position(offset),
@@ -24,12 +23,7 @@ export function yamlValues(document: YamlDocument): YamlValues {
 
   const read = ({ node, path }: YamlPlace): unknown => {
     if (isScalar(node)) return sourceText(node);
-    if (isSeq(node)) {
-      return document.items(node, path).map((item) => {
-        offsets.set(JSON.stringify(item.path), item.offset);
-        return read(item);
-      });
-    }
+    if (isSeq(node)) return document.items(node, path).map(read);
     if (!isMap(node)) return null;
     const entries = new Map<string, unknown>();
     for (const { key, keyOffset, value } of document.entries(node, path)) {
@@ -38,20 +32,15 @@ export function yamlValues(document: YamlDocument): YamlValues {
         continue;
       }
       if (entries.has(key)) findings.push(at(keyOffset, value.path, `key ${quote(key)} is repeated`));
-      offsets.set(JSON.stringify(value.path), keyOffset);
       entries.set(key, read(value));
     }
     return Object.fromEntries(entries);
   };
 
-  const value = read(document.root);
-  return {
-    value,
-    findings,
-    finding: (path, message) => {
-      let known = path;
-      while (known.length > 0 && !offsets.has(JSON.stringify(known))) known = known.slice(0, -1);
-      return at(offsets.get(JSON.stringify(known)) ?? document.root.offset, path, message);
-    },
+  const finding = (path: YamlPath, message: string): YamlFinding => {
+    const place = document.placeOf(path);
+    const siblings = document.entriesAt(document.placeOf(place.path.slice(0, -1)));
+    return at(siblings.find(({ key }) => key === place.path.at(-1))?.keyOffset ?? place.offset, path, message);
   };
+  return { value: read(document.root), findings, finding };
 }

@@ -4,20 +4,29 @@ import { type Labels, sortedNames } from './label-set';
  *  Prometheus `model.LabelSet.Fingerprint`. */
 export function fingerprint(labels: Labels): string {
   const names = sortedNames(labels);
-  return fingerprintOfAscii(labels, names) ?? fingerprintOfAny(labels, names);
+  const texts = new Array<string>(2 * names.length);
+  for (let at = 0; at < texts.length; at++) texts[at] = at & 1 ? labels[names[at >> 1]!]! : names[at >> 1]!;
+  return fnv1a64(texts, true);
 }
 
-/** Null if there are characters beyond ASCII. Twice as fast as the functions below, because it uses only local variables. Every
- *  received alert is hashed. */
-function fingerprintOfAscii(labels: Labels, names: readonly string[]): string | null {
+/** FNV-1a 64 of the UTF-8 bytes of a text, as 16 hex digits. */
+export function fnv1a64Hex(text: string): string {
+  return fnv1a64([text], false);
+}
+
+const DIGITS = Array.from('0123456789abcdef', (digit) => digit.charCodeAt(0));
+const digest = Array.from({ length: 16 }, () => 0);
+
+/** `isSeparated`: 0xFF follows each text. `areBytes`: each character is a byte of UTF-8, which is true of ASCII anyway. */
+function fnv1a64(texts: readonly string[], isSeparated: boolean, areBytes = false): string {
   let upper = 0xcbf29ce4 | 0;
   let lower = 0x84222325 | 0;
-  for (let part = 0; part < 2 * names.length; part++) {
-    const name = names[part >> 1]!;
-    const text = (part & 1) === 0 ? name : labels[name]!;
-    for (let at = 0; at <= text.length; at++) {
+  for (const text of texts) {
+    const end = isSeparated ? text.length + 1 : text.length;
+    for (let at = 0; at < end; at++) {
       const byte = at === text.length ? 0xff : text.charCodeAt(at);
-      if (byte > 127 && at < text.length) return null;
+      if (byte > 127 && at < text.length && !areBytes) return fnv1a64(texts.map(asBytes), isSeparated, true);
+      // Xor, then multiply by 2^40 + 0x1b3 modulo 2^64. In 16-bit parts, so that all results are 32-bit integers.
       const mixed = lower ^ byte;
       const first = (mixed & 0xffff) * 0x1b3;
       const second = (mixed >>> 16) * 0x1b3 + (first >>> 16);
@@ -25,82 +34,11 @@ function fingerprintOfAscii(labels: Labels, names: readonly string[]): string | 
       lower = (second << 16) | (first & 0xffff);
     }
   }
-  return hex16(upper, lower);
+  // In one call: V8 stores concatenated strings as a tree, which needs 50% more memory, and twice the time as a key of a map.
+  for (let at = 0; at < 16; at++) digest[at] = DIGITS[((at < 8 ? upper : lower) >>> (28 - 4 * (at & 7))) & 15]!;
+  return String.fromCharCode(...digest);
 }
 
-function fingerprintOfAny(labels: Labels, names: readonly string[]): string {
-  reset();
-  for (const name of names) {
-    addText(name);
-    addByte(0xff);
-    addText(labels[name]!);
-    addByte(0xff);
-  }
-  return digest();
-}
-
-/** FNV-1a 64 of the UTF-8 bytes of a text, as 16 hex digits. */
-export function fnv1a64Hex(text: string): string {
-  reset();
-  addText(text);
-  return digest();
-}
-
-// The two halves of the hash are module variables, because returning both would allocate an object for every character.
-let high = 0;
-let low = 0;
-
-function reset(): void {
-  high = 0xcbf29ce4 | 0;
-  low = 0x84222325 | 0;
-}
-
-/** Xor, then multiply by 2^40 + 0x1b3 modulo 2^64. Uses 16-bit parts, so that all results are 32-bit integers. */
-function addByte(byte: number): void {
-  const mixed = low ^ byte;
-  const first = (mixed & 0xffff) * 0x1b3;
-  const second = (mixed >>> 16) * 0x1b3 + (first >>> 16);
-  high = (Math.imul(high, 0x1b3) + (second >>> 16) + (mixed << 8)) | 0;
-  low = (second << 16) | (first & 0xffff);
-}
-
-function addText(text: string): void {
-  for (let at = 0; at < text.length; at++) {
-    const unit = text.charCodeAt(at);
-    if (unit > 127) {
-      for (const byte of Buffer.from(text.slice(at))) addByte(byte);
-      return;
-    }
-    addByte(unit);
-  }
-}
-
-function digest(): string {
-  return hex16(high, low);
-}
-
-const DIGITS = Uint8Array.from('0123456789abcdef', (digit) => digit.charCodeAt(0));
-
-/** Both halves in hex. Creates the string in one call: V8 stores concatenated strings as a tree, which needs 50% more memory, and
- *  twice the time as a key of a map. */
-function hex16(upper: number, lower: number): string {
-  const digit = (half: number, shift: number): number => DIGITS[(half >>> shift) & 15]!;
-  return String.fromCharCode(
-    digit(upper, 28),
-    digit(upper, 24),
-    digit(upper, 20),
-    digit(upper, 16),
-    digit(upper, 12),
-    digit(upper, 8),
-    digit(upper, 4),
-    digit(upper, 0),
-    digit(lower, 28),
-    digit(lower, 24),
-    digit(lower, 20),
-    digit(lower, 16),
-    digit(lower, 12),
-    digit(lower, 8),
-    digit(lower, 4),
-    digit(lower, 0),
-  );
+function asBytes(text: string): string {
+  return Buffer.from(text).toString('latin1');
 }

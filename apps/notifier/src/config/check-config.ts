@@ -43,7 +43,7 @@ export function* checkConfig(text: string, matcherMode: MatcherMode, form: Confi
   const decoder = configDecoder({ matcherMode, onWarning: () => undefined });
   const placeholders = yield* findPlaceholders(decoder, document, form.variables ? 'nowhere' : 'everywhere');
   const lint = [
-    ...lintConfig(file, document),
+    ...(yield* lintConfig(file, document)),
     ...placeholders.map((finding) => ({
       ...explained(finding, Boolean(form.variables)),
       code: 'placeholder' as const,

@@ -168,9 +168,14 @@ class SectionChecks {
 
   /** Names must be unique in both lists together. */
   checkIntervalNames(): void {
-    for (const { name, place, kind } of this.namedIntervals()) {
-      if (this.intervalNames.has(name)) this.report(place, `${kind} ${quote(name)} is not unique`);
-      this.intervalNames.add(name);
+    for (const kind of ['mute time interval', 'time interval']) {
+      for (const interval of this.document.itemsAt(this.document.root, `${kind.replaceAll(' ', '_')}s`)) {
+        const place = this.document.at(interval, 'name');
+        if (place === undefined) continue;
+        const name = this.document.textAt(place);
+        if (this.intervalNames.has(name)) this.report(place, `${kind} ${quote(name)} is not unique`);
+        this.intervalNames.add(name);
+      }
     }
   }
 
@@ -193,14 +198,6 @@ class SectionChecks {
       if (this.intervalNames.has(name) || (place.node !== null && !isScalar(place.node))) continue;
       this.report(place, `undefined time interval ${quote(name)} used in ${kind}`);
     }
-  }
-
-  private namedIntervals(): { name: string; place: YamlPlace; kind: string }[] {
-    return ['mute time interval', 'time interval'].flatMap((kind) => {
-      const list = this.document.itemsAt(this.document.root, `${kind.replaceAll(' ', '_')}s`);
-      const places = list.map((interval) => this.document.at(interval, 'name'));
-      return places.flatMap((place) => (place ? [{ name: this.document.textAt(place), place, kind }] : []));
-    });
   }
 }
 

@@ -3,7 +3,7 @@ import { parseMatchers } from './parse-matchers';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { randomRuns } from '@tocsin/common/testing/random-runs';
-import { ImpliedIndex, MatcherFacts } from './matcher-facts';
+import { impliedFinder, MatcherFacts } from './matcher-facts';
 
 function matchers(text: string): readonly Matcher[] {
   const parsed = parseMatchers(text, 'utf8');
@@ -84,17 +84,16 @@ it('MatcherFacts is right for random matchers and alerts', () => {
   );
 });
 
-describe('ImpliedIndex', () => {
+describe('impliedFinder', () => {
   it('finds the first list that the facts imply', () => {
     fc.assert(
       fc.property(fc.array(list, { maxLength: 30 }), list, fc.nat(3), (lists, known, wanted) => {
         const facts = new MatcherFacts(known);
         fc.pre(!facts.contradict());
-        const index = new ImpliedIndex<number>();
-        for (const [at, implied] of lists.entries()) index.add(implied, at);
+
         const isWanted = (at: number): boolean => at % 4 >= wanted;
         const first = lists.findIndex((implied, at) => facts.imply(implied) && isWanted(at));
-        expect(index.first(facts, isWanted)).toBe(first === -1 ? null : first);
+        expect(impliedFinder(lists)(facts, isWanted)).toBe(first === -1 ? undefined : first);
       }),
       { numRuns: randomRuns(5_000) },
     );
@@ -102,22 +101,21 @@ describe('ImpliedIndex', () => {
 
   it.each([
     ['different values', (at: number) => `severity=critical,team=t${at}`],
-    ['different regexes', (at: number) => `severity=critical,team=~"t${at}-.+"`],
+    ['different lists of values', (at: number) => `severity=critical,team=~"t${at}|u${at}"`],
     ['the same matchers', () => 'severity=critical,team=t'],
   ])('compares few of many lists with %s', (_, textOf) => {
     const count = 1_000;
-    const index = new ImpliedIndex<number>();
+    const lists = Array.from({ length: count }, (_, at) => matchers(textOf(at)));
+    const findImplied = impliedFinder(lists);
     let compared = 0;
-    for (let at = 0; at < count; at++) {
-      const own = matchers(textOf(at));
+    for (const [at, own] of lists.entries()) {
       const facts = new MatcherFacts(own);
       const imply = facts.imply.bind(facts);
       facts.imply = (implied) => {
         compared++;
         return imply(implied);
       };
-      index.first(facts);
-      index.add(own, at);
+      findImplied(facts, (other) => other < at);
     }
     expect(compared).toBeLessThan(3 * count);
   });

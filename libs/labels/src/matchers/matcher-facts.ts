@@ -1,4 +1,6 @@
+import { type Labels, labelsOf } from '../label-set';
 import type { Matcher } from './matcher';
+import { MatcherLookup } from './matcher-lookup';
 
 interface LabelFacts {
   readonly own: Matcher[];
@@ -40,58 +42,18 @@ export class MatcherFacts {
     });
   }
 
-  /** Keys of `ImpliedIndex` that can contain implied matchers. */
-  indexKeys(): string[] {
-    return [...this.labels].flatMap(([name, { own, possible }]) => {
-      if (possible !== null) return [`${name}=${possible[0] ?? ''}`, `${name} listed`];
-      return [`${name} unlisted`, ...own.map(({ op, value }) => `${name}${op}${value}`)];
-    });
+  /** One possible value of each label whose values can be listed. */
+  example(): Labels {
+    return labelsOf(Array.from(this.labels, ([name, { possible }]) => [name, possible?.[0] ?? '']));
   }
 }
 
-/** Finds lists of matchers that facts imply, without comparing the facts with every list. */
-export class ImpliedIndex<T> {
-  private readonly entries = new Map<
-    string,
-    { readonly at: number; readonly matchers: readonly Matcher[]; item: T }[]
-  >();
-  private size = 0;
-
-  add(matchers: readonly Matcher[], item: T): void {
-    const entry = { at: this.size++, matchers, item };
-    // One matcher is enough. Many lists may share `severity="critical"`, so the rarest one is chosen.
-    const countOf = ([first = '']: readonly string[]): number => this.entries.get(first)?.length ?? 0;
-    const choices = matchers.map(indexKeysOf).filter((keys) => keys.length > 0);
-    const keys = choices.reduce((best, other) => (countOf(other) < countOf(best) ? other : best), choices[0] ?? ['']);
-    for (const key of keys) {
-      const list = this.entries.get(key);
-      if (list === undefined) this.entries.set(key, [entry]);
-      else list.push(entry);
-    }
-  }
-
-  /** The item that was added first and fulfils the condition. The facts must not contradict each other. */
-  first(facts: MatcherFacts, condition: (item: T) => boolean = () => true): T | null {
-    let found: { readonly at: number; readonly item: T } | null = null;
-    for (const key of ['', ...facts.indexKeys()]) {
-      for (const entry of this.entries.get(key) ?? []) {
-        if (found !== null && entry.at >= found.at) break;
-        if (facts.imply(entry.matchers) && condition(entry.item)) found = entry;
-      }
-    }
-    return found?.item ?? null;
-  }
-}
-
-/** Facts that imply the matcher have one of these keys. The first is the rarest. None: any facts may imply it. */
-function indexKeysOf({ name, op, value, regex }: Matcher): readonly string[] {
-  if (op === '=') return [`${name}=${value}`];
-  const literals = regex?.literals ?? null;
-  if (literals?.size === 0 || value === '.*') return [];
-  if (op === '=~' && literals !== null) return Array.from(literals, (literal) => `${name}=${literal}`);
-  return op === '=~' && value !== '.+'
-    ? [`${name}=~${value}`, `${name} listed`]
-    : [`${name} unlisted`, `${name} listed`];
+/** Returns a function that finds the position of the first list that facts imply and that `isWanted`. The facts must not contradict each
+ *  other. */
+export function impliedFinder(lists: readonly (readonly Matcher[])[]) {
+  const lookup = new MatcherLookup(lists);
+  return (facts: MatcherFacts, isWanted: (at: number) => boolean): number | undefined =>
+    lookup.candidates(facts.example()).find((at) => isWanted(at) && facts.imply(lists[at]!));
 }
 
 const NO_FACTS: LabelFacts = { own: [], possible: null };

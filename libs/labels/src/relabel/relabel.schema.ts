@@ -11,14 +11,8 @@ import {
 } from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
 import { isValidLabelName, type LabelNameMode } from '../label-set';
-import type { RelabelConfig } from './relabel';
+import { type Action, ACTIONS, type RelabelConfig } from './relabel';
 import { compileRelabelRegex, DEFAULT_PATTERN, type RelabelRegex } from './relabel-regex';
-
-const ACTIONS = [
-  ...(['replace', 'keep', 'drop', 'keepequal', 'dropequal', 'hashmod'] as const),
-  ...(['labelmap', 'labeldrop', 'labelkeep', 'lowercase', 'uppercase'] as const),
-] as const;
-type Action = (typeof ACTIONS)[number];
 
 const action: Decoder<Action> = custom(string, (text, report) => {
   if (text === '') return report('relabel action cannot be empty');
@@ -119,31 +113,21 @@ function isPossibleName(text: string, mayHaveGroups: boolean, mode: LabelNameMod
 const CLASSIC_WITH_GROUPS = /^(?:[a-zA-Z_]|\$(?:\{\w+\}|\w+))(?:\w|\$(?:\{\w+\}|\w+))*$/;
 
 function toConfig(raw: Fields, nameMode: LabelNameMode): RelabelConfig {
-  const { action, target_label: targetLabel, replacement, regex = DEFAULT_REGEX } = raw;
-  const source = { sourceLabels: raw.source_labels ?? [], separator: raw.separator };
-  switch (action) {
-    case 'replace':
-      return {
-        action,
-        ...source,
-        regex,
-        nameMode,
-        target: regex.template(targetLabel),
-        replacement: regex.template(replacement),
-      };
-    case 'keep':
-    case 'drop':
-      return { action, ...source, regex };
-    case 'hashmod':
-      return { action, ...source, targetLabel, modulus: raw.modulus };
-    case 'labelmap':
-      return { action, regex, replacement: regex.template(replacement) };
-    case 'labelkeep':
-    case 'labeldrop':
-      return { action, regex };
-    default:
-      return { action, ...source, targetLabel };
-  }
+  const { action, source_labels: sourceLabels = [], separator, regex = DEFAULT_REGEX, modulus } = raw;
+  // A template with groups compiles the regex, which takes seconds for the long lists that `keep` and `drop` can have.
+  const template = (text: string) => (action === 'replace' || action === 'labelmap' ? regex.template(text) : []);
+  const [target, replacement] = [template(raw.target_label), template(raw.replacement)];
+  return {
+    action,
+    sourceLabels,
+    separator,
+    regex,
+    modulus,
+    targetLabel: raw.target_label,
+    target,
+    replacement,
+    nameMode,
+  };
 }
 
 const DEFAULT_REGEX = anyValue();

@@ -3,29 +3,26 @@ import { toLower, toUpper } from '@tocsin/go/text/letter-case';
 import { isValidLabelName, type LabelNameMode, type Labels, labelsOf } from '../label-set';
 import type { RelabelRegex, RelabelTemplate } from './relabel-regex';
 
-/** One checked rule of a `…relabel_configs` list. */
-export type RelabelConfig =
-  | (RelabelSource & {
-      readonly action: 'replace';
-      readonly regex: RelabelRegex;
-      readonly target: RelabelTemplate;
-      readonly replacement: RelabelTemplate;
-      /** Other target names are ignored. */
-      readonly nameMode: LabelNameMode;
-    })
-  | (RelabelSource & { readonly action: 'keep' | 'drop'; readonly regex: RelabelRegex })
-  | (RelabelSource & {
-      readonly action: 'keepequal' | 'dropequal' | 'lowercase' | 'uppercase';
-      readonly targetLabel: string;
-    })
-  | (RelabelSource & { readonly action: 'hashmod'; readonly targetLabel: string; readonly modulus: number })
-  | { readonly action: 'labelmap'; readonly regex: RelabelRegex; readonly replacement: RelabelTemplate }
-  | { readonly action: 'labelkeep' | 'labeldrop'; readonly regex: RelabelRegex };
+export const ACTIONS = [
+  ...(['replace', 'keep', 'drop', 'keepequal', 'dropequal', 'hashmod'] as const),
+  ...(['labelmap', 'labeldrop', 'labelkeep', 'lowercase', 'uppercase'] as const),
+] as const;
+export type Action = (typeof ACTIONS)[number];
 
-/** The input of a rule: the joined values of these labels. */
-export interface RelabelSource {
+/** One checked rule of a `…relabel_configs` list. Each action uses some of the fields. */
+export interface RelabelConfig {
+  readonly action: Action;
+  /** Their joined values are the input of the rule. */
   readonly sourceLabels: readonly string[];
   readonly separator: string;
+  readonly regex: RelabelRegex;
+  readonly modulus: number;
+  readonly targetLabel: string;
+  /** `targetLabel` with groups. */
+  readonly target: RelabelTemplate;
+  readonly replacement: RelabelTemplate;
+  /** Other target names are ignored. */
+  readonly nameMode: LabelNameMode;
 }
 
 /** Applies relabelling rules. Null if one of them drops the target or sample. Labels without a value are removed. Source: Prometheus
@@ -74,13 +71,13 @@ function apply(config: RelabelConfig, values: Map<string, string>): boolean {
   }
 }
 
-function replace(config: Extract<RelabelConfig, { action: 'replace' }>, values: Map<string, string>): void {
+function replace(config: RelabelConfig, values: Map<string, string>): void {
   const expanded = config.regex.expand(sourceOf(config, values), [config.target, config.replacement]);
   const [target = '', value = ''] = expanded ?? [];
   if (isValidLabelName(target, config.nameMode)) set(values, target, value);
 }
 
-function sourceOf({ sourceLabels, separator }: RelabelSource, values: ReadonlyMap<string, string>): string {
+function sourceOf({ sourceLabels, separator }: RelabelConfig, values: ReadonlyMap<string, string>): string {
   return sourceLabels.map((name) => values.get(name) ?? '').join(separator);
 }
 
