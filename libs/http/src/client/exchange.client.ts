@@ -7,40 +7,53 @@ import { CredentialError } from './http-credentials.client';
 import { headerOf, type HttpFailure, type HttpResult, type HttpStream } from './http-result';
 import { wasIdle } from './undici.client';
 
-export interface Exchange {
-  /** Of the target, also when a proxy is used. */
-  readonly origin: string;
-  readonly path: string;
-  readonly method: string;
-  readonly headers: Record<string, string | string[]>;
-  readonly body: string | Uint8Array | null;
-  /** The rest of the response body is not read. */
-  readonly maxBodyBytes: number;
-  /** Whether to return the body of a successful response as a stream of any length. */
-  readonly streams: boolean;
-  /** Whether to return the body as `bytes`. */
-  readonly asBytes: boolean;
-  /** Whether the server may receive the request twice. */
-  readonly isRepeatable: boolean;
+export interface HttpRequest {
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  readonly body?: string | Uint8Array | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** Unix socket to connect to, instead of the host of the URL or a proxy. Default: none. */
+  readonly socketPath?: string | undefined;
+  /** Limit including redirects and tokens. Default: none. */
+  readonly timeoutMs?: number | undefined;
+  /** The rest of the response body is not read. Default 64 KiB. */
+  readonly maxBodyBytes?: number | undefined;
+  /** Whether to return the body as bytes. Nothing removes secrets from them. Default false. */
+  readonly asBytes?: boolean | undefined;
+  /** Whether the server may receive the request twice, if it closes an idle connection at that moment. Default: for GET. */
+  readonly isRepeatable?: boolean | undefined;
+  /** Secrets in headers and body. They are removed from the result if the server repeats them. */
+  readonly secrets?: readonly string[] | undefined;
+  /** Whether to remove secrets also from successful responses. Default: only from errors. */
+  readonly hidesSuccess?: boolean | undefined;
 }
 
-/** Sends a request and returns the response. When the limit is reached, the connection is closed. */
+const MAX_BODY_BYTES = 64 * 1024;
+
+/** A request that is being sent, including its redirects. */
+export interface Call {
+  readonly method: string;
+  readonly request: HttpRequest;
+  /** Whether to return the body of a successful response as a stream of any length. */
+  readonly streams: boolean;
+  readonly limit: RequestLimit;
+}
+
+/** Sends one request and returns the response. When the limit is reached, the connection is closed. */
 export function exchange(
   dispatcher: Dispatcher,
-  what: Exchange,
-  limit: RequestLimit,
+  sent: Dispatcher.DispatchOptions,
+  call: Call,
 ): Promise<HttpResult | HttpStream> {
   return new Promise((resolve) => {
-    if (limit.reached) return resolve(limit.reached);
-    const { origin, path, method, headers, body } = what;
+    if (call.limit.reached) return resolve(call.limit.reached);
     const send = (): void => {
       try {
-        dispatcher.dispatch({ origin, path, method, headers, body } as Dispatcher.DispatchOptions, handler);
+        dispatcher.dispatch(sent, handler);
       } catch (error) {
         handler.end(failure(error));
       }
     };
-    const handler = new Handler(what, resolve, limit, send);
+    const handler = new Handler(call, resolve, send);
     send();
   });
 }
@@ -55,17 +68,16 @@ class Handler implements Dispatcher.DispatchHandler {
   private body: Readable | null = null;
 
   constructor(
-    private readonly what: Exchange,
+    private readonly call: Call,
     private readonly resolve: (result: HttpResult | HttpStream) => void,
-    private readonly limit: RequestLimit,
     private readonly sendAgain: () => void,
   ) {
-    limit.onReached(() => this.cancel());
+    call.limit.onReached(() => this.cancel());
   }
 
   onRequestStart(controller: Dispatcher.DispatchController): void {
     this.controller = controller;
-    this.limit.sending();
+    this.call.limit.sending();
     // The limit may have been reached while it was waiting for a connection.
     if (this.ended) controller.abort(new Error('cancelled'));
   }
@@ -73,8 +85,8 @@ class Handler implements Dispatcher.DispatchHandler {
   onResponseStart(controller: Dispatcher.DispatchController, status: number, headers: HttpHeaders): void {
     this.status = status;
     this.headers = headers;
-    this.limit.answering(status);
-    if (!this.what.streams || this.ended || status < 200 || status >= 300) return;
+    this.call.limit.answering(status);
+    if (!this.call.streams || this.ended || status < 200 || status >= 300) return;
     this.body = streamed(controller);
     this.end({ kind: 'stream', status, headers, body: this.body });
   }
@@ -86,7 +98,7 @@ class Handler implements Dispatcher.DispatchHandler {
     }
     this.chunks.push(chunk);
     this.bytes += chunk.length;
-    if (this.bytes > this.what.maxBodyBytes) this.respond(true);
+    if (this.bytes > (this.call.request.maxBodyBytes ?? MAX_BODY_BYTES)) this.respond(true);
   }
 
   onResponseEnd(): void {
@@ -95,8 +107,9 @@ class Handler implements Dispatcher.DispatchHandler {
   }
 
   onResponseError(_: Dispatcher.DispatchController, error: Error): void {
+    const { isRepeatable = this.call.method === 'GET' } = this.call.request;
     // As Go does. Each of these errors ends an idle connection, so that a new one is used at last.
-    if (!this.ended && this.what.isRepeatable && wasIdle(error)) return queueMicrotask(this.sendAgain);
+    if (!this.ended && isRepeatable && wasIdle(error)) return queueMicrotask(this.sendAgain);
     this.body?.destroy(error);
     this.end({ ...failure(error), isSent: this.controller !== null, ...(this.status > 0 && { status: this.status }) });
   }
@@ -104,13 +117,13 @@ class Handler implements Dispatcher.DispatchHandler {
   end(result: HttpResult | HttpStream): void {
     if (this.ended) return;
     this.ended = true;
-    this.limit.onReached(null);
+    this.call.limit.onReached(null);
     this.resolve(result);
   }
 
   private respond(truncated: boolean): void {
     const { status, headers } = this;
-    const { maxBodyBytes, asBytes } = this.what;
+    const { maxBodyBytes = MAX_BODY_BYTES, asBytes } = this.call.request;
     const response = { kind: 'response', status, headers, truncated } as const;
     // As most receivers answer.
     if (this.bytes === 0 && !asBytes) return this.end({ ...response, body: '' });
@@ -128,7 +141,7 @@ class Handler implements Dispatcher.DispatchHandler {
   }
 
   private cancel(): void {
-    if (this.limit.reached) this.end(this.limit.reached);
+    if (this.call.limit.reached) this.end(this.call.limit.reached);
     this.controller?.abort(new Error('cancelled'));
   }
 }

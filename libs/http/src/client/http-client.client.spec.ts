@@ -8,7 +8,8 @@ import { machineClock } from '@tocsin/common/time/clock';
 import { Secret } from '@tocsin/config/secret';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Answer, HttpPeer } from '../testing/http-peer';
-import { HttpClient, type HttpRequest } from './http-client.client';
+import type { HttpRequest } from './exchange.client';
+import { HttpClient } from './http-client.client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig, NO_PROXY_CONFIG } from './http-config';
 import type { HttpResult } from './http-result';
 

@@ -1,6 +1,7 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { createRequire } from 'node:module';
 import { Worker } from 'node:worker_threads';
+import { setNewest } from '@tocsin/common/bounded-maps';
 import type { Secret } from '@tocsin/config/secret';
 import { decoyHash } from './web-config';
 
@@ -29,8 +30,8 @@ interface Comparison {
 /** Compares passwords with bcrypt hashes, and caches the results. */
 export class BasicAuth {
   /** Separate, so that no number of wrong passwords displaces a right one. */
-  private readonly right = new Set<string>();
-  private readonly wrong = new Set<string>();
+  private readonly right = new Map<string, true>();
+  private readonly wrong = new Map<string, true>();
   private readonly pending = new Map<string, Promise<boolean>>();
   private readonly queue = new ComparisonQueue();
   private running: Comparison | null = null;
@@ -79,7 +80,7 @@ export class BasicAuth {
     const matches = await answer;
     this.pending.delete(key);
     // Without a worker there was no comparison.
-    if (this.worker !== null) addLimited(matches ? this.right : this.wrong, key);
+    if (this.worker !== null) setNewest(matches ? this.right : this.wrong, MAX_CACHED, key, true);
     return matches;
   }
 
@@ -131,12 +132,6 @@ class ComparisonQueue {
     }
     return null;
   }
-}
-
-function addLimited(cache: Set<string>, key: string): void {
-  const [oldest] = cache;
-  if (oldest !== undefined && cache.size >= MAX_CACHED) cache.delete(oldest);
-  cache.add(key);
 }
 
 /** The user name in an `Authorization` header. It has been checked if the server has passwords, otherwise a proxy may have done

@@ -21,37 +21,6 @@ export interface ErrorStyle {
 /** `failed`: an unexpected error. Clients do not see its reason, which may contain secrets. */
 type Refusal = Problem | { kind: 'failed' };
 
-const statuses: Readonly<Record<Exclude<Refusal['kind'], 'no-route'>, number>> = {
-  'bad-request': 400,
-  'unreadable-body': 400,
-  'unreadable-type': 400,
-  required: 422,
-  'too-few': 422,
-  'wrong-format': 422,
-  'other-origin': 403,
-  'no-such-thing': 404,
-  'not-found': 404,
-  'body-type': 415,
-  'not-acceptable': 406,
-  'body-too-large': 413,
-  'too-soon': 429,
-  inexpressible: 500,
-  unavailable: 503,
-  overloaded: 503,
-  failed: 500,
-};
-
-/** Errors of go-openapi itself, sent as `{"code","message"}` with codes of its own. Other errors are JSON strings. */
-const frameworkCodes: Readonly<Partial<Record<Refusal['kind'], number>>> = {
-  'unreadable-body': 400,
-  'unreadable-type': 400,
-  required: 602,
-  'too-few': 612,
-  'wrong-format': 601,
-  'body-type': 415,
-  'not-acceptable': 406,
-};
-
 /** Turns all errors into responses. Source: Alertmanager's API, and Go's `net/http` for other paths. */
 @Catch()
 export class ErrorFilter implements ExceptionFilter {
@@ -71,15 +40,22 @@ export class ErrorFilter implements ExceptionFilter {
     if (reply.raw.writableEnded) return;
     if (refusal.kind === 'too-soon') void reply.header('Retry-After', Math.max(1, Math.ceil(refusal.againMs / 1000)));
     // Closing the connection shows the client that the response is incomplete.
-    if (reply.raw.headersSent) reply.raw.destroy();
-    else if (refusal.kind !== 'overloaded' && isBelow(request, this.style)) this.answerJson(refusal, request, reply);
-    else this.answerText(refusal, request, reply);
+    if (reply.raw.headersSent) return void reply.raw.destroy();
+    const isJson = refusal.kind !== 'overloaded' && isBelow(request, this.style);
+    if (refusal.kind === 'no-route')
+      return isJson ? this.noRouteJson(request, reply) : this.noRouteText(request, reply);
+    const [status, message, code] = answerOf(refusal);
+    if (!isJson) sendText(reply, message, status);
+    else if (code !== undefined) sendFramework(reply, status, code, message);
+    else if (refusal.kind === 'no-such-thing') void reply.status(status).send();
+    else sendJson(reply, message, status);
   }
 
   private refusalOf(error: unknown, request: FastifyRequest): Refusal {
     if (error instanceof ProblemError) return error.problem;
     if (error instanceof RefusedQuery) return { kind: 'bad-request', message: error.message };
-    const unavailable = unavailability(error);
+    // The state is temporarily unavailable, which its store has already logged.
+    const unavailable = redisProblem(error) ?? (tookEffect(error) ? error.message : null);
     if (unavailable !== null) return { kind: 'unavailable', message: unavailable };
     if (isTimeout(error))
       return { kind: 'overloaded', message: `Exceeded configured timeout of ${this.style.timeout}.` };
@@ -96,15 +72,7 @@ export class ErrorFilter implements ExceptionFilter {
       : { kind: 'failed' };
   }
 
-  private answerJson(refusal: Refusal, request: FastifyRequest, reply: FastifyReply): void {
-    if (refusal.kind === 'no-route') return this.answerNoRoute(request, reply);
-    const code = frameworkCodes[refusal.kind];
-    if (code !== undefined) sendFramework(reply, statuses[refusal.kind], code, messageOf(refusal));
-    else if (refusal.kind === 'no-such-thing') void reply.status(404).send();
-    else sendJson(reply, messageOf(refusal), statuses[refusal.kind]);
-  }
-
-  private answerNoRoute(request: FastifyRequest, reply: FastifyReply): void {
+  private noRouteJson(request: FastifyRequest, reply: FastifyReply): void {
     const path = pathOf(request);
     const methods = methodsOf(request);
     if (methods.length === 0) {
@@ -115,8 +83,7 @@ export class ErrorFilter implements ExceptionFilter {
     sendFramework(reply, 405, 405, `method ${request.method} is not allowed, but [${allow}] are`);
   }
 
-  private answerText(refusal: Refusal, request: FastifyRequest, reply: FastifyReply): void {
-    if (refusal.kind !== 'no-route') return sendText(reply, messageOf(refusal), statuses[refusal.kind]);
+  private noRouteText(request: FastifyRequest, reply: FastifyReply): void {
     const methods = methodsOf(request);
     if (methods.length === 0) return sendText(reply, '404 page not found', 404);
     void reply.header('Allow', [...methods, 'OPTIONS'].sort().join(', '));
@@ -125,44 +92,47 @@ export class ErrorFilter implements ExceptionFilter {
   }
 }
 
-/** Whether the state is temporarily unavailable, which its store has already logged. */
-function unavailability(error: unknown): string | null {
-  return redisProblem(error) ?? (tookEffect(error) ? error.message : null);
-}
-
-function messageOf(refusal: Exclude<Refusal, { kind: 'no-route' }>): string {
+/** `code`: of errors of go-openapi itself, which are sent as `{"code","message"}`. Other errors are JSON strings. */
+function answerOf(refusal: Exclude<Refusal, { kind: 'no-route' }>): [status: number, message: string, code?: number] {
   switch (refusal.kind) {
     case 'bad-request':
+      return [400, refusal.message];
     case 'not-found':
+      return [404, refusal.message];
     case 'too-soon':
+      return [429, refusal.message];
     case 'inexpressible':
+      return [500, refusal.message];
     case 'unavailable':
     case 'overloaded':
-      return refusal.message;
+      return [503, refusal.message];
     case 'unreadable-body':
-      return `parsing ${refusal.name} body from "" failed, because ${refusal.reason}`;
+      return [400, `parsing ${refusal.name} body from "" failed, because ${refusal.reason}`, 400];
     case 'unreadable-type':
-      return `parsing Content-Type header from ${quote(refusal.header)} failed, because ${refusal.reason}`;
+      return [400, `parsing Content-Type header from ${quote(refusal.header)} failed, because ${refusal.reason}`, 400];
     case 'required':
-      return `${refusal.where} is required`;
+      return [422, `${refusal.where} is required`, 602];
     case 'too-few':
-      return `${refusal.where} should have at least ${refusal.least} items`;
+      return [422, `${refusal.where} should have at least ${refusal.least} items`, 612];
     case 'wrong-format':
-      return `${refusal.where} must be of type ${refusal.format}: ${quote(refusal.value)}`;
+      return [422, `${refusal.where} must be of type ${refusal.format}: ${quote(refusal.value)}`, 601];
     case 'other-origin':
-      return 'web pages of other origins may not change anything. If this is the page of this server, add its address to --web.allowed-origins';
+      return [403, OTHER_ORIGIN];
     case 'no-such-thing':
-      return '404 page not found';
+      return [404, '404 page not found'];
     case 'body-type':
-      return `unsupported media type ${quote(refusal.met)}, only [application/json] are allowed`;
+      return [415, `unsupported media type ${quote(refusal.met)}, only [application/json] are allowed`, 415];
     case 'not-acceptable':
-      return 'unsupported media type requested, only [application/json] are available';
+      return [406, 'unsupported media type requested, only [application/json] are available', 406];
     case 'body-too-large':
-      return `request body is larger than ${refusal.limitBytes} bytes`;
+      return [413, `request body is larger than ${refusal.limitBytes} bytes`];
     case 'failed':
-      return 'internal error, see the log';
+      return [500, 'internal error, see the log'];
   }
 }
+
+const OTHER_ORIGIN =
+  'web pages of other origins may not change anything. If this is the page of this server, add its address to --web.allowed-origins';
 
 /** The methods that the path of a request has, sorted; empty for an unknown path. */
 function methodsOf(request: FastifyRequest): string[] {

@@ -8,7 +8,7 @@ import type { Log } from '@tocsin/common/log/log';
 import { decodeDocument } from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { readTextFileSync } from '@tocsin/config/text-file.loader';
-import { findingLines, type YamlDocument, type YamlFinding } from '@tocsin/config/yaml-document';
+import { findingLines, type YamlFinding } from '@tocsin/config/yaml-document';
 import { secureVersions, stateOfFiles } from '../client/tls-options.client';
 import { WEB_CONFIG_INVALID } from './http.errors';
 import type { ClientAuth, PemSource, ServerTlsConfig, WebConfig } from './web-config';
@@ -34,7 +34,7 @@ export interface LoadedWebConfig {
 /** A `--web.config.file` that is loaded again when it or one of its certificates changes. */
 export class WebConfigFile {
   private loaded: LoadedWebConfig;
-  private files: readonly string[] = [];
+  private files: string[] = [];
   private state = '';
 
   /** Throws with all errors and their positions if the file is invalid. */
@@ -86,40 +86,38 @@ export class WebConfigFile {
       const refused = failed(...(decoded.ok ? [] : decoded.findings));
       return { config: refused, tls: refused };
     }
-    const config = decoded.value;
-    if (config.tls === null) {
-      this.files = [];
-      return { config: { ok: true, value: config }, tls: { ok: true, value: null } };
-    }
-    const reader = new CertificateReader(dirname(this.path), parsed.document);
-    const context = reader.read(config.tls);
-    this.files = reader.files;
-    const { clientAuth, clientAllowedSans } = config.tls;
-    return {
-      config: { ok: true, value: config },
-      tls:
-        context === null
-          ? failed(...reader.findings)
-          : { ok: true, value: { context, clientAuth, clientAllowedSans, http2: config.http2 } },
-    };
+    const config = { ok: true, value: decoded.value } as const;
+    const { tls, http2 } = config.value;
+    this.files = [];
+    if (tls === null) return { config, tls: { ok: true, value: null } };
+    const findings: YamlFinding[] = [];
+    const context = this.readCertificates(tls, (key, message) => {
+      findings.push(parsed.document.finding(['tls_server_config', key], message));
+      return null;
+    });
+    if (context === null) return { config, tls: failed(...findings) };
+    const { clientAuth, clientAllowedSans } = tls;
+    return { config, tls: { ok: true, value: { context, clientAuth, clientAllowedSans, http2 } } };
   }
-}
 
-/** Reads the certificates of a `tls_server_config`. */
-class CertificateReader {
-  readonly files: string[] = [];
-  readonly findings: YamlFinding[] = [];
-
-  constructor(
-    private readonly folder: string,
-    private readonly document: YamlDocument,
-  ) {}
-
-  /** Null if there are errors, which are added to `findings`. */
-  read(tls: ServerTlsConfig): SecureContextOptions | null {
-    const cert = this.pem(tls.cert, 'cert_file');
-    const key = this.pem(tls.key, 'key_file');
-    const ca = tls.clientCa === null ? '' : this.pem(tls.clientCa, 'client_ca_file');
+  /** Null after it has called `refuse`. */
+  private readCertificates(
+    tls: ServerTlsConfig,
+    refuse: (key: string, message: string) => null,
+  ): SecureContextOptions | null {
+    const pem = (source: PemSource, key: string): string | null => {
+      if ('text' in source) return source.text;
+      const file = resolve(dirname(this.path), source.file);
+      this.files.push(file);
+      try {
+        return readFileSync(file, 'utf8');
+      } catch (error) {
+        return refuse(key, `failed to read ${key} (${file}): ${fileReason(error)}`);
+      }
+    };
+    const cert = pem(tls.cert, 'cert_file');
+    const key = pem(tls.key, 'key_file');
+    const ca = tls.clientCa === null ? '' : pem(tls.clientCa, 'client_ca_file');
     if (cert === null || key === null || ca === null) return null;
     const options: SecureContextOptions = {
       cert,
@@ -132,31 +130,10 @@ class CertificateReader {
       ...(tls.curves !== null && { ecdhCurve: tls.curves }),
     };
     // Node ignores texts that are not certificates, and would refuse all clients.
-    if (ca !== '' && !isUsable(() => new X509Certificate(ca))) {
-      return this.refuse('client_ca_file', 'client CA: no certificate found');
-    }
-    try {
-      createSecureContext(options);
-      return options;
-    } catch (error) {
-      return this.refuse('cert_file', `failed to load X509KeyPair: ${(error as Error).message}`);
-    }
-  }
-
-  private pem(source: PemSource, key: string): string | null {
-    if ('text' in source) return source.text;
-    const file = resolve(this.folder, source.file);
-    this.files.push(file);
-    try {
-      return readFileSync(file, 'utf8');
-    } catch (error) {
-      return this.refuse(key, `failed to read ${key} (${file}): ${fileReason(error)}`);
-    }
-  }
-
-  private refuse(key: string, message: string): null {
-    this.findings.push(this.document.finding(['tls_server_config', key], message));
-    return null;
+    if (ca !== '' && errorOf(() => new X509Certificate(ca)) !== null)
+      return refuse('client_ca_file', 'client CA: no certificate found');
+    const error = errorOf(() => createSecureContext(options));
+    return error === null ? options : refuse('cert_file', `failed to load X509KeyPair: ${error}`);
   }
 }
 
@@ -166,11 +143,11 @@ function ciphersOf({ ciphers, minVersion }: ServerTlsConfig): string {
   return minVersion < 'TLS12' ? `${names}:@SECLEVEL=0` : names;
 }
 
-function isUsable(read: () => unknown): boolean {
+function errorOf(read: () => unknown): string | null {
   try {
     read();
-    return true;
-  } catch {
-    return false;
+    return null;
+  } catch (error) {
+    return (error as Error).message;
   }
 }

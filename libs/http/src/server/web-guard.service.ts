@@ -3,7 +3,6 @@ import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http
 import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { type RateLimit, takeToken, type TokenBucket } from '@tocsin/common/time/token-bucket';
-import type { Secret } from '@tocsin/config/secret';
 import { BasicAuth } from './basic-auth.client';
 import { type LoadedWebConfig, WebConfigFile } from './web-config.loader';
 
@@ -48,22 +47,14 @@ export class WebGuard {
     for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
     if (users.size === 0 || needs === 'nothing') return void proceed(request, response);
     const client = request.socket.remoteAddress ?? '';
-    void this.knows(request.headers.authorization, users, client, needs === 'password').then((isAdmitted) => {
+    const given = [request.headers.authorization, users, client] as const;
+    void this.auth.admits(...given).then(async (isUser) => {
+      const isAdmitted = isUser || (needs === 'password' && (await this.auth.admitsToken(...given)));
       if (response.destroyed) return;
       if (isAdmitted) return void proceed(request, response);
       response.setHeader('WWW-Authenticate', 'Basic');
       refuse(response, 401, 'Unauthorized');
     });
-  }
-
-  private async knows(
-    header: string | undefined,
-    users: ReadonlyMap<string, Secret>,
-    client: string,
-    takesTokens: boolean,
-  ): Promise<boolean> {
-    if (await this.auth.admits(header, users, client)) return true;
-    return takesTokens && this.auth.admitsToken(header, users, client);
   }
 
   async close(): Promise<void> {

@@ -68,7 +68,7 @@ export function* queryAlerts(source: AlertQuerySource, filter: AlertFilter, nowM
     // It may have changed in a pause.
     const alert = source.alerts.get(fingerprint);
     if (alert === undefined || !matchesFilter(alert, source.suppression, filter, nowMs)) continue;
-    if (matchesReceiver !== null && !receiversOf(source, alert).inRouteOrder.some(matchesReceiver)) continue;
+    if (matchesReceiver !== null && !receiversOf(source, alert).some(matchesReceiver)) continue;
     buckets[Number.parseInt(fingerprint.slice(0, 2), 16)]?.push(alert);
   }
   for (const bucket of buckets) {
@@ -76,7 +76,7 @@ export function* queryAlerts(source: AlertQuerySource, filter: AlertFilter, nowM
     bucket.sort((a, b) => (a.fingerprint < b.fingerprint ? -1 : 1));
     for (const alert of bucket) {
       if (source.alerts.get(alert.fingerprint) === undefined) continue;
-      yield { alert, receivers: receiversOf(source, alert).inRouteOrder, status: statusOf(alert, source.suppression) };
+      yield { alert, receivers: receiversOf(source, alert), status: statusOf(alert, source.suppression) };
     }
   }
 }
@@ -94,7 +94,7 @@ export function* queryGroups(source: AlertQuerySource, filter: AlertFilter, nowM
       yield;
       const alert = source.alerts.get(fingerprint);
       if (alert === undefined || !matchesFilter(alert, source.suppression, filter, nowMs)) continue;
-      const receivers = receiversOf(source, alert).sorted;
+      const receivers = receiversOf(source, alert).sort(compareBytes);
       // Like Alertmanager, the response only has the receivers that match the filter.
       const named = matchesReceiver === null ? receivers : receivers.filter(matchesReceiver);
       alerts.push({ alert, receivers: named, status: statusOf(alert, source.suppression) });
@@ -149,19 +149,7 @@ function receiverTest(receivers: readonly Receiver[], filter: AlertFilter): ((na
   return (name) => names.has(name);
 }
 
-/** Alerts with the same route and group labels share one array of groups. */
-const receiverLists = new WeakMap<
-  readonly GroupRef[],
-  { inRouteOrder: readonly string[]; sorted: readonly string[] }
->();
-
-function receiversOf(source: AlertQuerySource, alert: StoredAlert) {
-  const groups = source.groups.groupsOf(alert);
-  let list = receiverLists.get(groups);
-  if (list === undefined) {
-    const inRouteOrder = groups.map(({ route }) => route.receiver);
-    list = { inRouteOrder, sorted: [...inRouteOrder].sort(compareBytes) };
-    receiverLists.set(groups, list);
-  }
-  return list;
+/** In the order of the routes. */
+function receiversOf({ groups }: AlertQuerySource, alert: StoredAlert): string[] {
+  return groups.groupsOf(alert).map(({ route }) => route.receiver);
 }

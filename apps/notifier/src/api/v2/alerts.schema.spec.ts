@@ -7,7 +7,7 @@ import { isRequestUri, parsePostedAlerts, type PostDefaults } from './alerts.sch
 const nowMs = Date.UTC(2026, 0, 1);
 const defaults: PostDefaults = { nowMs, resolveTimeoutMs: 300_000, labelNames: 'utf8' };
 
-const parse = (body: unknown, overrides: Partial<PostDefaults> = {}) =>
+const posted = (body: unknown, overrides: Partial<PostDefaults> = {}) =>
   runAtOnce(
     parsePostedAlerts(parseJsonBody(typeof body === 'string' ? body : JSON.stringify(body)), {
       ...defaults,
@@ -15,11 +15,7 @@ const parse = (body: unknown, overrides: Partial<PostDefaults> = {}) =>
     }),
   );
 
-function posted(body: unknown, overrides?: Partial<PostDefaults>) {
-  const parsed = parse(body, overrides);
-  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problem));
-  return parsed.posted;
-}
+const refusedWith = (problem: unknown): Error => expect.objectContaining({ problem }) as Error;
 
 const labels = { alertname: 'A' };
 const iso = (ms: number) => new Date(ms).toISOString();
@@ -174,21 +170,15 @@ describe('parsePostedAlerts with an invalid body', () => {
     ['[{"labels":{"a":"b"},"generatorURL":"foo"},{}]', noUri('0.generatorURL in body', 'foo')],
     ['[{"generatorURL":"foo"}]', noUri('0.generatorURL in body', 'foo')],
     ['[{},{"labels":"x"}]', cannot('string', 'struct field Alert.labels of type models.LabelSet')],
-  ])('rejects %j', (body, problem) => expect(parse(body)).toEqual({ ok: false, problem }));
+  ])('rejects %j', (body, problem) => expect(() => posted(body)).toThrow(refusedWith(problem)));
 
   it('rejects a request without a body', () => {
-    expect(runAtOnce(parsePostedAlerts(undefined, defaults))).toEqual({
-      ok: false,
-      problem: required('alerts in body'),
-    });
+    expect(() => runAtOnce(parsePostedAlerts(undefined, defaults))).toThrow(refusedWith(required('alerts in body')));
   });
 
   it('quotes an invalid time in the error', () => {
-    const parsed = parse([{ labels, startsAt: 'yesterday' }]);
-    expect(parsed).toMatchObject({
-      ok: false,
-      problem: { kind: 'unreadable-body', reason: expect.stringContaining('"yesterday"') },
-    });
+    const problem = { kind: 'unreadable-body', name: 'alerts', reason: expect.stringContaining('"yesterday"') };
+    expect(() => posted([{ labels, startsAt: 'yesterday' }])).toThrow(refusedWith(problem));
   });
 });
 
