@@ -1,3 +1,4 @@
+import { isRecord } from '@tocsin/common/json';
 import { omitEmpty } from '@tocsin/go/encoding/json';
 import { joinUrl } from '@tocsin/go/net/url';
 import { quote } from '@tocsin/go/text/quote';
@@ -191,5 +192,5 @@ export function transitionId(body: string, name: string): string | undefined {
 }
 
 function objectOf(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {};
+  return isRecord(value) ? value : {};
 }

@@ -53,8 +53,7 @@ export function mattermostMessage(config: MattermostConfig, rendering: Rendering
 }
 
 function attachmentOf(attachment: MattermostConfig['attachments'][number], rendering: Rendering): object {
-  const { text, link } = optionalFields(rendering, RULES.other);
-  const fields = rendering.fallback === null ? attachment.fields : [];
+  const { text, link, table } = optionalFields(rendering, RULES.other);
   return {
     fallback: omitEmpty(renderField(rendering, attachment.fallback, { max: RULES.other.max }, 'subject')),
     color: text(attachment.color, 'color'),
@@ -65,13 +64,7 @@ function attachmentOf(attachment: MattermostConfig['attachments'][number], rende
     author_icon: link(attachment.authorIcon),
     title: text(attachment.title, 'subject'),
     title_link: link(attachment.titleLink),
-    fields: omitEmpty(
-      fields.map(({ title, value, short }) => ({
-        title: text(title),
-        value: omitEmpty(renderField(rendering, value, RULES.text)),
-        short: short ?? undefined,
-      })),
-    ),
+    fields: omitEmpty(table(attachment.fields, RULES.text)),
     thumb_url: link(attachment.thumbUrl),
     footer: text(attachment.footer, 'details'),
     footer_icon: link(attachment.footerIcon),

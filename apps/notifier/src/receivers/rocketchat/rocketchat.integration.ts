@@ -7,7 +7,7 @@ import { sendJson } from '../sending/http.sender';
 import { settingOf } from '../sending/secret-file.loader';
 import { DELIVERED, type HttpAttempt, inChannel, retryable } from '../sending/sender';
 import { withTrailingSlash } from '../settings/url.schema';
-import { type ChatMessage, type FieldRules, markdownText, optionalFields, renderField } from '../templates/field-rules';
+import { type ChatMessage, type FieldRules, markdownText, optionalFields } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
 import type { RocketchatConfig } from './rocketchat.schema';
 
@@ -46,9 +46,8 @@ export function rocketchatMessage(config: RocketchatConfig, rendering: Rendering
 }
 
 function attachment(config: RocketchatConfig, rendering: Rendering): object {
-  const { text, link } = optionalFields(rendering, RULES.other);
+  const { text, link, table } = optionalFields(rendering, RULES.other);
   // In a fallback message they could be invalid.
-  const fields = rendering.fallback === null ? config.fields : [];
   const actions = rendering.fallback === null ? config.actions : [];
   return {
     title: text(config.title, 'subject', RULES.title),
@@ -58,11 +57,7 @@ function attachment(config: RocketchatConfig, rendering: Rendering): object {
     thumb_url: link(config.thumbUrl),
     color: text(config.color, 'color'),
     fields: omitEmpty(
-      fields.map(({ title, value, short }) => ({
-        short: short ?? config.shortFields,
-        title: text(title),
-        value: omitEmpty(renderField(rendering, value, RULES.text)),
-      })),
+      table(config.fields, RULES.text, config.shortFields).map(({ short, ...rest }) => ({ short, ...rest })),
     ),
     // Alertmanager does not send the other settings of actions.
     actions: omitEmpty(

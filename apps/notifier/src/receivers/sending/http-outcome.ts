@@ -1,3 +1,4 @@
+import { isRecord, parseJson } from '@tocsin/common/json';
 import {
   type HttpResponse,
   type HttpResult,
@@ -82,16 +83,8 @@ type JsonObject = Readonly<Record<string, unknown>>;
 
 /** The JSON object in a response; null if it contains anything else. */
 export function parseJsonObject(text: string): JsonObject | null {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isObject(value) ? value : null;
-  } catch {
-    return null;
-  }
-}
-
-function isObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  const value = parseJson(text);
+  return isRecord(value) ? value : null;
 }
 
 /** A member that is a string; '' if there is none. */
@@ -147,8 +140,7 @@ function isSet(error: unknown): boolean {
 }
 
 function errorText(json: JsonObject): string {
-  const { error } = json;
-  const inner = typeof error === 'object' && error !== null ? (error as JsonObject) : {};
+  const inner = isRecord(json['error']) ? json['error'] : {};
   const texts = ['error', 'message', 'msg', 'errmsg', 'description'].map((name) => stringMember(json, name));
   return [stringMember(inner, 'message'), ...texts, ...stringList(json, 'errors')].find((text) => text !== '') ?? '';
 }

@@ -12,15 +12,15 @@ import {
   object,
   secret,
   string,
-  uint,
   tocsinOnly,
+  uint,
   withDefault,
 } from '@tocsin/config/decode';
 import { hideUrlSecrets, type Secret } from '@tocsin/config/secret';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { formatDurationMs, parseDurationMs } from '@tocsin/go/time/duration';
 import type { HttpConfig, TlsConfig } from '@tocsin/http/client/http-config';
-import { type ConfigView, httpConfigView, tlsConfigView } from '@tocsin/http/client/http-config-view';
+import { type ConfigView, httpConfigView, shownTlsConfig } from '@tocsin/http/client/http-config-view';
 import { httpConfig, onlyOAuth2 } from '@tocsin/http/client/http-config.schema';
 import { tlsConfig, violations } from '@tocsin/http/client/tls-config.schema';
 import type { Checks } from './checks';
@@ -195,12 +195,7 @@ export const oauth2Field: Field<HttpConfig | null> = tocsinField(
 
 /** Null: the `smtp_tls_config` of `global`. */
 export function tls(key: string): Field<TlsConfig | null> {
-  return field(key, orNull(tlsConfig), (value) => {
-    if (value === null) return undefined;
-    const view = tlsConfigView(value);
-    const isEmpty = Object.keys(view).length === 0;
-    return isEmpty ? undefined : { ...view, insecure_skip_verify: value.insecureSkipVerify };
-  });
+  return field(key, orNull(tlsConfig), (value) => (value === null ? undefined : shownTlsConfig(value)));
 }
 
 /** Null when absent or null. */

@@ -1,3 +1,4 @@
+import type { SNSClient } from '@aws-sdk/client-sns';
 import { reasonOf } from '@tocsin/common/log/log';
 import { HttpClient } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
@@ -14,17 +15,17 @@ import {
   type Sender,
   untilAborted,
 } from '../sending/sender';
-import { snsMessage } from './sns-message';
-import { SnsHttp, SnsPublisher, SnsTransportError } from './sns-publisher.client';
+import { SnsHttp, SnsTransportError } from './sns-http.client';
+import { snsMessage, type SnsMessage } from './sns-message';
 import type { SnsConfig } from './sns.schema';
 
 /** Codes for too many requests. Their status is 400. */
 const THROTTLED = /throttl|toomanyrequests|requestlimitexceeded|slowdown/i;
 
-/** Publishes messages with AWS SNS. */
+/** Publishes messages with AWS SNS. Its SDK is loaded for the first one. */
 export class SnsSender implements Sender {
   private readonly http: HttpClient;
-  private readonly publisher: SnsPublisher;
+  private client: { readonly apiUrl: string; readonly sns: SNSClient } | null = null;
 
   /** Throws when a TLS file cannot be read or used. */
   constructor(
@@ -32,31 +33,61 @@ export class SnsSender implements Sender {
     private readonly context: IntegrationContext,
   ) {
     this.http = new HttpClient(httpConfigOf(config, context.environment['AWS_CA_BUNDLE'] ?? ''), context);
-    this.publisher = new SnsPublisher(config, new SnsHttp(this.http));
   }
 
   async send(attempt: Attempt): Promise<DeliveryOutcome> {
-    const { apiUrl, input } = attempt.render((rendering) =>
-      snsMessage(this.config, rendering, idempotencyKey(attempt)),
-    );
+    const message = attempt.render((rendering) => snsMessage(this.config, rendering, idempotencyKey(attempt)));
     const { signal } = attempt;
     if (signal.aborted) return abortedOutcome(signal);
-    const published = this.publisher.publish(apiUrl, input, signal).then(
-      () => DELIVERED,
-      (error: unknown) => this.failed(error),
-    );
+    const published = this.publish(message, signal).catch((error: unknown) => this.failed(error));
     return untilAborted(signal, published);
   }
 
   async close(): Promise<void> {
-    this.publisher.reset();
+    this.reset();
     await this.http.close();
+  }
+
+  /** Rejects with the error of the SDK. */
+  private async publish({ apiUrl, input }: SnsMessage, abortSignal: AbortSignal): Promise<DeliveryOutcome> {
+    const { PublishCommand } = await import('@aws-sdk/client-sns');
+    const sns = await this.clientFor(apiUrl);
+    await sns.send(new PublishCommand(input), { abortSignal });
+    return DELIVERED;
+  }
+
+  /** The next message uses new credentials. */
+  private reset(): void {
+    this.client?.sns.destroy();
+    this.client = null;
+  }
+
+  private async clientFor(apiUrl: string): Promise<SNSClient> {
+    if (this.client?.apiUrl === apiUrl) return this.client.sns;
+    this.reset();
+    const { SNSClient } = await import('@aws-sdk/client-sns');
+    const { sigv4 } = this.config;
+    const common = {
+      requestHandler: new SnsHttp(this.http),
+      // The notifier retries and counts retries.
+      maxAttempts: 1,
+      ...(sigv4 && sigv4.region !== '' && { region: sigv4.region }),
+      ...(sigv4 && sigv4.profile !== '' && { profile: sigv4.profile }),
+    };
+    const credentials = sigv4 && (await credentialsOf(sigv4, common));
+    const sns = new SNSClient({
+      ...common,
+      ...(credentials && { credentials }),
+      ...(apiUrl !== '' && { endpoint: apiUrl }),
+    });
+    this.client = { apiUrl, sns };
+    return sns;
   }
 
   private failed(error: unknown): DeliveryOutcome {
     const outcome = this.outcomeOf(error);
     if (outcome.kind === 'delivered') return outcome;
-    if (outcome.reason === 'authError') this.publisher.reset();
+    if (outcome.reason === 'authError') this.reset();
     const secrets = this.config.sigv4 === null ? [] : [this.config.sigv4.secretKey.reveal()];
     return { ...outcome, message: redact(outcome.message, secrets) };
   }
@@ -94,4 +125,19 @@ interface SdkError {
   readonly name?: string;
   readonly $metadata?: { readonly httpStatusCode?: number };
   readonly $response?: { readonly statusCode?: number; readonly headers?: Readonly<Record<string, string>> };
+}
+
+/** The configured credentials, or those of the configured role. Null: the SDK looks for credentials. */
+async function credentialsOf(
+  { accessKey, secretKey, roleArn, externalId }: NonNullable<SnsConfig['sigv4']>,
+  clientConfig: { readonly requestHandler: SnsHttp; readonly maxAttempts: number },
+) {
+  const keys = accessKey === '' ? null : { accessKeyId: accessKey, secretAccessKey: secretKey.reveal() };
+  if (roleArn === '') return keys;
+  const { fromTemporaryCredentials } = await import('@aws-sdk/credential-providers');
+  return fromTemporaryCredentials({
+    params: { RoleArn: roleArn, RoleSessionName: 'tocsin', ...(externalId !== '' && { ExternalId: externalId }) },
+    clientConfig,
+    ...(keys && { masterCredentials: keys }),
+  });
 }

@@ -1,3 +1,4 @@
+import { cached } from '@tocsin/common/bounded-maps';
 import { machineClock } from '@tocsin/common/time/clock';
 import { nodeText } from '@tocsin/go-template/ast';
 import { Budget, type Limits } from '@tocsin/go-template/budget';
@@ -80,7 +81,7 @@ export class GoTemplates implements Templates {
 }
 
 class CompiledTemplates {
-  private readonly cache = new Map<string, Compiled>();
+  readonly get = cached(MAX_COMPILED, (source: string) => this.set.compile(source));
   private opened: TemplateSet | null = null;
 
   constructor(private readonly options: TemplateSetOptions) {}
@@ -92,15 +93,6 @@ class CompiledTemplates {
     const error = set.add('default.tmpl', DEFAULT_TEMPLATES);
     if (error !== null) throw new Error(error.message);
     return (this.opened = set);
-  }
-
-  get(source: string): Compiled {
-    const cached = this.cache.get(source);
-    if (cached !== undefined) return cached;
-    if (this.cache.size >= MAX_COMPILED) this.cache.clear();
-    const compiled = this.set.compile(source);
-    this.cache.set(source, compiled);
-    return compiled;
   }
 }
 
@@ -118,8 +110,8 @@ export const NO_HANDLEBARS: Templates = {
 };
 const NOT_LOADED = { ok: false, error: 'handlebars: not loaded' } as const;
 
-let cached: TemplateLibrary | undefined;
+let builtIn: TemplateLibrary | undefined;
 
 export function builtInTemplates(): TemplateLibrary {
-  return (cached ??= { go: new GoTemplates(() => machineClock.nowMs()), handlebars: NO_HANDLEBARS });
+  return (builtIn ??= { go: new GoTemplates(() => machineClock.nowMs()), handlebars: NO_HANDLEBARS });
 }

@@ -61,15 +61,13 @@ export async function buildTemplates(
     .filter((file) => !isHandlebars(file))
     .flatMap(({ at, name, text }) => errorAt(at, go.add(name, text)));
   const hbsFiles = files.filter(isHandlebars);
-  if (!usesHandlebars && hbsFiles.length === 0) {
-    return errors.length > 0
-      ? { ok: false, errors }
-      : { ok: true, templates: { go, handlebars: NO_HANDLEBARS }, files };
+  let handlebars = NO_HANDLEBARS;
+  if (usesHandlebars || hbsFiles.length > 0) {
+    const { HbsTemplates } = await import('./handlebars/hbs-templates');
+    const named = hbsFiles.map(({ name, text }) => ({ name: name.replace(HANDLEBARS, ''), text }));
+    const loaded = (handlebars = new HbsTemplates(named, nowMs));
+    errors.push(...hbsFiles.flatMap(({ at, name, text }) => errorAt(at, loaded.syntaxError(text, name))));
   }
-  const { HbsTemplates } = await import('./handlebars/hbs-templates');
-  const named = hbsFiles.map(({ name, text }) => ({ name: name.replace(HANDLEBARS, ''), text }));
-  const handlebars = new HbsTemplates(named, nowMs);
-  errors.push(...hbsFiles.flatMap(({ at, name, text }) => errorAt(at, handlebars.syntaxError(text, name))));
   return errors.length > 0 ? { ok: false, errors } : { ok: true, templates: { go, handlebars }, files };
 }
 

@@ -1,3 +1,4 @@
+import { cached } from '@tocsin/common/bounded-maps';
 import { formatTime } from '@tocsin/go/time/format-time';
 import { type Instant, instantOfMs } from '@tocsin/go/time/instant';
 import { fixedZone, loadZone, type Zone } from '@tocsin/go/time/zone';
@@ -9,19 +10,13 @@ export function formatInZone(ms: number, format: string, zone: string): string {
 
 /** There are about 600 zones, but upper and lower case do not matter, and names can come from alerts. */
 const MAX_ZONES = 1_000;
-const zones = new Map<string, Zone>();
-
-function zoneOf(name: string): Zone {
-  const known = zones.get(name);
-  if (known !== undefined) return known;
+const zoneOf = cached(MAX_ZONES, (name: string): Zone => {
   const loaded = loadZone(name);
   const found = loaded.ok ? loaded : loadZone(canonicalName(name));
   const zone = found.ok ? found.zone : offsetZone(name);
   if (zone === null) throw new Error(`unknown time zone ${JSON.stringify(name)}`);
-  if (zones.size >= MAX_ZONES) zones.clear();
-  zones.set(name, zone);
   return zone;
-}
+});
 
 /** The zone of an offset such as `+02:00` or `UTC+2`. */
 function offsetZone(name: string): Zone | null {

@@ -1,6 +1,5 @@
+import { FONT, PAGE_END, pageStart } from '../default-email';
 import { ENDED_AFTER } from './hbs-messages';
-
-const FONT = "font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif";
 
 /** Many email clients ignore style sheets, so essential styles are inline. */
 const STYLE = [
@@ -60,18 +59,7 @@ const section = (title: string, list: string): string =>
   `and {{minus (count ${list}) 50}} more</p>{{/if}}{{/if}}`;
 
 /** The HTML part of emails, with a layout for phones and dark mode. */
-export const HBS_EMAIL = `<!DOCTYPE html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
-<title>{{> subject}}</title>
-<style>${STYLE}</style>
-</head>
-<body style="margin:0;background:#f3f4f6">
-<table class="page" role="presentation" width="100%" cellpadding="0" cellspacing="0" style="background:#f3f4f6"><tr><td align="center">
-<table class="sheet" role="presentation" width="600" cellpadding="0" cellspacing="0" style="width:600px;max-width:100%;margin:20px 0;background:#ffffff;border:1px solid #dfe2e6;border-radius:8px">
+export const HBS_EMAIL = `${pageStart('{{> subject}}', STYLE, 8)}
 <tr><td style="${FONT};background:{{#if firing}}#c8401f{{else}}{{#if suppression}}#6b7280{{else}}#3f7d20{{/if}}{{/if}};color:#ffffff;padding:18px 20px;border-radius:8px 8px 0 0">
 <div style="font-size:18px;font-weight:700;line-height:1.3;overflow-wrap:anywhere">{{> group-name}}</div>
 <div style="font-size:14px;line-height:1.5">{{#if firing}}{{count firing}} firing{{/if}}{{#if (and firing unknown)}}, {{count unknown}} unknown{{/if}}{{#if (and firing resolved)}}, {{/if}}{{#if resolved}}{{count resolved}} {{#if suppression}}{{suppression}}{{else}}resolved{{/if}}{{/if}}</div>
@@ -84,7 +72,4 @@ export const HBS_EMAIL = `<!DOCTYPE html>
 </td></tr>
 </table>
 <p class="quiet" style="${FONT};font-size:12px;color:#6b7280;padding:0 0 20px">Sent by Tocsin to {{receiver}}: {{reason}}</p>
-</td></tr></table>
-</body>
-</html>
-`;
+${PAGE_END}`;

@@ -1,3 +1,4 @@
+import { cached } from '@tocsin/common/bounded-maps';
 import Handlebars from 'handlebars';
 import { notificationFactsOf } from '../examples';
 import type { TemplateData } from '../go-template-data';
@@ -26,7 +27,10 @@ type Run = (data: HbsData) => string;
 export class HbsTemplates implements Templates {
   /** Separate engines, because partials are compiled either with or without escaping. */
   private readonly engines: Readonly<Record<TemplateForm, Engine>>;
-  private readonly cache = new Map<string, Run>();
+  private readonly compiled = {
+    text: cached(MAX_COMPILED, (source: string) => this.compile(source, 'text')),
+    html: cached(MAX_COMPILED, (source: string) => this.compile(source, 'html')),
+  };
   private readonly execution = new HbsExecution();
 
   constructor(
@@ -65,7 +69,7 @@ export class HbsTemplates implements Templates {
   }
 
   of(facts: NotificationFacts): TemplateRun {
-    return this.runOn(facts, (source, form) => this.compiled(source, form));
+    return this.runOn(facts, (source, form) => this.compiled[form](source));
   }
 
   once(input: NotificationFacts | TemplateData): TemplateRun {
@@ -107,16 +111,6 @@ export class HbsTemplates implements Templates {
     } catch (error) {
       return { ok: false, error: hbsErrorText(error, '', source, HELPER_NAMES) };
     }
-  }
-
-  private compiled(source: string, form: TemplateForm): Run {
-    const key = `${form} ${source}`;
-    const cached = this.cache.get(key);
-    if (cached !== undefined) return cached;
-    if (this.cache.size >= MAX_COMPILED) this.cache.clear();
-    const compiled = this.compile(source, form);
-    this.cache.set(key, compiled);
-    return compiled;
   }
 
   /** Handlebars compiles at the first run, which throws syntax errors. */

@@ -1,0 +1,71 @@
+import type { HttpClient } from '@tocsin/http/client/http-client.client';
+import type { HttpFailure } from '@tocsin/http/client/http-result';
+
+/** For requests without a signal, such as those for credentials. */
+const TIMEOUT_MS = 30_000;
+
+/** There was no response. */
+export class SnsTransportError extends Error {
+  constructor(readonly failure: HttpFailure) {
+    super(failure.message);
+  }
+}
+
+interface SdkRequest {
+  readonly method: string;
+  readonly protocol: string;
+  readonly hostname: string;
+  readonly port?: number | undefined;
+  readonly path: string;
+  readonly query?: Readonly<Record<string, string | string[] | null>> | undefined;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body?: unknown;
+}
+
+/** The request handler of the SDK. Requests are sent as configured by `http_config`. */
+export class SnsHttp {
+  readonly metadata = { handlerProtocol: 'http/1.1' };
+
+  constructor(private readonly http: HttpClient) {}
+
+  /** Rejects with an `SnsTransportError`. */
+  async handle(request: SdkRequest, { abortSignal }: { abortSignal?: unknown } = {}) {
+    const headers = lowerCase(request.headers);
+    const result = await this.http.request(request.method, urlOf(request), {
+      headers,
+      ...(isBody(request.body) && { body: request.body }),
+      ...(abortSignal instanceof AbortSignal ? { signal: abortSignal } : { timeoutMs: TIMEOUT_MS }),
+      secrets: [headers['authorization'] ?? '', headers['x-amz-security-token'] ?? ''],
+    });
+    if (result.kind === 'error') throw new SnsTransportError(result);
+    const received = Object.entries(result.headers).map(([name, value = '']) => [name, String(value)] as const);
+    return {
+      response: { statusCode: result.status, headers: Object.fromEntries(received), body: Buffer.from(result.body) },
+    };
+  }
+
+  /** Required by the SDK. `http_config` has all settings. */
+  updateHttpClientConfig(): void {}
+
+  httpHandlerConfigs(): object {
+    return {};
+  }
+}
+
+function lowerCase(headers: Readonly<Record<string, string>>): Record<string, string> {
+  return Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
+}
+
+function isBody(body: unknown): body is string | Uint8Array {
+  return typeof body === 'string' || body instanceof Uint8Array;
+}
+
+function urlOf({ protocol, hostname, port, path, query = {} }: SdkRequest): string {
+  const parameters = Object.entries(query).flatMap(([name, value]) =>
+    (Array.isArray(value) ? value : [value]).map((item) =>
+      item === null ? encodeURIComponent(name) : `${encodeURIComponent(name)}=${encodeURIComponent(item)}`,
+    ),
+  );
+  const host = hostname.includes(':') && !hostname.startsWith('[') ? `[${hostname}]` : hostname;
+  return `${protocol}//${host}${port === undefined ? '' : `:${port}`}${path}${parameters.length > 0 ? '?' : ''}${parameters.join('&')}`;
+}
