@@ -28,7 +28,7 @@ export interface TimeMute {
 /** Why an alert is suppressed. `kind` is a label value of Alertmanager's metrics. */
 export type SuppressedBy = Inhibitor | TimeMute | { readonly kind: 'silence'; readonly ids: readonly string[] };
 
-type MutedRoute = Pick<Route, 'muteTimeIntervals' | 'activeTimeIntervals'>;
+export type MutedRoute = Pick<Route, 'muteTimeIntervals' | 'activeTimeIntervals'>;
 
 /** Inhibition, time intervals and silences at one instant. All look-ups are in memory. */
 export interface Suppression {

@@ -2,21 +2,12 @@ import { isUntilResolved } from '@tocsin/api/silences';
 import { labelValue } from '@tocsin/labels/label-set';
 import type { AlertView } from '../../alerts/alert-store';
 import type { SuppressionNote } from '../../notifications/notification-record';
-import type { LabelledAlert, SuppressedBy, Suppression } from '../../notifications/suppression';
-import type { Route } from '../../routing/route';
+import type { MutedRoute, SuppressedBy, Suppression } from '../../notifications/suppression';
 import { isAcknowledgingSilence, longestSilence, type StoredSilence } from '../../silences/silence';
-import { UntilResolved } from '../../silences/silence-lookup';
+import type { SilenceLookup, UntilResolved } from '../../silences/silence-lookup';
 import { MAX_MUTE_MS, muteEndMs } from '../../time-intervals/interval-spans';
 import { timeMute } from '../../time-intervals/time-interval';
 import type { ActiveConfig } from '../active-config';
-
-interface SilenceLookup {
-  readonly isEmpty: boolean;
-  silencedBy(alert: LabelledAlert, nowMs: number): readonly string[];
-  get(id: string): StoredSilence | undefined;
-}
-
-type MutedRoute = Pick<Route, 'muteTimeIntervals' | 'activeTimeIntervals'>;
 
 const NO_SILENCES: readonly string[] = [];
 
@@ -26,7 +17,7 @@ export class CurrentSuppression {
 
   constructor(
     private readonly active: Pick<ActiveConfig, 'config' | 'inhibition'>,
-    private readonly silences: SilenceLookup,
+    private readonly silences: Pick<SilenceLookup, 'isEmpty' | 'silencedBy' | 'get'>,
     /** For the names of source alerts, and for silences until resolved. */
     private readonly alerts: Pick<AlertView, 'get' | 'values'>,
   ) {
