@@ -165,6 +165,13 @@ describe('the release', () => {
     );
   });
 
+  it('signs image and packages before it publishes the release', () => {
+    const steps = jobs.publish.steps.map((step) => JSON.stringify(step)).join('\n');
+    expect(steps).toMatch(
+      /cosign sign [^]*sha256sum[^]*sign-blob[^]*subject-digest[^]*subject-checksums[^]*gh release create/,
+    );
+  });
+
   it('uploads each package once', () => {
     const built = (arch: string, debianArch: string) => [
       `packages/tocsin-${version}.tgz`,
@@ -177,6 +184,17 @@ describe('the release', () => {
       return (files[arch] ?? []).filter((file) => pattern.test(file));
     });
     expect(uploaded?.sort()).toEqual([...new Set(Object.values(files).flat())].sort());
+  });
+});
+
+describe('the Debian package', () => {
+  it('notifies nobody of Watchdog', () => {
+    const { route, receivers } = yaml('packaging/debian/etc/alertmanager.yml') as {
+      route: object;
+      receivers: object[];
+    };
+    expect(route).toMatchObject({ routes: [{ matchers: ['alertname = Watchdog'], receiver: 'nobody' }] });
+    expect(receivers).toContainEqual({ name: 'nobody' });
   });
 });
 

@@ -48,8 +48,9 @@ describe('tables about configuration', () => {
   );
 });
 
-describe('README.md and docs/operations.md', () => {
-  const text = read('README.md') + read('docs/operations.md');
+describe('the guides', () => {
+  const guides = ['quick-start', 'first-alert', 'high-availability', 'troubleshooting', 'operations'];
+  const text = guides.map((name) => read(`docs/${name}.md`)).join('\n');
 
   it('use only existing flags and variables', () => {
     const known = new Set(flags.map(({ name }) => name));
@@ -76,7 +77,8 @@ describe('examples/monitoring/rules.yml', () => {
   const alerts = groups.flatMap(({ rules }) => rules);
 
   it('has the alerts of docs/monitoring.md, in the same order', () => {
-    const documented = read('docs/monitoring.md').matchAll(/^\| `(Tocsin\w+)`/gm);
+    const [section = ''] = read('docs/monitoring.md').split('## Alerts about rules');
+    const documented = section.matchAll(/^\| `(Tocsin\w+)`/gm);
     expect(alerts.map(({ alert }) => alert)).toEqual(Array.from(documented, ([, name]) => name));
   });
 
@@ -94,15 +96,15 @@ describe('examples/monitoring/rules.yml', () => {
 
 describe('every page', () => {
   it.each([
-    ['README.md', 'docs/'],
+    ['docs/README.md', 'docs/'],
     ['docs/adr/README.md', 'docs/adr/'],
-  ])('is linked from %s, which is the navigation of the website', (index, folder) => {
+  ])('is linked from %s', (index, folder) => {
     const linked = linksOf(index).map((link) => targetOf(index, link)?.path);
     expect(pages(folder).filter((page) => page !== index && !linked.includes(page))).toEqual([]);
   });
 });
 
-describe.each([...pages(''), ...pages('docs/'), ...pages('docs/adr/')])('%s', (page) => {
+describe.each([...pages(''), ...pages('docs/'), ...pages('docs/receivers/'), ...pages('docs/adr/')])('%s', (page) => {
   it('links only to existing files and headings', () => {
     expect(deadLinks(page)).toEqual([]);
   });

@@ -1,5 +1,6 @@
 import type { Labels } from '@tocsin/api/labels';
 import { NO_DATA } from '@tocsin/labels/alert';
+import { labelSetText } from '@tocsin/labels/label-set';
 import { matcherText } from '@tocsin/labels/matchers/matcher';
 import { callNotifier, callServer } from '../client/call-api';
 import { labelsFromArguments, matchersFromArguments, parsePairs, timeFromFlag } from '../command-line/arguments';
@@ -8,9 +9,10 @@ import type { FlagValues } from '../command-line/parse-flags';
 import { formatOutput, textTable, timeText } from '../command-line/text-output';
 
 /** Source: `amtool alert add`. */
-export const alertAdd: RunCommand = async (flags, args) => {
+export const alertAdd: RunCommand = async (flags, args, console) => {
   const alert = alertFromArguments(flags, args);
   await callServer(flags, { method: 'POST', path: '/api/v2/alerts', body: [alert] });
+  console.out(`Posted the alert ${labelSetText(alert.labels)}\n`);
   return 0;
 };
 

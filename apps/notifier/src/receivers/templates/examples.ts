@@ -9,7 +9,7 @@ import {
   type NotifiedAlert,
   type NotifyReason,
 } from '../../notifications/notification-record';
-import type { TemplateAlert, TemplateData } from './go-template-data';
+import { notificationData, type TemplateAlert, type TemplateData } from './go-template-data';
 import { commonPairs, NotificationFacts } from './notification-facts';
 
 export interface ExampleAlert {
@@ -128,10 +128,13 @@ const cases: readonly (Parameters<typeof madeUpNotification>[0] & { description:
   },
 ];
 
+/** The default data of `template render`. */
+export const typicalSample = () => notificationData(typicalGroups('receiver', 'https://example.com')[0]!.facts);
+
 const commonLabels = numbered('commonlabel');
 const commonAnnotations = numbered('commonannotation');
 
-/** The default data of `template render`. Source: `amtool`, which has the same values, even the status `alertstatus`. */
+/** Source: `amtool template render`, which has the same values, even the status `alertstatus`. */
 export function amtoolSample(nowMs: number): TemplateData {
   const alert = (at: number, minutes: number, labels: Labels, annotations: Labels): TemplateAlert => ({
     status: STATUS,

@@ -1,14 +1,15 @@
-import { ActionIcon, Button, Menu, NativeSelect, TextInput } from '@mantine/core';
+import { ActionIcon, Button, Menu, NativeSelect, Popover, TextInput } from '@mantine/core';
 import { type FormEvent, useState } from 'react';
-import { formatAddress, type Params, parseAddress, withParams } from '../../browser/address';
+import { formatAddress, param, type Params, parseAddress, withParams } from '../../browser/address';
 import { readStored, writeStored } from '../../browser/local-storage.client';
 import { CloseIcon } from '../../components/icons';
-import { plural } from '../../components/texts';
+import { LabelList } from '../../components/label-list';
 import { type Facet, selectedValues, withValueToggled } from '../../filter/facets';
 import { withTerms } from '../../filter/filter-params';
 import { equalTerm, type Term } from '../../filter/term';
-import { type AlertsView, groupingParam, type Sorting, sortings } from './alerts-view';
-import classes from './toolbar.module.css';
+import { labelOf } from '../../live/alert-properties';
+import { type AlertsView, sortings } from './alerts-view';
+import classes from './alerts-page.module.css';
 import type { FilteredAlerts } from './use-filtered-alerts';
 
 interface Props {
@@ -18,77 +19,78 @@ interface Props {
   readonly onChange: (params: Params) => void;
 }
 
-/** Numbers of alerts; grouping, sorting, columns and saved views. */
-export function Toolbar({ params, view, found, onChange }: Props) {
-  const { alerts, sections, facets, active, acknowledged, total } = found;
-  const suppressed = alerts.length - active - acknowledged;
-  const grouping = groupingParam(view.grouping);
-  const labelNames = facets.map(({ name }) => name).filter((name) => !name.startsWith('@'));
-  const groupNames = new Set([...labelNames, ...(view.grouping.kind === 'labels' ? [grouping] : [])]);
-  const columnNames = new Set([...labelNames, ...(view.columnLabel === '' ? [] : [view.columnLabel])]);
-  const linkTo = (state: string): string => {
-    const others = view.terms.filter((term) => term.kind !== 'matcher' || term.matcher.name !== '@state');
-    return formatAddress(['alerts'], withTerms(params, [...others, equalTerm('@state', state)]));
-  };
+/** Leads to the critical alerts. Nothing if there are none. */
+export function CriticalCount({ found: { critical } }: Pick<Props, 'found'>) {
+  if (critical.length === 0) return null;
+  const values = [...new Set(critical.map(({ labels }) => labelOf(labels, 'severity')))];
+  const terms = values.reduce<readonly Term[]>((all, value) => withValueToggled(all, 'severity', value, 'only'), []);
   return (
-    <div className={classes.bar}>
+    <a className={classes.critical} data-severity="critical" href={formatAddress(['alerts'], withTerms([], terms))}>
+      {critical.length} critical
+    </a>
+  );
+}
+
+/** Numbers of alerts, and the labels that all of them have. */
+export function Counts({ params, view, found }: Omit<Props, 'onChange'>) {
+  const { alerts, active, acknowledged, total, texts } = found;
+  const inactive = Object.entries({ acknowledged, suppressed: alerts.length - active - acknowledged });
+  const others = view.terms.filter((term) => term.kind !== 'matcher' || term.matcher.name !== '@state');
+  const linkTo = (state: string) =>
+    formatAddress(['alerts'], withTerms(params, [...others, equalTerm('@state', state)]));
+  return (
+    <>
       {/* In a storm, screen readers would read the numbers without end. */}
-      <p className={classes.counts} role="status" aria-live="off">
+      <span role="status" aria-live="off">
         <strong>{active}</strong>
-        {active === total ? '' : ` of ${total}`} active {plural(total, 'alert')}
-        {acknowledged > 0 && (
-          <>
-            {' · '}
-            <a className={classes.acknowledged} href={linkTo('acknowledged')}>
-              {acknowledged} acknowledged
-            </a>
-          </>
-        )}
-        {suppressed > 0 && (
-          <>
-            {' · '}
-            <a className={classes.suppressed} href={linkTo('suppressed')}>
-              {suppressed} suppressed
-            </a>
-          </>
-        )}
-        {view.grouping.kind !== 'none' && view.columnLabel === '' && (
-          <span className={classes.groupCount}>{` · ${sections.length} ${plural(sections.length, 'group')}`}</span>
-        )}
-      </p>
-      <div className={classes.selects}>
-        <NativeSelect
-          size="xs"
-          aria-label="Group"
-          value={grouping}
-          data={[
-            { value: '', label: 'Alert groups (group_by)' },
-            { value: 'none', label: 'Not grouped' },
-            ...[...groupNames].map((name) => ({ value: name, label: `Group by ${name}` })),
-          ]}
-          onChange={(event) => onChange(withParams(params, { group: event.currentTarget.value, lanes: '' }))}
-        />
-        <NativeSelect
-          size="xs"
-          aria-label="Sort"
-          value={view.sorting}
-          data={(Object.keys(sortings) as Sorting[]).map((value) => ({ value, label: sortings[value] }))}
-          onChange={(event) => onChange(withParams(params, { sort: event.currentTarget.value }))}
-        />
-        <NativeSelect
-          size="xs"
-          className={classes.columns ?? ''}
-          aria-label="Columns"
-          value={view.columnLabel}
-          data={[
-            { value: '', label: 'List' },
-            ...[...columnNames].map((name) => ({ value: name, label: `Columns by ${name}` })),
-          ]}
-          onChange={(event) => onChange(withParams(params, { lanes: event.currentTarget.value }))}
-        />
-      </div>
-      <SavedViews params={params} onChange={onChange} />
-    </div>
+        {active === total ? '' : ` of ${total}`} active
+        {inactive
+          .filter(([, count]) => count > 0)
+          .map(([state, count]) => (
+            <span key={state}>
+              {' · '}
+              <a data-state={state} href={linkTo(state)}>
+                {count} {state}
+              </a>
+            </span>
+          ))}
+      </span>
+      <span className={classes.shared} title="Labels that all these alerts have">
+        <LabelList labels={texts.shared} />
+      </span>
+    </>
+  );
+}
+
+/** Grouping, sorting and columns. */
+export function Arrangement({ params, view, found, onChange }: Props) {
+  const grouping = param(params, 'group');
+  const labelNames = found.facets.map(({ name }) => name).filter((name) => !name.startsWith('@'));
+  const byLabel = (text: string, current: string): string[][] =>
+    [...new Set([...labelNames, current])].filter(Boolean).map((name) => [name, `${text} ${name}`]);
+  /** `options`: values with their texts. `reset`: other parameters. */
+  const select = (label: string, name: string, value: string, options: string[][], reset = {}) => (
+    <NativeSelect
+      label={label}
+      mb="xs"
+      value={value}
+      data={options.map(([value = '', label = '']) => ({ value, label }))}
+      onChange={(event) => onChange(withParams(params, { ...reset, [name]: event.currentTarget.value }))}
+    />
+  );
+  const byLabels = byLabel('Group by', view.grouping.kind === 'labels' ? grouping : '');
+  const groupings = [['', 'Alert groups (group_by)'], ['none', 'Not grouped'], ...byLabels];
+  return (
+    <Popover position="bottom-end" shadow="md" trapFocus returnFocus>
+      <Popover.Target>
+        <Button variant="default">Group and sort</Button>
+      </Popover.Target>
+      <Popover.Dropdown>
+        {select('Group', 'group', grouping, groupings, { lanes: '' })}
+        {select('Sort', 'sort', view.sorting, Object.entries(sortings))}
+        {select('Columns', 'lanes', view.columnLabel, [['', 'List'], ...byLabel('Columns by', view.columnLabel)])}
+      </Popover.Dropdown>
+    </Popover>
   );
 }
 
@@ -101,7 +103,7 @@ interface SavedView {
 const VIEWS_KEY = 'tocsin.views';
 
 /** A menu of named filters with their grouping and sorting, stored in this browser. */
-function SavedViews({ params, onChange }: { params: Params; onChange: (params: Params) => void }) {
+export function SavedViews({ params, onChange }: { params: Params; onChange: (params: Params) => void }) {
   const [views, setViews] = useState(() => readStored<SavedView[]>(VIEWS_KEY) ?? []);
   const [name, setName] = useState('');
   const address = formatAddress(['alerts'], withParams(params, { alert: '', why: '' }));
@@ -120,9 +122,7 @@ function SavedViews({ params, onChange }: { params: Params; onChange: (params: P
   return (
     <Menu position="bottom-end" width={260} trapFocus>
       <Menu.Target>
-        <Button variant="default" size="xs">
-          {current?.name ?? 'Saved views'}
-        </Button>
+        <Button variant="default">{current?.name ?? 'Saved views'}</Button>
       </Menu.Target>
       <Menu.Dropdown>
         {views.map((view) => (
@@ -173,13 +173,7 @@ const EXPANDED_COUNT = 60;
 
 /** Labels of the listed alerts with the number of active alerts for each value. Several values of a label can be selected. */
 export function Facets({ facets, terms, onChange }: FacetsProps) {
-  return (
-    <div className={classes.facets}>
-      {facets.map((facet) => (
-        <FacetValues key={facet.name} facet={facet} terms={terms} onChange={onChange} />
-      ))}
-    </div>
-  );
+  return facets.map((facet) => <FacetValues key={facet.name} facet={facet} terms={terms} onChange={onChange} />);
 }
 
 function FacetValues({ facet: { name, values }, terms, onChange }: { facet: Facet } & Omit<FacetsProps, 'facets'>) {
@@ -200,8 +194,8 @@ function FacetValues({ facet: { name, values }, terms, onChange }: { facet: Face
               title={`Show only ${value || '(empty)'} (Alt: exclude)`}
               onClick={(event) => toggle(value, event.altKey)}
             >
-              <span>{value || '(empty)'}</span>
-              {count > 0 && <span className={classes.count}>{count}</span>}
+              <span className="ellipsis">{value || '(empty)'}</span>
+              {count > 0 && <span className="dimmed">{count}</span>}
             </button>
           </li>
         ))}

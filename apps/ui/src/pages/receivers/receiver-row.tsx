@@ -4,12 +4,13 @@ import type { Integration, IntegrationTest, Receiver, ReceiverTest } from '@tocs
 import { type IntegrationHistory, integrationName } from '@tocsin/api/timeline';
 import { useState } from 'react';
 import { request } from '../../api/request.client';
-import { formatAddress } from '../../browser/address';
+import { addressWith } from '../../filter/filter-params';
 import { useSettings } from '../../browser/local-storage.client';
 import { clockText } from '../../time/format-time';
 import { ClockTime, TimeFromNow, useNow } from '../../time/times';
 import { Timeline } from '../../timeline/timeline';
 import {
+  asOf,
   CHART_HEIGHT,
   CHART_HOURS,
   countsText,
@@ -31,11 +32,11 @@ export function ReceiverRow({ receiver: { name, integrations, escalation }, hist
   const testPath = `tocsin/v1/receivers/${encodeURIComponent(name)}/test`;
   const test = useMutation({ mutationFn: () => request<ReceiverTest>(testPath, { method: 'POST' }) });
   return (
-    <li className={classes.receiver}>
+    <li>
       <div className={classes.head}>
         <h3>{name}</h3>
-        {integrations.length === 0 && <span className={classes.note}>no integrations</span>}
-        {escalation && <span className={classes.note}>{escalationText(escalation)}</span>}
+        {integrations.length === 0 && <span className="dimmed">no integrations</span>}
+        {escalation && <span className="dimmed">{escalationText(escalation)}</span>}
         <span className={classes.actions}>
           <Button
             size="compact-xs"
@@ -98,12 +99,13 @@ interface IntegrationRowProps {
   readonly history: IntegrationHistory | undefined;
 }
 
-function IntegrationRow({ receiver, name, integration, history }: IntegrationRowProps) {
+function IntegrationRow({ receiver, name, integration: loaded, history }: IntegrationRowProps) {
+  const integration = asOf(loaded, useNow());
   return (
     <li>
       <span className={classes.dot} data-health={integrationHealth(integration)} aria-hidden />
-      <span className={classes.kind}>{name}</span>
-      <div className={classes.status}>
+      <span>{name}</span>
+      <div className="dimmed">
         <DeliveryStatus integration={integration} />
         {history?.fallback && <FallbackNote fallback={history.fallback} />}
       </div>
@@ -127,9 +129,10 @@ function DeliveryStatus({ integration }: { integration: Integration }) {
           failed <TimeFromNow ms={Date.parse(lastAttempt.at)} /> ago: {lastAttempt.error}
         </>
       )}
+      {circuit === 'open' && '; circuit breaker open'}
       {pausedUntil !== null && (
         <>
-          {circuit === 'open' ? '; circuit breaker open, next attempt at ' : '; rate limited until '}
+          {circuit === 'open' ? ', next attempt at ' : '; rate limited until '}
           <ClockTime ms={Date.parse(pausedUntil)} seconds />
         </>
       )}
@@ -158,10 +161,6 @@ interface NotificationChartProps {
 function NotificationChart({ receiver, history: { hours } }: NotificationChartProps) {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
-  const params = [
-    ['to', receiver],
-    ['show', 'notifications'],
-  ] as const;
   return (
     <div className={classes.history}>
       <svg className={classes.chart} width={CHART_HOURS * HOUR_WIDTH} height={CHART_HEIGHT + 1} aria-hidden>
@@ -175,7 +174,7 @@ function NotificationChart({ receiver, history: { hours } }: NotificationChartPr
         ))}
         <line x2="100%" y1={CHART_HEIGHT + 0.5} y2={CHART_HEIGHT + 0.5} />
       </svg>
-      <a href={formatAddress(['history'], params)}>{countsText(hours)}</a>
+      <a href={addressWith('history', { '@receiver': receiver })}>{countsText(hours)}</a>
     </div>
   );
 }

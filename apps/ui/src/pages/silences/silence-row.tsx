@@ -22,8 +22,8 @@ interface Props {
   readonly state: SilenceState;
   /** Number of currently silenced alerts. */
   readonly alertCount: number;
-  /** RFC 3339; undefined: it never matched an alert. */
-  readonly lastMatch: string | undefined;
+  /** RFC 3339; undefined: it never matched an alert; null: not loaded yet. */
+  readonly lastMatch: string | undefined | null;
   readonly isOpen: boolean;
   /** Opens or closes the details. */
   readonly href: string;
@@ -126,6 +126,7 @@ function Expiry({ silence, state }: Pick<Props, 'silence' | 'state'>) {
   const { startsAt, endsAt, updatedAt, changedBy } = silence;
   const isExpiredByHand = changedBy !== undefined && updatedAt === endsAt;
   const [startMs, endMs] = [Date.parse(startsAt), Date.parse(endsAt)];
+  const nowMs = useNow(30_000);
   switch (state) {
     case 'active':
       if (isUntilResolved(silence)) return <span>expires when resolved</span>;
@@ -134,7 +135,7 @@ function Expiry({ silence, state }: Pick<Props, 'silence' | 'state'>) {
           <span>
             expires in <TimeFromNow ms={endMs} />
           </span>
-          <ElapsedBar startMs={startMs} endMs={endMs} />
+          <progress className={classes.elapsed} value={nowMs - startMs} max={endMs - startMs} aria-hidden />
         </>
       );
     case 'pending':
@@ -152,7 +153,8 @@ function Expiry({ silence, state }: Pick<Props, 'silence' | 'state'>) {
   }
 }
 
-function LastMatch({ at }: { at: string | undefined }) {
+function LastMatch({ at }: { at: Props['lastMatch'] }) {
+  if (at === null) return null;
   if (at === undefined) return <span>never matched</span>;
   return (
     <span>
@@ -161,20 +163,10 @@ function LastMatch({ at }: { at: string | undefined }) {
   );
 }
 
-function ElapsedBar({ startMs, endMs }: { startMs: number; endMs: number }) {
-  const nowMs = useNow(30_000);
-  const elapsed = Math.min(1, Math.max(0, (nowMs - startMs) / (endMs - startMs)));
-  return (
-    <span className={classes.elapsed} aria-hidden>
-      <span style={{ width: `${elapsed * 100}%` }} />
-    </span>
-  );
-}
-
 interface SilenceDetailsProps {
   readonly silence: Silence;
   /** RFC 3339; undefined: it never matched an alert. */
-  readonly lastMatch: string | undefined;
+  readonly lastMatch: string | undefined | null;
 }
 
 /** Shown when a silence in the list is opened. */
@@ -189,14 +181,8 @@ function SilenceDetails({ silence, lastMatch }: SilenceDetailsProps) {
         <Fact name={isUntilResolved(silence) ? 'Expires when resolved, no later than' : 'Expires'}>
           <ClockTime ms={Date.parse(endsAt)} />
         </Fact>
-        <Fact name="Last matched">
-          {lastMatch === undefined ? (
-            'never'
-          ) : (
-            <>
-              <TimeFromNow ms={Date.parse(lastMatch)} /> ago
-            </>
-          )}
+        <Fact name="Alerts">
+          <LastMatch at={lastMatch} />
         </Fact>
         <Fact name="Updated">
           <ClockTime ms={Date.parse(updatedAt)} />
