@@ -4,7 +4,7 @@ import type { AlertView } from '../../alerts/alert-store';
 import type { SuppressionNote } from '../../notifications/notification-record';
 import type { MutedRoute, SuppressedBy, Suppression } from '../../notifications/suppression';
 import { isAcknowledgingSilence, longestSilence, type StoredSilence } from '../../silences/silence';
-import type { SilenceLookup, UntilResolved } from '../../silences/silence-lookup';
+import { type SilenceLookup, UntilResolved } from '../../silences/silence-lookup';
 import { MAX_MUTE_MS, muteEndMs } from '../../time-intervals/interval-spans';
 import { timeMute } from '../../time-intervals/time-interval';
 import type { ActiveConfig } from '../active-config';

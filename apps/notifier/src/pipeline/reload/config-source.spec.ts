@@ -21,6 +21,7 @@ describe('configFileSource', () => {
       },
       { line: 9, code: 'route-unreachable' },
       { line: 11, code: 'inhibit-no-effect' },
+      { line: 14, code: 'nobody-notified' },
       { line: 15, code: 'receiver-unused' },
       { line: 18, code: 'interval-without-zone' },
     ]);
