@@ -123,6 +123,12 @@ export interface ExplainedGroup {
     readonly until: string | null;
   } | null;
   readonly integrations: readonly ExplainedIntegration[];
+  /** Whom its escalation policy has called, oldest first, and who is next. Absent: nobody. */
+  readonly calls?: readonly {
+    readonly name: string;
+    readonly at: string;
+    readonly state: 'called' | 'not reached' | 'next';
+  }[];
 }
 
 export interface ExplainedIntegration {

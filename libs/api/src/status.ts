@@ -78,5 +78,7 @@ export interface LintFinding {
   readonly file?: string;
   readonly line: number;
   readonly column: number;
+  /** Such as `route.routes[2].receiver`. Unlike the line, it is the same in the running configuration. */
+  readonly path: string;
   readonly message: string;
 }

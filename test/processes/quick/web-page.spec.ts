@@ -17,7 +17,7 @@ describe('web page', () => {
 
     const { page, errors } = await openPage(browser, `${notifier.url}/#/alerts`);
     onTestFailed(async () => console.error(`The page shows: ${await page.innerText('body')}`, errors));
-    const rowOf = (name: string) => page.locator('[data-row]').filter({ hasText: name });
+    const rowOf = (name: string) => page.locator('[data-alert]').filter({ hasText: name });
     await rowOf('DiskFull').waitFor();
     await postAlerts(notifier.url, [anAlert({ alertname: 'HighLoad' })]);
     await rowOf('HighLoad').waitFor();

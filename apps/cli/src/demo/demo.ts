@@ -32,7 +32,8 @@ export async function openDemo(example: (name: string) => string) {
     const text = readFileSync(example(name), 'utf8').replaceAll('DEMO_PROXY', proxyUrl);
     writeFileSync(join(folder, name), withDates(text, startMs));
   }
-  const clock = new LateClock(DAY_MINUTES * MINUTE_MS);
+  // With a jump before the first minute, so that nobody waits for the first evaluations.
+  const clock = new LateClock((DAY_MINUTES + 2) * MINUTE_MS);
   return {
     clock,
     args: [

@@ -1,7 +1,7 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import type { Labels } from '@tocsin/api/labels';
 import { type Condition, conditionOf, onlySeries, seriesOfAlert } from '@tocsin/promql/condition';
-import { type ReactNode, useMemo } from 'react';
+import { useMemo } from 'react';
 import { formatAddress, type Params } from '../browser/address';
 import { navigate } from '../browser/use-address';
 import { Loading } from '../components/states';
@@ -24,12 +24,10 @@ export interface ConditionGraphProps {
   readonly alert: Labels | null;
   /** When it was firing; `endMs` is null while it still is. */
   readonly firing: readonly { readonly startMs: number; readonly endMs: number | null }[];
-  /** Links below the graph. */
-  readonly children?: ReactNode;
 }
 
-/** The values that an alerting rule looks at, its threshold, and when it was firing. Without an evaluator: only the links. */
-export default function ConditionGraph({ expr, alert, firing, children }: ConditionGraphProps) {
+/** The values that an alerting rule looks at, its threshold, and when it was firing. */
+export default function ConditionGraph({ expr, alert, firing }: ConditionGraphProps) {
   const nowMs = useNow(REFRESH_MS);
   const condition = useMemo(() => conditionOf(expr), [expr]);
   const isOver = firing.length > 0 && firing.every(({ endMs }) => endMs !== null);
@@ -56,7 +54,7 @@ export default function ConditionGraph({ expr, alert, firing, children }: Condit
     () => ({ thresholds: condition.thresholds, firing: JSON.parse(marksKey) as Period[] }),
     [condition, marksKey],
   );
-  if (data === null) return <p className={classes.links}>{children}</p>;
+  if (data === null) return null;
   const zoom = (start: number, end: number): void =>
     navigate(['query'], queryParams(condition.measured, Math.round(end - start), Math.round(end)));
   const hasData = data !== undefined && data.series.length > 0;
@@ -75,12 +73,9 @@ export default function ConditionGraph({ expr, alert, firing, children }: Condit
           <span className={classes.threshold}>threshold {condition.thresholds.map(shortNumber).join(', ')}</span>
         )}
         {hasData && periods.length > 0 && <span className={classes.firing}>firing</span>}
-        <span className={classes.links}>
-          <a href={formatAddress(['query'], queryParams(expr, rangeSeconds, isOver ? range.endMs / 1_000 : undefined))}>
-            Open query
-          </a>
-          {children}
-        </span>
+        <a href={formatAddress(['query'], queryParams(expr, rangeSeconds, isOver ? range.endMs / 1_000 : undefined))}>
+          Open query
+        </a>
       </figcaption>
     </figure>
   );

@@ -51,7 +51,7 @@ export default function Graph({ series, range, marks = NO_MARKS, height = 340, h
           them, for example with <code>sum by (job) (…)</code>.
         </p>
       )}
-      {Object.keys(common).length > 0 && (
+      {hasLegend && Object.keys(common).length > 0 && (
         <div className={classes.common}>
           <SeriesLabels labels={common} />
         </div>

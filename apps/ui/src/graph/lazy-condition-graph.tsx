@@ -1,25 +1,15 @@
 import { type ComponentProps, lazy, Suspense } from 'react';
-import { safeUrl } from '../components/links';
 import type ConditionGraph from './condition-graph';
+import classes from './graph.module.css';
 
 // The parser of expressions loads only when a graph is shown.
 const LoadedConditionGraph = lazy(() => import('./condition-graph'));
 
+/** Its room is kept free, so that nothing moves when it arrives. `expr` is '' while the rule is loading. */
 export function LazyConditionGraph(props: ComponentProps<typeof ConditionGraph>) {
   return (
-    <Suspense fallback={null}>
-      <LoadedConditionGraph {...props} />
-    </Suspense>
-  );
-}
-
-/** Opens the page that an alert's `generatorURL` leads to, such as Prometheus' own graph. */
-export function SourceLink({ generatorURL }: { generatorURL: string }) {
-  const url = safeUrl(generatorURL);
-  if (url === null) return null;
-  return (
-    <a href={url} target="_blank" rel="noreferrer noopener">
-      Open at {new URL(url).host}
-    </a>
+    <div className={classes.room} data-all-series={props.alert === null || undefined}>
+      <Suspense>{props.expr !== '' && <LoadedConditionGraph {...props} />}</Suspense>
+    </div>
   );
 }

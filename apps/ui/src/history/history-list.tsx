@@ -1,4 +1,4 @@
-import type { History, HistoryRow, TimelinePage } from '@tocsin/api/timeline';
+import type { History, HistoryRow } from '@tocsin/api/timeline';
 import { type Matcher, matchersText } from '@tocsin/labels/matchers/matcher';
 import { useState } from 'react';
 import { useApi } from '../api/request.client';
@@ -18,8 +18,6 @@ interface Props {
   /** Parameters of `GET /api/tocsin/v1/timeline/history`. */
   readonly query: Readonly<Record<string, string>>;
   readonly matchers?: readonly Matcher[];
-  /** Only the rows with one of these fingerprints. Absent: all. */
-  readonly only?: ReadonlySet<string> | undefined;
 }
 
 export function useHistory({ query, matchers = [] }: Props) {
@@ -29,18 +27,17 @@ export function useHistory({ query, matchers = [] }: Props) {
 }
 
 /** When each alert fired, what became of it, and who was notified. */
-export function HistoryList({ only, ...props }: Props) {
+export function HistoryList(props: Props) {
   const found = useHistory(props);
   if (found.data === undefined) return <NotLoaded query={found} />;
-  const { rows: all, total } = found.data;
-  const rows = all.filter(({ alerts }) => alerts.some(({ fingerprint }) => only?.has(fingerprint) !== false));
+  const { rows, total } = found.data;
   if (rows.length === 0) return <EmptyState title="No entries found" />;
   return (
     <ol className={classes.rows}>
       {rows.map((row) => (
         <Row key={row.alerts[0]!.fingerprint} row={row} affected={affectedText(row, rows)} />
       ))}
-      {total > all.length && <li className={classes.note}>and {total - all.length} more. Filter to see them.</li>}
+      {total > rows.length && <li className={classes.note}>and {total - rows.length} more. Filter to see them.</li>}
     </ol>
   );
 }
@@ -88,24 +85,4 @@ function receiverText({ name, sent, calls, problem }: HistoryRow['receivers'][nu
       {sent > 0 && problem && <span className="error"> ({problem.kind})</span>}
     </span>
   );
-}
-
-/** The most that the server returns at once. */
-const MAX_NOTIFICATIONS = '1000';
-
-/** Fingerprints of the alerts in notifications to the receivers that match. `matchers`: of the alerts. `notified` is undefined until
- *  they are loaded. */
-export function useNotifiedAlerts(receivers: readonly Matcher[], matchers: readonly Matcher[]) {
-  const filter = matchers.length === 0 ? '' : matchersText(matchers);
-  const params = new URLSearchParams({
-    kind: 'delivered,dead-letter',
-    limit: MAX_NOTIFICATIONS,
-    ...(filter && { filter }),
-  });
-  const { data, error, refetch } = useApi<TimelinePage>(`tocsin/v1/timeline?${params}`, {
-    enabled: receivers.length > 0,
-  });
-  const sent = data?.events.filter(({ receiver = '' }) => receivers.every(({ matches }) => matches(receiver)));
-  const notified = sent && new Set(sent.flatMap(({ fingerprints = [] }) => fingerprints));
-  return { notified, error, refetch };
 }

@@ -52,7 +52,7 @@ export function firstLines(errors: readonly string[]): string {
   return more > 0 ? [...errors.slice(0, MAX_LINES), `and ${more} more errors`].join('\n') : errors.join('\n');
 }
 
-function pathText(path: InputError['path']): string {
+export function pathText(path: InputError['path']): string {
   return path.reduce<string>((text, step) => {
     if (typeof step === 'number') return `${text}[${step}]`;
     return text === '' ? step : `${text}.${step}`;

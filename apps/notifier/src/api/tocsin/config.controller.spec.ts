@@ -36,8 +36,7 @@ const get = async () => (await fetch(url)).json();
 
 describe('GET /api/tocsin/v1/config/lint', () => {
   it('returns the warnings of the running configuration, also after a reload', async () => {
-    const { path: _, ...shown } = finding;
-    expect(await get()).toEqual({ findings: [shown] });
+    expect(await get()).toEqual({ findings: [{ ...finding, path: 'receivers[1].name' }] });
     active.config = aNotifierConfig();
     expect(await get()).toEqual({ findings: [] });
   });

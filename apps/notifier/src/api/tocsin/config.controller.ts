@@ -1,6 +1,7 @@
 import { Controller, Get, Inject, Res } from '@nestjs/common';
 import type { ConfigLint, RunningConfig } from '@tocsin/api/status';
 import type * as api from '@tocsin/api/routes';
+import { pathText } from '@tocsin/common/errors/input-errors';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { sendJson } from '@tocsin/http/server/error.filter';
@@ -28,11 +29,12 @@ export class ConfigController {
   @Get('config/lint')
   lint(@Res() reply: FastifyReply): void {
     const { lint } = this.parts.active.config;
-    const findings = lint.map(({ code, file, line, column, message }) => ({
+    const findings = lint.map(({ code, file, line, column, path, message }) => ({
       code,
       ...(file !== undefined && { file }),
       line,
       column,
+      path: pathText(path),
       message,
     }));
     sendJson(reply, { findings } satisfies ConfigLint);

@@ -12,7 +12,6 @@ import { Loading, NotLoaded } from '../../components/states';
 import { Answers, useCurrentExplanation, useExplanation } from '../../explain/explain-alert';
 import { RouteTree } from '../../explain/route-tree';
 import { LazyConditionGraph } from '../../graph/lazy-condition-graph';
-import { HistoryList } from '../../history/history-list';
 import { labelOf } from '../../live/alert-properties';
 import { proposalForAlert, type SilenceProposal } from '../../silencing/silence-proposal';
 import { durationText } from '../../time/format-time';
@@ -97,6 +96,7 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
             >
               <AlertGraph alert={shown} isResolved={isResolved} />
             </AlertDetails>
+            {!isResolved && <Calls alert={shown} />}
             <section className={classes.notifications} id={NOTIFICATIONS}>
               <h3>Notifications</h3>
               <Notifications alert={shown} isResolved={isResolved} />
@@ -141,12 +141,32 @@ function Folded({ title, gist, children }: { title: string; gist: ReactNode; chi
   );
 }
 
-/** Who was notified and why. When the notifier has forgotten a resolved alert, only the history knows that. */
+const CALL_TEXTS = { called: 'Called', 'not reached': 'Not reached', next: 'Next, unless somebody acknowledges' };
+
+/** Nothing without an escalation policy, or if people are only called for other alerts of the group. */
+function Calls({ alert }: { alert: Alert }) {
+  const { groups = [], answers = [] } = useExplanation(alert.labels).data ?? {};
+  const own = groups.filter(({ id }) => answers.some(({ group, state }) => group === id && state !== 'suppressed'));
+  const calls = own.flatMap((group) => group.calls ?? []);
+  if (calls.length === 0) return null;
+  return (
+    <section className={classes.calls}>
+      <h3>Who was called</h3>
+      {calls.map(({ name, at, state }, index) => (
+        <div key={index} data-state={state}>
+          <b>{name}</b> <ClockTime ms={Date.parse(at)} /> <span>{CALL_TEXTS[state]}</span>
+        </div>
+      ))}
+    </section>
+  );
+}
+
+/** Who was notified and why. When the notifier has forgotten a resolved alert, only the timeline knows that. */
 function Notifications({ alert: { fingerprint, labels }, isResolved }: { alert: Alert; isResolved: boolean }) {
   const query = useExplanation(labels);
   const { data, error } = query;
   if (isResolved && (data ? !data.alert : error))
-    return <HistoryList query={{ kind: 'delivered,dead-letter', fingerprint }} />;
+    return <Timeline query={{ kind: 'delivered,dead-letter', fingerprint }} />;
   return data === undefined ? <NotLoaded query={query} /> : <Answers explanation={data} />;
 }
 
@@ -164,13 +184,8 @@ function AlertGraph({ alert, isResolved }: { alert: Alert; isResolved: boolean }
   const { labels, startsAt } = alert;
   const endMs = useAlertEnd(alert, isResolved);
   const rule = useAlertingRule(alert);
-  if (!rule) return null;
-  // Its room is kept free, so that nothing moves when it arrives.
-  return (
-    <div className={classes.graph}>
-      <LazyConditionGraph expr={rule.query} alert={labels} firing={[{ startMs: startsAt, endMs }]} />
-    </div>
-  );
+  if (rule === null) return null;
+  return <LazyConditionGraph expr={rule?.query ?? ''} alert={labels} firing={[{ startMs: startsAt, endMs }]} />;
 }
 
 const MAX_PERIODS = 5;

@@ -12,7 +12,7 @@ import { plural } from '../../components/texts';
 import { FilterBar } from '../../filter/filter-bar';
 import { withTerms } from '../../filter/filter-params';
 import { equalTerm, isOnLabel, isOnReceiver, type Term, termText } from '../../filter/term';
-import { HistoryList, useNotifiedAlerts } from '../../history/history-list';
+import { HistoryList } from '../../history/history-list';
 import { commonLabels } from '../../live/alert-properties';
 import { live, setPaused, useIsPaused, useLive, useShown } from '../../live/use-live';
 import { SilenceDialog } from '../../silencing/silence-dialog';
@@ -252,22 +252,12 @@ function NoAlerts({ terms, onClearFilter }: { terms: readonly Term[]; onClearFil
 
 /** Those with the labels in the filter. With `@receiver`, those that the receiver was notified of. */
 function PastAlerts({ terms }: { terms: readonly Term[] }) {
-  const matchers = terms.filter(isOnLabel).map(({ matcher }) => matcher);
-  const receivers = terms.flatMap((term) => (isOnReceiver(term) ? [term.matcher] : []));
-  const { notified, error, refetch } = useNotifiedAlerts(receivers, matchers);
-  if (matchers.length + receivers.length === 0) return null;
+  const matchers = terms.flatMap((term) => (isOnLabel(term) || isOnReceiver(term) ? [term.matcher] : []));
+  if (matchers.length === 0) return null;
   return (
     <section>
       <h2>Past alerts</h2>
-      {receivers.length > 0 && notified === undefined ? (
-        error ? (
-          <LoadError error={error} retry={refetch} />
-        ) : (
-          <Loading />
-        )
-      ) : (
-        <HistoryList query={{ kind: 'received' }} matchers={matchers} only={notified} />
-      )}
+      <HistoryList query={{ kind: terms.some(isOnReceiver) ? '' : 'received' }} matchers={matchers} />
     </section>
   );
 }

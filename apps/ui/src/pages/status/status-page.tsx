@@ -56,10 +56,10 @@ export default function StatusPage() {
           <ClusterMembers cluster={cluster} />
         </PageSection>
       )}
-      <PageSection title="Warnings" note={warnings.length === 0 ? 'None' : 'Their lines are those of your files'}>
+      <PageSection title="Warnings" note={warnings.length === 0 && 'None'}>
         {warnings.length > 0 && <Warnings warnings={warnings} />}
       </PageSection>
-      <PageSection title="Running configuration" note="Not your file: it has all defaults, and no secrets">
+      <PageSection title="Running configuration" note="With all defaults and without secrets, so its lines are not those of your file">
         <div className={classes.config}>
           <CopyTextButton text={config}>Copy</CopyTextButton>
           <Code block tabIndex={0}>
@@ -108,12 +108,12 @@ function ClusterMembers({ cluster: { self, instances } }: { cluster: Cluster }) 
 function Warnings({ warnings }: { warnings: readonly LintFinding[] }) {
   return (
     <ul className="card entries warning">
-      {warnings.map(({ file = 'your configuration file', line, message }, at) => (
+      {warnings.map(({ file = 'your own file', line, path, message }, at) => (
         <li key={at}>
-          {message}{' '}
-          <span className="small-print">
-            ({file}, line {line})
-          </span>
+          {message}
+          <div className="small-print">
+            <code>{path}</code> (in {file}: line {line})
+          </div>
         </li>
       ))}
     </ul>

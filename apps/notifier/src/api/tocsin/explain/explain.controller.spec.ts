@@ -76,6 +76,7 @@ const explanation: Explanation = {
       exists: true,
       acknowledgement: null,
       called: [],
+      calls: [],
       uncovered: [],
       integrations: [
         { ...integration, key: 'chat/webhook/0', verdict: 'muted', record: NO_RECORD, nextRepeatMs: null },
