@@ -1,5 +1,4 @@
-import { hash } from 'node:crypto';
-import { setNewest } from '@tocsin/common/bounded-maps';
+import { createHash } from 'node:crypto';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { encodeHeader, encodePhrase, isPlain, quotedPrintable } from '@tocsin/go/encoding/mime-encoding';
 import type { NotificationFacts } from '../templates/notification-facts';
@@ -160,7 +159,7 @@ function dateHeader(nowMs: number): string {
 }
 
 function sha256(content: unknown): string {
-  return hash('sha256', JSON.stringify(content));
+  return createHash('sha256').update(JSON.stringify(content)).digest('hex');
 }
 
 /** Maximum number of notifications remembered. */
@@ -191,7 +190,10 @@ export class RejectedRecipients {
     const key = keyOf(facts);
     const known = this.remembered.get(key);
     const isNew = known === undefined || hasPassed(REMEMBERED_MS, known.sinceMs, nowMs);
-    setNewest(this.remembered, MAX_NOTIFICATIONS, key, { rejected, sinceMs: isNew ? nowMs : known.sinceMs });
+    this.remembered.delete(key);
+    this.remembered.set(key, { rejected, sinceMs: isNew ? nowMs : known.sinceMs });
+    const [oldest] = this.remembered.keys();
+    if (this.remembered.size > MAX_NOTIFICATIONS && oldest !== undefined) this.remembered.delete(oldest);
   }
 
   forget(facts: NotificationFacts): void {

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { egressPolicy } from '@tocsin/http/client/egress.client';
 import { describe, expect, it } from 'vitest';
 import { aNotification, manyAlerts } from '../../notifications/integration.contract';
@@ -216,19 +217,45 @@ describe('EmailSender, failures', () => {
 });
 
 describe('EmailSender, connections', () => {
-  it('are opened for each email, and closed after it', async () => {
+  it('are reused, and closed when idle', async () => {
     const peer = await peerWith();
-    const integration = integrationTo(peer.port);
+    const clock = new FakeClock();
+    const integration = integrationTo(peer.port, {}, { clock });
     for (let count = 0; count < 3; count++) expect(await notify(integration)).toEqual({ kind: 'delivered' });
-    expect(peer.connections).toBe(3);
+    expect([peer.connections, peer.open]).toEqual([1, 1]);
+    await clock.advance(30_000);
     await expect.poll(() => peer.open).toBe(0);
+    expect(await notify(integration)).toEqual({ kind: 'delivered' });
+    expect(peer.connections).toBe(2);
   });
 
-  it('are closed after an error', async () => {
+  it('are replaced if the server closed them', async () => {
+    const peer = await peerWith();
+    const integration = integrationTo(peer.port);
+    expect(await notify(integration)).toEqual({ kind: 'delivered' });
+    peer.closeConnections();
+    await expect.poll(() => peer.open).toBe(0);
+    expect(await notify(integration)).toEqual({ kind: 'delivered' });
+    expect(peer.mails.length).toBe(2);
+  });
+
+  it('are replaced after an error', async () => {
+    let isBad = true;
     const peer = await peerWith({
-      onMailFrom: (_, __, done) => done(Object.assign(new Error('why'), { responseCode: 451 })),
+      onMailFrom: (_, __, done) => done(isBad ? Object.assign(new Error('why'), { responseCode: 451 }) : undefined),
     });
-    expect(await notify(integrationTo(peer.port))).toMatchObject({ kind: 'retryable' });
+    const integration = integrationTo(peer.port);
+    expect(await notify(integration)).toMatchObject({ kind: 'retryable' });
+    isBad = false;
+    expect(await notify(integration)).toEqual({ kind: 'delivered' });
+  });
+
+  it('are closed with the integration', async () => {
+    const peer = await peerWith();
+    const integration = integrationTo(peer.port);
+    await Promise.all([notify(integration), notify(integration)]);
+    expect(peer.open).toBe(2);
+    await integration.close();
     await expect.poll(() => peer.open).toBe(0);
   });
 });

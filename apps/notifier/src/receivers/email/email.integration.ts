@@ -17,10 +17,12 @@ import {
 import { emailMessage, RejectedRecipients } from './email-message';
 import type { EmailConfig } from './email.schema';
 import { type Credential, secretsOf, type SmtpCredentials, smtpReason, smtpServer } from './smtp-auth';
-import { type Reach, SmtpFailure, SmtpSession } from './smtp-session.client';
+import { type Reach, SmtpFailure, type SmtpSession } from './smtp-session.client';
+import { SmtpSessions } from './smtp-sessions.client';
 
-/** Sends mails by SMTP, each on a connection of its own, as Alertmanager does. */
+/** Sends mails by SMTP. */
 export class EmailSender implements Sender {
+  private readonly sessions: SmtpSessions;
   private readonly recipients = new RejectedRecipients();
   /** Only fetches tokens. Null: there is no `oauth2`. */
   private readonly oauth2: HttpClient | null;
@@ -30,6 +32,7 @@ export class EmailSender implements Sender {
     private readonly config: EmailConfig,
     private readonly context: Reach & HttpClientOptions,
   ) {
+    this.sessions = new SmtpSessions(smtpServer(config), context.clock, context);
     this.oauth2 = config.oauth2 && new HttpClient(config.oauth2, context);
   }
 
@@ -50,8 +53,8 @@ export class EmailSender implements Sender {
     let session: SmtpSession | undefined;
     try {
       const to = this.recipients.remaining(facts, mail.to, origin.nowMs);
-      session = await SmtpSession.open(smtpServer(this.config), tls, credentials, signal, this.context);
-      const result = await session.send(mail, to, () => (isSending = true));
+      session = await this.sessions.acquire(tls, credentials, signal);
+      const result = await session.send(mail, to, signal, () => (isSending = true));
       if (result.failure !== null) {
         this.recipients.remember(facts, result.addresses, this.context.clock.nowMs());
         throw result.failure;
@@ -67,12 +70,12 @@ export class EmailSender implements Sender {
       // Without a reply, the server may have accepted the mail.
       return { kind: 'retryable', ...failure, ...(isSending && replyCode === 0 ? { mayBeDelivered: true } : {}) };
     } finally {
-      session?.close();
+      if (session !== undefined) this.sessions.release(session);
     }
   }
 
   async close(): Promise<void> {
-    await this.oauth2?.close();
+    await Promise.all([this.sessions.close(), this.oauth2?.close()]);
   }
 
   private async credentials(from: string): Promise<SmtpCredentials> {

@@ -65,7 +65,7 @@ describe('SmtpSession.open', () => {
         reach,
       );
       const mail = { ok: true, from: 'a@x.org', to: ['b@x.org'], text: 'x', thread: '' } as const;
-      await session.send(mail, ['b@x.org'], () => {});
+      await session.send(mail, ['b@x.org'], signal, () => {});
       session.close();
       expect(peer.mails).toHaveLength(1);
     }

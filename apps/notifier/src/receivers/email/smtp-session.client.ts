@@ -1,4 +1,3 @@
-import { addAbortListener, once } from 'node:events';
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
@@ -38,24 +37,22 @@ export interface RejectedAddresses {
 /** How long to wait for the server to close its side of a connection, ms. */
 const CLOSE_TIMEOUT_MS = 1_000;
 
-/** An authenticated connection for one mail. It is closed when the signal aborts. */
+/** An authenticated connection. */
 export class SmtpSession {
+  mails = 0;
   private reject: ((error: Error) => void) | null = null;
   private isClosed = false;
 
   private constructor(
     private readonly connection: SMTPConnection,
     private readonly server: SmtpServer,
-    private readonly signal: AbortSignal,
   ) {
-    const abort = addAbortListener(signal, () => connection.close());
     const fail = (error: Error): void => {
       this.isClosed = true;
       this.reject?.(error);
     };
     connection.on('error', fail);
     connection.on('end', () => fail(new Error('connection closed')));
-    connection.on('end', () => abort[Symbol.dispose]());
   }
 
   /** Rejects with `SmtpFailure` or `EgressRefused`; with any error if it is aborted. */
@@ -92,11 +89,13 @@ export class SmtpSession {
         },
       },
     });
-    const session = new SmtpSession(connection, server, signal);
+    const session = new SmtpSession(connection, server);
     try {
-      await session.step(connectStep(server), (done) => connection.connect(done));
-      session.checkTls();
-      await session.login(credentials);
+      await session.guard(signal, async () => {
+        await session.step(connectStep(server), (done) => connection.connect(done));
+        session.checkTls();
+        await session.login(credentials);
+      });
       return session;
     } catch (error) {
       session.close();
@@ -104,8 +103,29 @@ export class SmtpSession {
     }
   }
 
+  get isOpen(): boolean {
+    return !this.isClosed;
+  }
+
+  /** Whether the server still responds. */
+  async isAlive(signal: AbortSignal): Promise<boolean> {
+    try {
+      await this.guard(signal, () => this.step('send RSET command', (done) => this.connection.reset(done)));
+      return true;
+    } catch {
+      this.close();
+      return false;
+    }
+  }
+
   /** Sends a mail. `onSending` is called when the server starts to receive its text. */
-  async send(mail: Mail, to: readonly string[], onSending: () => void): Promise<RejectedAddresses> {
+  async send(
+    mail: Mail,
+    to: readonly string[],
+    signal: AbortSignal,
+    onSending: () => void,
+  ): Promise<RejectedAddresses> {
+    this.mails++;
     // Read after the server has accepted the addresses.
     const text = Readable.from(
       (function* () {
@@ -114,8 +134,10 @@ export class SmtpSession {
       })(),
     );
     const envelope = { from: mail.from, to: [...to], size: Buffer.byteLength(mail.text) };
-    const { rejected, rejectedErrors } = await this.step<SentMail>('deliver', (done) =>
-      this.connection.send(envelope, text, done),
+    const { rejected, rejectedErrors } = await this.guard(signal, () =>
+      this.step<{ rejected: string[]; rejectedErrors?: Error[] | undefined }>('deliver', (done) =>
+        this.connection.send(envelope, text, done),
+      ),
     );
     const [error] = rejectedErrors ?? [];
     return { addresses: rejected, failure: error === undefined ? null : failureOf('deliver', error) };
@@ -146,9 +168,20 @@ export class SmtpSession {
     await this.step(`${mechanism} auth`, (done) => this.connection.login(auth, done));
   }
 
+  /** Closes the connection if the signal aborts. */
+  private async guard<T>(signal: AbortSignal, work: () => Promise<T>): Promise<T> {
+    const abort = (): void => this.connection.close();
+    signal.addEventListener('abort', abort);
+    try {
+      signal.throwIfAborted();
+      return await work();
+    } finally {
+      signal.removeEventListener('abort', abort);
+    }
+  }
+
   private async step<T>(what: string, run: (done: Done<T>) => void): Promise<T> {
     try {
-      this.signal.throwIfAborted();
       return await new Promise<T>((resolve, reject) => {
         this.reject = reject;
         run((error, result) => {
@@ -164,7 +197,6 @@ export class SmtpSession {
   }
 }
 
-type SentMail = { rejected: string[]; rejectedErrors?: Error[] | undefined };
 type Done<T> = (error?: Error | null, result?: T) => void;
 
 function connectStep({ implicitTls }: SmtpServer): string {
@@ -222,11 +254,18 @@ async function smtpSocket(
   const lookup = egress === undefined ? plainLookup : lookupWithin(egress, plainLookup);
   const options = { host, port, lookup };
   const socket = implicitTls ? connectTls({ ...tlsFor(server, tls), ...options }) : connect(options);
+  const abort = (): void => void socket.destroy(new Error('aborted'));
+  signal.addEventListener('abort', abort);
   try {
-    await once(socket, implicitTls ? 'secureConnect' : 'connect', { signal });
-    return socket;
-  } catch (error) {
-    socket.destroy();
-    throw error;
+    return await new Promise<Socket>((resolve, reject) => {
+      socket.once('error', reject);
+      socket.once('close', () => reject(new Error('connection closed')));
+      socket.once(implicitTls ? 'secureConnect' : 'connect', () => {
+        socket.off('error', reject);
+        resolve(socket);
+      });
+    });
+  } finally {
+    signal.removeEventListener('abort', abort);
   }
 }
