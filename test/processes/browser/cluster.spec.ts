@@ -38,7 +38,7 @@ describe('the web page of a cluster', () => {
     const browser = await startBrowser();
     try {
       const { page } = await openPage(browser, `${proxy.url}/#/alerts`);
-      const shows = (name: string) => page.locator('[data-row]').filter({ hasText: name }).waitFor();
+      const shows = (name: string) => page.locator('[data-alert]').filter({ hasText: name }).waitFor();
       await fire('First');
       await shows('First');
       await notifiers[0]?.kill();

@@ -102,7 +102,7 @@ describe('the list on a phone', () => {
     expect(new Set(shown.map(([, text]) => text)).size).toBeGreaterThanOrEqual(8);
     expect(shown.join()).not.toMatch(/eu1|kube-state-metrics|10\.42/);
     expect(await page.getByText('eu1').count()).toBe(1);
-    expect(await isInSight(page.getByRole('link', { name: '5 critical' }))).toBe(true);
+    expect(await isInSight(page.getByRole('link', { name: '5 critical', exact: true }))).toBe(true);
     await saveScreenshot(page, 'list, a phone');
   });
 
@@ -137,7 +137,7 @@ describe('the list on a phone', () => {
     await page.clock.resume();
     await button('Undo').click();
     await expect.poll(people).toEqual([]);
-    await page.getByRole('link', { name: '5 critical' }).waitFor();
+    await page.getByRole('link', { name: '5 critical', exact: true }).waitFor();
     await touch('QueueGrows', [], () => page.getByText('QueueGrows: 1 alert acknowledged as jane.').waitFor());
     await button('Undo').click();
     await expect.poll(people).toEqual([]);

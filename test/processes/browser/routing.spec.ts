@@ -104,7 +104,7 @@ describe('the number of alerts of a route', () => {
     await expect.poll(() => link.count()).toBe(2);
     await saveScreenshot(page, 'routes with alerts');
     await link.first().click();
-    await page.getByRole('button', { name: /^SlowStart namespace/ }).waitFor();
+    await page.getByRole('button', { name: /^SlowStart/ }).waitFor();
     await expect.poll(() => page.getByRole('button', { name: /^DiskSlow/ }).count()).toBe(0);
     await saveScreenshot(page, 'alerts of a route');
   });
@@ -120,7 +120,7 @@ describe('the receivers page', () => {
     await row('team-1').getByRole('link', { name: '2 sent' }).click();
     await page
       .getByRole('listitem')
-      .filter({ hasText: /Notified.*team-1.*HighLoad/ })
+      .filter({ hasText: /HighLoad.*team-1/ })
       .waitFor();
   });
 });

@@ -55,6 +55,7 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
   useEffect(() => panel.current?.focus({ preventScroll: true }), []);
   const title = shown === undefined ? fingerprint : labelOf(shown.labels, 'alertname') || 'Alert';
   usePageTitle(title);
+  const { isLoading } = useExplanation(shown?.labels ?? {});
   const text = shown && new RowTexts([shown]).ofAlert(shown);
 
   return (
@@ -84,7 +85,7 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
           <CloseIcon />
         </ActionIcon>
       </div>
-      <div className={classes.body}>
+      <div className={classes.body} data-loading={isLoading || undefined}>
         {!shown && (ended === undefined ? <Loading /> : <p>This alert is not firing, and there is no record of it.</p>)}
         {shown && (
           <>
@@ -141,7 +142,7 @@ function Folded({ title, gist, children }: { title: string; gist: ReactNode; chi
   );
 }
 
-const CALL_TEXTS = { called: 'Called', 'not reached': 'Not reached', next: 'Next, unless somebody acknowledges' };
+const CALL_TEXTS = { called: 'Called', 'not reached': 'Not reached', next: 'Next, if nobody reacts' };
 
 /** Nothing without an escalation policy, or if people are only called for other alerts of the group. */
 function Calls({ alert }: { alert: Alert }) {

@@ -25,7 +25,8 @@ export default function OnCallPage() {
   const query = useApi<Schedules>(`tocsin/v1/schedules?weeks=${WEEKS}`, { refetchInterval: REFRESH_MS });
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
-  if (query.data === undefined) return <NotLoaded query={query} />;
+  // Incidents that arrive later would push the gaps down.
+  if (useIncidents().isLoading || query.data === undefined) return <NotLoaded query={query} />;
   const schedules = query.data.schedules.map((schedule) => shiftsOf(schedule, nowMs));
   const all = schedules.flat().sort((a, b) => a.fromMs - b.fromMs);
   const line = (shift: Shift, name: ReactNode) => (
@@ -138,8 +139,10 @@ function NowAndTomorrow({ schedules, nowMs, zone }: { schedules: readonly Shift[
   );
 }
 
+const useIncidents = () => useApi<Incidents>('tocsin/v1/incidents', { refetchInterval: REFRESH_MS });
+
 function OpenIncidents() {
-  const query = useApi<Incidents>('tocsin/v1/incidents', { refetchInterval: REFRESH_MS });
+  const query = useIncidents();
   const { alerts, groups, isLoaded } = useLive();
   const { data } = query;
   const open = useMemo(() => data && openIncidents(data, { alerts, groups }), [data, alerts, groups]);
