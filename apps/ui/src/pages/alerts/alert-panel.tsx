@@ -55,7 +55,7 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
   useEffect(() => panel.current?.focus({ preventScroll: true }), []);
   const title = shown === undefined ? fingerprint : labelOf(shown.labels, 'alertname') || 'Alert';
   usePageTitle(title);
-  const { isLoading } = useExplanation(shown?.labels ?? {});
+  const { isLoading, isFetched } = useExplanation(shown?.labels ?? {});
   const text = shown && new RowTexts([shown]).ofAlert(shown);
 
   return (
@@ -85,7 +85,7 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
           <CloseIcon />
         </ActionIcon>
       </div>
-      <div className={classes.body} data-loading={isLoading || undefined}>
+      <div className={classes.body} data-loading={(isLoading && !isFetched) || undefined}>
         {!shown && (ended === undefined ? <Loading /> : <p>This alert is not firing, and there is no record of it.</p>)}
         {shown && (
           <>

@@ -26,7 +26,7 @@ export default function OnCallPage() {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
   // Incidents that arrive later would push the gaps down.
-  if (useIncidents().isLoading || query.data === undefined) return <NotLoaded query={query} />;
+  if (!useIncidents().isFetched || query.data === undefined) return <NotLoaded query={query} />;
   const schedules = query.data.schedules.map((schedule) => shiftsOf(schedule, nowMs));
   const all = schedules.flat().sort((a, b) => a.fromMs - b.fromMs);
   const line = (shift: Shift, name: ReactNode) => (
