@@ -78,6 +78,8 @@ async function takeImage(browser, url, { name, width = 1280, height = 100, scale
     await prepare?.(page);
     await page.mouse.move(0, 0);
     // Charts and explanations load after the rest of the page.
+    if (name === 'alerts') await page.getByRole('region', { name: 'Filter by severity' }).waitFor();
+    if (/^(alert|alert-phone|rules|query)$/.test(name)) await page.locator('canvas').waitFor();
     await page.waitForTimeout(3_000);
     await page.getByText('Loading …').first().waitFor({ state: 'detached' });
   } else {
