@@ -91,7 +91,7 @@ beforeEach(() => {
     silences,
     acknowledgements: new Map(),
     endedOnArrival: new Map(),
-    history: { query: async () => ({ events: [], next: null, latest: null }) },
+    history: { query: () => Promise.reject(new Error('Redis is unavailable')) },
     evaluator,
     datasource: { ruleData: async () => null, lastPushes: async () => [] },
   });
@@ -264,7 +264,7 @@ describe('ExplainService', () => {
     );
   });
 
-  it('treats an alert as resolved from its end', async () => {
+  it('treats an alert as resolved from its end, also if the timeline cannot be read', async () => {
     await receive(critical, startMs + 60_000);
     await advance(10_000);
     clock.set(startMs + 60_000);
