@@ -129,7 +129,7 @@ function outcomeOf(alert: api.EndedAlert, events: readonly TimelineEvent[], star
   const suppression = latest && suppressionIn(eventOfAlert(latest, alert.fingerprint));
   if (suppression) return { state: 'suppressed', outcome: suppression.replace(/^(silenced.*?): .*/s, '$1') } as const;
   if (isFiring) return { state: 'firing', outcome: 'still firing' } as const;
-  // Any other reason is the value at the end.
+  // A reason that is none of these texts is the last value of the alert.
   const isInferred = Object.entries(api.RESOLVED_TEXTS).some(
     ([why, text]) => text === alert.reason && why !== 'no-result',
   );

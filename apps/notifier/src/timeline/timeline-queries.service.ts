@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { EndedAlert, History, NotificationHistory, ReceivedDetail, TimelineKind } from '@tocsin/api/timeline';
+import { ConcurrencyLimit } from '@tocsin/common/time/concurrency-limit';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
@@ -51,6 +52,9 @@ export interface TimelineAnswer {
 }
 
 export class TimelineQueriesService {
+  /** A summary has all its events in memory, so only one is made at a time. */
+  private readonly summaries = new ConcurrencyLimit(1);
+
   constructor(
     private readonly store: TimelineStore,
     private readonly timeline: Pick<TimelineService, 'flush'>,
@@ -77,19 +81,21 @@ export class TimelineQueriesService {
     return { events, next: null, latest: latest ?? after };
   }
 
-  async history(question: HistoryQuestion, nowMs: number): Promise<History> {
-    const events: TimelineEvent[] = [];
-    // Also later events: the end of an alert has its labels.
-    await this.scan(HISTORY_KINDS, question.fromMs, (event) => isForHistory(event) && events.push(event));
-    return runInSlices(historyOf(events, [...this.alerts.values()], question, nowMs));
+  history(question: HistoryQuestion, nowMs: number): Promise<History> {
+    return this.summaries.run(async () => {
+      // Also later events: the end of an alert has its labels.
+      const { events } = await this.scan(HISTORY_KINDS, question.fromMs, isForHistory);
+      return runInSlices(historyOf(events, [...this.alerts.values()], question, nowMs));
+    });
   }
 
   /** Counts the notifications of the last 24 hours. */
-  async countNotifications(nowMs: number): Promise<NotificationHistory> {
+  countNotifications(nowMs: number): Promise<NotificationHistory> {
     const fromMs = startOfHour(nowMs) - 23 * HOUR_MS;
-    const events: TimelineEvent[] = [];
-    const oldestMs = await this.scan(['delivered', 'dead-letter'], fromMs, (event) => events.push(event));
-    return { from: formatRfc3339Millis(oldestMs ?? fromMs), integrations: notificationCounts(events) };
+    return this.summaries.run(async () => {
+      const { events, oldestMs } = await this.scan(['delivered', 'dead-letter'], fromMs);
+      return { from: formatRfc3339Millis(oldestMs ?? fromMs), integrations: notificationCounts(events) };
+    });
   }
 
   /** Fingerprints of the current and past alerts that match. The event about an alert's end has its labels. */
@@ -111,17 +117,18 @@ export class TimelineQueriesService {
     return found;
   }
 
-  /** Visits events, newest first. Returns when the timeline begins, if that is after `fromMs`. */
-  private async scan(kinds: readonly TimelineKind[], fromMs: number | null, visit: (event: TimelineEvent) => void) {
+  /** The events since `fromMs`, newest first. `oldestMs`: the start of the timeline; null if it goes back further. */
+  private async scan(kinds: readonly TimelineKind[], fromMs: number | null, keeps = (_: TimelineEvent) => true) {
     await this.timeline.flush();
     const search = new TimelineSearch({ ...ANY_EVENT, kinds, fromMs });
+    const events: TimelineEvent[] = [];
     let oldestMs: number | null = null;
     for await (const { id, keptAtMs, text } of this.batches(null)) {
-      if (search.isPast(keptAtMs)) return null;
-      for (const { event } of search.find(id, text)) visit(event);
+      if (search.isPast(keptAtMs)) return { events, oldestMs: null };
+      for (const { event } of search.find(id, text)) if (keeps(event)) events.push(event);
       oldestMs = keptAtMs;
     }
-    return oldestMs;
+    return { events, oldestMs };
   }
 
   /** Newest first. Lets other work run in between. */

@@ -224,4 +224,21 @@ describe('TimelineQueriesService', () => {
     expect(await countAt(30)).toEqual({ from: 10, hours: [10, 11, 30] });
     expect(await countAt(34)).toEqual({ from: 11, hours: [11, 30] });
   });
+
+  it('makes one summary at a time, because each has its events in memory', async () => {
+    const steps: string[] = [];
+    const slow = {
+      append: async () => {},
+      async *batches() {
+        steps.push('begins');
+        yield await new Promise<[]>((resolve) => setImmediate(resolve, []));
+        steps.push('ends');
+      },
+    };
+    const queries = new TimelineQueriesService(slow, timeline, firing);
+    const filter = { fingerprint: null, kinds: null, fromMs: null, toMs: null, text: null };
+    const history = () => queries.history({ ...filter, matchers: [], isPeopleOnly: false, limit: 1 }, 0);
+    await Promise.all([history(), queries.countNotifications(0), history()]);
+    expect(steps.join(' ')).toBe('begins ends begins ends begins ends');
+  });
 });
