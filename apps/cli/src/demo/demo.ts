@@ -51,7 +51,7 @@ export async function openDemo(example: (name: string) => string) {
         const hour = Array.from({ length: 60 }, (_, at) => ago - at);
         await metrics.write(hour.flatMap((at) => day.targets.flatMap((target) => scrapeOf(target, at, timeOf(at)))));
       }
-      // The source takes all results from before its first scrapes as partial, and those resolve no alerts.
+      // Results for times before the first scrapes count as partial, and would never resolve an alert.
       const queryAll: RunningMetrics['queryAll'] = async (...query) => {
         const answer = await metrics.queryAll(...query);
         if (answer.kind !== 'done') return answer;

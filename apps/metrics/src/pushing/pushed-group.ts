@@ -47,7 +47,7 @@ export function withPush(
   return { labels, pushedAtMs: nowMs, refusedAtMs: group?.refusedAtMs ?? 0, families: all };
 }
 
-/** A group is checked and stored at once, while rules wait. */
+/** Rules wait while a group is checked and stored, so its size is limited. */
 export const MAX_SERIES = 200_000;
 export const TOO_LARGE = `a group can have at most ${MAX_SERIES} series, with ${MAX_BODY_BYTES} bytes of names, labels and help: push to several groups`;
 
@@ -75,7 +75,7 @@ export function withRefusal(group: PushedGroup | undefined, { labels }: Push, no
   return { labels, pushedAtMs: 0, families: new Map(), ...group, refusedAtMs: nowMs };
 }
 
-/** With this label in its path, a group has its own retention. Unlike a header, every client can send it. */
+/** With this label in its path, a group has its own retention. Every client can set a label, but not all can send a header. */
 export const RETENTION_LABEL = 'tocsin_retention';
 
 /** When a group is removed unless it is pushed again, epoch ms. A retention of 0 is forever. */

@@ -25,7 +25,7 @@ interface Outcome {
 /** Receives remote write 1.0 and 2.0. Senders repeat a request after a 5xx, and drop it after a 4xx. */
 export class RemoteWriteHandler {
   private readonly writer: SampleWriter;
-  /** The request that came last. The writer takes one at a time. */
+  /** Each request waits for the one before it, because the writer takes one at a time. */
   private last: Promise<unknown> = Promise.resolve();
 
   constructor(

@@ -32,7 +32,7 @@ export class QueryRunner {
   constructor(
     private readonly clock: Clock,
     private readonly limits: QueryLimits,
-    /** False while reading a series may change it. */
+    /** False while samples are still being loaded: then a query changes the store, and must not be ended halfway. */
     private readonly mayInterrupt = () => true,
   ) {}
 

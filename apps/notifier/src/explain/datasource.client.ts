@@ -26,7 +26,7 @@ export const LAST_PUSHES = `push_time_seconds and (
 
 const KEEP_PUSHES_MS = 30_000;
 
-/** What the rule of an alert has compared lately. Times are epoch ms. */
+/** The recent values that the rule of an alert compares with its thresholds. Times are epoch ms. */
 export interface AlertGraph {
   /** At least one. */
   readonly points: readonly (readonly [atMs: number, value: number])[];
@@ -81,7 +81,7 @@ export class DatasourceClient {
     return this.pushes.all;
   }
 
-  /** Null: the alert is not from our evaluator, whose metrics may be different ones, or there are no values in time. */
+  /** Null if the values do not arrive in time, or if the alert is not from our evaluator: then it may be about other metrics. */
   async graphOf({ labels, startsAtMs }: { labels: Labels; startsAtMs: number }): Promise<AlertGraph | null> {
     const endMs = this.clock.nowMs();
     const rangeMs = Math.min(24, Math.max(1, Math.ceil((2 * (endMs - startsAtMs)) / HOUR_MS))) * HOUR_MS;

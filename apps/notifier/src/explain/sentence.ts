@@ -11,7 +11,7 @@ export type SentencePart =
   | { readonly text: string; readonly silence: string }
   /** `alert`: its fingerprint. */
   | { readonly text: string; readonly alert: string }
-  /** A raw error. It stands below the sentence, wherever this part is. */
+  /** A raw error. It is shown below the sentence, not in this place. */
   | { readonly error: string };
 
 /** Makes a sentence from a template: ``sentence`Notified at ${{ atMs }}.` ``. */

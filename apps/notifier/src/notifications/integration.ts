@@ -30,7 +30,7 @@ export interface Integration {
   /** Where incidents are opened, such as the service key or URL. Two integrations with the same target update the same incident for a group
    *  key. Absent: this kind has no incidents. */
   readonly incidentTarget?: readonly (string | Secret)[];
-  /** It is sent no notification of an acknowledgement, which it would show as another alarm. */
+  /** It is not told of acknowledgements, because it would show them as another alarm. */
   readonly skipsAcknowledgements?: boolean;
   /** Sends one notification. Errors of receiver and network are outcomes, not exceptions. Ends when `signal` aborts. */
   notify(notification: Notification, signal: AbortSignal): Promise<DeliveryOutcome>;
@@ -87,7 +87,7 @@ export interface Notification {
   readonly links?: ActionUrls;
   /** Present if the chat reports who presses a button of the message. */
   readonly buttons?: ActionTokens;
-  /** In an acknowledgement of some alerts: for a message that replaces the alarm, so that the others can still be acknowledged. */
+  /** If only some alerts are acknowledged: the actions for the others. A message that replaces the alarm must keep them. */
   readonly alarmActions?: Pick<Notification, 'links' | 'buttons'>;
   /** Send the fallback message, without rendering templates: they may be why earlier attempts never finished. */
   readonly useFallback?: true;

@@ -25,7 +25,7 @@ class LimitedRegex {
   /** The last round in which each instruction ran. Each character is a round. */
   private readonly ranIn: Float64Array;
   private round = 0;
-  /** Enough for a short text, also with a list of thousands of names. */
+  /** Enough for a short text, also with a list of thousands of names. Lowered once a text has needed more than there were. */
   private freeSteps: number;
 
   constructor(pattern: string) {

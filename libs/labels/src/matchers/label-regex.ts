@@ -62,7 +62,7 @@ function hasTexts(value: string, [first = '', ...others]: readonly string[]): bo
   return value.startsWith(first) && value.endsWith(last) && others.every(isNext) && end + last.length <= value.length;
 }
 
-/** However many patterns and labels there are, they take no more than this. Readers cannot use up what silences need. */
+/** The steps that all expensive comparisons share. Queries have their own, so that they cannot use up those of silences. */
 const RESERVES = { silence: new StepReserve(), query: new StepReserve() };
 
 function compileWithRe2(
@@ -80,7 +80,7 @@ function compileWithRe2(
 
 /** RE2 gets longer patterns and values: the time of JavaScript's engine can grow with the cube of their length. */
 const MAX_NATIVE = 256;
-/** The same for the product of both lengths, if anybody may have sent the pattern. */
+/** For silences and queries, RE2 also takes over if the product of both lengths is above this. */
 const MAX_NATIVE_STEPS = 4_096;
 
 const TOO_SLOW =

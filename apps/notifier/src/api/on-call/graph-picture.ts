@@ -1,7 +1,7 @@
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { AlertGraph } from '../../explain/datasource.client';
 
-/** The part of the picture that has the line. Numbers stand left of it and below it. */
+/** The edges of the plot. The labels of the axes are left of it and below it. */
 const [LEFT, RIGHT, TOP, BOTTOM] = [46, 314, 8, 120];
 
 /** The values of an alert with its thresholds and the time for which it has been firing, as HTML that needs no script. */

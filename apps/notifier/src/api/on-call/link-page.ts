@@ -109,13 +109,8 @@ function contentOf(state: LinkState, nowMs: number): Content {
       const minutes = Math.floor((nowMs - atMs) / 60_000);
       const ago = minutes < 1 ? 'just now' : `${formatPrometheusDuration(minutes * 60_000)} ago`;
       const text = note === '' ? ago : `${ago}: ${note}`;
-      return {
-        status: 200,
-        title: `Already acknowledged by ${by}`,
-        text,
-        alerts: state.alerts,
-        canWithdraw: by === state.by,
-      };
+      const canWithdraw = by === state.by;
+      return { status: 200, title: `Already acknowledged by ${by}`, text, alerts: state.alerts, canWithdraw };
     }
     case 'withdrawn': {
       const text = 'People are notified of these alerts again.';

@@ -19,7 +19,7 @@ const schedulesQuery = z.object({
   weeks: parameter('a number from 1 to 9', (text) => (/^[1-9]$/.test(text) ? Number(text) : null)),
 });
 
-/** The records of more groups are not loaded: nobody reads that many. */
+/** Further incidents are only counted: nobody reads that many. */
 const MAX_INCIDENTS = 200;
 
 export type Records = Pick<NotificationLog, 'load'>;

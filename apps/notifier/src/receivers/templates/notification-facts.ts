@@ -30,7 +30,7 @@ export class NotificationFacts {
     readonly externalUrl: string,
     /** The status of alerts that have ended without data. Programs behind webhooks know only Alertmanager's two. */
     private readonly unknownAs: AlertStatus = 'unknown',
-    /** With all alerts, if this has only some. */
+    /** The facts of the whole notification, if these have only some of its alerts. */
     private readonly whole?: NotificationFacts,
   ) {
     this.firing = notification.alerts.filter(isNotifiedAsFiring);

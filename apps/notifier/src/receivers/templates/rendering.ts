@@ -7,7 +7,7 @@ import { redactTemplateError } from './template-errors';
 import type { Rendered, TemplateForm, TemplateRun, Templates } from './templates';
 
 /** What a setting is for, so that something built in can replace it: a part of the fallback message, the `color` of a message in a chat,
- *  or its `tone`: mentions, emojis, sounds and priorities. Addresses, names and links are no part: they are always as configured. */
+ *  or its `tone`: mentions, emojis, sounds and priorities. Addresses, names and links are never replaced. */
 export type FallbackPart = keyof FallbackMessage | 'color' | 'tone';
 
 const BLUE = '#439fe0';

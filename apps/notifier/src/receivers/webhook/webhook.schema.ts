@@ -63,11 +63,11 @@ const SYNTAX = {
   },
 };
 
-/** Whether a `payload` would make the same alarm of an acknowledgement: neither it nor the user's templates that it calls ask for the
+/** Whether a `payload` would turn an acknowledgement into another alarm: neither it nor the user's templates that it calls ask for the
  *  news. Built-in templates do not count, because the payload around them still has the priority of an alarm. */
 export function repeatsAlarm({ payload, templateLanguage }: WebhookConfig, templates: Templates): boolean {
   const { news, call } = SYNTAX[templateLanguage];
-  // It grows during the loop.
+  // The loop adds the templates that are called, and then visits them, too.
   const texts = new Set(textsIn(payload));
   for (const text of texts) {
     for (const [, action = ''] of text.matchAll(/\{\{([^{}]*)\}\}/g)) {
