@@ -101,7 +101,7 @@ function annotationsAfter(known: Silence, { annotations, endsAtMs }: SilenceDraf
 }
 
 /** Whether the draft changes only the future of the silence. */
-function isUpdate(known: Silence, draft: SilenceDraft, nowMs: number): boolean {
+export function isUpdate(known: Silence, draft: SilenceDraft, nowMs: number): boolean {
   if (silenceState(known, nowMs) === 'expired' || !hasSameMatchers(known.matcherSets, draft.matcherSets)) return false;
   if (known.startsAtMs > nowMs) return draft.startsAtMs >= nowMs;
   return secondsOf(known.startsAtMs) === secondsOf(draft.startsAtMs) && draft.endsAtMs >= nowMs;

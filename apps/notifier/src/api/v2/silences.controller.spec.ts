@@ -53,6 +53,9 @@ describe('POST /silences', () => {
     expect(await save('viewer', { id: changed.id, createdBy: 'bob' })).toMatchObject({
       createdBy: 'bob (user viewer)',
     });
+    const other = { id: (await save('alice', { createdBy: 'alice' })).id, createdBy: 'alice' };
+    const replaced = await save('viewer', { ...other, matchers: [{ name: 'job', value: '.+', isRegex: true }] });
+    expect(replaced.createdBy).toBe('alice (user viewer)');
   });
 
   it('warns about silences without effect', async () => {
