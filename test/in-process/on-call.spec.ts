@@ -124,7 +124,9 @@ schedules:
     expect(incidents).toMatchObject([
       { called: expect.arrayContaining(['bob was called at ', { time: '2026-01-05T13:00:00.000Z' }]) },
     ]);
-    expect(await notifier.request('POST', '/api/tocsin/v1/explain', { labels: { alertname: 'DiskFull' } })).toMatchObject({
+    expect(
+      await notifier.request('POST', '/api/tocsin/v1/explain', { labels: { alertname: 'DiskFull' } }),
+    ).toMatchObject({
       groups: [{ calls: expect.arrayContaining([{ name: 'bob', at: '2026-01-05T13:00:00.000Z', state: 'called' }]) }],
     });
     const metrics = await fetch(`${notifier.url}/metrics`);

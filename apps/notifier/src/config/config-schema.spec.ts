@@ -46,7 +46,11 @@ describe('the JSON Schema of alertmanager.yml', () => {
 });
 
 describe('the JSON Schema of the file with extensions', () => {
-  const extensions = jsonSchemaOf(extensionsForm(options), "Tocsin's own settings, for --extensions.file", descriptionOf);
+  const extensions = jsonSchemaOf(
+    extensionsForm(options),
+    "Tocsin's own settings, for --extensions.file",
+    descriptionOf,
+  );
   const errorsOf = schemaValidator(extensions);
 
   it('is equal to docs/schemas/extensions.json', async () => {
@@ -72,7 +76,11 @@ describe('the JSON Schema of the file with extensions', () => {
 });
 
 describe('the JSON Schema of the on-call file', () => {
-  const onCall = jsonSchemaOf(onCallForm, 'People, schedules and escalation policies, for --oncall.file', descriptionOf);
+  const onCall = jsonSchemaOf(
+    onCallForm,
+    'People, schedules and escalation policies, for --oncall.file',
+    descriptionOf,
+  );
   const errorsOf = schemaValidator(onCall);
 
   it('is equal to docs/schemas/oncall.json', async () => {

@@ -71,7 +71,9 @@ export function descriptionOf(section: Shape, key: string): string | undefined {
     if (heir) return `Default of \`${heir.key}\` in \`${kind}_configs\`. ${withoutLinks(heir.meaning)}`;
   }
   const row =
-    [overviewPage, ...kindPages].flatMap(({ rows }) => rows).find((one) => one.section === section && one.key === key) ??
+    [overviewPage, ...kindPages]
+      .flatMap(({ rows }) => rows)
+      .find((one) => one.section === section && one.key === key) ??
     (COMMON.includes(key) ? overviewPage.rows.find(({ path }) => path === key) : undefined);
   if (row === undefined) return undefined;
   const { meaning, byDefault } = row;
@@ -90,7 +92,9 @@ function pageOf(name: string, tables: readonly Table[]): ReferencePage {
   const text = readFileSync(file, 'utf8').replace(TABLE, (_, written: string) => {
     const table = rowsOf(remaining.shift()!, written);
     rows.push(...table);
-    return HEADER + table.map((row) => `| \`${row.path}\` | ${row.type} | ${row.byDefault} | ${row.meaning} |\n`).join('');
+    return (
+      HEADER + table.map((row) => `| \`${row.path}\` | ${row.type} | ${row.byDefault} | ${row.meaning} |\n`).join('')
+    );
   });
   if (remaining.length > 0) throw new Error(`docs/${name} lacks a table that begins with\n${HEADER}`);
   return { file, text, rows };

@@ -59,7 +59,10 @@ export default function StatusPage() {
       <PageSection title="Warnings" note={warnings.length === 0 && 'None'}>
         {warnings.length > 0 && <Warnings warnings={warnings} />}
       </PageSection>
-      <PageSection title="Running configuration" note="With all defaults and without secrets, so its lines are not those of your file">
+      <PageSection
+        title="Running configuration"
+        note="With all defaults and without secrets, so its lines are not those of your file"
+      >
         <div className={classes.config}>
           <CopyTextButton text={config}>Copy</CopyTextButton>
           <Code block tabIndex={0}>
