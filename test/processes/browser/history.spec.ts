@@ -130,7 +130,7 @@ describe('the history', () => {
     await page.getByRole('link', { name: 'DiskFull' }).click();
     await panel()
       .getByRole('listitem')
-      .filter({ hasText: /resolved.*team/ })
+      .filter({ hasText: /team.*resolved/ })
       .waitFor();
   });
 

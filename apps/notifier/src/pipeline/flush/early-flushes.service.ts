@@ -6,14 +6,18 @@ import type { Arm, DueQueue } from '@tocsin/state/due-queue/due-queue';
 import type { AlertChange, AlertStore, StoredAlert } from '../../alerts/alert-store';
 import { findSuppressed, type SuppressedBy, type Suppression } from '../../notifications/suppression';
 import type { AcknowledgementView } from '../../on-call/acknowledgement';
+import type { SilenceLookup } from '../../silences/silence-lookup';
 import type { SilenceChange } from '../../silences/silence-store';
 import type { ActiveConfig } from '../active-config';
-import { earlyFlushArm, groupMembers, type GroupRef, isGroupFiring, onCallFlush } from '../groups';
+import { earlyFlushArm, groupMembers, type GroupRef, onCallFlush } from '../groups';
 import type { CurrentSuppression } from './current-suppression';
 import { earlyFlushWaitMs, isWorthwhile, planEarlyFlushes } from './early-flush';
 
 /** Number of groups in one command. Other work runs between two commands. */
 const MAX_BATCH = 1_000;
+
+/** Outdated groups are removed from memory when there are this many, and then each time that their number has doubled. */
+const PRUNE_FROM = 10_000;
 
 /** A silence or source alert that ends earlier than planned. */
 interface EarlyEnd {
@@ -27,6 +31,7 @@ export interface EarlyFlushesParts {
   readonly alertStore: Pick<AlertStore, 'alerts'>;
   readonly flushQueue: Pick<DueQueue, 'arm'>;
   readonly suppression: Pick<CurrentSuppression, 'at'>;
+  readonly silences: Pick<SilenceLookup, 'get'>;
   readonly acknowledgements: Pick<AcknowledgementView, 'get'>;
   readonly clock: Clock;
   readonly log: Log;
@@ -42,9 +47,11 @@ export interface EarlyFlushesParts {
 export class EarlyFlushesService {
   /** The suppressed alerts of each group at its last flush, by fingerprint. */
   private readonly suppressedIn = new Map<string, ReadonlyMap<string, SuppressedBy>>();
-  /** The reverse: the ids of these groups, by id of the silence or fingerprint of the source alert. */
+  /** The ids of the groups that it has suppressed, by id of the silence or fingerprint of the source alert. */
   private readonly groupsBy = new Map<string, Set<string>>();
-
+  /** Of all in `groupsBy` together. */
+  private groupCount = 0;
+  private pruneAt = PRUNE_FROM;
   private readonly attempt;
 
   constructor(private readonly parts: EarlyFlushesParts) {
@@ -53,20 +60,11 @@ export class EarlyFlushesService {
 
   /** Call it with the result of each flush. */
   remember(groupId: string, suppressed: ReadonlyMap<string, SuppressedBy>): void {
-    this.forget(groupId);
-    if (suppressed.size === 0) return;
-    this.suppressedIn.set(groupId, suppressed);
-    for (const id of suppressorIds(suppressed))
-      this.groupsBy.set(id, (this.groupsBy.get(id) ?? new Set<string>()).add(groupId));
-  }
-
-  private forget(groupId: string): void {
-    const suppressed = this.suppressedIn.get(groupId);
-    if (suppressed === undefined) return;
-    this.suppressedIn.delete(groupId);
-    for (const id of suppressorIds(suppressed)) {
-      const groupIds = this.groupsBy.get(id);
-      if (groupIds?.delete(groupId) && groupIds.size === 0) this.groupsBy.delete(id);
+    if (suppressed.size === 0) this.suppressedIn.delete(groupId);
+    else this.suppressedIn.set(groupId, suppressed);
+    for (const by of suppressed.values()) {
+      if (by.kind === 'inhibition') this.add(by.fingerprint, groupId);
+      else if (by.kind === 'silence') for (const id of by.ids) this.add(id, groupId);
     }
   }
 
@@ -81,7 +79,7 @@ export class EarlyFlushesService {
       const batch = groups.slice(start, start + MAX_BATCH);
       await this.arm(batch.flatMap((group) => this.rememberGroup(group, current, nowMs)));
     }
-    for (const id of this.suppressedIn.keys()) if (active.groups.group(id) === undefined) this.forget(id);
+    for (const id of this.suppressedIn.keys()) if (active.groups.group(id) === undefined) this.suppressedIn.delete(id);
   }
 
   private rememberGroup(group: GroupRef, suppression: Suppression, nowMs: number): readonly Arm[] {
@@ -120,12 +118,12 @@ export class EarlyFlushesService {
 
   /** A deleted alert was the last one of some of its groups. */
   private forgetGroupsOf({ settledIn }: StoredAlert): void {
-    for (const id of settledIn) if (this.parts.active.groups.group(id) === undefined) this.forget(id);
+    for (const id of settledIn) if (this.parts.active.groups.group(id) === undefined) this.suppressedIn.delete(id);
   }
 
   /** Early flushes for groups with `resolved_wait` whose last firing alert has resolved. */
   private resolvedGroups(changes: readonly AlertChange[]): Arm[] {
-    const { active, alertStore, clock } = this.parts;
+    const { active, clock } = this.parts;
     const ended = new Map<GroupRef, number>();
     for (const { before, after } of changes) {
       if (before === null || after === null || after.endsAtMs >= before.endsAtMs) continue;
@@ -136,10 +134,18 @@ export class EarlyFlushesService {
     const nowMs = clock.nowMs();
     return [...ended].flatMap(([{ id: groupId, route }, endedAtMs]): Arm[] => {
       const dueMs = endedAtMs + (route.resolvedWaitMs ?? 0);
-      if (!isWorthwhile(dueMs, nowMs + route.groupIntervalMs)) return [];
-      if (isGroupFiring(active.groups, alertStore.alerts, groupId, nowMs)) return [];
+      if (!isWorthwhile(dueMs, nowMs + route.groupIntervalMs) || this.isFiring(groupId, nowMs)) return [];
       return [earlyFlushArm(active.config.routes.partition, { groupId, reasonAtMs: endedAtMs, dueMs })];
     });
+  }
+
+  private isFiring(groupId: string, nowMs: number): boolean {
+    const { active, alertStore } = this.parts;
+    for (const fingerprint of active.groups.members(groupId)) {
+      const alert = alertStore.alerts.get(fingerprint);
+      if (alert !== undefined && !isResolved(alert, nowMs)) return true;
+    }
+    return false;
   }
 
   /** The end of a silence or source alert that suppresses groups, if it is earlier than before. */
@@ -151,7 +157,7 @@ export class EarlyFlushesService {
   ): EarlyEnd[] {
     const groupIds = this.groupsBy.get(suppressor);
     if (groupIds === undefined) return [];
-
+    if (after === null) this.remove(suppressor, groupIds);
     if (before === null || after === null || after.endsAtMs >= before.endsAtMs) return [];
     return [{ kind, groupIds, endedAtMs: after.endsAtMs }];
   }
@@ -178,12 +184,35 @@ export class EarlyFlushesService {
     if (arms.length === 0) return;
     await this.attempt(() => this.parts.flushQueue.arm(arms));
   }
-}
 
-/** The ids of the silences and the fingerprints of the source alerts. */
-function* suppressorIds(suppressed: ReadonlyMap<string, SuppressedBy>): Generator<string> {
-  for (const by of suppressed.values()) {
-    if (by.kind === 'inhibition') yield by.fingerprint;
-    else if (by.kind === 'silence') yield* by.ids;
+  private add(suppressor: string, groupId: string): void {
+    const groupIds = this.groupsBy.get(suppressor);
+    if (groupIds?.has(groupId) === true) return;
+    if (groupIds === undefined) this.groupsBy.set(suppressor, new Set([groupId]));
+    else groupIds.add(groupId);
+    if (++this.groupCount >= this.pruneAt) this.prune();
+  }
+
+  private remove(suppressor: string, groupIds: ReadonlySet<string>): void {
+    this.groupsBy.delete(suppressor);
+    this.groupCount -= groupIds.size;
+  }
+
+  /** Removes silences that have ended, which are kept for days, and groups that no longer exist. */
+  private prune(): void {
+    const { active, silences, clock } = this.parts;
+    const nowMs = clock.nowMs();
+    for (const [suppressor, groupIds] of this.groupsBy) {
+      const { endsAtMs = Infinity } = silences.get(suppressor) ?? {};
+      if (endsAtMs < nowMs) {
+        this.remove(suppressor, groupIds);
+        continue;
+      }
+      for (const id of groupIds) {
+        if (active.groups.group(id) === undefined && groupIds.delete(id)) this.groupCount--;
+      }
+      if (groupIds.size === 0) this.groupsBy.delete(suppressor);
+    }
+    this.pruneAt = Math.max(PRUNE_FROM, 2 * this.groupCount);
   }
 }

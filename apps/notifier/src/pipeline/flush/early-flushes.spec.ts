@@ -14,7 +14,7 @@ import { CurrentSuppression } from './current-suppression';
 import { EarlyFlushesService } from './early-flushes.service';
 
 /** A group whose alert `a` was silenced at its last flush, and no silence now. */
-function setUp() {
+function setUp(silences = new SilenceLookup([])) {
   const alertStore = new FakeAlertStore();
   const active = activateConfig({ config: aNotifierConfig(), integrations: {} as never }, alertStore);
   const arms: Arm[] = [];
@@ -22,7 +22,8 @@ function setUp() {
     active,
     alertStore,
     flushQueue: { arm: async (added) => void arms.push(...added) },
-    suppression: new CurrentSuppression(active, new SilenceLookup([]), alertStore.alerts),
+    suppression: new CurrentSuppression(active, silences, alertStore.alerts),
+    silences,
     acknowledgements: new Map(),
     clock: new FakeClock(),
     log: nullLog,
@@ -51,9 +52,9 @@ describe('EarlyFlushesService', () => {
     expect(arms).toMatchObject([{ id: expect.stringContaining(groupId) as string }]);
   });
 
-  it('forgets a silence that did not suppress the group at its last flush', () => {
-    const { service, arms, groupId } = setUp();
-    service.remember(groupId, new Map([['a', { kind: 'silence', ids: ['other'] }]]));
+  it('forgets silences that have ended once there are many', () => {
+    const { service, arms, groupId } = setUp(new SilenceLookup([{ ...silence, endsAtMs: NOW - 1 }]));
+    for (let n = 0; n < 10_000; n++) service.remember(groupId, new Map([['a', { kind: 'silence', ids: [`${n}`] }]]));
     service.silencesChanged([expired]);
     expect(arms).toEqual([]);
   });
