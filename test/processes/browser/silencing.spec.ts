@@ -280,6 +280,9 @@ describe('over plain HTTP', () => {
     await button('More about this alert').click();
     await page.getByRole('menuitem', { name: 'Copy link' }).click();
     await page.getByRole('menuitem', { name: 'Copied' }).waitFor();
+    // An open menu takes the focus back.
+    await page.keyboard.press('Escape');
+    await page.getByRole('menu').waitFor({ state: 'detached' });
     expect(await copied()).toMatch(/\/#\/alerts\?alert=[0-9a-f]{16}$/);
   });
 });
