@@ -1,4 +1,3 @@
-import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { StoredAlert } from '../../alerts/alert-store';
 import { aNotifiedAlert } from '../../notifications/integration.contract';
@@ -8,7 +7,7 @@ import { buildRouteTree } from '../../routing/route';
 import type { StoredSilence } from '../../silences/silence';
 import { aRoute } from '../../testing/a-config';
 import { GroupIndex } from '../groups';
-import { FlushEvents, IDS_ONLY, suppressorNames } from './flush-report.service';
+import { flushEvents, type GroupFlush, suppressorNames } from './flush-report.service';
 
 const [group] = new GroupIndex(buildRouteTree(aRoute())).groupsOf({ fingerprint: 'a', labels: { alertname: 'A' } });
 const silenced = (id: string): SuppressedBy => ({ kind: 'silence', ids: [id] });
@@ -17,22 +16,20 @@ function events(
   verdict: NotifyVerdict,
   suppressed: readonly [string, SuppressedBy][] = [],
   lastNotified: DeliveredNotification | null = null,
-  flushEvents = new FlushEvents(IDS_ONLY),
 ) {
   const integrations = [{ key: 'default/webhook/0', receiver: 'default' }];
   if (group === undefined) throw new Error('every alert has a group');
-  const flush = {
-    group,
+  const context = {
     integrations,
-    members: ['a', 'b'],
+    members: ['a', 'b'].map(alertOf),
     suppressed: new Map(suppressed),
     records: new Map([['default/webhook/0', { lastNotified }]]),
-    verdicts: [verdict],
-    notified: new Map([['default/webhook/0', { alerts: ['a', 'b', 'c'].map((host) => alertOf(host)) }]]),
-    called: '',
     nowMs: 5,
   };
-  return [...flushEvents.of(flush)];
+  const record = { pending: { alerts: ['a', 'b', 'c'].map(alertOf) } };
+  const decision = { verdicts: [verdict], changes: [{ integration: 'default/webhook/0', record }], incident: null };
+  const flush = { group, context, decision } as unknown as GroupFlush;
+  return [...flushEvents(flush, suppressorNames(new Map(), new Map()))];
 }
 
 const alertOf = (host: string): NotifiedAlert =>
@@ -45,7 +42,7 @@ const alertOf = (host: string): NotifiedAlert =>
     generatorURL: '',
   });
 
-describe('FlushEvents', () => {
+describe('flushEvents', () => {
   it('says which alerts are new', () => {
     const last = { sequence: 1, atMs: 0, firing: ['a'], resolved: [] };
     expect(events('new alerts added', [], last)[1]?.message).toBe('notification due: new alerts added: {host="b"}');
@@ -100,21 +97,6 @@ describe('FlushEvents', () => {
       'silenced by s0; silenced by s1; silenced by s2; silenced by s3; silenced by s4; and 2 more',
     );
     expect(event?.state?.value.split('; ')).toHaveLength(7);
-  });
-
-  it('makes the same events with and without cached texts', () => {
-    const suppressors = ['s0', 's1', 's2'].map(silenced);
-    const suppressedAlerts = fc
-      .dictionary(fc.constantFrom('a', 'b', 'c'), fc.constantFrom(...suppressors, silenced('s0')))
-      .map((suppressed) => Object.entries(suppressed));
-    fc.assert(
-      fc.property(fc.array(suppressedAlerts, { maxLength: 8 }), (flushes) => {
-        const flushEvents = new FlushEvents(IDS_ONLY);
-        for (const suppressed of flushes) {
-          expect(events('none', suppressed, null, flushEvents)).toEqual(events('none', suppressed));
-        }
-      }),
-    );
   });
 });
 
