@@ -1,6 +1,5 @@
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
 import type { Clock, Timer } from '@tocsin/common/time/clock';
-import { isResolved } from '@tocsin/labels/alert';
 import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
 import type { Instance } from '@tocsin/state/instance/instance-registry';
 import type { AlertStore } from '../../alerts/alert-store';
@@ -8,7 +7,7 @@ import type { LoadedRecords, NotificationLog, RecordChange, RecordWrite } from '
 import { recordExpiryMs } from '../../notifications/notification-record';
 import type { Timeline } from '../../timeline/timeline-event';
 import { type ActiveConfig, integrationsFor } from '../active-config';
-import { configuredRouteLabels, type GroupRef, type RouteLabelsOf } from '../groups';
+import { configuredRouteLabels, type GroupRef, isGroupFiring, type RouteLabelsOf } from '../groups';
 import { AlertLookup, closeGroup, type GroupRecords, type ReportingGroup } from './close-removed-group';
 
 /** What the previous configuration had, and the running one has not. */
@@ -192,10 +191,7 @@ export class CloseRemovedGroupsService {
     return {
       integrations: integrationsFor(active, route.receiver, ofGroup, nowMs),
       records: ofGroup,
-      isFiring: [...active.groups.members(id)].some((fingerprint) => {
-        const alert = alertStore.alerts.get(fingerprint);
-        return alert !== undefined && !isResolved(alert, nowMs);
-      }),
+      isFiring: isGroupFiring(active.groups, alertStore.alerts, id, nowMs),
     };
   }
 

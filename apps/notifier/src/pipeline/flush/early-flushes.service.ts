@@ -9,7 +9,7 @@ import type { AcknowledgementView } from '../../on-call/acknowledgement';
 import type { SilenceLookup } from '../../silences/silence-lookup';
 import type { SilenceChange } from '../../silences/silence-store';
 import type { ActiveConfig } from '../active-config';
-import { earlyFlushArm, groupMembers, type GroupRef, onCallFlush } from '../groups';
+import { earlyFlushArm, groupMembers, type GroupRef, isGroupFiring, onCallFlush } from '../groups';
 import type { CurrentSuppression } from './current-suppression';
 import { earlyFlushWaitMs, isWorthwhile, planEarlyFlushes } from './early-flush';
 
@@ -123,7 +123,7 @@ export class EarlyFlushesService {
 
   /** Early flushes for groups with `resolved_wait` whose last firing alert has resolved. */
   private resolvedGroups(changes: readonly AlertChange[]): Arm[] {
-    const { active, clock } = this.parts;
+    const { active, alertStore, clock } = this.parts;
     const ended = new Map<GroupRef, number>();
     for (const { before, after } of changes) {
       if (before === null || after === null || after.endsAtMs >= before.endsAtMs) continue;
@@ -134,18 +134,10 @@ export class EarlyFlushesService {
     const nowMs = clock.nowMs();
     return [...ended].flatMap(([{ id: groupId, route }, endedAtMs]): Arm[] => {
       const dueMs = endedAtMs + (route.resolvedWaitMs ?? 0);
-      if (!isWorthwhile(dueMs, nowMs + route.groupIntervalMs) || this.isFiring(groupId, nowMs)) return [];
+      if (!isWorthwhile(dueMs, nowMs + route.groupIntervalMs)) return [];
+      if (isGroupFiring(active.groups, alertStore.alerts, groupId, nowMs)) return [];
       return [earlyFlushArm(active.config.routes.partition, { groupId, reasonAtMs: endedAtMs, dueMs })];
     });
-  }
-
-  private isFiring(groupId: string, nowMs: number): boolean {
-    const { active, alertStore } = this.parts;
-    for (const fingerprint of active.groups.members(groupId)) {
-      const alert = alertStore.alerts.get(fingerprint);
-      if (alert !== undefined && !isResolved(alert, nowMs)) return true;
-    }
-    return false;
   }
 
   /** The end of a silence or source alert that suppresses groups, if it is earlier than before. */
