@@ -1,8 +1,7 @@
 import type { Log } from '@tocsin/common/log/log';
-import type { Labels } from '@tocsin/labels/label-set';
 import { madeUpNotification } from '../receivers/templates/examples';
 import { NotificationFacts } from '../receivers/templates/notification-facts';
-import { haveTemplates, type RenderedLabels, renderRouteLabels } from '../receivers/templates/render-route-labels';
+import { haveTemplates, renderRouteLabels } from '../receivers/templates/render-route-labels';
 import type { Route } from '../routing/route';
 import type { ActiveConfig } from './active-config';
 import type { RouteLabelsOf } from './groups';
@@ -14,7 +13,8 @@ export function routeLabelsFor(
   externalUrl: () => string,
   log: Log,
 ): RouteLabelsOf {
-  const failures = new LabelFailures(log);
+  /** The logged error of each label, and its group. Weak, so that routes of previous configurations can be collected. */
+  const failures = new WeakMap<Route, Map<string, { readonly error: string; readonly groupId: string }>>();
   return (group, members, nowMs) => {
     const { id, route } = group;
     if (!haveTemplates(route.labels)) return route.labels;
@@ -27,39 +27,14 @@ export function routeLabelsFor(
     });
     const facts = new NotificationFacts(notification, route.receiver, externalUrl());
     const rendered = renderRouteLabels(route.labels, facts, active.config.templates.go);
-    failures.report(route, id, rendered);
+    const known = failures.get(route) ?? failures.set(route, new Map()).get(route)!;
+    // Only a success in the group that failed counts: in other groups the label may never have failed.
+    for (const name of Object.keys(rendered.labels)) if (known.get(name)?.groupId === id) known.delete(name);
+    for (const { name, error } of rendered.failed) {
+      if (known.get(name)?.error === error) continue;
+      known.set(name, { error, groupId: id });
+      log.error('failed to render route label', { label: name, receiver: route.receiver, err: error });
+    }
     return rendered.labels;
   };
-}
-
-interface LabelFailure {
-  readonly error: string;
-  readonly groupId: string;
-}
-
-/** Logs the same error of a label once for all groups of a route. */
-class LabelFailures {
-  /** By label name. Weak, so that routes of previous configurations can be collected. */
-  private readonly known = new WeakMap<Route, Map<string, LabelFailure>>();
-
-  constructor(private readonly log: Log) {}
-
-  report(route: Route, groupId: string, { labels, failed }: RenderedLabels): void {
-    const known = this.known.get(route) ?? new Map<string, LabelFailure>();
-    this.forgetFixed(known, groupId, labels);
-    for (const { name, error } of failed) {
-      if (known.get(name)?.error === error) continue;
-      known.set(name, { error, groupId });
-      this.log.error('failed to render route label', { label: name, receiver: route.receiver, err: error });
-    }
-    if (known.size > 0) this.known.set(route, known);
-    else this.known.delete(route);
-  }
-
-  /** Only a success in the group that failed counts: in other groups the label may never have failed. */
-  private forgetFixed(known: Map<string, LabelFailure>, groupId: string, labels: Labels): void {
-    for (const [name, failure] of known) {
-      if (failure.groupId === groupId && Object.hasOwn(labels, name)) known.delete(name);
-    }
-  }
 }

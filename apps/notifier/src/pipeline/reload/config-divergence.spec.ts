@@ -3,11 +3,11 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import type { Instance } from '@tocsin/state/instance/instance-registry';
 import { describe, expect, it, vi } from 'vitest';
 import { aNotifierConfig } from '../../testing/a-config';
-import { ConfigDivergenceService } from './config-divergence.service';
+import { comparisonOfConfigs } from './config-divergence.service';
 
 const { routes } = aNotifierConfig();
 
-describe('ConfigDivergenceService', () => {
+describe('comparisonOfConfigs', () => {
   it('reports once that configurations differ, and once that they are in sync again', async () => {
     const clock = new FakeClock();
     const [warn, info] = [vi.fn(), vi.fn()];
@@ -18,7 +18,7 @@ describe('ConfigDivergenceService', () => {
       { name: 'other', address: '', details: { config: '1' } },
       { name: 'silent', address: '' },
     ];
-    const service = new ConfigDivergenceService(
+    const service = comparisonOfConfigs(
       () => live,
       () => ({ hash, routes }),
       clock,
@@ -52,7 +52,7 @@ describe('ConfigDivergenceService', () => {
     const live = [{ name: 'other', address: '', details }];
     const timeline = { record: () => undefined };
     const own = { hash: 1, routes };
-    const service = new ConfigDivergenceService(
+    const service = comparisonOfConfigs(
       () => live,
       () => own,
       clock,

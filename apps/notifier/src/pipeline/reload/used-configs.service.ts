@@ -82,17 +82,8 @@ export class UsedConfigsService {
 
   /** Call it after each reload. */
   reloaded(removed: Omit<RemovedByReload, 'onDone'>): void {
-    void this.remember();
+    this.parts.store.remember(this.running()).catch((error: unknown) => this.warn(error));
     this.add(removed);
-  }
-
-  /** Stores the running configuration. Does not throw. */
-  private async remember(): Promise<void> {
-    try {
-      await this.parts.store.remember(this.running());
-    } catch (error) {
-      this.warn(error);
-    }
   }
 
   /** The running configuration. Undefined before the start: its routes may not have the stored ids yet. */
