@@ -155,6 +155,7 @@ export class OutcomeRecorder {
 }
 
 type Records = ReadonlyMap<string, NotificationRecord>;
+type Expiry = Parameters<NotificationLog['expire']>[0][number];
 
 /** Settles resolved alerts when all integrations of their group have been notified, and removes the group if it is
  *  empty. */
@@ -165,16 +166,12 @@ export class SettleDeliveredService {
   }, MAX_BATCH);
   private readonly writes = new MicroBatch<AlertWrite, void>(async (writes) => {
     await this.alertStore.commit({ writes, arms: [] });
-    return writes.map(() => undefined);
   }, MAX_BATCH_WRITES);
-  private readonly expiries = new MicroBatch<{ groupId: string; expiresAtMs: number }, void>(async (groups) => {
-    await this.records.expire(groups);
-    return groups.map(() => undefined);
-  }, MAX_BATCH);
-  private readonly removals = new MicroBatch<MemberRevision, void>(async (members) => {
-    await this.flushQueue.removeUnchanged(members);
-    return members.map(() => undefined);
-  }, MAX_BATCH);
+  private readonly expiries = new MicroBatch<Expiry, void>((groups) => this.records.expire(groups), MAX_BATCH);
+  private readonly removals = new MicroBatch<MemberRevision, void>(
+    (all) => this.flushQueue.removeUnchanged(all),
+    MAX_BATCH,
+  );
 
   constructor(
     private readonly active: Pick<ActiveConfig, 'config' | 'integrations' | 'groups'>,
@@ -223,9 +220,9 @@ export class SettleDeliveredService {
 export class MicroBatch<Item, Result> {
   private waiting: { item: Item; resolve: (result: Result) => void; reject: (error: unknown) => void }[] = [];
 
-  /** `run` gets at most `max` items and returns a result for each, in the same order. */
+  /** `run` gets at most `max` items and returns a result for each, in the same order, or nothing. */
   constructor(
-    private readonly run: (items: readonly Item[]) => Promise<readonly Result[]>,
+    private readonly run: (items: readonly Item[]) => Promise<readonly Result[] | void>,
     private readonly max: number,
   ) {}
 
@@ -242,7 +239,7 @@ export class MicroBatch<Item, Result> {
     for (let start = 0; start < all.length; start += this.max) {
       const batch = all.slice(start, start + this.max);
       this.run(batch.map(({ item }) => item)).then(
-        (results) => batch.forEach(({ resolve }, index) => resolve(results[index] as Result)),
+        (results) => batch.forEach(({ resolve }, index) => resolve(results?.[index] as Result)),
         (error: unknown) => batch.forEach(({ reject }) => reject(error)),
       );
     }

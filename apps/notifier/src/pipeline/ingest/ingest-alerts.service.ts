@@ -1,3 +1,4 @@
+import { setNewest } from '@tocsin/common/bounded-maps';
 import { AppError } from '@tocsin/common/errors/app-error';
 import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
@@ -113,7 +114,7 @@ const STEPS = 256;
  *  nobody is notified of them. */
 export class EndedOnArrivalService {
   private readonly ended = new Map<string, EndedOnArrival>();
-  private readonly logged = new Set<string>();
+  private readonly logged = new Map<string, true>();
 
   constructor(
     private readonly alerts: Pick<AlertView, 'get'>,
@@ -150,15 +151,12 @@ export class EndedOnArrivalService {
 
   private remember(alert: Alert, ended: EndedOnArrival): void {
     const { fingerprint, labels, generatorURL, endsAtMs } = alert;
-    this.ended.delete(fingerprint);
-    this.ended.set(fingerprint, ended);
-    removeOldest(this.ended);
+    setNewest(this.ended, MAX_REMEMBERED, fingerprint, ended);
     const alertname = labelValue(labels, 'alertname') ?? '';
     // Includes the cause, which is often unknown at the first message about an alert.
     const key = JSON.stringify([ended.because, alertname, senderOf(generatorURL)]);
     if (this.logged.has(key)) return;
-    this.logged.add(key);
-    removeOldest(this.logged);
+    setNewest(this.logged, MAX_REMEMBERED, key, true);
     this.log[ended.because === 'unknown' ? 'info' : 'warn']('Alert had already ended when it arrived', {
       alertname,
       generatorURL,
@@ -171,11 +169,6 @@ export class EndedOnArrivalService {
 /** `http://prometheus:9090` */
 function senderOf(generatorURL: string): string {
   return URL.canParse(generatorURL) ? new URL(generatorURL).origin : '';
-}
-
-function removeOldest(remembered: Map<string, unknown> | Set<string>): void {
-  const [oldest] = remembered.size > MAX_REMEMBERED ? remembered.keys() : [];
-  if (oldest !== undefined) remembered.delete(oldest);
 }
 
 /** An alert that had ended when it arrived, and was not firing here before. Nobody is notified of it. */

@@ -67,7 +67,7 @@ function decideChange(
   { firing, resolved, onMuted, sendResolved }: NotifyInput,
 ): 'none' | 'first notification' | 'new alerts added' | 'some alerts resolved' | 'all alerts resolved' {
   if (lastNotified === null) return firing.length > 0 ? 'first notification' : 'none';
-  if (!includesAll(lastNotified.firing, lastNotified, firing)) {
+  if (addedAlerts(lastNotified, firing).length > 0) {
     return lastNotified.firing.length === 0 ? 'first notification' : 'new alerts added';
   }
   const hasResolved = openAlerts(lastNotified, resolved).length > 0;
@@ -95,14 +95,6 @@ export function addedAlerts<Alert extends LabelledAlert>(
   if (lastNotified === null) return firing;
   const isKnown = isIn(lastNotified.firing, lastNotified);
   return firing.filter((alert) => !isKnown(alert));
-}
-
-function includesAll(
-  list: readonly string[],
-  lastNotified: DeliveredNotification,
-  alerts: readonly LabelledAlert[],
-): boolean {
-  return alerts.length === 0 || alerts.every(isIn(list, lastNotified));
 }
 
 /** Returns a test whether an alert is in `list`, one of the lists of `lastNotified`. */
