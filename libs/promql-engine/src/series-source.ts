@@ -1,4 +1,4 @@
-import { cached } from '@tocsin/common/bounded-maps';
+import { cached } from '@tocsin/common/collections';
 import { compileRegex } from '@tocsin/go/text/regex';
 import type { Labels } from '@tocsin/labels/label-set';
 import { compileLabelRegex } from '@tocsin/labels/matchers/label-regex';

@@ -1,5 +1,5 @@
 import { EventEmitter } from 'node:events';
-import { setNewest } from '@tocsin/common/bounded-maps';
+import { setNewest } from '@tocsin/common/collections';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';

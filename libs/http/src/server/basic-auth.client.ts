@@ -1,7 +1,7 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { createRequire } from 'node:module';
 import { Worker } from 'node:worker_threads';
-import { setNewest } from '@tocsin/common/bounded-maps';
+import { setNewest } from '@tocsin/common/collections';
 import type { Secret } from '@tocsin/config/secret';
 import { decoyHash } from './web-config';
 

@@ -1,4 +1,4 @@
-import { cached } from '@tocsin/common/bounded-maps';
+import { cached } from '@tocsin/common/collections';
 import { RefusedQuery } from '@tocsin/common/errors/app-error';
 import { StepReserve } from '@tocsin/common/time/slices';
 import { compileLimited } from '@tocsin/go/text/limited-regex';

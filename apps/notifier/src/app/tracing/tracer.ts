@@ -1,4 +1,4 @@
-import { setNewest } from '@tocsin/common/bounded-maps';
+import { setNewest } from '@tocsin/common/collections';
 
 /** Identifies a span, also in other processes. Source: W3C Trace Context. */
 export interface SpanRef {

@@ -1,4 +1,4 @@
-import { setNewest } from '@tocsin/common/bounded-maps';
+import { setNewest } from '@tocsin/common/collections';
 import { AppError } from '@tocsin/common/errors/app-error';
 import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';

@@ -1,4 +1,4 @@
-import { cached } from '@tocsin/common/bounded-maps';
+import { cached } from '@tocsin/common/collections';
 import { machineClock } from '@tocsin/common/time/clock';
 import { nodeText } from '@tocsin/go-template/ast';
 import { Budget, type Limits } from '@tocsin/go-template/budget';

@@ -1,4 +1,4 @@
-import { cached } from '@tocsin/common/bounded-maps';
+import { cached } from '@tocsin/common/collections';
 import { formatTime } from '@tocsin/go/time/format-time';
 import { type Instant, instantOfMs } from '@tocsin/go/time/instant';
 import { fixedZone, loadZone, type Zone } from '@tocsin/go/time/zone';

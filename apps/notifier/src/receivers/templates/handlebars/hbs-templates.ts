@@ -1,4 +1,4 @@
-import { cached } from '@tocsin/common/bounded-maps';
+import { cached } from '@tocsin/common/collections';
 import Handlebars from 'handlebars';
 import { notificationFactsOf } from '../examples';
 import type { TemplateData } from '../go-template-data';
