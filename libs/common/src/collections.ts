@@ -1,3 +1,14 @@
+/** The value of a key. If there is none, `make` makes it and it is added. As `Map.getOrInsertComputed`, which Node.js 24 lacks. */
+export function getOrAdd<Key, Value>(
+  map: { get(key: Key): Value | undefined; set(key: Key, value: Value): unknown },
+  key: Key,
+  make: () => NoInfer<Value>,
+): Value {
+  let value = map.get(key);
+  if (value === undefined) map.set(key, (value = make()));
+  return value;
+}
+
 /** Remembers the results of `make`. Forgets all of them when there are `max`. */
 export function cached<Input, Result>(max: number, make: (input: Input) => Result): (input: Input) => Result {
   const results = new Map<Input, Result>();

@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { type Labels, labelValue, sortedNames } from '@tocsin/labels/label-set';
 import type { LabelMatcher } from '@tocsin/promql/ast';
 import { SampleColumns } from './sample-columns';
@@ -53,9 +54,7 @@ export class MemorySeries implements SeriesSource {
     this.samples.push(samples);
     this.numbers.set(key, number);
     const metric = labelValue(labels, METRIC_NAME) ?? '';
-    const others = this.byName.get(metric);
-    if (others === undefined) this.byName.set(metric, [number]);
-    else others.push(number);
+    getOrAdd(this.byName, metric, () => []).push(number);
   }
 }
 

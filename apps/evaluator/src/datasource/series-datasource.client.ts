@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { evaluateInstant } from '@tocsin/promql-engine/evaluate-query';
 import type { QueryOptions } from '@tocsin/promql-engine/query-options';
 import type { SeriesSource } from '@tocsin/promql-engine/series-source';
@@ -15,8 +16,7 @@ export class SeriesDatasource implements Datasource {
   ) {}
 
   async query(text: string, atMs: number): Promise<DatasourceResult> {
-    let parsed = this.parsed.get(text);
-    if (parsed === undefined) this.parsed.set(text, (parsed = parseExpression(text, ALL_FEATURES)));
+    const parsed = getOrAdd(this.parsed, text, () => parseExpression(text, ALL_FEATURES));
     if (!parsed.ok) return { kind: 'failed', reason: parsed.error };
     return ruleResult(evaluateInstant({ text, expression: parsed.expression }, this.series, atMs, this.options));
   }

@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import type { RuleGroup } from '../rules/rule-group';
 
 export interface RuleEvaluation extends GroupTimes, RuleOutcome {
@@ -44,8 +45,7 @@ export class EvaluationHistory {
 
   /** Adds an evaluation in which all rules were quiet. `addRule` adds the exceptions. */
   add({ id, rules }: Pick<RuleGroup, 'id' | 'rules'>, times: GroupTimes): void {
-    let recent = this.groups.get(id);
-    if (!recent) this.groups.set(id, (recent = { evaluations: [], rules: new Map() }));
+    const recent = getOrAdd(this.groups, id, () => ({ evaluations: [], rules: new Map() }));
     if (recent.evaluations[0]?.rules !== rules) removeOthers(recent.rules, rules);
     recent.evaluations.unshift({ ...times, rules });
     recent.evaluations.length = Math.min(recent.evaluations.length, KEPT_EVALUATIONS);

@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { type Log, onReasonChange, type RepeatedFailure } from '@tocsin/common/log/log';
 import { logFields, type Rule, type RuleGroup } from '../rules/rule-group';
 import type { GroupSummary, RuleHealth } from '../state/rule-state-codec';
@@ -73,9 +74,7 @@ export class EvaluationReportService {
   }
 
   private failureOf(failures: Map<string, RepeatedFailure>, group: RuleGroup): RepeatedFailure {
-    let failure = failures.get(group.id);
-    if (!failure) failures.set(group.id, (failure = onReasonChange(this.log)));
-    return failure;
+    return getOrAdd(failures, group.id, () => onReasonChange(this.log));
   }
 }
 

@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { fnv1a64Hex } from '@tocsin/labels/fingerprint';
@@ -145,9 +146,7 @@ export function lastResultBefore(
 const hashes = new WeakMap<Rule, string>();
 
 export function exprHash(rule: Rule): string {
-  let hash = hashes.get(rule);
-  if (hash === undefined) hashes.set(rule, (hash = fnv1a64Hex(rule.expr).slice(-8)));
-  return hash;
+  return getOrAdd(hashes, rule, () => fnv1a64Hex(rule.expr).slice(-8));
 }
 
 /** Counts the firing alerts whose whole job is without data. Undefined: there are none. */

@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { type Labels, withoutEmpty } from '@tocsin/labels/label-set';
 import type { Sample } from '../datasource/datasource';
 import type { SeriesSample } from '../recording/series-writer';
@@ -84,13 +85,11 @@ interface SeriesLabels {
 const known = new WeakMap<Labels, SeriesLabels>();
 
 function seriesLabels(labels: Labels): SeriesLabels {
-  let series = known.get(labels);
-  if (series === undefined) {
+  return getOrAdd(known, labels, () => {
     const ofPhase = (alertstate: string): Labels => ({ ...labels, __name__: 'ALERTS', alertstate });
     const forState = { ...labels, __name__: 'ALERTS_FOR_STATE' };
-    known.set(labels, (series = { pending: ofPhase('pending'), firing: ofPhase('firing'), forState }));
-  }
-  return series;
+    return { pending: ofPhase('pending'), firing: ofPhase('firing'), forState };
+  });
 }
 
 /** The samples of `ALERTS` and `ALERTS_FOR_STATE` after an evaluation, with stale markers for series that ended. */

@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { RuleGroup } from '../rules/rule-group';
 import { isActive, type RuleAlerts } from './alert-state';
@@ -17,12 +18,9 @@ export class Successors {
   /** `seriesLabels`: the names of the labels that do not come from the rule. */
   add(labels: Labels, seriesLabels: readonly string[]): void {
     const key = JSON.stringify(seriesLabels);
-    let same = this.byNames.get(key);
-    if (same === undefined) this.byNames.set(key, (same = { names: seriesLabels, byValues: new Map() }));
+    const same = getOrAdd(this.byNames, key, () => ({ names: seriesLabels, byValues: new Map() }));
     const values = valuesOf(labels, seriesLabels);
-    const known = same.byValues.get(values);
-    if (known === undefined) same.byValues.set(values, [labels]);
-    else known.push(labels);
+    getOrAdd(same.byValues, values, () => []).push(labels);
   }
 
   /** The labels of the alert that differs only in labels of its rule; of several, the one with the most equal labels. Null: there

@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { encodeJson } from '@tocsin/go/encoding/json';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { compareBytes } from '@tocsin/go/text/strings';
@@ -53,8 +54,7 @@ export function groupsPage(groups: readonly PushedGroup[]): string {
   const families = new Map<string, { readonly first: PushedFamily; readonly lines: string[] }>();
   for (const group of groups) {
     for (const family of familiesOf(group)) {
-      let known = families.get(family.name);
-      if (known === undefined) families.set(family.name, (known = { first: family, lines: [] }));
+      const known = getOrAdd(families, family.name, () => ({ first: family, lines: [] }));
       for (const metric of family.metrics)
         known.lines.push(metricLines(family, { ...metric, labels: labelsIn(group, metric) }));
     }

@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { labelValue } from '@tocsin/labels/label-set';
 import { DueHeap, type HeapEntry } from '@tocsin/state/due-queue/due-heap';
 import type { AlertChange, StoredAlert } from './alert-store';
@@ -50,9 +51,7 @@ export class AlertnameLimit {
 
   private bucketOf(alert: Limited): Bucket {
     const name = nameOf(alert);
-    let bucket = this.buckets.get(name);
-    if (bucket === undefined) this.buckets.set(name, (bucket = new Bucket()));
-    return bucket;
+    return getOrAdd(this.buckets, name, () => new Bucket());
   }
 }
 

@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { createMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
 import { buildRouteTree, digest, type Route, type RouteSpec, type RouteTree } from './route';
@@ -47,9 +48,7 @@ function idsByIdentity(trees: readonly RouteTree[], identityOf: Identity): Map<s
   const ids = new Map<string, string[]>();
   for (const [hash, route] of trees.flatMap(routesOf)) {
     const identity = identityOf(hash, route);
-    const same = ids.get(identity);
-    if (same === undefined) ids.set(identity, [route.id]);
-    else same.push(route.id);
+    getOrAdd(ids, identity, () => []).push(route.id);
   }
   return ids;
 }

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { getOrAdd } from '@tocsin/common/collections';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { type Labels, labelSetText, sortedNames } from '@tocsin/labels/label-set';
 import { type Matcher, matchersText, matchesLabels } from '@tocsin/labels/matchers/matcher';
@@ -48,9 +49,7 @@ export interface RouteTree {
 export function routesByKey({ byId }: Pick<RouteTree, 'byId'>): ReadonlyMap<string, readonly Route[]> {
   const byKey = new Map<string, Route[]>();
   for (const route of byId.values()) {
-    const sameKey = byKey.get(route.key);
-    if (sameKey === undefined) byKey.set(route.key, [route]);
-    else sameKey.push(route);
+    getOrAdd(byKey, route.key, () => []).push(route);
   }
   return byKey;
 }
@@ -180,8 +179,7 @@ const lookups = new WeakMap<Route, MatcherLookup>();
 function childrenToTest(route: Route, labels: Labels): readonly Route[] {
   const { children } = route;
   if (children.length < MIN_INDEXED) return children;
-  let lookup = lookups.get(route);
-  if (lookup === undefined) lookups.set(route, (lookup = new MatcherLookup(children.map(({ matchers }) => matchers))));
+  const lookup = getOrAdd(lookups, route, () => new MatcherLookup(children.map(({ matchers }) => matchers)));
   return lookup.candidates(labels).map((position) => children[position]!);
 }
 

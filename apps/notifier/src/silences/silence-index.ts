@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { type RegexShape, regexShape } from '@tocsin/labels/matchers/label-regex';
 import { createMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
@@ -44,9 +45,7 @@ export class SilenceIndex<Owner> {
     const set = { owner, matchers, key };
     if (key === null) this.notIndexed.add(set);
     else {
-      let index = this.labels.get(key.name);
-      if (index === undefined) this.labels.set(key.name, (index = new LabelIndex()));
-      index.add(key, set);
+      getOrAdd(this.labels, key.name, () => new LabelIndex()).add(key, set);
     }
     return set;
   }
@@ -208,9 +207,7 @@ class TextIndex<Entry> {
   }
 
   add(text: string, entry: Entry): void {
-    const entries = this.byText.get(text);
-    if (entries !== undefined) entries.push(entry);
-    else this.byText.set(text, [entry]);
+    getOrAdd(this.byText, text, () => []).push(entry);
     this.count(text.length, 1);
   }
 
@@ -276,8 +273,7 @@ class MatcherPool {
 
   acquire(written: SilenceMatcher): LazyMatcher {
     const text = textOf(written);
-    let known = this.byText.get(text);
-    if (known === undefined) this.byText.set(text, (known = { matcher: new LazyMatcher(written), uses: 0 }));
+    const known = getOrAdd(this.byText, text, () => ({ matcher: new LazyMatcher(written), uses: 0 }));
     known.uses++;
     return known.matcher;
   }

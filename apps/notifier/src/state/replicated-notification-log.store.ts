@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { isLater } from '../notifications/combine-notifications';
 import type {
   FailedNotificationIndex,
@@ -32,9 +33,7 @@ export class NotificationReplica {
     const { groupId, integration, record } = read;
     this.updatePending(groupId, integration, record.pending !== null);
     if (!this.isNew(read)) return;
-    const known = this.byGroup.get(groupId);
-    if (known === undefined) this.byGroup.set(groupId, new Map([[integration, withoutPending(record)]]));
-    else known.set(integration, withoutPending(record));
+    getOrAdd(this.byGroup, groupId, () => new Map()).set(integration, withoutPending(record));
   }
 
   /** Whether the last notification of a record, or its incident, is later than the known one. */
@@ -66,8 +65,7 @@ export class NotificationReplica {
 
   private updatePending(groupId: string, integration: string, isPending: boolean): void {
     const known = this.pending.get(groupId);
-    if (isPending && known === undefined) this.pending.set(groupId, new Set([integration]));
-    else if (isPending) known?.add(integration);
+    if (isPending) this.pending.set(groupId, (known ?? new Set<string>()).add(integration));
     else if (known?.delete(integration) === true && known.size === 0) this.pending.delete(groupId);
   }
 }

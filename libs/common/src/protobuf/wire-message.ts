@@ -1,3 +1,4 @@
+import { getOrAdd } from '../collections';
 import { WIRE_TYPE, WireCursor, WireError } from './wire-cursor';
 
 /** A message is read without a pause. */
@@ -15,10 +16,7 @@ export class WireMessage {
       if (count > MAX_FIELDS) throw new WireError(`a message has more than ${MAX_FIELDS} fields`);
       const tag = reader.varint();
       const field = Math.floor(tag / 8);
-      const values = fields.get(field);
-      const value = valueAt(reader, tag);
-      if (values === undefined) fields.set(field, [value]);
-      else values.push(value);
+      getOrAdd(fields, field, () => []).push(valueAt(reader, tag));
     }
     return new WireMessage(fields);
   }

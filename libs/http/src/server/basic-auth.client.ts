@@ -1,7 +1,7 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { createRequire } from 'node:module';
 import { Worker } from 'node:worker_threads';
-import { setNewest } from '@tocsin/common/collections';
+import { getOrAdd, setNewest } from '@tocsin/common/collections';
 import type { Secret } from '@tocsin/config/secret';
 import { decoyHash } from './web-config';
 
@@ -118,9 +118,7 @@ class ComparisonQueue {
   private readonly byClient = new Map<string, Comparison[]>();
 
   add(comparison: Comparison, client: string): void {
-    const waiting = this.byClient.get(client);
-    if (waiting === undefined) this.byClient.set(client, [comparison]);
-    else waiting.push(comparison);
+    getOrAdd(this.byClient, client, () => []).push(comparison);
   }
 
   take(): Comparison | null {

@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { type Labels, labelsOf } from '../label-set';
 import type { Matcher } from './matcher';
 import { MatcherLookup } from './matcher-lookup';
@@ -19,9 +20,7 @@ export class MatcherFacts {
 
   constructor(matchers: readonly Matcher[]) {
     for (const matcher of matchers) {
-      const facts = this.labels.get(matcher.name);
-      if (facts) facts.own.push(matcher);
-      else this.labels.set(matcher.name, { own: [matcher], possible: null });
+      getOrAdd(this.labels, matcher.name, () => ({ own: [], possible: null })).own.push(matcher);
     }
     for (const facts of this.labels.values()) facts.possible = possibleValues(facts.own);
   }

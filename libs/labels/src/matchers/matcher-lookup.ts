@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { type Labels, labelValue } from '../label-set';
 import type { Matcher } from './matcher';
 
@@ -30,11 +31,8 @@ export class MatcherLookup {
   }
 
   private positions(name: string, value: string): number[] {
-    let byValue = this.byLabel.get(name);
-    if (byValue === undefined) this.byLabel.set(name, (byValue = new Map<string, number[]>()));
-    let positions = byValue.get(value);
-    if (positions === undefined) byValue.set(value, (positions = []));
-    return positions;
+    const byValue = getOrAdd(this.byLabel, name, () => new Map<string, number[]>());
+    return getOrAdd(byValue, value, () => []);
   }
 }
 

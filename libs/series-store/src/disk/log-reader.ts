@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { SampleBatch } from '../series-sink';
@@ -145,9 +146,7 @@ export function* readLog(log: Buffer): Sliced<LogContent> {
       for (const records of ranges.values()) records.push(null);
     } else {
       if (startMs === -Infinity) startMs = record.nowMs;
-      const records = ranges.get(record.range);
-      if (records === undefined) ranges.set(record.range, [record]);
-      else records.push(record);
+      getOrAdd(ranges, record.range, () => []).push(record);
     }
     yield;
   }

@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import type { Clock } from '@tocsin/common/time/clock';
 import { type LuaCommand, luaCommand, runLua } from '../redis/lua-command.loader';
 import type { RedisConnection } from '../redis/redis-connection.client';
@@ -250,9 +251,7 @@ class PartitionNumbers {
   }
 
   of(partition: string): number {
-    let number = this.numbers.get(partition);
-    if (number === undefined) this.numbers.set(partition, (number = this.numbers.size + 1));
-    return number;
+    return getOrAdd(this.numbers, partition, () => this.numbers.size + 1);
   }
 
   get names(): readonly string[] {

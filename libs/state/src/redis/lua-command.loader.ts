@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { AppError } from '@tocsin/common/errors/app-error';
 import type { Cluster, Redis } from 'ioredis';
 import guardText from './commands/guard.lua';
@@ -110,12 +111,11 @@ const guardedCommands = new WeakMap<LuaCommand, LuaCommand>();
 
 /** The command preceded by the guard, which uses the last two keys and arguments. */
 function guarded(command: LuaCommand): LuaCommand {
-  let made = guardedCommands.get(command);
-  if (made === undefined) {
-    made = { name: `${command.name}Guarded`, keyCount: null, source: `${guardText}\n${command.source}` };
-    guardedCommands.set(command, made);
-  }
-  return made;
+  return getOrAdd(guardedCommands, command, () => ({
+    name: `${command.name}Guarded`,
+    keyCount: null,
+    source: `${guardText}\n${command.source}`,
+  }));
 }
 
 type Run = (keyCount: number, ...keysAndArgs: readonly (string | number)[]) => Promise<unknown>;
@@ -124,8 +124,7 @@ const definedOn = new WeakMap<RedisClient, Map<LuaCommand, Run>>();
 
 /** Defines the command on the client when it is first used. */
 function defined(redis: RedisClient, command: LuaCommand): Run {
-  let commands = definedOn.get(redis);
-  if (!commands) definedOn.set(redis, (commands = new Map()));
+  const commands = getOrAdd(definedOn, redis, () => new Map());
   let run = commands.get(command);
   if (!run) {
     redis.defineCommand(command.name, { lua: command.source });

@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { isRedisForbidding, whyUnreachable } from '@tocsin/common/errors/redis-unreachable';
 import type { Log } from '@tocsin/common/log/log';
 import type { RedisClient } from './lua-command.loader';
@@ -54,9 +55,7 @@ export class RedisConnection {
   /** Calls `listener` for every message of a channel, also after reconnecting. Resolves when subscribed. */
   async subscribe(channel: string, listener: (message: string) => void): Promise<void> {
     const subscriber = (this.subscriber ??= this.openSubscriber());
-    const known = this.listeners.get(channel);
-    if (known) known.add(listener);
-    else this.listeners.set(channel, new Set([listener]));
+    getOrAdd(this.listeners, channel, () => new Set()).add(listener);
     try {
       await subscriber.subscribe(channel);
     } catch (error) {

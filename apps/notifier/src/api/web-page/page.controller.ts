@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { Controller, Get, Inject, Param, Req, Res } from '@nestjs/common';
+import { getOrAdd } from '@tocsin/common/collections';
 import { pathOf } from '@tocsin/http/server/error.filter';
 import { type Home, homePage } from '@tocsin/http/server/http-base.module';
 import { ProblemError } from '@tocsin/http/server/http.errors';
@@ -63,9 +64,7 @@ export class PageFiles {
   }
 
   private load(name: string): Promise<Buffer> {
-    let file = this.read.get(name);
-    if (file === undefined) this.read.set(name, (file = readFile(this.folder + name)));
-    return file;
+    return getOrAdd(this.read, name, () => readFile(this.folder + name));
   }
 }
 

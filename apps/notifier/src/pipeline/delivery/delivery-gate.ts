@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { wasSetAhead } from '@tocsin/common/time/set-back';
 import { nextTokenMs, refill, type TokenBucket, wholeTokens } from '@tocsin/common/time/token-bucket';
 import type { PartitionCapacity } from '@tocsin/state/due-queue/due-queue';
@@ -295,9 +296,7 @@ export class DeliveryGates {
   }
 
   private gateOf(integrationKey: string): DeliveryGate {
-    let gate = this.gates.get(integrationKey);
-    if (gate === undefined) this.gates.set(integrationKey, (gate = new DeliveryGate()));
-    return gate;
+    return getOrAdd(this.gates, integrationKey, () => new DeliveryGate());
   }
 
   /** Deletes the gates of integrations that a reload has removed. */

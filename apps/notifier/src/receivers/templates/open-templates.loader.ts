@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { getOrAdd } from '@tocsin/common/collections';
 import { fileReason } from '@tocsin/common/errors/input-errors';
 import { machineClock } from '@tocsin/common/time/clock';
 import { isBadPattern } from '@tocsin/config/file-pattern';
@@ -75,11 +76,7 @@ export async function buildTemplates(
 export async function withHandlebars(library: TemplateLibrary): Promise<TemplateLibrary> {
   if (library.handlebars !== NO_HANDLEBARS) return library;
   const { HbsTemplates } = await import('./handlebars/hbs-templates');
-  const cached = librariesWithHandlebars.get(library);
-  if (cached !== undefined) return cached;
-  const created = { ...library, handlebars: new HbsTemplates([], nowMs) };
-  librariesWithHandlebars.set(library, created);
-  return created;
+  return getOrAdd(librariesWithHandlebars, library, () => ({ ...library, handlebars: new HbsTemplates([], nowMs) }));
 }
 
 /** Creating Handlebars is expensive, and the template page of the UI needs it at every change of the text. */
