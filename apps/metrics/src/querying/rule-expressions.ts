@@ -1,5 +1,6 @@
+import { cached } from '@tocsin/common/collections';
 import { ALL_FEATURES } from '@tocsin/promql/features';
-import { type ParsedExpression, parseExpression } from '@tocsin/promql/parse-expression';
+import { parseExpression } from '@tocsin/promql/parse-expression';
 import { type Evaluation, startInstant } from '@tocsin/promql-engine/evaluate-query';
 import type { QueryContext } from './query-context';
 
@@ -8,7 +9,8 @@ const MAX_PARSED = 20_000;
 
 /** Evaluates the expressions of rules, and remembers their syntax trees. */
 export class RuleExpressions {
-  private readonly parsed = new Map<string, ParsedExpression>();
+  /** Rule files were checked when they were read, with the features that the operator allows. */
+  private readonly parse = cached(MAX_PARSED, (text: string) => parseExpression(text, ALL_FEATURES));
 
   /** Does nothing before its first step, not even parsing. */
   *evaluate(
@@ -20,15 +22,5 @@ export class RuleExpressions {
     const parsed = isCached ? this.parse(text) : parseExpression(text, ALL_FEATURES);
     if (!parsed.ok) return { ok: false, reason: 'invalid', error: parsed.error };
     return yield* startInstant({ text, expression: parsed.expression }, source, atMs, options);
-  }
-
-  /** Rule files were checked when they were read, with the features that the operator allows. */
-  private parse(text: string): ParsedExpression {
-    let parsed = this.parsed.get(text);
-    if (parsed === undefined) {
-      if (this.parsed.size >= MAX_PARSED) this.parsed.clear();
-      this.parsed.set(text, (parsed = parseExpression(text, ALL_FEATURES)));
-    }
-    return parsed;
   }
 }

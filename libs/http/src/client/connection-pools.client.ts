@@ -78,11 +78,9 @@ export class ConnectionPools {
   }
 
   private closeOldest(): void {
-    for (const [key, pool] of this.pools) {
-      this.pools.delete(key);
-      void pool.close();
-      return;
-    }
+    const [key, pool] = this.pools.entries().next().value!;
+    this.pools.delete(key);
+    void pool.close();
   }
 }
 

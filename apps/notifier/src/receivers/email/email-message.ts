@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { setNewest } from '@tocsin/common/collections';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { encodeHeader, encodePhrase, isPlain, quotedPrintable } from '@tocsin/go/encoding/mime-encoding';
 import type { NotificationFacts } from '../templates/notification-facts';
@@ -190,10 +191,7 @@ export class RejectedRecipients {
     const key = keyOf(facts);
     const known = this.remembered.get(key);
     const isNew = known === undefined || hasPassed(REMEMBERED_MS, known.sinceMs, nowMs);
-    this.remembered.delete(key);
-    this.remembered.set(key, { rejected, sinceMs: isNew ? nowMs : known.sinceMs });
-    const [oldest] = this.remembered.keys();
-    if (this.remembered.size > MAX_NOTIFICATIONS && oldest !== undefined) this.remembered.delete(oldest);
+    setNewest(this.remembered, MAX_NOTIFICATIONS, key, { rejected, sinceMs: isNew ? nowMs : known.sinceMs });
   }
 
   forget(facts: NotificationFacts): void {
