@@ -2,15 +2,7 @@ import { Secret } from '@tocsin/config/secret';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { OnMuted } from '../routing/route';
 import type { DeliveryLimits, DeliveryOutcome } from './delivery';
-import type {
-  DeliveredNotification,
-  Loudness,
-  NotifiedAcknowledgement,
-  NotifiedAlert,
-  NotifyReason,
-  ReceiverData,
-  SuppressionNote,
-} from './notification-record';
+import type { DeliveredNotification, NotifiedAlert, PendingNotification, ReceiverData } from './notification-record';
 
 /** One entry of a receiver's `<kind>_configs`. */
 export interface Integration {
@@ -60,8 +52,10 @@ function mayBeEqual(a: string, b: string): boolean {
 }
 
 /** One notification to one integration. */
-export interface Notification {
-  readonly reason: NotifyReason;
+export interface Notification extends Pick<
+  PendingNotification,
+  'reason' | 'suppression' | 'acknowledgement' | 'loudness' | 'why'
+> {
   /** Grows with each notification of this group and integration. Retries have the same number: it makes the idempotency
    *  key. */
   readonly sequence: number;
@@ -75,14 +69,6 @@ export interface Notification {
   /** What the integration returned with the previous notification. Empty for a first notification. */
   readonly receiverData: ReceiverData;
   readonly previous: DeliveredNotification | null;
-  /** Present if alerts are sent as resolved because they are suppressed. */
-  readonly suppression?: SuppressionNote;
-  /** Present if the receiver is notified only of this acknowledgement. */
-  readonly acknowledgement?: NotifiedAcknowledgement;
-  /** See `PendingNotification`. */
-  readonly loudness?: Loudness;
-  /** See `PendingNotification`. */
-  readonly why?: string;
   /** Absent if nothing fires, somebody has acknowledged, nobody could open them, or the message has buttons instead. */
   readonly links?: ActionUrls;
   /** Present if the chat reports who presses a button of the message. */

@@ -116,6 +116,7 @@ export type Loudness = 'call' | 'quiet';
 
 /** Who works on the alerts, for people. */
 export interface AcknowledgementSummary {
+  /** The name of a person in the on-call file, or what a user entered. */
   readonly by: string;
   readonly atMs: number;
   /** '' for none. */

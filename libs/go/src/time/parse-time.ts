@@ -1,7 +1,7 @@
 import { quoteTime } from '../text/quote';
 import { daysInMonth, isLeapYear, monthNames, weekdayNames } from './civil';
 import { isFraction, layoutParts } from './format-time';
-import { type Instant, instantOfWall } from './instant';
+import { type Instant, instantOfWall, type WallTime } from './instant';
 import { fixedZone, UTC, type Zone } from './zone';
 
 export type TimeRead = { ok: true; instant: Instant } | { ok: false; error: string };
@@ -213,15 +213,7 @@ function signedHours(text: string): string {
 }
 
 /** The fields of a parsed time. */
-interface TimeFields {
-  readonly year?: number;
-  readonly month?: number;
-  readonly day?: number;
-  readonly yearDay?: number;
-  readonly hour?: number;
-  readonly minute?: number;
-  readonly second?: number;
-  readonly nanosecond?: number;
+interface TimeFields extends Partial<Omit<WallTime, 'weekday'>> {
   /** Set if `hour` is on a 12-hour clock. */
   readonly isAfternoon?: boolean;
   readonly isUtc?: boolean;

@@ -19,11 +19,8 @@ export interface HttpResponse {
 }
 
 /** A successful response whose body has not arrived yet. */
-export interface HttpStream {
+export interface HttpStream extends Pick<HttpResponse, 'status' | 'headers'> {
   readonly kind: 'stream';
-  readonly status: number;
-  /** By lower-case name. */
-  readonly headers: Readonly<Record<string, string | string[] | undefined>>;
   /** Must be read or destroyed. Fails if the server does not complete it. */
   readonly body: Readable;
 }

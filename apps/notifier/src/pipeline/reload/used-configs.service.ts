@@ -1,28 +1,22 @@
-import { type Log, reasonOf } from '@tocsin/common/log/log';
-import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
-import type { AlertStore } from '../../alerts/alert-store';
+import { reasonOf } from '@tocsin/common/log/log';
 import type { NotifierConfig } from '../../config/notifier-config';
 import { decodeRoutes, encodeRoutes, keepRouteIds } from '../../routing/earlier-routes';
 import type { RouteTree } from '../../routing/route';
-import type { ActiveConfig } from '../active-config';
 import type { CloseRemovedGroupsService, RemovedByReload } from '../flush/close-removed-groups.service';
 import type { EarlyFlushesService } from '../flush/early-flushes.service';
 import type { GroupTimersService } from '../group-timers.service';
 import { GroupIndex } from '../groups';
-import { activate, copyTimers, removedByReload } from './config-reload.service';
+import { activate, type ConfigReloadParts, copyTimers, removedByReload } from './config-reload.service';
 import type { UsedConfig, UsedConfigs } from './used-configs.store';
 
-export interface UsedConfigsParts {
+export interface UsedConfigsParts extends Pick<
+  ConfigReloadParts,
+  'active' | 'alertStore' | 'flushQueue' | 'log' | 'mode'
+> {
   readonly store: UsedConfigs;
-  readonly active: ActiveConfig;
-  readonly alertStore: Pick<AlertStore, 'alerts'>;
-  readonly flushQueue: DueQueue;
   readonly timers: Pick<GroupTimersService, 'setMissing' | 'shortenWaits'>;
   readonly earlyFlushes: Pick<EarlyFlushesService, 'rememberAll'>;
   readonly closeRemoved: Pick<CloseRemovedGroupsService, 'add'>;
-  readonly log: Log;
-  /** See `ConfigReloadParts`. */
-  readonly mode: 'keep timers' | 'restart timers';
 }
 
 /**
