@@ -6,7 +6,7 @@ import {
   type ReceiverTestResult,
   TestNotificationsService,
 } from '../../explain/test-notifications/test-notifications.service';
-import { ReceiverHealthService } from '../../pipeline/delivery/receiver-health.service';
+import { ReceiverHealthService } from './receiver-health.service';
 import { ReceiversController } from './receivers.controller';
 
 let requests: unknown[] = [];

@@ -1,4 +1,5 @@
 import { inputErrorLines, inputErrors } from '@tocsin/common/errors/input-errors';
+import { isRecord } from '@tocsin/common/json';
 import { RFC3339_NANO } from '@tocsin/go/time/format-time';
 import { type Instant, ZERO_TIME } from '@tocsin/go/time/instant';
 import { parseTime } from '@tocsin/go/time/parse-time';
@@ -10,7 +11,7 @@ import type { TemplateData } from '../../receivers/templates/go-template-data';
 function goObject<Shape extends z.ZodRawShape>(shape: Shape) {
   const names = new Map(Object.keys(shape).map((name) => [name.toLowerCase(), name]));
   return z.preprocess((value) => {
-    if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+    if (!isRecord(value)) return value;
     const fields = Object.entries(value).flatMap(([key, field]) => {
       const name = names.get(key.toLowerCase());
       return name === undefined || field === null ? [] : [[name, field] as const];
