@@ -1,5 +1,6 @@
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
 import { type Clock, FollowingTime, type Timer } from '@tocsin/common/time/clock';
+import { Repeated } from '@tocsin/common/time/repeated';
 import type { RedisConnection } from './redis-connection.client';
 
 /** Interval between measurements, ms. */
@@ -48,12 +49,12 @@ export class RedisClock implements Clock {
   /** Whether the time of Redis is known. */
   isMeasured = false;
   private isMeasuring = false;
-  private isStopped = false;
-  private timer: Timer | null = null;
+  private readonly measurements: Repeated;
 
   constructor(private readonly options: RedisClockOptions) {
     this.monotonicMs = options.monotonicMs ?? (() => performance.now());
     this.failure = onReasonChange(options.log);
+    this.measurements = new Repeated({ clock: options.clock, delayMs: () => MEASURE_MS, round: () => this.measure() });
     this.offsetMs = this.machineOffsetMs = this.machineAheadMs();
   }
 
@@ -64,34 +65,29 @@ export class RedisClock implements Clock {
 
   /** Resolves after the first measurement, or when stopped. */
   async start(): Promise<void> {
-    while (!this.isMeasured && !this.isStopped) {
+    while (!this.isMeasured && !this.measurements.isStopped) {
       await this.measure();
       if (!this.isMeasured) await new Promise<void>((done) => this.options.clock.setTimer(RETRY_MS, done));
     }
-    this.scheduleNext();
+    this.measurements.start();
   }
 
   stop(): void {
-    this.isStopped = true;
-    this.timer?.cancel();
+    void this.measurements.stop();
   }
 
   nowMs(): number {
     const monotonicMs = this.monotonicMs();
     if (monotonicMs >= this.checkedAtMs + JUMP_CHECK_MS) {
       this.checkedAtMs = monotonicMs;
-      if (Math.abs(this.machineAheadMs() - this.machineOffsetMs) > JUMP_MS && !this.isStopped) void this.measure();
+      if (Math.abs(this.machineAheadMs() - this.machineOffsetMs) > JUMP_MS && !this.measurements.isStopped)
+        void this.measure();
     }
     return this.time.follow(monotonicMs + this.offsetMs, monotonicMs);
   }
 
   setTimer(delayMs: number, run: () => void): Timer {
     return this.options.clock.setTimer(delayMs, run);
-  }
-
-  private scheduleNext(): void {
-    if (this.isStopped) return;
-    this.timer = this.options.clock.setTimer(MEASURE_MS, () => void this.measure().then(() => this.scheduleNext()));
   }
 
   private machineAheadMs(): number {
