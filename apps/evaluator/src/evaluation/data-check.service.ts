@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { printExpression } from '@tocsin/promql/print-expression';
 import type { Datasource, QueryVector } from '../datasource/datasource';
@@ -32,8 +33,7 @@ export class DataCheckService {
     if (result.samples.length > 0 || !result.isComplete) return false;
     if (result.seriesFetched !== undefined) return result.seriesFetched === 0;
     const atMs = queryTime(evaluation);
-    const known = this.seriesChecks.get(rule) ?? { hasNone: false, sinceMs: atMs, waitMs: delayOf(rule) };
-    this.seriesChecks.set(rule, known);
+    const known = getOrAdd(this.seriesChecks, rule, () => ({ hasNone: false, sinceMs: atMs, waitMs: delayOf(rule) }));
     if (!hasPassed(known.waitMs, known.sinceMs, atMs)) return known.hasNone;
     Object.assign(known, { sinceMs: atMs, waitMs: SERIES_CHECK_MS });
     known.hasNone = !(await this.hasSeries(evaluation, rule, result));

@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
@@ -123,9 +124,7 @@ export class Forwarder {
   }
 
   private encoded(series: number, labels: LogBatch['labels']): Uint8Array | null {
-    let encoded = this.labels.get(series);
-    if (encoded === undefined) this.labels.set(series, (encoded = this.parts.target.encoded(labels(series))));
-    return encoded;
+    return getOrAdd(this.labels, series, () => this.parts.target.encoded(labels(series)));
   }
 
   /** Sends the round. Returns false if it was stopped before. */

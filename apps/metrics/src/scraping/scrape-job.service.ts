@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { onReasonChange, type RepeatedFailure } from '@tocsin/common/log/log';
 import type { Clock, Timer } from '@tocsin/common/time/clock';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
@@ -134,8 +135,7 @@ export class EndedTargets {
 
   /** `nextMs`: when the target would have been scraped again. That will be the time of the stale markers. */
   add(key: string, series: TargetSeries, nextMs: number, intervalMs: number): void {
-    const entries = this.waiting.get(key) ?? [];
-    this.waiting.set(key, entries);
+    const entries = getOrAdd(this.waiting, key, () => []);
     const delayMs = Math.max(0, nextMs - this.clock.nowMs()) + 1.1 * intervalMs;
     const timer = this.clock.setTimer(delayMs, () => {
       this.remove(key, series);

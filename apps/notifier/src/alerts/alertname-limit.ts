@@ -50,8 +50,7 @@ export class AlertnameLimit {
   }
 
   private bucketOf(alert: Limited): Bucket {
-    const name = nameOf(alert);
-    return getOrAdd(this.buckets, name, () => new Bucket());
+    return getOrAdd(this.buckets, nameOf(alert), () => new Bucket());
   }
 }
 

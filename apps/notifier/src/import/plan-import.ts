@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { unquote } from '@tocsin/go/text/quote';
 import { type Labels, labelsOf, NO_LABELS } from '@tocsin/labels/label-set';
 import type { RecordChange } from '../notifications/notification-log';
@@ -46,8 +47,7 @@ export function planRecords(
     const groupIds = isIntegration(integration) ? lookup.groupIds(groupKey, receiver) : [];
     if (groupIds.length === 0) unmapped.push(notification);
     for (const groupId of groupIds) {
-      const group = groups.get(groupId) ?? { groupId, changes: [], expiresAtMs };
-      groups.set(groupId, group);
+      const group = getOrAdd(groups, groupId, () => ({ groupId, changes: [], expiresAtMs }));
       group.changes.push(recordOf(notification, nowMs));
       group.expiresAtMs = Math.max(group.expiresAtMs, expiresAtMs);
     }

@@ -1,4 +1,5 @@
 // Prints one value for one verb, like Go's package fmt.
+import { getOrAdd } from '@tocsin/common/collections';
 import { fromBytes } from '@tocsin/go/text/strings';
 import { STRING, typeOf, UINT8 } from '../basic-types';
 import { type Budget, LimitExceeded } from '../budget';
@@ -252,7 +253,6 @@ const pointedTo = new WeakMap<StructType, StructType>();
 export function indirect(value: Value): Value {
   if (!(value instanceof GoStruct) || !value.type.isPointer) return value;
   const { type } = value;
-  const known = pointedTo.get(type) ?? { ...type, isPointer: false, name: type.name.replace(/^\*/, '') };
-  pointedTo.set(type, known);
+  const known = getOrAdd(pointedTo, type, () => ({ ...type, isPointer: false, name: type.name.replace(/^\*/, '') }));
   return new GoStruct(known, value.self);
 }

@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { LabelMatcher } from '@tocsin/promql/ast';
 import { inParts, LABELS_COST } from '../budget';
@@ -73,8 +74,7 @@ function* newestInfo(
       const key = identifyingKey(series);
       if (!identified.has(key)) continue;
       const name = series.get(METRIC_NAME);
-      const ofName = rows.get(name) ?? new Map<string, number>();
-      rows.set(name, ofName);
+      const ofName = getOrAdd(rows, name, () => new Map<string, number>());
       const other = ofName.get(key);
       if (other !== undefined && times.get(other, step) > times.get(row, step)) continue;
       if (other !== undefined && times.get(other, step) === times.get(row, step))

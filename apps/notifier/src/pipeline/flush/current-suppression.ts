@@ -1,4 +1,5 @@
 import { isUntilResolved } from '@tocsin/api/silences';
+import { getOrAdd } from '@tocsin/common/collections';
 import { labelValue } from '@tocsin/labels/label-set';
 import type { AlertView } from '../../alerts/alert-store';
 import type { SuppressionNote } from '../../notifications/notification-record';
@@ -52,9 +53,7 @@ export class CurrentSuppression {
     const known = new Map<string, boolean>();
     return (id) => {
       const silence = this.silences.get(id);
-      const hasEnded = known.get(id) ?? (silence !== undefined && this.untilResolved.hasEnded(silence, nowMs));
-      known.set(id, hasEnded);
-      return hasEnded;
+      return getOrAdd(known, id, () => silence !== undefined && this.untilResolved.hasEnded(silence, nowMs));
     };
   }
 
@@ -63,9 +62,7 @@ export class CurrentSuppression {
     const known = new Map<string, number>();
     return (route, untilMs) => {
       const key = JSON.stringify([route.activeTimeIntervals, route.muteTimeIntervals, untilMs]);
-      const endMs = known.get(key) ?? muteEndMs(route, this.active.config.timeIntervals, nowMs, untilMs);
-      known.set(key, endMs);
-      return endMs;
+      return getOrAdd(known, key, () => muteEndMs(route, this.active.config.timeIntervals, nowMs, untilMs));
     };
   }
 

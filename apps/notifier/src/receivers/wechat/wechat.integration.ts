@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { omitEmpty } from '@tocsin/go/encoding/json';
 import { joinUrl } from '@tocsin/go/net/url';
 import type { HttpResponse } from '@tocsin/http/client/http-result';
@@ -18,8 +19,7 @@ export async function send(config: WechatConfig, attempt: HttpAttempt): Promise<
     client: { secret: rendering.secret(secret, 'API secret'), corpId: rendering.required(config.corpId, 'corp_id') },
     body: wechatMessage(config, rendering),
   }));
-  const tokens = tokensOfIntegration.get(config) ?? new Map<string, CachedToken>();
-  tokensOfIntegration.set(config, tokens);
+  const tokens = getOrAdd(tokensOfIntegration, config, () => new Map<string, CachedToken>());
   const [key, nowMs] = [JSON.stringify(client), attempt.nowMs()];
   let cached = tokens.get(key);
   if (cached === undefined || nowMs - cached.receivedMs > TOKEN_LIFETIME_MS) {
