@@ -4,7 +4,6 @@ import { describe, expect, it } from 'vitest';
 import {
   compareLabelSets,
   isValidLabelName,
-  isValidUtf8,
   labelSetsEqual,
   labelSetText,
   labelsOf,
@@ -81,7 +80,7 @@ describe('label names', () => {
     expect([isValidLabelName(name, 'utf8'), isValidLabelName(name, 'classic')]).toEqual([utf8, classic]);
   });
 
-  it('isValidUtf8 detects unpaired surrogates', () => {
-    expect([isValidUtf8('😀'), isValidUtf8('\ude00'), isValidUtf8('😀\ud83d')]).toEqual([true, false, false]);
+  it('refuses names with unpaired surrogates', () => {
+    expect(['😀', '\ude00', '😀\ud83d'].map((name) => isValidLabelName(name, 'utf8'))).toEqual([true, false, false]);
   });
 });

@@ -110,16 +110,11 @@ export function pickLabels(labels: Labels, names: Iterable<string>): Labels {
 const classicName = /^[a-zA-Z_][a-zA-Z0-9_]*$/;
 
 export function isValidLabelName(name: string, mode: LabelNameMode): boolean {
-  return mode === 'classic' ? classicName.test(name) : name !== '' && isValidUtf8(name);
+  return mode === 'classic' ? classicName.test(name) : name !== '' && name.isWellFormed();
 }
 
 const classicMetricName = /^[a-zA-Z_:][a-zA-Z0-9_:]*$/;
 
 export function isValidMetricName(name: string, mode: LabelNameMode): boolean {
-  return mode === 'classic' ? classicMetricName.test(name) : isValidUtf8(name);
-}
-
-/** Whether a text can be written as UTF-8: it has no unpaired surrogates. */
-export function isValidUtf8(text: string): boolean {
-  return text.isWellFormed();
+  return mode === 'classic' ? classicMetricName.test(name) : name.isWellFormed();
 }

@@ -1,6 +1,6 @@
 import type { Labels } from '@tocsin/labels/label-set';
 import type { Expression } from '@tocsin/promql/ast';
-import { valueTypeOf } from '@tocsin/promql/expressions';
+import { isComparison, isSetOperator, valueTypeOf } from '@tocsin/promql/expressions';
 import { numberOfSample } from '@tocsin/promql/native-histogram';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { printExpression } from '@tocsin/promql/print-expression';
@@ -82,16 +82,13 @@ interface Condition {
   readonly compared: Expression;
 }
 
-const COMPARISONS: ReadonlySet<string> = new Set(['==', '!=', '<=', '<', '>=', '>']);
-const SET_OPERATORS: ReadonlySet<string> = new Set(['and', 'or', 'unless']);
-
 /** The conditions of a rule, in written order: the operands of `and`, `or` and `unless`. */
 export function conditionsOf(expression: Expression): Condition[] {
   if (expression.kind === 'parentheses') return conditionsOf(expression.inner);
   const text = printExpression(expression);
   if (expression.kind !== 'binary') return [{ text, compared: expression }];
   const { operator, left, right } = expression;
-  if (SET_OPERATORS.has(operator)) return [...conditionsOf(left), ...conditionsOf(right)];
-  if (!COMPARISONS.has(operator)) return [{ text, compared: expression }];
+  if (isSetOperator(operator)) return [...conditionsOf(left), ...conditionsOf(right)];
+  if (!isComparison(operator)) return [{ text, compared: expression }];
   return [{ text, compared: valueTypeOf(left) === 'scalar' ? right : left }];
 }

@@ -1,7 +1,7 @@
 import { bytesTag, WireCursor, WireError } from '@tocsin/common/protobuf/wire-cursor';
 import { WireMessage } from '@tocsin/common/protobuf/wire-message';
 import { quote } from '@tocsin/go/text/quote';
-import { isValidUtf8, type Labels, labelsOf } from '@tocsin/labels/label-set';
+import { type Labels, labelsOf } from '@tocsin/labels/label-set';
 import { STALE_HIGH, STALE_LOW } from '@tocsin/promql-engine/sample-columns';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import type { ExpectedKeys } from '../formats/page-reader';
@@ -229,7 +229,7 @@ function findError(pairs: readonly (readonly [name: string, value: string])[]): 
   const names = new Set<string>();
   let hasMetric = false;
   for (const [name, value] of pairs) {
-    if (!isValidUtf8(name) || !isValidUtf8(value)) return 'a label is not UTF-8';
+    if (!name.isWellFormed() || !value.isWellFormed()) return 'a label is not UTF-8';
     if (name === '') return 'a label has no name';
     if (names.has(name)) return `two labels are called ${quote(name)}`;
     names.add(name);

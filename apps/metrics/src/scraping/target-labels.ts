@@ -1,7 +1,7 @@
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { pathEscape, queryEscape } from '@tocsin/go/net/url';
 import { quote } from '@tocsin/go/text/quote';
-import { isValidUtf8, type Labels, labelsOf, labelValue, sortedNames } from '@tocsin/labels/label-set';
+import { type Labels, labelsOf, labelValue, sortedNames } from '@tocsin/labels/label-set';
 import { relabel } from '@tocsin/labels/relabel/relabel';
 import { invalidAddress } from '@tocsin/prometheus-config/discovery/discovered-endpoints';
 import { ADDRESS, type TargetGroup } from '@tocsin/prometheus-config/discovery/target-group';
@@ -95,7 +95,7 @@ function targetWith(labels: Labels, discoveredLabels: Labels, config: ScrapeConf
     return `scrape timeout cannot be greater than scrape interval ${difference}`;
   }
   const stored = sortedNames(labels).flatMap((name) => (name.startsWith('__') ? [] : [[name, labels[name]!] as const]));
-  const invalid = stored.find(([, value]) => !isValidUtf8(value));
+  const invalid = stored.find(([, value]) => !value.isWellFormed());
   if (invalid !== undefined) return `invalid label value for ${quote(invalid[0])}: ${quote(invalid[1])}`;
   const ownLabels = labelsOf(labelValue(labels, 'instance') ? stored : [...stored, ['instance', address]]);
   const url = urlOf(address, labels, config);

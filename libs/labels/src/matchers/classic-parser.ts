@@ -1,4 +1,3 @@
-import { isValidUtf8 } from '../label-set';
 import { type CreatedMatcher, createMatcher, goSpace, type Matcher, type MatcherSource, type MatchOp } from './matcher';
 
 export type ParsedList = { ok: true; matchers: Matcher[] } | { ok: false; error: string };
@@ -24,7 +23,7 @@ export function parseClassicMatcher(text: string, source?: MatcherSource): Creat
   if (parts === null) return { ok: false, error: `bad matcher format: ${text}` };
   const [whole, name = '', op = ''] = parts;
   const raw = trim(text.slice(whole.length), asciiSpace);
-  if (!isValidUtf8(raw)) return { ok: false, error: `matcher value not valid UTF-8: ${raw}` };
+  if (!raw.isWellFormed()) return { ok: false, error: `matcher value not valid UTF-8: ${raw}` };
   const value = unescapeValue(raw);
   if (value === null) return { ok: false, error: `matcher value contains unescaped double quote: ${raw}` };
   return createMatcher(name, op as MatchOp, value, source);

@@ -1,5 +1,4 @@
 import { unquote } from '@tocsin/go/text/quote';
-import { isValidUtf8 } from '../label-set';
 import type { ParsedList } from './classic-parser';
 import { createMatcher, goSpace, type Matcher, type MatcherSource, type MatchOp, reservedChar } from './matcher';
 
@@ -149,6 +148,6 @@ function at(word: Word): string {
 function textOf(word: Word): string {
   if (word.kind !== 'quoted') return word.text;
   const text = unquote(word.text);
-  if (text === null || !isValidUtf8(text)) throw new MatcherSyntaxError(`${at(word)}: ${word.text}: invalid input`);
+  if (text === null || !text.isWellFormed()) throw new MatcherSyntaxError(`${at(word)}: ${word.text}: invalid input`);
   return text;
 }
