@@ -9,7 +9,6 @@ export type DnsLookup = Pick<Resolver, 'resolveSrv' | 'resolve4' | 'resolve6' | 
 
 /** Finds targets by DNS records. If a lookup fails, the last result for the name is kept. */
 export class DnsTargets implements TargetSource {
-  readonly refreshIntervalMs: number;
   hasFailed = false;
   private readonly known = new Map<string, TargetGroup>();
   private lookup: DnsLookup | null = null;
@@ -20,7 +19,6 @@ export class DnsTargets implements TargetSource {
     log: Log,
     private readonly open: () => DnsLookup = () => new Resolver(),
   ) {
-    this.refreshIntervalMs = discovery.refreshIntervalMs;
     this.failures = new Map(discovery.names.map((name) => [name, onReasonChange(log.child({ name }))]));
   }
 

@@ -13,7 +13,6 @@ import { targetGroupsIn } from './target-list.schema';
 
 /** Reads target groups from JSON or YAML files. If a file cannot be read, its last groups are kept. */
 export class FileTargets implements TargetSource {
-  readonly refreshIntervalMs: number;
   hasFailed = false;
   private known: ReadonlyMap<string, KnownFile> = new Map();
   private readonly watched = new Map<string, WatchedFolder>();
@@ -23,9 +22,7 @@ export class FileTargets implements TargetSource {
   constructor(
     private readonly discovery: FileDiscovery,
     private readonly log: Log,
-  ) {
-    this.refreshIntervalMs = discovery.refreshIntervalMs;
-  }
+  ) {}
 
   async find(): Promise<readonly TargetGroup[]> {
     // Before reading, so that no change is missed.

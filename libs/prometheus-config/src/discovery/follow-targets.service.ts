@@ -61,7 +61,12 @@ export class FollowTargetsService {
   private start(discovery: Exclude<Discovery, { kind: 'static' }>, key: string): FollowedTargets {
     const onFailure = (): void => this.metrics.failed(this.uses.get(key) ?? []);
     const source = this.open(discovery, this.http, this.log);
-    return new FollowedTargets(source, { onChange: this.onChange, onFailure }, this.http.clock);
+    return new FollowedTargets(
+      source,
+      discovery.refreshIntervalMs,
+      { onChange: this.onChange, onFailure },
+      this.http.clock,
+    );
   }
 }
 
@@ -90,6 +95,7 @@ class FollowedTargets {
 
   constructor(
     private readonly source: TargetSource,
+    private readonly intervalMs: number,
     private readonly on: { readonly onChange: () => void; readonly onFailure: () => void },
     private readonly clock: Clock,
   ) {
@@ -114,7 +120,7 @@ class FollowedTargets {
       this.hasLookedUp = true;
       if (this.source.hasFailed) this.on.onFailure();
       if (isChanged) this.on.onChange();
-      await sleep(this.clock, this.source.refreshIntervalMs, this.wake.signal);
+      await sleep(this.clock, this.intervalMs, this.wake.signal);
       if (this.wake.signal.aborted) await sleep(this.clock, BATCH_MS, this.stopping.signal);
     }
   }

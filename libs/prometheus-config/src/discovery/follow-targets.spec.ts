@@ -56,7 +56,6 @@ describe('FollowTargetsService', () => {
     let changes = 0;
     let stopped = 0;
     const open = () => ({
-      refreshIntervalMs: 1_000,
       hasFailed: false,
       find: async () => [{ targets: (answers[reads++] ?? ['b']).map((one) => ({ __address__: one })), labels: {} }],
       watch: () => () => void stopped++,
@@ -79,7 +78,7 @@ describe('FollowTargetsService', () => {
   it('counts failures for each job that uses the discovery, until the job is removed', async () => {
     const clock = new FakeClock();
     const registry = new MetricsRegistry(false);
-    const source = { refreshIntervalMs: 1_000, hasFailed: false, find: async () => [], watch: () => () => undefined };
+    const source = { hasFailed: false, find: async () => [], watch: () => () => undefined };
     const metrics = new DiscoveryMetrics(registry);
     const service = new FollowTargetsService(
       () => undefined,

@@ -10,7 +10,6 @@ const MAX_BODY_BYTES = 64 * 1024 * 1024;
 
 /** Asks a server for target groups. If it does not give any valid ones, the last ones are kept. */
 export class HttpTargets implements TargetSource {
-  readonly refreshIntervalMs: number;
   hasFailed = false;
   private known: readonly TargetGroup[] = [];
   /** Null until the files of its settings can be read. */
@@ -23,7 +22,6 @@ export class HttpTargets implements TargetSource {
     private readonly options: HttpClientOptions,
     log: Log,
   ) {
-    this.refreshIntervalMs = discovery.refreshIntervalMs;
     this.failure = onReasonChange(log.child({ url: hideUrlSecrets(discovery.url) }));
   }
 

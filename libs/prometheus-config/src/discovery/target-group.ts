@@ -50,7 +50,6 @@ export type DnsType = 'SRV' | 'A' | 'AAAA' | 'MX' | 'NS';
 
 /** Finds targets that change over time. */
 export interface TargetSource {
-  readonly refreshIntervalMs: number;
   /** The current targets; the last known ones if they cannot be read. Never rejects. */
   find(): Promise<readonly TargetGroup[]>;
   /** Whether the last `find` could not read them, or not all. */
