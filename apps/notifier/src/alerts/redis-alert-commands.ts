@@ -116,8 +116,8 @@ export async function readStates(
   return parts;
 }
 
-/** Position of the last entry in the change stream. */
-export async function readHead(redis: RedisClient, keys: RedisKeys): Promise<number> {
+/** Position of the last entry in the change stream. A Lua command, because the guard of the client checks only these. */
+export async function readHead({ redis, keys }: RedisSource): Promise<number> {
   return (await runLua(redis, readPosition, [keys.alertPosition()], [])) as number;
 }
 

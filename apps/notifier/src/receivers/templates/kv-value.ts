@@ -94,11 +94,9 @@ function strings(texts: readonly string[]): GoList {
 }
 
 function pairsIn(list: GoList): readonly NamedValue[] {
-  return list.items.flatMap((item) => (isPair(item) ? [item.self] : []));
-}
-
-function isPair(value: Value): value is GoStruct<NamedValue> {
-  return value instanceof GoStruct && value.type === PAIR;
+  return list.items.flatMap((item) =>
+    item instanceof GoStruct && item.type === PAIR ? [item.self as NamedValue] : [],
+  );
 }
 
 function pairsText(pairs: readonly NamedValue[]): string {
