@@ -5,7 +5,7 @@ import { machineClock } from '@tocsin/common/time/clock';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig, NO_PROXY_CONFIG } from '@tocsin/http/client/http-config';
 import { basicCredentialsIn } from '@tocsin/http/client/http-credentials.client';
-import { headerOf, type HttpResponse, statusText } from '@tocsin/http/client/http-result';
+import { headerOf, type HttpResponse, isSuccess, statusText } from '@tocsin/http/client/http-result';
 import { UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 import { VERSION } from '../command-line/version';
@@ -81,7 +81,7 @@ export async function callApi(baseUrl: string, call: ApiCall, options: CallOptio
   });
   await client.close();
   if (response.kind === 'error') throw new UsageError(`cannot reach ${url.origin}: ${response.message}`);
-  if (isSuccess(response) && !isPage(response)) return response.body;
+  if (isSuccess(response.status) && !isPage(response)) return response.body;
   throw new UsageError(`${url.origin}: ${statusText(response)}: ${problemOf(response, url)}`);
 }
 
@@ -96,17 +96,13 @@ async function openClient(file: string) {
   }
 }
 
-function isSuccess({ status }: HttpResponse): boolean {
-  return status >= 200 && status < 300;
-}
-
 function isPage(response: HttpResponse): boolean {
   return headerOf(response, 'content-type')?.startsWith('text/html') ?? false;
 }
 
 function problemOf(response: HttpResponse, { pathname }: URL): string {
   const byStatus = STATUS_CODES[response.status] ?? 'unknown status';
-  if (isPage(response)) return isSuccess(response) ? 'got a web page, perhaps the login of a proxy' : byStatus;
+  if (isPage(response)) return isSuccess(response.status) ? 'got a web page, perhaps the login of a proxy' : byStatus;
   if (response.body.trim() === UNKNOWN_PATH) return `this server does not have ${pathname}: check its address`;
   return errorMessage(response.body) || byStatus;
 }

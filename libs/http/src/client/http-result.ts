@@ -37,6 +37,10 @@ export interface HttpFailure {
   readonly status?: number;
 }
 
+export function isSuccess(status: number): boolean {
+  return status >= 200 && status < 300;
+}
+
 /** A response header; the first one if there are several. */
 export function headerOf(response: Pick<HttpResponse, 'headers'>, name: string): string | undefined {
   const value = response.headers[name];

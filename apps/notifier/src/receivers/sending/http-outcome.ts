@@ -3,6 +3,7 @@ import {
   type HttpResponse,
   type HttpResult,
   isRateLimited,
+  isSuccess,
   retryAfter,
   statusText,
 } from '@tocsin/http/client/http-result';
@@ -41,10 +42,6 @@ export const statusOutcome: typeof httpOutcome = (result, ...rest) => {
   if (result.kind === 'error' && result.status !== undefined && isSuccess(result.status)) return DELIVERED;
   return httpOutcome(result, ...rest);
 };
-
-function isSuccess(status: number): boolean {
-  return status >= 200 && status <= 299;
-}
 
 /** Returns the error message in a response; '' if there is none, then the whole response is shown. */
 export type DescribeError = (response: HttpResponse) => string;
