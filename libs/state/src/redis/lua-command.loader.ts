@@ -73,8 +73,13 @@ export function runLua(
   if (guard === undefined) return runLuaUnguarded(redis, command, keys, args);
   checkKeyCount(command, keys);
   const { epochKey, positionKey, epoch, position, onRefused } = guard;
-  const all = [...keys, epochKey, positionKey, ...args, epoch, position];
-  return execute(redis, guarded(command), keys.length + 2, all).catch((error: unknown) => {
+  const running = runLuaUnguarded(
+    redis,
+    guarded(command),
+    [...keys, epochKey, positionKey],
+    [...args, epoch, position],
+  );
+  return running.catch((error: unknown) => {
     if (isRefusedByGuard(error)) onRefused();
     throw error;
   });
@@ -88,18 +93,9 @@ export function runLuaUnguarded(
   args: readonly (string | number)[],
 ): Promise<unknown> {
   checkKeyCount(command, keys);
-  return execute(redis, command, keys.length, [...keys, ...args]);
-}
-
-async function execute(
-  redis: RedisClient,
-  command: LuaCommand,
-  keyCount: number,
-  keysAndArgs: readonly (string | number)[],
-): Promise<unknown> {
   const problem = problems.get(redis)?.() ?? null;
-  if (problem !== null) throw new Error(problem);
-  return defined(redis, command)(keyCount, ...keysAndArgs);
+  if (problem !== null) return Promise.reject(new Error(problem));
+  return defined(redis, command)(keys.length, ...keys, ...args);
 }
 
 function checkKeyCount({ name, keyCount }: LuaCommand, keys: readonly string[]): void {
