@@ -1,6 +1,7 @@
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { Clock } from '@tocsin/common/time/clock';
+import { decodedIfValid } from '@tocsin/go/net/url';
 import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import { acceptsGzip } from '@tocsin/http/server/negotiation';
 import { oneStep, type QueryRunner } from '../requests/query-runner.service';
@@ -122,15 +123,7 @@ function endpointOf(path: string): Endpoint | null {
 function valuesEndpoint(path: string): Endpoint | null {
   const [, name] = LABEL_VALUES.exec(path) ?? [];
   if (name === undefined) return null;
-  return (parameters, context) => findLabelValues(decoded(name), parameters, context);
-}
-
-function decoded(segment: string): string {
-  try {
-    return decodeURIComponent(segment);
-  } catch {
-    return segment;
-  }
+  return (parameters, context) => findLabelValues(decodedIfValid(name), parameters, context);
 }
 
 async function compressed(

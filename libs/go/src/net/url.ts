@@ -55,6 +55,15 @@ export function pathEscape(text: string): string {
   return escapeAll(text).replace(/%(?:24|26|2B|3A|3D|40)/g, decodeURIComponent);
 }
 
+/** Returns the text itself if it is not correctly percent-encoded. */
+export function decodedIfValid(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+}
+
 /** Escapes everything but letters, digits and `-_.~`. */
 function escapeAll(text: string): string {
   const escaped = text.isWellFormed()

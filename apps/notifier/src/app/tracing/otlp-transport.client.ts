@@ -3,6 +3,7 @@ import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { reasonOf } from '@tocsin/common/log/log';
 import { lookupName } from '@tocsin/common/network/name-lookup.client';
+import { decodedIfValid } from '@tocsin/go/net/url';
 import { checkAddress, lookupWithin } from '@tocsin/http/client/egress.client';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, NO_PROXY_CONFIG, NO_TLS_CONFIG } from '@tocsin/http/client/http-config';
@@ -198,15 +199,7 @@ function outcomeOf(headers: IncomingHttpHeaders): ExportOutcome {
     return { kind: 'failed', reason, isRetryable: true };
   }
   const isRetryable = RETRYABLE_GRPC_CODES.has(Number(code));
-  return { kind: 'failed', reason: `gRPC status ${String(code)}: ${messageOf(headers)}`, isRetryable };
-}
-
-/** The message should be percent-encoded, but some servers send plain text. */
-function messageOf(headers: IncomingHttpHeaders): string {
-  const message = String(headers['grpc-message'] ?? '');
-  try {
-    return decodeURIComponent(message);
-  } catch {
-    return message;
-  }
+  // The message should be percent-encoded, but some servers send plain text.
+  const message = decodedIfValid(String(headers['grpc-message'] ?? ''));
+  return { kind: 'failed', reason: `gRPC status ${String(code)}: ${message}`, isRetryable };
 }
