@@ -14,10 +14,7 @@ interface GroupTimes {
   readonly durationMs: number;
 }
 
-interface RuleOutcome {
-  readonly evaluationTimeMs: number;
-  readonly startedAtMs: number;
-  readonly durationMs: number;
+interface RuleOutcome extends Omit<GroupTimes, 'queryAtMs'> {
   /** Number of series in the result; 0 if it failed. */
   readonly sampleCount: number;
   /** Null if it succeeded. */

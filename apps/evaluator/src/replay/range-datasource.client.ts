@@ -1,7 +1,8 @@
 import { type Clock, sleep } from '@tocsin/common/time/clock';
+import { type Steps } from '@tocsin/promql-engine/vectors/steps';
 import { type Datasource, type DatasourceResult, NO_EXTRAS, type QueryExtras } from '../datasource/datasource';
 import { type DatasourceServers, isRefused, type ServerResult } from '../datasource/datasource-servers.client';
-import { parseRangeResponse, type RangeSteps } from '../datasource/prometheus-response.schema';
+import { parseRangeResponse } from '../datasource/prometheus-response.schema';
 import { instantResult } from '../datasource/prometheus.client';
 
 /** Number of attempts if the datasource is unavailable, because it may be restarting. */
@@ -78,7 +79,7 @@ export class RangeDatasource implements Datasource {
     }
   }
 
-  private request(expr: string, range: RangeSteps, signal: AbortSignal, extras: QueryExtras): Promise<ServerResult> {
+  private request(expr: string, range: Steps, signal: AbortSignal, extras: QueryExtras): Promise<ServerResult> {
     const { startMs, stepMs, count } = range;
     const form = new URLSearchParams({ query: expr, timeout: `${this.servers.options.timeoutMs}ms` });
     if (count === 1) form.set('time', `${startMs / 1000}`);
@@ -97,7 +98,7 @@ export class RangeDatasource implements Datasource {
 type Results = readonly [DatasourceResult, ...DatasourceResult[]];
 
 /** One for each step, or a single failure. */
-function resultsOf(response: ServerResult, range: RangeSteps): Results {
+function resultsOf(response: ServerResult, range: Steps): Results {
   if (response.kind !== 'success' || range.count === 1) return [instantResult(response)];
   const matrix = parseRangeResponse(response.body, range);
   if (matrix.kind === 'failed') return [matrix];

@@ -12,15 +12,12 @@ import {
 } from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
 import { isScalar } from 'yaml';
-import { buildPolicy, type EscalationPolicy } from './escalation';
+import { buildPolicy, type EscalationPolicy, type Rounds } from './escalation';
 import type { Schedule } from './schedule';
 
 /** An escalation policy as written in the file. */
-export interface PolicyFields {
+export interface PolicyFields extends Rounds {
   readonly steps: readonly StepFields[];
-  readonly repeat: number;
-  /** See `Rounds`. */
-  readonly repeatAfterMs: number | null;
   readonly acknowledgeTimeoutMs: number | null;
 }
 
