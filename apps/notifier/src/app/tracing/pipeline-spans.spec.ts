@@ -7,7 +7,7 @@ import type { Notification } from '../../notifications/integration';
 import type { Delivery } from '../../pipeline/delivery/delivery-report.service';
 import type { GroupFlush } from '../../pipeline/flush/flush-report.service';
 import { anIntegration } from '../../testing/a-config';
-import { attemptSpans, tracedAlertStore, TracedFlushReport, tracedIngest } from './spans.service';
+import { attemptSpans, tracedAlertStore, tracedFlushReport, tracedIngest } from './spans.service';
 import { aRef, FakeTracer } from './testing/fake-tracer';
 import { TraceCauses } from './tracer';
 
@@ -57,7 +57,7 @@ describe('tracing of received alerts', () => {
   });
 });
 
-describe('TracedFlushReport', () => {
+describe('tracedFlushReport', () => {
   const clock = new FakeClock();
   const nowMs = clock.nowMs() - 20;
   const reported = vi.fn();
@@ -75,7 +75,7 @@ describe('TracedFlushReport', () => {
   } as unknown as GroupFlush;
 
   const trace = (what: GroupFlush): void =>
-    new TracedFlushReport(tracer, causes, clock, () => 3, { started: () => {}, flushed: reported }).flushed(what);
+    tracedFlushReport(tracer, causes, clock, () => 3, { started: () => {}, flushed: reported }).flushed(what);
 
   it('starts a trace with links to its causes and the decisions for the group', () => {
     causes.armed(['g'], aRef(90));

@@ -6,14 +6,7 @@ import type { SuppressedBy } from '../../notifications/suppression';
 import type { AroundAttempt } from '../../pipeline/delivery/deliver-due.service';
 import type { FlushReportService, GroupFlush } from '../../pipeline/flush/flush-report.service';
 import type { IngestAlertsService } from '../../pipeline/ingest/ingest-alerts.service';
-import {
-  formatTraceparent,
-  parseTraceparent,
-  type SpanAttributes,
-  type TraceCauses,
-  type Tracer,
-  type Tracing,
-} from './tracer';
+import { formatTraceparent, parseTraceparent, type SpanAttributes, type TraceCauses, type Tracing } from './tracer';
 
 /** Spans of requests to paths below `below` (`/prefix/api/`). They continue the trace of the client. */
 export function serverSpans(tracing: Tracing, below: string): ServerSpans {
@@ -97,38 +90,30 @@ export function tracedAlertStore(
 }
 
 /** Reports flushes and creates a span for each, with its decisions and links to the requests that caused it. */
-export class TracedFlushReport implements Pick<FlushReportService, 'started' | 'flushed'> {
-  constructor(
-    private readonly tracing: Tracing,
-    private readonly causes: TraceCauses,
-    private readonly clock: Clock,
-    /** Returns the number of alerts in a group. */
-    private readonly sizeOf: (groupId: string) => number,
-    private readonly inner: Pick<FlushReportService, 'started' | 'flushed'>,
-  ) {}
-
-  started(lateMs: number): void {
-    this.inner.started(lateMs);
-  }
-
-  flushed(flush: GroupFlush): void {
-    this.inner.flushed(flush);
-    if (this.tracing.tracer !== null) this.trace(this.tracing.tracer, flush);
-  }
-
-  private trace(tracer: Tracer, flush: GroupFlush): void {
+export function tracedFlushReport(
+  tracing: Tracing,
+  causes: TraceCauses,
+  clock: Clock,
+  /** Returns the number of alerts in a group. */
+  sizeOf: (groupId: string) => number,
+  inner: Pick<FlushReportService, 'started' | 'flushed'>,
+): typeof inner {
+  const flushed = (flush: GroupFlush): void => {
+    inner.flushed(flush);
+    if (tracing.tracer === null) return;
     const { group, context, decision } = flush;
-    const span = tracer.begin({
+    const span = tracing.tracer.begin({
       name: 'dispatch.AggregationGroup.flush',
       kind: 'internal',
       parent: null,
-      links: this.causes.takeRequests(group.id),
+      links: causes.takeRequests(group.id),
       startMs: context.nowMs,
     });
-    if (span.isRecording) span.set(flushAttributes(flush, this.sizeOf(group.id)));
-    if (decision.deliveries.length > 0) this.causes.flushed(group.id, span.ref);
-    span.end(this.clock.nowMs());
-  }
+    if (span.isRecording) span.set(flushAttributes(flush, sizeOf(group.id)));
+    if (decision.deliveries.length > 0) causes.flushed(group.id, span.ref);
+    span.end(clock.nowMs());
+  };
+  return { started: (lateMs) => inner.started(lateMs), flushed };
 }
 
 function flushAttributes(
