@@ -90,7 +90,6 @@ function rowOf(traces: readonly Trace[], toMs: number | null, nowMs: number): ap
   return {
     alerts: [...alerts.values()].slice(0, MAX_ALERTS),
     total: alerts.size,
-    place: placeOf(last),
     summary: last.annotations['summary'] ?? '',
     ...{ times, startsAtMs, endsAtMs },
     ...outcomeOf(last, ofLastTime, startsAtMs, endsAtMs === null),

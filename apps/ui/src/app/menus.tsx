@@ -4,7 +4,7 @@ import { changeSettings, rememberUserName, userName, useSettings } from '../brow
 import { Dialog, UserNameField } from '../components/dialog';
 import { DotsIcon, ThemeIcon } from '../components/icons';
 import { plural } from '../components/texts';
-import { isActive, severityOf } from '../live/alert-properties';
+import { activeAlerts, severityOf } from '../live/alert-properties';
 import { setPaused, useIsPaused, useLive } from '../live/use-live';
 import { pages } from '../pages/pages';
 import { failingRuleCount } from '../pages/rules/rules';
@@ -44,10 +44,8 @@ export function ThemeButton() {
 /** `current`: the path of the open page. */
 export function PageMenu({ current, onSettings }: { current: string; onSettings: () => void }) {
   const { alerts, groups, failedNotifications, evaluator } = useLive();
-  const critical = useMemo(
-    () => alerts.filter((alert) => severityOf(alert.labels) === 'critical' && isActive(alert, groups)).length,
-    [alerts, groups],
-  );
+  const active = activeAlerts({ alerts, groups });
+  const critical = useMemo(() => active.filter(({ labels }) => severityOf(labels) === 'critical').length, [active]);
   const failingRules = useMemo(() => failingRuleCount(alerts), [alerts]);
   const { targetsDown = 0 } = evaluator;
   const problems = failedNotifications + failingRules + targetsDown;

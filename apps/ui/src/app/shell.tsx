@@ -6,7 +6,6 @@ import {
   type ReactNode,
   Suspense,
   useEffect,
-  useMemo,
   useState,
 } from 'react';
 import { Acknowledging } from '../acknowledging/acknowledging';
@@ -16,7 +15,7 @@ import { useKeys } from '../browser/use-keys';
 import { Notes } from '../components/note';
 import { useNamedTitle } from '../components/page-layout';
 import { EmptyState, LoadError, Loading } from '../components/states';
-import { activeCount } from '../live/alert-properties';
+import { activeAlerts } from '../live/alert-properties';
 import { useLive } from '../live/use-live';
 import { type PageEntry, pages } from '../pages/pages';
 import { Banners, ConnectionBanner, UndeliveredBanner } from './banners';
@@ -118,9 +117,9 @@ function isFailedImport({ message }: Error): boolean {
 
 /** Shows the number of active alerts on the browser tab's icon. */
 function FaviconBadge() {
-  const { alerts, groups, connection } = useLive();
-  const count = useMemo(() => activeCount(alerts, groups), [alerts, groups]);
-  const text = connection.phase === 'disconnected' ? '!' : count === 0 ? '' : count > 99 ? '99+' : String(count);
+  const state = useLive();
+  const count = activeAlerts(state).length;
+  const text = state.connection.phase === 'disconnected' ? '!' : count === 0 ? '' : count > 99 ? '99+' : String(count);
   useEffect(() => {
     const link = document.querySelector<HTMLLinkElement>('link[rel="icon"]');
     if (link === null) return;

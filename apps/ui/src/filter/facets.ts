@@ -69,12 +69,12 @@ export function facetsOf(
     .filter(([name, values]) => isUseful(name, values))
     .sort(([a, aValues], [b, bValues]) => rank(a) - rank(b) || aValues.size - bValues.size || (a < b ? -1 : 1))
     .slice(0, limit)
-    .map(([name, values]) => ({
-      name,
-      values: [...values].sort(
-        (a, b) => urgencyOf(name, a[0]) - urgencyOf(name, b[0]) || b[1] - a[1] || compareTexts(a[0], b[0]),
-      ),
-    }));
+    .map(([name, values]) => {
+      // Comparing thousands of texts takes long, and the page lists only the first ones.
+      const byText = values.size > 500 ? () => 0 : compareTexts;
+      const sorted = [...values].sort((a, b) => urgencyOf(name, a[0]) - urgencyOf(name, b[0]) || b[1] - a[1] || byText(a[0], b[0]));
+      return { name, values: sorted };
+    });
 }
 
 /** Whether the values are the only ones shown, or are left out. */

@@ -1,8 +1,8 @@
 import { type Labels, pickLabels } from '@tocsin/labels/label-set';
 import { LabelList } from '../components/label-list';
+import { tellingLabels } from '../components/row-text';
 import { labelOf } from '../live/alert-properties';
 import classes from './history-list.module.css';
-import { tellingNames } from './history-texts';
 
 interface Props<Alert> {
   readonly alerts: readonly Alert[];
@@ -14,7 +14,7 @@ interface Props<Alert> {
 /** Links to alerts, with only the labels that differ. */
 export function AlertChoices<Alert extends { labels: Labels; state?: string }>(props: Props<Alert>) {
   const { alerts, total, addressOf } = props;
-  const names = tellingNames(alerts);
+  const names = tellingLabels(alerts.map(({ labels }) => labels)).filter((name) => name !== 'alertname');
   return (
     <div className={classes.choices}>
       {alerts.map((alert) => (

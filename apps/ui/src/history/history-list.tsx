@@ -1,16 +1,17 @@
 import type { History, HistoryRow } from '@tocsin/api/timeline';
+import { pickLabels } from '@tocsin/labels/label-set';
 import { type Matcher, matchersText } from '@tocsin/labels/matchers/matcher';
 import { useState } from 'react';
 import { useApi } from '../api/request.client';
 import { alertAddress } from '../browser/address';
 import { AcknowledgeIcon } from '../components/icons';
+import { type RowText, RowTexts } from '../components/row-text';
 import { EmptyState, NotLoaded } from '../components/states';
-import { labelOf, severityOf } from '../live/alert-properties';
+import { commonLabels, severityOf } from '../live/alert-properties';
 import { durationText } from '../time/format-time';
 import { ClockTime, TimeFromNow } from '../time/times';
 import { AlertChoices } from './alert-choices';
 import classes from './history-list.module.css';
-import { affectedText } from './history-texts';
 
 const REFRESH_MS = 10_000;
 
@@ -32,20 +33,32 @@ export function HistoryList(props: Props) {
   if (found.data === undefined) return <NotLoaded query={found} />;
   const { rows, total } = found.data;
   if (rows.length === 0) return <EmptyState title="No entries found" />;
+  const texts = textsOf(rows);
   return (
     <ol className={classes.rows}>
-      {rows.map((row) => (
-        <Row key={row.alerts[0]!.fingerprint} row={row} affected={affectedText(row, rows)} />
+      {rows.map((row, at) => (
+        <Row key={row.alerts[0]!.fingerprint} row={row} text={texts[at]!} />
       ))}
       {total > rows.length && <li className={classes.note}>and {total - rows.length} more. Filter to see them.</li>}
     </ol>
   );
 }
 
+function textsOf(rows: readonly HistoryRow[]): RowText[] {
+  const groups = rows.map(({ alerts, total }) => {
+    return { labels: {}, total, alerts: alerts.map(({ labels }) => ({ labels, annotations: {} })) };
+  });
+  const all = groups.flatMap(({ alerts }) => alerts);
+  // No labels stand above this list, so rows keep all but the name of the only cluster.
+  const texts = new RowTexts(all, pickLabels(commonLabels(all.map(({ labels }) => labels)), ['cluster']));
+  return groups.map((group) => (group.total === 1 ? texts.ofAlert(group.alerts[0]!) : texts.ofGroup(group)));
+}
+
 /** A link to its alert. If it has several, it opens a list of them. */
-function Row({ row, affected }: { row: HistoryRow; affected: string }) {
-  const { alerts, total, place, summary, times, startsAtMs, endsAtMs, state, outcome, receivers } = row;
+function Row({ row, text }: { row: HistoryRow; text: RowText }) {
+  const { alerts, total, summary, times, startsAtMs, endsAtMs, state, outcome, receivers } = row;
   const { fingerprint, labels } = alerts[0]!;
+  const [place, affected] = [text.places.join(' · '), text.affected.join(' · ')];
   const [isOpen, setOpen] = useState(false);
   const duration = endsAtMs === null ? <TimeFromNow ms={startsAtMs} /> : durationText(endsAtMs - startsAtMs);
   // If people were called, the chat of their team is of no interest.
@@ -57,10 +70,10 @@ function Row({ row, affected }: { row: HistoryRow; affected: string }) {
       <Head className={classes.row} {...(total === 1 ? { href: alertAddress(fingerprint) } : action)}>
         <ClockTime ms={startsAtMs} />
         <span className={classes.name}>
-          <b>{labelOf(labels, 'alertname')}</b> {(place || affected) && <span>· {place || affected}</span>}
+          <b>{text.name}</b> {(place || affected) && <span>· {place || affected}</span>}
         </span>
         <span className={classes.what}>
-          {place && affected} <span className="dimmed">{summary}</span>
+          {place && affected} <span className="dimmed">{summary || text.summary}</span>
         </span>
         <span className={classes.result}>
           <span className={classes.outcome}>

@@ -48,8 +48,13 @@ export function isActive(alert: Alert, groups: ReadonlyMap<string, Group>): bool
   return inactivityOf(alert, groups) === null;
 }
 
-export function activeCount(alerts: readonly Alert[], groups: ReadonlyMap<string, Group>): number {
-  return alerts.reduce((count, alert) => count + Number(isActive(alert, groups)), 0);
+/** The latest answer of `activeAlerts`: menu, icon and list all ask after each change. */
+let remembered: (Pick<Snapshot, 'alerts' | 'groups'> & { readonly active: readonly Alert[] }) | undefined;
+
+export function activeAlerts({ alerts, groups }: Pick<Snapshot, 'alerts' | 'groups'>): readonly Alert[] {
+  if (remembered?.alerts !== alerts || remembered.groups !== groups)
+    remembered = { alerts, groups, active: alerts.filter((alert) => isActive(alert, groups)) };
+  return remembered.active;
 }
 
 /** Number of alerts that have become active between two snapshots. */

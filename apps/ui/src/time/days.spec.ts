@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { dayPosition, midnights } from './days';
+import { dayPosition, lastNight, midnights } from './days';
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -22,5 +22,12 @@ describe('dayPosition', () => {
     const days = midnights(Date.UTC(2026, 0, 31, 5), 'utc', 2);
     expect(days).toEqual([Date.UTC(2026, 0, 31), Date.UTC(2026, 1, 1), Date.UTC(2026, 1, 2)]);
     expect([0, Date.UTC(2026, 1, 2), Infinity].map((ms) => dayPosition(days, ms))).toEqual([0, 2, 2]);
+  });
+});
+
+describe('lastNight', () => {
+  it.each(['03:12', '08:40', '23:00'])('at %s is the night that ends on this day', (time) => {
+    const night = { fromMs: Date.parse('2025-12-31T18:00Z'), toMs: Date.parse('2026-01-01T08:00Z') };
+    expect(lastNight(Date.parse(`2026-01-01T${time}Z`), 'utc')).toEqual(night);
   });
 });

@@ -1,4 +1,4 @@
-import { clockText, type Zone } from './format-time';
+import { clockText, inputMs, inputText, type Zone } from './format-time';
 
 /** The midnights around `days` days, starting with the day of `ms`. A day with a clock change has 23 or 25 hours. */
 export function midnights(ms: number, zone: Zone, days: number): number[] {
@@ -32,4 +32,11 @@ export function dayTimeText(ms: number, nowMs: number, zone: Zone): string {
   const day = Math.floor(dayPosition(midnights(nowMs, zone, 7), ms));
   const date = day === 0 ? '' : dayText(ms, zone, day < 7 ? { weekday: 'short' } : WHOLE_DAY);
   return `${date} ${clockText(ms, ms, zone)}`.trim();
+}
+
+/** From 18:00 yesterday until 08:00 today. */
+export function lastNight(nowMs: number, zone: Zone): { fromMs: number; toMs: number } {
+  const today = inputText(nowMs, zone).slice(0, 10);
+  const yesterday = inputText(Date.parse(today) - 86_400_000, 'utc').slice(0, 10);
+  return { fromMs: inputMs(`${yesterday}T18:00`, zone)!, toMs: inputMs(`${today}T08:00`, zone)! };
 }

@@ -4,11 +4,11 @@ import type { Alert, Group } from '@tocsin/api/live-events';
 import { type KeyboardEvent, useEffect, useMemo, useRef } from 'react';
 import { useSettings } from '../../browser/local-storage.client';
 import { useKeys } from '../../browser/use-keys';
+import type { RowTexts } from '../../components/row-text';
 import { labelOf, urgencyOf } from '../../live/alert-properties';
 import classes from './alert-list.module.css';
 import { ListRow, type RowActions, WIDE } from './alert-rows';
 import type { Sorting } from './alerts-view';
-import type { RowTexts } from './row-text';
 import { groupIntoSections, listRows, type Row, type Section } from './sections';
 
 export interface ListParts extends RowActions {

@@ -8,6 +8,7 @@ import { ChevronIcon, CloseIcon, DotsIcon } from '../../components/icons';
 import { LabelList } from '../../components/label-list';
 import { LinkedText } from '../../components/links';
 import { usePageTitle } from '../../components/page-layout';
+import { RowTexts } from '../../components/row-text';
 import { Loading, NotLoaded } from '../../components/states';
 import { Answers, useCurrentExplanation, useExplanation } from '../../explain/explain-alert';
 import { RouteTree } from '../../explain/route-tree';
@@ -21,7 +22,6 @@ import { AlertChart } from './alert-chart-view';
 import { AlertDetails } from './alert-details';
 import classes from './alert-panel.module.css';
 import { type FiringPeriod, silencesDuring } from './firing-periods';
-import { RowTexts } from './row-text';
 import { useAlertEnd, useAlertingRule, useEndedAlert, useFiringPeriods } from './use-alert-history';
 
 const NOTIFICATIONS = 'notifications';

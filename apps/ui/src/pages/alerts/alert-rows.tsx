@@ -5,12 +5,12 @@ import { integrationName } from '@tocsin/api/timeline';
 import { type ComponentProps, memo, useMemo } from 'react';
 import { acknowledge } from '../../acknowledging/acknowledging';
 import { AcknowledgeIcon, ChevronIcon, DoubtIcon, SuppressedIcon, WarningIcon } from '../../components/icons';
+import { breakName, type RowText, type RowTexts, withinGroup } from '../../components/row-text';
 import { useLastPushed } from '../../graph/metrics.client';
 import { classOf, doubtOf, hasFailure } from '../../live/alert-properties';
 import { useShown } from '../../live/use-live';
 import { ClockTime, TimeFromNow } from '../../time/times';
 import classes from './alert-rows.module.css';
-import { breakName, type RowText, type RowTexts, withinGroup } from './row-text';
 import { isWatchdog, type Row, type Section, targetOf } from './sections';
 import { useSwipe } from './use-swipe';
 
@@ -111,8 +111,9 @@ export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPres
 
 /** `label` names the row in its buttons, so that screen readers can tell them apart. */
 function textsOf({ section, alert, isInside }: Row, texts: RowTexts): { text: RowText; label: string } {
-  const full = alert ? texts.ofAlert(alert, section.labels) : texts.ofGroup(section);
-  const text = isInside ? withinGroup(full, texts.ofGroup(section)) : full;
+  const isUrgent = (one: Alert) => classOf(one, section.inactive.get(one.fingerprint) ?? null) === section.class;
+  const full = alert ? texts.ofAlert(alert, section.labels) : texts.ofGroup(section, isUrgent);
+  const text = isInside ? withinGroup(full, texts.ofGroup(section, isUrgent)) : full;
   const details = alert ? full.affected : [section.labels['severity']];
   const label = [full.name, ...full.places, ...details].filter(Boolean).join(', ') || 'all alerts';
   if (text.name !== '') return { text, label };

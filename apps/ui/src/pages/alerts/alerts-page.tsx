@@ -1,5 +1,5 @@
 import { Button, Modal } from '@mantine/core';
-import { useMediaQuery } from '@mantine/hooks';
+import { useCallbackRef, useMediaQuery } from '@mantine/hooks';
 import type { Alert } from '@tocsin/api/live-events';
 import { useMemo, useRef, useState } from 'react';
 import { openAcknowledgeDialog } from '../../acknowledging/acknowledging';
@@ -57,15 +57,12 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
   const [silencing, setSilencing] = useState<SilenceProposal | null>(null);
   const { terms, grouping, sorting, columnLabel, openAlert } = view;
   const found = useFilteredAlerts(view);
-  const { alerts, sections, facets } = found;
-  const filter = JSON.stringify([grouping, found.terms.map(termText)]);
+  const { alerts, sections, facets, filter } = found;
   const [lastExpansion, setExpansion] = useState<Expansion>({ filter, isExpanded: new Map() });
   const expansion = withNewSections(lastExpansion, filter, sections);
   if (expansion !== lastExpansion) setExpansion(expansion);
-  const rows = useMemo(
-    () => listRows(sections, sorting, grouping.kind === 'none' ? null : expansion),
-    [sections, sorting, grouping, expansion],
-  );
+  const headers = grouping.kind === 'none' ? null : expansion;
+  const rows = useMemo(() => listRows(sections, sorting, headers), [sections, sorting, headers]);
 
   const setParams = (next: Params): void => navigate(['alerts'], next, { replace: true });
   const setTerms = (next: readonly Term[]): void => setParams(withTerms(params, next));
@@ -117,12 +114,12 @@ function Alerts({ params, view }: { params: Params; view: AlertsView }) {
   const list: ListParts = {
     texts: found.texts,
     openAlert,
-    onSilence: ({ section, alert }) => (alert ? silenceAlert(alert) : silenceGroup(section)),
-    onPress: ({ section, alert }) => {
+    onSilence: useCallbackRef(({ section, alert }) => (alert ? silenceAlert(alert) : silenceGroup(section))),
+    onPress: useCallbackRef(({ section, alert }) => {
       if (alert === null) setExpansion((before) => withToggled(before, section.key));
       else if (alert.fingerprint === openAlert) closePanel();
       else setOpenAlert(alert.fingerprint);
-    },
+    }),
   };
   const filtered = proposalForFilter(terms);
   const acknowledgeAll = (): void => {

@@ -52,6 +52,18 @@ interface SectionDraft extends Pick<Section, 'key' | 'labels'> {
   readonly alerts: Alert[];
 }
 
+const keys = new WeakMap<Labels, string>();
+
+/** Keys sort by name, then by labels, `node 9` before `node 10`. A collator would take too long for thousands of sections. */
+function keyOf(labels: Labels): string {
+  if (!keys.has(labels)) {
+    const text = JSON.stringify(Object.entries(labels).sort());
+    const order = `${titleOf({ labels })} ${text}`.toLowerCase().replace(/\d+/g, (digits) => digits.padStart(12, '0'));
+    keys.set(labels, order + text);
+  }
+  return keys.get(labels)!;
+}
+
 /** Merges groups with the same labels, or the same alerts, which differ only in their receivers. */
 function groupByNotification(alerts: readonly Alert[], groups: ReadonlyMap<string, Group>): SectionDraft[] {
   const byLabels = new Map<string, SectionDraft>();
@@ -60,7 +72,7 @@ function groupByNotification(alerts: readonly Alert[], groups: ReadonlyMap<strin
     let draft = byGroup.get(id);
     if (draft !== undefined) return draft;
     const labels = groups.get(id)?.labels ?? {};
-    const key = JSON.stringify(Object.entries(labels).sort());
+    const key = keyOf(labels);
     draft = byLabels.get(key) ?? { key, labels, groups: [], alerts: [] };
     draft.groups.push(id);
     byLabels.set(key, draft);
@@ -94,9 +106,12 @@ function groupByLabels(alerts: readonly Alert[], names: readonly string[]): Sect
   const drafts = new Map<string, SectionDraft>();
   for (const alert of alerts) {
     const pairs = names.map((name) => [name, labelOf(alert.labels, name)] as const);
-    const key = JSON.stringify(pairs);
-    if (!drafts.has(key)) drafts.set(key, { key, labels: Object.fromEntries(pairs), groups: [], alerts: [] });
-    drafts.get(key)!.alerts.push(alert);
+    const id = JSON.stringify(pairs);
+    if (!drafts.has(id)) {
+      const labels = Object.fromEntries(pairs);
+      drafts.set(id, { key: keyOf(labels), labels, groups: [], alerts: [] });
+    }
+    drafts.get(id)!.alerts.push(alert);
   }
   return [...drafts.values()];
 }
@@ -152,8 +167,7 @@ function compareLabels(a: Labels, b: Labels): number {
 }
 
 function sectionOrder(sorting: Sorting): (a: Section, b: Section) => number {
-  const byName = (a: Section, b: Section): number =>
-    compareTexts(titleOf(a), titleOf(b)) || compareTexts(a.key, b.key) || (a.key < b.key ? -1 : 1);
+  const byName = (a: Section, b: Section): number => (a.key < b.key ? -1 : 1);
   const rank = (section: Section): number =>
     isWatchdog(section) ? byUrgency.length : byUrgency.indexOf(section.class);
   switch (sorting) {

@@ -1,21 +1,22 @@
 import type { Alert } from '@tocsin/api/live-events';
-import { startTransition, useDeferredValue, useEffect, useMemo, useState } from 'react';
+import { useDeferredValue, useEffect, useMemo, useState } from 'react';
+import { RowTexts } from '../../components/row-text';
 import { type Facet, facetsOf, indexLabels, selectedValues, withoutValues } from '../../filter/facets';
-import { alertFilter, hasAge, type Term } from '../../filter/term';
-import { acknowledgementOf, activeCount, isActive, severityOf } from '../../live/alert-properties';
+import { alertFilter, hasAge, type Term, termText } from '../../filter/term';
+import { activeAlerts, inactivityOf, severityOf } from '../../live/alert-properties';
 import type { LiveState } from '../../live/live.store';
 import { useShown } from '../../live/use-live';
 import { useNow } from '../../time/times';
 import type { AlertsView } from './alerts-view';
-import { RowTexts } from './row-text';
 import { groupIntoSections, type Section } from './sections';
 
 const MAX_FACETS = 9;
+const PAINTING_MS = 50;
 
 export interface FilteredAlerts {
   readonly alerts: readonly Alert[];
-  /** The filter that they match. */
-  readonly terms: readonly Term[];
+  /** Their filter and grouping, as a text. */
+  readonly filter: string;
   /** The same alerts, grouped and sorted. */
   readonly sections: readonly Section[];
   /** All notification groups by ID, as of the same moment. */
@@ -33,12 +34,14 @@ export interface FilteredAlerts {
   readonly texts: RowTexts;
 }
 
-export function useFilteredAlerts({ terms: currentTerms, grouping, sorting }: AlertsView): FilteredAlerts {
-  const nowMs = useNow(hasAge(currentTerms) ? 10_000 : 86_400_000);
-
+export function useFilteredAlerts(view: AlertsView): FilteredAlerts {
+  // Kept while other parts of the address change, or opening an alert would filter and sort everything again.
+  const key = JSON.stringify([view.grouping, view.terms.map(termText)]);
+  const wanted = useMemo(() => ({ ...view, key }), [key, view.sorting]);
   // Deferred, so that a long list does not delay typing.
-  const terms = useDeferredValue(currentTerms);
+  const { terms, grouping, sorting, key: filter } = useDeferredValue(wanted);
   const { alerts: all, groups } = useDeferredValue(useShown());
+  const nowMs = useNow(hasAge(terms) ? 10_000 : 86_400_000);
   const alerts = useMemo(
     () => (terms.length === 0 ? all : all.filter(alertFilter(terms, groups, nowMs))),
     [all, groups, terms, nowMs],
@@ -47,22 +50,23 @@ export function useFilteredAlerts({ terms: currentTerms, grouping, sorting }: Al
     () => groupIntoSections(alerts, groups, grouping, sorting),
     [alerts, groups, grouping, sorting],
   );
-  const active = useMemo(() => activeCount(alerts, groups), [alerts, groups]);
-  const acknowledged = useMemo(
-    () => alerts.filter((alert) => acknowledgementOf(alert, groups) !== null).length,
-    [alerts, groups],
-  );
-  const allActive = useMemo(() => all.filter((alert) => isActive(alert, groups)), [all, groups]);
+  const [active, acknowledged] = useMemo(() => {
+    const inactive = alerts.map((alert) => inactivityOf(alert, groups)).filter((why) => why !== null);
+    return [alerts.length - inactive.length, inactive.filter((why) => typeof why !== 'string').length];
+  }, [alerts, groups]);
+  const allActive = useMemo(() => activeAlerts({ alerts: all, groups }), [all, groups]);
   const critical = useMemo(() => allActive.filter(({ labels }) => severityOf(labels) === 'critical'), [allActive]);
   const texts = useMemo(() => new RowTexts(alerts), [alerts]);
 
-  // Counting labels takes longer than everything else, so it happens after the list is rendered. `useDeferredValue` would
-  // count them together with the list, which is itself deferred.
+  // Counting labels takes longer than everything else, so it waits until the list is painted.
   const [counted, setCounted] = useState({ alerts: NONE, all: NONE, terms: [] as readonly Term[] });
-  useEffect(() => startTransition(() => setCounted({ alerts, all, terms })), [alerts, all, terms]);
+  useEffect(() => {
+    const timer = setTimeout(() => setCounted({ alerts, all, terms }), PAINTING_MS);
+    return () => clearTimeout(timer);
+  }, [alerts, all, terms]);
   const facets = useMemo(() => countFacets(counted, groups, nowMs), [counted, groups, nowMs]);
 
-  return { alerts, terms, sections, groups, facets, active, acknowledged, total: allActive.length, critical, texts };
+  return { alerts, filter, sections, groups, facets, active, acknowledged, total: allActive.length, critical, texts };
 }
 
 const NONE: readonly Alert[] = [];

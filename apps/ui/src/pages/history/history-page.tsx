@@ -10,10 +10,12 @@ import { FilterBar } from '../../filter/filter-bar';
 import { parseFilterParams, withTerms } from '../../filter/filter-params';
 import { isOnLabel, isOnReceiver, termText } from '../../filter/term';
 import { HistoryList, useHistory } from '../../history/history-list';
-import { HOUR_MS, lastNight } from '../../history/history-texts';
+import { lastNight } from '../../time/days';
 import { clockText } from '../../time/format-time';
 import { ClockTime, TimeInput, useNow } from '../../time/times';
 import classes from './history-page.module.css';
+
+const HOUR_MS = 3_600_000;
 
 const timeText = (ms: number | null): string => (ms === null ? '' : new Date(ms).toISOString());
 

@@ -2,7 +2,6 @@ import type { Alert } from '@tocsin/api/live-events';
 import type { Labels } from '@tocsin/labels/label-set';
 import { describe, expect, it } from 'vitest';
 import { breakName, type RowText, RowTexts, withinGroup } from './row-text';
-import { groupIntoSections } from './sections';
 
 const alertsOf = (all: readonly Labels[]): Alert[] =>
   all.map(({ summary, ...labels }, at) => ({
@@ -89,9 +88,10 @@ describe('the row of a group', () => {
   function rowsOf(labels: Labels[], groupBy: string): string[] {
     const alerts = alertsOf(labels);
     const texts = new RowTexts([...alerts, ...alertsOf([OTHER])]);
-    const [section] = groupIntoSections(alerts, new Map(), { kind: 'labels', names: [groupBy] }, 'name');
-    const group = texts.ofGroup(section!);
-    return [group, withinGroup(texts.ofAlert(alerts[0]!, section!.labels), group)].map(line);
+    const section = { alerts, labels: { [groupBy]: alerts[0]!.labels[groupBy]! } };
+    const isCritical = ({ labels }: Alert): boolean => labels['severity'] === 'critical';
+    const group = texts.ofGroup(section, isCritical);
+    return [group, withinGroup(texts.ofAlert(alerts[0]!, section.labels), group)].map(line);
   }
 
   it('joins the pods of a workload, and its alerts have their full names', () => {
@@ -110,6 +110,11 @@ describe('the row of a group', () => {
         'alertname',
       ),
     ).toEqual(['A · web | db (3), web-api (2) and 2 more | Down.', 'web-api-7c9d8f6b4-m4k2x']);
+  });
+
+  it('counts the alerts that are not listed', () => {
+    const alerts = alertsOf(['a', 'b', 'c'].map((pod) => ({ ...STATE, pod })));
+    expect(new RowTexts(alerts).ofGroup({ alerts, labels: {}, total: 90 }).affected).toEqual(['a, b and 88 more']);
   });
 
   it('leaves the summaries to its alerts if they differ', () => {

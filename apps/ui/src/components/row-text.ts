@@ -1,8 +1,16 @@
-import type { Alert } from '@tocsin/api/live-events';
+import type { Alert as LiveAlert } from '@tocsin/api/live-events';
 import type { Labels } from '@tocsin/labels/label-set';
-import { compareTexts } from '../../components/texts';
-import { classOf, commonLabels, labelOf } from '../../live/alert-properties';
-import type { Section } from './sections';
+import { commonLabels, labelOf } from '../live/alert-properties';
+import { compareTexts } from './texts';
+
+type Alert = Pick<LiveAlert, 'labels' | 'annotations'>;
+
+interface Group<One = Alert> {
+  readonly labels: Labels;
+  readonly alerts: readonly One[];
+  /** If `alerts` are only some of them. */
+  readonly total?: number;
+}
 
 /** What a row says: `KubePodNotReady · web`, and below it `web-api-0  Pod is not ready.` */
 export interface RowText {
@@ -44,9 +52,9 @@ export class RowTexts {
   private readonly telling = new Map<string, readonly string[]>();
   private readonly groups = new WeakMap<object, RowText>();
 
-  constructor(private readonly alerts: readonly Alert[]) {
-    const common = Object.entries(commonLabels(alerts.map(({ labels }) => labels)));
-    const ordered = common.sort(([a], [b]) => Number(BACKGROUND.has(a)) - Number(BACKGROUND.has(b)));
+  /** `common`: labels that rows need not have. */
+  constructor(private readonly alerts: readonly Alert[], common = commonLabels(alerts.map(({ labels }) => labels))) {
+    const ordered = Object.entries(common).sort(([a], [b]) => Number(BACKGROUND.has(a)) - Number(BACKGROUND.has(b)));
     this.shared = Object.fromEntries(ordered.filter(([name]) => name !== 'alertname'));
   }
 
@@ -71,21 +79,20 @@ export class RowTexts {
     return { name, places: texts(placeNames), affected: texts(affected), summary };
   }
 
-  ofGroup(section: Section): RowText {
-    if (!this.groups.has(section)) this.groups.set(section, this.describe(section));
-    return this.groups.get(section)!;
+  /** `isUrgent`: whether an alert gives the row its colour. Such alerts are named first. */
+  ofGroup<One extends Alert>(group: Group<One>, isUrgent: (alert: One) => boolean = () => true): RowText {
+    if (!this.groups.has(group)) this.groups.set(group, this.describe(group, group.alerts.map(isUrgent)));
+    return this.groups.get(group)!;
   }
 
-  private describe({ alerts, labels: groupLabels, inactive, class: mostUrgent }: Section): RowText {
+  private describe({ alerts, labels: groupLabels, total = alerts.length }: Group, isUrgent: boolean[]): RowText {
     const all = alerts.map(ownLabels);
     const common = commonLabels(all);
     const name = labelOf(common, 'alertname');
     const places = this.placeNames(common, groupLabels).map((one) => labelText(one, labelOf(common, one)));
     const [differing = ''] = name === '' ? ['alertname'] : tellingLabels(all.slice(0, SAMPLE));
     const values = all.map((labels) => labelOf(labels, differing).replace(differing === 'pod' ? POD_SUFFIX : '', ''));
-    // Those that give the row its colour are named first.
-    const isUrgent = alerts.map((alert) => classOf(alert, inactive.get(alert.fingerprint) ?? null) === mostUrgent);
-    const affected = listText(differing, values, new Set(values.filter((_, at) => isUrgent[at])));
+    const affected = listText(differing, values, new Set(values.filter((_, at) => isUrgent[at])), total);
     const summary = name === '' ? '' : summaryOf(alerts[0]!);
     return { name, places, affected, summary, isSummaryShared: alerts.every((alert) => summaryOf(alert) === summary) };
   }
@@ -112,7 +119,7 @@ export class RowTexts {
 }
 
 /** The fewest labels that tell these alerts apart, the one with the most different values first. */
-function tellingLabels(all: readonly Labels[]): string[] {
+export function tellingLabels(all: readonly Labels[]): string[] {
   const countOf = (names: readonly string[]): number =>
     new Set(all.map((labels) => names.map((name) => labelOf(labels, name)).join('\0'))).size;
   const names = [...new Set(all.flatMap(Object.keys))].sort(bySpecificity).slice(0, 50);
@@ -146,12 +153,12 @@ function labelText(name: string, value: string): string {
 }
 
 /** `web-api (3), web-cache (2) and 4 more`; nothing without values. */
-function listText(name: string, values: readonly string[], first: ReadonlySet<string>): string[] {
+function listText(name: string, values: readonly string[], first: ReadonlySet<string>, total: number): string[] {
   const counts = new Map<string, number>();
   for (const value of values.filter(Boolean)) counts.set(value, (counts.get(value) ?? 0) + 1);
   const order = ([value, count]: [string, number]): number => count + (first.has(value) ? values.length : 0);
   const named = [...counts].sort((a, b) => order(b) - order(a) || (a[0] < b[0] ? -1 : 1)).slice(0, 2);
-  const more = named.reduce((left, [, count]) => left - count, values.length);
+  const more = named.reduce((left, [, count]) => left - count, total);
   const text = named.map(([value, count]) => labelText(name, value) + (count > 1 ? ` (${count})` : '')).join(', ');
   return text === '' ? [] : [more > 0 ? `${text} and ${more} more` : text];
 }
