@@ -49,6 +49,51 @@ describe('tocsin demo', () => {
     expect(errors).toEqual([]);
   });
 
+  it.each([390, 1360])('moves nothing when data arrives late, at a width of %i', async (width) => {
+    const found = await fetch(`${url}/api/v2/alerts?filter=alertname=KubePersistentVolumeFillingUp`);
+    const [{ fingerprint }] = (await found.json()) as [{ fingerprint: string }];
+    const { page } = await openPage(browser, 'about:blank', { viewport: { width, height: 844 } });
+    await page.route(/api\/(?!.*events)/, (route) => setTimeout(() => void route.continue().catch(() => {}), 150));
+    await page.addInitScript(`window.moved = 0;
+      new PerformanceObserver((list) => list.getEntries().forEach(({ value }) => (moved += value))).observe({ type: 'layout-shift' });`);
+    const lastToArrive = {
+      [`alerts?alert=${fingerprint}`]: /^Value \d/,
+      history: 'still firing',
+      'on-call': 'alice was called',
+      receivers: 'The bars show',
+    };
+    for (const [address, text] of Object.entries(lastToArrive)) {
+      await page.goto('about:blank');
+      await page.goto(`${url}/#/${address}`);
+      await page.getByText(text).first().waitFor();
+      await page.evaluate('new Promise((painted) => requestAnimationFrame(() => requestAnimationFrame(painted)))');
+      // The part of the screen that has moved, times how far.
+      expect(await page.evaluate<number>('moved'), address).toBeLessThan(0.01);
+    }
+    await page.context().close();
+  });
+
+  it('names schedules and people in the steps of a policy', async () => {
+    const { page } = await openPage(browser, `${url}/#/receivers`);
+    await page.getByText('escalates to schedule platform, after 15m carol').waitFor();
+    await page.context().close();
+  });
+
+  it('has buttons for a thumb, and closes the note about an action with its page', async () => {
+    const { page } = await openPage(browser, `${url}/#/alerts?filter=TargetDown`, PHONE);
+    await page.locator('[data-main]').click();
+    await page.getByRole('button', { name: 'Silence', exact: true }).click();
+    await page.getByLabel('Your name').fill('jane');
+    await page.getByRole('button', { name: '1 h' }).click();
+    await page.getByRole('button', { name: 'Undo' }).waitFor();
+    await page.getByRole('link', { name: 'Silences' }).click();
+    await page.getByRole('button', { name: 'Undo' }).waitFor({ state: 'detached', timeout: 15_000 });
+    expect((await page.getByRole('button', { name: 'Expire' }).first().boundingBox())!.height).toBeGreaterThanOrEqual(
+      44,
+    );
+    await page.context().close();
+  });
+
   it('counts critical alerts, failed notifications and targets that are down in the menu', async () => {
     const { page } = await openPage(browser, `${url}/#/silences`, PHONE);
     await page.getByRole('link', { name: 'Alerts 3 critical' }).waitFor();

@@ -101,6 +101,16 @@ describe('graphs', () => {
     });
   });
 
+  it('are replaced by the query if the host of that Prometheus has a name that only its cluster knows', async () => {
+    const generatorURL = 'http://prometheus-k8s-0:9090/graph?g0.expr=vector%287%29';
+    await postAlerts(tocsin.url, [{ ...anAlert({ alertname: 'FromAPod' }), generatorURL }]);
+    await check('alert from a pod', '#/alerts', async (page) => {
+      await page.locator('[data-alert] [data-main]').filter({ hasText: 'FromAPod' }).first().click();
+      await page.getByText('vector(7)').waitFor();
+      expect(await page.locator('a[href*="prometheus-k8s-0"]').count()).toBe(0);
+    });
+  });
+
   it('are not loaded before one is shown', async () => {
     await postAlerts(tocsin.url, [anAlert({ alertname: 'WithoutQuery' })]);
     const { page } = await openPage(browser, `${tocsin.url}/#/alerts`);

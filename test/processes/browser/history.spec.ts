@@ -141,6 +141,11 @@ describe('the history', () => {
     await page.goto(`${notifier.url}/#/alerts?receiver=other&filter=%7Balertname%3D%22DiskFull%22%7D`);
     await page.getByText('No entries found').waitFor();
   });
+
+  it('does not count an alert that still fires as past', async () => {
+    await page.goto(`${notifier.url}/#/alerts?receiver=bob`);
+    await page.getByText('No entries found').waitFor();
+  });
 });
 
 describe('pages with a failed notification', () => {

@@ -235,7 +235,7 @@ describe('the silences page', () => {
     await saveScreenshot(page, 'silence-form');
     await button('Create silence').click();
     await page.getByRole('link', { name: '1 alert', exact: true }).click();
-    await page.getByText('· 1 suppressed').waitFor();
+    await page.getByText('· 1 silenced').waitFor();
     expect(await count()).toBe('0');
     await page.getByText(/^silenced until /).waitFor();
 

@@ -83,14 +83,14 @@ describe('the list on a phone', () => {
   it('names at least eight different problems in full on the first screen', async () => {
     await open('/#/alerts');
     await row('KubePersistentVolumeFillingUp').waitFor();
-    // The names of rows on the screen, as far as no letter of them is cut off, and what follows them.
+    // The names of rows on the screen, as far as no letter of them or their place is cut off, and what follows them.
     const shown = await page.evaluate<[name: string, text: string][]>(`[...document.querySelectorAll('[data-main]')]
       .filter((row) => row.getBoundingClientRect().bottom <= document.querySelector('main').getBoundingClientRect().bottom)
       .map((row) => [
         [...row.querySelectorAll('strong')]
           .filter((part) => part.getBoundingClientRect().right <= part.parentElement.getBoundingClientRect().right + 0.5)
           .map((part) => part.textContent)
-          .join(''),
+          .join('') + (row.children[1].scrollWidth > row.children[1].clientWidth ? '…' : ''),
         row.textContent,
       ])`);
     const names = new Set([
@@ -166,6 +166,7 @@ describe('a notification about one alert', () => {
     const [silence] = await get<Silence[]>('v2/silences');
     // That is 09:00 in Tokyo.
     expect(silence?.endsAt).toMatch(/T00:00:00/);
+    await page.getByRole('complementary').getByText('Silenced until 09:00 by jane').waitFor();
     await button('Undo').tap();
     await page.getByText('silenced until 09:00.').waitFor({ state: 'detached' });
   });

@@ -212,7 +212,7 @@ describe('suppressed alerts', () => {
   it('are not counted anywhere, also if a time interval mutes them', async () => {
     await open();
     await expect.poll(activeCount).toBe('4');
-    await page.getByText('· 1 suppressed').waitFor();
+    await page.getByText('· 1 muted').waitFor();
     await row('Nightly').getByText('muted', { exact: true }).waitFor();
     expect(await row('Nightly').getAttribute('data-severity')).toBe('suppressed');
     await button('critical 3').waitFor();

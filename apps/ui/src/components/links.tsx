@@ -4,6 +4,12 @@ export function safeUrl(text: string): string | null {
   return new URL(text.trim()).href;
 }
 
+/** Whether the reader's device may not find the host of a URL: the bare name of a pod or server, or a name inside Kubernetes. */
+export function isInternal(url: string): boolean {
+  const { hostname } = new URL(url);
+  return hostname !== location.hostname && /^[\w-]+$|^127\.|\.svc(?:\.|$)/.test(hostname);
+}
+
 /** The PromQL expression in an alert's `generatorURL`, or ''. Source: the links of Prometheus to its page `/graph`. */
 export function expressionIn(generatorURL: string): string {
   const url = safeUrl(generatorURL);

@@ -2,7 +2,6 @@ import { SegmentedControl, TextInput } from '@mantine/core';
 import { useVirtualizer } from '@tanstack/react-virtual';
 import { type ReactNode, useEffect, useRef } from 'react';
 import classes from './list-page.module.css';
-import { PageTitle } from './page-layout';
 
 interface ListPageProps {
   readonly title: string;
@@ -15,8 +14,10 @@ interface ListPageProps {
 export function ListPage({ title, toolbar, children }: ListPageProps) {
   return (
     <div className={classes.listPage}>
-      <PageTitle>{title}</PageTitle>
-      <div className={classes.toolbar}>{toolbar}</div>
+      <div className={classes.toolbar}>
+        <h1>{title}</h1>
+        {toolbar}
+      </div>
       {children}
     </div>
   );

@@ -1,6 +1,7 @@
 import { Button } from '@mantine/core';
 import { Fragment, type ReactNode, useEffect, useState } from 'react';
 import { SharedValue } from '../browser/shared-value';
+import { useAddress } from '../browser/use-address';
 import classes from './note.module.css';
 import { errorText } from '../api/request.client';
 
@@ -72,15 +73,17 @@ interface Props {
   readonly children: ReactNode;
 }
 
-/** Confirms what was done just now, and offers to undo it. Closes after a while. */
+/** Confirms what was done just now, and offers to undo it. Closes after a while, or with its page. */
 export function UndoNote({ text, undo, stillDone, onClose, children }: Props) {
   const [isSending, setSending] = useState(false);
+  const [page = 'alerts'] = useAddress().path;
+  const [firstPage] = useState(page);
   useEffect(() => {
     if (isSending) return;
-    const timer = setTimeout(onClose, SHOWN_MS);
+    const timer = setTimeout(onClose, page === firstPage ? SHOWN_MS : 0);
     return () => clearTimeout(timer);
     // `onClose` is a new function each time.
-  }, [text, isSending]);
+  }, [text, isSending, page]);
   const handleUndo = async (): Promise<void> => {
     setSending(true);
     try {

@@ -23,6 +23,7 @@ describe('the row of an alert', () => {
       [{ ...STATE, pod: 'api-0', uid: '1', summary: 'Down.' }],
       'A · web | api-0 | Down.',
     ],
+    ['has the job if only a namespace is named', [{ namespace: 'web', job: 'api', instance: 'x:1' }], 'A · web | api'],
     ['has the instance if nothing else names it', [{ instance: 'db1', job: 'node', team: 'db' }], 'A · db1'],
     [
       'has the container that tells two alerts apart',

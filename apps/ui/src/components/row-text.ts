@@ -1,9 +1,11 @@
-import type { Alert as LiveAlert } from '@tocsin/api/live-events';
 import type { Labels } from '@tocsin/labels/label-set';
 import { commonLabels, labelOf } from '../live/alert-properties';
 import { compareTexts } from './texts';
 
-type Alert = Pick<LiveAlert, 'labels' | 'annotations'>;
+interface Alert {
+  readonly labels: Labels;
+  readonly annotations?: Labels;
+}
 
 interface Group<One = Alert> {
   readonly labels: Labels;
@@ -53,7 +55,10 @@ export class RowTexts {
   private readonly groups = new WeakMap<object, RowText>();
 
   /** `common`: labels that rows need not have. */
-  constructor(private readonly alerts: readonly Alert[], common = commonLabels(alerts.map(({ labels }) => labels))) {
+  constructor(
+    private readonly alerts: readonly Alert[],
+    common = commonLabels(alerts.map(({ labels }) => labels)),
+  ) {
     const ordered = Object.entries(common).sort(([a], [b]) => Number(BACKGROUND.has(a)) - Number(BACKGROUND.has(b)));
     this.shared = Object.fromEntries(ordered.filter(([name]) => name !== 'alertname'));
   }
@@ -70,8 +75,10 @@ export class RowTexts {
     // Durations, such as `long="1h"`, are settings of the rule.
     const plain = left.filter((one) => !BACKGROUND.has(one) && !/^\d+[smhd]$/.test(labelOf(labels, one)));
     const telling = this.tellingAmong(name).filter(isLeft);
-    // Without an instance, the rule has aggregated by job: then the job is what it is about.
-    const subject = plain[0] ?? left.find((one) => one === 'job' && labelOf(labels, 'instance') === '');
+    // If the rule has aggregated by job, or only a namespace is named, the job is what it is about.
+    const isOfJob =
+      !labels['instance'] || (placeNames.at(-1) === 'namespace' && labels['job'] !== 'kube-state-metrics');
+    const subject = plain[0] ?? left.find((one) => one === 'job' && isOfJob);
     const isNamed = subject === undefined || telling.some((one) => !BACKGROUND.has(one));
     const affected = isNamed ? telling : [subject, ...telling.filter((one) => one !== subject)];
     const texts = (names: readonly string[]): string[] => names.map((one) => labelText(one, labelOf(labels, one)));
@@ -119,7 +126,7 @@ export class RowTexts {
 }
 
 /** The fewest labels that tell these alerts apart, the one with the most different values first. */
-export function tellingLabels(all: readonly Labels[]): string[] {
+function tellingLabels(all: readonly Labels[]): string[] {
   const countOf = (names: readonly string[]): number =>
     new Set(all.map((labels) => names.map((name) => labelOf(labels, name)).join('\0'))).size;
   const names = [...new Set(all.flatMap(Object.keys))].sort(bySpecificity).slice(0, 50);
@@ -166,7 +173,7 @@ function listText(name: string, values: readonly string[], first: ReadonlySet<st
 /** The annotations that say what is wrong, the shortest kind first. */
 export const DESCRIBING = ['summary', 'message', 'title', 'description'];
 
-function summaryOf({ annotations }: Alert): string {
+function summaryOf({ annotations = {} }: Alert): string {
   return DESCRIBING.map((name) => labelOf(annotations, name)).find(Boolean) ?? '';
 }
 

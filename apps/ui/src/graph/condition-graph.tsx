@@ -5,7 +5,7 @@ import { useMemo } from 'react';
 import { formatAddress, type Params } from '../browser/address';
 import { navigate } from '../browser/use-address';
 import { Loading } from '../components/states';
-import { currentMs, useNow } from '../time/times';
+import { ClockTime, currentMs, useNow } from '../time/times';
 import { type Period, rangeAround, shortNumber } from './chart-data';
 import classes from './graph.module.css';
 import { LazyGraph } from './lazy-graph';
@@ -59,7 +59,9 @@ export default function ConditionGraph({ expr, alert, firing }: ConditionGraphPr
     navigate(['query'], queryParams(condition.measured, Math.round(end - start), Math.round(end)));
   const hasData = data !== undefined && data.series.length > 0;
   // The page of an alert has its labels, so its series needs no legend.
-  const value = alert !== null && data?.series.length === 1 ? data.series[0]?.values?.at(-1)?.[1] : undefined;
+  const [seconds = 0, value] = (alert !== null && data?.series.length === 1 && data.series[0]?.values?.at(-1)) || [];
+  const isOld =
+    value !== undefined && hasData && (isOver || seconds * 1_000 < data.range.endMs - 2 * data.range.stepMs);
   const rangeSeconds = (range.endMs - range.startMs) / 1_000;
   return (
     <figure className={classes.condition}>
@@ -68,11 +70,20 @@ export default function ConditionGraph({ expr, alert, firing }: ConditionGraphPr
       {data?.series.length === 0 && <p className={classes.note}>No data in this period.</p>}
       {hasData && <LazyGraph {...data} marks={marks} height={HEIGHT} hasLegend={value === undefined} onZoom={zoom} />}
       <figcaption>
-        {value !== undefined && <strong>Value {shortNumber(Number(value))}</strong>}
+        {value !== undefined && (
+          <strong>
+            Value {shortNumber(Number(value))}{' '}
+            {isOld && (
+              <>
+                at <ClockTime ms={seconds * 1_000} />
+              </>
+            )}
+          </strong>
+        )}
         {hasData && condition.thresholds.length > 0 && (
           <span className={classes.threshold}>threshold {condition.thresholds.map(shortNumber).join(', ')}</span>
         )}
-        {hasData && periods.length > 0 && <span className={classes.firing}>firing</span>}
+        {hasData && periods.length > 0 && !isOld && <span className={classes.firing}>firing</span>}
         <a href={formatAddress(['query'], queryParams(expr, rangeSeconds, isOver ? range.endMs / 1_000 : undefined))}>
           Open query
         </a>

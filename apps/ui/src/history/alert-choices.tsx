@@ -1,7 +1,5 @@
-import { type Labels, pickLabels } from '@tocsin/labels/label-set';
-import { LabelList } from '../components/label-list';
-import { tellingLabels } from '../components/row-text';
-import { labelOf } from '../live/alert-properties';
+import type { Labels } from '@tocsin/labels/label-set';
+import { RowTexts } from '../components/row-text';
 import classes from './history-list.module.css';
 
 interface Props<Alert> {
@@ -14,15 +12,18 @@ interface Props<Alert> {
 /** Links to alerts, with only the labels that differ. */
 export function AlertChoices<Alert extends { labels: Labels; state?: string }>(props: Props<Alert>) {
   const { alerts, total, addressOf } = props;
-  const names = tellingLabels(alerts.map(({ labels }) => labels)).filter((name) => name !== 'alertname');
+  const texts = new RowTexts(alerts);
   return (
     <div className={classes.choices}>
-      {alerts.map((alert) => (
-        <a key={addressOf(alert)} href={addressOf(alert)}>
-          <strong>{labelOf(alert.labels, 'alertname')}</strong> <LabelList labels={pickLabels(alert.labels, names)} />{' '}
-          <span className="small-print">{alert.state}</span>
-        </a>
-      ))}
+      {alerts.map((alert) => {
+        const { name, places, affected } = texts.ofAlert(alert);
+        return (
+          <a key={addressOf(alert)} href={addressOf(alert)}>
+            <strong>{name}</strong> {[...places, ...affected].map((text) => `· ${text} `)}
+            <span className="small-print">{alert.state}</span>
+          </a>
+        );
+      })}
       {total > alerts.length && <p>and {total - alerts.length} more. Add labels to see them.</p>}
     </div>
   );

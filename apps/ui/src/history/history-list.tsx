@@ -19,6 +19,8 @@ interface Props {
   /** Parameters of `GET /api/tocsin/v1/timeline/history`. */
   readonly query: Readonly<Record<string, string>>;
   readonly matchers?: readonly Matcher[];
+  /** Leaves out alerts that still fire. */
+  readonly isOverOnly?: boolean;
 }
 
 export function useHistory({ query, matchers = [] }: Props) {
@@ -31,7 +33,8 @@ export function useHistory({ query, matchers = [] }: Props) {
 export function HistoryList(props: Props) {
   const found = useHistory(props);
   if (found.data === undefined) return <NotLoaded query={found} />;
-  const { rows, total } = found.data;
+  const rows = found.data.rows.filter(({ endsAtMs }) => endsAtMs !== null || !props.isOverOnly);
+  const more = found.data.total - found.data.rows.length;
   if (rows.length === 0) return <EmptyState title="No entries found" />;
   const texts = textsOf(rows);
   return (
@@ -39,19 +42,16 @@ export function HistoryList(props: Props) {
       {rows.map((row, at) => (
         <Row key={row.alerts[0]!.fingerprint} row={row} text={texts[at]!} />
       ))}
-      {total > rows.length && <li className={classes.note}>and {total - rows.length} more. Filter to see them.</li>}
+      {more > 0 && <li className={classes.note}>and {more} more. Filter to see them.</li>}
     </ol>
   );
 }
 
 function textsOf(rows: readonly HistoryRow[]): RowText[] {
-  const groups = rows.map(({ alerts, total }) => {
-    return { labels: {}, total, alerts: alerts.map(({ labels }) => ({ labels, annotations: {} })) };
-  });
-  const all = groups.flatMap(({ alerts }) => alerts);
+  const all = rows.flatMap(({ alerts }) => alerts);
   // No labels stand above this list, so rows keep all but the name of the only cluster.
   const texts = new RowTexts(all, pickLabels(commonLabels(all.map(({ labels }) => labels)), ['cluster']));
-  return groups.map((group) => (group.total === 1 ? texts.ofAlert(group.alerts[0]!) : texts.ofGroup(group)));
+  return rows.map((row) => (row.total === 1 ? texts.ofAlert(row.alerts[0]!) : texts.ofGroup({ ...row, labels: {} })));
 }
 
 /** A link to its alert. If it has several, it opens a list of them. */

@@ -1,4 +1,6 @@
 import { Button, TextInput } from '@mantine/core';
+import type { Alert } from '@tocsin/api/live-events';
+import { isUntilResolved } from '@tocsin/api/silences';
 import type { PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
 import { createMatcher, matchersText, matcherText, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { useMemo, useState } from 'react';
@@ -10,7 +12,7 @@ import { showNote, UndoNote } from '../components/note';
 import { plural } from '../components/texts';
 import { useLive } from '../live/use-live';
 import { nextClockMs, type Zone } from '../time/format-time';
-import { useNow } from '../time/times';
+import { ClockTime, useNow } from '../time/times';
 import type { SilenceProposal } from './silence-proposal';
 import { expireSilence, type QuickSilence, silenceNow } from './silences.client';
 
@@ -36,7 +38,9 @@ export function SilenceDialog({ request, onClose }: { request: SilenceProposal; 
   const { isSending, failure, setFailure, send } = useSending();
   const nowMs = useNow();
   const durations = durationsAt(nowMs, useSettings().zone);
-  const count = useMatchCount(selected);
+  const matching = useMatching(selected);
+  const count = matching.length;
+  const isSilenced = matching.every(({ silencedBy }) => silencedBy !== undefined);
 
   const create = async (period: string, lasts: QuickSilence['lasts']): Promise<void> => {
     const author = createdBy.trim();
@@ -67,6 +71,7 @@ export function SilenceDialog({ request, onClose }: { request: SilenceProposal; 
           </button>
         ))}
       </div>
+      {isSilenced && !isSending && <Silences ids={matching[0]?.silencedBy} />}
       {ignored.length > 0 && (
         <p className={classes.note}>
           Silences match labels only. This one ignores {ignored.join(', ')}, so it also silences alerts that your filter
@@ -111,6 +116,21 @@ export function SilenceDialog({ request, onClose }: { request: SilenceProposal; 
   );
 }
 
+/** Of these silences, the one that ends last: `Silenced until 09:00 by dave: moving the warehouse`. */
+export function Silences({ ids = [] }: { ids: readonly string[] | undefined }) {
+  const { silences } = useLive();
+  const [last] = ids.flatMap((id) => silences.get(id) ?? []).sort((a, b) => b.endsAt.localeCompare(a.endsAt));
+  if (last === undefined) return null;
+  return (
+    <p className={classes.silenced}>
+      <a href={formatAddress(['silences', last.id])}>Silenced</a> until{' '}
+      {isUntilResolved(last) ? 'resolved' : <ClockTime ms={Date.parse(last.endsAt)} />}
+      {last.createdBy && ` by ${last.createdBy}`}
+      {last.comment && `: ${last.comment.slice(0, 200)}`}
+    </p>
+  );
+}
+
 /** Confirms a silence that was created just now, and offers to undo it. */
 function showCreated(id: string, text: string): void {
   const close = showNote(
@@ -137,13 +157,13 @@ function formParams(matchers: readonly PlainMatcher[], comment: string, author: 
   ] as const;
 }
 
-/** Number of firing alerts that have the selected labels. */
-function useMatchCount(selected: readonly PlainMatcher[]): number {
+/** The firing alerts that have the selected labels. */
+function useMatching(selected: readonly PlainMatcher[]): readonly Alert[] {
   const { alerts } = useLive();
   return useMemo(() => {
-    if (selected.length === 0) return 0;
+    if (selected.length === 0) return [];
     const created = selected.map(({ name, op, value }) => createMatcher(name, op, value, 'silence'));
     const matchers = created.flatMap((one) => (one.ok ? [one.matcher] : []));
-    return alerts.filter(({ labels }) => matchesLabels(matchers, labels)).length;
+    return alerts.filter(({ labels }) => matchesLabels(matchers, labels));
   }, [alerts, selected]);
 }

@@ -6,7 +6,7 @@ import { alertAddress, formatAddress } from '../../browser/address';
 import { CopyTextButton } from '../../components/copy-text-button';
 import { ChevronIcon, CloseIcon, DotsIcon } from '../../components/icons';
 import { LabelList } from '../../components/label-list';
-import { LinkedText } from '../../components/links';
+import { isInternal, LinkedText, safeUrl } from '../../components/links';
 import { usePageTitle } from '../../components/page-layout';
 import { RowTexts } from '../../components/row-text';
 import { Loading, NotLoaded } from '../../components/states';
@@ -47,15 +47,18 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
   useCurrentExplanation(alert ?? lastKnown);
   const ended = useEndedAlert(fingerprint, isResolved);
   const shown = alert ?? lastKnown ?? (ended ? alertOf(ended) : undefined);
-  useEffect(() => {
-    if (showNotifications) scrollToNotifications('instant');
-  }, [showNotifications]);
   // So that the keyboard continues in the panel.
   const panel = useRef<HTMLElement>(null);
   useEffect(() => panel.current?.focus({ preventScroll: true }), []);
   const title = shown === undefined ? fingerprint : labelOf(shown.labels, 'alertname') || 'Alert';
   usePageTitle(title);
   const { isLoading, isFetched } = useExplanation(shown?.labels ?? {});
+  // What stands below the calls would move when they arrive.
+  const isComplete = isFetched || !isLoading;
+  useEffect(() => {
+    if (showNotifications) scrollToNotifications('instant');
+  }, [showNotifications, isComplete]);
+  const source = safeUrl(shown?.generatorURL ?? '');
   const text = shown && new RowTexts([shown]).ofAlert(shown);
 
   return (
@@ -79,13 +82,18 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
               Copy JSON
             </CopyTextButton>
             <Menu.Item onClick={() => scrollToNotifications()}>Notifications</Menu.Item>
+            {source !== null && isInternal(source) && (
+              <Menu.Item component="a" href={source} target="_blank" rel="noreferrer noopener">
+                Source at {new URL(source).host}
+              </Menu.Item>
+            )}
           </Menu.Dropdown>
         </Menu>
         <ActionIcon className={classes.close ?? ''} aria-label="Close" onClick={onClose}>
           <CloseIcon />
         </ActionIcon>
       </div>
-      <div className={classes.body} data-loading={(isLoading && !isFetched) || undefined}>
+      <div className={classes.body}>
         {!shown && (ended === undefined ? <Loading /> : <p>This alert is not firing, and there is no record of it.</p>)}
         {shown && (
           <>
@@ -97,6 +105,10 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
             >
               <AlertGraph alert={shown} isResolved={isResolved} />
             </AlertDetails>
+          </>
+        )}
+        {shown && isComplete && (
+          <>
             {!isResolved && <Calls alert={shown} />}
             <section className={classes.notifications} id={NOTIFICATIONS}>
               <h3>Notifications</h3>
@@ -109,10 +121,12 @@ export function AlertPanel({ fingerprint, alert, onClose, onPressLabel, onSilenc
             <PreviouslyFiring alert={shown} isResolved={isResolved} />
           </>
         )}
-        <Folded title="Timeline" gist="what happened, and when">
-          {shown !== undefined && <AlertChart alert={shown} isResolved={isResolved} />}
-          <Timeline query={{ fingerprint }} />
-        </Folded>
+        {isComplete && (
+          <Folded title="Timeline" gist="what happened, and when">
+            {shown !== undefined && <AlertChart alert={shown} isResolved={isResolved} />}
+            <Timeline query={{ fingerprint }} />
+          </Folded>
+        )}
       </div>
     </aside>
   );

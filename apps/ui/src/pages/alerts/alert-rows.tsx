@@ -124,11 +124,13 @@ function textsOf({ section, alert, isInside }: Row, texts: RowTexts): { text: Ro
 }
 
 const ruler = document.createElement('canvas').getContext('2d')!;
-const { fontFamily } = getComputedStyle(document.body);
+/** Read when the first row is shown: before that, the theme's font is not set. */
+let fontFamily: string | undefined;
 const NAME_SIZE = 0.9375 * parseFloat(getComputedStyle(document.documentElement).fontSize);
 
 /** Of a text in the first line, px. Asking the page itself would lay it out again for each row. */
 function widthOf(text: string, weight: number): number {
+  fontFamily ??= getComputedStyle(document.body).fontFamily;
   ruler.font = `${weight} ${NAME_SIZE}px ${fontFamily}`;
   return ruler.measureText(text).width;
 }

@@ -254,7 +254,7 @@ function PastAlerts({ terms }: { terms: readonly Term[] }) {
   return (
     <section>
       <h2>Past alerts</h2>
-      <HistoryList query={{ kind: terms.some(isOnReceiver) ? '' : 'received' }} matchers={matchers} />
+      <HistoryList query={{ kind: terms.some(isOnReceiver) ? '' : 'received' }} matchers={matchers} isOverOnly />
     </section>
   );
 }

@@ -33,8 +33,7 @@ export function CriticalCount({ found: { critical } }: Pick<Props, 'found'>) {
 
 /** Numbers of alerts, and the labels that all of them have. */
 export function Counts({ params, view, found }: Omit<Props, 'onChange'>) {
-  const { alerts, active, acknowledged, total, texts } = found;
-  const inactive = Object.entries({ acknowledged, suppressed: alerts.length - active - acknowledged });
+  const { active, inactive, total, texts } = found;
   const others = view.terms.filter((term) => term.kind !== 'matcher' || term.matcher.name !== '@state');
   const linkTo = (state: string) =>
     formatAddress(['alerts'], withTerms(params, [...others, equalTerm('@state', state)]));
@@ -44,16 +43,14 @@ export function Counts({ params, view, found }: Omit<Props, 'onChange'>) {
       <span role="status" aria-live="off">
         <strong>{active}</strong>
         {active === total ? '' : ` of ${total}`} active
-        {inactive
-          .filter(([, count]) => count > 0)
-          .map(([state, count]) => (
-            <span key={state}>
-              {' · '}
-              <a data-state={state} href={linkTo(state)}>
-                {count} {state}
-              </a>
-            </span>
-          ))}
+        {inactive.map(([state, count]) => (
+          <span key={state}>
+            {' · '}
+            <a data-state={state} href={linkTo(state)}>
+              {count} {state}
+            </a>
+          </span>
+        ))}
       </span>
       <span className={classes.shared} title="Labels that all these alerts have">
         <LabelList labels={texts.shared} />

@@ -25,8 +25,8 @@ export interface FilteredAlerts {
   readonly facets: readonly Facet[];
   /** Number of these alerts that are active. */
   readonly active: number;
-  /** Number of these alerts that somebody has acknowledged. */
-  readonly acknowledged: number;
+  /** Numbers of the others, by `@state`. */
+  readonly inactive: readonly (readonly [state: string, count: number])[];
   /** Number of active alerts without the filter. */
   readonly total: number;
   /** The active critical alerts, also those that the filter hides. */
@@ -50,10 +50,7 @@ export function useFilteredAlerts(view: AlertsView): FilteredAlerts {
     () => groupIntoSections(alerts, groups, grouping, sorting),
     [alerts, groups, grouping, sorting],
   );
-  const [active, acknowledged] = useMemo(() => {
-    const inactive = alerts.map((alert) => inactivityOf(alert, groups)).filter((why) => why !== null);
-    return [alerts.length - inactive.length, inactive.filter((why) => typeof why !== 'string').length];
-  }, [alerts, groups]);
+  const counts = useMemo(() => countStates(alerts, groups), [alerts, groups]);
   const allActive = useMemo(() => activeAlerts({ alerts: all, groups }), [all, groups]);
   const critical = useMemo(() => allActive.filter(({ labels }) => severityOf(labels) === 'critical'), [allActive]);
   const texts = useMemo(() => new RowTexts(alerts), [alerts]);
@@ -66,7 +63,15 @@ export function useFilteredAlerts(view: AlertsView): FilteredAlerts {
   }, [alerts, all, terms]);
   const facets = useMemo(() => countFacets(counted, groups, nowMs), [counted, groups, nowMs]);
 
-  return { alerts, filter, sections, groups, facets, active, acknowledged, total: allActive.length, critical, texts };
+  return { alerts, filter, sections, groups, facets, ...counts, total: allActive.length, critical, texts };
+}
+
+function countStates(alerts: readonly Alert[], groups: LiveState['groups']) {
+  const reasons = alerts.map((alert) => inactivityOf(alert, groups)).filter((why) => why !== null);
+  const suppressed = reasons.filter((why) => typeof why === 'string');
+  const word = new Set(suppressed).size === 1 ? suppressed[0]! : 'suppressed';
+  const counts = Object.entries({ acknowledged: reasons.length - suppressed.length, [word]: suppressed.length });
+  return { active: alerts.length - reasons.length, inactive: counts.filter(([, count]) => count > 0) };
 }
 
 const NONE: readonly Alert[] = [];

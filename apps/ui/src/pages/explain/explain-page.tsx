@@ -68,7 +68,10 @@ function FoundAlerts({ title, terms, limit }: { title: string; terms: readonly T
   const { alerts, groups } = useShown();
   const nowMs = useNow(hasAge(terms) ? 10_000 : 86_400_000);
   const found = alerts.filter(alertFilter(terms, groups, nowMs)).sort((a, b) => b.startsAt - a.startsAt);
-  return found.length > 0 && <Choices title={title} alerts={found} limit={limit} />;
+  // An offer of five should not be five pods with the same problem.
+  const names = new Set<string | undefined>();
+  const firsts = found.filter(({ labels: { alertname } }) => !names.has(alertname) && names.add(alertname));
+  return found.length > 0 && <Choices title={title} alerts={[...new Set([...firsts, ...found])]} limit={limit} />;
 }
 
 function Choices(props: { title: string; alerts: readonly { labels: Labels }[]; limit?: number | undefined }) {

@@ -86,13 +86,7 @@ export default function HistoryPage() {
 
 function Toggle({ label, isOn, onClick }: { label: string; isOn: boolean; onClick: () => void }) {
   return (
-    <Button
-      h={{ base: 44, sm: 36 }}
-      px="sm"
-      variant={isOn ? 'filled' : 'default'}
-      aria-pressed={isOn}
-      onClick={onClick}
-    >
+    <Button px={{ base: 6, sm: 'sm' }} variant={isOn ? 'filled' : 'default'} aria-pressed={isOn} onClick={onClick}>
       {label}
     </Button>
   );
@@ -115,7 +109,12 @@ function Calls({ calls, fromMs, toMs }: Pick<History, 'calls'> & { fromMs: numbe
             <b className="ellipsis">{name}</b>
             <span className={classes.track} aria-hidden>
               {own.map(({ atMs, isReached }, index) => (
-                <b key={index} style={at(atMs)} className={isReached ? '' : 'error'}>
+                <b
+                  key={index}
+                  style={at(atMs)}
+                  title={clockText(atMs, toMs, zone)}
+                  className={isReached ? '' : 'error'}
+                >
                   {isReached ? '●' : '✕'}
                 </b>
               ))}

@@ -53,22 +53,19 @@ export default function ReceiversPage() {
           {deadLetters.data?.next !== null && <p className="dimmed">Showing the first {MAX_FAILED}.</p>}
         </PageSection>
       )}
-      <PageSection title="All receivers" note={history && <HistoryNote from={history.from} />}>
+      <PageSection title="All receivers">
         <ul className="card entries">
           {data.receivers.map((receiver) => (
             <ReceiverRow key={receiver.name} receiver={receiver} history={history?.integrations} />
           ))}
         </ul>
+        {history && (
+          <p className="small-print">
+            The bars show notifications by hour since <ClockTime ms={Date.parse(history.from)} />.
+          </p>
+        )}
       </PageSection>
     </DocumentPage>
-  );
-}
-
-function HistoryNote({ from }: { from: string }) {
-  return (
-    <>
-      Notifications by hour since <ClockTime ms={Date.parse(from)} />
-    </>
   );
 }
 

@@ -35,13 +35,17 @@ export default function StatusPage() {
   if (cluster === undefined || statusQuery.data === undefined) return <Loading />;
   const { status, config, warnings } = statusQuery.data;
   const { version, revision, goVersion: runtime } = status.versionInfo;
+  const [api, own] = version.split('+tocsin.');
   const startMs = Date.parse(status.uptime);
   return (
     <DocumentPage title="Status">
       <StaleNote query={clusterQuery} />
       <dl className={classes.facts}>
         <Fact name="Version">
-          {version} <span className="small-print">{revision.slice(0, 12)}</span>
+          {own}{' '}
+          <span className="small-print">
+            {revision.slice(0, 12)}, API of Alertmanager {api}
+          </span>
         </Fact>
         <Fact name="Runtime">{runtime.replace(/^node/, 'Node.js ')}</Fact>
         <Fact name="Uptime">
