@@ -45,9 +45,9 @@ export class ReceiverHealthService {
   }
 }
 
-function stepJson({ afterMs, receivers, schedules }: EscalationStep): api.EscalationStep {
+function stepJson({ afterMs, people, receivers, schedules }: EscalationStep): api.EscalationStep {
   const onCall = schedules.map(({ name }) => `schedule ${name}`);
-  return { after: formatPrometheusDuration(afterMs), notify: [...onCall, ...receivers] };
+  return { after: formatPrometheusDuration(afterMs), notify: [...onCall, ...people, ...receivers] };
 }
 
 function pauseEndMs({ circuit, waitUntilMs }: GateState): number | null {

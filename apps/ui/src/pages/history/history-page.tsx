@@ -10,10 +10,12 @@ import { FilterBar } from '../../filter/filter-bar';
 import { parseFilterParams, withTerms } from '../../filter/filter-params';
 import { isOnLabel, isOnReceiver, termText } from '../../filter/term';
 import { HistoryList, useHistory } from '../../history/history-list';
-import { HOUR_MS, lastNight } from '../../history/history-texts';
+import { lastNight } from '../../time/days';
 import { clockText } from '../../time/format-time';
 import { ClockTime, TimeInput, useNow } from '../../time/times';
 import classes from './history-page.module.css';
+
+const HOUR_MS = 3_600_000;
 
 const timeText = (ms: number | null): string => (ms === null ? '' : new Date(ms).toISOString());
 
@@ -84,13 +86,7 @@ export default function HistoryPage() {
 
 function Toggle({ label, isOn, onClick }: { label: string; isOn: boolean; onClick: () => void }) {
   return (
-    <Button
-      h={{ base: 44, sm: 36 }}
-      px="sm"
-      variant={isOn ? 'filled' : 'default'}
-      aria-pressed={isOn}
-      onClick={onClick}
-    >
+    <Button px={{ base: 6, sm: 'sm' }} variant={isOn ? 'filled' : 'default'} aria-pressed={isOn} onClick={onClick}>
       {label}
     </Button>
   );
@@ -113,7 +109,12 @@ function Calls({ calls, fromMs, toMs }: Pick<History, 'calls'> & { fromMs: numbe
             <b className="ellipsis">{name}</b>
             <span className={classes.track} aria-hidden>
               {own.map(({ atMs, isReached }, index) => (
-                <b key={index} style={at(atMs)} className={isReached ? '' : 'error'}>
+                <b
+                  key={index}
+                  style={at(atMs)}
+                  title={clockText(atMs, toMs, zone)}
+                  className={isReached ? '' : 'error'}
+                >
                   {isReached ? '●' : '✕'}
                 </b>
               ))}
