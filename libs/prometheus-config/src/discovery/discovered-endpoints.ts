@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { hideUrlSecrets } from '@tocsin/config/secret';
 import { quote } from '@tocsin/go/text/quote';
-import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
+import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
 import { whyNoAddress } from '@tocsin/http/client/http-result';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { relabel, type RelabelConfig } from '@tocsin/labels/relabel/relabel';
@@ -95,7 +95,7 @@ function urlOf(labels: Labels): string | null {
 }
 
 /** The configuration of a single Alertmanager by its base URL, which may contain user and password. */
-export function alertmanagerAt(address: string): AlertmanagerConfig {
+export function alertmanagerAt(address: string, http: HttpConfig = DEFAULT_HTTP_CONFIG): AlertmanagerConfig {
   const { protocol, username, password, host, pathname } = new URL(address);
   const user = username === '' ? '' : `${username}${password === '' ? '' : `:${password}`}@`;
   return {
@@ -103,7 +103,7 @@ export function alertmanagerAt(address: string): AlertmanagerConfig {
     scheme: protocol === 'https:' ? 'https' : 'http',
     alertsPath: alertsPathBelow(pathname),
     timeoutMs: 10_000,
-    http: DEFAULT_HTTP_CONFIG,
+    http,
     relabelConfigs: [],
     alertRelabelConfigs: [],
   };
