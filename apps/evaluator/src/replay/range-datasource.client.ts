@@ -1,5 +1,5 @@
 import { type Clock, sleep } from '@tocsin/common/time/clock';
-import { type Steps } from '@tocsin/promql-engine/vectors/steps';
+import type { Steps } from '@tocsin/promql-engine/vectors/steps';
 import { type Datasource, type DatasourceResult, NO_EXTRAS, type QueryExtras } from '../datasource/datasource';
 import { type DatasourceServers, isRefused, type ServerResult } from '../datasource/datasource-servers.client';
 import { parseRangeResponse } from '../datasource/prometheus-response.schema';

@@ -11,4 +11,3 @@ export interface Platform {
   readonly backend: Backend;
   readonly log: Log;
 }
-
