@@ -166,7 +166,10 @@ describe('a notification about one alert', () => {
     const [silence] = await get<Silence[]>('v2/silences');
     // That is 09:00 in Tokyo.
     expect(silence?.endsAt).toMatch(/T00:00:00/);
-    await page.getByRole('complementary').getByText('Silenced until 09:00 by jane').waitFor();
+    await page
+      .getByRole('complementary')
+      .getByText(/Silenced until .*09:00 by jane/)
+      .waitFor();
     await button('Undo').tap();
     await page.getByText('silenced until 09:00.').waitFor({ state: 'detached' });
   });
