@@ -2,6 +2,7 @@ import { displayUrl } from '@tocsin/http/client/http-result';
 import { HttpServer, type HttpServerOptions } from '@tocsin/http/server/http-server.service';
 import { readOwnHosts } from '@tocsin/http/server/web-guard.service';
 import { redactedConfig } from '@tocsin/prometheus-config/redacted-config';
+import { unhealthyBecause } from '@tocsin/state/instance/backend.client';
 import type { ApiParts } from '../api/api-parts';
 import { BODY_LIMITS, isMetricsInput } from '../api/paths';
 import { TryRuleClient } from '../api/try-rule.client';
@@ -119,6 +120,7 @@ function createServer(opened: OpenEvaluator, { reloader, ...parts }: ServedParts
     base: {
       home: { name: 'Tocsin evaluator', version: build.version, links: HOME_LINKS },
       readiness: stores.mode ?? { notReadyBecause: () => null },
+      unhealthyBecause: () => unhealthyBecause(backend),
       reloader,
       registry,
     },

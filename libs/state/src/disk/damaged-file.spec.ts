@@ -101,11 +101,12 @@ describe('a damaged state file', () => {
     expect((await start(killed)).rows).toEqual(rows);
   });
 
-  it('has the state from before the damage in its write-ahead log', async () => {
+  it.each([0, 2])('has the state from before damage in part %i of its write-ahead log, and says so', async (part) => {
     const { killed } = await writeState();
-    change(`${stateFileIn(killed)}-wal`, (bytes) => overwritten(bytes, 2));
-    const { rows, isWritten } = await start(killed);
+    change(`${stateFileIn(killed)}-wal`, (bytes) => overwritten(bytes, part));
+    const { rows, isWritten, lost, logged } = await start(killed);
     expect([rows.size, rows.get('7')?.slice(0, 5), isWritten]).toEqual([1_500, 'old 7', true]);
+    expect([lost, logged]).toMatchObject([1, [{ err: expect.stringContaining('write-ahead log is damaged') }]]);
   });
 
   it.each(['isFull', 'isReadOnly'])('is read but stays as it is if the disk %s', async (fault) => {
@@ -151,6 +152,16 @@ describe('a damaged state file', () => {
 });
 
 describe('a sound state file', () => {
+  it.each([
+    ['ends in the middle of a page', (log: Buffer) => log.subarray(0, -100)],
+    ['has a last page that is half written', (log: Buffer) => log.fill(1, log.length - 100)],
+    ['is followed by frames of an earlier one', (log: Buffer) => Buffer.concat([log, Buffer.alloc(5 * PAGE, 1)])],
+  ])('is not reported after a crash if its write-ahead log %s', async (_, crash) => {
+    const { killed } = await writeState();
+    change(`${stateFileIn(killed)}-wal`, crash);
+    expect(await start(killed)).toMatchObject({ lost: 0, logged: [] });
+  });
+
   it('is read with its write-ahead log on a read-only disk', async () => {
     const { killed, rows } = await writeState();
     expect(await start(killed, new FaultyDisk({ isReadOnly: true }))).toMatchObject({ rows, lost: 0 });

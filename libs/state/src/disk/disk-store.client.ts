@@ -88,8 +88,11 @@ export class DiskStore extends MemoryStore {
       makeFolder(path);
       lock = await disk.lock(path).catch((error: unknown) => {
         // Without writers it needs no lock.
-        if (isReadOnlyError(error)) return null;
-        throw error;
+        if (!isReadOnlyError(error)) throw error;
+        log.error('No file can be created below --storage.path: is the disk read-only, or out of inodes?', {
+          err: reasonOf(error),
+        });
+        return null;
       });
       const state = loadState(path, lock === null, log);
       const store = new DiskStore(path, state, disk.writer(stateFileIn(path), state.needsNewFile), lock, log);

@@ -61,9 +61,10 @@ export async function lockFolder(path: string): Promise<FolderLock> {
   }
 }
 
-/** Only the error of a write shows it: a disk can look writable after the kernel has made it read-only. */
+/** Whether `lockFolder` failed because no file can be created. Only that shows it: a disk can look writable after the kernel has made
+ *  it read-only. The lock needs an inode, but no space. */
 export function isReadOnlyError(error: unknown): boolean {
-  return (error as NodeJS.ErrnoException).code === 'EROFS';
+  return ['EROFS', 'ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '');
 }
 
 function inUse(path: string, holder: Holder): AppError {

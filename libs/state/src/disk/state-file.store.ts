@@ -60,12 +60,16 @@ export class StateFile {
     // A damaged header can forbid writes.
     database.exec('DELETE FROM state WHERE false');
     const tables = new Tables();
-    for (const { table_name: table, key, value } of database.prepare('SELECT * FROM state').iterate()) {
+    for (const row of this.rows()) tables.apply(row);
+    return tables;
+  }
+
+  *rows(): Iterable<Write> {
+    for (const { table_name: table, key, value } of this.database.prepare('SELECT * FROM state').iterate()) {
       if (typeof table !== 'string' || typeof key !== 'string' || typeof value !== 'string')
         throw new Error('a row has something else than texts');
-      tables.apply([table, key, value]);
+      yield [table, key, value];
     }
-    return tables;
   }
 
   get(table: string, key: string): string | undefined {

@@ -1,4 +1,4 @@
-import { MessageChannel, type MessagePort, type Worker } from 'node:worker_threads';
+import { isMainThread, MessageChannel, type MessagePort, type Worker } from 'node:worker_threads';
 import { reasonOf } from '@tocsin/common/log/log';
 import { startWorker } from '@tocsin/common/worker/worker-thread.client';
 import type { Write } from './disk-table';
@@ -16,6 +16,8 @@ export type Request =
 
 export type Answer = { readonly values: readonly (string | undefined)[] } | { readonly problem: string };
 
+export const WRITER_ENDED = 'state is not persisted until a restart, because the thread for --storage.path has ended';
+
 /** A thread takes 10 MB, so all stores of this thread share one. */
 let thread: Worker | null = null;
 let endedBecause = '';
@@ -25,7 +27,11 @@ export function startWriterThread(): Worker {
   if (thread !== null) return thread;
   // Its young generation would grow to 190 MB while many alerts arrive.
   thread = startWorker('disk-writer', { resourceLimits: { maxYoungGenerationSizeMb: 12 } });
-  thread.on('error', (error) => (endedBecause = `: ${reasonOf(error)}`));
+  thread.on('error', (error) => {
+    // The metrics thread ends with it, because it is started again. The process goes on, and fails its health check.
+    if (!isMainThread) throw error;
+    endedBecause = `: ${reasonOf(error)}`;
+  });
   thread.on('exit', () => (thread = null));
   thread.unref();
   return thread;
@@ -59,7 +65,7 @@ export class DiskWriter {
   }
 
   private async ask(request: Request): Promise<readonly (string | undefined)[]> {
-    if (this.hasEnded) throw new Error(ended());
+    if (this.hasEnded) throw new Error(WRITER_ENDED + endedBecause);
     const port = (this.port ??= this.connect());
     // Keeps the process alive until the answer.
     port.ref();
@@ -77,12 +83,8 @@ export class DiskWriter {
     port1.on('message', (answer: Answer) => this.asked.shift()?.(answer));
     port1.on('close', () => {
       this.hasEnded = true;
-      for (const answer of this.asked.splice(0)) answer({ problem: ended() });
+      for (const answer of this.asked.splice(0)) answer({ problem: WRITER_ENDED + endedBecause });
     });
     return port1;
   }
-}
-
-function ended(): string {
-  return `state is not persisted until a restart, because the thread for --storage.path has ended${endedBecause}`;
 }
