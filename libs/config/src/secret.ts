@@ -30,7 +30,7 @@ export class Secret {
 
 /* eslint-enable no-restricted-syntax */
 
-/** No schema knows the parameters and headers that users add, so only their names can tell. */
+/** No schema knows the parameters and labels that users add, so only their names can tell. */
 const SECRET_NAME = /(?:password|passphrase|secrets?|token|credentials|key|auth|authorization|cookie|sig|signature)$/i;
 const PASSWORD = /(:\/\/[^\s/@:"']*):[^\s/"']*@/g;
 const PARAMETER = /([?&][\w.-]*)=[^\s&#"',?]+/g;
@@ -45,7 +45,7 @@ export function isSecretName(name: string): boolean {
   return SECRET_NAME.test(name);
 }
 
-/** Parameters, headers or labels that users have added, as they may be shown. */
+/** Parameters or labels that users have added, as they may be shown. */
 export function hideSecretValues(values: Readonly<Record<string, string>>): Record<string, string> {
   const shown = Object.entries(values).map(([name, text]) => [
     name,

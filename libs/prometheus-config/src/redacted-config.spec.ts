@@ -39,6 +39,8 @@ remote_write:
     'scrape_configs: [{basic_auth: {<<: {password: s3cret}, password: 1}}]',
     'scrape_configs: [{stackit_sd_configs: [{unheard_of: s3cret}]}]',
     'remote_write: [{headers: {X-Api-Key: s3cret}, azuread: {any: s3cret}}]',
+    'remote_write: [{headers: {X-Anything: s3cret}}]',
+    'scrape_configs: [{http_headers: {X-Anything: {values: [s3cret]}}}]',
     'tracing: {headers: {Any: s3cret}}',
   ])('hides what the schema calls secret or does not know: %s', (text) => {
     expect(redactedConfig(text)).not.toContain('s3cret');
@@ -57,7 +59,7 @@ scrape_configs:
     file_sd_configs: [{files: [a.json]}]
     tls_config: {min_version: TLS12, key_file: a}
     relabel_configs: [{source_labels: [a], regex: (.*), action: hashmod, modulus: 2, target_label: b}]
-remote_write: [{url: "http://a", headers: {X-Scope-OrgID: b}, queue_config: {max_shards: 2}, protobuf_message: a}]
+remote_write: [{url: "http://a", http_headers: {X-A: {files: [b]}}, queue_config: {max_shards: 2}, protobuf_message: a}]
 `;
     expect(redactedConfig(text)).toBe(text);
   });

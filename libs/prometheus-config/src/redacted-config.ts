@@ -34,8 +34,10 @@ function publicOffsets(text: string): ReadonlySet<number | undefined> {
   for (const { place, isSecret } of scalars) {
     const offset = place.node?.range?.[0];
     const name = place.path.findLast((step) => typeof step === 'string') ?? '';
+    // A header with any name can be a credential.
+    const isHeader = place.path.includes('headers') || (place.path.includes('http_headers') && name === 'values');
     // With aliases, a value can be at several places.
-    isPublic.set(offset, isPublic.get(offset) !== false && !isSecret && !isSecretName(name));
+    isPublic.set(offset, isPublic.get(offset) !== false && !isSecret && !isHeader && !isSecretName(name));
   }
   return new Set([...isPublic.keys()].filter((offset) => isPublic.get(offset)));
 }

@@ -41,7 +41,10 @@ export class RemoteWriteClient {
     const { url, headers, timeoutMs } = this.config;
     const body = compress(Buffer.concat(parts));
     const startedAtMs = this.clock.nowMs();
-    const secrets = Object.entries(headers).flatMap(([name, value]) => (isSecretName(name) ? [value] : []));
+    // Any header can be a credential, but hiding a short value such as the tenant `1` would garble the server's errors.
+    const secrets = Object.entries(headers).flatMap(([name, text]) =>
+      isSecretName(name) || text.length >= 8 ? [text] : [],
+    );
     const result = await this.http.post(url, { headers: { ...headers, ...HEADERS }, body, timeoutMs, signal, secrets });
     this.onRequest({ bytes: body.length, durationMs: this.clock.nowMs() - startedAtMs });
     return this.outcomeOf(result);
