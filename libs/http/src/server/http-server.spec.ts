@@ -284,6 +284,7 @@ describe('HttpServer, for JSON bodies,', () => {
   it.each([
     ['a value', '[1]', { kind: 'value', value: [1] }],
     ['a malformed one', '[', { kind: 'malformed', error: 'Unexpected end of JSON input' }],
+    ['nested brackets', '['.repeat(200_000), { kind: 'malformed', error: 'JSON with more than 10000 levels' }],
     ['white space', ' ', { kind: 'empty' }],
   ])('passes on %s', async (_, body, value) => {
     await start();
