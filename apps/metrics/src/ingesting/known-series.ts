@@ -44,6 +44,10 @@ export class KnownSeries implements ExpectedKeys {
     private readonly maxBytes = 512 * 1024 * 1024,
   ) {}
 
+  get size(): number {
+    return this.keys.length - 1;
+  }
+
   /** Says where the next keys are: in a request, in a page, or in a buffer whose content changes. */
   readFrom(bytes: Uint8Array, nowMs: number): void {
     this.bytes = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);

@@ -21,7 +21,8 @@ export class SeriesKeyTable {
   private readonly slots: Uint32Array;
   private readonly bytes: Uint8Array;
   private bytesUsed = 0;
-  private length = 1;
+  /** With `ROOT`. */
+  length = 1;
 
   constructor(keys: number, bytes: number) {
     this.bytes = new Uint8Array(bytes);

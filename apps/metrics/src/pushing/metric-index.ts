@@ -1,3 +1,4 @@
+import type { Sliced } from '@tocsin/common/time/slices';
 import { quote } from '@tocsin/go/text/quote';
 import { type Labels, labelSetText } from '@tocsin/labels/label-set';
 import { isHistogram, type MetricType } from '../formats/metric-family';
@@ -24,14 +25,20 @@ export class MetricIndex {
 
   /** Why a group cannot have these metrics instead of those it had before; null if it can. A Pushgateway refuses the
    *  same. */
-  conflictOf(before: PushedGroup | undefined, after: PushedGroup, metrics: readonly GroupMetric[]): string | null {
+  *conflictOf(
+    before: PushedGroup | undefined,
+    after: PushedGroup,
+    metrics: readonly GroupMetric[],
+  ): Sliced<string | null> {
     if (metrics.some(({ metric }) => metric.hasTime)) return 'pushed metrics must not have timestamps';
     for (const { name, type } of after.families.values()) {
+      yield;
       const conflict = this.typeConflict(before, after, name, type);
       if (conflict !== null) return conflict;
     }
     const ids = new Set<string>();
     for (const metric of metrics) {
+      yield;
       const { id, name, labels } = metric;
       const invalid = invalidLabel(metric);
       if (invalid !== null) return `${quote(name)} must not have the label ${quote(invalid)}`;

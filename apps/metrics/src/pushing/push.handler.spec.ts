@@ -107,6 +107,7 @@ describe('PushHandler', () => {
     ['POST /metrics/job/', '', '307'],
     ['OPTIONS /metrics/job/a', '', '200'],
     ['GET /-/healthy', '', '200 OK'],
+    ['HEAD /-/healthy', '', '200 OK'],
     [
       'GET /api/v1/status',
       '',

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import type { Sliced } from '@tocsin/common/time/slices';
 import { type Labels, NO_LABELS, sortedNames, withoutEmpty } from '@tocsin/labels/label-set';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import type { Metric, MetricFamily, MetricType } from '../formats/metric-family';
@@ -47,16 +48,17 @@ export function withPush(
   return { labels, pushedAtMs: nowMs, refusedAtMs: group?.refusedAtMs ?? 0, families: all };
 }
 
-/** Rules wait while a group is checked and stored, so its size is limited. */
+/** Rules wait while a group is stored, so its size is limited. */
 export const MAX_SERIES = 200_000;
 export const TOO_LARGE = `a group can have at most ${MAX_SERIES} series, with ${MAX_BODY_BYTES} bytes of names, labels and help: push to several groups`;
 
 /** Null if the group is within the limits. `valueLimit`: see `whyTooLong`. */
-export function whyTooLarge(group: PushedGroup, valueLimit: number): string | null {
+export function* whyTooLarge(group: PushedGroup, valueLimit: number): Sliced<string | null> {
   let [series, length] = [0, 0];
   for (const { name, help, metrics } of familiesOf(group)) {
     length += help.length;
     for (const metric of metrics) {
+      yield;
       const labels = labelsIn(group, metric);
       const count = 'points' in metric ? metric.points.length + 2 : 1;
       series += count;
@@ -132,13 +134,17 @@ export interface KnownPushedGroup {
   readonly metrics: readonly GroupMetric[];
 }
 
-export function metricsOf(group: PushedGroup): GroupMetric[] {
-  return familiesOf(group).flatMap(({ name, type, metrics }) =>
-    metrics.map((metric) => {
+export function* metricsOf(group: PushedGroup | undefined): Sliced<GroupMetric[]> {
+  const all: GroupMetric[] = [];
+  if (group === undefined) return all;
+  for (const { name, type, metrics } of familiesOf(group)) {
+    for (const metric of metrics) {
+      yield;
       const labels = labelsIn(group, metric);
-      return { id: name + textOf(labels), name, type, labels, metric };
-    }),
-  );
+      all.push({ id: name + textOf(labels), name, type, labels, metric });
+    }
+  }
+  return all;
 }
 
 /** The labels of a group replace those of its metrics. Without `instance`, a metric gets an empty one. */

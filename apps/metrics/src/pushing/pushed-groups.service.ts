@@ -1,7 +1,7 @@
 import { type Log, onReasonChange, reasonOf } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { Repeated } from '@tocsin/common/time/repeated';
-import { runAtOnce, runInSlices } from '@tocsin/common/time/slices';
+import { runAtOnce, runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import type { SeriesSink } from '@tocsin/series-store/series-sink';
@@ -124,18 +124,19 @@ export class PushedGroupsService {
 
   push(push: Push): Promise<PushOutcome> {
     const nowMs = this.options.clock.nowMs();
-    return this.change(groupId(push.labels), (known) => {
-      const before = known?.group;
-      const group = withPush(before, push, nowMs);
-      const tooLarge = whyTooLarge(group, this.options.valueLimit?.() ?? 0);
-      const metrics = tooLarge === null ? metricsOf(group) : [];
-      const reason = tooLarge ?? this.index.conflictOf(before, group, metrics);
-      if (reason === null) return { group, metrics, outcome: ACCEPTED };
-      // Labels of the path that are too long must not be stored with the time of the refusal.
-      if (tooLarge !== null && before === undefined) return { ...REMOVED, outcome: { kind: 'inconsistent', reason } };
-      const refused = withRefusal(before, push, nowMs);
-      return { group: refused, metrics: metricsOf(refused), outcome: { kind: 'inconsistent', reason } };
-    });
+    return this.change(groupId(push.labels), (known) => runInSlices(this.checked(push, known?.group, nowMs)));
+  }
+
+  private *checked(push: Push, before: PushedGroup | undefined, nowMs: number): Sliced<Change> {
+    const group = withPush(before, push, nowMs);
+    const tooLarge = yield* whyTooLarge(group, this.options.valueLimit?.() ?? 0);
+    const metrics = tooLarge === null ? yield* metricsOf(group) : [];
+    const reason = tooLarge ?? (yield* this.index.conflictOf(before, group, metrics));
+    if (reason === null) return { group, metrics, outcome: ACCEPTED };
+    // Labels of the path that are too long must not be stored with the time of the refusal.
+    if (tooLarge !== null && before === undefined) return { ...REMOVED, outcome: { kind: 'inconsistent', reason } };
+    const refused = withRefusal(before, push, nowMs);
+    return { group: refused, metrics: yield* metricsOf(refused), outcome: { kind: 'inconsistent', reason } };
   }
 
   /** Removes a group. It need not exist. */
@@ -149,11 +150,11 @@ export class PushedGroupsService {
   }
 
   /** Changes a group after all earlier changes of it. `decide` is called again if another instance has changed it. */
-  private change(id: string, decide: (before: Known | undefined) => Change): Promise<PushOutcome> {
+  private change(id: string, decide: (before: Known | undefined) => Change | Promise<Change>): Promise<PushOutcome> {
     return this.inTurn(id, async () => {
       for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
         const known = this.known.get(id);
-        const { group, metrics, outcome } = decide(known);
+        const { group, metrics, outcome } = await decide(known);
         const series = await runInSlices(findOrCreateSeries(metrics, this.options.sink));
         // If new groups were stored without any of their series, nothing would limit their number.
         const isRefused = known === undefined && !series.isComplete && series.values.size === 0;
@@ -206,7 +207,7 @@ export class PushedGroupsService {
     const { text = null, revision = 0 } = stored ?? {};
     if (text === null) return this.replace(id, undefined);
     const group = this.unreadable.read('pushed-groups', id, () => decodePushedGroup(text)) ?? undefined;
-    const metrics = group ? metricsOf(group) : [];
+    const metrics = runAtOnce(metricsOf(group));
     const series = runAtOnce(findOrCreateSeries(metrics, this.options.sink));
     this.replace(id, { revision, group, metrics, series });
   }
@@ -290,7 +291,7 @@ export class PushedGroupsService {
       const own = this.known.get(id)?.group;
       return this.change(id, (stored) => {
         const group = laterGroup(own, stored?.group);
-        return { group, metrics: group ? metricsOf(group) : [], outcome: ACCEPTED };
+        return { group, metrics: runAtOnce(metricsOf(group)), outcome: ACCEPTED };
       });
     });
     return (await Promise.all(changes)).every(({ kind }) => kind !== 'not_stored');

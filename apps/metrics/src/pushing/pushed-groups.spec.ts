@@ -1,7 +1,8 @@
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { pause, SLICE_MS } from '@tocsin/common/time/slices';
 import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { DiskPushedGroupStore } from './disk-pushed-group.store';
 import { decodePushedGroup } from './pushed-group-codec';
 import type { PushedGroupStore } from './pushed-group.store';
@@ -19,6 +20,22 @@ class SlowStore extends DiskPushedGroupStore {
 }
 
 describe('PushedGroupsService', () => {
+  it('lets other work run while it checks a push', async () => {
+    const push = new PushInstance();
+    let nowMs = 0;
+    // Each step seems to take as long as a slice.
+    const now = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += SLICE_MS));
+    onTestFinished(() => now.mockRestore());
+    const metrics = Array.from({ length: 50 }, (_, at) => ({ labels: { n: `${at % 49}` }, value: 1 }));
+    const families = new Map([['x', { name: 'x', type: 'GAUGE' as const, help: '', metrics }]]);
+    const pushing = push.service.push({ labels: { job: 'a' }, families, replace: true });
+    let turns = 0;
+    while ((await Promise.race([pushing, pause()])) === undefined) turns++;
+    // It is refused for its last series, so only the checks have read them.
+    expect(await pushing).toMatchObject({ kind: 'inconsistent' });
+    expect(turns).toBeGreaterThan(3 * metrics.length);
+  });
+
   it('writes values when they arrive and at every interval, and a stale marker when they go', async () => {
     const clock = new FakeClock(0);
     const push = new PushInstance({ clock });

@@ -98,12 +98,12 @@ export class QueryRunner {
   ): Promise<Result | StoppedEvaluation> {
     const pacing = { nowMs: () => this.clock.nowMs(), pause: () => this.turns.wait(false) };
     await pacing.pause();
-    return runInSlices(stoppable(this.interruptible(work), this.clock, deadlineMs, signal), pacing);
+    return runInSlices(stoppable(this.interruptible(work, deadlineMs), this.clock, deadlineMs, signal), pacing);
   }
 
   /** Ends work that does not pause in time, or takes half of the free heap. Nobody can foresee all that is slow in a query,
    *  so V8 ends it wherever it is. Yields after each slice. */
-  private *interruptible<Result>(start: Work<Result>): Sliced<Result | StoppedEvaluation> {
+  private *interruptible<Result>(start: Work<Result>, deadlineMs: number): Sliced<Result | StoppedEvaluation> {
     let [work, limitMs] = [start(), MAX_STEP_MS];
     const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
     const slice = (): IteratorResult<void, Result> => {
@@ -114,9 +114,12 @@ export class QueryRunner {
     };
     while (getHeapStatistics().used_heap_size < (used + limit) / 2) {
       const before = process.threadCpuUsage();
-      const step = within(this.mayInterrupt() ? limitMs : undefined, slice);
+      const leftMs = Math.max(1, Math.ceil(deadlineMs - this.clock.nowMs()));
+      const step = within(this.mayInterrupt() ? Math.min(limitMs, leftMs) : undefined, slice);
       if (step?.done === true) return step.value;
       if (step === null) {
+        if (leftMs <= limitMs)
+          return { ok: false, reason: 'timeout', error: 'query timed out in expression evaluation' };
         const { user, system } = process.threadCpuUsage(before);
         if ((user + system) / 1_000 > MAX_STEP_MS / 2) return tooLarge('would keep rules waiting');
         // The machine is busy, and the work is not to blame.

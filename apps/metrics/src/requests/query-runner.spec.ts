@@ -62,6 +62,15 @@ describe('QueryRunner', () => {
     expect(await queries.run(() => work('next', 1), null, never)).toBe('next');
   }, 60_000);
 
+  it('ends work that never pauses at the timeout of its client', async () => {
+    const spin = oneStep(() => {
+      for (;;);
+    });
+    expect(await runner(1).run(spin, 20, never)).toEqual(
+      stopped('timeout', 'query timed out in expression evaluation'),
+    );
+  });
+
   it('starts work again that was ended because it got no processor', async () => {
     let starts = 0;
     const starved = oneStep(() =>

@@ -67,6 +67,14 @@ describe('TargetSeries', () => {
     return new TargetSeries(TARGET, scrapeConfig(settings), store);
   }
 
+  it.each(['a', 'dropped'])('stops reading a page that repeats the series %s without end', (name) => {
+    const relabelling = 'metric_relabel_configs: [{source_labels: [__name__], regex: dropped, action: drop}]';
+    const series = seriesIn(new MemorySink(), relabelling);
+    const errorOf = (lines: number) => series.storePage(pageOf(`${name} 1\n`.repeat(lines)), lines, () => 0, 2)?.error;
+    expect(errorOf(100_000)).toBeNull();
+    expect(errorOf(100_010)?.reason).toBe('the page repeats series more than 100000 times: write each of them once');
+  });
+
   describe('in a full store', () => {
     const dropping =
       'sample_limit: 3, metric_relabel_configs: [{source_labels: [__name__], regex: go_.*, action: drop}]';

@@ -40,6 +40,9 @@ const NEW_A_SLICE = 100;
 const LONG_KEY = 16 * 1024;
 /** Interval at which all unknown keys of a page are looked up while the store is full, ms. */
 const LOOK_UP_ALL_MS = 10 * 60_000;
+/** A page is read without a pause. The limit of series bounds that time, but not if it repeats them. */
+const MAX_REPEATS = 100_000;
+const REPEATS = `the page repeats series more than ${MAX_REPEATS} times: write each of them once`;
 const NO_BYTES = new Uint8Array();
 const NO_PAGE = { refusedSeries: 0, stored: 0, scraped: 0, kept: 0, added: 0 };
 
@@ -114,7 +117,7 @@ export class TargetSeries {
     known.readFrom(page.bytes, timeMs);
     const reader = readPage(page.bytes, page.format, undefined, known);
     let isFull = false;
-    for (let [kept, created] = [0, 0]; kept < limit && reader.next();) {
+    for (let [kept, created, found] = [0, 0, 0]; kept < limit && reader.next();) {
       let series: number | ScrapeError = known.find(reader.keyStart, reader.keyEnd);
       if (series === UNKNOWN) {
         series = this.findOrCreate(reader, true);
@@ -123,7 +126,7 @@ export class TargetSeries {
         if (isFull && timeMs < this.lookUpAllMs) return;
         if (++created % NEW_A_SLICE === 0 || reader.keyEnd - reader.keyStart > LONG_KEY) yield;
         if (signal.aborted || known !== this.known) return;
-      }
+      } else if (++found > known.size + MAX_REPEATS) return;
       if (series !== DROPPED && series !== UNKNOWN) kept++;
     }
     if (isFull) this.lookUpAllMs = timeMs + LOOK_UP_ALL_MS;
@@ -146,7 +149,7 @@ export class TargetSeries {
     const known = this.known;
     known.readFrom(page.bytes, timeMs);
     const reader = readPage(page.bytes, page.format, metadata, known);
-    let [scraped, kept, created, refusedSeries] = [0, 0, 0, 0];
+    let [scraped, kept, created, found, refusedSeries] = [0, 0, 0, 0, 0];
     /** Positions of samples whose series do not get stale markers. */
     const untracked: number[] = [];
     while (reader.next()) {
@@ -163,7 +166,7 @@ export class TargetSeries {
           refusedSeries++;
           continue;
         }
-      }
+      } else if (++found > known.size + MAX_REPEATS) return { ...NO_PAGE, error: scrapeError(REPEATS), scraped, kept };
       if (series === DROPPED) continue;
       if (typeof series !== 'number') return { ...NO_PAGE, error: series, scraped, kept };
       // Samples beyond the limit are only counted.
