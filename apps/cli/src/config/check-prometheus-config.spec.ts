@@ -56,8 +56,14 @@ describe('tocsin check config, for a prometheus.yml', () => {
       `  WARNING: ${file}:1:85: series are missing between two scrapes, because queries only find samples of the last 5m: shorten the interval, or increase --query.lookback-delta\n`,
     ],
     [
-      'reports missing files',
+      'warns of a missing file that promtool does not look for',
       `{job_name: a, tls_config: {ca_file: missing.pem}}`,
+      0,
+      `  WARNING: ${join(folder, 'missing.pem')}: no such file: scrapes fail until it can be read\n`,
+    ],
+    [
+      'reports a missing file that promtool reports',
+      `{job_name: a, authorization: {credentials_file: missing.pem}}`,
       1,
       `  FAILED: ${join(folder, 'missing.pem')}: no such file\n\n${FAILED}`,
     ],

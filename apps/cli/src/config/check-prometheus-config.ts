@@ -46,14 +46,15 @@ export async function checkPrometheusConfig(
     // That of the flag is not known here.
     lateMs: 0,
   });
-  const { ruleFiles, problems } = loaded.ok
+  const { ruleFiles, problems, warnings } = loaded.ok
     ? await namedFiles(loaded.config)
-    : { ruleFiles: [], problems: loaded.errors };
+    : { ruleFiles: [], problems: loaded.errors, warnings: [] };
   if (!loaded.ok || problems.length > 0) {
     console.err(`  FAILED: ${problems.join('\n')}\n\n`);
     return 'invalid';
   }
   for (const warning of loaded.config.warnings) console.err(`  WARNING: ${findingText(file, warning)}\n`);
+  for (const warning of warnings) console.err(`  WARNING: ${warning}: scrapes fail until it can be read\n`);
   if (ruleFiles.length > 0) console.out(`  SUCCESS: ${ruleFiles.length} rule files found\n`);
   console.out(` SUCCESS: ${file} is valid prometheus config file syntax\n\n`);
   if (ruleFiles.length === 0) return 'valid';
@@ -61,11 +62,11 @@ export async function checkPrometheusConfig(
   return checkRuleFiles(ruleFiles, { ...checks, nameMode: loaded.config.nameMode });
 }
 
-/** `problems`: files that the configuration names and that cannot be read. */
-async function namedFiles(config: PrometheusConfig): Promise<{ ruleFiles: string[]; problems: readonly string[] }> {
+/** `problems` and `warnings`: files that the configuration names and that cannot be read. */
+async function namedFiles(config: PrometheusConfig): Promise<Record<'ruleFiles' | 'problems' | 'warnings', string[]>> {
   const { filesOf } = await import('@tocsin/evaluator/rules/rule-texts.loader');
   const ruleFiles = new Set<string>();
-  const problems: string[] = [];
+  const [problems, warnings]: [string[], string[]] = [[], []];
   for (const pattern of config.ruleFiles) {
     try {
       for (const file of await filesOf(pattern)) ruleFiles.add(file);
@@ -74,9 +75,15 @@ async function namedFiles(config: PrometheusConfig): Promise<{ ruleFiles: string
     }
   }
   const receivers = [...config.alertmanagers, ...config.remoteWrites];
-  for (const { http } of [...receivers, ...(config.scraping?.configs ?? [])]) {
-    for (const file of secretFilesOf(http)) {
-      await access(file).catch((error: unknown) => problems.push(`${file}: ${fileReason(error)}`));
+  for (const section of [...receivers, ...(config.scraping?.configs ?? [])]) {
+    const { authorization, tls } = section.http;
+    for (const file of secretFilesOf(section.http)) {
+      // Servers start without any file of a scrape job, but `promtool` fails for these three.
+      const isNeeded =
+        !('jobName' in section) || [authorization?.credentialsFile, tls.certFile, tls.keyFile].includes(file);
+      await access(file).catch((error: unknown) =>
+        (isNeeded ? problems : warnings).push(`${file}: ${fileReason(error)}`),
+      );
     }
   }
   // As at the start, which also fails for a certificate or key that is not valid.
@@ -86,7 +93,7 @@ async function namedFiles(config: PrometheusConfig): Promise<{ ruleFiles: string
   } catch (error) {
     problems.push(reasonOf(error));
   }
-  return { ruleFiles: [...ruleFiles], problems };
+  return { ruleFiles: [...ruleFiles], problems, warnings };
 }
 
 function secretFilesOf({ basicAuth, authorization, oauth2, tls }: HttpConfig): string[] {
