@@ -220,6 +220,14 @@ describe('a link of a notification', () => {
     },
   );
 
+  it('shows no graph of alerts that fire again', async () => {
+    firing = [];
+    again = [alert('db1')];
+    const html = await (await fetch(`${url}/a/${linkOf('acknowledge')}`)).text();
+    expect(html).toContain('DiskFull');
+    expect(html).not.toMatch(/aria-label="Graph"|Last value/);
+  });
+
   it.each(['GET', 'POST'])('does nothing if it is forged or expired, %s', async (method) => {
     expect(await call(method, linkOf('acknowledge', { key: 'other' }))).toBe('404 This link is not valid');
     expect(await call(method, linkOf('acknowledge', { endsAtMs: NOW_MS }))).toBe('410 This link has expired');

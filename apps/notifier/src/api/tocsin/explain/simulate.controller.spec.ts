@@ -108,6 +108,11 @@ describe('POST /api/tocsin/v1/simulate', () => {
     expect(response.status).toBe(400);
   });
 
+  it('rejects a request without JSON', async () => {
+    expect((await fetch(url, { method: 'POST' })).status).toBe(400);
+    expect((await fetch(url, { method: 'POST', body: 'alerts' })).status).toBe(400);
+  });
+
   it('lists the first 100 errors', async () => {
     const unknown = Array.from({ length: 4_000 }, (_, at) => `unknown${at}`);
     const { text } = await post(Object.fromEntries(unknown.map((key) => [key, 1])));
