@@ -27,12 +27,12 @@ export class MetricsInputController {
   }
 }
 
-/** What else a Pushgateway answers, on the port for pushes. */
+/** What else a Pushgateway answers, on the port for pushes. The metrics source decides about methods here, too. */
 @Controller()
 export class PushServerController {
   constructor(@Inject(METRICS_SOURCE) private readonly metricsSource: MetricsSource | null) {}
 
-  @Get(['metrics', 'api/v1/metrics', '-/healthy', '-/ready'])
+  @All(['metrics', 'api/v1/metrics', '-/healthy', '-/ready'])
   read(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     return forwardToMetrics(this.metricsSource, request, reply);
   }

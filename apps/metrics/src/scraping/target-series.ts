@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import type { Outcome } from '@tocsin/series-store/series-sink';
@@ -201,7 +202,7 @@ export class TargetSeries {
   private compare(untracked: readonly number[], timeMs: number): number {
     const { batch } = this.store;
     const all = batch.series.subarray(0, batch.length);
-    const isSame = sameSeries(all, this.page);
+    const isSame = isDeepStrictEqual(all, this.page);
     const page = isSame ? this.page : all.slice();
     const added = isSame ? 0 : countOthers(page, this.page);
     const present = untracked.length === 0 ? page : withoutPositions(page, untracked);
@@ -236,18 +237,10 @@ type PageSeries = Uint32Array;
 
 const NO_SERIES: PageSeries = new Uint32Array();
 
-function sameSeries(a: PageSeries, b: PageSeries): boolean {
-  if (a.length !== b.length) return false;
-  for (let at = 0; at < a.length; at++) if (a[at] !== b[at]) return false;
-  return true;
-}
-
 /** How many of the series are not among the others. */
 function countOthers(series: PageSeries, others: PageSeries): number {
   const known = new Set(others);
-  let count = 0;
-  for (const one of new Set(series)) if (!known.has(one)) count++;
-  return count;
+  return new Set(series.filter((one) => !known.has(one))).size;
 }
 
 /** `positions`: ascending. */

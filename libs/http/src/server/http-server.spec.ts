@@ -287,7 +287,7 @@ describe('HttpServer, for JSON bodies,', () => {
     ['nested brackets', '['.repeat(200_000), { kind: 'malformed', error: 'JSON with more than 10000 levels' }],
     ['white space', ' ', { kind: 'empty' }],
   ])('passes on %s', async (_, body, value) => {
-    await start();
+    await start({ bodyLimits: { '/api/v2/things': 1_000_000 } });
     expect(await call('POST', '/api/v2/things', { headers, body })).toMatchObject({
       status: 200,
       type: null,

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readlinkSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -83,15 +84,11 @@ async function listen(folder: string): Promise<{ server: Server; socket: string 
   return { server: await listenOn(socket), socket };
 }
 
-function listenOn(path: string): Promise<Server> {
-  return new Promise((done, failed) => {
-    const server = createServer((connection) => connection.destroy());
-    server.once('error', failed);
-    server.listen({ path, backlog: BACKLOG }, () => {
-      server.unref();
-      done(server);
-    });
-  });
+async function listenOn(path: string): Promise<Server> {
+  const server = createServer((connection) => connection.destroy());
+  await once(server.listen({ path, backlog: BACKLOG }), 'listening');
+  // A connection that cannot be accepted must not end the process.
+  return server.on('error', () => undefined).unref();
 }
 
 function end(server: Server): Promise<void> {
@@ -99,18 +96,14 @@ function end(server: Server): Promise<void> {
 }
 
 /** Whether a process listens. This includes stopped ones, for which the kernel accepts connections. */
-function isListening(socketPath: string): Promise<boolean> {
-  return new Promise((done) => {
-    const connection = connect(socketPath);
-    const finish = (alive: boolean): void => {
-      connection.destroy();
-      done(alive);
-    };
-    connection.once('connect', () => finish(true));
-    connection.once('error', (error: NodeJS.ErrnoException) =>
-      finish(error.code !== 'ECONNREFUSED' && error.code !== 'ENOENT'),
-    );
-  });
+async function isListening(socketPath: string): Promise<boolean> {
+  const connection = connect(socketPath);
+  const error = await once(connection, 'connect').then(
+    () => null,
+    ({ code }: NodeJS.ErrnoException) => code,
+  );
+  connection.destroy();
+  return error !== 'ECONNREFUSED' && error !== 'ENOENT';
 }
 
 const LINK = /^holder-(\d+)$/;

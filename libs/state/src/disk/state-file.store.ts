@@ -1,4 +1,4 @@
-import { closeSync, existsSync, fsyncSync, openSync, renameSync, rmSync } from 'node:fs';
+import { appendFileSync, existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as Sqlite from 'node:sqlite';
 import { Tables, type Write } from './disk-table';
@@ -124,12 +124,7 @@ export function createStateFile(file: string, rows: Iterable<Write>): void {
     } finally {
       created.close();
     }
-    const descriptor = openSync(unfinished, 'r+');
-    try {
-      fsyncSync(descriptor);
-    } finally {
-      closeSync(descriptor);
-    }
+    appendFileSync(unfinished, '', { flush: true });
     renameSync(unfinished, `${file}.new`);
   } finally {
     rmSync(unfinished, { force: true });
