@@ -94,6 +94,7 @@ describe('--metrics.listen-address', () => {
       return (await fetch(url + path, { method })).status;
     };
     const inputs = ['POST /metrics/job/shop', 'PUT /metrics/job/shop', 'POST /api/v1/write', 'GET /api/v1/metrics'];
+    inputs.push('HEAD /-/healthy', 'HEAD /-/ready');
     expect(await Promise.all(inputs.map(statusOf))).toEqual(inputs.map(() => 200));
     expect([...seen].sort()).toEqual([...inputs].sort());
     seen = [];
