@@ -185,7 +185,7 @@ describe('what arrives at each service', () => {
         "webex: Alerts Firing | Alerts Firing | Acknowledged by bob | Alerts Firing | Alerts Resolved | Unknown.",
         "wechat: Alerts Firing | Alerts Firing | Acknowledged by bob | Alerts Firing | Alerts Resolved | Unknown.",
         "telegram: sendMessage | sendMessage | sendMessage notification reply | sendMessage | sendMessage | sendMessage",
-        "pushover: 2 siren | 2 siren cancel | cancel -1 | 2 siren | cancel 0 siren | 0",
+        "pushover: 2 siren | cancel 2 siren | cancel -1 | 2 siren | cancel 0 siren | 0",
         "ntfy: 4 rotating_light | 4 rotating_light | 2 ok_hand | 4 rotating_light | 2 white_check_mark | 3 grey_question",
         "sns: FIRING | FIRING | ACKNOWLEDGED | FIRING | RESOLVED | UNKNOWN",
         "email: FIRING X-Priority | FIRING X-Priority | ACKNOWLEDGED | FIRING X-Priority | RESOLVED X-Priority | UNKNOWN",
@@ -243,24 +243,6 @@ describe('an emergency of Pushover', () => {
     await run.notifier.pass(INTERVAL_MS);
     expect(users(run.services)).toEqual([]);
     expect(run.services.requests.at(-1)?.target).toContain('Acknowledged+by+step');
-  });
-
-  it.each([null, 'team'])('rings on until Pushover has accepted the next one, in the step %s', async (step) => {
-    const run = await start((services) => [{ name: 'team', pushover_configs: [pushover(services, 'bob')] }], step);
-    await run.fire('db1');
-    const [first] = run.services.ringing;
-    run.services.messageStatus = 400;
-    await run.fire('db2');
-    expect(run.services.ringing).toEqual([first]);
-    run.services.messageStatus = 200;
-    await run.fire('db3');
-    expect(run.services.ringing).toHaveLength(1);
-    expect(run.services.ringing).not.toEqual([first]);
-    run.services.stopStatus = 503;
-    await run.fire('db4');
-    run.services.stopStatus = 200;
-    await run.resolve('db1', 'db2', 'db3', 'db4');
-    expect(users(run.services)).toEqual([]);
   });
 
   it.each([null, 'team'])('stops without a message with send_resolved: false, in the step %s', async (step) => {

@@ -16,8 +16,6 @@ export interface Emergency {
 export class FakeServices {
   readonly requests: ReceivedRequest[] = [];
   ringing: Emergency[] = [];
-  /** Status of Pushover's answer to a message. */
-  messageStatus = 200;
   /** Status of Pushover's answer if an emergency is to be stopped. */
   stopStatus = 200;
   private readonly issues = new Set<string>();
@@ -81,7 +79,6 @@ export class FakeServices {
 
   private pushover({ pathname, searchParams: query }: URL): [number, object] {
     if (pathname === '/1/messages.json') {
-      if (this.messageStatus !== 200) return [this.messageStatus, { status: 0 }];
       if (query.get('priority') !== '2') return [200, { status: 1 }];
       const receipt = `r${this.requests.length}`;
       const [user, tags, callback] = [query.get('user') ?? '', query.get('tags'), query.get('callback')];

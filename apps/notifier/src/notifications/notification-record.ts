@@ -76,9 +76,9 @@ export interface DeliveredNotification {
  *  imported. */
 export type ReceiverData = Readonly<Record<string, string | number>>;
 
-/** The paths that stop Pushover's emergencies. Their end needs a request also with `send_resolved: false`. */
-export function stopPathsOf(lastNotified: DeliveredNotification | null | undefined): readonly string[] {
-  return String(lastNotified?.receiverData?.['stopPath'] ?? '').match(/\S+/g) ?? [];
+/** The path that stops Pushover's emergency; '': none rings. Its end needs a request also with `send_resolved: false`. */
+export function stopPathOf(lastNotified: DeliveredNotification | null | undefined): string {
+  return String(lastNotified?.receiverData?.['stopPath'] ?? '');
 }
 
 /** A notification that was decided, but not accepted by its receiver yet. */
