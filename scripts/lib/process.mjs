@@ -10,12 +10,13 @@ export const root = fileURLToPath(new URL('../..', import.meta.url));
  * Runs a command in the checkout until it ends.
  * @param {string} command
  * @param {readonly string[]} args
- * @param {{ show?: boolean, env?: NodeJS.ProcessEnv }} [options] `show`: its output goes to ours; otherwise it is returned.
+ * @param {{ show?: boolean, env?: NodeJS.ProcessEnv, timeout?: number }} [options] `show`: its output goes to ours; otherwise it
+ *   is returned. `timeout`: it is killed after so many ms, and its code is above 128.
  * @returns {Promise<{ code: number, output: string }>}
  */
-export function run(command, args, { show = false, env = process.env } = {}) {
+export function run(command, args, { show = false, ...options } = {}) {
   return new Promise((resolve) => {
-    const child = spawn(command, args, { cwd: root, env, stdio: show ? 'inherit' : ['ignore', 'pipe', 'pipe'] });
+    const child = spawn(command, args, { cwd: root, stdio: show ? 'inherit' : ['ignore', 'pipe', 'pipe'], ...options });
     const signals = followSignals(child);
     let output = '';
     const collect = (chunk) => (output += chunk);

@@ -1,6 +1,5 @@
 // Installs packages and builds the program, as far as that is needed.
 import { existsSync, readFileSync } from 'node:fs';
-import { setTimeout } from 'node:timers/promises';
 import { fail, root, run } from './process.mjs';
 
 const CHECK_NETWORK = 'Check your connection, your proxy, and `npm config get registry`.';
@@ -10,7 +9,7 @@ export async function ensureInstalled(folder = root) {
   if (isInstalled(folder)) return;
   const done = showProgress('Installing packages (npm ci), the first time for about a minute');
   // Without a network, npm would try for minutes. What is in its cache may be enough.
-  const network = (await isRegistryUnreachable()) ? ['--offline'] : [];
+  const network = (await isRegistryUnreachable(folder)) ? ['--offline'] : [];
   if (network.length > 0) console.log("\nNo network: npm cannot reach its package registry. Trying npm's cache.");
   const options = ['--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', ...network];
   const { code, output } = await run('npm', ['ci', `--prefix=${folder}`, ...options]);
@@ -19,12 +18,16 @@ export async function ensureInstalled(folder = root) {
   done('Installed the packages');
 }
 
-/** One that is only slow counts as reachable. So does one that answers with an error: not all know `npm ping`. */
-async function isRegistryUnreachable() {
-  const ping = run('npm', ['ping', '--fetch-retries=0', '--fetch-timeout=15000']);
-  const answer = await Promise.race([ping, setTimeout(6_000, null, { ref: false })]);
-  if (answer === null) console.log(`\nNo network? The package registry has not answered yet. ${CHECK_NETWORK}`);
-  return /\b(?:ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ENETUNREACH|EHOSTUNREACH)\b/.test(answer?.output ?? '');
+/** Asks for a small package, because not all registries know `npm ping`. One that answers with an error counts as reachable. */
+async function isRegistryUnreachable(folder) {
+  const warn = () => console.log(`\nNo network? The package registry has not answered yet. ${CHECK_NETWORK}`);
+  const timer = setTimeout(warn, 5_000);
+  // An empty cache, which `npm ci` removes: the user's might answer instead of the registry.
+  const options = ['--fetch-retries=0', `--cache=${folder}node_modules/.cache/npm`];
+  // npm's own time limit does not cover connecting.
+  const { code, output } = await run('npm', ['view', 'reflect-metadata', 'name', ...options], { timeout: 30_000 });
+  clearTimeout(timer);
+  return code > 128 || /\bcode (?:ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ENETUNREACH|EHOSTUNREACH)\b/.test(output);
 }
 
 /** Shows the seconds that pass: in one line of a terminal, else in a line every five. Returns the function that ends it. */
