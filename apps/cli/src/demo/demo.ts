@@ -11,6 +11,7 @@ import { type Clock, machineClock, sleep, type Timer } from '@tocsin/common/time
 import type { RunningEvaluator } from '@tocsin/evaluator/main';
 import type { RunningMetrics } from '@tocsin/metrics/main';
 import { parse } from 'yaml';
+import type { Console } from '../command-line/command';
 import { type Action, type Day, DAY_MINUTES, MINUTE_MS, pageOf, playedMinutes, scrapeOf, withDates } from './day';
 
 export type Demo = Awaited<ReturnType<typeof openDemo>>;
@@ -19,7 +20,8 @@ export type Demo = Awaited<ReturnType<typeof openDemo>>;
  * What turns a standalone Tocsin into the demo. It starts with a clock that is a day late and with the metrics of that day, and then
  * the clock catches up. So alerts, calls and history are those of the real rules and the real pipeline.
  */
-export async function openDemo(example: (name: string) => string) {
+export async function openDemo(example: (name: string) => string, { out }: Console) {
+  out('Playing the last 24 hours of a company, in about 15 seconds. One call fails on purpose.\n');
   const startMs = machineClock.nowMs();
   const timeOf = (ago: number): number => startMs - ago * MINUTE_MS;
   const day = parse(readFileSync(example('day.yml'), 'utf8')) as Day;
@@ -69,7 +71,10 @@ export async function openDemo(example: (name: string) => string) {
           stopping.throwIfAborted();
         } while (await isBusy(url, evaluator, clock.nowMs()));
       };
-      for (const ago of [...playedMinutes(day), -Infinity]) {
+      const minutes = [...playedMinutes(day), -Infinity];
+      const tenth = Math.ceil(minutes.length / 10);
+      for (const [step, ago] of minutes.entries()) {
+        if (step % tenth === 0) out(`  ${(step / tenth) * 10} %\n`);
         // The notifier takes a long jump for an outage, and notifies again only after its next heartbeat.
         await moveTo(timeOf(ago) - 2_000);
         for (const action of day.actions) if (action.at === ago) await act(url, action, clock.nowMs());
