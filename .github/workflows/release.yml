@@ -30,6 +30,8 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with: { node-version-file: .nvmrc }
+      - name: Check that the tag is the version
+        run: test "$GITHUB_REF_NAME" = "v$(node --print 'require("./package.json").version')"
       - uses: actions/configure-pages@v5
         id: pages
       - run: npm run docs -- --base="$BASE_PATH/"
@@ -62,9 +64,13 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with: { node-version-file: .nvmrc }
-      - name: Check that the tag is the version
-        run: test "$GITHUB_REF_NAME" = "v$(node --print 'require("./package.json").version')"
       - run: npm run package -- --arch=${{ matrix.arch }}
+      # Not `npm test`, which would install the servers of all other tests.
+      - name: Install the packages on an empty Debian, and try them
+        run: |
+          sudo apt-get update
+          sudo apt-get install -y debootstrap debian-archive-keyring
+          sudo env PATH="$PATH" CI=true TOCSIN_TEST_KEEP_PACKAGES=1 npx vitest run --project long system/packages
       - uses: actions/upload-artifact@v4
         with:
           name: packages-${{ matrix.arch }}

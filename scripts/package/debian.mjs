@@ -69,7 +69,8 @@ export async function buildDebianPackage(application, architecture, output, prog
   const version = manifest.version.replace('-', '~');
   write('DEBIAN/control', template('control', { version, size, architecture: DEBIAN_ARCHITECTURES[architecture] }));
 
-  const path = `${output}/tocsin_${version}_${DEBIAN_ARCHITECTURES[architecture]}.deb`;
+  // Without the `~`, which GitHub would replace in the name of a download.
+  const path = `${output}/tocsin_${manifest.version}_${DEBIAN_ARCHITECTURES[architecture]}.deb`;
   const env = { ...process.env, SOURCE_DATE_EPOCH: commitTime() };
   execFileSync('dpkg-deb', ['--root-owner-group', '-Zgzip', '--build', folder, path], { env, stdio: 'pipe' });
   rmSync(folder, { recursive: true });

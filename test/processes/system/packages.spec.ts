@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -9,6 +9,7 @@ import { TempFolder } from '../../support/temp-folder';
 const missing = whyNoEmptySystem();
 const isLeftOut = missing !== '' && !process.env['CI'];
 const MINUTES = 60_000;
+const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 
 /** Runs the quick start in the current folder, posts an alert and prints the output until it was notified. */
 const quickStart = (tocsin: string) => `
@@ -24,9 +25,12 @@ cat output
 
 /** TOCSIN_TEST_KEEP_PACKAGES=1 tests those that are there, such as the ones to be published. */
 function buildPackages(): void {
-  const cwd = fileURLToPath(new URL('../../..', import.meta.url));
   const env = { ...process.env, TOCSIN_DOCS_URL: 'https://docs.example/tocsin/' };
-  execFileSync(process.execPath, ['scripts/package.mjs', `--arch=${process.arch}`], { cwd, env, stdio: 'inherit' });
+  execFileSync(process.execPath, ['scripts/package.mjs', `--arch=${process.arch}`], {
+    cwd: ROOT,
+    env,
+    stdio: 'inherit',
+  });
 }
 
 describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${missing})`}`, () => {
@@ -81,6 +85,47 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
     } finally {
       authority.remove();
     }
+  });
+
+  it('the archive has the native code that remote write and the state of 0.2 need', async () => {
+    const folder = new TempFolder();
+    try {
+      copyFileSync(`${ROOT}test/saved-state/0.2.0/data.mdb.gz`, folder.file('data.mdb.gz'));
+      // A request without series, compressed with Snappy, is one zero.
+      folder.write(
+        'write.mjs',
+        `const request = { method: 'POST', headers: { 'content-encoding': 'snappy' }, body: new Uint8Array(1) };
+        console.log('remote write:', (await fetch('http://127.0.0.1:8880/api/v1/write', request)).status);`,
+      );
+      const output = await system.run(
+        `
+        tar -xf /packages/tocsin-*-linux-*.tar.gz
+        cd tocsin-*
+        mkdir -p data/state
+        zcat /mnt/data.mdb.gz > data/state/data.mdb
+        ./tocsin standalone --config.file=examples/quickstart/alertmanager.yml &
+        until ./tocsin rules list > /dev/null 2>&1; do kill -0 $!; sleep 0.2; done
+        bin/node /mnt/write.mjs`,
+        folder.path,
+      );
+      expect(output).toContain('Taking over the state of version 0.2');
+      expect(output).toContain('remote write: 204');
+    } finally {
+      await folder.stop();
+    }
+  });
+
+  it('all packages have the examples of the checkout, with the same names', async () => {
+    const output = await system.run(`
+      tar -xf /packages/tocsin-*-linux-*.tar.gz
+      tar -xf /packages/tocsin-*.tgz
+      dpkg -i /packages/tocsin_*.deb > /dev/null
+      diff -r /tocsin-*/examples /package/examples
+      diff -r /tocsin-*/examples /usr/share/doc/tocsin/examples
+      cd /package
+      find examples -type f`);
+    const inCheckout = execFileSync('git', ['-c', 'safe.directory=*', 'ls-files', 'examples'], { cwd: ROOT });
+    expect(output.split('\n')).toEqual(expect.arrayContaining(inCheckout.toString().trim().split('\n')));
   });
 
   it('the Debian package runs the quick start', async () => {
