@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readdirSync, symlinkSync } from 'node:fs';
+import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { type TempFolder } from './temp-folder';
 
@@ -41,8 +41,13 @@ export function buildRelease({ commit }: Release, folder: TempFolder): string {
     execFileSync(command, args, { cwd, stdio: 'inherit' });
   run(root, 'git', 'archive', `--output=${folder.file('source.tar')}`, commit);
   run(folder.path, 'tar', '-xf', 'source.tar');
-  run(folder.path, 'npm', 'ci', '--omit=dev', '--no-audit', '--no-fund');
-  symlinkSync(`${root}/node_modules/esbuild`, folder.file('node_modules/esbuild'));
+  if (readFileSync(folder.file('package-lock.json')).equals(readFileSync(`${root}/package-lock.json`))) {
+    // Installing takes most of the time. The build finds our own libraries by tsconfig.json, not there.
+    symlinkSync(`${root}/node_modules`, folder.file('node_modules'));
+  } else {
+    run(folder.path, 'npm', 'ci', '--omit=dev', '--no-audit', '--no-fund');
+    symlinkSync(`${root}/node_modules/esbuild`, folder.file('node_modules/esbuild'));
+  }
   run(folder.path, process.execPath, 'scripts/build.mjs');
   return folder.file('bin/tocsin');
 }

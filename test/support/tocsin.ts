@@ -24,6 +24,8 @@ export interface TocsinOptions {
   startLimitMs?: number;
   /** Default: PROGRAM. */
   program?: string;
+  /** Its folder, with the state in `data/`, which `stop` removes. Default: a new one. */
+  folder?: TempFolder;
 }
 
 type App = 'standalone' | 'notifier' | 'evaluator';
@@ -59,7 +61,7 @@ export class Tocsin {
   }
 
   static async start(app: App, options: TocsinOptions): Promise<Tocsin> {
-    const folder = new TempFolder();
+    const folder = options.folder ?? new TempFolder();
     const tocsin = new Tocsin(app, options, folder);
     if (options.config !== undefined) tocsin.writeConfig(options.config);
     if (options.rules !== undefined) tocsin.writeRules(options.rules);
