@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import type { Outcome } from '@tocsin/series-store/series-sink';
@@ -40,6 +41,9 @@ const NEW_A_SLICE = 100;
 const LONG_KEY = 16 * 1024;
 /** Interval at which all unknown keys of a page are looked up while the store is full, ms. */
 const LOOK_UP_ALL_MS = 10 * 60_000;
+/** A page is read without a pause. The limit of series bounds that time, but not if it repeats them. */
+const MAX_REPEATS = 100_000;
+const REPEATS = `the page repeats series more than ${MAX_REPEATS} times: write each of them once`;
 const NO_BYTES = new Uint8Array();
 const NO_PAGE = { refusedSeries: 0, stored: 0, scraped: 0, kept: 0, added: 0 };
 
@@ -114,7 +118,7 @@ export class TargetSeries {
     known.readFrom(page.bytes, timeMs);
     const reader = readPage(page.bytes, page.format, undefined, known);
     let isFull = false;
-    for (let [kept, created] = [0, 0]; kept < limit && reader.next();) {
+    for (let [kept, created, found] = [0, 0, 0]; kept < limit && reader.next();) {
       let series: number | ScrapeError = known.find(reader.keyStart, reader.keyEnd);
       if (series === UNKNOWN) {
         series = this.findOrCreate(reader, true);
@@ -123,7 +127,7 @@ export class TargetSeries {
         if (isFull && timeMs < this.lookUpAllMs) return;
         if (++created % NEW_A_SLICE === 0 || reader.keyEnd - reader.keyStart > LONG_KEY) yield;
         if (signal.aborted || known !== this.known) return;
-      }
+      } else if (++found > known.size + MAX_REPEATS) return;
       if (series !== DROPPED && series !== UNKNOWN) kept++;
     }
     if (isFull) this.lookUpAllMs = timeMs + LOOK_UP_ALL_MS;
@@ -146,7 +150,7 @@ export class TargetSeries {
     const known = this.known;
     known.readFrom(page.bytes, timeMs);
     const reader = readPage(page.bytes, page.format, metadata, known);
-    let [scraped, kept, created, refusedSeries] = [0, 0, 0, 0];
+    let [scraped, kept, created, found, refusedSeries] = [0, 0, 0, 0, 0];
     /** Positions of samples whose series do not get stale markers. */
     const untracked: number[] = [];
     while (reader.next()) {
@@ -163,7 +167,7 @@ export class TargetSeries {
           refusedSeries++;
           continue;
         }
-      }
+      } else if (++found > known.size + MAX_REPEATS) return { ...NO_PAGE, error: scrapeError(REPEATS), scraped, kept };
       if (series === DROPPED) continue;
       if (typeof series !== 'number') return { ...NO_PAGE, error: series, scraped, kept };
       // Samples beyond the limit are only counted.
@@ -198,7 +202,7 @@ export class TargetSeries {
   private compare(untracked: readonly number[], timeMs: number): number {
     const { batch } = this.store;
     const all = batch.series.subarray(0, batch.length);
-    const isSame = sameSeries(all, this.page);
+    const isSame = isDeepStrictEqual(all, this.page);
     const page = isSame ? this.page : all.slice();
     const added = isSame ? 0 : countOthers(page, this.page);
     const present = untracked.length === 0 ? page : withoutPositions(page, untracked);
@@ -233,18 +237,10 @@ type PageSeries = Uint32Array;
 
 const NO_SERIES: PageSeries = new Uint32Array();
 
-function sameSeries(a: PageSeries, b: PageSeries): boolean {
-  if (a.length !== b.length) return false;
-  for (let at = 0; at < a.length; at++) if (a[at] !== b[at]) return false;
-  return true;
-}
-
 /** How many of the series are not among the others. */
 function countOthers(series: PageSeries, others: PageSeries): number {
   const known = new Set(others);
-  let count = 0;
-  for (const one of new Set(series)) if (!known.has(one)) count++;
-  return count;
+  return new Set(series.filter((one) => !known.has(one))).size;
 }
 
 /** `positions`: ascending. */
