@@ -245,6 +245,23 @@ describe('an emergency of Pushover', () => {
     expect(run.services.requests.at(-1)?.target).toContain('Acknowledged+by+step');
   });
 
+  it.each([null, 'team'])('stops without a message with send_resolved: false, in the step %s', async (step) => {
+    const entry = (services: FakeServices) => pushover(services, 'bob', { send_resolved: false });
+    const run = await start((services) => [{ name: 'team', pushover_configs: [entry(services)] }], step);
+    await run.fire('db1');
+    await run.loseData('db1');
+    expect(users(run.services)).toEqual(['bob']);
+    await run.fire('db1', 'db2');
+    await run.resolve('db1');
+    expect(users(run.services)).toEqual(['bob']);
+    await run.resolve('db2');
+    expect(users(run.services)).toEqual([]);
+    const priorities = run.services.requests.flatMap(({ target }) => /priority=(-?\d)/.exec(target)?.[1] ?? []);
+    expect(priorities).toEqual(['2', '2']);
+    await run.notifier.pass(INTERVAL_MS);
+    expect(await run.notifier.request('GET', '/api/tocsin/v1/groups')).toMatchObject({ groups: [] });
+  });
+
   it('holds back no message if it cannot be stopped, and is stopped with the next one', async () => {
     const run = await start((services) => [{ name: 'team', pushover_configs: [pushover(services, 'bob')] }]);
     await run.fire('db1');
