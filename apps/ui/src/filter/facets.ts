@@ -8,9 +8,13 @@ import { alertFields, type Term } from './term';
 /** Number of active alerts by label name and value; 0 if no alert with the value is active. */
 export type LabelIndex = ReadonlyMap<string, ReadonlyMap<string, number>>;
 
-/** Counts labels and some fields. Only `@state` and `@acknowledged` also count alerts that are not active. */
-export function indexLabels(alerts: readonly Alert[], groups: ReadonlyMap<string, Group>): LabelIndex {
-  const index = new Map<string, Map<string, number>>();
+/** Counts labels and some fields. Only `@state` and `@acknowledged` also count alerts that are not active. `index`: the counts
+ *  to add to. */
+export function indexLabels(
+  alerts: readonly Alert[],
+  groups: ReadonlyMap<string, Group>,
+  index = new Map<string, Map<string, number>>(),
+): LabelIndex {
   const count = (name: string, value: string, more: number): void => {
     let values = index.get(name);
     if (values === undefined) index.set(name, (values = new Map()));
@@ -72,7 +76,9 @@ export function facetsOf(
     .map(([name, values]) => {
       // Comparing thousands of texts takes long, and the page lists only the first ones.
       const byText = values.size > 500 ? () => 0 : compareTexts;
-      const sorted = [...values].sort((a, b) => urgencyOf(name, a[0]) - urgencyOf(name, b[0]) || b[1] - a[1] || byText(a[0], b[0]));
+      const sorted = [...values].sort(
+        (a, b) => urgencyOf(name, a[0]) - urgencyOf(name, b[0]) || b[1] - a[1] || byText(a[0], b[0]),
+      );
       return { name, values: sorted };
     });
 }

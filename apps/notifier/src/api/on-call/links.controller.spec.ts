@@ -67,7 +67,7 @@ beforeEach(async () => {
         expect(replaces).toBe(false);
         acknowledged.push(`${id}: ${[...(alerts ?? [])].join(', ')}`);
         acknowledgedBy = fasterBy ?? by;
-        return { by: acknowledgedBy, atMs: NOW_MS, note: '' } as AcknowledgedAlerts;
+        return { by: acknowledgedBy, atMs: NOW_MS, note: '', untilMs: NOW_MS + 7_200_000 } as AcknowledgedAlerts;
       },
       withdraw: async (_, __, { of } = {}) => {
         if (acknowledgedBy === of) acknowledgedBy = null;
@@ -130,6 +130,11 @@ describe('a link of a notification', () => {
     expect(await call('POST', linkOf('acknowledge'))).toBe('200 Acknowledged by bob [Withdraw]');
     expect(await call('POST', linkOf('acknowledge'))).toBe('200 Already acknowledged by bob [Withdraw]');
     expect(acknowledgedBy).toBe('bob');
+  });
+
+  it('says when the acknowledgement ends', async () => {
+    const response = await fetch(`${url}/a/${linkOf('acknowledge')}`, { method: 'POST' });
+    expect(await response.text()).toContain('If the alerts still fire in 2h, people are called again.');
   });
 
   it('leads on to the alert and its runbook, and has its graph with a gap where values are missing', async () => {

@@ -1,17 +1,15 @@
 import type { Alert } from '@tocsin/api/live-events';
-import { useDeferredValue, useEffect, useMemo, useState } from 'react';
+import { useDeferredValue, useMemo } from 'react';
 import { RowTexts } from '../../components/row-text';
-import { type Facet, facetsOf, indexLabels, selectedValues, withoutValues } from '../../filter/facets';
-import { alertFilter, hasAge, type Term, termText } from '../../filter/term';
+import type { Facet } from '../../filter/facets';
+import { useFacets } from '../../filter/facets.service';
+import { alertFilter, hasAge, termText } from '../../filter/term';
 import { activeAlerts, inactivityOf, severityOf } from '../../live/alert-properties';
 import type { LiveState } from '../../live/live.store';
 import { useShown } from '../../live/use-live';
 import { useNow } from '../../time/times';
 import type { AlertsView } from './alerts-view';
 import { groupIntoSections, type Section } from './sections';
-
-const MAX_FACETS = 9;
-const PAINTING_MS = 50;
 
 export interface FilteredAlerts {
   readonly alerts: readonly Alert[];
@@ -55,13 +53,7 @@ export function useFilteredAlerts(view: AlertsView): FilteredAlerts {
   const critical = useMemo(() => allActive.filter(({ labels }) => severityOf(labels) === 'critical'), [allActive]);
   const texts = useMemo(() => new RowTexts(alerts), [alerts]);
 
-  // Counting labels takes longer than everything else, so it waits until the list is painted.
-  const [counted, setCounted] = useState({ alerts: NONE, all: NONE, terms: [] as readonly Term[] });
-  useEffect(() => {
-    const timer = setTimeout(() => setCounted({ alerts, all, terms }), PAINTING_MS);
-    return () => clearTimeout(timer);
-  }, [alerts, all, terms]);
-  const facets = useMemo(() => countFacets(counted, groups, nowMs), [counted, groups, nowMs]);
+  const facets = useFacets(useMemo(() => ({ alerts, all, terms, groups, nowMs }), [alerts, all, terms, groups, nowMs]));
 
   return { alerts, filter, sections, groups, facets, ...counts, total: allActive.length, critical, texts };
 }
@@ -72,26 +64,4 @@ function countStates(alerts: readonly Alert[], groups: LiveState['groups']) {
   const word = new Set(suppressed).size === 1 ? suppressed[0]! : 'suppressed';
   const counts = Object.entries({ acknowledged: reasons.length - suppressed.length, [word]: suppressed.length });
   return { active: alerts.length - reasons.length, inactive: counts.filter(([, count]) => count > 0) };
-}
-
-const NONE: readonly Alert[] = [];
-
-interface Counted {
-  /** All that pass the filter `terms`. */
-  readonly alerts: readonly Alert[];
-  readonly all: readonly Alert[];
-  readonly terms: readonly Term[];
-}
-
-/** A label with selected values also has its other values, so that they can be selected, too. */
-function countFacets({ alerts, all, terms }: Counted, groups: LiveState['groups'], nowMs: number): Facet[] {
-  const index = new Map(indexLabels(alerts, groups));
-  const names = new Set(terms.flatMap((term) => (term.kind === 'matcher' ? [term.matcher.name] : [])));
-  for (const name of names) {
-    if (selectedValues(terms, name).length === 0) continue;
-    const others = all.filter(alertFilter(withoutValues(terms, name), groups, nowMs));
-    const values = indexLabels(others, groups).get(name);
-    if (values !== undefined) index.set(name, values);
-  }
-  return facetsOf(index, alerts.length, MAX_FACETS, names);
 }

@@ -1,0 +1,50 @@
+import type { Alert } from '@tocsin/api/live-events';
+import { useEffect, useState } from 'react';
+import type { LiveState } from '../live/live.store';
+import { type Facet, facetsOf, indexLabels, selectedValues, withoutValues } from './facets';
+import { alertFilter, type Term } from './term';
+
+const MAX_FACETS = 9;
+/** Counting their labels takes about 10 ms. */
+const ALERTS_PER_STEP = 2_000;
+
+interface Listed extends Pick<LiveState, 'alerts' | 'groups'> {
+  /** `alerts` are those of them that pass the filter `terms`. */
+  readonly all: readonly Alert[];
+  readonly terms: readonly Term[];
+  readonly nowMs: number;
+}
+
+/** Counting labels takes longer than everything else, so it happens after the list is rendered, in steps. */
+export function useFacets(listed: Listed): readonly Facet[] {
+  const [counted, setCounted] = useState({ listed: null as Listed | null, facets: [] as readonly Facet[] });
+  const isStale = counted.listed !== listed;
+  useEffect(() => {
+    if (!isStale) return undefined;
+    const abort = new AbortController();
+    void countFacets(listed, abort.signal).then((facets) => abort.signal.aborted || setCounted({ listed, facets }));
+    return () => abort.abort();
+    // Only another filter ends a count. In a storm, alerts change faster than they are counted.
+  }, [listed.terms, isStale, counted]);
+  return counted.facets;
+}
+
+/** A label with selected values also has its other values, so that they can be selected, too. */
+async function countFacets({ alerts, all, terms, groups, nowMs }: Listed, signal: AbortSignal): Promise<Facet[]> {
+  const indexOf = async (some: readonly Alert[]) => {
+    const counts = new Map<string, Map<string, number>>();
+    for (let at = 0; at < some.length && !signal.aborted; at += ALERTS_PER_STEP) {
+      await new Promise((resolve) => setTimeout(resolve));
+      indexLabels(some.slice(at, at + ALERTS_PER_STEP), groups, counts);
+    }
+    return counts;
+  };
+  const index = await indexOf(alerts);
+  const names = new Set(terms.flatMap((term) => (term.kind === 'matcher' ? [term.matcher.name] : [])));
+  for (const name of names) {
+    if (signal.aborted || selectedValues(terms, name).length === 0) continue;
+    const values = (await indexOf(all.filter(alertFilter(withoutValues(terms, name), groups, nowMs)))).get(name);
+    if (values !== undefined) index.set(name, values);
+  }
+  return facetsOf(index, alerts.length, MAX_FACETS, names);
+}
