@@ -117,7 +117,7 @@ groups:
         annotations:
           summary: The timeline of {{ $labels.instance }} is incomplete
           description: Events could not be written for too long. Notifications are not affected.
-          documentation: docs/operations.md#why-was-i-not-notified
+          documentation: docs/explaining.md#the-timeline
 
   - name: tocsin-cluster
     rules:

@@ -48,22 +48,48 @@ describe('tables about configuration', () => {
   );
 });
 
-describe('the guides', () => {
-  const guides = ['quick-start', 'first-alert', 'high-availability', 'troubleshooting', 'operations'];
-  const text = guides.map((name) => read(`docs/${name}.md`)).join('\n');
+describe('the pages for users', () => {
+  const text = [...pages('docs/'), ...pages('docs/receivers/')].map(read).join('\n');
+  const named = (pattern: RegExp) => [...new Set(Array.from(text.matchAll(pattern), ([, name = '']) => name))];
 
   it('use only existing flags and variables', () => {
-    const known = new Set(flags.map(({ name }) => name));
-    const variables = new Set(flags.flatMap(environmentVariables));
-    for (const [, name = ''] of text.matchAll(/--([a-z]+\.[a-z.-]*[a-z])/g)) expect([...known], name).toContain(name);
-    for (const [variable] of text.matchAll(/TOCSIN_[A-Z_]+/g)) expect([...variables], variable).toContain(variable);
+    const ofOtherPrograms = [
+      'alertmanager.url',
+      'push.disable-consistency-check',
+      'push.enable-utf8-names',
+      'query.replica-label',
+      'web.enable-remote-write-receiver',
+    ];
+    const known = [...flags.map(({ name }) => name), ...ofOtherPrograms];
+    const variables = flags.flatMap(environmentVariables);
+    expect(
+      named(/--(?:no-)?([a-z]+\.[a-z0-9.-]*[a-z])(?![\w.-]*[*…])/g).filter((name) => !known.includes(name)),
+    ).toEqual([]);
+    expect(named(/(TOCSIN_[A-Z_]+)/g).filter((name) => !variables.includes(name))).toEqual([]);
+  });
+
+  it('use only existing commands, with the flags that these have', () => {
+    // `tocsin rules` stands for all commands that begin so.
+    const lines = named(/`tocsin ([a-z][^`]*)`/g).filter((line) => line !== 'rules');
+    expect(lines.length).toBeGreaterThan(50);
+    const wrong = lines.filter((line) => {
+      const words = `${line.replace(/\s+/g, ' ')} `;
+      const given = Array.from(words.matchAll(/ --(?:no-)?([\w.-]+)/g), ([, name]) => name);
+      return !COMMANDS.some(
+        (command) =>
+          words.startsWith(`${command.name} `) &&
+          given.every((name) => flagsOf(command).some((flag) => flag.name === name)),
+      );
+    });
+    expect(wrong).toEqual([]);
   });
 
   it('name only documented metrics', () => {
     const documented = read('docs/metrics.md');
-    const metrics = [...text.matchAll(/`(?:rate\()?((?:alertmanager|prometheus|tocsin)_[a-z_]+)/g)];
+    // Names of two words are labels, keys and packages.
+    const metrics = named(/`(?:rate\()?((?:alertmanager|prometheus|tocsin)_[a-z]+_[a-z_]+)/g);
     expect(metrics.length).toBeGreaterThan(4);
-    for (const [, name] of metrics) expect(documented).toContain(`\`${name}\``);
+    expect(metrics.filter((name) => !documented.includes(`\`${name}\``))).toEqual([]);
   });
 });
 

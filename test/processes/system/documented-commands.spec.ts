@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Reader, ROOT, startsServer } from '../../support/documentation/reader';
@@ -9,39 +10,60 @@ import { waitFor } from '../../support/wait-for';
 /** Runs the commands of all pages as they are written. Those of `examples/metrics` are in `metrics-examples.spec.ts`. */
 
 const NOT_RUN: Readonly<Record<string, RegExp>> = {
-  'needs Docker or Kubernetes': /\b(docker|helm|kubectl) |manifests\//,
-  'changes the machine': /^sudo |^npm install --global|\/run\/secrets\//,
-  'needs an account or a server with a certificate': /api\.telegram\.org|https:\/\/tocsin\.example/,
-  'has started this test, or takes an hour': /^npm (test|run build|run bench)\b/,
+  'needs Docker or Kubernetes': /\b(docker|helm|kubectl) /,
+  'changes the machine; packages.spec.ts has one of its own': /^sudo /,
+  'needs an account': /api\.telegram\.org/,
+  'has started this test, or takes minutes': /^npm (test|run build|run bench)\b/,
   'runs for ever; metrics-examples.spec.ts starts one': /^vmagent /,
 };
 
-/** `packages.spec.ts` builds the packages and installs them. */
+/** Few machines have these programs. Without one, the commands that name it are left out. */
+const notInstalled = ['ansible-playbook', 'terraform'].filter((name) => spawnSync('which', [name]).status !== 0);
+
+/** `packages.spec.ts` runs its commands. */
 const NEEDS_PACKAGES = 'docs/install.md';
 
 /** Its output is about an alert that `explain.spec.ts` sets up. */
 const OTHER_OUTPUT = 'docs/explaining.md';
 
 /** One reader follows these in this order, and never deletes a file or a state folder. */
-const TUTORIALS = ['README.md', 'docs/quick-start.md', 'docs/oncall.md', 'docs/first-alert.md'];
+const TUTORIALS = [
+  'README.md',
+  'docs/quick-start.md',
+  'docs/first-escalation.md',
+  'docs/phones.md',
+  'docs/first-alert.md',
+];
 
-/** All other pages expect the files of the last tutorial, and its server. */
+/** All other pages expect the files of the last tutorial, its server, and `examples/`. */
 const START = 'tocsin standalone --config.file=alertmanager.yml --evaluator.config.file=prometheus.yml';
 
 /** What pages expect besides. */
 const BEFORE: Readonly<Record<string, string>> = {
+  'docs/phones.md': 'mkdir -p /etc/tocsin',
+  'docs/kubernetes.md': `
+    mkdir manifests
+    printf 'apiVersion: monitoring.coreos.com/v1\\nkind: PrometheusRule\\nmetadata: { name: a }\\nspec:\\n' > manifests/a.yaml
+    sed 's/^/  /' ${ROOT}examples/testing/rules.yml >> manifests/a.yaml`,
   'docs/migrating.md': `
     for name in alertmanager prometheus tocsin; do mkdir -p /etc/$name; cp -r *.yml rules /etc/$name; done
     echo '  - { name: db-team, webhook_configs: [{ url: "http://localhost:9100" }] }' >> /etc/alertmanager/alertmanager.yml`,
 };
 
-const otherPages = readdirSync(`${ROOT}docs`, { encoding: 'utf8' })
+const otherPages = readdirSync(`${ROOT}docs`, { encoding: 'utf8', recursive: true })
   .map((name) => `docs/${name}`)
-  .filter((page) => page.endsWith('.md') && page !== NEEDS_PACKAGES && !TUTORIALS.includes(page));
+  .filter(
+    (page) =>
+      page.endsWith('.md') && !page.includes('/.vitepress/') && page !== NEEDS_PACKAGES && !TUTORIALS.includes(page),
+  );
+
+const canRun = (command: string) =>
+  !Object.values(NOT_RUN).some((pattern) => pattern.test(command)) &&
+  !notInstalled.some((name) => command.includes(name));
 
 function stepsToRun(page: string): Step[] {
   return stepsOf(readFileSync(ROOT + page, 'utf8'))
-    .filter((step) => step.kind !== 'command' || !Object.values(NOT_RUN).some((pattern) => pattern.test(step.text)))
+    .filter((step) => step.kind !== 'command' || canRun(step.text))
     .map((step) => (page === OTHER_OUTPUT && step.kind === 'command' ? { ...step, output: [] } : step));
 }
 
@@ -57,6 +79,7 @@ afterAll(() => started.stopAll());
 
 describe('the commands of the documentation', () => {
   it.each(TUTORIALS)('work in %s, after the pages before it', async (page) => {
+    if (BEFORE[page] !== undefined) await reader.run(BEFORE[page]);
     for (const step of stepsToRun(page)) await reader.follow(step);
   });
 
@@ -71,7 +94,7 @@ describe('the commands of the documentation', () => {
   });
 
   it.each(otherPages.filter((page) => stepsToRun(page).length > 0))('work in %s', async (page) => {
-    if (BEFORE[page] !== undefined) await reader.run(BEFORE[page]);
+    await reader.run(`[ -e examples ] || ln -s ${ROOT}examples .\n${BEFORE[page] ?? ''}`);
     let hasOwnNotifier = false;
     for (const step of stepsToRun(page)) {
       if (step.kind === 'command' && startsServer(step.text)) {

@@ -1,8 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { readdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { asRoot, commandsOf } from '../../support/documentation/as-root';
 import { EmptySystem, PACKAGES, whyNoEmptySystem } from '../../support/empty-system';
 import { TempFolder } from '../../support/temp-folder';
 
@@ -139,17 +140,48 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
     );
   });
 
+  it('the commands of docs/install.md work', async () => {
+    const section = (heading: string) => `cd /downloads\n${asRoot(commandsOf('docs/install.md', heading))}`;
+    const checks = commandsOf('docs/install.md', 'Check a download').filter((command) => !/gh |cosign /.test(command));
+    const output = await system.boot(`
+      mkdir /downloads /etc/alertmanager
+      echo '{ route: { receiver: a }, receivers: [{ name: a }] }' > /etc/alertmanager/alertmanager.yml
+      cp /packages/tocsin* /downloads
+      cd /downloads
+      sha256sum tocsin* > SHA256SUMS
+      ${asRoot(checks)}
+      ${section('Archive')}
+      ${section('Debian package')}
+      ${section('Certificate authorities')}
+      journalctl --output=cat --unit=tocsin-notifier | grep 'State restored'`);
+    expect(output).toContain('.deb: OK');
+    expect(output).toMatch(/msg="State restored" alerts=[1-9].*\n$/);
+  });
+
+  it("the commands of docs/migrating.md replace Debian's Alertmanager by the service", async () => {
+    const output = await system.boot(`
+      mkdir -p /etc/prometheus /var/lib/prometheus/alertmanager
+      echo '{ route: { receiver: a }, receivers: [{ name: a }] }' > /etc/prometheus/alertmanager.yml
+      install --owner=nobody --mode=600 /dev/null /var/lib/prometheus/alertmanager/silences
+      printf '[Service]\\nExecStart=sleep 1000\\n' > /etc/systemd/system/prometheus-alertmanager.service
+      dpkg -i /packages/tocsin_*.deb
+      ${asRoot(commandsOf('docs/migrating.md').filter((command) => command.startsWith('sudo ')))}
+      journalctl --output=cat --unit=tocsin-notifier`);
+    expect(output).toMatch(/msg="Imported from Alertmanager".* unreadable=0/);
+  });
+
   it('the npm package runs the quick start', async () => {
     const folder = new TempFolder();
     try {
-      const [file = ''] = readdirSync(PACKAGES).filter((name) => name.endsWith('.tgz'));
-      execFileSync('npm', ['install', '--ignore-scripts', '--prefix', folder.path, `${PACKAGES}/${file}`]);
+      const [install = ''] = commandsOf('docs/install.md', 'npm package');
+      const env = { ...process.env, npm_config_prefix: folder.path, npm_config_ignore_scripts: 'true' };
+      execFileSync('sh', ['-c', install], { cwd: `${PACKAGES}/..`, env });
       const output = await system.run(
         `
         tar -xf /packages/tocsin-*-linux-*.tar.gz
         ln -s /tocsin-*/bin/node /usr/bin/node
         cd /tmp
-        ${quickStart('/mnt/node_modules/.bin/tocsin')}`,
+        ${quickStart('/mnt/bin/tocsin')}`,
         folder.path,
       );
       expect(output).toContain('[FIRING]  1 firing  to console (first notification)');

@@ -62,9 +62,12 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
     [/https:\/\/(hooks\.slack\.com|hc-ping\.com)/g, `http://127.0.0.1:${web}`],
     ['smtp.example.com:587', `127.0.0.1:${smtp}\n  smtp_require_tls: false`],
     [/(localhost|prometheus):9090|victoria-metrics:8428/g, `127.0.0.1:${prometheus}`],
+    ['https://tocsin.example.org', 'http://localhost'],
     ['tocsin-1:6379', `127.0.0.1:${redis}`],
     [/tocsin-\d:26379/g, `127.0.0.1:${sentinel}`],
     ['redis-cli ', `redis-cli -e -p ${redis} -a PASSWORD `],
+    // Ansible would try each Python that it finds.
+    ['ansible-playbook ', 'ansible-playbook -e ansible_python_interpreter={{ansible_playbook_python}} '],
     // Only so that the test need not wait for minutes.
     ['_interval: 15s', '_interval: 2s'],
     [

@@ -1,0 +1,25 @@
+import { readFileSync } from 'node:fs';
+import { ROOT } from './reader';
+import { stepsOf } from './steps';
+
+/** The commands of a page, or of its section with this heading. */
+export function commandsOf(page: string, heading?: string): string[] {
+  const whole = readFileSync(ROOT + page, 'utf8');
+  const text = heading === undefined ? whole : whole.split(/^## /m).find((part) => part.startsWith(`${heading}\n`));
+  if (text === undefined) throw new Error(`${page} has no section "${heading}"`);
+  return stepsOf(text).flatMap((step) => (step.kind === 'command' ? [step.text] : []));
+}
+
+/** A script for an `EmptySystem` that runs documented commands. A server or service must accept an alert; a server is stopped then. */
+export function asRoot(commands: readonly string[]): string {
+  return commands.map((command) => linesFor(command.replace(/^sudo /, ''))).join('\n');
+}
+
+function linesFor(command: string): string {
+  const post = (tocsin: string, isAlive: string) =>
+    `until ${tocsin} alert add Documented 2> /dev/null; do ${isAlive}; sleep 0.2; done`;
+  const [, server] = /^(\S*tocsin)(?: notifier .*)?$/.exec(command) ?? [];
+  if (server !== undefined) return `${command} &\n${post(server, 'kill -0 $!')}\nkill $!\nwait $!`;
+  const [, service] = /^systemctl enable --now (\S+)$/.exec(command) ?? [];
+  return service === undefined ? command : `${command}\n${post('tocsin', `systemctl is-active --quiet ${service}`)}`;
+}
