@@ -50,12 +50,9 @@ const BEFORE: Readonly<Record<string, string>> = {
     echo '  - { name: db-team, webhook_configs: [{ url: "http://localhost:9100" }] }' >> /etc/alertmanager/alertmanager.yml`,
 };
 
-const otherPages = readdirSync(`${ROOT}docs`, { encoding: 'utf8', recursive: true })
-  .map((name) => `docs/${name}`)
-  .filter(
-    (page) =>
-      page.endsWith('.md') && !page.includes('/.vitepress/') && page !== NEEDS_PACKAGES && !TUTORIALS.includes(page),
-  );
+const otherPages = ['docs/', 'docs/receivers/']
+  .flatMap((folder) => readdirSync(ROOT + folder).map((name) => folder + name))
+  .filter((page) => page.endsWith('.md') && page !== NEEDS_PACKAGES && !TUTORIALS.includes(page));
 
 const canRun = (command: string) =>
   !Object.values(NOT_RUN).some((pattern) => pattern.test(command)) &&
