@@ -1,4 +1,4 @@
-import { closeSync, existsSync, fsyncSync, openSync, renameSync, rmSync } from 'node:fs';
+import { appendFileSync, existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as Sqlite from 'node:sqlite';
 import { Tables, type Write } from './disk-table';
@@ -60,12 +60,16 @@ export class StateFile {
     // A damaged header can forbid writes.
     database.exec('DELETE FROM state WHERE false');
     const tables = new Tables();
-    for (const { table_name: table, key, value } of database.prepare('SELECT * FROM state').iterate()) {
+    for (const row of this.rows()) tables.apply(row);
+    return tables;
+  }
+
+  *rows(): Iterable<Write> {
+    for (const { table_name: table, key, value } of this.database.prepare('SELECT * FROM state').iterate()) {
       if (typeof table !== 'string' || typeof key !== 'string' || typeof value !== 'string')
         throw new Error('a row has something else than texts');
-      tables.apply([table, key, value]);
+      yield [table, key, value];
     }
-    return tables;
   }
 
   get(table: string, key: string): string | undefined {
@@ -120,12 +124,7 @@ export function createStateFile(file: string, rows: Iterable<Write>): void {
     } finally {
       created.close();
     }
-    const descriptor = openSync(unfinished, 'r+');
-    try {
-      fsyncSync(descriptor);
-    } finally {
-      closeSync(descriptor);
-    }
+    appendFileSync(unfinished, '', { flush: true });
     renameSync(unfinished, `${file}.new`);
   } finally {
     rmSync(unfinished, { force: true });
