@@ -19,11 +19,8 @@ export interface HttpResponse {
 }
 
 /** A successful response whose body has not arrived yet. */
-export interface HttpStream {
+export interface HttpStream extends Pick<HttpResponse, 'status' | 'headers'> {
   readonly kind: 'stream';
-  readonly status: number;
-  /** By lower-case name. */
-  readonly headers: Readonly<Record<string, string | string[] | undefined>>;
   /** Must be read or destroyed. Fails if the server does not complete it. */
   readonly body: Readable;
 }
@@ -38,6 +35,10 @@ export interface HttpFailure {
   readonly isSent: boolean;
   /** Set if the status arrived, but not the whole response. */
   readonly status?: number;
+}
+
+export function isSuccess(status: number): boolean {
+  return status >= 200 && status < 300;
 }
 
 /** A response header; the first one if there are several. */

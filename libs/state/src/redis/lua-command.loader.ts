@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { AppError } from '@tocsin/common/errors/app-error';
 import type { Cluster, Redis } from 'ioredis';
 import guardText from './commands/guard.lua';
@@ -72,8 +73,13 @@ export function runLua(
   if (guard === undefined) return runLuaUnguarded(redis, command, keys, args);
   checkKeyCount(command, keys);
   const { epochKey, positionKey, epoch, position, onRefused } = guard;
-  const all = [...keys, epochKey, positionKey, ...args, epoch, position];
-  return execute(redis, guarded(command), keys.length + 2, all).catch((error: unknown) => {
+  const running = runLuaUnguarded(
+    redis,
+    guarded(command),
+    [...keys, epochKey, positionKey],
+    [...args, epoch, position],
+  );
+  return running.catch((error: unknown) => {
     if (isRefusedByGuard(error)) onRefused();
     throw error;
   });
@@ -87,18 +93,9 @@ export function runLuaUnguarded(
   args: readonly (string | number)[],
 ): Promise<unknown> {
   checkKeyCount(command, keys);
-  return execute(redis, command, keys.length, [...keys, ...args]);
-}
-
-async function execute(
-  redis: RedisClient,
-  command: LuaCommand,
-  keyCount: number,
-  keysAndArgs: readonly (string | number)[],
-): Promise<unknown> {
   const problem = problems.get(redis)?.() ?? null;
-  if (problem !== null) throw new Error(problem);
-  return defined(redis, command)(keyCount, ...keysAndArgs);
+  if (problem !== null) return Promise.reject(new Error(problem));
+  return defined(redis, command)(keys.length, ...keys, ...args);
 }
 
 function checkKeyCount({ name, keyCount }: LuaCommand, keys: readonly string[]): void {
@@ -110,12 +107,11 @@ const guardedCommands = new WeakMap<LuaCommand, LuaCommand>();
 
 /** The command preceded by the guard, which uses the last two keys and arguments. */
 function guarded(command: LuaCommand): LuaCommand {
-  let made = guardedCommands.get(command);
-  if (made === undefined) {
-    made = { name: `${command.name}Guarded`, keyCount: null, source: `${guardText}\n${command.source}` };
-    guardedCommands.set(command, made);
-  }
-  return made;
+  return getOrAdd(guardedCommands, command, () => ({
+    name: `${command.name}Guarded`,
+    keyCount: null,
+    source: `${guardText}\n${command.source}`,
+  }));
 }
 
 type Run = (keyCount: number, ...keysAndArgs: readonly (string | number)[]) => Promise<unknown>;
@@ -124,8 +120,7 @@ const definedOn = new WeakMap<RedisClient, Map<LuaCommand, Run>>();
 
 /** Defines the command on the client when it is first used. */
 function defined(redis: RedisClient, command: LuaCommand): Run {
-  let commands = definedOn.get(redis);
-  if (!commands) definedOn.set(redis, (commands = new Map()));
+  const commands = getOrAdd(definedOn, redis, () => new Map());
   let run = commands.get(command);
   if (!run) {
     redis.defineCommand(command.name, { lua: command.source });
