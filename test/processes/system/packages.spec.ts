@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
