@@ -24,4 +24,17 @@ eval instant at ${NOW}m sum(${LAST_PUSHES.replaceAll('\n', ' ')})
   {} ${isLate ? last * 60 : 0}`;
     expect(runScript(script)).toMatchObject([{ kind: 'passed' }]);
   });
+
+  // A single push may be the first one of a daily job.
+  it.each([
+    { pushes: '60 120 180', isLate: true },
+    { pushes: '180 180 180', isLate: false },
+  ])('is older than usual after 27 minutes if it only pushed at $pushes seconds: $isLate', ({ pushes, isLate }) => {
+    const script = `load 1m
+  push_time_seconds{job="a"} _ ${pushes} 180x30
+
+eval instant at 30m sum(${LAST_PUSHES.replaceAll('\n', ' ')})
+  {} ${isLate ? 180 : 0}`;
+    expect(runScript(script)).toMatchObject([{ kind: 'passed' }]);
+  });
 });

@@ -304,6 +304,12 @@ export const NOTIFICATIONS: readonly Situation[] = [
     answer: 'Not notified: it resolved at 12:00:10, before a notification was due (group_wait 30s).',
   },
   {
+    what: 'The alert resolved while it was silenced, before any notification',
+    steps: [isSilenced(), fires(), passes('20m'), resolves, passes('11m')],
+    state: 'suppressed',
+    answer: 'Not notified: it resolved at 12:20 while it was silenced by jane: moving eu1.',
+  },
+  {
     what: 'The alert resolved while it was silenced, and the silence has expired',
     steps: [isSilenced(1_800_000), fires(), passes('20m'), resolves, passes('11m')],
     state: 'suppressed',

@@ -50,7 +50,7 @@ export const ON_CALL: readonly OnCallSituation[] = [
   {
     what: 'Nobody acknowledged',
     steps: [fires(), passes('11m')],
-    alice: 'Notified at 12:00:30. alice was called at 12:00:30, bob at 12:10:30; next: alice at 12:30:30.',
+    alice: 'Notified at 12:00:30.',
     bob: 'Notified at 12:10:30. alice was called at 12:00:30, bob at 12:10:30; next: alice at 12:30:30.',
   },
   {
@@ -69,7 +69,7 @@ export const ON_CALL: readonly OnCallSituation[] = [
     what: 'Alice acknowledged, and withdrew that at 12:13',
     steps: [fires(), passes('11m'), acknowledges(), passes('2m'), withdraws, passes('1m')],
     alice: 'Notified at 12:13. alice was called at 12:13; next: bob at 12:23.',
-    bob: 'Notified at 12:13. alice was called at 12:13; next: bob at 12:23.',
+    bob: 'Notified at 12:13.',
   },
   {
     what: 'The alert resolved in time',

@@ -19,19 +19,24 @@ let page: Page;
 beforeAll(async () => {
   busy = await started.add(WebhookSink.start());
   const rejecting = await started.add(WebhookSink.start());
+  const chat = await started.add(WebhookSink.start());
   await busy.behave({ kind: 'status', status: 503 });
   await rejecting.behave({ kind: 'status', status: 400 });
   const config = `
 route:
   { receiver: none, group_by: [alertname], group_wait: 0s, group_interval: 1h, routes: [
     { matchers: [team="ledger"], receiver: busy },
+    { matchers: [team="db"], receiver: db },
+    { matchers: [team="chat"], receiver: chat },
     { matchers: [team="web"], receiver: rejecting, group_interval: 1s }] }
 receivers:
   - { name: none }
+  - { name: db }
+  - { name: chat, webhook_configs: [{ url: '${chat.url}' }] }
   - { name: busy, webhook_configs: [{ url: '${busy.url}' }] }
   - { name: rejecting, webhook_configs: [{ url: '${rejecting.url}' }] }
 schedules: { db: { rotations: [{ people: [busy], start: 2099-01-05 }] } }
-escalation_policies: { none: { steps: [{ notify: [schedule: db] }] } }
+escalation_policies: { db: { steps: [{ notify: [schedule: db] }] }, chat: { steps: [{ notify: [schedule: db] }] } }
 `;
   const rules = 'groups: [{ name: replication, rules: [{ alert: ReplicationLagHigh, expr: lag > 5 }] }]';
   tocsin = await started.add(startStandalone({ config, rules }));
@@ -69,6 +74,27 @@ describe('a schedule in which nobody is on call', () => {
     await open('#/history');
     await page.getByRole('alert').getByText('Nobody is on call in schedule db.').waitFor();
     await checkLayout(page, 'nobody on call');
+    await page.getByRole('alert').getByRole('link', { name: 'schedule db' }).click();
+    await page.waitForURL(/#\/on-call$/);
+  });
+
+  it('marks the alerts that it should get, and says that nobody was notified unless their chat was', async () => {
+    const alerts = [
+      anAlert({ alertname: 'DbDown', severity: 'critical', team: 'db' }),
+      anAlert({ alertname: 'DbSlow', severity: 'critical', team: 'chat' }),
+    ];
+    await postAlerts(tocsin.url, alerts);
+    await open('#/alerts?filter=@notification=failed');
+    await page.getByRole('button', { name: /^DbDown.*nobody is on call/ }).waitFor();
+    await page.getByRole('button', { name: /^DbSlow.*nobody is on call/ }).waitFor();
+    await page.goto(`${tocsin.url}/#/receivers`);
+    await page
+      .getByText(/^Failed at [^a-z]+: nobody is on call$/)
+      .nth(1)
+      .waitFor();
+    expect(await page.getByRole('alert').allInnerTexts()).toEqual([
+      expect.stringMatching(/^Nobody was notified of DbDown, firing for .+: nobody is on call\.$/),
+    ]);
   });
 });
 

@@ -9,7 +9,15 @@ import {
 import { ENDED_HINTS } from '../pipeline/ingest/ingest-alerts.service';
 import { suppressionIn } from '../timeline/alert-events';
 import { suppressionSentence } from './alert-sentences';
-import { type Answer, failedAnswer, isListed, isOpen, type Subject, undeliveredAnswer } from './delivery-answer';
+import {
+  type Answer,
+  callsText,
+  failedAnswer,
+  isListed,
+  isOpen,
+  type Subject,
+  undeliveredAnswer,
+} from './delivery-answer';
 import type { Explanation, LaterExplanation } from './explain-alert';
 import { findRuleAlert, firesAtMs } from './rule-lookup';
 import { type Sentence, sentence, settingText, spanText } from './sentence';
@@ -117,7 +125,9 @@ function answerForFiring(subject: Subject): Answer {
   const { acknowledgement } = group;
   const isKnown = last.acknowledged?.[alert.fingerprint] !== undefined;
   if (acknowledgement !== null && isKnown) return knowingAnswer(acknowledgement);
-  return { state: 'notified', sentence: sentence`Notified ${sentText(last)}. ${whatIsNext(subject)}` };
+  const isCalled = !integration.isOwn && !integration.isOffDuty && group.called.length > 0;
+  const next = isCalled ? callsText(subject) : sentence` ${whatIsNext(subject)}`;
+  return { state: 'notified', sentence: sentence`Notified ${sentText(last)}.${next}` };
 }
 
 function sentText({ atMs, degraded }: DeliveredNotification): Sentence {
@@ -137,10 +147,9 @@ function beforeSuppression({ alert, integration: { record, onMuted } }: Subject)
 }
 
 function whatIsNext({ group, integration, nowMs }: Subject): Sentence {
-  const { verdict, nextRepeatMs, receiver, isOwn, isOffDuty } = integration;
+  const { verdict, nextRepeatMs, receiver, isOffDuty } = integration;
   const { route } = group.group;
   if (isOffDuty) return sentence`Again only when it has resolved: ${receiver} is not on call now.`;
-  if (!isOwn && group.called.length > 0) return sentence`${group.called}.`;
   if (verdict !== 'none' && verdict !== 'repeat interval elapsed') {
     return sentence`Next notification ${nextFlush(group, nowMs)}: ${verdict}.`;
   }
@@ -198,9 +207,10 @@ function answerForNeverNotified(subject: Subject, resolved: Sentence): Answer {
   const past = subject.past.filter((event) => event.group === group.group.id);
   const sent = past.find((event) => event.kind === 'delivered' && event.integration === integration.key);
   if (sent !== undefined) return { state: 'notified', sentence: sentence`Last notified at ${{ atMs: sent.atMs }}.` };
-  if (suppression !== null) return { state: 'suppressed', sentence: sentence`Not notified: ${suppression}.` };
   const why = past.map(suppressionIn).find(Boolean);
   if (why) return { state: 'suppressed', sentence: sentence`Not notified: ${resolved} while it was ${why}.` };
+  if (suppression !== null)
+    return { state: 'suppressed', sentence: sentence`Not notified: ${resolved}, and is ${suppression}.` };
   if (past.length === 0 && last !== null && last.atMs >= alert.startsAtMs) {
     const text = sentence`Not known any more: a later notification of the group was sent at ${{ atMs: last.atMs }}.`;
     return { state: 'unknown', sentence: text };

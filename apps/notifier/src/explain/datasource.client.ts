@@ -16,8 +16,11 @@ import {
   rulesPath,
 } from './rule-lookup';
 
-/** The longest time between two pushes in the last day, seconds. Steps of five minutes keep the query cheap. */
-const USUAL_PAUSE = 'max_over_time((push_time_seconds - push_time_seconds offset 5m > 0)[1d:5m])';
+/** The longest time between two pushes in the last day, seconds. Steps of five minutes keep the query cheap. They miss the pauses of a
+ *  group that only pushed between two steps: those count as 0. */
+const USUAL_PAUSE = `(
+  max_over_time((push_time_seconds - push_time_seconds offset 5m > 0)[1d:5m]) or 0 * (changes(push_time_seconds[1d]) > 0)
+)`;
 
 /** The time of the last push of each group, or 0 unless it is older than usual. docs/pushing.md says what that means. */
 export const LAST_PUSHES = `push_time_seconds and (

@@ -137,8 +137,16 @@ function earlierText(earlier: FailedNotification['earlier'] | null): Sentence {
   return sentence` ${earlier.count} earlier notifications failed since ${at}.`;
 }
 
-function nextNotification({ group, integration, nowMs }: Subject): Sentence {
-  if (!integration.isOwn) return group.called.length === 0 ? [] : sentence` ${group.called}.`;
+/** Who was called and who is next, after a space. It is the same for the whole group, so only the last person's answer has it. */
+export function callsText({ group: { called, calls, integrations }, integration }: Subject): Sentence {
+  const names = new Set(calls.flatMap(({ name, state }) => (state === 'next' ? [] : name)));
+  const last = integrations.findLast(({ receiver, isOwn, isOffDuty }) => !isOwn && !isOffDuty && names.has(receiver));
+  return called.length > 0 && last === integration ? sentence` ${called}.` : [];
+}
+
+function nextNotification(subject: Subject): Sentence {
+  const { group, integration, nowMs } = subject;
+  if (!integration.isOwn) return callsText(subject);
   if (group.nextFlushMs <= nowMs) return [];
   const timer = settingText('group_interval', group.group.route.groupIntervalMs);
   return sentence` Next notification at ${{ atMs: group.nextFlushMs }} (${timer}).`;

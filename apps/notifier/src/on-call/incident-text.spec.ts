@@ -1,7 +1,7 @@
 import { loadZone } from '@tocsin/go/time/zone';
 import { describe, expect, it } from 'vitest';
 import { buildPolicy } from './escalation';
-import { onCallWarnings, unreachedWarning } from './incident-text';
+import { gapWarning, scheduleGaps } from './incident-text';
 import type { Schedule } from './schedule';
 import { aSchedule } from './testing/a-schedule';
 
@@ -15,23 +15,9 @@ const notifying = (...schedules: Schedule[]) =>
 
 const startingIn = (ms: number) => aSchedule('db', { startLocalMs: NOW_MS + ms });
 
-describe('unreachedWarning', () => {
-  it('names the group', () => {
-    const failed = {
-      sequence: 1,
-      reason: 'not acknowledged',
-      atMs: NOW_MS,
-      attempts: 0,
-      error: '',
-      groupKey: '',
-    } as const;
-    expect(unreachedWarning({ ...failed, receiver: 'db-oncall', groupLabels: { alertname: 'DiskFull' } })).toBe(
-      'Nobody on call can be reached for db-oncall {alertname="DiskFull"} since Fri 12:00 UTC.',
-    );
-  });
-});
+const onCallWarnings = (...args: Parameters<typeof scheduleGaps>) => scheduleGaps(...args).map(gapWarning);
 
-describe('onCallWarnings', () => {
+describe('scheduleGaps', () => {
   it('names each schedule of a policy in which nobody is on call, once', () => {
     const late = startingIn(69 * HOUR_MS);
     expect(onCallWarnings([notifying(late, aSchedule('web')), notifying(late)], NOW_MS)).toEqual([
@@ -40,11 +26,11 @@ describe('onCallWarnings', () => {
     expect(onCallWarnings([notifying(late)], NOW_MS + 69 * HOUR_MS)).toEqual([]);
   });
 
-  it('uses the time zone of the schedule', () => {
+  it('finds the end in the time zone of the schedule', () => {
     const berlin = loadZone('Europe/Berlin');
     if (!berlin.ok) throw new Error(berlin.error);
     expect(onCallWarnings([notifying({ ...startingIn(69 * HOUR_MS), zone: berlin.zone })], NOW_MS)).toEqual([
-      'Nobody is on call in schedule db until Mon 09:00 CET.',
+      'Nobody is on call in schedule db until Mon 08:00 UTC.',
     ]);
   });
 

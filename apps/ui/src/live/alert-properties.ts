@@ -16,7 +16,7 @@ export function routesOf({ groups: ids }: Alert, groups: ReadonlyMap<string, Gro
 
 /** Whether a notification of the group failed, or is not delivered yet after a failed attempt. */
 export function hasFailure(group: Group | undefined): group is Group {
-  return group?.failed !== undefined || group?.retrying !== undefined;
+  return group?.failed !== undefined || group?.retrying !== undefined || group?.unreached !== undefined;
 }
 
 /** Why the data of the alert is missing. A firing alert with such a reason is in doubt. Undefined: its data is there. */

@@ -11,8 +11,7 @@ export interface Snapshot {
   readonly failedNotifications: number;
   /** Since when Redis has been unavailable, epoch ms; null: it is available, or not used. */
   readonly redisUnavailableSince: number | null;
-  /** Sentences for the top of every page. */
-  readonly warnings: readonly string[];
+  readonly scheduleGaps: NonNullable<Changes['scheduleGaps']>;
   readonly evaluator: EvaluatorStatus;
 }
 
@@ -23,7 +22,7 @@ export const EMPTY_SNAPSHOT: Snapshot = {
   silences: new Map(),
   failedNotifications: 0,
   redisUnavailableSince: null,
-  warnings: [],
+  scheduleGaps: [],
   evaluator: ALL_EVALUATED,
 };
 

@@ -1,13 +1,9 @@
-import type { Clock } from '@tocsin/common/time/clock';
+import { integrationName } from '@tocsin/api/timeline';
+import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
 import type { FailedNotificationIndex, NotificationLog } from '../../notifications/notification-log';
-import {
-  type FailedNotification,
-  INCIDENT,
-  type NotificationRecord,
-  openFingerprints,
-} from '../../notifications/notification-record';
+import { INCIDENT, type NotificationRecord, openFingerprints } from '../../notifications/notification-record';
 import type { ActiveConfig } from '../../pipeline/active-config';
 import type { DeliverDueService } from '../../pipeline/delivery/deliver-due.service';
 
@@ -19,8 +15,6 @@ export interface LiveFailures {
   readonly groupIds: readonly string[];
   /** By group ID. */
   readonly groups: ReadonlyMap<string, GroupFailures>;
-  /** Of the groups for which nobody on call can be reached. */
-  readonly unreached: readonly FailedNotification[];
 }
 
 export interface GroupFailures {
@@ -28,13 +22,15 @@ export interface GroupFailures {
   readonly integrations: readonly string[];
   /** Others whose notification is not delivered yet, after a failed attempt or behind an open circuit breaker. */
   readonly retrying: readonly string[];
-  /** A notification has failed, or has been retried for a while. */
+  /** See `api.Group`. */
+  readonly unreached?: string | undefined;
+  /** A notification has failed, has been retried for a while, or has nobody to go to. */
   readonly isLasting: boolean;
   /** Whether any integration was notified that the alert with this fingerprint is firing. */
   readonly hasNotified: (fingerprint: string) => boolean;
 }
 
-export const NO_FAILURES: LiveFailures = { count: 0, groupIds: [], groups: new Map(), unreached: [] };
+export const NO_FAILURES: LiveFailures = { count: 0, groupIds: [], groups: new Map() };
 
 /** Only this many failed notifications, and groups with pending ones, are loaded, so that a receiver that fails for every group
  *  costs little. */
@@ -48,6 +44,9 @@ const MIN_INTERVAL_MS = 1_000;
 /** Loading can seem to take hours, because the clock jumped meanwhile. */
 const MAX_INTERVAL_MS = 60_000;
 
+/** How long a page that opens waits for the failures. */
+const MAX_WAIT_MS = 200;
+
 /** The notifications that wait for their delivery. */
 export interface PendingDeliveries {
   readonly active: Pick<ActiveConfig, 'integrations'>;
@@ -58,7 +57,7 @@ export interface PendingDeliveries {
 /** Loads failed notifications in the background, so that web pages get alerts at once even if Redis does not answer. */
 export class LiveFailuresService {
   private loaded = NO_FAILURES;
-  private isLoading = false;
+  private loading: Promise<void> | null = null;
   private loadedAtMs = -Infinity;
   private intervalMs = MIN_INTERVAL_MS;
 
@@ -72,19 +71,26 @@ export class LiveFailuresService {
 
   /** Returns what was loaded last, and loads it again if that was a while ago. */
   current(): LiveFailures {
-    if (!this.isLoading && hasPassed(this.intervalMs, this.loadedAtMs, this.clock.nowMs())) void this.reload();
+    if (hasPassed(this.intervalMs, this.loadedAtMs, this.clock.nowMs())) this.loading ??= this.reload();
     return this.loaded;
   }
 
+  /** Resolves when `current` is up to date, or after a short time. A warning that comes after the alerts would push them down the page. */
+  async refresh(): Promise<void> {
+    this.current();
+    const done = new AbortController();
+    await Promise.race([this.loading, sleep(this.clock, MAX_WAIT_MS, done.signal)]);
+    done.abort();
+  }
+
   private async reload(): Promise<void> {
-    this.isLoading = true;
     const startMs = this.clock.nowMs();
     const before = this.loaded;
     // If the records cannot be loaded, the last known failures stay. The API reports that Redis is unavailable.
     this.loaded = await this.load().catch(() => before);
     this.loadedAtMs = this.clock.nowMs();
     this.intervalMs = Math.min(Math.max(MIN_INTERVAL_MS, 10 * (this.loadedAtMs - startMs)), MAX_INTERVAL_MS);
-    this.isLoading = false;
+    this.loading = null;
     if (keyOf(before) !== keyOf(this.loaded)) this.onChange();
   }
 
@@ -100,10 +106,9 @@ export class LiveFailuresService {
     const groups = new Map<string, GroupFailures>();
     for (const [id, ofGroup] of records) {
       const failures = this.failuresOf(ofGroup);
-      if (failures.integrations.length + failures.retrying.length > 0) groups.set(id, failures);
+      if (failures.integrations.length + failures.retrying.length > 0 || failures.unreached) groups.set(id, failures);
     }
-    const unreached = entries.flatMap(({ integration, failed }) => (integration === INCIDENT ? [failed] : []));
-    return { count: next === null ? entries.length : await this.records.failedCount(), groupIds, groups, unreached };
+    return { count: next === null ? entries.length : await this.records.failedCount(), groupIds, groups };
   }
 
   private async waitingGroups(): Promise<readonly string[]> {
@@ -126,8 +131,13 @@ export class LiveFailuresService {
         retriedSinceMs = Math.min(retriedSinceMs, pending.decidedAtMs);
       }
     }
-    const isLasting = integrations.length > 0 || this.clock.nowMs() >= retriedSinceMs + LASTING_MS;
-    return { integrations, retrying, isLasting, hasNotified: notifiedIn(records) };
+    const unreached = records.get(INCIDENT)?.lastFailed;
+    // If no person is reached, the receiver of the group is still notified, if it has integrations.
+    const mayArrive = ([key, { pending }]: [string, NotificationRecord]): boolean =>
+      pending !== null || integrationName(key).receiver === unreached?.receiver;
+    const goesNowhere = Boolean(unreached) && ![...records].some(mayArrive);
+    const isLasting = goesNowhere || integrations.length > 0 || this.clock.nowMs() >= retriedSinceMs + LASTING_MS;
+    return { integrations, retrying, unreached: unreached?.error, isLasting, hasNotified: notifiedIn(records) };
   }
 
   private isHeldBack(integration: string): boolean {
@@ -146,9 +156,9 @@ function notifiedIn(records: ReadonlyMap<string, NotificationRecord>): GroupFail
   return (fingerprint) => hasImported || notified.has(fingerprint);
 }
 
-function keyOf({ count, groups, unreached }: LiveFailures): string {
-  const marks = Array.from(groups, ([id, { integrations, retrying, isLasting }]) => {
-    return [id, integrations, retrying, isLasting];
+function keyOf({ count, groups }: LiveFailures): string {
+  const marks = Array.from(groups, ([id, { integrations, retrying, unreached, isLasting }]) => {
+    return [id, integrations, retrying, unreached, isLasting];
   });
-  return JSON.stringify([count, unreached, ...marks]);
+  return JSON.stringify([count, ...marks]);
 }

@@ -113,6 +113,18 @@ describe('LiveFailuresService', () => {
     expect(loads).toBe(2);
   });
 
+  it('lets a new page wait for the failures, but only for a moment', async () => {
+    fixture.answer = async () => REJECTED;
+    await fixture.fire('a');
+    await fixture.clock.advance(1_000);
+    await failures.refresh();
+    expect(failures.current().count).toBe(1);
+    fixture.records.failedNotifications = () => new Promise(() => {});
+    await fixture.clock.advance(1_000);
+    await Promise.all([failures.refresh(), fixture.clock.advance(200)]);
+    expect(failures.current().count).toBe(1);
+  });
+
   it('keeps the last known failures while records cannot be loaded', async () => {
     fixture.answer = async () => REJECTED;
     await fixture.fire('a');

@@ -62,6 +62,8 @@ export class LiveFeedService {
     private readonly name: string,
     /** Called once, for the first client: from then on `changed` has to be called. */
     private follow: () => void = () => {},
+    /** Brings the source up to date for a new client. */
+    private readonly refresh?: () => Promise<void>,
   ) {}
 
   /** To be called when alerts, groups or silences may have changed. */
@@ -79,6 +81,7 @@ export class LiveFeedService {
     this.follow = () => {};
     const client = new LiveClient(this.clock);
     this.clients.add(client);
+    if (this.refresh) await this.refresh();
     await this.update();
     return {
       texts: this.eventsFor(client, lastId),

@@ -1,4 +1,4 @@
-import { ALL_EVALUATED } from '@tocsin/api/live-events';
+import { ALL_EVALUATED, type ScheduleGap } from '@tocsin/api/live-events';
 import { nullLog } from '@tocsin/common/log/log';
 import { AdjustableClock } from '@tocsin/common/testing/adjustable-clock';
 import { FakeClock, settle } from '@tocsin/common/testing/fake-clock';
@@ -29,7 +29,7 @@ let groups: GroupIndex;
 let suppression: Partial<Suppression>;
 let failures: LiveFailures;
 let redisUnavailableSinceMs: number | null;
-let warnings: readonly string[];
+let scheduleGaps: readonly ScheduleGap[];
 let feed: LiveFeedService;
 
 beforeEach(() => {
@@ -41,7 +41,7 @@ beforeEach(() => {
   suppression = {};
   failures = NO_FAILURES;
   redisUnavailableSinceMs = null;
-  warnings = [];
+  scheduleGaps = [];
   feed = createFeed('here');
 });
 afterEach(() => feed.stop());
@@ -71,7 +71,7 @@ function createFeed(name: string, time: Clock = clock): LiveFeedService {
         }),
         failures,
         redisUnavailableSinceMs,
-        warnings,
+        scheduleGaps,
         evaluator: ALL_EVALUATED,
       };
     },
@@ -109,7 +109,7 @@ function fail(...notified: string[]): void {
   const hasNotified = (name: string): boolean => notified.includes(name);
   const failed = { integrations: ['team/webhook/0'], retrying: [], isLasting: true, hasNotified };
   const groupIds = Array.from(groups.groups(), ({ id }) => id);
-  failures = { count: 1, groupIds, groups: new Map(groupIds.map((id) => [id, failed])), unreached: [] };
+  failures = { count: 1, groupIds, groups: new Map(groupIds.map((id) => [id, failed])) };
 }
 
 /** The notification of the only group is retried. `isLasting`: for a while. */
@@ -152,6 +152,7 @@ describe('LiveFeedService', () => {
           failedNotifications: 0,
           redisUnavailableSince: null,
           warnings: [],
+          scheduleGaps: [],
           evaluator: { jobsWithoutData: [] },
           gone: { alerts: [], groups: [], silences: [] },
         },
@@ -236,12 +237,12 @@ describe('LiveFeedService', () => {
   it('sends warnings when they change', async () => {
     const client = await openClient();
     client.events();
-    warnings = ['Nobody is on call in schedule db.'];
+    scheduleGaps = [{ schedule: 'db', until: null }];
     await clock.advance(5_000);
-    expect(client.changes()).toMatchObject([{ warnings }]);
-    warnings = [];
+    expect(client.changes()).toMatchObject([{ scheduleGaps, warnings: ['Nobody is on call in schedule db.'] }]);
+    scheduleGaps = [];
     await clock.advance(5_000);
-    expect(client.changes()).toMatchObject([{ warnings }]);
+    expect(client.changes()).toMatchObject([{ scheduleGaps, warnings: [] }]);
   });
 
   it('sends changes at once after the clock was ahead', async () => {

@@ -1,5 +1,5 @@
 import { ActionIcon, VisuallyHidden } from '@mantine/core';
-import type { Alert } from '@tocsin/api/live-events';
+import { type Alert, NOBODY_ON_CALL } from '@tocsin/api/live-events';
 import { isUntilResolved } from '@tocsin/api/silences';
 import { integrationName } from '@tocsin/api/timeline';
 import { type ComponentProps, memo, useMemo } from 'react';
@@ -149,6 +149,7 @@ function States({ section, alerts, inactivity }: StatesProps) {
   const failed = groups.flatMap((group) => group.failed ?? []);
   const unreached = new Set(failed.map((key) => integrationName(key).receiver));
   const failure = failed.length > 0 ? `${[...unreached].join(', ')} not reached` : 'not delivered yet';
+  const isInGap = groups.some((group) => group.unreached === NOBODY_ON_CALL);
   const doubts = alerts.flatMap((alert) => doubtOf(alert) ?? []);
   const lastPushed = useLastPushed(first.labels);
   const taken = alerts.filter(({ fingerprint }) => section.inactive.has(fingerprint)).length;
@@ -156,7 +157,7 @@ function States({ section, alerts, inactivity }: StatesProps) {
     <>
       {groups.length > 0 && (
         <State kind="failed" title={[...failed, ...groups.flatMap((group) => group.retrying ?? [])].join(', ')}>
-          {alerts.every(({ undelivered }) => undelivered) ? 'nobody notified' : failure}
+          {isInGap ? NOBODY_ON_CALL : alerts.every(({ undelivered }) => undelivered) ? 'nobody notified' : failure}
         </State>
       )}
       {doubts.length > 0 && (

@@ -1,7 +1,7 @@
 import { Button } from '@mantine/core';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import type { FailedNotification, FailedNotifications, Receivers } from '@tocsin/api/receivers';
-import type { NotificationHistory } from '@tocsin/api/timeline';
+import { integrationName, type NotificationHistory } from '@tocsin/api/timeline';
 import { useMemo } from 'react';
 import { requestChange, useApi } from '../../api/request.client';
 import { LabelList } from '../../components/label-list';
@@ -81,6 +81,12 @@ function FailedRow({ notification, isOver }: { notification: FailedNotification;
     onSuccess: () => queryClient.invalidateQueries({ queryKey: [FAILED_PATH] }),
   });
   const { isPending, mutate } = mutation;
+  // An escalation policy that reaches nobody is listed, too. It is no integration, and makes no attempts.
+  const isOfPolicy = integrationName(integration).receiver === '';
+  const how =
+    attempts === 0
+      ? 'without an attempt because of earlier failures'
+      : `after ${attempts} ${plural(attempts, 'attempt')}`;
   return (
     <li>
       <div className={classes.head}>
@@ -100,11 +106,8 @@ function FailedRow({ notification, isOver }: { notification: FailedNotification;
         </span>
       </div>
       <p className={classes.reason}>
-        Failed at <ClockTime ms={Date.parse(givenUpAt)} />{' '}
-        {attempts === 0
-          ? 'without an attempt because of earlier failures'
-          : `after ${attempts} ${plural(attempts, 'attempt')}`}
-        : {error}
+        Failed at <ClockTime ms={Date.parse(givenUpAt)} />
+        {isOfPolicy ? '' : ` ${how}`}: {error}
       </p>
       {mutation.error && (
         <p className={classes.error} role="alert">
