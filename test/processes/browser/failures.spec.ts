@@ -26,17 +26,22 @@ beforeAll(async () => {
 route:
   { receiver: none, group_by: [alertname], group_wait: 0s, group_interval: 1h, routes: [
     { matchers: [team="ledger"], receiver: busy },
+    { matchers: [team="shop"], receiver: shop },
     { matchers: [team="db"], receiver: db },
     { matchers: [team="chat"], receiver: chat },
     { matchers: [team="web"], receiver: rejecting, group_interval: 1s }] }
 receivers:
   - { name: none }
   - { name: db }
+  - { name: shop }
   - { name: chat, webhook_configs: [{ url: '${chat.url}' }] }
   - { name: busy, webhook_configs: [{ url: '${busy.url}' }] }
   - { name: rejecting, webhook_configs: [{ url: '${rejecting.url}' }] }
 schedules: { db: { rotations: [{ people: [busy], start: 2099-01-05 }] } }
-escalation_policies: { db: { steps: [{ notify: [schedule: db] }] }, chat: { steps: [{ notify: [schedule: db] }] } }
+escalation_policies:
+  db: { steps: [{ notify: [schedule: db] }] }
+  chat: { steps: [{ notify: [schedule: db] }] }
+  shop: { steps: [{ notify: [receiver: rejecting] }] }
 `;
   const rules = 'groups: [{ name: replication, rules: [{ alert: ReplicationLagHigh, expr: lag > 5 }] }]';
   tocsin = await started.add(startStandalone({ config, rules }));
@@ -138,5 +143,13 @@ describe('the history of a receiver that rejects everything', () => {
     await page.getByText('No entries found').waitFor();
     await page.getByLabel('Until').fill('');
     await failures().waitFor();
+  });
+});
+
+describe('an alert for which all calls fail', () => {
+  it('is named at the top of every page', async () => {
+    await postAlerts(tocsin.url, [anAlert({ alertname: 'CartSlow', severity: 'warning', team: 'shop' })]);
+    await open('#/silences');
+    await page.getByRole('alert').getByText('Nobody on call was reached for CartSlow.').waitFor();
   });
 });
