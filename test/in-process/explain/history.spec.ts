@@ -34,6 +34,14 @@ describe('the history', () => {
     expect(await lines(run, 'from=2026-01-05T16:00:00Z')).toEqual([]);
   });
 
+  it('says that a silenced alert has resolved', async () => {
+    const run = await NotifierRun.start(started, configOf({ route: 'group_by: [alertname]' }));
+    for (const step of [isSilenced(), fires(), passes('1m'), resolves, passes('10m')]) await step(run);
+    expect((await history(run)).rows).toMatchObject([
+      { outcome: 'resolved while silenced by jane', alerts: [{ hasEnded: true }] },
+    ]);
+  });
+
   it('joins alerts of one name, says why nobody was notified, and can be filtered', async () => {
     const run = await NotifierRun.start(started, configOf({ route: 'group_by: [alertname]' }));
     const slow = ['a', 'b'].map((instance) => fires({ alertname: 'Slow', instance }));

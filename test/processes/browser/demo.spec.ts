@@ -76,6 +76,13 @@ describe('tocsin demo', () => {
     await page.context().close();
   });
 
+  it('lists in the history who was not reached after those who were', async () => {
+    const { page } = await openPage(browser, `${url}/#/history`);
+    await page.getByText('bob · alice not reached').waitFor();
+    await page.getByText('bob, carol', { exact: true }).waitFor();
+    await page.context().close();
+  });
+
   it('names schedules and people in the steps of a policy', async () => {
     const { page } = await openPage(browser, `${url}/#/receivers`);
     await page.getByText('escalates to schedule platform, after 15m carol').waitFor();

@@ -84,6 +84,7 @@ describe('the query page', () => {
     const answers = {
       queue_lengths: 'No metric queue_lengths. Did you mean queue_length?',
       'queue_length{queue="order"}': 'queue_length exists, but not with queue="order"; there is orders.',
+      '{queue="order"}': 'No series has queue="order"; there is orders.',
       'queue_length > 1000': 'Its series exist, but the expression leaves none',
       'sum(gone_ratio)': /^Last value of gone_ratio \w+ ago/,
     };

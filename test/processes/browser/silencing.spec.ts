@@ -154,11 +154,11 @@ describe('a silence', () => {
     expect((await silences('active')).map(matchersOf)).toEqual(['severity=critical team=db']);
     await page.goto(`${notifier.url}/#/silences`);
     await page.route('**/api/v2/silence/*', (route) => route.abort(), { times: 1 });
-    await button('Expire').click();
+    await button(/^Expire .*=/).click();
     await button('Expire now').click();
     await page.getByText(/^Not expired: /).waitFor();
     expect(opened.errors.splice(0)).toEqual([expect.stringContaining('ERR_FAILED')]);
-    await button('Expire').click();
+    await button(/^Expire .*=/).click();
     await button('Expire now').click();
     await page.getByText('No active silences').waitFor();
     expect(await silences('active')).toEqual([]);
@@ -202,7 +202,7 @@ describe('in Safari, where pressing a button takes the focus away', () => {
     await page.evaluate(
       `addEventListener('mousedown', (event) => event.defaultPrevented || document.activeElement.blur())`,
     );
-    await button('Expire').click();
+    await button(/^Expire .*=/).click();
     await button('Expire now').click();
     await page.getByText('No active silences').waitFor();
   });

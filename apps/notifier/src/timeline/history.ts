@@ -84,7 +84,12 @@ function rowOf(traces: readonly Trace[], toMs: number | null, nowMs: number): ap
     if (alert.startsAtMs > last.endsAtMs) [times, startsAtMs] = [times + 1, alert.startsAtMs];
     if (alert.endsAtMs > last.endsAtMs) last = alert;
   }
-  const alerts = new Map(all.reverse().map(({ fingerprint, labels }) => [fingerprint, { fingerprint, labels }]));
+  const firing = new Set(all.filter((one) => one.endsAtMs > nowMs).map(({ fingerprint }) => fingerprint));
+  const alerts = new Map(
+    all
+      .reverse()
+      .map(({ fingerprint, labels }) => [fingerprint, { fingerprint, labels, hasEnded: !firing.has(fingerprint) }]),
+  );
   const endsAtMs = last.endsAtMs > nowMs ? null : last.endsAtMs;
   const ofLastTime = eventsOf(traces, last.endsAtMs).filter(({ atMs }) => atMs >= startsAtMs);
   return {
@@ -121,18 +126,19 @@ function outcomeOf(alert: api.EndedAlert, events: readonly TimelineEvent[], star
   const { action, by } = (taken?.detail ?? {}) as Partial<api.AcknowledgementDetail>;
   if (taken !== undefined && action === 'acknowledged') {
     const after = formatPrometheusDuration(Math.max(1, Math.round((taken.atMs - startsAtMs) / 60_000)) * 60_000);
-    return { state: 'acknowledged', outcome: `${by} acknowledged after ${after}`.trim() } as const;
+    return {
+      state: 'acknowledged',
+      outcome: `${by} acknowledged after ${after}${isFiring ? ', still firing' : ''}`.trim(),
+    } as const;
   }
   // A notification after it shows that the suppression has ended.
   const latest = events.find((one) => one.kind !== 'received' && one.fingerprints?.includes(alert.fingerprint));
   const suppression = latest && suppressionIn(eventOfAlert(latest, alert.fingerprint));
-  if (suppression) return { state: 'suppressed', outcome: suppression.replace(/^(silenced.*?): .*/s, '$1') } as const;
+  const why = suppression?.replace(/^(silenced.*?): .*/s, '$1');
+  const end = api.isInferredEnd(alert.reason) ? 'ended' : 'resolved';
+  if (why) return { state: 'suppressed', outcome: isFiring ? why : `${end} while ${why}` } as const;
   if (isFiring) return { state: 'firing', outcome: 'still firing' } as const;
-  // A reason that is none of these texts is the last value of the alert.
-  const isInferred = Object.entries(api.RESOLVED_TEXTS).some(
-    ([why, text]) => text === alert.reason && why !== 'no-result',
-  );
-  return { state: 'resolved', outcome: isInferred ? `resolved: ${alert.reason}` : 'resolved by itself' } as const;
+  return { state: 'resolved', outcome: end === 'ended' ? `ended: ${alert.reason}` : 'resolved by itself' } as const;
 }
 
 function receiversIn(events: readonly TimelineEvent[]): api.HistoryRow['receivers'] {

@@ -1,7 +1,7 @@
 import type { Alert } from '@tocsin/api/live-events';
 import type { Labels } from '@tocsin/labels/label-set';
 import { describe, expect, it } from 'vitest';
-import { breakName, type RowText, RowTexts, withinGroup } from './row-text';
+import { breakName, type RowText, RowTexts, withinGroup, withName } from './row-text';
 
 const alertsOf = (all: readonly Labels[]): Alert[] =>
   all.map(({ summary, ...labels }, at) => ({
@@ -111,6 +111,13 @@ describe('the row of a group', () => {
         'alertname',
       ),
     ).toEqual(['A · web | db (3), web-api (2) and 2 more | Down.', 'web-api-7c9d8f6b4-m4k2x']);
+  });
+
+  it('names alerts without alertname by their labels', () => {
+    const alerts = [{ labels: { host: 'a' } }, { labels: { foo: 'bar' } }];
+    const texts = new RowTexts(alerts);
+    expect(alerts.map((alert) => line(withName(texts.ofAlert(alert))))).toEqual(['a', 'foo bar']);
+    expect(texts.ofGroup({ alerts, labels: {} }).affected).toEqual(['a and 1 more']);
   });
 
   it('counts the alerts that are not listed', () => {

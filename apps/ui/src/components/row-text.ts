@@ -97,7 +97,8 @@ export class RowTexts {
     const common = commonLabels(all);
     const name = labelOf(common, 'alertname');
     const places = this.placeNames(common, groupLabels).map((one) => labelText(one, labelOf(common, one)));
-    const [differing = ''] = name === '' ? ['alertname'] : tellingLabels(all.slice(0, SAMPLE));
+    const hasSeveralNames = name === '' && all.some((labels) => labels['alertname']);
+    const [differing = ''] = hasSeveralNames ? ['alertname'] : tellingLabels(all.slice(0, SAMPLE));
     const values = all.map((labels) => labelOf(labels, differing).replace(differing === 'pod' ? POD_SUFFIX : '', ''));
     const affected = listText(differing, values, new Set(values.filter((_, at) => isUrgent[at])), total);
     const summary = name === '' ? '' : summaryOf(alerts[0]!);
@@ -175,6 +176,14 @@ export const DESCRIBING = ['summary', 'message', 'title', 'description'];
 
 function summaryOf({ annotations = {} }: Alert): string {
   return DESCRIBING.map((name) => labelOf(annotations, name)).find(Boolean) ?? '';
+}
+
+/** For alerts without `alertname`: the first of their other texts takes its place. */
+export function withName(text: RowText): RowText {
+  const { name, places, affected } = text;
+  if (name !== '') return text;
+  const [first = 'No alertname', ...others] = [...places, ...affected];
+  return { ...text, name: first, places: others, affected: [] };
 }
 
 /** The text of an alert without what the row of its group says. It begins with what is left. */

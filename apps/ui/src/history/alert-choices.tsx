@@ -1,5 +1,5 @@
 import type { Labels } from '@tocsin/labels/label-set';
-import { RowTexts } from '../components/row-text';
+import { RowTexts, withName } from '../components/row-text';
 import classes from './history-list.module.css';
 
 interface Props<Alert> {
@@ -10,17 +10,19 @@ interface Props<Alert> {
 }
 
 /** Links to alerts, with only the labels that differ. */
-export function AlertChoices<Alert extends { labels: Labels; state?: string }>(props: Props<Alert>) {
+export function AlertChoices<Alert extends { labels: Labels; hasEnded?: boolean; state?: string }>(
+  props: Props<Alert>,
+) {
   const { alerts, total, addressOf } = props;
   const texts = new RowTexts(alerts);
   return (
     <div className={classes.choices}>
       {alerts.map((alert) => {
-        const { name, places, affected } = texts.ofAlert(alert);
+        const { name, places, affected } = withName(texts.ofAlert(alert));
         return (
           <a key={addressOf(alert)} href={addressOf(alert)}>
             <strong>{name}</strong> {[...places, ...affected].map((text) => `· ${text} `)}
-            <span className="small-print">{alert.state}</span>
+            <span className="small-print">{alert.hasEnded ? 'ended' : alert.state}</span>
           </a>
         );
       })}

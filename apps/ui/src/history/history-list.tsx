@@ -5,7 +5,7 @@ import { useState } from 'react';
 import { useApi } from '../api/request.client';
 import { alertAddress } from '../browser/address';
 import { AcknowledgeIcon } from '../components/icons';
-import { type RowText, RowTexts } from '../components/row-text';
+import { type RowText, RowTexts, withName } from '../components/row-text';
 import { EmptyState, NotLoaded } from '../components/states';
 import { commonLabels, severityOf } from '../live/alert-properties';
 import { durationText } from '../time/format-time';
@@ -40,7 +40,7 @@ export function HistoryList(props: Props) {
   return (
     <ol className={classes.rows}>
       {rows.map((row, at) => (
-        <Row key={row.alerts[0]!.fingerprint} row={row} text={texts[at]!} />
+        <Row key={row.alerts[0]!.fingerprint} row={row} text={withName(texts[at]!)} />
       ))}
       {more > 0 && <li className={classes.note}>and {more} more. Filter to see them.</li>}
     </ol>
@@ -63,6 +63,8 @@ function Row({ row, text }: { row: HistoryRow; text: RowText }) {
   const duration = endsAtMs === null ? <TimeFromNow ms={startsAtMs} /> : durationText(endsAtMs - startsAtMs);
   // If people were called, the chat of their team is of no interest.
   const named = receivers.filter(({ calls, problem }) => calls > 0 || problem || receivers.every((one) => !one.calls));
+  // In the order in which they were called. Failures come last, or they would seem to be about the names around them.
+  named.reverse().sort((a, b) => Number(a.sent === 0) - Number(b.sent === 0));
   const Head = total === 1 ? 'a' : 'button';
   const action = { onClick: () => setOpen(!isOpen), 'aria-expanded': isOpen };
   return (

@@ -71,6 +71,9 @@ export function SilenceDialog({ request, onClose }: { request: SilenceProposal; 
           </button>
         ))}
       </div>
+      {matchers.length === 0 && (
+        <p className={classes.note}>These alerts have no label in common. Silence each one by itself.</p>
+      )}
       {isSilenced && !isSending && <Silences ids={matching[0]?.silencedBy} />}
       {ignored.length > 0 && (
         <p className={classes.note}>

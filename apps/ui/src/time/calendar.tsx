@@ -16,6 +16,9 @@ export interface CalendarRow {
   }[];
 }
 
+/** A narrower bar has no room for a name. Its tooltip has it. */
+const MIN_PERCENT = 2.5;
+
 /** Periods as bars over some days from today on, in the chosen time zone. */
 export function Calendar({ days, rows }: { days: number; rows: readonly CalendarRow[] }) {
   const { zone } = useSettings();
@@ -49,7 +52,7 @@ export function Calendar({ days, rows }: { days: number; rows: readonly Calendar
               return (
                 percent(fromMs) < percent(toMs) && (
                   <span key={fromMs} data-kind={kind} style={style} title={title}>
-                    {text}
+                    {percent(toMs) - percent(fromMs) >= MIN_PERCENT && text}
                   </span>
                 )
               );

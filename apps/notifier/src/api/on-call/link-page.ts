@@ -25,6 +25,7 @@ export interface LinkPageContext {
 }
 
 const MAX_ALERTS = 5;
+const MAX_LINKED = 100;
 
 const BUTTONS: Readonly<Record<LinkedAction, string>> = { acknowledge: 'Acknowledge', silence: 'Silence for 1 h' };
 
@@ -45,9 +46,7 @@ export function linkPage(state: LinkState, { externalUrl, nonce, nowMs, graph }:
     `<form method="post" action="?do=${what}"><button>${words}</button></form>`;
   const buttons = [
     button === undefined ? '' : form('act', button),
-    first
-      ? link(`${externalUrl}/#/alerts?alert=${first.fingerprint}`, 'Open alert')
-      : link(`${externalUrl}/`, 'All alerts'),
+    link(externalUrl + pathOf(alerts), ['All alerts', 'Open alert'][alerts.length] ?? 'Open alerts'),
     runbook ? link(runbook, 'Runbook') : '',
     canWithdraw ? form('withdraw', 'Withdraw') : '',
   ];
@@ -61,6 +60,15 @@ export function linkPage(state: LinkState, { externalUrl, nonce, nowMs, graph }:
     `<nav>${buttons.join('')}</nav></main></body></html>\n`,
   ].join('');
   return { status, html };
+}
+
+/** One alert, the list of a few, or that of all. */
+function pathOf(alerts: readonly StoredAlert[]): string {
+  const ids = alerts.map(({ fingerprint }) => fingerprint);
+  if (ids.length === 0 || ids.length > MAX_LINKED) return '/';
+  return ids.length === 1
+    ? `/#/alerts?alert=${ids[0]}`
+    : `/#/alerts?filter=${encodeURIComponent(`@fingerprint=~"${ids.join('|')}"`)}`;
 }
 
 /** What somebody reads who has pressed a button in a chat. */

@@ -5,7 +5,7 @@ import { integrationName } from '@tocsin/api/timeline';
 import { type ComponentProps, memo, useMemo } from 'react';
 import { acknowledge } from '../../acknowledging/acknowledging';
 import { AcknowledgeIcon, ChevronIcon, DoubtIcon, SuppressedIcon, WarningIcon } from '../../components/icons';
-import { breakName, type RowText, type RowTexts, withinGroup } from '../../components/row-text';
+import { breakName, type RowText, type RowTexts, withinGroup, withName } from '../../components/row-text';
 import { useLastPushed } from '../../graph/metrics.client';
 import { classOf, doubtOf, hasFailure } from '../../live/alert-properties';
 import { useShown } from '../../live/use-live';
@@ -116,10 +116,11 @@ function textsOf({ section, alert, isInside }: Row, texts: RowTexts): { text: Ro
   const text = isInside ? withinGroup(full, texts.ofGroup(section, isUrgent)) : full;
   const details = alert ? full.affected : [section.labels['severity']];
   const label = [full.name, ...full.places, ...details].filter(Boolean).join(', ') || 'all alerts';
-  if (text.name !== '') return { text, label };
+  if (text.name !== '' || alert) return { text: withName(text), label };
   // The labels of the group may be empty, or those that all alerts share.
   const own = Object.entries(section.labels).map(([name, value]) => value || `No ${name}`);
-  const [name = own[0] ?? (alert ? 'Alert' : 'All alerts'), ...places] = text.places;
+  const isNamed = section.alerts.some(({ labels }) => labels['alertname']);
+  const [name = own[0] ?? (isNamed ? 'All alerts' : 'No alertname'), ...places] = text.places;
   return { text: { ...text, name, places }, label };
 }
 

@@ -26,7 +26,8 @@ export default function OnCallPage() {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
   // Incidents that arrive later would push the gaps down.
-  if (!useIncidents().isFetched || query.data === undefined) return <NotLoaded query={query} />;
+  const isWaiting = useLive().connection.phase === 'loading';
+  if (!useIncidents().isFetched || isWaiting || query.data === undefined) return <NotLoaded query={query} />;
   const schedules = query.data.schedules.map((schedule) => shiftsOf(schedule, nowMs));
   const all = schedules.flat().sort((a, b) => a.fromMs - b.fromMs);
   const line = (shift: Shift, name: ReactNode) => (
@@ -40,7 +41,10 @@ export default function OnCallPage() {
     );
     return (
       shifts.length > 0 && (
-        <PageSection title={title} note={shifts.length > listed.length && `${listed.length} of ${shifts.length}`}>
+        <PageSection
+          title={title}
+          note={shifts.length > listed.length && `${listed.length} of ${shifts.length}; see All shifts`}
+        >
           <div className="card entries">{listed.map((shift) => line(shift, shift.schedule))}</div>
         </PageSection>
       )

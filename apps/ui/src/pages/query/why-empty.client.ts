@@ -17,7 +17,7 @@ export async function whyEmpty(expr: string, atMs: number, signal: AbortSignal):
   for (const { selector } of inputs) {
     const text = printExpression(selector);
     if ((await numberAt(`count(${text})`, atMs, signal)) !== null) continue;
-    const mistake = await mistakeIn(selector, signal);
+    const mistake = await mistakeIn(selector, atMs, signal);
     if (mistake !== null) return mistake;
     const lastMs = await lastSeenMs(text, atMs, signal);
     if (lastMs === null) return `${text} has no values at this time. Try another time range.`;
@@ -30,27 +30,36 @@ export async function whyEmpty(expr: string, atMs: number, signal: AbortSignal):
 }
 
 /** The first part of a selector that no series of any time has. Null: there is none. */
-async function mistakeIn(selector: VectorSelector, signal: AbortSignal): Promise<string | null> {
+async function mistakeIn(selector: VectorSelector, atMs: number, signal: AbortSignal): Promise<string | null> {
   const { name, matchers } = selector;
-  if (!name) return null;
+  // Parts of other selectors without a name may be invalid by themselves.
+  if (!name && !(matchers[0]?.operator === '=' && matchers[0].value)) return null;
   const first = (count: number): string => printExpression({ ...selector, matchers: matchers.slice(0, count) });
   const valuesOf = async (label: string, match?: string): Promise<string[]> => {
     const search = new URLSearchParams(match === undefined ? {} : { 'match[]': match });
     const path = `tocsin/v1/metrics/label/${encodeURIComponent(label)}/values?${search}`;
     return (await request<{ data: string[] | null }>(path, { signal })).data ?? [];
   };
-  if ((await valuesOf('__name__', first(0))).length === 0) {
+  if (name && (await valuesOf('__name__', first(0))).length === 0) {
     const meant = similarName(name, await valuesOf('__name__'));
     return `No metric ${name}.${meant === null ? '' : ` Did you mean ${meant}?`}`;
   }
   for (const [index, { name: label, operator, value }] of matchers.entries()) {
     if ((await valuesOf('__name__', first(index + 1))).length > 0) continue;
-    const values = await valuesOf(label, first(index));
-    const similar = values.filter((one) => one.includes(value) || similarName(value, [one]) !== null);
-    const shown = (similar.length > 0 ? similar : values).slice(0, MAX_SHOWN);
-    const list = new Intl.ListFormat('en').format(shown);
-    const others = shown.length === 0 ? `it has no label ${label}` : `there ${shown.length > 1 ? 'are' : 'is'} ${list}`;
-    return `${first(index)} exists, but not with ${label}${operator}${JSON.stringify(value)}; ${others}.`;
+    const matcher = `${label}${operator}${JSON.stringify(value)}`;
+    const isDown = label === 'instance' && (await numberAt(`count(up{${matcher}} == 0)`, atMs, signal)) !== null;
+    const rest = name || index > 0 ? first(index) : undefined;
+    const why = isDown ? 'that target is down' : othersText(label, value, await valuesOf(label, rest));
+    return `${rest === undefined ? 'No series has' : `${rest} exists, but not with`} ${matcher}; ${why}.`;
   }
   return null;
+}
+
+/** `there are payments-api and payments-db`: the values that are like the wanted one, or else any. */
+function othersText(label: string, wanted: string, values: readonly string[]): string {
+  if (values.length === 0) return `there is no label ${label}`;
+  const similar = values.filter((one) => one.includes(wanted) || similarName(wanted, [one]) !== null);
+  const all = similar.length > 0 ? similar : values;
+  const shown = all.length > MAX_SHOWN ? [...all.slice(0, MAX_SHOWN), `${all.length - MAX_SHOWN} more`] : all;
+  return `there ${all.length > 1 ? 'are' : 'is'} ${new Intl.ListFormat('en').format(shown)}`;
 }

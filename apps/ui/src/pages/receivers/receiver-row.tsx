@@ -41,13 +41,20 @@ export function ReceiverRow({ receiver: { name, integrations, escalation }, hist
           <Button
             size="compact-xs"
             variant="subtle"
+            aria-label={`Timeline of ${name}`}
             aria-expanded={isTimelineOpen}
             onClick={() => setTimelineOpen(!isTimelineOpen)}
           >
             {isTimelineOpen ? 'Hide timeline' : 'Timeline'}
           </Button>
           {integrations.length > 0 && (
-            <Button size="compact-xs" variant="default" loading={test.isPending} onClick={() => test.mutate()}>
+            <Button
+              size="compact-xs"
+              variant="default"
+              aria-label={`Send test to ${name}`}
+              loading={test.isPending}
+              onClick={() => test.mutate()}
+            >
               Send test
             </Button>
           )}

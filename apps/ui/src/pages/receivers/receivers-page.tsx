@@ -81,6 +81,7 @@ function FailedRow({ notification, isOver }: { notification: FailedNotification;
     onSuccess: () => queryClient.invalidateQueries({ queryKey: [FAILED_PATH] }),
   });
   const { isPending, mutate } = mutation;
+  const what = [integration, ...Object.values(groupLabels)].join(', ');
   return (
     <li>
       <div className={classes.head}>
@@ -90,11 +91,23 @@ function FailedRow({ notification, isOver }: { notification: FailedNotification;
           {isOver ? (
             <span className="dimmed">Its alerts are over</span>
           ) : (
-            <Button size="compact-xs" variant="default" loading={isPending} onClick={() => mutate('retry')}>
+            <Button
+              size="compact-xs"
+              variant="default"
+              aria-label={`Retry ${what}`}
+              loading={isPending}
+              onClick={() => mutate('retry')}
+            >
               Retry
             </Button>
           )}
-          <Button size="compact-xs" variant="subtle" disabled={isPending} onClick={() => mutate('dismiss')}>
+          <Button
+            size="compact-xs"
+            variant="subtle"
+            aria-label={`Dismiss ${what}`}
+            disabled={isPending}
+            onClick={() => mutate('dismiss')}
+          >
             Dismiss
           </Button>
         </span>

@@ -27,7 +27,9 @@ export function SilenceList({ openId }: { openId: string }) {
   const state = choiceParam(params, 'state', states) ?? (opened ? silenceState(opened, nowMs) : 'active');
   const text = useDeferredValue(param(params, 'text'));
 
-  const { silences, hasOld, isLoading, alertCounts, lastMatches } = useSilences({ withOld: state === 'expired' });
+  const { silences, hasOld, isLoaded, isLoading, alertCounts, lastMatches } = useSilences({
+    withOld: state === 'expired',
+  });
   const shown = useMemo(
     () => sortSilences(filterSilences(silences, state, text, nowMs), state),
     [silences, state, text, nowMs],
@@ -38,7 +40,7 @@ export function SilenceList({ openId }: { openId: string }) {
   const linkedIndex = shown.findIndex(({ id }) => id === linkedId);
 
   const countOf = (of: SilenceState): number | null =>
-    of === 'expired' && !hasOld ? null : filterSilences(silences, of, text, nowMs).length;
+    (of === 'expired' ? !hasOld : !isLoaded) ? null : filterSilences(silences, of, text, nowMs).length;
   const toggle = (id: string): void => setSelectedIds((before) => toggled(before, id));
 
   const toolbar = (

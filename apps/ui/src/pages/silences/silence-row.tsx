@@ -34,6 +34,7 @@ interface Props {
 export const SilenceRow = memo(function SilenceRow(props: Props) {
   const { silence, state, alertCount, lastMatch, isOpen, href, isSelected, onToggle } = props;
   const { id, matchers, createdBy, comment } = silence;
+  const action = state === 'expired' ? 'Recreate' : 'Edit';
   return (
     <article className={classes.row} aria-current={isOpen || undefined}>
       <Checkbox
@@ -67,9 +68,10 @@ export const SilenceRow = memo(function SilenceRow(props: Props) {
         size="compact-xs"
         variant="default"
         component="a"
-        href={formatAddress(['silences', id, state === 'expired' ? 'recreate' : 'edit'])}
+        aria-label={`${action} ${silenceText(silence)}`}
+        href={formatAddress(['silences', id, action.toLowerCase()])}
       >
-        {state === 'expired' ? 'Recreate' : 'Edit'}
+        {action}
       </Button>
       {state !== 'expired' && <ExpireButton silence={silence} />}
     </article>
@@ -95,7 +97,12 @@ function ExpireButton({ silence }: { silence: Silence }) {
   if (step === 'offered') {
     return (
       <>
-        <Button size="compact-xs" variant="default" onClick={() => setStep('confirming')}>
+        <Button
+          size="compact-xs"
+          variant="default"
+          aria-label={`Expire ${silenceText(silence)}`}
+          onClick={() => setStep('confirming')}
+        >
           Expire
         </Button>
         {error !== '' && (

@@ -7,6 +7,8 @@ export interface Silences {
   readonly silences: readonly Silence[];
   /** Whether they include those that expired long ago. */
   readonly hasOld: boolean;
+  /** Whether the others have arrived. */
+  readonly isLoaded: boolean;
   readonly isLoading: boolean;
   /** Number of currently silenced alerts by silence ID; absent: none. */
   readonly alertCounts: ReadonlyMap<string, number>;
@@ -36,7 +38,7 @@ export function useSilences({ withOld }: { withOld: boolean }): Silences {
     for (const { silencedBy = [] } of alerts) for (const id of silencedBy) counts.set(id, (counts.get(id) ?? 0) + 1);
     return counts;
   }, [alerts]);
-  return { silences, hasOld: old !== undefined, isLoading: isLoading || !isLoaded, alertCounts, lastMatches };
+  return { silences, hasOld: old !== undefined, isLoaded, isLoading: isLoading || !isLoaded, alertCounts, lastMatches };
 }
 
 /** One silence, also if it expired long ago. `id`: '' for none. */
