@@ -145,7 +145,8 @@ function contentOf(state: LinkState, nowMs: number): Content {
         ? 'The alerts are silenced, inhibited or muted. While that lasts, nobody gets a message.'
         : 'Everybody who was notified gets a message. The next people on call are not notified.';
       const lasts = state.untilMs && formatPrometheusDuration(Math.round((state.untilMs - nowMs) / 60_000) * 60_000);
-      const end = lasts ? ` If the alerts still fire in ${lasts}, people are called again.` : '';
+      const end =
+        lasts && !state.areSuppressed ? ` If the alerts still fire in ${lasts}, people are called again.` : '';
       return { status: 200, title: `Acknowledged by ${by}`, text: text + end, alerts, canWithdraw: true };
     }
   }
