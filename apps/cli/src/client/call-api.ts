@@ -5,7 +5,7 @@ import { machineClock } from '@tocsin/common/time/clock';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig, NO_PROXY_CONFIG } from '@tocsin/http/client/http-config';
 import { basicCredentialsIn } from '@tocsin/http/client/http-credentials.client';
-import { headerOf, type HttpResponse, statusText } from '@tocsin/http/client/http-result';
+import { headerOf, type HttpResponse, retryAfter, statusText } from '@tocsin/http/client/http-result';
 import { UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 import { VERSION } from '../command-line/version';
@@ -82,7 +82,9 @@ export async function callApi(baseUrl: string, call: ApiCall, options: CallOptio
   await client.close();
   if (response.kind === 'error') throw new UsageError(`cannot reach ${url.origin}: ${response.message}`);
   if (isSuccess(response) && !isPage(response)) return response.body;
-  throw new UsageError(`${url.origin}: ${statusText(response)}: ${problemOf(response, url)}`);
+  const waitMs = response.status === 429 ? retryAfter(response, machineClock.nowMs()) : null;
+  const advice = waitMs === null ? '' : `; try again in ${Math.ceil(waitMs / 1000)} s`;
+  throw new UsageError(`${url.origin}: ${statusText(response)}: ${problemOf(response, url)}${advice}`);
 }
 
 async function openClient(file: string) {

@@ -113,10 +113,10 @@ export class OutageGuardService {
       .sort();
     if (fingerprints.length > 0) {
       const wasRunning = this.monotonicMs() - this.storedAtMs <= OUTAGE_AFTER_MS;
-      const message = wasRunning
-        ? 'The clock was set forwards, or the machine was suspended: firing alerts get back the lifetime they had left'
-        : 'No notifier was running for a while: firing alerts get back the lifetime they had left';
-      this.log.warn(message, {
+      const cause = wasRunning
+        ? 'The clock was set forwards, or the machine was suspended'
+        : 'No notifier was running for a while';
+      this.log.warn(`${cause}: firing alerts time out that much later, so that none resolves by mistake`, {
         since: new Date(outage.sinceMs).toISOString(),
         duration: formatPrometheusDuration(outage.noticedMs - outage.sinceMs),
         alerts: fingerprints.length,
