@@ -1,4 +1,4 @@
-# Configuration of the quick start (`tocsin quickstart` or `npm start`): all notifications are printed to its console.
+# Configuration of the quick start (`tocsin quickstart` or `npm start`): notifications are printed to its console.
 route:
   receiver: console
   # Alerts with the same name are in one notification.
@@ -8,10 +8,9 @@ route:
   group_interval: 20s
   repeat_interval: 1h
   routes:
-    # Watchdog always fires. It shows that alerts are delivered.
-    - matchers: [alertname = Watchdog]
-      receiver: console
-      repeat_interval: 12h
+    # These fire by themselves, so that the web page has something to show.
+    - matchers: ['alertname =~ "Watchdog|TocsinStarted"']
+      receiver: nobody
     # The command that the quick start prints gives each alert another id, so each has a notification of its own.
     - matchers: [alertname = HelloTocsin]
       group_by: [alertname, id]
@@ -20,6 +19,7 @@ route:
       receiver: critical
 
 receivers:
+  - name: nobody
   - name: console
     webhook_configs:
       # The quick start prints the webhooks that it receives here.

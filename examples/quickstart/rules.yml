@@ -7,7 +7,7 @@ groups:
         labels:
           severity: none
         annotations:
-          summary: Always fires, to show that alerts are delivered
+          summary: Always fires, to show that rules are evaluated
 
       # Fires after a start.
       - alert: TocsinStarted

@@ -187,6 +187,17 @@ describe('the release', () => {
   });
 });
 
+describe('the quick start', () => {
+  it('notifies nobody of the alerts that fire by themselves', () => {
+    const { route, receivers } = yaml('examples/quickstart/alertmanager.yml') as {
+      route: { routes: object[] };
+      receivers: object[];
+    };
+    expect(route.routes[0]).toEqual({ matchers: ['alertname =~ "Watchdog|TocsinStarted"'], receiver: 'nobody' });
+    expect(receivers).toContainEqual({ name: 'nobody' });
+  });
+});
+
 describe('the Debian package', () => {
   it('notifies nobody of Watchdog', () => {
     const { route, receivers } = yaml('packaging/debian/etc/alertmanager.yml') as {
