@@ -29,6 +29,8 @@ const EXPECTED = {
   'dead man': 'rules-to-copy',
   'first alert': 'first-alert',
   ingress: 'kubernetes',
+  'getting started': 'quick-start',
+  migrate: 'migrating',
 };
 
 /** A sentence for each term that leads to another page in the built website. */
