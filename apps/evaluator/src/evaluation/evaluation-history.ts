@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import type { RuleGroup } from '../rules/rule-group';
 
 export interface RuleEvaluation extends GroupTimes, RuleOutcome {
@@ -13,10 +14,7 @@ interface GroupTimes {
   readonly durationMs: number;
 }
 
-interface RuleOutcome {
-  readonly evaluationTimeMs: number;
-  readonly startedAtMs: number;
-  readonly durationMs: number;
+interface RuleOutcome extends Omit<GroupTimes, 'queryAtMs'> {
   /** Number of series in the result; 0 if it failed. */
   readonly sampleCount: number;
   /** Null if it succeeded. */
@@ -44,8 +42,7 @@ export class EvaluationHistory {
 
   /** Adds an evaluation in which all rules were quiet. `addRule` adds the exceptions. */
   add({ id, rules }: Pick<RuleGroup, 'id' | 'rules'>, times: GroupTimes): void {
-    let recent = this.groups.get(id);
-    if (!recent) this.groups.set(id, (recent = { evaluations: [], rules: new Map() }));
+    const recent = getOrAdd(this.groups, id, () => ({ evaluations: [], rules: new Map() }));
     if (recent.evaluations[0]?.rules !== rules) removeOthers(recent.rules, rules);
     recent.evaluations.unshift({ ...times, rules });
     recent.evaluations.length = Math.min(recent.evaluations.length, KEPT_EVALUATIONS);

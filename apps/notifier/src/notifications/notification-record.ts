@@ -76,6 +76,11 @@ export interface DeliveredNotification {
  *  imported. */
 export type ReceiverData = Readonly<Record<string, string | number>>;
 
+/** The path that stops Pushover's emergency; '': none rings. Its end needs a request also with `send_resolved: false`. */
+export function stopPathOf(lastNotified: DeliveredNotification | null | undefined): string {
+  return String(lastNotified?.receiverData?.['stopPath'] ?? '');
+}
+
 /** A notification that was decided, but not accepted by its receiver yet. */
 export interface PendingNotification {
   readonly sequence: number;
@@ -116,6 +121,7 @@ export type Loudness = 'call' | 'quiet';
 
 /** Who works on the alerts, for people. */
 export interface AcknowledgementSummary {
+  /** The name of a person in the on-call file, or what a user entered. */
   readonly by: string;
   readonly atMs: number;
   /** '' for none. */
