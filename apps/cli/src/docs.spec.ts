@@ -55,6 +55,7 @@ describe('the pages for users', () => {
   it('use only existing flags and variables', () => {
     const ofOtherPrograms = [
       'alertmanager.url',
+      'collector.filesystem.mount-points-exclude',
       'push.disable-consistency-check',
       'push.enable-utf8-names',
       'query.replica-label',
