@@ -25,7 +25,7 @@ describe('callApi', () => {
     ['another server', 404, '404 page not found\n', 'this server does not have /x: check its address'],
     ['a rate limit', 429, 'too many tests\n', 'too many tests; try again in 17 s'],
   ])('reports status and message of %s', async (_, status, body, message) => {
-    const server = createServer((_request, response) => response.writeHead(status, { 'retry-after': 17 }).end(body));
+    const server = createServer((_request, response) => response.writeHead(status, { 'retry-after': '17' }).end(body));
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
     try {
