@@ -81,12 +81,11 @@ function FailedRow({ notification, isOver }: { notification: FailedNotification;
     onSuccess: () => queryClient.invalidateQueries({ queryKey: [FAILED_PATH] }),
   });
   const { isPending, mutate } = mutation;
-  // An escalation policy that reaches nobody is listed, too. It is no integration, and makes no attempts.
-  const isOfPolicy = integrationName(integration).receiver === '';
   const how =
     attempts === 0
       ? 'without an attempt because of earlier failures'
       : `after ${attempts} ${plural(attempts, 'attempt')}`;
+  const what = [integration, ...Object.values(groupLabels)].join(', ');
   return (
     <li>
       <div className={classes.head}>
@@ -96,18 +95,31 @@ function FailedRow({ notification, isOver }: { notification: FailedNotification;
           {isOver ? (
             <span className="dimmed">Its alerts are over</span>
           ) : (
-            <Button size="compact-xs" variant="default" loading={isPending} onClick={() => mutate('retry')}>
+            <Button
+              size="compact-xs"
+              variant="default"
+              aria-label={`Retry ${what}`}
+              loading={isPending}
+              onClick={() => mutate('retry')}
+            >
               Retry
             </Button>
           )}
-          <Button size="compact-xs" variant="subtle" disabled={isPending} onClick={() => mutate('dismiss')}>
+          <Button
+            size="compact-xs"
+            variant="subtle"
+            aria-label={`Dismiss ${what}`}
+            disabled={isPending}
+            onClick={() => mutate('dismiss')}
+          >
             Dismiss
           </Button>
         </span>
       </div>
       <p className={classes.reason}>
         Failed at <ClockTime ms={Date.parse(givenUpAt)} />
-        {isOfPolicy ? '' : ` ${how}`}: {error}
+        {/* An escalation policy that reaches nobody is listed, too. It is no integration, and makes no attempts. */}
+        {integrationName(integration).receiver === '' ? '' : ` ${how}`}: {error}
       </p>
       {mutation.error && (
         <p className={classes.error} role="alert">
