@@ -47,7 +47,8 @@ async function mistakeIn(selector: VectorSelector, atMs: number, signal: AbortSi
   for (const [index, { name: label, operator, value }] of matchers.entries()) {
     if ((await valuesOf('__name__', first(index + 1))).length > 0) continue;
     const matcher = `${label}${operator}${JSON.stringify(value)}`;
-    const isDown = label === 'instance' && (await numberAt(`count(up{${matcher}} == 0)`, atMs, signal)) !== null;
+    const isDown =
+      matcher.startsWith('instance="') && (await numberAt(`count(up{${matcher}} == 0)`, atMs, signal)) !== null;
     const rest = name || index > 0 ? first(index) : undefined;
     const why = isDown ? 'that target is down' : othersText(label, value, await valuesOf(label, rest));
     return `${rest === undefined ? 'No series has' : `${rest} exists, but not with`} ${matcher}; ${why}.`;
