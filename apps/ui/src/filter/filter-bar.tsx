@@ -74,6 +74,7 @@ export function FilterBar({
   return (
     <Combobox
       store={combobox}
+      keepMounted={false}
       onOptionSubmit={(at) => {
         const option = options[Number(at)];
         if (option) accept(option);

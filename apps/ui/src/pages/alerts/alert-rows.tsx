@@ -1,4 +1,3 @@
-import { ActionIcon, VisuallyHidden } from '@mantine/core';
 import { type Alert, NOBODY_ON_CALL } from '@tocsin/api/live-events';
 import { isUntilResolved } from '@tocsin/api/silences';
 import { integrationName } from '@tocsin/api/timeline';
@@ -31,7 +30,7 @@ interface Props extends RowActions {
   readonly isOpen: boolean;
 }
 
-/** An alert or a group, in two lines. */
+/** An alert or a group, in two lines. Of plain elements: each filter renders a screen of rows, and Mantine's take much longer. */
 export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPress, onSilence }: Props) {
   const { section, alert, isExpanded, isInside } = row;
   const isNarrow = width < WIDE;
@@ -49,14 +48,18 @@ export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPres
   const isPlaceBelow = restOfName !== '' || widthOf(name, 600) + widthOf(` · ${place}`, 400) > room;
   const states = <States section={section} alerts={target.alerts} inactivity={inactivity} />;
   return (
-    <div className={classes.row} data-swiped={offset === 0 ? undefined : offset > 0 ? 'right' : 'left'}>
+    <div
+      className={classes.row}
+      data-inside={isInside || undefined}
+      data-open={isOpen || undefined}
+      data-swiped={offset === 0 ? undefined : offset > 0 ? 'right' : 'left'}
+    >
       <button
         type="button"
         className={classes.main}
         style={{ translate: offset }}
         data-main
         data-severity={isWatchdog(section) ? 'suppressed' : severity}
-        data-inside={isInside || undefined}
         aria-expanded={alert ? undefined : isExpanded}
         aria-current={isOpen || undefined}
         onClick={() => onPress(row)}
@@ -80,29 +83,30 @@ export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPres
         {!alert && (
           <span className={classes.count} data-severity={severity}>
             {section.alerts.length}
-            <VisuallyHidden> alerts</VisuallyHidden>
+            <span className={classes.spoken}> alerts</span>
           </span>
         )}
         <span className={classes.age}>
           <TimeFromNow ms={alert?.startsAt ?? section.oldestMs} isShort />
         </span>
-        {inactivity === null && severity !== 'none' && <VisuallyHidden>{severity}</VisuallyHidden>}
+        {inactivity === null && severity !== 'none' && <span className={classes.spoken}>{severity}</span>}
       </button>
       {hasButtons && (
         <span className={classes.actions}>
           {target.groups.length > 0 && (
-            <ActionIcon
+            <button
+              type="button"
               data-taken={isTaken || undefined}
               aria-label={isTaken ? `Change acknowledgement of ${label}` : `Acknowledge ${label}`}
               title={isTaken ? 'Change acknowledgement' : 'Acknowledge'}
               onClick={() => acknowledge(target)}
             >
               <AcknowledgeIcon />
-            </ActionIcon>
+            </button>
           )}
-          <ActionIcon aria-label={`Silence ${label}`} title="Silence (s)" onClick={() => onSilence(row)}>
+          <button type="button" aria-label={`Silence ${label}`} title="Silence (s)" onClick={() => onSilence(row)}>
             <SuppressedIcon />
-          </ActionIcon>
+          </button>
         </span>
       )}
     </div>
