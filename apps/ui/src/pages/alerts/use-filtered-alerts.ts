@@ -32,6 +32,8 @@ export interface FilteredAlerts {
   readonly texts: RowTexts;
 }
 
+type Arranged = Pick<FilteredAlerts, 'sections' | 'texts' | 'active' | 'inactive'>;
+
 export function useFilteredAlerts(view: AlertsView): FilteredAlerts {
   // Kept while other parts of the address change, or opening an alert would filter and sort everything again.
   const key = JSON.stringify([view.grouping, view.terms.map(termText)]);
@@ -44,18 +46,18 @@ export function useFilteredAlerts(view: AlertsView): FilteredAlerts {
     () => (terms.length === 0 ? all : all.filter(alertFilter(terms, groups, nowMs))),
     [all, groups, terms, nowMs],
   );
-  const sections = useMemo(
-    () => groupIntoSections(alerts, groups, grouping, sorting),
-    [alerts, groups, grouping, sorting],
-  );
-  const counts = useMemo(() => countStates(alerts, groups), [alerts, groups]);
+  // By list, so that removing the filter finds the result for all alerts again, unless they have changed.
+  const known = useMemo(() => new WeakMap<object, Arranged>(), [groups, JSON.stringify(grouping), sorting]);
+  if (!known.has(alerts)) {
+    const sections = groupIntoSections(alerts, groups, grouping, sorting);
+    known.set(alerts, { sections, texts: new RowTexts(alerts), ...countStates(alerts, groups) });
+  }
   const allActive = useMemo(() => activeAlerts({ alerts: all, groups }), [all, groups]);
   const critical = useMemo(() => allActive.filter(({ labels }) => severityOf(labels) === 'critical'), [allActive]);
-  const texts = useMemo(() => new RowTexts(alerts), [alerts]);
 
   const facets = useFacets(useMemo(() => ({ alerts, all, terms, groups, nowMs }), [alerts, all, terms, groups, nowMs]));
 
-  return { alerts, filter, sections, groups, facets, ...counts, total: allActive.length, critical, texts };
+  return { alerts, filter, groups, facets, total: allActive.length, critical, ...known.get(alerts)! };
 }
 
 function countStates(alerts: readonly Alert[], groups: LiveState['groups']) {
