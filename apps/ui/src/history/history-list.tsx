@@ -81,9 +81,7 @@ function Row({ row, text }: { row: HistoryRow; text: RowText }) {
           <span className={classes.outcome}>
             {state === 'acknowledged' && <AcknowledgeIcon />} {outcome}
           </span>{' '}
-          <span className={classes.who}>
-            {named.length === 0 ? `nobody notified${state === 'firing' ? ' yet' : ''}` : named.map(receiverText)}
-          </span>
+          <span className={classes.who}>{named.length === 0 ? 'nobody notified' : named.map(receiverText)}</span>
         </span>
         <span className={classes.duration}>{times > 1 ? `${times} times` : duration}</span>
       </Head>
