@@ -3,7 +3,7 @@
 image:
   # Your registry: the image is not published yet.
   repository: registry.example.com/tocsin
-  tag: 0.2.0
+  tag: 0.3.0
 
 livenessProbe:
   httpGet: { path: /-/healthy, port: http }

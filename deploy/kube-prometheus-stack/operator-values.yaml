@@ -7,7 +7,7 @@ alertmanager:
       # Your registry: the image is not published yet.
       registry: registry.example.com
       repository: tocsin
-      tag: 0.2.0
+      tag: 0.3.0
     # The Alertmanager whose flags and settings Tocsin has. Without it, the operator takes the tag for that version.
     version: v0.35.1
     # More than one replica needs a Redis. People and escalation policies, and settings that only Tocsin has, come from files, here
