@@ -47,8 +47,8 @@ ${sections(url)}`,
     pagerduty,
     run,
     firing: (name: string) => message(name, true, {}),
-    inDoubt: (name: string) => message(name, true, { annotations: { no_data: DOWN } }),
-    unknown: (name: string) => message(name, false, { annotations: { no_data: NO_DATA_FOR_AN_HOUR } }),
+    inDoubt: (name: string) => message(name, true, { annotations: { tocsin_no_data: DOWN } }),
+    unknown: (name: string) => message(name, false, { annotations: { tocsin_no_data: NO_DATA_FOR_AN_HOUR } }),
     resolved: (name: string) =>
       message(name, false, { resolution: { because: 'no-result', value: '71, threshold 80' } }),
     async send(...alerts: AlertMessage[]): Promise<void> {
@@ -90,7 +90,7 @@ describe('an alert that ends without data', () => {
     await notifier.pass(125 * MINUTE_MS);
     expect(reasons().at(-1)).toBe(UNKNOWN);
     expect(pagerduty.changes).toEqual(['opened db']);
-    const annotations = { no_data: 'no data from its evaluator: nobody knows whether this goes on' };
+    const annotations = { tocsin_no_data: 'no data from its evaluator: nobody knows whether this goes on' };
     expect(run.sink.accepted.at(-1)?.body.alerts).toMatchObject([{ annotations }]);
     const timeline = await notifier.request('GET', '/api/tocsin/v1/timeline');
     expect(JSON.stringify(timeline)).toContain(JSON.stringify(annotations));
@@ -181,7 +181,7 @@ escalation_policies:
     await send(inDoubt('a'));
     await notifier.pass(120 * MINUTE_MS);
     expect(reasons()).toEqual([FIRST, 'firing: repeat interval elapsed', UNKNOWN]);
-    expect(run.sink.accepted[1]?.body.alerts).toMatchObject([{ annotations: { no_data: DOWN } }]);
+    expect(run.sink.accepted[1]?.body.alerts).toMatchObject([{ annotations: { tocsin_no_data: DOWN } }]);
     expect(pagerduty.changes).toEqual(['opened db']);
   });
 

@@ -43,7 +43,7 @@ async function start(receivers: (services: FakeServices) => object[], inStep: st
     notifier,
     fire: (...instances: string[]) => send(instances, 24 * 3_600_000),
     resolve: (...instances: string[]) => send(instances, 0),
-    loseData: (...instances: string[]) => send(instances, 0, { no_data: 'target is down' }),
+    loseData: (...instances: string[]) => send(instances, 0, { tocsin_no_data: 'target is down' }),
     acknowledge: (instance?: string) => acknowledgement('POST', instance),
     withdraw: () => acknowledgement('DELETE'),
   };

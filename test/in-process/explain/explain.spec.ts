@@ -140,7 +140,7 @@ describe('an alert whose data is missing', () => {
     const slotMs = notifier.clock.nowMs();
     const alert = {
       labels: LABELS,
-      annotations: noData === undefined ? {} : { no_data: noData },
+      annotations: noData === undefined ? {} : { tocsin_no_data: noData },
       startsAtMs: Date.parse('2026-01-05T12:00Z'),
       endsAtMs: slotMs + forMs,
       generatorURL: '',

@@ -68,7 +68,7 @@ describe('missing data', () => {
   it('is named in the list, the alert and the history, and its end is not called resolved', async () => {
     const { page, errors } = await openPage(browser, `${tocsin.url}/#/alerts`);
     const send = (noData: string, endsAt?: Date) => {
-      const annotations = { summary: 'The replica is 12 minutes behind', no_data: noData };
+      const annotations = { summary: 'The replica is 12 minutes behind', tocsin_no_data: noData };
       const startsAt = new Date(Date.now() - 3_900_000);
       return post('v2/alerts', [
         { labels: { alertname: 'ReplicaLag', instance: 'db1' }, annotations, startsAt, endsAt },
@@ -78,7 +78,7 @@ describe('missing data', () => {
     await row(page, 'ReplicaLag').getByText('no data', { exact: true }).click();
     const panel = page.getByRole('complementary', { name: 'Alert' });
     await panel.getByText(/^In doubt: target db1:9104 is down/).waitFor();
-    expect(await panel.innerText()).not.toContain('no_data');
+    expect(await panel.innerText()).not.toContain('tocsin_no_data');
     await checkLayout(page, 'in doubt');
 
     await send('no data for one hour: nobody knows whether this goes on', new Date());

@@ -39,7 +39,7 @@ const text = (body: object) => webhookText(webhookBody.parse(body), '12:00:00');
 describe('webhookText', () => {
   it('does not call alerts resolved that have ended without data', () => {
     const alerts = [
-      { status: 'resolved', labels: { alertname: 'Full' }, annotations: { no_data: 'no data for one hour' } },
+      { status: 'resolved', labels: { alertname: 'Full' }, annotations: { tocsin_no_data: 'no data for one hour' } },
       { status: 'resolved', labels: { alertname: 'Slow' }, resolution: '71, threshold 80' },
     ];
     expect(

@@ -17,7 +17,7 @@ const go = new GoTemplates(() => END_MS);
 const handlebars = new HbsTemplates([], () => END_MS);
 
 function on(instance: string, changes: Partial<NotifiedAlert>, noData?: string): NotifiedAlert {
-  const annotations = { summary: 'Disk is full', ...(noData && { no_data: noData }) };
+  const annotations = { summary: 'Disk is full', ...(noData && { tocsin_no_data: noData }) };
   return aNotifiedAlert({
     fingerprint: instance,
     labels: { alertname: 'DiskFull', instance },
@@ -176,7 +176,7 @@ describe('Templates, while other alerts fire', () => {
       expect(text).toContain('In doubt: target db1:9100 is down (connection refused)');
       expect(text).toContain('No data for one hour: nobody knows whether this goes on');
       expect(text).toContain('Resolved: 71, threshold 80');
-      expect(text).not.toContain('no_data');
+      expect(text).not.toContain('tocsin_no_data');
     }
   });
 

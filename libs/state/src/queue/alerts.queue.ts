@@ -1,4 +1,5 @@
 import { RESOLUTION_REASONS } from '@tocsin/labels/alert';
+import { swapNoDataNames } from '@tocsin/labels/stored-annotations';
 import * as z from 'zod';
 import type { QueueDefinition } from './queue';
 
@@ -35,10 +36,16 @@ export const alertsMessage = z.looseObject({
 });
 export type AlertsMessage = z.infer<typeof alertsMessage>;
 
+/** Converts the annotations of a message to or from the form that they have in Redis. */
+function swapAnnotationNames(message: AlertsMessage): AlertsMessage {
+  return { ...message, alerts: message.alerts.map(swapNoDataNames) };
+}
+
 /** Carries alerts from evaluators to notifiers: one message per evaluation. */
 export const alertsQueue: QueueDefinition<AlertsMessage> = {
   name: 'alerts',
-  payload: alertsMessage,
+  payload: alertsMessage.transform(swapAnnotationNames),
+  encode: swapAnnotationNames,
   jobId: ({ ruleGroupId, slotMs }) => `${ruleGroupId}-${slotMs}`,
   attempts: 10,
   backoffMs: 500,

@@ -4,6 +4,8 @@ import * as z from 'zod';
 export interface QueueDefinition<Payload> {
   readonly name: string;
   readonly payload: z.ZodType<Payload>;
+  /** Converts a payload to the form that `payload` parses. By default, a payload is stored as it is. */
+  encode?(payload: Payload): unknown;
   /** Derived from the content: an existing job with the same id is not added again. Must not contain `:`. */
   readonly jobId: (payload: Payload) => string;
   readonly attempts: number;

@@ -1,6 +1,6 @@
 import { NO_DATA } from '@tocsin/labels/alert';
 
-/** Removes the annotation `no_data` from a list, because `.Note` already shows it. */
+/** Removes the annotation `tocsin_no_data` from a list, because `.Note` already shows it. */
 export const WITHOUT_NO_DATA = `Remove (stringSlice "${NO_DATA}")`;
 
 export const FONT = "font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif";

@@ -103,7 +103,7 @@ const many = Array.from({ length: 12 }, (_, at) => crashLooping(at, { minutes: 1
 
 const withoutData = (of: NotifiedAlert, why: string): NotifiedAlert => ({
   ...of,
-  annotations: { ...of.annotations, no_data: why },
+  annotations: { ...of.annotations, tocsin_no_data: why },
 });
 
 const missingData = [

@@ -1,0 +1,24 @@
+import { NO_DATA } from './alert';
+import { type Labels, labelsOf, NO_LABELS } from './label-set';
+
+/** The name that version 0.3 used for `NO_DATA`. */
+const OLD_NO_DATA = 'no_data';
+
+/**
+ * Converts an alert to or from its stored form by swapping the annotation names `tocsin_no_data` and `no_data`. Returns the same object
+ * if the alert has neither.
+ *
+ * Stored state and queued messages keep the name that version 0.3 used, so both versions read each other's data correctly during a
+ * rolling upgrade. A user's own `no_data` is stored under the name that this leaves free. Swapping twice restores the alert.
+ */
+export function swapNoDataNames<T extends { readonly annotations?: Labels }>(alert: T): T {
+  const { annotations = NO_LABELS } = alert;
+  if (annotations[NO_DATA] === undefined && annotations[OLD_NO_DATA] === undefined) return alert;
+  const pairs = Object.entries(annotations).map(([name, value]) => [swapName(name), value] as const);
+  return { ...alert, annotations: labelsOf(pairs) };
+}
+
+function swapName(name: string): string {
+  if (name === NO_DATA) return OLD_NO_DATA;
+  return name === OLD_NO_DATA ? NO_DATA : name;
+}
