@@ -34,7 +34,7 @@ describe('an alert that is posted with the annotation no_data', () => {
     await post(3_600_000);
     await notifier.pass(60_000);
     await post(0);
-    await notifier.stop();
+    await notifier.halt();
     await notifier.start();
     await notifier.pass(600_000);
     expect(sink.accepted.map(({ body }) => body.notification_reason)).toEqual(['first notification', reason]);
