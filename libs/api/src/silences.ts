@@ -9,12 +9,21 @@ export interface Silence {
   readonly startsAt: string;
   readonly endsAt: string;
   readonly updatedAt: string;
+  /** The author, exactly as the client sent it. */
   readonly createdBy: string;
+  /** The authenticated user who sent `createdBy`. Absent if Tocsin checked no password. Tocsin only. */
+  readonly login?: string;
   /** Who changed or expired it last. Tocsin only; absent: nobody, or the client did not say. */
   readonly changedBy?: string;
   readonly comment: string;
   /** Absent: none. */
   readonly annotations?: Labels;
+}
+
+/** Returns the author for display, such as `alice (user ops)`. The login is left out if it equals the author. Empty if there is neither. */
+export function describeAuthor({ createdBy, login }: { createdBy: string; login?: string | undefined }): string {
+  if (login === undefined || login === createdBy) return createdBy;
+  return createdBy === '' ? login : `${createdBy} (user ${login})`;
 }
 
 /** The annotation of a silence *until resolved*: it expires as soon as no firing alert matches it, at `endsAt` at the latest. */
@@ -36,7 +45,9 @@ export interface SilenceMatcher {
 }
 
 /** Body of `POST /api/v2/silences`. Without an `id` it creates a silence. */
-export type PostableSilence = Omit<Silence, 'id' | 'status' | 'updatedAt' | 'changedBy'> & { readonly id?: string };
+export type PostableSilence = Omit<Silence, 'id' | 'status' | 'updatedAt' | 'login' | 'changedBy'> & {
+  readonly id?: string;
+};
 
 /** Answer of `POST /api/v2/silences`. */
 export interface SavedSilence {

@@ -145,6 +145,12 @@ describe('tocsin silence query', () => {
     expect(second).toContain('later');
   });
 
+  it('adds a column for the login if a silence has one', async () => {
+    notifier.responses = { 'GET /api/v2/silences?expired=false': [{ ...apiSilence('a', hourMs), login: 'ops' }] };
+    const { out } = await tocsin('silence', 'query', '--created-by=me');
+    expect(out).toMatch(/Created By {2}Comment +Login\n.* me +because of it +ops\n$/);
+  });
+
   it.each<[string[], string]>([
     [['silence', '-q'], 'soon\nlater\n'],
     [['silence', 'query', '-q', '--within=90m'], 'soon\n'],

@@ -110,7 +110,8 @@ function silencePath(id: string): string {
 }
 
 /** Without the fields that only the server sets. */
-export function postableSilence({ status: _, updatedAt: __, changedBy: ___, ...postable }: Silence): PostableSilence {
+export function postableSilence(silence: Silence): PostableSilence {
+  const { status: _, updatedAt: __, changedBy: ___, login: ____, ...postable } = silence;
   return postable;
 }
 
@@ -171,14 +172,17 @@ export function silencesText(flags: FlagValues, silences: readonly Silence[]): s
   return formatOutput(flags, sorted, silenceTable);
 }
 
-/** Source: amtool. */
+/** Formats silences with the columns of amtool, plus a last column for the login if any silence has one. */
 function silenceTable(silences: readonly Silence[]): string {
-  const rows = silences.map(({ id, matchers, endsAt, createdBy, comment }) => [
+  const header = ['ID', 'Matchers', 'Ends At', 'Created By', 'Comment', 'Login'];
+  const rows = silences.map(({ id, matchers, endsAt, createdBy, comment, login = '' }) => [
     id,
     matchers.map((matcher) => matcherText(matcherFromApi(matcher))).join(' '),
     timeText(endsAt),
     createdBy,
     comment,
+    login,
   ]);
-  return textTable([['ID', 'Matchers', 'Ends At', 'Created By', 'Comment'], ...rows]);
+  const hasLogin = silences.some(({ login }) => login !== undefined);
+  return textTable([header, ...rows].map((row) => (hasLogin ? row : row.slice(0, -1))));
 }

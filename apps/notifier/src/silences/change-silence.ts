@@ -1,4 +1,4 @@
-import { isUntilResolved } from '@tocsin/api/silences';
+import { describeAuthor, isUntilResolved } from '@tocsin/api/silences';
 import type { SilenceDetail } from '@tocsin/api/timeline';
 import type { TimeAhead } from '@tocsin/common/time/set-back';
 import { matchersText } from '@tocsin/labels/matchers/matcher';
@@ -39,9 +39,11 @@ export function planSilence(
   const changedBy = by ?? (draft.createdBy === known?.createdBy ? undefined : draft.createdBy);
   if (known !== null && isUpdate(known, draft, nowMs)) {
     const annotations = annotationsAfter(known, draft);
+    // The login stays with the author that it vouches for. `changedBy` names whoever edits the silence.
+    const { login } = draft.createdBy === known.createdBy ? known : draft;
     return {
       kind: 'updated',
-      silence: { ...draft, annotations, updatedAtMs: nowMs, ...(changedBy !== undefined && { changedBy }) },
+      silence: { ...draft, login, annotations, updatedAtMs: nowMs, ...(changedBy !== undefined && { changedBy }) },
     };
   }
   const startsAtMs = Math.max(draft.startsAtMs, nowMs);
@@ -120,7 +122,7 @@ type SilenceAction =
 
 export function silenceEvent(action: SilenceAction, silence: Silence, nowMs: number): TimelineEvent {
   const matchers = silenceText(silence);
-  const { id, createdBy, changedBy, comment, startsAtMs, endsAtMs } = silence;
+  const { id, createdBy, login, changedBy, comment, startsAtMs, endsAtMs } = silence;
   return {
     atMs: nowMs,
     kind: 'silence',
@@ -131,6 +133,7 @@ export function silenceEvent(action: SilenceAction, silence: Silence, nowMs: num
       ...(action.kind === 'replaced' ? { replaces: action.replaces } : {}),
       matchers,
       createdBy,
+      ...(login !== undefined && { login }),
       ...(changedBy !== undefined && { changedBy }),
       ...(action.kind === 'expired' && action.because && { because: action.because }),
       comment,
@@ -140,8 +143,10 @@ export function silenceEvent(action: SilenceAction, silence: Silence, nowMs: num
   };
 }
 
-function messageOf(action: SilenceAction, { createdBy, changedBy, comment }: Silence, matchers: string): string {
-  const created = `created${createdBy === '' ? '' : ` by ${createdBy}`}: ${comment}`;
+function messageOf(action: SilenceAction, silence: Silence, matchers: string): string {
+  const { changedBy, comment } = silence;
+  const author = describeAuthor(silence);
+  const created = `created${author === '' ? '' : ` by ${author}`}: ${comment}`;
   const by = changedBy === undefined ? '' : ` by ${changedBy}`;
   if (action.kind === 'created') return `silence ${matchers} ${created}`;
   if (action.kind === 'replaced')

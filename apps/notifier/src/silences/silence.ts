@@ -16,7 +16,10 @@ export interface Silence {
   readonly startsAtMs: number;
   readonly endsAtMs: number;
   readonly updatedAtMs: number;
+  /** The author, exactly as the client sent it. */
   readonly createdBy: string;
+  /** The authenticated user who sent `createdBy`. Absent if Tocsin checked no password. */
+  readonly login?: string | undefined;
   readonly comment: string;
   readonly annotations: Readonly<Record<string, string>>;
   /** Who changed or expired it last. Absent: nobody, or the client did not say. */

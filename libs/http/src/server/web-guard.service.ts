@@ -3,11 +3,19 @@ import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http
 import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { type RateLimit, takeToken, type TokenBucket } from '@tocsin/common/time/token-bucket';
-import { BasicAuth } from './basic-auth.client';
+import { BasicAuth, userOf } from './basic-auth.client';
 import { type LoadedWebConfig, WebConfigFile } from './web-config.loader';
 
 /** Which credentials a request needs if there are users. `password`: without the user name is enough. */
 type Needed = 'user' | 'password' | 'nothing';
+
+/** Requests whose user name and password have been checked. */
+const authenticatedRequests = new WeakSet<IncomingMessage>();
+
+/** Returns the user whose password this server has checked for the request. Undefined if the server has no users, or needed none. */
+export function getLogin(request: IncomingMessage): string | undefined {
+  return authenticatedRequests.has(request) ? userOf(request.headers.authorization) : undefined;
+}
 
 /** Applies a `--web.config.file` to connections and requests: TLS, passwords, headers, rate limit. */
 export class WebGuard {
@@ -51,6 +59,7 @@ export class WebGuard {
     void this.auth.admits(...given).then(async (isUser) => {
       const isAdmitted = isUser || (needs === 'password' && (await this.auth.admitsToken(...given)));
       if (response.destroyed) return;
+      if (isUser) authenticatedRequests.add(request);
       if (isAdmitted) return void proceed(request, response);
       response.setHeader('WWW-Authenticate', 'Basic');
       refuse(response, 401, 'Unauthorized');

@@ -30,32 +30,12 @@ const body = (rest: Record<string, unknown> = {}) =>
 const post = (text: string) => api.call('POST', '/api/v2/silences', text);
 
 describe('POST /silences', () => {
-  it('makes the user of a login the author, but not of a silence that the user only changes', async () => {
-    const save = async (user: string, rest: Record<string, unknown>) => {
-      const headers = { authorization: `Basic ${btoa(`${user}:x`)}`, 'content-type': 'application/json' };
-      const response = await fetch(`${api.url}/api/v2/silences`, { method: 'POST', headers, body: body(rest) });
-      const { silenceID } = (await response.json()) as { silenceID: string };
-      return JSON.parse((await api.get(`/api/v2/silence/${silenceID}`)).text) as { id: string; createdBy: string };
-    };
-    const names = ['alice', 'viewer', '', 'alice (user viewer)', 'alice (user alice)'];
-    const authors = [];
-    for (const createdBy of names) authors.push((await save('viewer', { createdBy })).createdBy);
-    expect(authors).toEqual([
-      'alice (user viewer)',
-      'viewer',
-      'viewer',
-      'alice (user viewer)',
-      'alice (user alice) (user viewer)',
-    ]);
-    const { id } = await save('alice', { createdBy: 'alice' });
-    const changed = await save('viewer', { id, createdBy: 'alice' });
-    expect(changed).toMatchObject({ createdBy: 'alice', changedBy: 'viewer' });
-    expect(await save('viewer', { id: changed.id, createdBy: 'bob' })).toMatchObject({
-      createdBy: 'bob (user viewer)',
-    });
-    const other = { id: (await save('alice', { createdBy: 'alice' })).id, createdBy: 'alice' };
-    const replaced = await save('viewer', { ...other, matchers: [{ name: 'job', value: '.+', isRegex: true }] });
-    expect(replaced.createdBy).toBe('alice (user viewer)');
+  it('keeps the author, and takes no login from the body or from a password that it has not checked', async () => {
+    const headers = { authorization: `Basic ${btoa('ops:x')}`, 'content-type': 'application/json' };
+    await fetch(`${api.url}/api/v2/silences`, { method: 'POST', headers, body: body({ login: 'root' }) });
+    const [silence] = JSON.parse((await api.get('/api/v2/silences')).text) as object[];
+    expect(silence).toMatchObject({ createdBy: 'me' });
+    expect(silence).not.toHaveProperty('login');
   });
 
   it('warns about silences without effect', async () => {

@@ -21,8 +21,8 @@ export function filterSilences(
   return silences.filter((silence) => {
     if (silenceState(silence, nowMs) !== state) return false;
     if (words.length === 0) return true;
-    const { createdBy, comment, id } = silence;
-    const searched = `${silenceText(silence)} ${createdBy} ${comment} ${id}`.toLowerCase();
+    const { createdBy, login = '', comment, id } = silence;
+    const searched = `${silenceText(silence)} ${createdBy} ${login} ${comment} ${id}`.toLowerCase();
     return words.every((word) => searched.includes(word));
   });
 }

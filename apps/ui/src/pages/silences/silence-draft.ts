@@ -182,7 +182,8 @@ export function silenceBody(draft: Draft, nowMs: number): PostableSilence {
     matchers: rows.map((row) => matcherToApi(matcherFromRow(row))),
     startsAt: new Date(startsAt ?? nowMs).toISOString(),
     endsAt: new Date(draftEndMs(draft, nowMs) ?? nowMs).toISOString(),
-    createdBy: createdBy.trim(),
+    // Programs find their silences by the exact author, so an edit must not change it.
+    createdBy: id === null ? createdBy.trim() : createdBy,
     comment: comment.trim(),
     ...(annotations && { annotations }),
   };

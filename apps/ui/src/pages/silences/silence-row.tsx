@@ -1,6 +1,6 @@
 import { Button, Checkbox } from '@mantine/core';
 import { useQueryClient } from '@tanstack/react-query';
-import { isUntilResolved, type Silence } from '@tocsin/api/silences';
+import { describeAuthor, isUntilResolved, type Silence } from '@tocsin/api/silences';
 import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
 import { matcherText } from '@tocsin/labels/matchers/matcher';
 import { memo, useState } from 'react';
@@ -33,7 +33,7 @@ interface Props {
 
 export const SilenceRow = memo(function SilenceRow(props: Props) {
   const { silence, state, alertCount, lastMatch, isOpen, href, isSelected, onToggle } = props;
-  const { id, matchers, createdBy, comment } = silence;
+  const { id, matchers, comment } = silence;
   const action = state === 'expired' ? 'Recreate' : 'Edit';
   return (
     <article className={classes.row} aria-current={isOpen || undefined}>
@@ -50,7 +50,8 @@ export const SilenceRow = memo(function SilenceRow(props: Props) {
           ))}
         </a>
         <p>
-          <span className={classes.author}>{createdBy || '(no author)'}</span> <LinkedText>{comment}</LinkedText>
+          <span className={classes.author}>{describeAuthor(silence) || '(no author)'}</span>{' '}
+          <LinkedText>{comment}</LinkedText>
         </p>
         {isOpen && <SilenceDetails silence={silence} lastMatch={lastMatch} />}
       </div>
