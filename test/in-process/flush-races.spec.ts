@@ -224,7 +224,6 @@ describe('a receiver that is slow or down', () => {
     await pipeline.resolve('a');
     await pipeline.workFor(4 * GROUP_INTERVAL_MS);
     pipeline.answer = up;
-    // Its circuit breaker has opened: the next attempt is up to 15 s away.
     await pipeline.workFor(4 * GROUP_INTERVAL_MS);
     expect(pipeline.received).toEqual(['firing a', 'resolved a']);
     expect(await pipeline.countScheduledGroups()).toBe(0);

@@ -30,9 +30,9 @@ export interface Integration {
   /** Number of pending notifications of all instances, with those in flight. */
   readonly waiting: number;
   readonly inFlight: number;
-  /** Circuit breaker. `open`: the receiver keeps failing; the next attempt is at `pausedUntil`. */
+  /** Always `closed`. Only Tocsin 0.3 and earlier, which had a circuit breaker, return `open`. */
   readonly circuit: 'closed' | 'open';
-  /** No attempt before this time: the circuit breaker is open, or the receiver limits the rate. Null: not paused. */
+  /** The receiver asked Tocsin to make no attempt before this time. Null if attempts are not paused. */
   readonly pausedUntil: string | null;
   /** Null: none since the start of this instance. */
   readonly lastAttempt: {

@@ -16,7 +16,7 @@ const MINUTE_MS = 60_000;
 const FAILED = 'alertmanager_notifications_failed_total{integration="webhook",reason="contextDeadlineExceeded"}';
 
 /** A group for each alert. */
-const config = (url: string, delivery = 'circuit_breaker: off', more = '') => `
+const config = (url: string, delivery = '', more = '') => `
 global: { delivery: { ${delivery} } }
 route:
   { receiver: team, group_by: [alertname], group_wait: 10s, group_interval: 1m, repeat_interval: 5m }
@@ -33,7 +33,7 @@ const deadLetters = async ({ notifier }: NotifierRun) =>
 
 describe('receiver that is down for half an hour', () => {
   it('causes no growth of state, timers or attempts (AM#5018, GPAM PR#154, PR#160, AM#2659, AM#5182, AM#4503)', async () => {
-    const run = await NotifierRun.start(started, (url) => config(url, 'circuit_breaker: { failures: 10, pause: 15s }'));
+    const run = await NotifierRun.start(started, config);
     const { notifier, sink } = run;
     await sink.behave({ kind: 'status', status: 503 });
     const sizes: { rows: number; timers: number; attempts: number }[] = [];
@@ -50,8 +50,8 @@ describe('receiver that is down for half an hour', () => {
     // Records are kept for two repeat intervals; after that nothing grows.
     expect(most('rows', 23, 30)).toBeLessThanOrEqual(most('rows', 13, 20) + 4);
     expect(most('timers', 23, 30)).toBeLessThanOrEqual(most('timers', 13, 20) + 4);
-    // An open circuit breaker allows one attempt per pause: four per minute.
-    expect((sizes[29]?.attempts ?? 0) - (sizes[9]?.attempts ?? 0)).toBeLessThanOrEqual(20 * 4 + 10);
+    // Three groups fire at a time, and the backoff allows each of them at most 15 attempts a minute.
+    expect((sizes[29]?.attempts ?? 0) - (sizes[9]?.attempts ?? 0)).toBeLessThanOrEqual(20 * 3 * 15);
     expect(run.notifications).toEqual([]);
     await sink.behave({ kind: 'accept' });
     await notifier.pass(2 * MINUTE_MS);
@@ -128,7 +128,7 @@ describe('receiver whose quota is exhausted until tomorrow', () => {
 describe('rate limit', () => {
   it('sends the first notification of a group before the retries of other groups (moira#591)', async () => {
     const run = await NotifierRun.start(started, (url) =>
-      config(url, 'circuit_breaker: off, retry_for: 30m, rate_limit: { per_second: 0.2, burst: 1 }'),
+      config(url, 'retry_for: 30m, rate_limit: { per_second: 0.2, burst: 1 }'),
     );
     const { notifier, sink } = run;
     await sink.behave({ kind: 'status', status: 503 });
@@ -145,8 +145,8 @@ describe('rate limit', () => {
 });
 
 describe('receiver that answers after 40 s', () => {
-  it('gets a notification once if the `timeout` of the integration is longer', async () => {
-    const run = await NotifierRun.start(started, (url) => config(url).replace('{ url:', '{ timeout: 50s, url:'));
+  it('gets a notification once', async () => {
+    const run = await NotifierRun.start(started, config);
     const { notifier, sink } = run;
     let answer = (): void => {};
     await sink.behave({ kind: 'accept', after: new Promise((resolve) => (answer = resolve)) });
@@ -163,9 +163,7 @@ describe('receiver that answers after 40 s', () => {
 describe('integrations of a receiver', () => {
   it('are not delayed by one that hangs (Prom#16355)', async () => {
     const other = await started.add(WebhookSink.start());
-    const run = await NotifierRun.start(started, (url) =>
-      config(url, 'circuit_breaker: off', `, { url: "${other.url}" }`),
-    );
+    const run = await NotifierRun.start(started, (url) => config(url, '', `, { url: "${other.url}" }`));
     const { notifier, sink } = run;
     let answer = (): void => {};
     await sink.behave({ kind: 'accept', after: new Promise((resolve) => (answer = resolve)) });

@@ -11,7 +11,7 @@ import { MovableClock } from '../support/movable-clock';
 const started = new Started();
 afterAll(() => started.stopAll());
 
-const config = (url: string, delivery = 'circuit_breaker: off') => `
+const config = (url: string, delivery = '') => `
 global: { delivery: { ${delivery} } }
 route: { receiver: team, group_by: [alertname], group_wait: 500ms, group_interval: 1s, repeat_interval: 24h }
 receivers:

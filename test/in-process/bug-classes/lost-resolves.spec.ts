@@ -13,7 +13,6 @@ const url = 'http://127.0.0.1:1/';
 
 /** One group per team; suppressed alerts are closed. */
 const closing = (to: string) => `
-global: { delivery: { circuit_breaker: off } }
 route:
   receiver: team
   on_muted: close
@@ -162,7 +161,6 @@ describe('resolved notifications', () => {
             await pipeline.workFor(GROUP_WAIT_MS + GROUP_INTERVAL_MS);
             if (restarts) await pipeline.restart();
           }
-          // Long enough for an open circuit breaker, too.
           await pipeline.workFor(30_000 + 2 * GROUP_INTERVAL_MS);
           expect(firingBy(pipeline.received)).toEqual(last);
         } finally {

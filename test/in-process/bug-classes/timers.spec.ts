@@ -9,7 +9,7 @@ const started = new Started();
 afterEach(() => started.stopAll());
 
 const config = (url: string, interval = '30s', repeat = '1h') => `
-global: { resolve_timeout: 5m, delivery: { circuit_breaker: off } }
+global: { resolve_timeout: 5m, delivery: { timeout: 30s } }
 route: { receiver: team, group_by: [team], group_wait: 10s, group_interval: ${interval}, repeat_interval: ${repeat} }
 receivers:
   - { name: team, webhook_configs: [{ url: "${url}" }] }

@@ -208,33 +208,18 @@ export const NOTIFICATIONS: readonly Situation[] = [
       'Notified at 12:00:30, but the next notification is not delivered: failed at 12:05:30 after 1 attempt. Next notification at 12:10:30 (group_interval 5m).<br>`unexpected status code 404`',
   },
   {
-    what: 'The receiver failed so often that attempts pause',
-    config: { webhook: 'delivery: { circuit_breaker: { failures: 2, pause: 1m } }' },
-    steps: [receiverBehaves({ kind: 'status', status: 500 }), fires(), passes('35s')],
-    state: 'failing',
-    answer: 'Not delivered: 2 attempts failed. Next attempt at 12:01:30.<br>`unexpected status code 500`',
-  },
-  {
-    what: 'Attempts pause because of another group',
-    config: { route: 'group_by: [alertname]', webhook: 'delivery: { circuit_breaker: { failures: 2, pause: 1m } }' },
+    what: 'The receiver asked to wait beyond the deadline',
+    config: { route: 'group_by: [alertname]', webhook: 'delivery: { retry_for: 10s }' },
     steps: [
-      receiverBehaves({ kind: 'status', status: 500 }),
+      receiverBehaves({ kind: 'status', status: 503, retryAfter: 120 }),
       fires({ alertname: 'DiskSlow' }),
       passes('5s'),
       fires(),
-      passes('35s'),
+      passes('3m'),
     ],
     state: 'failing',
     answer:
-      'Not delivered: earlier notifications to this receiver failed. Next attempt at 12:01:30.<br>`unexpected status code 500`',
-  },
-  {
-    what: 'Attempts paused until the deadline',
-    config: { webhook: 'delivery: { retry_for: 10s, circuit_breaker: { failures: 1, pause: 8m } }' },
-    steps: [receiverBehaves({ kind: 'status', status: 500 }), fires(), passes('9m')],
-    state: 'failing',
-    answer:
-      'Not delivered: failed at 12:08:30 without an attempt because of earlier failures. An earlier notification failed at 12:05:30. Next notification at 12:10:30 (group_interval 5m).<br>`unexpected status code 500`',
+      'Not delivered: failed at 12:02:30 before an attempt could finish. Next notification at 12:05:35 (group_interval 5m).<br>`no attempt succeeded before the deadline`',
   },
   {
     what: 'The receiver asks to wait',

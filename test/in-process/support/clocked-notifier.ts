@@ -14,7 +14,7 @@ import { DEFAULT_OPTIONS } from './in-process-notifier';
 /** Maximum number of checks whether a notifier is idle; one per ms while it waits for the network. */
 const MAX_CHECKS = 20_000;
 
-/** Number of checks after which due work counts as held back by a circuit breaker or a rate limit. */
+/** Number of checks after which due work counts as held back by a rate limit or `Retry-After`. */
 const HELD_BACK_CHECKS = 15;
 
 /** Number of checks of a stopping notifier before time moves to its next timer. */

@@ -313,7 +313,7 @@ describe('the receivers page', () => {
     const json = { deadLetters: [{ ...failed, givenUpAt: new Date().toISOString() }], next: null };
     await page.route('**/dead-letters?*', (route) => route.fulfill({ json }));
     await page.goto(`${notifier.url}/#/receivers`);
-    await page.getByText(/^Failed at .+ without an attempt because of earlier failures: maintenance$/).waitFor();
+    await page.getByText(/^Failed at .+ before an attempt could finish: maintenance$/).waitFor();
   });
 });
 

@@ -75,10 +75,7 @@ export function undeliveredAnswer(subject: Subject): Answer | null {
     return { state: 'failing', sentence: sentence`${what}: ${failures}.${earlierText(earlier)}${later}` };
   }
   const reason = waitReason(integration, pending);
-  if (reason !== null) {
-    const state = integration.gate?.circuit.phase === 'open' ? 'failing' : 'scheduled';
-    return { state, sentence: sentence`${what}: ${reason}. ${next}` };
-  }
+  if (reason !== null) return { state: 'scheduled', sentence: sentence`${what}: ${reason}. ${next}` };
   const times = sentence`since ${{ atMs: decidedAtMs }}, until ${{ atMs: deadlineMs }} at the latest`;
   return { state: 'scheduled', sentence: sentence`Being sent ${times}.` };
 }
@@ -95,11 +92,7 @@ function notDelivered({ alert, integration, nowMs }: Subject, saysResolved: bool
 function waitReason({ gate, limits }: IntegrationTrace, { lastError }: PendingNotification): Sentence | null {
   if (lastError !== null) return sentence`the receiver limits the rate of messages${{ error: lastError }}`;
   if (gate === null) return null;
-  const { circuit, waitUntilMs, last, rateLimitedUntilMs } = gate;
-  if (circuit.phase === 'open') {
-    const error = last === null || last.outcome.kind === 'delivered' ? '' : { error: last.outcome.message };
-    return sentence`earlier notifications to this receiver failed${error}`;
-  }
+  const { waitUntilMs, rateLimitedUntilMs } = gate;
   if (waitUntilMs !== null) return ['the receiver asked to wait (Retry-After)'];
   if (limits.rate !== null && rateLimitedUntilMs !== null) {
     return sentence`the rate limit of this integration is reached (rate_limit: ${limits.rate.perSecond} per second)`;
@@ -112,9 +105,7 @@ export function failedAnswer(subject: Subject): Answer | null {
   const { alert, integration, nowMs } = subject;
   const { lastFailed: failed, lastNotified } = integration.record;
   if (failed === null || failed.atMs < alert.startsAtMs || failed.sequence < (lastNotified?.sequence ?? 0)) return null;
-  // Behind an open circuit breaker there may have been no attempt.
-  const how =
-    failed.attempts === 0 ? 'without an attempt because of earlier failures' : `after ${countText(failed.attempts)}`;
+  const how = failed.attempts === 0 ? 'before an attempt could finish' : `after ${countText(failed.attempts)}`;
   const failure = sentence`failed at ${{ atMs: failed.atMs }} ${how}${{ error: failed.error }}`;
   const earlier = earlierText(failed.earlier);
   // A sequence number is the time of the decision: then the alert was still firing.

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { DEFAULT_LIMITS, deliveryDeadlineMs, mergeLimits, shareLimits } from './delivery';
+import { DEFAULT_LIMITS, getAttemptTimeoutMs, deliveryDeadlineMs, mergeLimits, shareLimits } from './delivery';
 
 describe('mergeLimits', () => {
   it('prefers the limits of the integration to the global ones, and those to the defaults', () => {
-    const global = { maxInFlight: 7, circuit: null };
-    expect(mergeLimits(global, { maxInFlight: 2 })).toEqual({ ...DEFAULT_LIMITS, maxInFlight: 2, circuit: null });
+    const global = { maxInFlight: 7, retryForMs: 60_000 };
+    expect(mergeLimits(global, { maxInFlight: 2 })).toEqual({ ...DEFAULT_LIMITS, maxInFlight: 2, retryForMs: 60_000 });
   });
 });
 
@@ -27,4 +27,16 @@ describe('deliveryDeadlineMs', () => {
   ])('%s', (_, groupIntervalMs, retryForMs, budgetMs) =>
     expect(deliveryDeadlineMs(1_000, groupIntervalMs, { ...DEFAULT_LIMITS, retryForMs })).toBe(1_000 + budgetMs),
   );
+});
+
+describe('getAttemptTimeoutMs', () => {
+  it.each([
+    ['lasts until the deadline', {}, { deadlineMs: 299_990 }, 300_000],
+    ['is at least ten seconds', {}, { deadlineMs: 5 }, 10_000],
+    ['is the configured timeout', { attemptTimeoutMs: 2_000 }, { deadlineMs: 300_000, loudness: 'call' }, 2_000],
+    ['is 30 seconds for a page', {}, { deadlineMs: 300_000, loudness: 'call' }, 30_000],
+    ['is 30 seconds for an update', {}, { deadlineMs: 300_000, loudness: 'quiet' }, 30_000],
+  ] as const)('%s', (_, own, pending, timeoutMs) => {
+    expect(getAttemptTimeoutMs(mergeLimits({}, own), pending, 300_000, 0)).toBe(timeoutMs);
+  });
 });

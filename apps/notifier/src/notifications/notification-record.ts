@@ -289,7 +289,7 @@ export function failPending(
 ): NotificationRecord {
   const { sequence, reason, attempts, lastError, group } = pending;
   const { receiver, groupKey, groupLabels } = group;
-  // Behind an open circuit breaker there may have been no attempt: then the error before it is the reason.
+  // If no attempt has finished, for example because the receiver asked to wait, the previous error is the best explanation.
   const error = lastError ?? record.lastFailed?.error ?? 'no attempt succeeded before the deadline';
   const before = record.lastFailed;
   const earlier = before && {

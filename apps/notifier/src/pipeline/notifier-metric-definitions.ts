@@ -98,7 +98,8 @@ export const notifierMetrics = {
     'How often an integration reached its rate limit, or its receiver asked to wait because of one.',
     ['integration'],
   ),
-  circuitOpen: gauge('tocsin_delivery_circuit_open', 'Integrations whose circuit breaker is open on this notifier.', [
+  // The name dates from Tocsin 0.3, where these failures opened a circuit breaker.
+  unavailable: gauge('tocsin_delivery_circuit_open', 'Integrations whose last ten attempts on this notifier failed.', [
     'integration',
   ]),
   degraded: counter('tocsin_degraded_notifications_total', 'Fallback messages sent because a template failed.', [

@@ -116,11 +116,11 @@ export class NotifierMetrics {
     if (outcome.kind === 'retryable') this.all.retries.inc({ integration: integration.kind });
   }
 
-  /** `integrations`: all with an open circuit breaker. */
-  openCircuits(integrations: readonly WithKind[]): void {
-    this.all.circuitOpen.reset();
-    for (const integration of integrationKinds) this.all.circuitOpen.set({ integration }, 0);
-    for (const { kind } of integrations) this.all.circuitOpen.inc({ integration: kind });
+  /** Replaces the counts of integrations that keep failing. */
+  setUnavailable(integrations: readonly WithKind[]): void {
+    this.all.unavailable.reset();
+    for (const integration of integrationKinds) this.all.unavailable.set({ integration }, 0);
+    for (const { kind } of integrations) this.all.unavailable.inc({ integration: kind });
   }
 
   failedPermanently(integration: WithReceiver, reason: FailureReason): void {
@@ -193,7 +193,7 @@ export class NotifierMetrics {
       metrics.unfinishedRetries.inc({ queue }, 0);
       metrics.dueTimesCorrected.inc({ queue }, 0);
     }
-    this.openCircuits([]);
+    this.setUnavailable([]);
     for (const integration of integrationKinds) {
       const ownCounters = [
         metrics.failedPermanently,

@@ -21,6 +21,8 @@ export interface HttpRequest {
   readonly asBytes?: boolean | undefined;
   /** Whether the server may receive the request twice, if it closes an idle connection at that moment. Default: for GET. */
   readonly isRepeatable?: boolean | undefined;
+  /** Whether a 301, 302, or 303 is followed with a GET without a body, as in Go. By default, the method and body are repeated. */
+  readonly redirectsAsGet?: boolean | undefined;
   /** Secrets in headers and body. They are removed from the result if the server repeats them. */
   readonly secrets?: readonly string[] | undefined;
   /** Whether to remove secrets also from successful responses. Default: only from errors. */

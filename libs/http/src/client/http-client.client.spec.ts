@@ -342,6 +342,19 @@ describe('HttpClient, on redirects,', () => {
     expect(peer.requests[3]).toMatchObject({ method: 'GET', target: '/next?a=b', body: '' });
   });
 
+  it.each([
+    [301, 'GET', ''],
+    [302, 'GET', ''],
+    [303, 'GET', ''],
+    [307, 'POST', 'hello'],
+    [308, 'POST', 'hello'],
+  ])('follows a %i with a %s if `redirectsAsGet` is set', async (status, method, body) => {
+    const peer = await peerThat(redirect(status, () => '/next'));
+    await post(peer, {}, { headers: { 'content-type': 'text/plain' }, redirectsAsGet: true });
+    expect(peer.requests[1]).toMatchObject({ method, target: '/next', body });
+    expect(peer.requests[1]?.headers['content-type']).toBe(method === 'GET' ? undefined : 'text/plain');
+  });
+
   it('sends secrets in headers and body only to the same host', async () => {
     const other = await peerThat();
     const peer = await peerThat(redirect(308, () => `${other.origin('localhost')}/next`));

@@ -16,6 +16,8 @@ export interface HttpResponse {
   readonly truncated: boolean;
   /** Where the request was redirected to, for messages. If that was not followed, the status is that of the redirect. */
   readonly redirectedTo?: string;
+  /** The status of the redirect that turned the request into a GET without a body. Absent if there was none. */
+  readonly turnedIntoGetBy?: number;
 }
 
 /** A successful response whose body has not arrived yet. */

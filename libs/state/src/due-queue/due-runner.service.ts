@@ -229,6 +229,9 @@ export interface LeasedClaim extends Claim {
   /** False if another claimer may have the member: it took it over, or this process was paused for longer than the lease and has
    *  not renewed it yet. */
   isHeld(): boolean;
+  /** Stops renewing the lease, so that the member becomes due again without waiting for the rest of its batch. Absent if nothing
+   *  renews the lease. */
+  abandon?(): void;
 }
 
 /** This share at the end of a lease is not used, because clocks and timers differ slightly. */
@@ -242,7 +245,7 @@ export class Lease implements LeasedClaim {
   readonly revision: number;
   readonly unfinished: number;
   readonly dueMs: number;
-  /** Whether another claimer has the member. */
+  /** Whether another claimer has the member, or the claim was abandoned. */
   isLost = false;
   private safeUntilMs = 0;
 
@@ -264,6 +267,10 @@ export class Lease implements LeasedClaim {
 
   isHeld(): boolean {
     return !this.isLost && this.clock.nowMs() < this.safeUntilMs;
+  }
+
+  abandon(): void {
+    this.isLost = true;
   }
 
   renew(requestedAtMs: number): void {

@@ -5,7 +5,6 @@ import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
 import type { FailedNotificationIndex, NotificationLog } from '../../notifications/notification-log';
 import { INCIDENT, type NotificationRecord, openFingerprints } from '../../notifications/notification-record';
 import type { ActiveConfig } from '../../pipeline/active-config';
-import type { DeliverDueService } from '../../pipeline/delivery/deliver-due.service';
 
 /** The failed notifications that web pages show. */
 export interface LiveFailures {
@@ -20,7 +19,7 @@ export interface LiveFailures {
 export interface GroupFailures {
   /** Integrations whose last notification failed, as `receiver/kind/index`. */
   readonly integrations: readonly string[];
-  /** Others whose notification is not delivered yet, after a failed attempt or behind an open circuit breaker. */
+  /** Other integrations, whose notification is being retried after a failed attempt. */
   readonly retrying: readonly string[];
   /** See `api.Group`. */
   readonly unreached?: string | undefined;
@@ -51,7 +50,6 @@ const MAX_WAIT_MS = 200;
 export interface PendingDeliveries {
   readonly active: Pick<ActiveConfig, 'integrations'>;
   readonly deliveryQueue: Pick<DueQueue, 'members'>;
-  readonly deliverer: Pick<DeliverDueService, 'gateState'>;
 }
 
 /** Loads failed notifications in the background, so that web pages get alerts at once even if Redis does not answer. */
@@ -126,7 +124,7 @@ export class LiveFailuresService {
     for (const [integration, { lastFailed, pending }] of records) {
       if (integration === INCIDENT) continue;
       if (lastFailed !== null) integrations.push(integration);
-      else if (pending !== null && (pending.attempts > 0 || this.isHeldBack(integration))) {
+      else if (pending !== null && pending.attempts > 0) {
         retrying.push(integration);
         retriedSinceMs = Math.min(retriedSinceMs, pending.decidedAtMs);
       }
@@ -138,10 +136,6 @@ export class LiveFailuresService {
     const goesNowhere = Boolean(unreached) && ![...records].some(mayArrive);
     const isLasting = goesNowhere || integrations.length > 0 || this.clock.nowMs() >= retriedSinceMs + LASTING_MS;
     return { integrations, retrying, unreached: unreached?.error, isLasting, hasNotified: notifiedIn(records) };
-  }
-
-  private isHeldBack(integration: string): boolean {
-    return this.deliveries.deliverer.gateState(integration)?.circuit.phase === 'open';
   }
 }
 

@@ -64,19 +64,6 @@ describe('LiveFailuresService', () => {
     expect(await retried()).toBeNull();
   });
 
-  it('knows a notification that an open circuit breaker holds back', async () => {
-    fixture.answer = async () => BUSY;
-    await fixture.fire('a');
-    await fixture.clock.advance(60_000);
-    expect(fixture.deliverer.openCircuits()).toHaveLength(1);
-    const attempts = fixture.attempts.length;
-    await fixture.fire('b');
-    await fixture.clock.advance(2_000);
-    expect(fixture.attempts).toHaveLength(attempts);
-    await reload();
-    expect(failures.current().groups.size).toBe(2);
-  });
-
   it('does not count a notification that is being sent', async () => {
     fixture.answer = (_, signal) => fixture.after(5_000, DELIVERED, signal);
     await fixture.fire('a');

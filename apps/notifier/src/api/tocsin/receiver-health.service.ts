@@ -31,14 +31,14 @@ export class ReceiverHealthService {
     const waiting = await this.deliveryQueue.size([key]);
     // Null: no delivery on this instance since the start.
     const gate = this.deliverer.gateState(key);
-    const pausedUntilMs = gate === null ? null : pauseEndMs(gate);
+    const pausedUntilMs = gate?.waitUntilMs ?? null;
     return {
       integration: key,
       kind,
       sendResolved,
       waiting,
       inFlight: gate?.inFlight ?? 0,
-      circuit: gate?.circuit.phase ?? 'closed',
+      circuit: 'closed',
       pausedUntil: pausedUntilMs === null ? null : formatRfc3339Millis(pausedUntilMs),
       lastAttempt: gate?.last ? attemptJson(gate.last) : null,
     };
@@ -48,10 +48,6 @@ export class ReceiverHealthService {
 function stepJson({ afterMs, people, receivers, schedules }: EscalationStep): api.EscalationStep {
   const onCall = schedules.map(({ name }) => `schedule ${name}`);
   return { after: formatPrometheusDuration(afterMs), notify: [...onCall, ...people, ...receivers] };
-}
-
-function pauseEndMs({ circuit, waitUntilMs }: GateState): number | null {
-  return circuit.phase === 'open' ? Math.max(circuit.untilMs, waitUntilMs ?? 0) : waitUntilMs;
 }
 
 function attemptJson({ atMs, outcome }: NonNullable<GateState['last']>): api.Integration['lastAttempt'] {

@@ -36,6 +36,9 @@ export interface IntegrationTestResult {
 /** For each receiver: three tests at once, then one every 20 s. */
 const RATE = { perSecond: 1 / 20, burst: 3 };
 
+/** The time limit of an attempt without a configured timeout. Two attempts fit into the command line's two-minute timeout. */
+const DEFAULT_TIMEOUT_MS = 55_000;
+
 /** Sends test notifications, also to receivers that no route uses. Only the timeline and the log record them. */
 export class TestNotificationsService {
   private readonly buckets = new Map<string, TokenBucket>();
@@ -105,10 +108,13 @@ export class TestNotificationsService {
     return { kind: 'delivered', degraded: first.degraded ?? second.degraded ?? null, isResolved };
   }
 
-  /** The circuit breaker neither prevents nor counts it. */
   private async attempt(integration: Integration, notification: Notification): Promise<DeliveryOutcome> {
     try {
-      return await this.attempts.run(integration, notification);
+      return await this.attempts.run(
+        integration,
+        notification,
+        integration.limits.attemptTimeoutMs ?? DEFAULT_TIMEOUT_MS,
+      );
     } catch (error) {
       // `notify` should never throw. If it does, the results of the other integrations are still returned.
       this.log.error('Test notification failed', { integration: integration.key, err: reasonOf(error) });

@@ -32,8 +32,8 @@ function makeStateUnavailable(untilMs: number): void {
 }
 
 describe('DeliverDueService', () => {
-  it('notifies a receiver once that takes 20 s, although its group is flushed every 5 s', async () => {
-    begin({}, { groupIntervalMs: 5_000 });
+  it('notifies a receiver once that takes 20 s, within its timeout, although its group is flushed every 5 s', async () => {
+    begin({ attemptTimeoutMs: 30_000 }, { groupIntervalMs: 5_000 });
     fixture.answer = (_, signal) => fixture.after(20_000, DELIVERED, signal);
     await fixture.fire('a');
     await fixture.clock.advance(120_000);
@@ -161,7 +161,7 @@ describe('DeliverDueService', () => {
   });
 
   it('retries although the previous failed notification was dismissed meanwhile', async () => {
-    begin({ circuit: null }, { groupIntervalMs: 60_000, onMuted: 'close' });
+    begin({}, { groupIntervalMs: 60_000, onMuted: 'close' });
     fixture.answer = async () => ({ kind: 'rejected', reason: 'clientError', message: 'no' });
     await fixture.fire('a');
     await fixture.clock.advance(2_000);
@@ -173,6 +173,17 @@ describe('DeliverDueService', () => {
     };
     await fixture.clock.advance(65_000);
     expect(fixture.times()).toEqual([1_000, 61_000, 61_000]);
+  });
+
+  it('warns once an hour that a redirect may have discarded a notification', async () => {
+    begin({}, { groupIntervalMs: 60_000, repeatIntervalMs: 600_000 });
+    fixture.answer = async () => ({ kind: 'delivered', redirectedTo: 'https://hook.test/' });
+    await fixture.fire('a');
+    await fixture.clock.advance(90 * 60_000);
+    const warning = { integration: KEY, redirectedTo: 'https://hook.test/' };
+    const warnings = fixture.logged.filter(({ level }) => level === 'warn');
+    expect(warnings.map(({ fields }) => fields)).toEqual([warning, warning]);
+    expect(fixture.events.filter(({ message }) => message.includes('may be lost'))).toHaveLength(2);
   });
 
   it('waits as long as a response with status 429 requests', async () => {

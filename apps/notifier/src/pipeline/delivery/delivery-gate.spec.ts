@@ -43,7 +43,7 @@ describe('DeliveryGate, rate limit', () => {
   it('admits a burst, then returns when the next attempt is allowed', () => {
     const gate = new DeliveryGate();
     expect(gate.capacity(own, 0).max).toBe(3);
-    for (let n = 0; n < 3; n++) gate.attempted(gate.enter(own, 0), DELIVERED, own, 0);
+    for (let n = 0; n < 3; n++) gate.attempted(gate.enter(own, 0), DELIVERED, 0);
     expect(gate.capacity(own, 0)).toEqual({ max: 0, retryAtMs: 2_000, isRateLimited: true });
     expect(gate.capacity(own, 500)).toEqual({ max: 0, retryAtMs: 2_000, isRateLimited: false });
     expect(gate.capacity(own, 2_000).max).toBe(1);
@@ -64,51 +64,29 @@ describe('DeliveryGate, rate limit', () => {
       for (let n = 0; n < 50; n++) {
         const { max, retryAtMs } = gate.capacity(odd, nowMs);
         expect(max, `${perSecond} per second, call ${n}`).toBe(n % 2 === 0 ? 1 : 0);
-        if (max > 0) gate.attempted(gate.enter(odd, nowMs), DELIVERED, odd, nowMs);
+        if (max > 0) gate.attempted(gate.enter(odd, nowMs), DELIVERED, nowMs);
         nowMs = retryAtMs ?? nowMs;
       }
     }
   });
 });
 
-describe('DeliveryGate, circuit breaker', () => {
-  const own = limits({ circuit: { failures: 2, pauseMs: 15_000 } });
-
-  function opened(): DeliveryGate {
+describe('DeliveryGate, slow attempts', () => {
+  it('admits more deliveries after one second, up to 4,096', () => {
     const gate = new DeliveryGate();
-    const passes = [gate.enter(own, 0), gate.enter(own, 0)];
-    expect(passes.map((pass) => gate.attempted(pass, BUSY, own, 0))).toEqual([null, 'opened']);
-    for (const pass of passes) gate.leave(pass);
-    return gate;
-  }
-
-  it('admits no delivery during the pause, then one', () => {
-    const gate = opened();
-    expect(gate.capacity(own, 14_999)).toMatchObject({ max: 0, retryAtMs: 15_000 });
-    expect(gate.capacity(own, 15_000).max).toBe(1);
-    const probe = gate.enter(own, 15_000);
-    expect(gate.capacity(own, 15_001)).toMatchObject({ max: 0, retryAtMs: null });
-    expect(gate.attempted(probe, DELIVERED, own, 15_002)).toBe('closed');
-    expect(gate.leave(probe)).toBe(true);
-    expect(gate.capacity(own, 15_002).max).toBe(128);
+    for (let nowMs = 0; nowMs < 32_000; nowMs += 1_000) {
+      expect(gate.capacity(DEFAULT_LIMITS, nowMs).max).toBe(128);
+      for (let count = 0; count < 128; count++) gate.enter(DEFAULT_LIMITS, nowMs);
+      expect(gate.capacity(DEFAULT_LIMITS, nowMs + 999)).toMatchObject({ max: 0, retryAtMs: nowMs + 1_000 });
+    }
+    expect(gate.capacity(DEFAULT_LIMITS, 60_000)).toMatchObject({ max: 0, retryAtMs: null });
   });
 
-  it('admits another one if the first needed no attempt', () => {
-    const gate = opened();
-    gate.leave(gate.enter(own, 15_000));
-    expect(gate.capacity(own, 15_000).max).toBe(1);
-  });
-
-  it('pauses again if that attempt fails', () => {
-    const gate = opened();
-    const probe = gate.enter(own, 15_000);
-    expect(gate.attempted(probe, BUSY, own, 16_000)).toBeNull();
-    gate.leave(probe);
-    expect(gate.capacity(own, 16_000)).toMatchObject({ max: 0, retryAtMs: 31_000 });
-  });
-
-  it('closes if a reload removes it', () => {
-    expect(opened().capacity(limits({ circuit: null }), 1).max).toBe(128);
+  it('counts them toward a configured `max_in_flight`', () => {
+    const own = limits({ maxInFlight: 1 });
+    const gate = new DeliveryGate();
+    gate.enter(own, 0);
+    expect(gate.capacity(own, 60_000).max).toBe(0);
   });
 });
 
@@ -118,8 +96,8 @@ describe('DeliveryGate, `Retry-After`', () => {
   it('admits no delivery until then', () => {
     const gate = new DeliveryGate();
     const passes = [gate.enter(DEFAULT_LIMITS, 0), gate.enter(DEFAULT_LIMITS, 0)];
-    gate.attempted(passes[0]!, asksFor(60_000), DEFAULT_LIMITS, 0);
-    gate.attempted(passes[1]!, asksFor(30_000), DEFAULT_LIMITS, 10_000);
+    gate.attempted(passes[0]!, asksFor(60_000), 0);
+    gate.attempted(passes[1]!, asksFor(30_000), 10_000);
     for (const pass of passes) gate.leave(pass);
     expect(gate.capacity(DEFAULT_LIMITS, 59_999)).toMatchObject({ max: 0, retryAtMs: 60_000 });
     expect(gate.capacity(DEFAULT_LIMITS, 60_000).max).toBe(128);
@@ -127,30 +105,20 @@ describe('DeliveryGate, `Retry-After`', () => {
 
   it('waits five minutes at most', () => {
     const gate = new DeliveryGate();
-    gate.attempted(gate.enter(DEFAULT_LIMITS, 0), asksFor(86_400_000), DEFAULT_LIMITS, 0);
+    gate.attempted(gate.enter(DEFAULT_LIMITS, 0), asksFor(86_400_000), 0);
     expect(gate.capacity(DEFAULT_LIMITS, 1)).toMatchObject({ max: 0, retryAtMs: 300_000 });
-  });
-
-  it('applies also after the pause of the circuit breaker', () => {
-    const own = limits({ circuit: { failures: 1, pauseMs: 15_000 } });
-    const gate = new DeliveryGate();
-    gate.leave(gate.enter(own, 0));
-    gate.attempted(gate.enter(own, 0), asksFor(20_000), own, 0);
-    expect(gate.capacity(own, 1)).toMatchObject({ max: 0, retryAtMs: 20_000 });
-    expect(gate.capacity(own, 16_000)).toMatchObject({ max: 0, retryAtMs: 20_000 });
   });
 });
 
 describe('DeliveryGate, after the clock was set back', () => {
   const dayMs = 86_400_000;
   it.each([
-    ['an open circuit breaker', limits({ circuit: { failures: 1, pauseMs: 30_000 } }), BUSY],
     ['a rate limit', limits({ rate: { perSecond: 1 / 30, burst: 1 } }), DELIVERED],
     ['a wait that the receiver requested', DEFAULT_LIMITS, { ...BUSY, retryAfterMs: 30_000 }],
   ])('does not prolong %s', (_, own, outcome) => {
     const gate = new DeliveryGate();
     const pass = gate.enter(own, dayMs);
-    gate.attempted(pass, outcome, own, dayMs);
+    gate.attempted(pass, outcome, dayMs);
     gate.leave(pass);
     expect(gate.capacity(own, dayMs).max).toBe(0);
     expect(gate.capacity(own, 0).max).toBe(0);

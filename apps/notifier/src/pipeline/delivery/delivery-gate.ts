@@ -1,5 +1,5 @@
 import { getOrAdd } from '@tocsin/common/collections';
-import { wasSetAhead } from '@tocsin/common/time/set-back';
+import { hasPassed, wasSetAhead } from '@tocsin/common/time/set-back';
 import { nextTokenMs, refill, type TokenBucket, wholeTokens } from '@tocsin/common/time/token-bucket';
 import type { PartitionCapacity } from '@tocsin/state/due-queue/due-queue';
 import {
@@ -13,44 +13,9 @@ import {
 import type { Integration } from '../../notifications/integration';
 import type { ActiveConfig } from '../active-config';
 
-/**
- * Circuit breaker of an integration.
- *
- * closed: attempts are made. `failures` counts the consecutive failed ones; at the limit the circuit opens.
- * open: no attempt until `untilMs`, then one at a time. A success closes the circuit, also one of an attempt that began
- * before it opened.
- */
-export type Circuit =
-  { readonly phase: 'closed'; readonly failures: number } | { readonly phase: 'open'; readonly untilMs: number };
-
-export const CLOSED: Circuit = { phase: 'closed', failures: 0 };
-
-/** Maximum number of concurrent attempts. */
-export function attemptsAllowed(circuit: Circuit, nowMs: number): number {
-  if (circuit.phase === 'closed') return Infinity;
-  return nowMs < circuit.untilMs ? 0 : 1;
-}
-
-/** The circuit after an attempt. A receiver that rejects a notification or asks to wait is working, so these
- *  outcomes do not count as failures. */
-export function afterAttempt(
-  circuit: Circuit,
-  outcome: DeliveryOutcome,
-  limits: DeliveryLimits['circuit'],
-  nowMs: number,
-): Circuit {
-  if (outcome.kind !== 'retryable' || asksToWait(outcome) || limits === null) return CLOSED;
-  const failures = circuit.phase === 'closed' ? circuit.failures + 1 : limits.failures;
-  if (failures < limits.failures) return { phase: 'closed', failures };
-  // An attempt that began before the circuit opened must not extend the pause.
-  if (circuit.phase === 'open' && nowMs < circuit.untilMs) return circuit;
-  return { phase: 'open', untilMs: nowMs + limits.pauseMs };
-}
-
 /** One delivery inside the gate. */
 export interface Pass {
-  /** It was admitted by an open circuit breaker, to test whether the receiver works again. */
-  readonly isProbe: boolean;
+  readonly enteredMs: number;
   /** Whether it counts towards the rate limit. */
   isAttempted: boolean;
   hasLeft: boolean;
@@ -59,7 +24,6 @@ export interface Pass {
 /** Delivery state of an integration on this instance. */
 export interface GateState {
   readonly inFlight: number;
-  readonly circuit: Circuit;
   /** The receiver has asked to wait until then (`Retry-After`). Null: no wait. */
   readonly waitUntilMs: number | null;
   /** The rate limit is reached until then. Null: it is not. */
@@ -85,13 +49,24 @@ const GATHER_MS = 5;
 /** A smaller share of `maxInFlight` counts as few. */
 const FEW = 1 / 4;
 
-/** Admits deliveries of one integration within its limits: concurrency, rate, circuit breaker, and `Retry-After`. */
+/** Without `max_in_flight`, this many attempts run at the same time, not counting slow ones. */
+const DEFAULT_IN_FLIGHT = 128;
+/** An attempt is slow after this time. It then gives up its place, so that requests that hang don't delay other groups. */
+const SLOW_MS = 1_000;
+/** The limit including slow attempts. It keeps one receiver that hangs from using up the file descriptors of the process. */
+const MAX_IN_FLIGHT_WITH_SLOW = 4_096;
+
+/** An integration counts as unavailable after this many failed attempts in a row. */
+const UNAVAILABLE_FAILURES = 10;
+
+/** Admits deliveries of one integration within its limits: concurrency, rate, and `Retry-After`. */
 export class DeliveryGate {
   private inFlight = 0;
-  private probes = 0;
+  /** The deliveries that count toward `maxInFlight`, oldest first. */
+  private readonly counted = new Set<Pass>();
   private bucket: TokenBucket | null = null;
   private wasEmpty = false;
-  private circuit: Circuit = CLOSED;
+  private consecutiveFailures = 0;
   private waitUntilMs = -Infinity;
   private limitedUntilMs = -Infinity;
   /** `capacity` returned 0, so the next `leave` must return true. */
@@ -108,22 +83,23 @@ export class DeliveryGate {
     return this.inFlight === 0;
   }
 
-  get isOpen(): boolean {
-    return this.circuit.phase === 'open';
+  /** Whether the receiver keeps failing. This is only reported, and delays no attempt. */
+  get isUnavailable(): boolean {
+    return this.consecutiveFailures >= UNAVAILABLE_FAILURES;
   }
 
-  /** End of the last wait for a rate limit, the configured one or the receiver's (429), epoch ms. -Infinity: there was none, or the
-   *  receiver fails, so nothing would have been sent anyway. */
+  /** The end of the last wait for a rate limit, either the configured one or the receiver's (429), in epoch ms. -Infinity if there
+   *  was none. */
   get heldBackUntilMs(): number {
-    return this.isOpen ? -Infinity : this.limitedUntilMs;
+    return this.limitedUntilMs;
   }
 
   state({ rate }: Pick<DeliveryLimits, 'rate'>, nowMs: number): GateState {
-    const { inFlight, circuit, waitUntilMs, heldBackUntilMs, last } = this;
+    const { inFlight, waitUntilMs, heldBackUntilMs, last } = this;
     const bucket = rate && refill(this.bucket, rate, nowMs);
     const rateLimitedUntilMs = bucket && wholeTokens(bucket) === 0 ? nextTokenMs(bucket, rate) : null;
     const currentWaitMs = waitUntilMs > nowMs ? waitUntilMs : null;
-    return { inFlight, circuit, waitUntilMs: currentWaitMs, rateLimitedUntilMs, heldBackUntilMs, last };
+    return { inFlight, waitUntilMs: currentWaitMs, rateLimitedUntilMs, heldBackUntilMs, last };
   }
 
   capacity(limits: DeliveryLimits, nowMs: number): Capacity {
@@ -140,26 +116,25 @@ export class DeliveryGate {
   enter(limits: DeliveryLimits, nowMs: number): Pass {
     this.inFlight++;
     this.enteredMs = nowMs;
-    if (this.isOpen) this.probes++;
     if (limits.rate !== null) {
       const bucket = refill(this.bucket, limits.rate, nowMs);
       this.bucket = { ...bucket, tokens: bucket.tokens - 1 };
     }
-    return { isProbe: this.isOpen, isAttempted: false, hasLeft: false };
+    const pass = { enteredMs: nowMs, isAttempted: false, hasLeft: false };
+    this.counted.add(pass);
+    return pass;
   }
 
-  /** Records the outcome of an attempt. Returns whether it has opened or closed the circuit breaker. */
-  attempted(pass: Pass, outcome: DeliveryOutcome, limits: DeliveryLimits, nowMs: number): 'opened' | 'closed' | null {
+  attempted(pass: Pass, outcome: DeliveryOutcome, nowMs: number): void {
     this.shiftWaits(nowMs);
     pass.isAttempted = true;
     this.last = { atMs: nowMs, outcome };
-    const wasOpen = this.isOpen;
     const waitMs = requestedWaitMs(outcome);
     if (waitMs > 0) this.waitUntilMs = Math.max(this.waitUntilMs, nowMs + waitMs);
     if (waitMs > 0 && asksToWait(outcome)) this.limitedUntilMs = Math.max(this.limitedUntilMs, nowMs + waitMs);
-    this.circuit = afterAttempt(this.circuit, outcome, limits.circuit, nowMs);
-    if (this.isOpen === wasOpen) return null;
-    return wasOpen ? 'closed' : 'opened';
+    // A receiver that rejects a notification or asks to wait is available.
+    const isFailure = outcome.kind === 'retryable' && !asksToWait(outcome);
+    this.consecutiveFailures = isFailure ? this.consecutiveFailures + 1 : 0;
   }
 
   /** Frees the place. Further calls have no effect. Returns true if the caller of `capacity` must be notified. */
@@ -167,10 +142,10 @@ export class DeliveryGate {
     if (pass.hasLeft) return false;
     pass.hasLeft = true;
     this.inFlight--;
-    if (pass.isProbe) this.probes--;
+    this.counted.delete(pass);
     if (!pass.isAttempted && this.bucket !== null) this.bucket = { ...this.bucket, tokens: this.bucket.tokens + 1 };
     // While gathering, the caller asks again anyway. Notify it earlier only if many places are free.
-    if (!this.isCallerWaiting || (this.isGathering && this.areFew(this.maxInFlight - this.inFlight))) return false;
+    if (!this.isCallerWaiting || (this.isGathering && this.areFew(this.maxInFlight - this.counted.size))) return false;
     this.isCallerWaiting = false;
     return true;
   }
@@ -184,27 +159,31 @@ export class DeliveryGate {
     this.waitUntilMs -= backMs;
     this.limitedUntilMs -= backMs;
     this.enteredMs -= backMs;
-    if (this.circuit.phase === 'open') this.circuit = { phase: 'open', untilMs: this.circuit.untilMs - backMs };
   }
 
   private areFew(places: number): boolean {
     return places < this.maxInFlight * FEW;
   }
 
-  private find({ maxInFlight, rate, circuit }: DeliveryLimits, nowMs: number): Omit<Capacity, 'isRateLimited'> {
-    this.maxInFlight = maxInFlight;
-    this.isGathering = false;
-    // A reload may have removed the circuit breaker.
-    if (circuit === null) this.circuit = CLOSED;
-    const state = this.circuit;
-    if (state.phase === 'open' && nowMs < state.untilMs) {
-      return { max: 0, retryAtMs: Math.max(state.untilMs, this.waitUntilMs) };
+  /** Stops counting slow deliveries. Returns when the next one becomes slow, or null if none is counted. */
+  private releaseSlow(nowMs: number): number | null {
+    for (const pass of this.counted) {
+      if (!hasPassed(SLOW_MS, pass.enteredMs, nowMs)) return pass.enteredMs + SLOW_MS;
+      this.counted.delete(pass);
     }
+    return null;
+  }
+
+  private find({ maxInFlight, rate }: DeliveryLimits, nowMs: number): Omit<Capacity, 'isRateLimited'> {
+    this.maxInFlight = maxInFlight ?? DEFAULT_IN_FLIGHT;
+    this.isGathering = false;
     if (nowMs < this.waitUntilMs) return { max: 0, retryAtMs: this.waitUntilMs };
-    const places = Math.min(maxInFlight - this.inFlight, attemptsAllowed(state, nowMs) - this.probes);
-    if (places <= 0) return NO_PLACE;
+    const nextSlowMs = maxInFlight === null ? this.releaseSlow(nowMs) : null;
+    const maxWithSlow = maxInFlight ?? MAX_IN_FLIGHT_WITH_SLOW;
+    const places = Math.min(this.maxInFlight - this.counted.size, maxWithSlow - this.inFlight);
+    if (places <= 0) return { max: 0, retryAtMs: nextSlowMs };
     const gatheredMs = this.enteredMs + GATHER_MS;
-    if (nowMs < gatheredMs && this.areFew(maxInFlight - this.inFlight)) {
+    if (nowMs < gatheredMs && this.areFew(places)) {
       this.isGathering = true;
       return { max: 0, retryAtMs: gatheredMs };
     }
@@ -221,12 +200,9 @@ export class DeliveryGate {
   }
 }
 
-const NO_PLACE = { max: 0, retryAtMs: null };
-
 /** A delivery that has passed the gate of its integration. */
 export interface AdmittedDelivery {
-  /** Returns whether the outcome has opened or closed the circuit breaker. */
-  attempted(outcome: DeliveryOutcome, nowMs: number): 'opened' | 'closed' | null;
+  attempted(outcome: DeliveryOutcome, nowMs: number): void;
   /** Makes room for the next delivery. May be called several times. */
   leave(): void;
 }
@@ -261,19 +237,18 @@ export class DeliveryGates {
 
   enter(integrationKey: string, nowMs: number): AdmittedDelivery {
     const gate = this.gateOf(integrationKey);
-    const limits = () => this.limitsOf(this.active.integrations.byKey(integrationKey));
-    const pass = gate.enter(limits(), nowMs);
+    const pass = gate.enter(this.limitsOf(this.active.integrations.byKey(integrationKey)), nowMs);
     return {
-      attempted: (outcome, atMs) => gate.attempted(pass, outcome, limits(), atMs),
+      attempted: (outcome, atMs) => gate.attempted(pass, outcome, atMs),
       leave: () => {
         if (gate.leave(pass)) this.onCapacity(-Infinity);
       },
     };
   }
 
-  /** Integrations whose circuit breaker is open. */
-  openCircuits(): Integration[] {
-    return this.active.integrations.all().filter(({ key }) => this.gates.get(key)?.isOpen);
+  /** Returns the integrations whose last ten attempts failed. */
+  listUnavailable(): Integration[] {
+    return this.active.integrations.all().filter(({ key }) => this.gates.get(key)?.isUnavailable);
   }
 
   /** See `DeliveryGate`. */

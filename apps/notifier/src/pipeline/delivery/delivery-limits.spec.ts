@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import type { DeliveryLimits } from '../../notifications/delivery';
-import type { Integration } from '../../notifications/integration';
+import type { DeliveryLimits, DeliveryOutcome } from '../../notifications/delivery';
+import type { Integration, Notification } from '../../notifications/integration';
 import { NO_RECORD, type PendingNotification } from '../../notifications/notification-record';
 import type { RouteSpec } from '../../routing/route';
 import { deliveryDueMs } from './record-transitions';
@@ -84,7 +84,7 @@ describe('DeliverDueService, limits', () => {
   });
 
   it('sends a first notification before all retries', async () => {
-    begin({ rate: { perSecond: 1, burst: 1 }, circuit: null, retryForMs: 3_600_000 }, { groupIntervalMs: 3_600_000 });
+    begin({ rate: { perSecond: 1, burst: 1 }, retryForMs: 3_600_000 }, { groupIntervalMs: 3_600_000 });
     fixture.answer = async ({ groupKey }) => (groupKey === 'critical' ? DELIVERED : BUSY);
     await fixture.fire(...Array.from({ length: 60 }, (_, index) => `noise-${index}`));
     await fixture.clock.advance(300_000);
@@ -108,72 +108,73 @@ describe('DeliverDueService, limits', () => {
   });
 });
 
-describe('DeliverDueService, circuit breaker', () => {
-  const circuit = { failures: 3, pauseMs: 15_000 };
+describe('DeliverDueService, while other groups fail', () => {
+  const namesOfGroups = (count: number) => Array.from({ length: count }, (_, index) => `broken-${index}`);
+  const isHealthy = ({ groupLabels }: Notification) => groupLabels['alertname'] === 'healthy';
 
-  it('pauses all attempts, then makes one, and continues when that succeeds', async () => {
-    begin({ circuit });
-    fixture.answer = async () => BUSY;
-    await fixture.fire('a', 'b', 'c', 'd');
+  it.each<[string, number, (signal: AbortSignal) => Promise<DeliveryOutcome>]>([
+    ['get errors', 12, async () => BUSY],
+    ['hang', 300, (signal) => fixture.after(1e9, DELIVERED, signal)],
+  ])('notifies of a new group after group_wait if the others %s', async (_, count, fail) => {
+    begin();
+    fixture.answer = async (notification, signal) => (isHealthy(notification) ? DELIVERED : fail(signal));
+    await fixture.fire(...namesOfGroups(count));
+    await fixture.clock.advance(5_000);
+    await fixture.fire('healthy');
     await fixture.clock.advance(1_000);
-    expect(fixture.attempts).toHaveLength(4);
-    expect(fixture.deliverer.openCircuits().map(({ key }) => key)).toEqual([KEY]);
-    await fixture.clock.advance(14_999);
-    expect(fixture.attempts).toHaveLength(4);
-    await fixture.clock.advance(1);
-    expect(fixture.attempts).toHaveLength(5);
-    await fixture.clock.advance(14_999);
-    expect(fixture.attempts).toHaveLength(5);
-
-    fixture.answer = async () => DELIVERED;
-    await fixture.clock.advance(1);
-    expect(new Set(fixture.summaries().slice(5))).toEqual(new Set(['firing a', 'firing b', 'firing c', 'firing d']));
-    expect(fixture.deliverer.openCircuits()).toEqual([]);
-    expect(fixture.events.filter(({ kind }) => kind === 'system').map(({ message }) => message)).toEqual([
-      'notifications to team by webhook paused: circuit breaker open',
-      'notifications to team by webhook resumed: circuit breaker closed',
-    ]);
+    expect(fixture.summaries()).toContain('firing healthy');
   });
 
-  it('makes no other attempt until that one has ended', async () => {
-    begin({ circuit, attemptTimeoutMs: 20_000 });
+  it('repeats a delivery that threw while another one of its batch still hangs', async () => {
+    begin({}, { groupIntervalMs: 300_000 });
+    fixture.answer = async (notification, signal) => {
+      if (!isHealthy(notification)) return fixture.after(1e9, DELIVERED, signal);
+      fixture.answer = (next, nextSignal) => fixture.after(isHealthy(next) ? 0 : 1e9, DELIVERED, nextSignal);
+      throw new Error('unexpected');
+    };
+    await fixture.fire('broken', 'healthy');
+    await fixture.clock.advance(30_000);
+    expect(fixture.summaries().toSorted()).toEqual(['firing broken', 'firing healthy', 'firing healthy']);
+  });
+
+  it('reports the integration as unavailable from the tenth failure until a notification is delivered', async () => {
+    begin();
     fixture.answer = async () => BUSY;
-    await fixture.fire('a', 'b', 'c');
+    await fixture.fire(...namesOfGroups(5));
     await fixture.clock.advance(1_000);
+    expect(fixture.deliverer.listUnavailable()).toEqual([]);
+    await fixture.clock.advance(500);
+    expect(fixture.deliverer.listUnavailable().map(({ key }) => key)).toEqual([KEY]);
+    fixture.answer = async () => DELIVERED;
+    await fixture.clock.advance(1_000);
+    expect(fixture.deliverer.listUnavailable()).toEqual([]);
+  });
+});
+
+describe('DeliverDueService, without a timeout', () => {
+  it('sends one request to a receiver that takes almost the whole group_interval', async () => {
+    begin({}, { groupIntervalMs: 300_000 });
+    fixture.answer = (_, signal) => fixture.after(299_000, DELIVERED, signal);
+    await fixture.fire('a');
+    await fixture.clock.advance(900_000);
+    expect(fixture.times()).toEqual([1_000]);
+  });
+
+  it('aborts a request at the deadline, counts the notification as failed, and sends it again', async () => {
+    begin({}, { groupIntervalMs: 300_000 });
     fixture.answer = (_, signal) => fixture.after(1e9, DELIVERED, signal);
-    await fixture.clock.advance(15_000 + 19_999);
-    expect(fixture.attempts).toHaveLength(4);
-    fixture.answer = async () => DELIVERED;
-    await fixture.clock.advance(1 + 15_000);
-    expect(fixture.attempts).toHaveLength(7);
+    await fixture.fire('a');
+    await fixture.clock.advance(400_000);
+    expect(fixture.times()).toEqual([1_000, 301_000]);
+    expect(await fixture.metric('tocsin_dead_letters_total{integration="webhook"}')).toBe(1);
   });
 
-  it('fails notifications at their deadline, also without any attempt', async () => {
-    begin({ circuit: { failures: 3, pauseMs: 3_600_000 } }, { groupIntervalMs: 60_000 });
-    fixture.answer = async () => BUSY;
-    await fixture.fire('a', 'b', 'c');
-    await fixture.clock.advance(2_000);
-    await fixture.fire('never tried');
-    await fixture.clock.advance(130_000);
-    expect(fixture.summaries()).not.toContain('firing never tried');
-    const { entries } = await fixture.failedNotifications.list(10, '');
-    const [untried] = entries.filter(({ failed }) => failed.groupLabels['alertname'] === 'never tried');
-    expect(untried).toMatchObject({
-      failed: { attempts: 0, receiver: 'team', error: 'no attempt succeeded before the deadline' },
-    });
-    expect(entries).toHaveLength(4);
-  });
-
-  it('does not affect other integrations', async () => {
-    begin({ circuit });
-    const received = fixture.addSibling();
-    fixture.answer = async () => BUSY;
-    await fixture.fire('a', 'b', 'c', 'd', 'e');
-    await fixture.clock.advance(1_000);
-    expect(received).toHaveLength(5);
-    await fixture.fire('f');
-    await fixture.clock.advance(1_000);
-    expect(received).toHaveLength(6);
+  it('aborts a request after group_interval even if `retry_for` is longer', async () => {
+    begin({ retryForMs: 3_600_000 }, { groupIntervalMs: 60_000 });
+    fixture.answer = (_, signal) => fixture.after(1e9, DELIVERED, signal);
+    await fixture.fire('a');
+    await fixture.clock.advance(100_000);
+    expect(fixture.times()).toEqual([1_000, 61_000]);
   });
 });
 
@@ -210,7 +211,7 @@ describe('DeliverDueService', () => {
     late.forEach((size, at) =>
       expect(size, JSON.stringify({ early, late })).toBeLessThanOrEqual((early[at] ?? 0) * 1.1 + 2),
     );
-    // One probe a pause of 15 s at most, here one a step of five minutes.
-    expect(fixture.attempts.length).toBeLessThan(7 * 24 * 12 * 1.2);
+    // Each step makes one attempt for each of the three or four groups that are firing.
+    expect(fixture.attempts.length).toBeLessThan(3 * 24 * 12 * 4);
   });
 });

@@ -1,5 +1,6 @@
 import { integrationText } from '@tocsin/api/timeline';
 import type { Log } from '@tocsin/common/log/log';
+import { hasPassed } from '@tocsin/common/time/set-back';
 import { asksToWait, type DeliveryOutcome, type FailureReason } from '../../notifications/delivery';
 import type { Integration } from '../../notifications/integration';
 import {
@@ -22,6 +23,8 @@ export interface Delivery {
   readonly previous: DeliveredNotification | null;
 }
 
+const REDIRECT_WARNING_INTERVAL_MS = 3_600_000;
+
 /** Reports deliveries to metrics, timeline and log. The log has one line when an integration starts to fail, when
  *  the reason changes, and when it works again, not one for each notification. */
 export class DeliveryReportService {
@@ -29,6 +32,7 @@ export class DeliveryReportService {
   private readonly attemptFailures = new Map<string, string>();
   private readonly permanentFailures = new Map<string, string>();
   private readonly templateErrors = new Map<string, string>();
+  private readonly redirectWarnedAtMsByIntegration = new Map<string, number>();
 
   constructor(
     readonly metrics: NotifierMetrics,
@@ -110,13 +114,20 @@ export class DeliveryReportService {
     this.record(delivery, nowMs, 'dead-letter', message, { attempts, failure: reason });
   }
 
-  circuit({ key, receiver, limits }: Integration, change: 'opened' | 'closed', nowMs: number): void {
-    if (change === 'closed') this.log.info('Circuit breaker closed', { integration: key });
-    else this.log.warn('Circuit breaker open', { integration: key, pauseMs: limits.circuit?.pauseMs ?? 0 });
-    const text = `notifications to ${integrationText(key)}`;
+  /** Warns that a redirect may have discarded a delivered notification, at most once an hour for each integration. */
+  redirected(delivery: Delivery, redirectedTo: string, nowMs: number): void {
+    const { key } = delivery.integration;
+    const warnedAtMs = this.redirectWarnedAtMsByIntegration.get(key) ?? -Infinity;
+    if (!hasPassed(REDIRECT_WARNING_INTERVAL_MS, warnedAtMs, nowMs)) return;
+    this.redirectWarnedAtMsByIntegration.set(key, nowMs);
+    this.log.warn('Receiver redirected the request; the notification is lost unless the original URL processed it', {
+      integration: key,
+      redirectedTo,
+    });
     const message =
-      change === 'opened' ? `${text} paused: circuit breaker open` : `${text} resumed: circuit breaker closed`;
-    this.timeline.record({ atMs: nowMs, kind: 'system', receiver, integration: key, message });
+      `notification to ${integrationText(key)} may be lost: the receiver redirected it to ${redirectedTo}, ` +
+      'which got a GET request without the alerts';
+    this.record(delivery, nowMs, 'system', message, {});
   }
 
   private record(

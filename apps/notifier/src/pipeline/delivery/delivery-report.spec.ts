@@ -18,7 +18,7 @@ afterEach(() => fixture.stop());
 
 describe('DeliveryReportService', () => {
   it('logs when an integration starts to fail, when the reason changes, and when it works again', async () => {
-    begin({ circuit: null }, { groupIntervalMs: 60_000 });
+    begin({}, { groupIntervalMs: 60_000 });
     fixture.answer = async () => BUSY;
     await fixture.fire(...Array.from({ length: 20 }, (_, index) => `alert-${index}`));
     await fixture.clock.advance(50_000);

@@ -37,6 +37,9 @@ export interface RejectedAddresses {
 /** How long to wait for the server to close its side of a connection, ms. */
 const CLOSE_TIMEOUT_MS = 1_000;
 
+/** The longest delay that a timer accepts. Nodemailer's own timeouts can't be turned off, but only the attempt's signal should apply. */
+const NO_TIMEOUT_MS = 2 ** 31 - 1;
+
 /** An authenticated connection. */
 export class SmtpSession {
   mails = 0;
@@ -76,6 +79,9 @@ export class SmtpSession {
       secure: server.implicitTls,
       secured: server.implicitTls,
       ignoreTLS: !server.requireTls,
+      connectionTimeout: NO_TIMEOUT_MS,
+      greetingTimeout: NO_TIMEOUT_MS,
+      socketTimeout: NO_TIMEOUT_MS,
       socketCloseTimeout: CLOSE_TIMEOUT_MS,
       tls: tlsFor(server, tls),
       customAuth: {

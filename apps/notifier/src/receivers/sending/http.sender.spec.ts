@@ -41,6 +41,25 @@ describe('HttpSender', () => {
     return signatures.includes(`v1=${expected}`) && Math.abs(Date.now() / 1000 - Number(time.slice(2))) < 60;
   }
 
+  it.each([
+    [301, '/moved', true],
+    [302, '/moved', true],
+    [303, '/login', true],
+    [303, '/result', false],
+  ])(
+    'posts once if a %i redirects to %s, and reports whether that is suspicious',
+    async (status, location, isSuspicious) => {
+      const script = await HttpPeer.start(({ target }, response) => {
+        response.writeHead(target === '/' ? status : 200, { location }).end();
+      });
+      const origin = script.origin();
+      const outcome = await notify({ url: origin });
+      await script.stop();
+      expect(script.requests.map(({ method }) => method)).toEqual(['POST', 'GET']);
+      expect(outcome).toEqual({ kind: 'delivered', redirectedTo: isSuspicious ? origin + location : undefined });
+    },
+  );
+
   it('can be closed between two requests of a notification, as a reload does', async () => {
     const tokens = await HttpPeer.start((_, response) => {
       response.end('{"access_token":"a","token_type":"bearer","expires_in":1}');

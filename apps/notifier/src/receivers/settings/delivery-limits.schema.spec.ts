@@ -21,7 +21,6 @@ retry_for: 2h
 const fullSettings: DeliverySettings = {
   maxInFlight: 4,
   rate: { perSecond: 0.5, burst: 3 },
-  circuit: { failures: 5, pauseMs: 60_000 },
   attemptTimeoutMs: 10_000,
   retryForMs: 7_200_000,
 };
@@ -32,7 +31,7 @@ describe('configuration block `delivery`', () => {
     ['an empty block', '{}', {}],
     ['null', '', {}],
     ['one field', 'timeout: 5s', { attemptTimeoutMs: 5_000 }],
-    ['`off`', 'rate_limit: off\ncircuit_breaker: "off"', { rate: null, circuit: null }],
+    ['`off`', 'rate_limit: off\ncircuit_breaker: "off"', { rate: null }],
     [
       '`burst`, by default the attempts of one second',
       'rate_limit: { per_second: 2.5 }',
@@ -48,9 +47,6 @@ describe('configuration block `delivery`', () => {
     ['rate_limit: { per_second: 0 }', ['rate_limit', 'per_second'], 'per_second must be a number greater than 0'],
     ['rate_limit: { per_second: .inf }', ['rate_limit', 'per_second'], 'per_second must be a number greater than 0'],
     ['rate_limit: { per_second: 1, burst: 0 }', ['rate_limit', 'burst'], 'burst must be at least 1'],
-    ['circuit_breaker: { pause: 1m }', ['circuit_breaker'], 'missing failures in circuit_breaker'],
-    ['circuit_breaker: { failures: 3 }', ['circuit_breaker'], 'missing pause in circuit_breaker'],
-    ['circuit_breaker: on', ['circuit_breaker'], 'expected a map, got on'],
     [
       'retries: 3',
       ['retries'],
@@ -73,11 +69,10 @@ describe('configuration block `delivery`', () => {
     expect(deliveryField.show(fullSettings)).toEqual({
       max_in_flight: 4,
       rate_limit: { per_second: 0.5, burst: 3 },
-      circuit_breaker: { failures: 5, pause: '1m' },
       timeout: '10s',
       retry_for: '2h',
     });
-    expect(deliveryField.show({ rate: null, circuit: null })).toEqual({ rate_limit: 'off', circuit_breaker: 'off' });
+    expect(deliveryField.show({ rate: null })).toEqual({ rate_limit: 'off' });
     expect(deliveryField.show({})).toBeUndefined();
   });
 });

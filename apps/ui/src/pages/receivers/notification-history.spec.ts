@@ -64,7 +64,6 @@ describe('integrationHealth', () => {
     ['good', 'after a delivered notification', { lastAttempt: { at, outcome: 'delivered' } }],
     ['failing', 'after a failed attempt', { lastAttempt: { at, outcome: 'failed', error: 'no' } }],
     ['paused', 'while rate limited', { pausedUntil: at, lastAttempt: { at, outcome: 'failed', error: '429' } }],
-    ['failing', 'while the circuit breaker is open', { circuit: 'open', pausedUntil: at }],
   ] as const)('is "%s" %s', (health, _, changes) => {
     expect(integrationHealth({ ...integration, ...changes })).toBe(health);
   });

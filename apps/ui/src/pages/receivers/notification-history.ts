@@ -73,8 +73,7 @@ export function asOf(integration: Integration, nowMs: number): Integration {
 /** `failing`: someone should look at it. `paused`: rate limited. `idle`: no notifications since the start. */
 type Health = 'failing' | 'paused' | 'good' | 'idle';
 
-export function integrationHealth({ circuit, pausedUntil, lastAttempt }: Integration): Health {
-  if (circuit === 'open') return 'failing';
+export function integrationHealth({ pausedUntil, lastAttempt }: Integration): Health {
   if (pausedUntil !== null) return 'paused';
   if (lastAttempt === null) return 'idle';
   return lastAttempt.outcome === 'failed' ? 'failing' : 'good';

@@ -122,7 +122,7 @@ function IntegrationRow({ receiver, name, integration: loaded, history }: Integr
 }
 
 function DeliveryStatus({ integration }: { integration: Integration }) {
-  const { waiting, circuit, pausedUntil, lastAttempt } = integration;
+  const { waiting, pausedUntil, lastAttempt } = integration;
   return (
     <>
       {lastAttempt === null && 'no notifications since this notifier started'}
@@ -136,10 +136,9 @@ function DeliveryStatus({ integration }: { integration: Integration }) {
           failed <TimeFromNow ms={Date.parse(lastAttempt.at)} /> ago: {lastAttempt.error}
         </>
       )}
-      {circuit === 'open' && '; circuit breaker open'}
       {pausedUntil !== null && (
         <>
-          {circuit === 'open' ? ', next attempt at ' : '; rate limited until '}
+          {'; rate limited until '}
           <ClockTime ms={Date.parse(pausedUntil)} seconds />
         </>
       )}

@@ -81,10 +81,7 @@ function FailedRow({ notification, isOver }: { notification: FailedNotification;
     onSuccess: () => queryClient.invalidateQueries({ queryKey: [FAILED_PATH] }),
   });
   const { isPending, mutate } = mutation;
-  const how =
-    attempts === 0
-      ? 'without an attempt because of earlier failures'
-      : `after ${attempts} ${plural(attempts, 'attempt')}`;
+  const how = attempts === 0 ? 'before an attempt could finish' : `after ${attempts} ${plural(attempts, 'attempt')}`;
   const what = [integration, ...Object.values(groupLabels)].join(', ');
   return (
     <li>
