@@ -7,7 +7,7 @@ import { startNotifier, type Tocsin } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
 import { WebhookSink } from '../../support/webhook-sink';
 import { openPage, startBrowser, type WatchedPage } from './browser';
-import { accessibilityViolations, horizontalOverflow, saveScreenshot, SCREENS } from './page-checks';
+import { accessibilityViolations, checkLayout, horizontalOverflow, saveScreenshot, SCREENS } from './page-checks';
 
 const started = new Started();
 const disk = {
@@ -187,5 +187,23 @@ describe('pages with a failed notification', () => {
     await page.getByRole('button', { name: 'Retry' }).click();
     await page.getByText('Nobody was notified').waitFor({ state: 'detached' });
     await page.getByRole('navigation').getByRole('button', { name: 'More', exact: true }).waitFor();
+  });
+});
+
+describe('alerts that the API has rejected', () => {
+  it('are listed in History with their sender and reason, and can be filtered by label', async () => {
+    const body = JSON.stringify([{ labels: { alertname: 'BadLink' }, generatorURL: 'grafana.example.com/explore' }]);
+    await fetch(`${notifier.url}/api/v2/alerts`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body,
+    });
+    await page.goto(`${notifier.url}/#/history`);
+    const section = page.getByRole('region', { name: 'Rejected alerts' });
+    await section.getByText(/rejected BadLink from 127.0.0.1 \(status 422\): 0.generatorURL/).waitFor();
+    await checkLayout(page, 'rejected alerts');
+    await page.getByLabel('Filter history').fill('node="db-3"');
+    await page.keyboard.press('Enter');
+    await section.waitFor({ state: 'detached' });
   });
 });

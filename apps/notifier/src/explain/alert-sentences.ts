@@ -8,6 +8,7 @@ import { type Labels, labelSetText, labelValue } from '@tocsin/labels/label-set'
 import type { StoredAlert } from '../alerts/alert-store';
 import { resolvedText, whyResolved } from '../alerts/why-resolved';
 import { longestSilence, type Silence } from '../silences/silence';
+import { describeRejection } from '../timeline/rejection';
 import type { Explanation, InhibitionTrace } from './explain-alert';
 import { differingLabels, labelTexts } from './meant-alert';
 import { dataText, missingText } from './rule-data';
@@ -26,8 +27,17 @@ import type { GroupTrace, TimeMuteTrace } from './trace-group';
 /** Whether the alert is firing, and why or why not. */
 export function firingSentence(explanation: Explanation): Sentence {
   const { latePush, nowMs } = explanation;
-  const state = stateText(explanation);
+  const state = addRejection(stateText(explanation), explanation);
   return latePush === null ? state : sentence`Its data is old, ${lastPushedText(latePush, nowMs)}. ${state}`;
+}
+
+function addRejection(state: Sentence, { alert, rejection }: Explanation): Sentence {
+  if (rejection === null) return state;
+  const details = sentence`at ${{ atMs: rejection.atMs }} ${describeRejection(rejection)}`;
+  if (rejection.labelSets.length === 0)
+    return sentence`${state} It may have been in a request that Tocsin rejected ${details}.`;
+  if (alert === null) return sentence`Not firing here, because Tocsin rejected this alert ${details}.`;
+  return sentence`${state} Tocsin rejected its latest update ${details}.`;
 }
 
 /** What the evaluator knows comes first. */

@@ -27,6 +27,13 @@ import type { GroupTrace, IntegrationTrace, StepTrace } from './trace-group';
 export function answerFor(explanation: Explanation, group: GroupTrace, integration: IntegrationTrace): Answer {
   const { nowMs, alert, isFiring, ended, past } = explanation;
   const suppression = suppressionSentence(explanation, group);
+  const { rejection } = explanation;
+  if (alert === null && rejection !== null && rejection.labelSets.length > 0) {
+    return {
+      state: 'not sent',
+      sentence: sentence`Not notified: the alert was rejected at ${{ atMs: rejection.atMs }}.`,
+    };
+  }
   if (alert === null) return answerIfItFired(explanation, group, integration, suppression);
   if (explanation.later !== null) return answerForLater(explanation.later, group, integration, suppression);
   const subject = { nowMs, alert, ended, past, group, integration, suppression };

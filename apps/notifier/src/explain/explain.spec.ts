@@ -91,6 +91,7 @@ beforeEach(() => {
     silences,
     acknowledgements: new Map(),
     endedOnArrival: new Map(),
+    rejectedAlerts: { listRecent: () => [] },
     history: { query: () => Promise.reject(new Error('Redis is unavailable')) },
     evaluator,
     datasource: { ruleData: async () => null, lastPushes: async () => [] },

@@ -15,6 +15,11 @@ export const notifierMetrics = {
     'Maximum number of alerts with the same alertname; 0 if unlimited.',
   ),
   limited: counter('alertmanager_alerts_limited_total', 'Alerts dropped because of that limit.', ['alertname']),
+  rejections: counter(
+    'tocsin_alert_rejections_total',
+    'Rejections of alerts, each of which may affect several alerts. Code is the HTTP status, or none if the sender received no error.',
+    ['code'],
+  ),
   ended: counter(
     'tocsin_alerts_ended_on_arrival_total',
     'Alerts that were not firing before, and had already ended when they arrived. Nobody is notified of them.',

@@ -10,6 +10,8 @@ import type { AlertCounts } from './alert-counts';
 import { alertmanagerVersion } from './alertmanager-version';
 import { notifierMetrics } from './notifier-metric-definitions';
 
+const REJECTION_CODES = ['400', '401', '403', '404', '405', '410', '413', '415', '422', '429', 'none'];
+
 const ALERT_STATES = ['active', 'suppressed', 'unprocessed'] as const;
 
 const SUPPRESSION_REASONS = ['silence', 'inhibition', 'mute_time_interval', 'active_time_interval'] as const;
@@ -92,6 +94,11 @@ export class NotifierMetrics {
 
   alertsInvalid(source: AlertSource, count: number): void {
     if (count > 0) this.all.invalid.inc({ version: source }, count);
+  }
+
+  /** Counts one rejection, whatever its number of alerts. `status` is undefined if the sender received no error. */
+  alertsRejected(status: number | undefined): void {
+    this.all.rejections.inc({ code: String(status ?? 'none') });
   }
 
   /** Alerts that had already ended when they arrived. */
@@ -182,6 +189,7 @@ export class NotifierMetrics {
     const metrics = this.all;
     if (!this.features.alertNamesInMetrics) metrics.limited.inc(0);
     metrics.ended.inc(0);
+    for (const code of REJECTION_CODES) metrics.rejections.inc({ code }, 0);
     for (const state of ALERT_STATES) metrics.alerts.set({ state }, 0);
     for (const version of ['v2', 'queue'] satisfies AlertSource[]) {
       for (const status of ['firing', 'resolved']) metrics.received.inc({ status, version }, 0);

@@ -6,6 +6,7 @@ import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { eventOfAlert } from './alert-events';
 import { HISTORY_KINDS, historyOf, type HistoryQuestion, isForHistory } from './history';
+import { fromRejectedEvent } from './rejection';
 import type { TimelineEvent } from './timeline-event';
 import {
   type FoundEvent,
@@ -98,7 +99,7 @@ export class TimelineQueriesService {
     });
   }
 
-  /** Fingerprints of the current and past alerts that match. The event about an alert's end has its labels. */
+  /** Fingerprints of the current and past alerts that match. Events about an alert's end or rejection have its labels. */
   private async findAlerts(matchers: readonly Matcher[], fromMs: number | null): Promise<ReadonlySet<string>> {
     const found = new Set<string>();
     function* add(alerts: readonly Pick<EndedAlert, 'fingerprint' | 'labels'>[]): Sliced<void> {
@@ -108,11 +109,10 @@ export class TimelineQueriesService {
       }
     }
     await runInSlices(add([...this.alerts.values()]));
-    const search = new TimelineSearch({ ...ANY_EVENT, kinds: ['received'], fromMs });
+    const search = new TimelineSearch({ ...ANY_EVENT, kinds: ['received', 'rejected'], fromMs });
     for await (const { id, keptAtMs, text } of this.batches(null)) {
       if (search.isPast(keptAtMs)) break;
-      const details = Array.from(search.find(id, text), ({ event }) => (event.detail ?? {}) as Partial<ReceivedDetail>);
-      await runInSlices(add(details.flatMap(({ alerts = [] }) => alerts)));
+      await runInSlices(add([...search.find(id, text)].flatMap(({ event }) => listLabeledAlerts(event))));
     }
     return found;
   }
@@ -144,4 +144,12 @@ export class TimelineQueriesService {
       }
     }
   }
+}
+
+function listLabeledAlerts(event: TimelineEvent): readonly Pick<EndedAlert, 'fingerprint' | 'labels'>[] {
+  if (event.kind !== 'rejected') return (event.detail as Partial<ReceivedDetail> | undefined)?.alerts ?? [];
+  return fromRejectedEvent(event).labelSets.map((labels, at) => ({
+    fingerprint: event.fingerprints?.[at] ?? '',
+    labels,
+  }));
 }

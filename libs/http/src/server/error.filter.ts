@@ -8,6 +8,7 @@ import { quote } from '@tocsin/go/text/quote';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type Problem, ProblemError } from './http.errors';
 import { typeRefusal } from './negotiation';
+import { getClientAddress, readJsonValue, type RejectionWatcher } from './rejected-request';
 
 export interface ErrorStyle {
   /** Path prefix of all routes. Errors do not contain it. */
@@ -27,6 +28,7 @@ export class ErrorFilter implements ExceptionFilter {
   constructor(
     private readonly style: ErrorStyle,
     private readonly log: Log,
+    private readonly rejections: RejectionWatcher | null = null,
   ) {}
 
   catch(error: unknown, host: ArgumentsHost): void {
@@ -36,6 +38,7 @@ export class ErrorFilter implements ExceptionFilter {
     if (refusal.kind === 'failed') {
       this.log.error('Request failed', { method: request.method, path: pathOf(request), err: reasonOf(error) });
     }
+    this.reportRejection(refusal, request);
     // The response may have been sent already, for example at the time limit.
     if (reply.raw.writableEnded) return;
     if (refusal.kind === 'too-soon') void reply.header('Retry-After', Math.max(1, Math.ceil(refusal.againMs / 1000)));
@@ -49,6 +52,15 @@ export class ErrorFilter implements ExceptionFilter {
     else if (code !== undefined) sendFramework(reply, status, code, message);
     else if (refusal.kind === 'no-such-thing') void reply.status(status).send();
     else sendJson(reply, message, status);
+  }
+
+  private reportRejection(refusal: Refusal, request: FastifyRequest): void {
+    const path = pathOf(request);
+    if (!this.rejections?.watches(request.method, path)) return;
+    const [status, reason] = refusal.kind === 'no-route' ? describeMissingRoute(request) : answerOf(refusal);
+    if (status >= 500) return;
+    const address = getClientAddress(request.raw);
+    this.rejections.report({ path, address, status, reason, body: readJsonValue(request.body) });
   }
 
   private refusalOf(error: unknown, request: FastifyRequest): Refusal {
@@ -133,6 +145,11 @@ function answerOf(refusal: Exclude<Refusal, { kind: 'no-route' }>): [status: num
 
 const OTHER_ORIGIN =
   'web pages of other origins may not change anything. If this is the page of this server, add its address to --web.allowed-origins';
+
+function describeMissingRoute(request: FastifyRequest): [status: number, reason: string] {
+  if (methodsOf(request).length > 0) return [405, `method ${request.method} is not allowed`];
+  return [404, `path ${quote(pathOf(request))} was not found`];
+}
 
 /** The methods that the path of a request has, sorted; empty for an unknown path. */
 function methodsOf(request: FastifyRequest): string[] {

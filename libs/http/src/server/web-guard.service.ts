@@ -46,12 +46,21 @@ export class WebGuard {
     return clientAuth.startsWith('require') || clientAllowedSans !== null;
   }
 
-  /** Refuses a request or calls `proceed`. */
-  admit(request: IncomingMessage, response: ServerResponse, proceed: RequestListener, needs: Needed = 'user'): void {
+  /** Rejects a request or calls `proceed`. Calls `onRejected` if the client is at fault. */
+  admit(
+    request: IncomingMessage,
+    response: ServerResponse,
+    proceed: RequestListener,
+    needs: Needed,
+    onRejected: (request: IncomingMessage, status: number, reason: string) => void,
+  ): void {
     const { config } = this.file.current();
     if (!config.ok) return refuse(response, 500, 'Internal Server Error');
     const { rateLimit, headers, users } = config.value;
-    if (rateLimit !== null && !this.hasToken(rateLimit)) return refuse(response, 429, 'Too Many Requests');
+    if (rateLimit !== null && !this.hasToken(rateLimit)) {
+      onRejected(request, 429, 'the rate_limit of --web.config.file was exceeded');
+      return refuse(response, 429, 'Too Many Requests');
+    }
     for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
     if (users.size === 0 || needs === 'nothing') return void proceed(request, response);
     const client = request.socket.remoteAddress ?? '';
@@ -61,6 +70,8 @@ export class WebGuard {
       if (response.destroyed) return;
       if (isUser) authenticatedRequests.add(request);
       if (isAdmitted) return void proceed(request, response);
+      const hasCredentials = request.headers.authorization !== undefined;
+      onRejected(request, 401, hasCredentials ? 'the user name or password is wrong' : 'the request has no password');
       response.setHeader('WWW-Authenticate', 'Basic');
       refuse(response, 401, 'Unauthorized');
     });

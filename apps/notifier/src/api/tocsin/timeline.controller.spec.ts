@@ -137,7 +137,7 @@ describe('GET /api/tocsin/v1/timeline', () => {
     ['?before=x', "parameter before: expected `next` of the previous page, got 'x'"],
     [
       '?kind=toString',
-      "parameter kind: expected one or several of received, verdict, attempt, delivered, dead-letter, acknowledgement, silence, config, cluster, system, got 'toString'",
+      "parameter kind: expected one or several of received, rejected, verdict, attempt, delivered, dead-letter, acknowledgement, silence, config, cluster, system, got 'toString'",
     ],
     ['?filter=a', `parameter filter: expected matchers such as {severity="critical"}, got 'a'`],
     ['?group=a&group=b', 'parameter group: given more than once'],

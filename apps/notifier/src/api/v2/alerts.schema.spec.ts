@@ -125,7 +125,7 @@ describe('parsePostedAlerts', () => {
     ['too many annotations', { labels, annotations: many }, 'invalid annotations: more than 1000'],
   ])('rejects an alert with %s', (_, alert, message) => {
     const { alerts, invalid } = posted([alert, { labels: { other: 'x' } }]);
-    expect(invalid).toEqual([message]);
+    expect(invalid).toMatchObject([{ reason: message }]);
     expect(alerts).toMatchObject([{ labels: { other: 'x' } }]);
   });
 
@@ -134,7 +134,7 @@ describe('parsePostedAlerts', () => {
     ['a UTF-8 annotation name', { labels, annotations: { '1a': 'x' } }, 'invalid annotations: invalid name "1a"'],
   ])('accepts %s except in classic mode', (_, alert, message) => {
     expect(posted([alert]).invalid).toEqual([]);
-    expect(posted([alert], { labelNames: 'classic' }).invalid).toEqual([message]);
+    expect(posted([alert], { labelNames: 'classic' }).invalid).toMatchObject([{ reason: message }]);
   });
 
   it('accepts an end that equals the start', () => {

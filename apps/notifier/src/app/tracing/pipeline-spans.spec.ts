@@ -25,8 +25,8 @@ describe('tracing of received alerts', () => {
 
   it('creates one span for all alerts of a request', async () => {
     const ingest = vi.fn(async () => {});
-    await tracedIngest(tracer, { ingest }).ingest(alerts, 5);
-    expect(ingest).toHaveBeenCalledWith(alerts, 5);
+    await tracedIngest(tracer, { ingest }).ingest(alerts, 5, '10.0.0.7');
+    expect(ingest).toHaveBeenCalledWith(alerts, 5, '10.0.0.7');
     expect(tracer.spans).toMatchObject([
       { start: { name: 'provider.mem.Put', kind: 'producer' }, attributes: { 'alerting.alerts.count': 2 } },
     ]);
@@ -35,7 +35,7 @@ describe('tracing of received alerts', () => {
   it('creates no span while tracing is off', async () => {
     tracer.isOn = false;
     const ingest = vi.fn(async () => {});
-    await tracedIngest(tracer, { ingest }).ingest(alerts, 5);
+    await tracedIngest(tracer, { ingest }).ingest(alerts, 5, '10.0.0.7');
     expect([ingest.mock.calls.length, tracer.spans.length]).toEqual([1, 0]);
   });
 

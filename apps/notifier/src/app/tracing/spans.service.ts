@@ -59,11 +59,13 @@ type Ingest = Pick<IngestAlertsService, 'ingest'>;
 /** Creates a span for the alerts of a request. */
 export function tracedIngest(tracing: Tracing, inner: Ingest): Ingest {
   return {
-    ingest(alerts, nowMs) {
+    ingest(alerts, nowMs, sender) {
       const { tracer } = tracing;
-      if (tracer === null) return inner.ingest(alerts, nowMs);
+      if (tracer === null) return inner.ingest(alerts, nowMs, sender);
       const attributes = { 'alerting.alerts.count': alerts.length };
-      return tracer.run({ name: 'provider.mem.Put', kind: 'producer', attributes }, () => inner.ingest(alerts, nowMs));
+      return tracer.run({ name: 'provider.mem.Put', kind: 'producer', attributes }, () =>
+        inner.ingest(alerts, nowMs, sender),
+      );
     },
   };
 }

@@ -33,29 +33,30 @@ export class IngestAlertsService {
     /** `--alerts.per-alertname-limit`. */
     private readonly limit: {
       readonly alerts: AlertnameLimit;
-      readonly onRefused: (alert: Alert) => void;
+      readonly onRefused: (alerts: readonly Alert[], sender: string) => void;
     } | null = null,
     private readonly endedOnArrival: Pick<EndedOnArrivalService, 'inspect'> | null = null,
   ) {}
 
-  /** Resolves when all alerts are durable. Calling it again with the same alerts has no effect. */
-  async ingest(received: readonly Alert[], nowMs: number): Promise<void> {
+  /** Resolves when all alerts are durable. Calling it again with the same alerts has no effect. `sender` is the IP
+   *  address that posted them. */
+  async ingest(received: readonly Alert[], nowMs: number, sender = 'the evaluator'): Promise<void> {
     if (this.endedOnArrival !== null) await this.endedOnArrival.inspect(received, nowMs);
     for (let start = 0; start < received.length; start += SLICE) {
-      const alerts = this.admitted(received.slice(start, start + SLICE), nowMs);
+      const alerts = this.admitted(received.slice(start, start + SLICE), nowMs, sender);
       if (alerts.length > 0) await this.ingestSlice(alerts, nowMs);
     }
   }
 
   /** Drops alerts above the limit. As in Alertmanager, their sender gets no error. */
-  private admitted(alerts: readonly Alert[], nowMs: number): readonly Alert[] {
+  private admitted(alerts: readonly Alert[], nowMs: number, sender: string): readonly Alert[] {
     const { limit } = this;
     if (limit === null) return alerts;
-    return alerts.filter((alert) => {
-      const isAdmitted = limit.alerts.admit(alert, nowMs);
-      if (!isAdmitted) limit.onRefused(alert);
-      return isAdmitted;
-    });
+    const { admitted = [], dropped = [] } = Object.groupBy(alerts, (alert) =>
+      limit.alerts.admit(alert, nowMs) ? 'admitted' : 'dropped',
+    );
+    if (dropped.length > 0) limit.onRefused(dropped, sender);
+    return admitted;
   }
 
   private async ingestSlice(alerts: readonly Alert[], nowMs: number): Promise<void> {

@@ -34,7 +34,10 @@ function setUp(limit: number | null = null) {
     { record: (event) => void events.push(event) },
     limit === null
       ? null
-      : { alerts: new AlertnameLimit(limit), onRefused: ({ labels }) => void refused.push(labels['x'] ?? '') },
+      : {
+          alerts: new AlertnameLimit(limit),
+          onRefused: (alerts) => void refused.push(...alerts.map(({ labels }) => labels['x'] ?? '')),
+        },
   );
   const groupOf = (labels: Labels) => groups.groupsOf(anAlertWith(labels))[0]?.id;
   return { alertStore, clock, service, groupOf, partition: routes.partition, events, refused };

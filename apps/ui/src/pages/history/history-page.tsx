@@ -1,5 +1,6 @@
 import { Box, Button } from '@mantine/core';
 import type { History } from '@tocsin/api/timeline';
+import { matchersText } from '@tocsin/labels/matchers/matcher';
 import { Fragment, useState } from 'react';
 import { param, timeParam } from '../../browser/address';
 import { useSettings } from '../../browser/local-storage.client';
@@ -13,6 +14,8 @@ import { HistoryList, useHistory } from '../../history/history-list';
 import { lastNight } from '../../time/days';
 import { clockText } from '../../time/format-time';
 import { ClockTime, TimeInput, useNow } from '../../time/times';
+import { Timeline } from '../../timeline/timeline';
+import { type TimelineQuery, useTimeline } from '../../timeline/use-timeline';
 import classes from './history-page.module.css';
 
 const HOUR_MS = 3_600_000;
@@ -63,6 +66,9 @@ export default function HistoryPage() {
   const period = { from: timeText(fromMs), to: timeText(toMs) };
   const query = { ...period, kind: failed ? 'dead-letter' : '', people, text: text?.text ?? '' };
   const { data } = useHistory({ query, matchers });
+  // Rejected alerts have labels, but no receivers or notifications.
+  const showsRejected = !people && terms.every(isOnLabel);
+  const filter = matchers.length === 0 ? '' : matchersText(matchers);
   return (
     <ListPage title="History" toolbar={toolbar}>
       <div className="scrolling">
@@ -73,6 +79,7 @@ export default function HistoryPage() {
           <a href="#/explain">Why was I (not) notified?</a>
         </div>
         {data && <Calls calls={data.calls} fromMs={fromMs} toMs={toMs ?? nowMs + HOUR_MS} />}
+        {showsRejected && <RejectedAlerts query={{ ...period, filter }} />}
         <HistoryList query={query} matchers={matchers} />
         {data && (
           <Button variant="subtle" size="md" onClick={() => endAt(fromMs)}>
@@ -89,6 +96,26 @@ function Toggle({ label, isOn, onClick }: { label: string; isOn: boolean; onClic
     <Button px={{ base: 6, sm: 'sm' }} variant={isOn ? 'filled' : 'default'} aria-pressed={isOn} onClick={onClick}>
       {label}
     </Button>
+  );
+}
+
+/** The number of rejections that are shown at first. */
+const REJECTED_LIMIT = 5;
+
+/** Lists the alerts that the notifier did not accept. Renders nothing if there are none. */
+function RejectedAlerts({ query }: { query: TimelineQuery }) {
+  const params = Object.entries(query).filter(([, value]) => value !== '');
+  const rejected = { ...Object.fromEntries(params), kind: 'rejected' };
+  const { data } = useTimeline(rejected, REJECTED_LIMIT);
+  if (!data?.pages[0]?.events.length) return null;
+  return (
+    <section className={classes.rejected} aria-label="Rejected alerts">
+      <p>
+        <b className="error">Rejected alerts.</b> Tocsin did not accept these alerts, so they caused no notifications.
+        Check their senders.
+      </p>
+      <Timeline query={rejected} limit={REJECTED_LIMIT} />
+    </section>
   );
 }
 

@@ -40,6 +40,7 @@ const explanation: Explanation = {
   matching: [{ labels: { alertname: 'a', c: 'd' }, state: 'pending' }],
   similar: null,
   past: [],
+  rejection: null,
   data: null,
   latePush: null,
   later: null,

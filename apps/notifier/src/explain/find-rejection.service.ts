@@ -1,0 +1,70 @@
+import { type Labels, labelSetsEqual } from '@tocsin/labels/label-set';
+import { queryMatchers } from '@tocsin/labels/matchers/matcher';
+import type { RejectedAlertsService } from '../pipeline/ingest/rejected-alerts.service';
+import { type DatedRejection, fromRejectedEvent } from '../timeline/rejection';
+import type { TimelineEvent } from '../timeline/timeline-event';
+import { ANY_EVENT, type TimelineQueriesService, type TimelineQuestion } from '../timeline/timeline-queries.service';
+import type { Explanation } from './explain-alert';
+import { hasLabels } from './rule-lookup';
+
+/** How long a rejection explains why an alert is missing. */
+const LOOKBACK_MS = 24 * 3_600_000;
+
+/** The same for a request whose alerts are unknown. A sender that keeps failing causes a new event every hour. */
+const UNREAD_LOOKBACK_MS = 2 * 3_600_000;
+
+const MAX_EVENTS = 1_000;
+
+export interface RejectionSources {
+  /** Has the rejections of all notifiers, but only as many as its limits allow. */
+  readonly history: Pick<TimelineQueriesService, 'query'>;
+  /** Has the latest rejections of this notifier. */
+  readonly rejectedAlerts: Pick<RejectedAlertsService, 'listRecent'>;
+}
+
+/**
+ * Finds the latest rejection of an alert. If the alert is unknown, falls back to a recent rejected request whose alerts are unknown too,
+ * which has no `labelSets`. Null if there is neither, or if the alert has been accepted since.
+ *
+ * `typed` are the labels in the question. Unless `isExact` is true, the rejected alert may have more.
+ */
+export async function findRejection(
+  { alert, isFiring, labels, matching, nowMs }: Explanation,
+  typed: Labels,
+  isExact: boolean,
+  { history, rejectedAlerts }: RejectionSources,
+): Promise<DatedRejection | null> {
+  if (matching.length > 0) return null;
+  const fromMs = Math.max(nowMs - LOOKBACK_MS, alert === null ? -Infinity : alert.updatedAtMs + 1);
+  const events = await queryEvents(history, { kinds: ['rejected'], fromMs, toMs: nowMs, limit: MAX_EVENTS });
+  const remembered = rejectedAlerts.listRecent().filter(({ atMs }) => atMs >= fromMs && atMs <= nowMs);
+  const rejections = [...remembered, ...events.map(fromRejectedEvent)].sort((a, b) => b.atMs - a.atMs);
+
+  const isMeant = (rejected: Labels): boolean =>
+    isExact || isFiring ? labelSetsEqual(rejected, labels) : hasLabels(rejected, typed);
+  const named = rejections.find(({ labelSets }) => labelSets.some(isMeant));
+  const unread = rejections.find(({ labelSets, atMs }) => labelSets.length === 0 && atMs > nowMs - UNREAD_LOOKBACK_MS);
+  if (alert !== null) return named ?? null;
+  const rejection = named ?? unread;
+  if (rejection === undefined) return null;
+
+  // The alert may have been accepted, resolved and deleted since then.
+  const matchers = queryMatchers(Object.entries(typed).map(([name, value]) => ({ name, op: '=', value })));
+  const accepted = await queryEvents(history, {
+    kinds: ['received'],
+    matchers,
+    fromMs: rejection.atMs + 1,
+    toMs: nowMs,
+  });
+  return accepted.length === 0 ? rejection : null;
+}
+
+/** Returns no events while Redis is unavailable, so that everything else can still be explained. */
+async function queryEvents(
+  history: RejectionSources['history'],
+  filter: Partial<TimelineQuestion>,
+): Promise<TimelineEvent[]> {
+  const question = { ...ANY_EVENT, matchers: [], limit: 1, before: null, after: null, ...filter };
+  const answer = await history.query(question).catch(() => null);
+  return answer?.events.map(({ event }) => event) ?? [];
+}

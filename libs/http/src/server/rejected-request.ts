@@ -1,0 +1,35 @@
+import { type JsonBody, MAX_BYTES_AT_ONCE, parseJsonBody } from './json-body';
+
+/** A request that the server answered with a status from 400 to 499. */
+export interface RejectedRequest {
+  /** The path as the client sent it, without the query. */
+  readonly path: string;
+  /** The client's IP address. */
+  readonly address: string;
+  readonly status: number;
+  /** The error that the client received. */
+  readonly reason: string;
+  /** The body, parsed as JSON whatever its content type. Undefined if the server did not read it, or if it is not JSON. */
+  readonly body: unknown;
+}
+
+/** An observer of rejected requests. */
+export interface RejectionWatcher {
+  /** Returns whether to report such requests. The server also reads their body if the path is unknown, after authentication. */
+  watches(method: string, path: string): boolean;
+  report(request: RejectedRequest): void;
+}
+
+/** Returns the IP address of a client. IPv4 addresses have their usual form, even if the server listens on IPv6. */
+export function getClientAddress({ socket }: { socket: { remoteAddress?: string | undefined } }): string {
+  return (socket.remoteAddress ?? 'unknown').replace(/^::ffff:/, '');
+}
+
+/** Returns the JSON value in a request body, which is a `JsonBody` or bytes. Undefined if there is none, or too many bytes. */
+export function readJsonValue(body: unknown): unknown {
+  if (body instanceof Uint8Array) {
+    return body.length > MAX_BYTES_AT_ONCE ? undefined : readJsonValue(parseJsonBody(new TextDecoder().decode(body)));
+  }
+  const parsed = body as JsonBody | null | undefined;
+  return parsed?.kind === 'value' ? parsed.value : undefined;
+}
