@@ -65,22 +65,11 @@ receivers:
     expect(pagerduty.changes).toEqual(['opened service', 'resolved service']);
   });
 
-  it('resolves the incident if the alert ends before the new receiver is notified', async () => {
-    const { pagerduty, notifier } = await startFiring();
-    await notifier.silence({ alertname: 'a' }, 24 * HOUR_MS);
-    await change(notifier, how, config(pagerduty.url, 'pagerduty-and-chat'));
-    await notifier.pass(HOUR_MS);
-    expect(pagerduty.changes).toEqual(['opened service']);
-    await notifier.resolve(['a'], { severity: 'critical' });
-    await notifier.pass(HOUR_MS);
-    expect(pagerduty.changes).toEqual(['opened service', 'resolved service']);
-  });
-
-  it('moves the incident to another service', async () => {
+  it('opens an incident in another service, and does not resolve the first one while the alert fires', async () => {
     const { pagerduty, notifier } = await startFiring();
     await change(notifier, how, config(pagerduty.url, 'pagerduty-and-chat', 'other'));
     await notifier.pass(HOUR_MS);
-    expect(pagerduty.changes.toSorted()).toEqual(['opened other', 'opened service', 'resolved service']);
+    expect(pagerduty.changes.toSorted()).toEqual(['opened other', 'opened service']);
   });
 });
 
@@ -128,14 +117,30 @@ describe.each(CHANGES)('changed routes, by %s', (how) => {
     expect(run.gists.slice(2)).toEqual(['x resolved a']);
   });
 
-  it('notify the old receiver of the end if another order moves an alert', async () => {
+  it('notify only the new receiver if another order moves an alert', async () => {
     const run = await start({});
     const { notifier, sink } = run;
     await notifier.fire(['a'], { team: 'x', job: 'j' });
     await notifier.pass(10_000);
     await change(notifier, how, config(sink.url, { routes: TEAMS.toReversed() }));
     await notifier.pass(10_000);
-    expect(run.gists.toSorted()).toEqual(['j firing a', 'x firing a', 'x resolved a']);
+    expect(run.gists.toSorted()).toEqual(['j firing a', 'x firing a']);
+  });
+
+  it.each([
+    ['matcher', '{ matchers: [team=~"x|y"], receiver: x, group_by: [alertname] }'],
+    ['group_by', '{ matchers: [team=x], receiver: x, group_by: [team] }'],
+  ])('never send a firing alert as resolved: another %s', async (_, route) => {
+    const run = await start({});
+    const { notifier, sink } = run;
+    await notifier.fire(['a'], { team: 'x' });
+    await notifier.pass(10_000);
+    await change(notifier, how, config(sink.url, { routes: [route] }));
+    await notifier.pass(HOUR_MS / 2);
+    // As with Alertmanager, the new group has another key and starts over.
+    expect(run.gists).toEqual(['x firing a', 'x firing a']);
+    const timeline = JSON.stringify(await notifier.request('GET', '/api/tocsin/v1/timeline?kind=config'));
+    expect(timeline).toContain('route removed');
   });
 
   it('apply a shorter group_interval to groups that exist', async () => {

@@ -28,7 +28,7 @@ async function start({ route = '', webhook = '', sections = () => '' }: Options 
 route: { receiver: team, group_wait: 0s, group_interval: 5m, repeat_interval: 1h, ${route} }
 receivers:
   - name: team
-    webhook_configs: [{ url: "${url}team", ${webhook} }]
+    webhook_configs: [{ url: "${url}team", send_acknowledgements: true, ${webhook} }]
     pagerduty_configs: [{ url: "${pagerduty.url}", routing_key: db }]
 ${sections(url)}`,
   );
@@ -156,7 +156,7 @@ describe('an alert that ends without data', () => {
 
 describe('an alert in doubt', () => {
   const sections = (url: string) => `
-  - { name: alice, webhook_configs: [{ url: "${url}alice" }] }
+  - { name: alice, webhook_configs: [{ url: "${url}alice", send_acknowledgements: true }] }
   - { name: bob, webhook_configs: [{ url: "${url}bob" }] }
 escalation_policies:
   team:

@@ -22,7 +22,7 @@ const config = (url: string) => `
 route: { receiver: team, group_by: [alertname], group_wait: 0s, group_interval: 1s, repeat_interval: 24h }
 receivers:
   - name: team
-    webhook_configs: [{ url: "${url}" }]
+    webhook_configs: [{ url: "${url}", send_acknowledgements: true }]
 `;
 
 async function start() {

@@ -89,7 +89,7 @@ function everyKind(name: string, services: FakeServices): object {
     sns_configs: [{ api_url: at('sns'), topic_arn: 'arn:aws:sns:eu-west-1:1:ops', sigv4 }],
     email_configs: [{ ...mail, to: `${name}@x.org`, headers: { 'X-Priority': '1' } }],
     webhook_configs: [
-      { url: at('webhook') },
+      { url: at('webhook'), send_acknowledgements: true },
       { url: at('payload'), payload: { text: '{{ .Status }}' } },
       { url: at('payload-news'), payload: { text: '{{ .News }}' } },
     ],
@@ -190,7 +190,7 @@ describe('what arrives at each service', () => {
         "sns: FIRING | FIRING | ACKNOWLEDGED | FIRING | RESOLVED | UNKNOWN",
         "email: FIRING X-Priority | FIRING X-Priority | ACKNOWLEDGED | FIRING X-Priority | RESOLVED X-Priority | UNKNOWN",
         "webhook: first notification | some alerts resolved | acknowledged | not acknowledged | all alerts resolved | no data",
-        "payload: firing | firing | - | firing | resolved | resolved",
+        "payload: firing | firing | - | - | resolved | resolved",
         "payload-news: call | update | acknowledged | unacknowledged | resolved | unknown",
       ]
     `);
@@ -201,6 +201,7 @@ describe('what arrives at each service', () => {
         "telegram: sendMessage | sendMessage notification | sendMessage notification reply | sendMessage | sendMessage notification | sendMessage",
         "pushover: 2 siren | -1 siren | cancel -1 | 2 siren | cancel 0 siren | 0",
         "ntfy: 4 rotating_light | 2 rotating_light | 2 ok_hand | 4 rotating_light | 2 white_check_mark | 3 grey_question",
+        "payload: firing | firing | - | firing | resolved | resolved",
       ]
     `);
   });

@@ -104,13 +104,13 @@ describe('the buttons of Telegram', () => {
     expect(slack.of('U024BE7LH')[2]?.attachments[0]).toMatchObject({ title: expect.stringContaining('[FIRING:2]') });
   });
 
-  it('say that the alert still fires if a reload has moved it to another group', async () => {
+  it('still work if a reload has moved the alert to another group', async () => {
     const { config, notifier, telegram, acknowledgements } = await startOnCall(withButtons);
     expect(await notifier.reload(config.replace('[alertname]', '[alertname, instance]'))).toMatchObject({ ok: true });
     await notifier.pass(MINUTE_MS);
     const { shown } = await telegram.press(telegram.of(7)[0]!, 'Acknowledge', { id: 7, first_name: 'Al' });
-    expect(shown).toMatch(/^Nothing changed: the alerts fire/);
-    expect(await acknowledgements()).toEqual([]);
+    expect(shown).toMatch(/^Acknowledged by alice/);
+    expect(await acknowledgements()).toHaveLength(1);
   });
 
   it('do nothing if the secret token is wrong or missing', async () => {

@@ -55,19 +55,8 @@ time_intervals: [{ name: always, time_intervals: [{ times: [{ start_time: '00:00
     expect(run.notifications).toEqual(['3s firing source', '13s firing a']);
   });
 
-  it('moves alerts to the receiver of a new route, and notifies the old receiver that they resolved', async () => {
-    const run = await NotifierRun.start(started, config);
-    const { notifier, sink } = run;
-    await notifier.fire(['a'], { team: 'x' });
-    await notifier.pass(3_000);
-    expect(run.gists).toEqual(['firing a']);
-    await notifier.reload(config(sink.url, '{ matchers: ["team=x"], receiver: other }'));
-    await notifier.pass(10_000);
-    expect(run.gists.slice(1).sort()).toEqual(['other firing a', 'resolved a']);
-  });
-
   it.each(['reload', 'restart'])(
-    'sends resolved notifications to a receiver that no route uses any more, after a %s',
+    'sends nothing to a receiver that no route uses any more, after a %s',
     async (change) => {
       const route = '{ matchers: ["team=x"], receiver: other, group_wait: 0s }';
       const run = await NotifierRun.start(started, (url) => config(url, route));
@@ -83,7 +72,7 @@ time_intervals: [{ name: always, time_intervals: [{ times: [{ start_time: '00:00
         await notifier.start(config(sink.url));
       }
       await notifier.pass(10_000);
-      expect(run.gists.slice(2).sort()).toEqual(['firing a', 'other resolved a']);
+      expect(run.gists.slice(2).sort()).toEqual(['firing a']);
     },
   );
 

@@ -5,6 +5,9 @@ import { type ActualSilence, ActualState, groupOf, routesOf } from './actual-sta
 /** An early flush is not worth it if the regular one is as near as that. */
 const NEAR_MS = 10_000;
 
+/** Wait between the end of a suppression and its early flush. */
+const WAIT_MS = 120_000;
+
 /** An expected notification. */
 export interface Expected {
   readonly atMs: number;
@@ -17,6 +20,7 @@ export interface Expected {
 interface LastNotification {
   readonly atMs: number;
   readonly firing: ReadonlySet<number>;
+  readonly resolved: ReadonlySet<number>;
   /** Notified as firing, and not as resolved since. */
   readonly open: ReadonlySet<number>;
 }
@@ -76,9 +80,11 @@ export class Reference {
     } else if (action.kind === 'resolve') {
       for (const index of action.alerts)
         if (actual.fires(index, nowMs)) {
-          this.report(index, actual.last(index)?.startsAtMs ?? 0, nowMs);
+          this.report(index, actual.last(index)?.startsAtMs ?? 0, nowMs, false);
           this.endEarly(index, nowMs);
         }
+    } else if (action.kind === 'resend') {
+      for (const index of action.alerts) if (actual.last(index)?.isTimeout === false) this.join(index, nowMs);
     } else if (action.kind === 'silence') {
       const { name, value, forMs } = action;
       actual.silences.push({
@@ -107,8 +113,8 @@ export class Reference {
     return !fires;
   }
 
-  private report(index: number, startsAtMs: number, endsAtMs: number): void {
-    this.actual.reports[index]?.push({ startsAtMs, endsAtMs, begunStep: 0, ackedStep: 0, isTimeout: true });
+  private report(index: number, startsAtMs: number, endsAtMs: number, isTimeout = true): void {
+    this.actual.reports[index]?.push({ startsAtMs, endsAtMs, begunStep: 0, ackedStep: 0, isTimeout });
   }
 
   private join(index: number, nowMs: number): void {
@@ -126,7 +132,7 @@ export class Reference {
   private endEarly(suppressor: ActualSilence | number, nowMs: number): void {
     for (const group of this.groups.values()) {
       const { route, suppressors, early, members } = group;
-      const dueMs = nowMs + (typeof suppressor === 'number' ? route.groupWaitMs : 0);
+      const dueMs = nowMs + WAIT_MS;
       if (!suppressors.has(suppressor) || members.size === 0 || early.has(nowMs)) continue;
       if (dueMs + NEAR_MS < nowMs + route.groupIntervalMs) early.set(nowMs, dueMs);
     }
@@ -141,7 +147,7 @@ export class Reference {
       if (suppressor === null) continue;
       for (const by of suppressor.by) suppressors.add(by);
       const { endMs } = suppressor;
-      const dueMs = endMs + (suppressor.kind === 'inhibition' ? route.groupWaitMs : 0);
+      const dueMs = endMs + WAIT_MS;
       if (!actual.fires(index, nowMs) || dueMs + NEAR_MS >= regularMs) continue;
       if (first === null || dueMs < first.dueMs) first = { endMs, dueMs };
     }
@@ -220,9 +226,9 @@ export class Reference {
     if (!closes && suppressed.length > 0 && firing.length + resolved.length === 0) return null;
     const reason = reasonFor(last, { firing, resolved, closes, spec, repeatMs: group.route.repeatIntervalMs, nowMs });
     if (reason === null) return null;
-    const open = new Set([...(closes ? (last?.open ?? []) : suppressedFiring.filter(isOpen)), ...firing]);
+    const open = new Set([...(closes ? (last?.open ?? []) : []), ...firing]);
     for (const index of resolved) open.delete(index);
-    group.records.set(key, { atMs: nowMs, firing: new Set(firing), open });
+    group.records.set(key, { atMs: nowMs, firing: new Set(firing), resolved: new Set(resolved), open });
     if (firing.length === 0 && !spec.sendResolved) return null;
     const list = this.notifications.get(key) ?? [];
     this.notifications.set(key, list);
@@ -254,7 +260,7 @@ export class Reference {
   }
 }
 
-/** Alertmanager's rules, except that only alerts which the receiver knows as firing count as resolved. */
+/** Alertmanager's rules. With `on_muted: close`, `resolved` has only alerts that the receiver knows as firing. */
 function reasonFor(
   last: LastNotification | undefined,
   {
@@ -277,7 +283,7 @@ function reasonFor(
   if (firing.some((index) => !last.firing.has(index))) {
     return last.firing.size > 0 ? 'new alerts added' : 'first notification';
   }
-  const hasResolved = resolved.some((index) => last.open.has(index));
+  const hasResolved = resolved.some((index) => !last.resolved.has(index));
   if (firing.length === 0) return (closes ? hasResolved : last.firing.size > 0) ? 'all alerts resolved' : null;
   if (spec.sendResolved && hasResolved) return 'some alerts resolved';
   return last.atMs < nowMs - repeatMs ? 'repeat interval elapsed' : null;

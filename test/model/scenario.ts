@@ -10,6 +10,15 @@ export const START_MS = Date.UTC(2026, 0, 1);
 export const BUSY_MS = 90_000;
 export const QUIET_MS = 100_000;
 
+/** A `group_interval` that leaves room for early flushes, which wait for two minutes. */
+const SLOW_INTERVAL_MS = 200_000;
+
+/** Returns how long it takes until receivers know of the last change, ms. With slow routes, all alerts time out meanwhile. */
+export function getQuietMs({ routes }: Scenario): number {
+  const isSlow = routes.some(({ groupIntervalMs }) => groupIntervalMs === SLOW_INTERVAL_MS);
+  return isSlow ? 4 * SLOW_INTERVAL_MS : QUIET_MS;
+}
+
 export type Behaviour = 'ok' | 'down' | 'rejecting' | 'hanging' | 'swallowing';
 
 export interface IntegrationSpec {
@@ -35,6 +44,8 @@ export interface RouteSpecification {
 export type Action = { readonly atMs: number } & (
   | { readonly kind: 'fire'; readonly alerts: readonly number[]; readonly forMs: number; readonly isOld: boolean }
   | { readonly kind: 'resolve'; readonly alerts: readonly number[] }
+  /** The sender repeats those of the alerts that it has resolved, as Prometheus does. */
+  | { readonly kind: 'resend'; readonly alerts: readonly number[] }
   | { readonly kind: 'silence'; readonly name: string; readonly value: string; readonly forMs: number }
   | { readonly kind: 'unsilence' }
   | { readonly kind: 'receiver'; readonly integration: number; readonly behaviour: Behaviour }
@@ -113,6 +124,7 @@ export function generateScenario(seed: number, isExact: boolean, random: Random)
 
 function generateWithoutJump(seed: number, isExact: boolean, random: Random): Scenario {
   const isTrue = (percent: number) => random.integer(1, 100) <= percent;
+  const isSlow = isExact && isTrue(20);
   const integration = (): IntegrationSpec => ({
     sendResolved: isTrue(80),
     onMuted: random.pick(['close', 'ignore', null, null] as const),
@@ -122,7 +134,7 @@ function generateWithoutJump(seed: number, isExact: boolean, random: Random): Sc
     receiver,
     groupBy: random.pick([[], ['alertname'], ['team'], ['alertname', 'team', 'severity']]),
     groupWaitMs: random.pick([1_000, 2_000, 5_000]),
-    groupIntervalMs: random.pick([4_000, 6_000, 10_000, 25_000]),
+    groupIntervalMs: isSlow ? SLOW_INTERVAL_MS : random.pick([4_000, 6_000, 10_000, 25_000]),
     repeatIntervalMs: random.pick([15_000, 30_000, 300_000]),
     onMuted: random.pick(['close', 'ignore']),
     window: isTrue(80) ? null : { kind: random.pick(['mute', 'active']), from: random.integer(0, 1), to: 2 },
@@ -173,6 +185,8 @@ const CALM_KINDS: readonly Kind[] = [
   'resolve',
   'resolve',
   'resolve',
+  'resend',
+  'resend',
   'silence',
   'unsilence',
 ];
@@ -229,6 +243,7 @@ function generateAction(
         isOld: random.pick([true, false, false]),
       };
     case 'resolve':
+    case 'resend':
       return { kind, alerts: some() };
     case 'silence': {
       const [name, value] = random.pick([

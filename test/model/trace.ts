@@ -11,7 +11,16 @@ import { buildConfig, buildIntegrations, integrationKeys } from './build-config'
 import { ModelNotifier } from './model-notifier';
 import { CallersClock } from './ports';
 import { Receivers } from './receivers';
-import { type Action, ALERTS, BUSY_MS, type ClockJump, QUIET_MS, type Scenario, START_MS } from './scenario';
+import {
+  type Action,
+  ALERTS,
+  BUSY_MS,
+  type ClockJump,
+  getQuietMs,
+  QUIET_MS,
+  type Scenario,
+  START_MS,
+} from './scenario';
 import { settle } from './settle';
 import { SharedState } from './shared-state';
 import { StateObserver } from './state-observer';
@@ -77,7 +86,7 @@ export class Trace {
     if (scenario.jump !== null) this.jump(scenario.jump);
     await world.runUntil(START_MS + BUSY_MS);
     this.calm();
-    await world.runUntil(world.nowMs + QUIET_MS);
+    await world.runUntil(world.nowMs + getQuietMs(scenario));
     if (this.poisoned) await world.runUntil(world.nowMs + QUIET_MS);
   }
 
@@ -85,7 +94,7 @@ export class Trace {
   async end(): Promise<void> {
     const { world } = this;
     ALERTS.forEach((_, index) => this.actual.last(index) && this.send('resolve', [index]));
-    await world.runUntil(world.nowMs + QUIET_MS);
+    await world.runUntil(world.nowMs + getQuietMs(this.scenario));
     if (this.poisoned) await world.runUntil(world.nowMs + QUIET_MS);
   }
 
@@ -178,6 +187,8 @@ export class Trace {
         return this.send('fire', action.alerts, action.forMs, action.isOld);
       case 'resolve':
         return this.send('resolve', action.alerts);
+      case 'resend':
+        return this.repeat(action.alerts.filter((index) => actual.last(index)?.isTimeout === false));
       case 'silence':
         return this.silence(action.name, action.value, action.forMs);
       case 'unsilence': {

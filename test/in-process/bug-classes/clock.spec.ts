@@ -248,8 +248,8 @@ async function compare(interval: string, startMs: number, everyMs: number, count
   return delayed;
 }
 
-/** When an alert that fires from `atMs` on is notified: at the end of the interval, or with a regular flush that follows within ten
- *  seconds. */
+/** When an alert that fires from `atMs` on is notified: two minutes after the end of the interval, or with a regular flush that
+ *  comes earlier or at most ten seconds later. */
 function firstFlushOutside(slow: Parameters<typeof slowlyContainsTime>[0], atMs: number): number {
   let regularMs = atMs;
   while (slowlyContainsTime(slow, regularMs) && regularMs < atMs + LASTS_MS) regularMs += GROUP_INTERVAL_MS;
@@ -260,7 +260,8 @@ function firstFlushOutside(slow: Parameters<typeof slowlyContainsTime>[0], atMs:
     endMs += 60_000;
     if (endMs > regularMs) return regularMs;
   }
-  return regularMs - endMs <= 10_000 ? regularMs : endMs;
+  const earlyMs = endMs + 2 * 60_000;
+  return regularMs - earlyMs <= 10_000 ? regularMs : earlyMs;
 }
 
 describe('muting by time intervals (AM#5447)', () => {

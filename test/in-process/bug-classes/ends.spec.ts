@@ -39,21 +39,20 @@ async function linesFor(scenario: object, text = config()): Promise<string[]> {
 describe('alerts that are no longer suppressed', () => {
   it('are notified when a mute ends, although every regular flush is within one', async () => {
     const alerts = [alert('x', { endsAt: '9h' }, 'nights'), alert('y', { at: '30h', endsAt: '33h' }, 'nights')];
-    expect(await linesFor({ duration: '48h', alerts })).toEqual(['28800s firing x', '115200s firing y']);
+    expect(await linesFor({ duration: '48h', alerts })).toEqual(['28920s firing x', '115320s firing y']);
   });
 
-  it('are notified when a silence ends', async () => {
+  it('are notified two minutes after a silence ends, or at the next flush if that is earlier', async () => {
     const silences = [{ matchers: ['alertname="x"'], endsAt: '10m' }];
-    expect(await linesFor({ alerts: [alert('x')], silences })).toEqual(['600s firing x']);
-    // The regular flush is near.
-    const late = [{ matchers: ['alertname="x"'], endsAt: '3615s' }];
+    expect(await linesFor({ alerts: [alert('x')], silences })).toEqual(['720s firing x']);
+    const late = [{ matchers: ['alertname="x"'], endsAt: '59m' }];
     expect(await linesFor({ alerts: [alert('x')], silences: late })).toEqual(['3620s firing x']);
   });
 
   it('do not make other alerts of their group wait longer', async () => {
     const silences = [{ matchers: ['alertname="x"'], endsAt: '10m' }];
-    const alerts = [alert('x'), alert('y', { at: '11m' })];
-    expect(await linesFor({ alerts, silences })).toEqual(['600s firing x', '3620s firing x, y']);
+    const alerts = [alert('x'), alert('y', { at: '13m' })];
+    expect(await linesFor({ alerts, silences })).toEqual(['720s firing x', '3620s firing x, y']);
   });
 
   it('cause no notification if they were notified before, or have resolved', async () => {
@@ -64,13 +63,13 @@ describe('alerts that are no longer suppressed', () => {
     expect(await linesFor({ alerts, silences: early })).toEqual(['3620s firing y; resolved x']);
   });
 
-  it('are notified group_wait after an inhibition, unless they resolve with its source', async () => {
+  it('are notified two minutes after an inhibition, unless they resolve with its source', async () => {
     const source = { labels: { alertname: 'source', team: 'b', severity: 'critical' }, endsAt: '10m' };
     const target = (endsAt: string) => ({ labels: { alertname: 'target', team: 'a', severity: 'warning' }, endsAt });
     const targets = async (endsAt: string) =>
       (await linesFor({ alerts: [source, target(endsAt)] })).filter((line) => line.includes('target'));
-    expect(await targets('2h')).toEqual(['620s firing target', '7220s resolved target']);
-    expect(await targets('615s')).toEqual([]);
+    expect(await targets('2h')).toEqual(['720s firing target', '7220s resolved target']);
+    expect(await targets('700s')).toEqual([]);
   });
 
   it('are notified when a user expires or replaces the silence, also after a restart', async () => {
@@ -87,12 +86,26 @@ describe('alerts that are no longer suppressed', () => {
       }
       expect(run.gists()).toEqual([]);
       await notifier.request('DELETE', `/api/v2/silence/${expired}`);
-      await notifier.pass(MINUTE_MS);
+      await notifier.pass(2 * MINUTE_MS);
       expect(run.gists()).toEqual(['firing x']);
       await replaceSilence(notifier, replaced);
-      await notifier.pass(MINUTE_MS);
+      await notifier.pass(2 * MINUTE_MS);
       expect(run.gists()).toEqual(['firing x', 'firing y']);
     }
+  });
+
+  it('are not notified if a script replaces the silence, or if they resolve soon after it expired', async () => {
+    const { notifier, ...run } = await startRun();
+    const ids = [await notifier.silence({ alertname: 'x' }), await notifier.silence({ alertname: 'y' })];
+    await notifier.fire(['x'], { team: 'a' });
+    await notifier.fire(['y'], { team: 'b' });
+    await notifier.pass(10 * MINUTE_MS);
+    for (const id of ids) await notifier.request('DELETE', `/api/v2/silence/${id}`);
+    await notifier.pass(90_000);
+    await notifier.silence({ alertname: 'x' });
+    await notifier.resolve(['y'], { team: 'b' });
+    await notifier.pass(30 * MINUTE_MS);
+    expect(run.gists()).toEqual([]);
   });
 
   it('are not notified while a silence is extended, and neither are others before their time', async () => {
@@ -104,21 +117,13 @@ describe('alerts that are no longer suppressed', () => {
     await notifier.fire(['y'], { team: 'a' }, 600 * MINUTE_MS);
     await notifier.pass(20 * MINUTE_MS);
     expect(run.gists()).toEqual([]);
-    await notifier.pass(11 * MINUTE_MS);
+    await notifier.pass(13 * MINUTE_MS);
     expect(run.gists()).toEqual(['firing x, y']);
   });
 });
 
-describe('alerts that resolve without having been notified', () => {
-  it('cause no notification, and do not restart repeat_interval', async () => {
-    const text = config()
-      .replace('group_interval: 1h', 'group_interval: 5m')
-      .replace('repeat_interval: 30h', 'repeat_interval: 1h');
-    const alerts = [alert('x'), alert('y', { at: '6m', endsAt: '8m' })];
-    expect(await linesFor({ alerts, duration: '70m' }, text)).toEqual(['20s firing x', '3920s firing x']);
-  });
-
-  it('are different from those that were notified before they were suppressed', async () => {
+describe('an alert that resolves while it is suppressed', () => {
+  it('is notified as resolved if the suppression ends before the next flush', async () => {
     const text = config().replace('group_interval: 1h', 'group_interval: 5m');
     const alerts = [alert('x'), alert('y', { endsAt: '12m' }), alert('z', { at: '6m' })];
     const silences = [{ matchers: ['alertname="y"'], startsAt: '6m', endsAt: '13m' }];

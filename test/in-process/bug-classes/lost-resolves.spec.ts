@@ -4,7 +4,7 @@ import { randomRuns } from '@tocsin/common/testing/random-runs';
 import { Started } from '../../support/started';
 import { GROUP_INTERVAL_MS, GROUP_WAIT_MS, Pipeline } from '../support/pipeline';
 import { linesOf, simulated } from '../support/simulated';
-import { NotifierRun } from '../support/notifier-run';
+import { NOON_MS, NotifierRun } from '../support/notifier-run';
 
 const started = new Started();
 afterEach(() => started.stopAll());
@@ -80,6 +80,48 @@ describe('resolved notifications', () => {
     );
     // Otherwise the test checked nothing.
     expect(closes).toBeGreaterThan(20);
+  });
+
+  it.each(['silence', 'inhibition'])(
+    'are sent for an alert that resolved during its %s and is sent again, so that its next outage notifies',
+    async (suppression) => {
+      const plain = (to: string) =>
+        closing(to).replace('on_muted: close', '').replace('5m', '4h').replace('[team]', '[alertname]');
+      const run = await NotifierRun.start(started, plain);
+      const { notifier } = run;
+      const labels = { alertname: 'x', team: 'a', severity: 'warning' };
+      const source = { team: 'a', severity: 'critical' };
+      await notifier.fire(['x'], labels);
+      await notifier.pass(15_000);
+      if (suppression === 'silence') await notifier.silence({ team: 'a' }, 150_000);
+      else await notifier.fire(['source'], source, 150_000);
+      const endsAtMs = notifier.clock.nowMs();
+      // Prometheus repeats a resolved alert once a minute.
+      for (let minute = 0; minute < 5; minute++) {
+        await notifier.post([{ labels, startsAtMs: NOON_MS, endsAtMs }]);
+        await notifier.pass(60_000);
+      }
+      const lastOfX = () => run.gists.findLast((line) => /\bx\b/.test(line));
+      expect(lastOfX()).toBe('resolved x');
+      await notifier.fire(['x'], labels);
+      await notifier.pass(60_000);
+      expect(lastOfX()).toBe('firing x');
+      const timeline = JSON.stringify(await notifier.request('GET', '/api/tocsin/v1/timeline?kind=received'));
+      expect(timeline).not.toContain('updated');
+    },
+  );
+
+  it('are sent for an alert that fired only between two flushes, if its group is firing', async () => {
+    const plain = closing(url).replace('on_muted: close', '');
+    const alerts = [
+      { labels: { alertname: 'x', team: 'a' }, endsAt: '90s' },
+      { labels: { alertname: 'y', team: 'a' }, at: '15s', endsAt: '20s' },
+    ];
+    expect(linesOf(await simulated(plain, { alerts }))).toEqual([
+      '10s firing x',
+      '40s firing x; resolved y',
+      '100s resolved x',
+    ]);
   });
 
   it('are sent after a restart for an alert that is silenced (AM#2675)', async () => {

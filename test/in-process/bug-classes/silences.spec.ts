@@ -39,7 +39,7 @@ describe('silences', () => {
     expect(run.notifications).toEqual([]);
     await notifier.request('DELETE', `/api/v2/silence/${id}`);
     await notifier.pass(30_000);
-    expect(run.notifications).toEqual(['75s firing a']);
+    expect(run.notifications).toEqual(['100s firing a']);
   });
 
   it('do not change the time of a repeated notification if they expire before it (AM#3367)', async () => {

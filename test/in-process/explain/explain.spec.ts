@@ -85,7 +85,7 @@ schedules: { db: { rotations: [{ people: [alice, bob], start: 2026-01-05 11:00, 
 
 describe('the answer for a new alert', () => {
   it('names the end of the acknowledgement of another one, if it is sent then', async () => {
-    const run = await NotifierRun.start(started, configOf({}));
+    const run = await NotifierRun.start(started, configOf({ webhook: 'send_acknowledgements: true' }));
     const steps = [fires({ alertname: 'DiskSlow' }), passes('1m'), acknowledges('2m'), passes('1m'), fires()];
     for (const step of steps) await step(run);
     const { answers } = await explain(run);

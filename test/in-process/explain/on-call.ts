@@ -13,8 +13,8 @@ export const onCallConfig = (url: string): string => `
 route: { receiver: db-oncall }
 receivers:
   - { name: db-oncall }
-  - { name: alice, webhook_configs: [{ url: "${url}" }] }
-  - { name: bob, webhook_configs: [{ url: "${url}" }] }
+  - { name: alice, webhook_configs: [{ url: "${url}", send_acknowledgements: true }] }
+  - { name: bob, webhook_configs: [{ url: "${url}", send_acknowledgements: true }] }
 escalation_policies:
   db-oncall:
     steps: [{ notify: [receiver: alice] }, { after: 10m, notify: [receiver: bob] }]

@@ -36,6 +36,19 @@ describe('planWrites', () => {
     expect(planWrites(viewOf(stored), [message()], nowMs)).toMatchObject([{ kind: 'store', expected: stored }]);
   });
 
+  it('puts a resolved alert back into its groups when it is sent again, and keeps why it resolved', () => {
+    const stored: StoredAlert = { ...resolved, settledIn: ['group'], resolution: { because: 'rule-changed' } };
+    const again = message({ endsAtMs: resolved.endsAtMs });
+    expect(planWrites(viewOf(stored), [again], nowMs)).toMatchObject([
+      { kind: 'store', expected: stored, alert: { resolution: { because: 'rule-changed' } } },
+    ]);
+  });
+
+  it('leaves a resolved alert out of its groups if the same message arrives twice', () => {
+    const stored = { ...resolved, updatedAtMs: nowMs, settledIn: ['group'] };
+    expect(planWrites(viewOf(stored), [message({ endsAtMs: resolved.endsAtMs })], nowMs)).toEqual([]);
+  });
+
   it('stores a new alert', () => {
     const alert = message();
     expect(planWrites(viewOf(null), [alert], nowMs)).toEqual([{ kind: 'store', expected: null, alert }]);

@@ -160,7 +160,11 @@ function whatIsNext({ group, integration, nowMs }: Subject): Sentence {
   if (verdict !== 'none' && verdict !== 'repeat interval elapsed') {
     return sentence`Next notification ${nextFlush(group, nowMs)}: ${verdict}.`;
   }
-  if (group.acknowledgement !== null) return sentence`Not again: ${acknowledgedText(group.acknowledgement)}.`;
+  // The steps of a policy stop for everyone, but a webhook's repeats go on.
+  const keepsRepeating = integration.isOwn && integration.ignoresAcknowledgements;
+  if (group.acknowledgement !== null && !keepsRepeating)
+    return sentence`Not again: ${acknowledgedText(group.acknowledgement)}.`;
+  if (!group.isStillSent) return ['No repeats until its sender sends the alert again.'];
   if (nextRepeatMs === null) return ['Nothing changed since.'];
   const setting = settingText('repeat_interval', route.repeatIntervalMs);
   return sentence`Nothing changed since; next repeat at ${{ atMs: nextRepeatMs }} (${setting}).`;

@@ -9,6 +9,7 @@ import type { Labels } from '@tocsin/labels/label-set';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { LEASE_MS } from '@tocsin/state/due-queue/due-queue';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { ReportedEnds } from '../alerts/reported-ends';
 import { checkConfig } from '../config/check-config';
 import { compileConfig } from '../config/compile-config';
 import { CurrentSuppression } from '../pipeline/flush/current-suppression';
@@ -90,6 +91,7 @@ beforeEach(() => {
     suppression,
     silences,
     acknowledgements: new Map(),
+    reportedEnds: new ReportedEnds(),
     endedOnArrival: new Map(),
     rejectedAlerts: { listRecent: () => [] },
     history: { query: () => Promise.reject(new Error('Redis is unavailable')) },

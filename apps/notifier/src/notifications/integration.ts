@@ -1,4 +1,3 @@
-import { Secret } from '@tocsin/config/secret';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { OnMuted } from '../routing/route';
 import type { DeliveryLimits, DeliveryOutcome } from './delivery';
@@ -19,11 +18,8 @@ export interface Integration {
   readonly limits: DeliveryLimits;
   /** Its messages list only so many alerts. 0: all. */
   readonly maxAlerts: number;
-  /** Where incidents are opened, such as the service key or URL. Two integrations with the same target update the same incident for a group
-   *  key. Absent: this kind has no incidents. */
-  readonly incidentTarget?: readonly (string | Secret)[];
-  /** It is not told of acknowledgements, because it would show them as another alarm. */
-  readonly skipsAcknowledgements?: boolean;
+  /** True for a webhook that has not asked for acknowledgements. It is notified as if there were none. */
+  readonly ignoresAcknowledgements?: boolean;
   /** Sends one notification. Errors of receiver and network are outcomes, not exceptions. Ends when `signal` aborts. */
   notify(notification: Notification, signal: AbortSignal): Promise<DeliveryOutcome>;
   /** Closes connections, after the notifications that are being sent. */
@@ -35,20 +31,9 @@ export function integrationKey(receiver: string, kind: string, index: number): s
   return `${receiver}/${kind}/${index}`;
 }
 
-/** Whether notifications of both may be about the same incident, if their groups have the same key. */
-export function mayUseSameIncident(a: Integration, b: Integration): boolean {
-  if (a.key === b.key) return true;
-  if (a.kind !== b.kind || a.incidentTarget === undefined) return false;
-  return a.incidentTarget.every((setting, at) => mayBeEqual(textOf(setting), textOf(b.incidentTarget?.[at] ?? '')));
-}
-
-function textOf(setting: string | Secret): string {
-  return setting instanceof Secret ? setting.reveal() : setting;
-}
-
-/** The values of templates and of settings in files are only known when a notification is sent. */
-function mayBeEqual(a: string, b: string): boolean {
-  return a === b || [a, b].some((text) => text === '' || text.includes('{{'));
+/** Returns the name of the receiver in an `Integration.key`. */
+export function getReceiverName(key: string): string {
+  return key.split('/').slice(0, -2).join('/');
 }
 
 /** One notification to one integration. */

@@ -4,7 +4,7 @@ import type { OnMuted } from '../routing/route';
 import type { Incident } from './incident';
 
 /** Why a notification is sent. Source: Alertmanager's dedup stage. Ours are `muted by …` (with `on_muted: close`),
- *  `route removed` (by a reload), `acknowledged` (somebody works on the alerts) and `not acknowledged` (nobody does
+ *  `acknowledged` (somebody works on the alerts) and `not acknowledged` (nobody does
  *  any more, or an escalation policy notifies again), and `no data` (in place of `… alerts resolved`, if alerts have ended
  *  without data). Route labels are rendered with `unknown`, because that happens
  *  before the decision. */
@@ -14,7 +14,6 @@ export type NotifyReason =
   | 'all alerts resolved'
   | 'some alerts resolved'
   | 'repeat interval elapsed'
-  | 'route removed'
   | 'acknowledged'
   | 'not acknowledged'
   | 'no data'
@@ -176,7 +175,7 @@ export interface NotifiedAlert extends NotifiedFields {
   readonly fingerprint: string;
   /** 0 while it fires. */
   readonly endsAtMs: number;
-  /** It still fires, and is sent as resolved because it is suppressed or its route was removed. */
+  /** It still fires, and is sent as resolved because it is suppressed (`on_muted: close`). */
   readonly muted?: true;
   /** Who works on it. Absent: nobody, or it is sent as resolved. */
   readonly acknowledgedBy?: string;

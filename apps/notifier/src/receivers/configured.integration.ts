@@ -9,7 +9,7 @@ import type { KindTraits } from './settings/integration-settings.schema';
 import { acknowledgedMessage, type FallbackMessage, unknownMessage } from './templates/fallback-message';
 import { NotificationFacts } from './templates/notification-facts';
 import { renderMessage } from './templates/rendering';
-import { repeatsAlarm } from './webhook/webhook.schema';
+import { wantsAcknowledgements } from './webhook/webhook.schema';
 
 /** Errors may contain the whole response of a receiver, such as the web page of a proxy. They are stored with each notification, and shown
  *  to people. */
@@ -47,7 +47,8 @@ export function buildIntegration(
 
   return {
     ...described,
-    skipsAcknowledgements: configured.kind === 'webhook' && repeatsAlarm(configured.config, context.templates),
+    ignoresAcknowledgements:
+      configured.kind === 'webhook' && !wantsAcknowledgements(configured.config, context.templates),
     notify(notification, signal) {
       const outcome = attempt(notification, signal).finally(() => running.delete(outcome));
       running.add(outcome);

@@ -9,7 +9,7 @@ import { HbsTemplates } from './templates/handlebars/hbs-templates';
 import { NotificationFacts } from './templates/notification-facts';
 import { configOf, rendered } from './testing/built-integration';
 import { webhookMessage } from './webhook/webhook.integration';
-import { repeatsAlarm } from './webhook/webhook.schema';
+import { wantsAcknowledgements } from './webhook/webhook.schema';
 
 const go = new GoTemplates(() => 0);
 // As the file of the built-in templates is called.
@@ -45,19 +45,27 @@ describe('the news in templates', () => {
 
 describe('the payload of a webhook', () => {
   it.each<['go' | 'handlebars', unknown, boolean]>([
-    ['go', null, true],
+    ['go', null, false],
     ['go', { text: '{{ .Status }} {{ .CommonLabels.reason }} example.News' }, false],
     ['go', { text: '{{ template "slack.default.text" . }}{{ template "loop" . }}' }, false],
     ['go', { cards: [{ text: '{{- with $.Acknowledgement }}!{{ end }}' }] }, true],
-    ['go', '{{ if eq .NotificationReason "acknowledged" }}1{{ end }}', true],
+    ['go', '{{ .NotificationReason }}', false],
     ['go', { text: '{{- template "a b" . }}' }, true],
     ['handlebars', { reason: 'news: {{commonLabels.reason}} {{eq status "news"}} {{> body}}' }, false],
     ['handlebars', { text: '{{#each alerts}}{{@root.news}}{{/each}}' }, true],
-    ['handlebars', '{"reason":{{json reason}}}', true],
+    ['handlebars', '{"reason":{{json reason}}}', false],
     ['handlebars', { text: '{{~> own}}' }, true],
   ])('in %s, %j gets acknowledgements: %s', (template_language, payload, gets) => {
     const config = configOf('webhook', { url: 'http://x.test', payload }, { template_language });
-    expect(repeatsAlarm(config, { go, handlebars }[template_language])).toBe(!gets);
+    expect(wantsAcknowledgements(config, { go, handlebars }[template_language])).toBe(gets);
+  });
+
+  it.each([
+    [true, null],
+    [false, '{{ .News }}'],
+  ])('does not decide if send_acknowledgements is %s', (send_acknowledgements, payload) => {
+    const config = configOf('webhook', { url: 'http://x.test', payload, send_acknowledgements });
+    expect(wantsAcknowledgements(config, go)).toBe(send_acknowledgements);
   });
 
   it.each<[unknown, Partial<Notification>, string]>([

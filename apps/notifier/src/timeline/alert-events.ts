@@ -113,7 +113,7 @@ export function receivedEvents(
   const isRefused = refused.length === 0 ? () => false : (fingerprint: string) => refused.includes(fingerprint);
   for (const write of writes) {
     if (write.kind !== 'store' || isRefused(write.alert.fingerprint)) continue;
-    changed[changeOf(write, nowMs)].push(write.alert);
+    if (!isRepeatedEnd(write, nowMs)) changed[changeOf(write, nowMs)].push(write.alert);
   }
   const { started, resolved, changed: updated, ended } = changed;
   const byDoubt = Map.groupBy(changed['in-doubt'], ({ annotations }) => annotations[NO_DATA]!);
@@ -142,6 +142,12 @@ export function timedOutEvents(groupId: string, alerts: readonly Alert[], nowMs:
 function resolvedEvents(alerts: readonly Alert[], nowMs: number): TimelineEvent[] {
   const byReason = Map.groupBy(alerts, (alert): ResolvedBecause => whyResolved(alert, nowMs)?.because ?? 'sender');
   return Array.from(byReason).flatMap(([because, some]) => eventsOf({ change: 'resolved', because }, some, nowMs));
+}
+
+/** Returns whether a write only puts a resolved alert back into its groups, because its sender has repeated it. */
+function isRepeatedEnd({ expected, alert }: Extract<AlertWrite, { kind: 'store' }>, nowMs: number): boolean {
+  if (expected === null || expected.settledIn.length === 0) return false;
+  return expected.endsAtMs === alert.endsAtMs && isResolved(alert, nowMs);
 }
 
 function changeOf({ expected, alert }: Extract<AlertWrite, { kind: 'store' }>, nowMs: number): Change {

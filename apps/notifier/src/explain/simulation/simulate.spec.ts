@@ -111,15 +111,15 @@ escalation_policies: {pager: {steps: [{after: 10m, notify: [receiver: bob]}], ac
     ]);
   });
 
-  it('starts an escalation at the end of a silence, with the next step on time', async () => {
+  it('starts an escalation two minutes after the end of a silence, with the next step on time', async () => {
     const onCall = `${config.replace('group_interval: 1m', 'group_interval: 20m')}
   - {name: bob, ${webhook}}
 escalation_policies: {pager: {steps: [{after: 5m, notify: [receiver: bob]}]}}
 `;
     const silences = [{ matchers: ['alertname="a"'], endsAt: '100s' }];
     expect(notificationsOf(await simulate(onCall, { duration: '15m', alerts: [critical('a')], silences }))).toEqual([
-      '100s pager firing a (first notification)',
-      '400s bob firing a (first notification)',
+      '220s pager firing a (first notification)',
+      '520s bob firing a (first notification)',
     ]);
   });
 
@@ -130,13 +130,13 @@ escalation_policies: {pager: {steps: [{after: 5m, notify: [receiver: bob]}]}}
       silences: [{ matchers: ['alertname="a"'], endsAt: '90s', createdBy: 'jane', comment: 'known' }],
     });
     expect(notificationsOf(simulation)).toEqual([
-      '90s pager firing a (first notification)',
+      '130s pager firing a (first notification)',
       '310s pager resolved a resolved (all alerts resolved)',
       '330s chat firing b (first notification)',
     ]);
     const events = simulation.events.map(({ atMs, message }) => `${(atMs - startMs) / 1000}s ${message}`);
     expect(events).toContain('10s silenced by silence-1 (jane: known)');
-    expect(events).toContain('90s no longer suppressed');
+    expect(events).toContain('130s no longer suppressed');
     expect(events.filter((event) => event.includes('(rule critical first)'))).toHaveLength(1);
   });
 
@@ -150,7 +150,7 @@ escalation_policies: {pager: {steps: [{after: 5m, notify: [receiver: bob]}]}}
     expect(notificationsOf(await simulate(closing, scenario))).toEqual([
       '10s pager firing a (first notification)',
       '70s pager resolved a resolved (muted by silence x)',
-      '90s pager firing a (first notification)',
+      '130s pager firing a (first notification)',
     ]);
     expect(notificationsOf(await simulate(config, scenario))).toEqual(['10s pager firing a (first notification)']);
   });

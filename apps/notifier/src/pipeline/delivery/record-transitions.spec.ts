@@ -139,12 +139,6 @@ describe('deliveryStep', () => {
     );
   });
 
-  it('sends an interrupted notification of a removed route, which has no next flush', () => {
-    const pending = { ...pendingOf(2, notifiedAlert('a')), reason: 'route removed' as const };
-    const step = deliveryStep(recordWith(pending), to(true), NOW + 20_000, NOW + 10_001);
-    expect(step).toMatchObject({ kind: 'send', pending: { deadlineMs: NOW + 30_010 } });
-  });
-
   it('sends it after the deadline if it has only waited for the rate limit, and then retries it as long as others', () => {
     const sent = pendingOf(2, notifiedAlert('a'));
     const step = (pending: PendingNotification, heldBackMs: number) =>

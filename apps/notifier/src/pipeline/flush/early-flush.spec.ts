@@ -41,8 +41,8 @@ describe('planEarlyFlushes', () => {
   it.each<[string, number[][], ReturnType<typeof plan>]>([
     ['nothing for a group without suppressed alerts', [], plan([stored('a')], [])],
     [
-      'the first end',
-      [[5, 5]],
+      'two minutes after the first end',
+      [[5, 7]],
       plan(
         [stored('a'), stored('b')],
         [
@@ -51,13 +51,17 @@ describe('planEarlyFlushes', () => {
         ],
       ),
     ],
-    ['a wait after an inhibition', [[5, 5.5]], plan([stored('a')], [['a', inhibition, NOW + 5 * MINUTE]])],
+    ['two minutes after an inhibition', [[5, 7]], plan([stored('a')], [['a', inhibition, NOW + 5 * MINUTE]])],
     [
       'nothing for a suppressed alert that has resolved',
       [],
       plan([stored('a', NOW)], [['a', silence('1'), NOW + MINUTE]]),
     ],
-    ['nothing if the regular flush is near', [], plan([stored('a')], [['a', silence('1'), HOUR_LATER - 9_000]])],
+    [
+      'nothing if the regular flush is near',
+      [],
+      plan([stored('a')], [['a', silence('1'), HOUR_LATER - 2 * MINUTE - 9_000]]),
+    ],
     [
       'the end of the last alert, with `resolved_wait`',
       [[7, 9]],

@@ -1,7 +1,7 @@
 import { isResolved } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../../alerts/alert-store';
 import { NO_RECORD, type NotificationRecord } from '../../notifications/notification-record';
-import { findSuppressed, type SuppressedBy, type Suppression } from '../../notifications/suppression';
+import { findSuppressed, type Suppression } from '../../notifications/suppression';
 import type { Route } from '../../routing/route';
 import { type GroupRef, onCallFlush, type PlannedFlush } from '../groups';
 import type { FlushContext } from '../steps/flush';
@@ -10,14 +10,11 @@ import { decideNotification } from '../steps/notify-of-changes';
 /** No early flush this shortly before a regular one, ms: receivers would get two notifications in a row. */
 const MIN_LEAD_MS = 10_000;
 
-/** Maximum wait after the end of an inhibition, ms. */
-const MAX_WAIT_MS = 30_000;
-
-/** Wait between the end of a suppression and the early flush, ms. Targets of an inhibition often resolve shortly after
- *  their source, so they wait as long as new alerts do. */
-export function earlyFlushWaitMs({ kind }: Pick<SuppressedBy, 'kind'>, route: Pick<Route, 'groupWaitMs'>): number {
-  return kind === 'inhibition' ? Math.min(route.groupWaitMs, MAX_WAIT_MS) : 0;
-}
+/**
+ * How long an early flush waits after the end of a suppression. That is enough for a scrape and an evaluation at Prometheus's default
+ * intervals, so an alert whose cause was repaired can resolve first. It also lets a script replace a silence.
+ */
+export const UNSUPPRESSED_WAIT_MS = 2 * 60_000;
 
 /** Whether an early flush comes long enough before the regular one at `regularMs`. */
 export function isWorthwhile(dueMs: number, regularMs: number): boolean {
@@ -54,7 +51,7 @@ function endOfFirstSuppression(
     const by = suppressed.get(alert.fingerprint);
     if (by === undefined || isResolved(alert, nowMs)) continue;
     const reasonAtMs = suppression.endMs(by, route, regularMs);
-    const dueMs = reasonAtMs + earlyFlushWaitMs(by, route);
+    const dueMs = reasonAtMs + UNSUPPRESSED_WAIT_MS;
     if (reasonAtMs > nowMs && dueMs < (first?.dueMs ?? Infinity)) first = { groupId, reasonAtMs, dueMs };
   }
   return first;

@@ -11,7 +11,7 @@ import type { SilenceChange } from '../../silences/silence-store';
 import type { ActiveConfig } from '../active-config';
 import { earlyFlushArm, groupMembers, type GroupRef, isGroupFiring, onCallFlush } from '../groups';
 import type { CurrentSuppression } from './current-suppression';
-import { earlyFlushWaitMs, isWorthwhile, planEarlyFlushes } from './early-flush';
+import { isWorthwhile, planEarlyFlushes, UNSUPPRESSED_WAIT_MS } from './early-flush';
 
 /** Number of groups in one command. Other work runs between two commands. */
 const MAX_BATCH = 1_000;
@@ -21,7 +21,6 @@ const PRUNE_FROM = 10_000;
 
 /** A silence or source alert that ends earlier than planned. */
 interface EarlyEnd {
-  readonly kind: SuppressedBy['kind'];
   readonly groupIds: ReadonlySet<string>;
   readonly endedAtMs: number;
 }
@@ -102,15 +101,13 @@ export class EarlyFlushesService {
   }
 
   silencesChanged(changes: readonly SilenceChange[]): void {
-    const ended = changes.flatMap(({ id, before, after }) => this.endOf(id, 'silence', before, after));
+    const ended = changes.flatMap(({ id, before, after }) => this.endOf(id, before, after));
     if (ended.length > 0) void this.armAll(ended);
   }
 
   alertsChanged(changes: readonly AlertChange[]): void {
     for (const { before, after } of changes) if (before !== null && after === null) this.forgetGroupsOf(before);
-    const ended = changes.flatMap(({ fingerprint, before, after }) =>
-      this.endOf(fingerprint, 'inhibition', before, after),
-    );
+    const ended = changes.flatMap(({ fingerprint, before, after }) => this.endOf(fingerprint, before, after));
     if (ended.length > 0) void this.armAll(ended);
     const resolved = this.resolvedGroups(changes);
     if (resolved.length > 0) void this.arm(resolved);
@@ -143,7 +140,6 @@ export class EarlyFlushesService {
   /** The end of a silence or source alert that suppresses groups, if it is earlier than before. */
   private endOf(
     suppressor: string,
-    kind: SuppressedBy['kind'],
     before: { readonly endsAtMs: number } | null,
     after: { readonly endsAtMs: number } | null,
   ): EarlyEnd[] {
@@ -151,18 +147,18 @@ export class EarlyFlushesService {
     if (groupIds === undefined) return [];
     if (after === null) this.remove(suppressor, groupIds);
     if (before === null || after === null || after.endsAtMs >= before.endsAtMs) return [];
-    return [{ kind, groupIds, endedAtMs: after.endsAtMs }];
+    return [{ groupIds, endedAtMs: after.endsAtMs }];
   }
 
   private async armAll(ended: readonly EarlyEnd[]): Promise<void> {
     const { config, groups } = this.parts.active;
     const nowMs = this.parts.clock.nowMs();
     const arms: Arm[] = [];
-    for (const { kind, groupIds, endedAtMs } of ended) {
+    for (const { groupIds, endedAtMs } of ended) {
       for (const groupId of groupIds) {
         const group = groups.group(groupId);
         if (group === undefined) continue;
-        const dueMs = endedAtMs + earlyFlushWaitMs({ kind }, group.route);
+        const dueMs = endedAtMs + UNSUPPRESSED_WAIT_MS;
         // Otherwise the next regular flush comes first, and plans again.
         if (!isWorthwhile(dueMs, nowMs + group.route.groupIntervalMs)) continue;
         arms.push(earlyFlushArm(config.routes.partition, { groupId, reasonAtMs: endedAtMs, dueMs }));

@@ -27,6 +27,7 @@ describe('FlushGroupService', () => {
       routeLabelsOf: configuredRouteLabels,
       heldBackUntilMs: () => -Infinity,
       suppression: { at: (nowMs) => (lookupsMs.push(nowMs - startMs), NO_SUPPRESSION) },
+      reportedEnds: {} as never,
       report: { started: () => undefined, flushed: () => undefined },
     });
     const flushed = flusher.flush([]);

@@ -14,10 +14,11 @@ import type { OutgoingContext } from '../../receivers/sending/sender';
 import type { RouteTree } from '../../routing/route';
 import type { Timeline } from '../../timeline/timeline-event';
 import type { ActiveConfig } from '../active-config';
-import type { RemovedByReload } from '../flush/close-removed-groups.service';
 import type { GroupTimersService } from '../group-timers.service';
 import { GroupIndex } from '../groups';
 import type { NotifierMetrics } from '../notifier.metrics';
+import type { CarryOverService } from './carry-over.service';
+import type { RemovedByReload } from './removed-groups.service';
 
 /** The validated configuration, or all errors in it. */
 export type LoadResult = { ok: true; config: NotifierConfig } | { ok: false; error: string };
@@ -33,13 +34,13 @@ export interface ConfigReloadParts {
   readonly active: ActiveConfig;
   readonly alertStore: Pick<AlertStore, 'alerts'>;
   readonly flushQueue: DueQueue;
+  readonly carryOver: Pick<CarryOverService, 'carryOver'>;
   readonly timers: Pick<GroupTimersService, 'setMissing' | 'shortenWaits' | 'restart'>;
   readonly clock: Clock;
   readonly metrics: Pick<NotifierMetrics, 'configLoaded' | 'configReloadFailed'>;
   readonly log: Log;
   readonly timeline: Timeline;
-  /** `restart timers` is Alertmanager's behaviour. It also leaves open alerts of removed groups open. Source:
-   *  `--dispatch.restart-timers-on-reload`. */
+  /** `restart timers` is Alertmanager's behavior. Source: `--dispatch.restart-timers-on-reload`. */
   readonly mode: 'keep timers' | 'restart timers';
   /** See `UsedConfigsService`. */
   readonly withKeptIds: (config: NotifierConfig) => Promise<NotifierConfig>;
@@ -110,7 +111,7 @@ export class ConfigReloadService {
       groups: old.groups,
       integrations: old.integrations.all().map(({ key }) => key),
     };
-    this.parts.onRemoved(removedByReload(replaced, active, mode === 'keep timers'));
+    this.parts.onRemoved(removedByReload(replaced, active));
     if (mode === 'restart timers') await timers.restart();
     else await timers.setMissing().then(() => timers.shortenWaits(old.config.routes));
     metrics.configLoaded(config, clock.nowMs());
@@ -155,7 +156,12 @@ interface LoadedConfig {
 
 /** Replaces the running configuration. Groups keep their timers if their route is the same. */
 export async function activate(
-  { active, alertStore, flushQueue }: Pick<ConfigReloadParts, 'active' | 'alertStore' | 'flushQueue'>,
+  {
+    active,
+    alertStore,
+    flushQueue,
+    carryOver,
+  }: Pick<ConfigReloadParts, 'active' | 'alertStore' | 'flushQueue' | 'carryOver'>,
   config: NotifierConfig,
   integrations: IntegrationRegistry,
 ): Promise<void> {
@@ -166,6 +172,7 @@ export async function activate(
   try {
     await runInSlices(addAlerts(alertStore.alerts, active.incoming));
     if (from.partition !== config.routes.partition) await copyTimers(flushQueue, from, config.routes, groups);
+    await carryOver.carryOver(active.groups, { config, groups });
     Object.assign(active, { config, integrations, groups, inhibition });
   } finally {
     active.incoming = null;
@@ -210,14 +217,13 @@ export interface ReplacedConfig {
 export function removedByReload(
   previous: ReplacedConfig,
   active: Pick<ActiveConfig, 'config' | 'groups' | 'integrations'>,
-  areClosed: boolean,
 ): Omit<RemovedByReload, 'onDone'> {
   return {
     configHash: previous.hash,
     partition: previous.partition === active.config.routes.partition ? null : previous.partition,
+    previousGroups: previous.groups,
     // Also with the same routes: in another order, they may take other alerts.
     groups: [...previous.groups.groups()].filter(({ id }) => active.groups.group(id) === undefined),
-    areClosed,
     integrations: previous.integrations.filter((key) => active.integrations.byKey(key) === undefined),
   };
 }

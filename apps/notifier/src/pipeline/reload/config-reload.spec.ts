@@ -34,6 +34,7 @@ function open(load: ConfigSource['load']): ConfigReloadService {
     active,
     alertStore,
     flushQueue: queue,
+    carryOver: { carryOver: async () => undefined },
     timers: new GroupTimersService(queue, active, alertStore, clock, nullLog),
     clock,
     metrics: { configLoaded: () => undefined, configReloadFailed: () => void failures++ },

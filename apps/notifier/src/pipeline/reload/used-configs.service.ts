@@ -2,26 +2,26 @@ import { reasonOf } from '@tocsin/common/log/log';
 import type { NotifierConfig } from '../../config/notifier-config';
 import { decodeRoutes, encodeRoutes, keepRouteIds } from '../../routing/earlier-routes';
 import type { RouteTree } from '../../routing/route';
-import type { CloseRemovedGroupsService, RemovedByReload } from '../flush/close-removed-groups.service';
 import type { EarlyFlushesService } from '../flush/early-flushes.service';
 import type { GroupTimersService } from '../group-timers.service';
 import { GroupIndex } from '../groups';
 import { activate, type ConfigReloadParts, copyTimers, removedByReload } from './config-reload.service';
+import type { RemovedByReload, RemovedGroupsService } from './removed-groups.service';
 import type { UsedConfig, UsedConfigs } from './used-configs.store';
 
 export interface UsedConfigsParts extends Pick<
   ConfigReloadParts,
-  'active' | 'alertStore' | 'flushQueue' | 'log' | 'mode'
+  'active' | 'alertStore' | 'flushQueue' | 'carryOver' | 'log' | 'mode'
 > {
   readonly store: UsedConfigs;
   readonly timers: Pick<GroupTimersService, 'setMissing' | 'shortenWaits'>;
   readonly earlyFlushes: Pick<EarlyFlushesService, 'rememberAll'>;
-  readonly closeRemoved: Pick<CloseRemovedGroupsService, 'add'>;
+  readonly removedGroups: Pick<RemovedGroupsService, 'add'>;
 }
 
 /**
  * Gives a restart with another configuration the effects of a reload: groups keep their timers if their route is the same, and
- * open alerts of removed groups are sent as resolved.
+ * escalations follow their alerts to new groups.
  *
  * The stored ids of a configuration apply to all notifiers. `start` and `update` must not run during a reload.
  */
@@ -43,7 +43,7 @@ export class UsedConfigsService {
       await store.remember(this.running());
       this.hasStarted = true;
     } catch (error) {
-      log.warn('Previous configurations cannot be read: alerts of removed routes may stay open at their receivers', {
+      log.warn('Cannot read the previous configurations; receivers of changed routes may be notified again', {
         err: reasonOf(error),
       });
     }
@@ -52,13 +52,13 @@ export class UsedConfigsService {
   /** Call it when another state is in use, or another notifier uses other ids. If Redis was unavailable at the start, the previous
    *  configurations are not known yet. */
   async update(): Promise<void> {
-    const { active, timers, earlyFlushes, mode } = this.parts;
+    const { active, timers, earlyFlushes } = this.parts;
     const { config, groups } = active;
     const { partition } = config.routes;
     await this.start();
     if (active.config.routes.partition === partition) return;
     const replaced = { hash: null, partition, groups, integrations: [] };
-    this.add(removedByReload(replaced, active, mode === 'keep timers'));
+    this.add(removedByReload(replaced, active));
     await timers.setMissing();
     await earlyFlushes.rememberAll();
   }
@@ -86,7 +86,7 @@ export class UsedConfigsService {
   }
 
   private async replace(used: UsedConfig): Promise<void> {
-    const { store, active, alertStore, flushQueue, timers, mode } = this.parts;
+    const { store, active, alertStore, flushQueue, carryOver, timers, mode } = this.parts;
     const { hash, integrations } = used;
     const tree = treeOf(used);
     if (tree === null) return store.forget(hash);
@@ -96,18 +96,19 @@ export class UsedConfigsService {
       await timers.shortenWaits(tree);
     }
     const previousGroups = new GroupIndex(tree, alertStore.alerts.values());
+    await carryOver.carryOver(previousGroups, active);
     const replaced = { hash, partition: tree.partition, groups: previousGroups, integrations };
-    this.add(removedByReload(replaced, active, mode === 'keep timers'));
+    this.add(removedByReload(replaced, active));
   }
 
   private add(removed: Omit<RemovedByReload, 'onDone'>): void {
-    const { store, closeRemoved } = this.parts;
+    const { store, removedGroups } = this.parts;
     const { configHash } = removed;
     const onDone = (): void => {
       if (configHash !== null && !this.isActive(configHash))
         store.forget(configHash).catch((error: unknown) => this.warn(error));
     };
-    closeRemoved.add({ ...removed, onDone });
+    removedGroups.add({ ...removed, onDone });
   }
 
   private running(): UsedConfig {

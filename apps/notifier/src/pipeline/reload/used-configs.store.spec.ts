@@ -8,8 +8,8 @@ import { buildRouteTree } from '../../routing/route';
 import { aNotifierConfig, aRoute } from '../../testing/a-config';
 import { aStoredAlert } from '../../testing/an-alert';
 import type { ActiveConfig } from '../active-config';
-import type { RemovedByReload } from '../flush/close-removed-groups.service';
 import { GroupIndex } from '../groups';
+import type { RemovedByReload } from './removed-groups.service';
 import { UsedConfigsService } from './used-configs.service';
 import { DiskUsedConfigs, type UsedConfig } from './used-configs.store';
 import { describeUsedConfigs } from './used-configs.store.contract';
@@ -43,7 +43,8 @@ function open(config = groupedBy(1, 'a'), stored = new Map<number, UsedConfig>()
     flushQueue: { dueTimes: async () => [], arm: async () => undefined } as never,
     timers: { setMissing: async () => undefined, shortenWaits: async () => undefined },
     earlyFlushes: { rememberAll: async () => undefined },
-    closeRemoved: { add: (one) => void removed.push(one) },
+    carryOver: { carryOver: async () => undefined },
+    removedGroups: { add: (one) => void removed.push(one) },
     log: nullLog,
     mode: 'keep timers',
   });
@@ -100,7 +101,7 @@ describe('UsedConfigsService', () => {
     expect((await service.withKeptIds(groupedBy(3, 'c'))).routes.root.id).toBe(second.routes.root.id);
   });
 
-  it('agrees with a notifier of version 0.2.0, which stores hashes as ids, and closes the groups with other ids', async () => {
+  it('agrees with a notifier of version 0.2.0, which stores hashes as ids, and removes the groups with other ids', async () => {
     const routes = keepRouteIds(second.routes, [first.routes]);
     const { service, active, stored, removed } = open({ ...second, routes });
     await service.start();

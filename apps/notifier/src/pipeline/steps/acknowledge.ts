@@ -13,7 +13,8 @@ import { addedAlerts, openAlerts } from './notify-of-changes';
 /** Everybody who was notified of an alert learns once who works on it, and once if nobody does any more. */
 export const acknowledge = forEachDraft((draft, { members }) => {
   const { integration, record, firing } = draft;
-  const { kind, isOwn } = integration;
+  const { kind, isOwn, ignoresAcknowledgements } = integration;
+  if (ignoresAcknowledgements) return draft;
   const unreported = unreportedFor(kind, record.lastNotified, members);
   // A PagerDuty incident would ring at once. If it belongs to an escalation step, it is called at that step.
   const outdated = isOwn || canAcknowledgeSome(kind) ? outdatedFor(record, members) : [];
@@ -70,11 +71,12 @@ export function outdatedFor(
 
 /** See `PendingNotification.acknowledged`. `firing`: the alerts of the notification. */
 export function learnedFrom(
-  { integration: { kind }, record: { lastNotified } }: Pick<Draft, 'integration' | 'record'>,
+  { integration: { kind, ignoresAcknowledgements }, record: { lastNotified } }: Pick<Draft, 'integration' | 'record'>,
   firing: readonly StoredAlert[],
   outdated: readonly StoredAlert[],
   { acknowledged, unacknowledged }: SortedMembers,
 ): PendingNotification['acknowledged'] {
+  if (ignoresAcknowledgements) return undefined;
   // An incident for all alerts is acknowledged by notifications of that only, and stays so until there is another alert.
   const staysAcknowledged = unacknowledged.length === 0 && lastNotified?.acknowledged !== undefined;
   const taken = (canAcknowledgeSome(kind) || staysAcknowledged ? firing : []).flatMap((alert) => {

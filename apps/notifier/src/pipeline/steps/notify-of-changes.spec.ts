@@ -47,7 +47,7 @@ describe('decideNotification', () => {
     ['one of two alerts resolved', notified(['a', 'b']), ['a'], ['b'], true, now, 'some alerts resolved'],
     ['one of two alerts resolved, with `send_resolved: false`', notified(['a', 'b']), ['a'], ['b'], false, now, 'none'],
     ['one of two alerts resolved, already notified', notified(['a'], ['b']), ['a'], ['b'], true, now, 'none'],
-    ['an alert resolved that was never notified', notified(['a']), ['a'], ['b'], true, now, 'none'],
+    ['an alert that fired only between two flushes', notified(['a']), ['a'], ['b'], true, now, 'some alerts resolved'],
     ['no change within the repeat interval', notified(['a']), ['a'], [], true, now, 'none'],
     ['no change exactly at the end of the repeat interval', notified(['a']), ['a'], [], true, 14 * HOUR, 'none'],
     ['no change after the repeat interval', notified(['a']), ['a'], [], true, 14 * HOUR + 1, 'repeat interval elapsed'],

@@ -60,8 +60,8 @@ export function isRepeatDue(
   return atMs < nowMs - repeatIntervalMs || wasSetAhead(atMs, nowMs, repeatIntervalMs);
 }
 
-/** Unlike in Alertmanager, a resolved alert matters only if it is open at the receiver: nobody needs to know about the end of an alert that
- *  nobody was notified of. */
+/** Returns what has changed since the last notification. As in Alertmanager, that includes an alert that fired and resolved between two
+ *  flushes, as long as another alert of its group is firing. */
 function decideChange(
   lastNotified: DeliveredNotification | null,
   { firing, resolved, onMuted, sendResolved }: NotifyInput,
@@ -70,12 +70,14 @@ function decideChange(
   if (addedAlerts(lastNotified, firing).length > 0) {
     return lastNotified.firing.length === 0 ? 'first notification' : 'new alerts added';
   }
-  const hasResolved = openAlerts(lastNotified, resolved).length > 0;
+  const hasOpenResolved = openAlerts(lastNotified, resolved).length > 0;
   if (firing.length === 0) {
-    const wasFiring = hasResolved || (onMuted !== 'close' && lastNotified.firing.length > 0);
+    const wasFiring = hasOpenResolved || (onMuted !== 'close' && lastNotified.firing.length > 0);
     return wasFiring ? 'all alerts resolved' : 'none';
   }
-  return sendResolved && hasResolved ? 'some alerts resolved' : 'none';
+  if (!sendResolved || resolved.length === 0) return 'none';
+  const hasNewResolved = hasOpenResolved || !resolved.every(isIn(lastNotified.resolved, lastNotified));
+  return hasNewResolved ? 'some alerts resolved' : 'none';
 }
 
 /** Those of the alerts that the receiver believes to be firing. */
@@ -108,13 +110,18 @@ function isIn(list: readonly string[], lastNotified: DeliveredNotification | nul
 /** Longer lists are searched faster as a set. */
 const MAX_LIST_SEARCH = 8;
 
-/** The group's receiver is notified again after `repeat_interval`, unless somebody works on all alerts. For people, the steps of their
- *  policy decide. */
+/**
+ * The group's receiver is notified again after `repeat_interval`. For people, the steps of their policy decide.
+ *
+ * There is no repeat for an acknowledged alert, unless the integration ignores acknowledgements, nor for an alert that its sender has
+ * stopped sending. So a heartbeat lasts exactly as long as its alert keeps arriving.
+ */
 export const repeat = forEachDraft((draft, flush) => {
   const { record, firing, verdict, integration } = draft;
-  const { unacknowledged } = flush.members;
-  if (verdict !== 'none' || !integration.isOwn || firing.length === 0 || unacknowledged.length === 0) return draft;
-  const { group, nowMs } = flush.context;
-  const isDue = !isTooEarly(draft, flush) && isRepeatDue(record.lastNotified, group.repeatIntervalMs, nowMs);
-  return isDue ? { ...draft, verdict: 'repeat interval elapsed' } : draft;
+  const { group, nowMs, getReportedEndMs } = flush.context;
+  if (verdict !== 'none' || !integration.isOwn || isTooEarly(draft, flush)) return draft;
+  if (!isRepeatDue(record.lastNotified, group.repeatIntervalMs, nowMs)) return draft;
+  const repeated = integration.ignoresAcknowledgements ? firing : flush.members.unacknowledged;
+  const isStillSent = repeated.some((alert) => getReportedEndMs(alert) > nowMs);
+  return isStillSent ? { ...draft, verdict: 'repeat interval elapsed' } : draft;
 });

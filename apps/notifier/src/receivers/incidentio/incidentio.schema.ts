@@ -40,7 +40,6 @@ export const incidentio = integrationSettings({
       ],
     ];
   },
-  incidentTarget: ({ url }) => [url],
 });
 
 export type IncidentioConfig = ConfigOf<typeof incidentio>;

@@ -52,7 +52,6 @@ export const jira = integrationSettings({
   ],
   inherit: (own, global) => ({ apiUrl: firstSet(own.apiUrl, global.jira_api_url) }),
   checksWithGlobal: ({ apiUrl }) => [[!isSet(apiUrl), 'no global Jira Cloud URL set']],
-  incidentTarget: ({ apiUrl, project }) => [apiUrl, project],
 });
 
 export type JiraConfig = ConfigOf<typeof jira>;

@@ -52,7 +52,6 @@ export const opsgenie = integrationSettings({
     [!isSet(config.apiUrl), 'no global OpsGenie URL set'],
     [!hasEither(config, 'apiKey'), 'no global OpsGenie API Key set either inline or in a file'],
   ],
-  incidentTarget: ({ apiUrl }) => [apiUrl],
 });
 
 export type OpsgenieConfig = ConfigOf<typeof opsgenie>;

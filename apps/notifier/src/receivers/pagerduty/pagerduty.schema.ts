@@ -59,7 +59,6 @@ export const pagerduty = integrationSettings({
     source: firstSet(own.source, own.client),
   }),
   checksWithGlobal: ({ url }) => [[!isSet(url), 'no global PagerDuty URL set']],
-  incidentTarget: ({ routingKey, serviceKey }) => [firstSet(routingKey, serviceKey)],
 });
 
 export type PagerdutyConfig = ConfigOf<typeof pagerduty>;

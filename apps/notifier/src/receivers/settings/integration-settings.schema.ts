@@ -63,8 +63,6 @@ export interface IntegrationSettings<Written, Config> {
   resolveFiles(written: Written, folder: string): Written;
   /** The entry as the status API shows it. */
   view(written: Written, global: GlobalConfig): ConfigView;
-  /** See `Integration`. */
-  incidentTarget?(config: Config): readonly (string | Secret)[];
 }
 
 export type Inherited<Config> = { ok: true; config: Config } | { ok: false; errors: readonly string[] };
@@ -100,8 +98,6 @@ interface SettingsSpec<F extends FieldTable, P extends object> extends KindTrait
   checksWithGlobal?(config: Complete<F, P>): Checks;
   /** Changes the configuration that the sender gets, but not the one that is shown. */
   finish?(config: Complete<F, P>): Complete<F, P>;
-  /** See `Integration`. */
-  incidentTarget?(config: Complete<F, P>): readonly (string | Secret)[];
   /** A null entry is read as one without fields. Default: it is an error. */
   readonly mayBeNull?: boolean;
   /** Default true: file names in `http_config` are relative to the folder of the configuration. */
@@ -162,7 +158,6 @@ export function integrationSettings<F extends FieldTable, P extends object = obj
 
   return {
     traits: spec,
-    ...(spec.incidentTarget && { incidentTarget: spec.incidentTarget }),
     entries: list(orNull(entry)),
     inherit,
 

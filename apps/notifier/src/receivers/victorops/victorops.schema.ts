@@ -46,7 +46,6 @@ export const victorops = integrationSettings({
     [!isSet(config.apiUrl), 'no global VictorOps URL set'],
     [!hasEither(config, 'apiKey'), 'no global VictorOps API Key set'],
   ],
-  incidentTarget: ({ apiUrl, apiKey }) => [apiUrl, apiKey],
 });
 
 export type VictoropsConfig = ConfigOf<typeof victorops>;

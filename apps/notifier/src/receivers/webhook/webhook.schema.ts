@@ -2,7 +2,16 @@ import { custom, type Decoder, string, withDefault } from '@tocsin/config/decode
 import { HIDDEN, Secret } from '@tocsin/config/secret';
 import { checkHttpUrl } from '@tocsin/http/client/url.schema';
 import { exactlyOne } from '../settings/checks';
-import { anything, count, type Field, file, httpConfigField, timeoutMs } from '../settings/field.schema';
+import {
+  anything,
+  count,
+  type Field,
+  file,
+  flagOrUnset,
+  httpConfigField,
+  timeoutMs,
+  tocsinField,
+} from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
 import { functionAdvice, redactTemplateError, templateSyntaxError } from '../templates/template-errors';
 import type { Templates } from '../templates/templates';
@@ -42,6 +51,8 @@ export const webhook = integrationSettings({
     timeoutMs: timeoutMs('timeout'),
     /** Replaces the default message; null: none. */
     payload: anything('payload'),
+    /** Null if `payload` decides: see `wantsAcknowledgements`. */
+    sendAcknowledgements: tocsinField(flagOrUnset('send_acknowledgements')),
   },
   checks: (own) => [exactlyOne(own, 'url')],
   checksWithGlobal({ url, templateLanguage }) {
@@ -49,33 +60,36 @@ export const webhook = integrationSettings({
     const shown = redactTemplateError(error ?? '');
     return [[error !== null, `invalid template syntax: ${shown}${functionAdvice(shown)}`]];
   },
-  incidentTarget: ({ url }) => [url],
 });
 
 export type WebhookConfig = ConfigOf<typeof webhook>;
 
-/** By language: the data that tell an acknowledgement from an alarm, and the call of another template. */
+/** By template language: the fields that only Tocsin has to describe acknowledgements, and the call of another template. */
 const SYNTAX = {
-  go: { news: /\.(?:Acknowledgement|NotificationReason|News)\b/, call: /\btemplate\s+["`]([^"`]+)/g },
+  go: { news: /\.(?:Acknowledgement|News)\b/, call: /\btemplate\s+["`]([^"`]+)/g },
   handlebars: {
-    news: /(?<![\w"'-]|(?:labels|Labels|annotations|Annotations)\.)(?:acknowledgement|reason|news)(?![\w-])/,
+    news: /(?<![\w"'-]|(?:labels|Labels|annotations|Annotations)\.)(?:acknowledgement|news)(?![\w-])/,
     call: /^[~#]*>\s*["'[]?([^\s"'\]~]+)/g,
   },
 };
 
-/** Whether a `payload` would turn an acknowledgement into another alarm: neither it nor the user's templates that it calls ask for the
- *  news. Built-in templates do not count, because the payload around them still has the priority of an alarm. */
-export function repeatsAlarm({ payload, templateLanguage }: WebhookConfig, templates: Templates): boolean {
+/**
+ * Returns whether a webhook asks for acknowledgements: with `send_acknowledgements`, or else with a `payload` that reads them, directly
+ * or in one of the user's templates. A program written for Alertmanager would take an acknowledgement for another alarm.
+ */
+export function wantsAcknowledgements(config: WebhookConfig, templates: Templates): boolean {
+  const { sendAcknowledgements, payload, templateLanguage } = config;
+  if (sendAcknowledgements !== null) return sendAcknowledgements;
   const { news, call } = SYNTAX[templateLanguage];
   // The loop adds the templates that are called, and then visits them, too.
   const texts = new Set(textsIn(payload));
   for (const text of texts) {
     for (const [, action = ''] of text.matchAll(/\{\{([^{}]*)\}\}/g)) {
-      if (news.test(action)) return false;
+      if (news.test(action)) return true;
       for (const [, name = ''] of action.matchAll(call)) texts.add(templates.ownText?.(name) ?? '');
     }
   }
-  return payload !== null;
+  return false;
 }
 
 function textsIn(value: unknown): string[] {

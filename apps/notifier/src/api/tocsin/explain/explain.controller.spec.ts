@@ -76,6 +76,7 @@ const explanation: Explanation = {
       timer: 'group_wait',
       exists: true,
       acknowledgement: null,
+      isStillSent: true,
       called: [],
       calls: [],
       uncovered: [],

@@ -1,0 +1,31 @@
+import type { AlertChange, StoredAlert } from './alert-store';
+
+/**
+ * The ends that senders gave to alerts whose lifetime Tocsin has extended, after a downtime or during a Redis outage.
+ *
+ * An extension keeps an alert from resolving, but is no evidence that its sender is alive. So the alert is not repeated after its
+ * reported end, and a heartbeat stops when it would have stopped with Alertmanager.
+ *
+ * Every notifier derives this from the changes of the alert store, and keeps it in memory only.
+ */
+export class ReportedEnds {
+  /** Epoch ms. */
+  private readonly endsByFingerprint = new Map<string, number>();
+
+  /** Follows the changes of the alert store. An extension is a change of the end without a new message. */
+  apply(changes: readonly AlertChange[]): void {
+    const ends = this.endsByFingerprint;
+    for (const { fingerprint, before, after } of changes) {
+      if (before === null || after === null || after.updatedAtMs !== before.updatedAtMs) {
+        if (ends.size > 0) ends.delete(fingerprint);
+      } else if (after.endsAtMs > before.endsAtMs && !ends.has(fingerprint)) {
+        ends.set(fingerprint, before.endsAtMs);
+      }
+    }
+  }
+
+  /** Returns when the alert ends according to the last message of its sender, epoch ms. */
+  getEndMs({ fingerprint, endsAtMs }: Pick<StoredAlert, 'fingerprint' | 'endsAtMs'>): number {
+    return this.endsByFingerprint.get(fingerprint) ?? endsAtMs;
+  }
+}

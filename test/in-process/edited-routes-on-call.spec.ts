@@ -1,0 +1,169 @@
+import type { FiringGroups } from '@tocsin/api/acknowledgements';
+import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { HttpPeer } from '@tocsin/http/testing/http-peer';
+import { afterEach, describe, expect, it } from 'vitest';
+import { Started } from '../support/started';
+import { TempFolder } from '../support/temp-folder';
+import { ClockedNotifier } from './support/clocked-notifier';
+import { NOON_MS } from './support/notifier-run';
+
+const MINUTE_MS = 60_000;
+const DAY_MS = 24 * 60 * MINUTE_MS;
+const DB = { team: 'db' };
+
+const started = new Started();
+afterEach(() => started.stopAll());
+
+const ROUTES = {
+  original: '{ matchers: [team=db], receiver: db, group_by: [team] }',
+  'another matcher': '{ matchers: [team=~"db|cache"], receiver: db, group_by: [team] }',
+  'a finer group_by': '{ matchers: [team=db], receiver: db, group_by: [alertname] }',
+  'another receiver': '{ matchers: [team=db], receiver: rest }',
+};
+type RouteName = keyof typeof ROUTES;
+
+const toConfig = (route: RouteName) => `
+route: { receiver: rest, group_wait: 0s, group_interval: 1m, repeat_interval: 24h, routes: [${ROUTES[route]}] }
+receivers: [{ name: rest }, { name: db }]
+`;
+
+const toOnCall = (url: string) => `
+people:
+  alice: { contacts: [{ ntfy: alice }] }
+  bob: { contacts: [{ webhook: "${url}bob" }] }
+escalation_policies:
+  db: { steps: [{ notify: [person: alice] }, { after: 10m, notify: [person: bob] }] }
+`;
+
+/** What ntfy or a webhook gets. */
+interface Message {
+  readonly status?: string;
+  readonly title?: string;
+  readonly actions?: readonly { readonly url: string }[];
+}
+
+/** Starts a notifier whose policy pages Alice, and Bob after ten minutes. */
+async function startEscalation(how: 'reload' | 'restart', first: RouteName = 'original') {
+  const peer = await started.add(HttpPeer.start());
+  const url = `${peer.origin()}/`;
+  const folder = await started.add(new TempFolder());
+  folder.write('oncall.yml', toOnCall(url));
+  const options = { onCallFile: folder.file('oncall.yml'), externalUrl: 'http://tocsin.test' };
+  const notifier = await started.add(new ClockedNotifier(new FakeClock(NOON_MS), options));
+  const configure = (route: RouteName) => `global: { ntfy_api_url: "${url}" }${toConfig(route)}`;
+  /** Such as `0m alice firing`. */
+  const messages: string[] = [];
+  const links: string[] = [];
+  const receivers = { areDown: false };
+  peer.answer = ({ target, body }, response) => {
+    response.writeHead(receivers.areDown ? 503 : 200).end('{}');
+    if (receivers.areDown) return;
+    const minute = Math.floor((notifier.clock.nowMs() - NOON_MS) / MINUTE_MS);
+    const { status, title = '', actions = [] } = JSON.parse(body) as Message;
+    const state = status ?? /RESOLVED|ACKNOWLEDGED/i.exec(title)?.[0].toLowerCase() ?? 'firing';
+    messages.push(`${minute}m ${target === '/bob' ? 'bob' : 'alice'} ${state}`);
+    links.push(...actions.map((action) => new URL(action.url).pathname));
+  };
+  await notifier.start(configure(first));
+  const listGroups = async () => ((await notifier.request('GET', '/api/tocsin/v1/groups')) as FiringGroups).groups;
+  return {
+    notifier,
+    receivers,
+    messages,
+    links,
+    listGroups,
+    fire: async () => {
+      await notifier.fire(['a', 'b'], DB, DAY_MS);
+      await notifier.pass(2 * MINUTE_MS);
+    },
+    acknowledge: async (method: 'POST' | 'DELETE' = 'POST') => {
+      for (const { id } of await listGroups()) {
+        const body = method === 'POST' ? { by: 'alice' } : undefined;
+        await notifier.request(method, `/api/tocsin/v1/groups/${id}/acknowledgement`, body);
+      }
+      await notifier.pass(MINUTE_MS);
+    },
+    edit: async (route: RouteName) => {
+      if (how === 'reload') expect(await notifier.reload(configure(route))).toMatchObject({ ok: true });
+      else await notifier.halt().then(() => notifier.start(configure(route)));
+      await notifier.pass(MINUTE_MS);
+    },
+  };
+}
+
+describe.each(['reload', 'restart'] as const)('an edited route that keeps its receiver, by %s', (how) => {
+  describe.each<[RouteName, RouteName, number, number]>([
+    ['original', 'another matcher', 1, 1],
+    ['original', 'a finer group_by', 1, 2],
+    ['a finer group_by', 'original', 2, 1],
+  ])('from %s to %s', (from, to, groupsBefore, groupsAfter) => {
+    const times = (count: number, message: string) => Array.from({ length: count }, () => message);
+
+    it('keeps the acknowledgement, and sends the person nothing until the alerts resolve', async () => {
+      const { notifier, messages, fire, acknowledge, edit, listGroups } = await startEscalation(how, from);
+      await fire();
+      await acknowledge();
+      messages.length = 0;
+      await edit(to);
+      await notifier.pass(30 * MINUTE_MS);
+      expect(messages).toEqual([]);
+      for (const group of await listGroups()) expect(group.acknowledgements?.[0]).toMatchObject({ by: 'alice' });
+      await notifier.resolve(['a', 'b'], DB);
+      await notifier.pass(2 * MINUTE_MS);
+      expect(messages).toEqual(times(groupsAfter, '35m alice resolved'));
+    });
+
+    it('continues the steps on time', async () => {
+      const { notifier, messages, fire, edit } = await startEscalation(how, from);
+      await fire();
+      await edit(to);
+      await notifier.pass(10 * MINUTE_MS);
+      expect(messages).toEqual([...times(groupsBefore, '0m alice firing'), ...times(groupsAfter, '10m bob firing')]);
+    });
+
+    it('lets the link in an earlier page acknowledge the alerts', async () => {
+      const { notifier, messages, links, fire, edit } = await startEscalation(how, from);
+      await fire();
+      // Each page has a link to acknowledge, and then one to silence.
+      const paths = links.filter((path) => path.startsWith('/a/')).filter((_, at) => at % 2 === 0);
+      expect(paths).toHaveLength(groupsBefore);
+      await edit(to);
+      for (const path of paths) expect((await fetch(`${notifier.url}${path}`, { method: 'POST' })).status).toBe(200);
+      await notifier.pass(20 * MINUTE_MS);
+      expect(messages.filter((message) => message.includes('bob'))).toEqual([]);
+    });
+  });
+
+  it('sends a page again that had not been delivered', async () => {
+    const { notifier, receivers, messages, edit } = await startEscalation(how);
+    receivers.areDown = true;
+    await notifier.fire(['a'], DB, DAY_MS);
+    await notifier.pass(5_000);
+    receivers.areDown = false;
+    await edit('another matcher');
+    expect(messages).toEqual(['0m alice firing']);
+  });
+
+  it('does not bring back an acknowledgement that has ended when the edit is undone', async () => {
+    const { notifier, messages, fire, acknowledge, edit, listGroups } = await startEscalation(how);
+    await fire();
+    await acknowledge();
+    await edit('another matcher');
+    await acknowledge('DELETE');
+    await edit('original');
+    expect((await listGroups())[0]?.acknowledgements).toBeUndefined();
+    await notifier.pass(10 * MINUTE_MS);
+    expect(messages.at(-1)).toBe('14m bob firing');
+  });
+});
+
+describe('a route that comes back', () => {
+  it('starts its steps from the beginning', async () => {
+    const { notifier, messages, fire, edit } = await startEscalation('reload');
+    await fire();
+    await notifier.pass(10 * MINUTE_MS);
+    await edit('another receiver');
+    await edit('original');
+    expect(messages).toEqual(['0m alice firing', '10m bob firing', '13m alice firing']);
+  });
+});
