@@ -23,6 +23,8 @@ export const sns = integrationSettings({
         // Allowed, but without effect in Alertmanager, too.
         useFipsStsEndpoint: flag('use_fips_sts_endpoint'),
         serviceName: text('service_name'),
+        sessionName: text('session_name'),
+        tags: textMap('tags'),
       },
       (own) => [
         [
@@ -30,6 +32,8 @@ export const sns = integrationSettings({
           'must provide a AWS SigV4 Access key and Secret Key if credentials are specified in the SigV4 config',
         ],
         [isSet(own.externalId) && !isSet(own.roleArn), 'external_id can only be used with role_arn'],
+        [isSet(own.sessionName) && !isSet(own.roleArn), 'session_name can only be used with role_arn'],
+        [Object.keys(own.tags).length > 0 && !isSet(own.roleArn), 'tags can only be used with role_arn'],
       ],
     ),
     topicArn: text('topic_arn'),
