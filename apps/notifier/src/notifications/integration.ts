@@ -47,6 +47,8 @@ export interface Notification extends Pick<
   readonly groupKey: string;
   /** The receiver of the group's route. Absent: that of the integration, which is another one for steps of an escalation policy. */
   readonly groupReceiver?: string;
+  /** Present if the integration is a contact of a person in the on-call file. */
+  readonly isForPerson?: true;
   readonly groupLabels: Labels;
   readonly routeLabels: Labels;
   /** In flush order. Without resolved alerts if the integration has `send_resolved: false`. */

@@ -67,7 +67,10 @@ export class TestNotificationsService {
         const key = `${name}/${one}`;
         const integration = integrations.byKey(key);
         const startedMs = this.clock.nowMs();
-        const notification = buildTestNotification(request, name, startedMs);
+        const notification = {
+          ...buildTestNotification(request, name, startedMs),
+          ...(config.people.includes(name) && { isForPerson: true as const }),
+        };
         const outcome: IntegrationTestResult['outcome'] = integration
           ? await this.test(integration, notification, isResolvedAfterwards(request, integration.kind))
           : { kind: 'failed', error: integrations.buildError(key) ?? 'the integration could not be created' };

@@ -36,7 +36,6 @@ describe('emailMessage', () => {
       'From: tocsin@x.org',
       'To: ops@x.org',
       'Subject: email.default.subject',
-      'Auto-Submitted: auto-generated',
       MESSAGE_ID,
       'Date: Sat, 01 Aug 2026 23:30:00 +0000',
       'Content-Type: multipart/alternative; boundary="B"',
@@ -69,7 +68,39 @@ describe('emailMessage', () => {
   });
 
   it.each([{ threading: { enabled: false } }, { headers: { references: '<own>' } }])('leaves threads to %j', (own) => {
-    expect(headerOf(own, 'In-Reply-To', { receiverData: { thread: '<first>' } })).toBeUndefined();
+    expect(headerOf(own, 'In-Reply-To', { isForPerson: true, receiverData: { thread: '<first>' } })).toBeUndefined();
+  });
+
+  it('has Auto-Submitted and thread headers only for a person', () => {
+    const receiverData = { thread: '<first>' };
+    const added = (lines: string[]) => lines.filter((line) => /^(?:Auto-Submitted|References|In-Reply-To):/.test(line));
+    expect(added(linesOf({}, { receiverData, loudness: 'call' }))).toEqual([]);
+    expect(added(linesOf({}, { receiverData, isForPerson: true }))).toEqual([
+      'Auto-Submitted: auto-generated',
+      'References: <first>',
+      'In-Reply-To: <first>',
+    ]);
+  });
+
+  it.each([
+    'from',
+    'TO',
+    'subject',
+    'Message-ID',
+    'date',
+    'content-type',
+    'MIME-Version',
+    'auto-submitted',
+    'in-reply-to',
+  ])('has each header once if %s is configured', (name) => {
+    const lines = linesOf(
+      { headers: { [name]: 'a@x.org' } },
+      { isForPerson: true, receiverData: { thread: '<first>' } },
+    );
+    const names = lines.slice(0, lines.indexOf('')).map((line) => line.split(':')[0]?.toLowerCase());
+    expect(names).toContain(name.toLowerCase());
+    expect(names).toEqual([...new Set(names)]);
+    expect(lines).toContain('Content-Type: multipart/alternative; boundary="B"');
   });
 
   it('does not show who gets a hidden copy', () => {
@@ -99,7 +130,6 @@ describe('emailMessage', () => {
       'From: T <t@x.org>',
       'To: A <a@x.org>, b@x.org',
       'Subject: =?utf-8?q?S_=C3=BC?=',
-      'Auto-Submitted: auto-generated',
       'X-Team: ops',
       'Message-Id: <own>',
       'Date: now',

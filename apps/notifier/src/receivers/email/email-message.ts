@@ -25,14 +25,16 @@ export interface MailOrigin {
 
 const ADDRESS_HEADERS: ReadonlySet<string> = new Set(['From', 'To', 'Cc', 'Reply-To', 'Sender']);
 
-/** All recipients would see them. Source: RFC 5322, 3.6.3. */
-const HIDDEN_HEADERS: ReadonlySet<string> = new Set(['Bcc', 'Resent-Bcc']);
+/** Configured headers that are never sent. Every recipient would see the first two (RFC 5322, 3.6.3), and Tocsin writes the others itself. */
+const IGNORED_HEADERS: ReadonlySet<string> = new Set(['Bcc', 'Resent-Bcc', 'Content-Type', 'Mime-Version']);
 
 /** Headers such as `X-Priority`. */
 const URGENCY = /(?:Priority|Importance)$/;
 
-/** With `Auto-Submitted`, nobody's mailbox answers that its owner is on holiday. Source: RFC 3834. */
-const DEFAULT_HEADERS = { Subject: '{{ template "email.default.subject" . }}', 'Auto-Submitted': 'auto-generated' };
+const DEFAULT_SUBJECT = '{{ template "email.default.subject" . }}';
+
+/** Prevents out-of-office replies (RFC 3834). Only people get this header, because help desks drop emails that have it. */
+const HEADERS_FOR_PEOPLE = { 'Auto-Submitted': 'auto-generated' };
 
 /** Fails if an address is invalid. Source: Alertmanager, `email`. */
 export function emailMessage(
@@ -52,9 +54,15 @@ export function emailMessage(
   const to = parseAddresses(recipients);
   if (!to.ok) return { ok: false, error: `parse 'to' addresses: ${to.error}` };
 
-  const configured = { From: config.from, To: config.to, ...DEFAULT_HEADERS, ...config.headers };
+  const configured = {
+    From: config.from,
+    To: config.to,
+    Subject: DEFAULT_SUBJECT,
+    ...(facts.notification.isForPerson && HEADERS_FOR_PEOPLE),
+    ...config.headers,
+  };
   const headers = Object.entries(configured).flatMap(([name, template]) => {
-    if (HIDDEN_HEADERS.has(name)) return [];
+    if (IGNORED_HEADERS.has(name)) return [];
     const value = rendering.text(template, name === 'Subject' ? 'subject' : URGENCY.test(name) ? 'tone' : undefined);
     if (value !== '' || (fallback === null && facts.hasConfiguredTone)) return [headerLine(name, value.trim())];
     // The template of the header failed.
@@ -129,9 +137,11 @@ function messageId(config: EmailConfig, facts: NotificationFacts, hostname: stri
   return `<${id.slice(0, 32)}.${sequence}@${hostname}>`;
 }
 
-/** The mail that this one replies to; null: none. With Alertmanager's `threading`, all mails of a group refer to one that does not exist. */
+/** Returns the `Message-Id` that this email replies to, or null. With `threading`, all emails of a group refer to one that doesn't exist.
+ *  Without it, only emails to people are threaded, because a help desk would add a reply to the old ticket. */
 function threadRoot({ threading, headers }: EmailConfig, facts: NotificationFacts, nowMs: number): string | null {
   if (threading === null) {
+    if (!facts.notification.isForPerson) return null;
     const isOwn = ['References', 'In-Reply-To', 'Message-Id'].some((name) => name in headers);
     return isOwn ? null : (facts.notification.receiverData['thread']?.toString() ?? null);
   }

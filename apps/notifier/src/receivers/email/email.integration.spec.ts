@@ -1,5 +1,4 @@
 import type { Socket } from 'node:net';
-import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { egressPolicy } from '@tocsin/http/client/egress.client';
 import { describe, expect, it } from 'vitest';
 import { aNotification, manyAlerts } from '../../notifications/integration.contract';
@@ -87,12 +86,12 @@ describe('EmailSender', () => {
     expect(peer.connections).toBe(0);
   });
 
-  it('replies to the first email of an incident in all later ones', async () => {
+  it('replies to the first email to a person in all later ones', async () => {
     const peer = await peerWith();
     const integration = integrationTo(peer.port);
     let receiverData = {};
     for (const sequence of [1, 2, 3]) {
-      const outcome = await integration.notify(aNotification({ sequence, receiverData }), signal);
+      const outcome = await integration.notify(aNotification({ sequence, receiverData, isForPerson: true }), signal);
       receiverData = (outcome.kind === 'delivered' && outcome.receiverData) || {};
     }
     const header = (name: string) => peer.mails.map(({ text }) => new RegExp(`^${name}: (.*)`, 'm').exec(text)?.[1]);
@@ -217,45 +216,19 @@ describe('EmailSender, failures', () => {
 });
 
 describe('EmailSender, connections', () => {
-  it('are reused, and closed when idle', async () => {
-    const peer = await peerWith();
-    const clock = new FakeClock();
-    const integration = integrationTo(peer.port, {}, { clock });
-    for (let count = 0; count < 3; count++) expect(await notify(integration)).toEqual({ kind: 'delivered' });
-    expect([peer.connections, peer.open]).toEqual([1, 1]);
-    await clock.advance(30_000);
-    await expect.poll(() => peer.open).toBe(0);
-    expect(await notify(integration)).toEqual({ kind: 'delivered' });
-    expect(peer.connections).toBe(2);
+  it('leave room for other integrations at a server that allows only one', async () => {
+    const peer = await peerWith({ maxClients: 1 });
+    for (let count = 0; count < 3; count++) {
+      expect(await notify(integrationTo(peer.port))).toEqual({ kind: 'delivered' });
+      await expect.poll(() => peer.open).toBe(0);
+    }
   });
 
-  it('are replaced if the server closed them', async () => {
-    const peer = await peerWith();
-    const integration = integrationTo(peer.port);
-    expect(await notify(integration)).toEqual({ kind: 'delivered' });
-    peer.closeConnections();
-    await expect.poll(() => peer.open).toBe(0);
-    expect(await notify(integration)).toEqual({ kind: 'delivered' });
-    expect(peer.mails.length).toBe(2);
-  });
-
-  it('are replaced after an error', async () => {
-    let isBad = true;
+  it('are closed after an error', async () => {
     const peer = await peerWith({
-      onMailFrom: (_, __, done) => done(isBad ? Object.assign(new Error('why'), { responseCode: 451 }) : undefined),
+      onMailFrom: (_, __, done) => done(Object.assign(new Error('why'), { responseCode: 451 })),
     });
-    const integration = integrationTo(peer.port);
-    expect(await notify(integration)).toMatchObject({ kind: 'retryable' });
-    isBad = false;
-    expect(await notify(integration)).toEqual({ kind: 'delivered' });
-  });
-
-  it('are closed with the integration', async () => {
-    const peer = await peerWith();
-    const integration = integrationTo(peer.port);
-    await Promise.all([notify(integration), notify(integration)]);
-    expect(peer.open).toBe(2);
-    await integration.close();
+    expect(await notify(integrationTo(peer.port))).toMatchObject({ kind: 'retryable' });
     await expect.poll(() => peer.open).toBe(0);
   });
 });

@@ -17,12 +17,10 @@ import {
 import { emailMessage, RejectedRecipients } from './email-message';
 import type { EmailConfig } from './email.schema';
 import { type Credential, secretsOf, type SmtpCredentials, smtpReason, smtpServer } from './smtp-auth';
-import { type Reach, SmtpFailure, type SmtpSession } from './smtp-session.client';
-import { SmtpSessions } from './smtp-sessions.client';
+import { type Reach, SmtpFailure, SmtpSession } from './smtp-session.client';
 
-/** Sends mails by SMTP. */
+/** Sends emails by SMTP. Each email has its own connection, as in Alertmanager, because idle connections count toward a server's limit. */
 export class EmailSender implements Sender {
-  private readonly sessions: SmtpSessions;
   private readonly recipients = new RejectedRecipients();
   /** Only fetches tokens. Null: there is no `oauth2`. */
   private readonly oauth2: HttpClient | null;
@@ -32,7 +30,6 @@ export class EmailSender implements Sender {
     private readonly config: EmailConfig,
     private readonly context: Reach & HttpClientOptions,
   ) {
-    this.sessions = new SmtpSessions(smtpServer(config), context.clock, context);
     this.oauth2 = config.oauth2 && new HttpClient(config.oauth2, context);
   }
 
@@ -53,7 +50,7 @@ export class EmailSender implements Sender {
     let session: SmtpSession | undefined;
     try {
       const to = this.recipients.remaining(facts, mail.to, origin.nowMs);
-      session = await this.sessions.acquire(tls, credentials, signal);
+      session = await SmtpSession.open(smtpServer(this.config), tls, credentials, signal, this.context);
       const result = await session.send(mail, to, signal, () => (isSending = true));
       if (result.failure !== null) {
         this.recipients.remember(facts, result.addresses, this.context.clock.nowMs());
@@ -70,12 +67,12 @@ export class EmailSender implements Sender {
       // Without a reply, the server may have accepted the mail.
       return { kind: 'retryable', ...failure, ...(isSending && replyCode === 0 ? { mayBeDelivered: true } : {}) };
     } finally {
-      if (session !== undefined) this.sessions.release(session);
+      await session?.quit();
     }
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.sessions.close(), this.oauth2?.close()]);
+    await this.oauth2?.close();
   }
 
   private async credentials(from: string): Promise<SmtpCredentials> {

@@ -42,7 +42,6 @@ const NO_TIMEOUT_MS = 2 ** 31 - 1;
 
 /** An authenticated connection. */
 export class SmtpSession {
-  mails = 0;
   private reject: ((error: Error) => void) | null = null;
   private isClosed = false;
 
@@ -109,21 +108,6 @@ export class SmtpSession {
     }
   }
 
-  get isOpen(): boolean {
-    return !this.isClosed;
-  }
-
-  /** Whether the server still responds. */
-  async isAlive(signal: AbortSignal): Promise<boolean> {
-    try {
-      await this.guard(signal, () => this.step('send RSET command', (done) => this.connection.reset(done)));
-      return true;
-    } catch {
-      this.close();
-      return false;
-    }
-  }
-
   /** Sends a mail. `onSending` is called when the server starts to receive its text. */
   async send(
     mail: Mail,
@@ -131,7 +115,6 @@ export class SmtpSession {
     signal: AbortSignal,
     onSending: () => void,
   ): Promise<RejectedAddresses> {
-    this.mails++;
     // Read after the server has accepted the addresses.
     const text = Readable.from(
       (function* () {
@@ -147,6 +130,17 @@ export class SmtpSession {
     );
     const [error] = rejectedErrors ?? [];
     return { addresses: rejected, failure: error === undefined ? null : failureOf('deliver', error) };
+  }
+
+  /** Ends the session and waits up to a second for the server, so that the next connection doesn't exceed its limit. Never rejects. */
+  async quit(): Promise<void> {
+    const ended = (done: Done<void>): void => {
+      this.connection.once('end', () => done());
+      this.connection.quit();
+    };
+    const timeout = AbortSignal.timeout(CLOSE_TIMEOUT_MS);
+    if (!this.isClosed) await this.guard(timeout, () => this.step('send QUIT command', ended)).catch(() => undefined);
+    this.connection.close();
   }
 
   close(): void {

@@ -78,11 +78,6 @@ export class SmtpPeer {
     return this.server.connections.size;
   }
 
-  /** Closes all connections, as servers do with idle ones. */
-  closeConnections(): void {
-    for (const connection of [...this.server.connections]) connection.send(421, 'Timeout - closing connection');
-  }
-
   async stop(): Promise<void> {
     await new Promise<void>((resolve) => this.server.close(resolve));
   }
