@@ -111,7 +111,7 @@ describe('jiraIssue', () => {
 
   it.each([{}, version3])('is a fallback message if a template fails: %j', (api) => {
     const own = { ...api, description: '{{ broken }}', labels: ['{{ broken }}', 'a'], priority: '{{ broken }}' };
-    const fields = fieldsOf({ ...own, fields: { a: '{{ broken }}', b: 'x' } });
+    const fields = fieldsOf({ ...own, fields: { b: 'x' } });
     expect(fields).toEqual({
       summary: '[FIRING:1] DiskFull',
       description: expect.anything(),
@@ -124,6 +124,7 @@ describe('jiraIssue', () => {
   });
 
   it.each([
+    [{ fields: { security: { name: '{{ broken }}' } } }, 'failed to template field "security"'],
     [{ project: '{{ broken }}' }, 'failed to template project'],
     [{ issue_type: '{{ broken }}' }, 'failed to template issue_type'],
   ])('fails if a required template fails: %j', (own, error) => expect(() => issueOf(own)).toThrow(error));

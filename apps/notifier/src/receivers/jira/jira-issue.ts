@@ -28,17 +28,17 @@ export interface JiraFields {
   readonly fields: ReadonlyMap<string, unknown>;
 }
 
-/** Without them there is no issue. */
-const REQUIRED: ReadonlySet<string> = new Set(['project', 'issuetype', 'summary']);
+/** The only fields that Tocsin may leave out. Any other field, such as `security`, can decide who sees the issue. */
+const OPTIONAL_FIELDS: ReadonlySet<string> = new Set(['priority', 'labels']);
 
-/** The issue without fields that Jira rejected, such as an unknown priority. Of the labels, the one remains that identifies the issue.
- *  Null: it would not be accepted either. */
+/** Returns the issue without the fields that Jira rejected, keeping the label that identifies the issue. Null if a rejected field must
+ *  not be left out. */
 export function withoutFields(
   { fields }: JiraFields,
   rejected: readonly string[],
   facts: NotificationFacts,
 ): JiraFields | null {
-  const isPossible = rejected.length > 0 && rejected.every((name) => fields.has(name) && !REQUIRED.has(name));
+  const isPossible = rejected.length > 0 && rejected.every((name) => fields.has(name) && OPTIONAL_FIELDS.has(name));
   if (!isPossible) return null;
   const rest = new Map([...fields].filter(([name]) => !rejected.includes(name)));
   return { fields: rejected.includes('labels') ? rest.set('labels', [alertLabel(facts)]) : rest };
@@ -60,8 +60,9 @@ export function jiraIssue(config: JiraConfig, rendering: Rendering): JiraIssue {
     ...(priority === '' ? [] : [['priority', { name: priority }] as const]),
     ['project', { key: project }],
   ]);
-  const own = Object.entries(config.fields).map(([name, value]) => [name, rendering.value(value)] as const);
-  const ownFields = own.filter(([, value]) => value !== undefined);
+  const ownFields = Object.entries(config.fields).map(
+    ([name, value]) => [name, rendering.requiredValue(value, `field ${quote(name)}`)] as const,
+  );
   const updated = new Map(fields);
   if (config.summary.enableUpdate === false) updated.delete('summary');
   if (config.description.enableUpdate === false) updated.delete('description');

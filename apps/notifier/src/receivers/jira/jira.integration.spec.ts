@@ -86,13 +86,16 @@ describe('sending to jira', () => {
     expect(fields).not.toHaveProperty('priority');
   });
 
-  it('does not omit fields that an issue needs', async () => {
+  it.each(['issuetype', 'security', 'description', 'customfield_1'])('does not leave out %s', async (field) => {
     const search = jira({ 'POST search': { issues: [] } });
     peer.answer = (request, response, incoming) => {
       if (request.target.endsWith('search')) return search(request, response, incoming);
-      response.writeHead(400).end('{"errors":{"priority":"no","issuetype":"no"}}');
+      response.writeHead(400).end(JSON.stringify({ errors: { priority: 'no', [field]: 'no' } }));
     };
-    expect(await notify('firing', { priority: 'Urgent' })).toMatchObject({ kind: 'rejected' });
+    const fields = { security: { name: 'Staff' }, customfield_1: 'x' };
+    expect(await notify('firing', { priority: 'Urgent', description: 'd', fields })).toMatchObject({
+      kind: 'rejected',
+    });
     expect(requested()).toEqual(['POST search', 'POST issue']);
   });
 

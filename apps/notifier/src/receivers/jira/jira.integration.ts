@@ -57,7 +57,7 @@ class Jira {
     return issue;
   }
 
-  /** Jira rejects an issue because of a single field. Then it is sent without that. */
+  /** Saves the issue. If Jira rejects only its priority or labels, saves it without them. */
   async save(method: 'POST' | 'PUT', path: string, issue: JiraFields): Promise<DeliveryOutcome> {
     try {
       await this.write(method, path, issue);

@@ -118,6 +118,10 @@ describe('mattermostMessage', () => {
     expect(JSON.parse(jsonOf(own, fakeTemplates({ huge: '😀'.repeat(17_000) }))).text).toBe(`${'😀'.repeat(16_382)}…`);
   });
 
+  it('fails instead of posting to the default channel if the template of the channel fails', () => {
+    expect(() => jsonOf({ channel: '{{ broken }}' })).toThrow('failed to template channel');
+  });
+
   it('has one attachment with a fallback message if a template fails', () => {
     const own = {
       channel: 'o',

@@ -3,14 +3,7 @@ import type { DeliveryOutcome } from '../../notifications/delivery';
 import { sendJson } from '../sending/http.sender';
 import { settingOf } from '../sending/secret-file.loader';
 import { type HttpAttempt, inChannel, rejected } from '../sending/sender';
-import {
-  type ChatMessage,
-  type FieldRules,
-  markdownText,
-  optionalChannel,
-  optionalFields,
-  renderField,
-} from '../templates/field-rules';
+import { type ChatMessage, type FieldRules, markdownText, optionalFields, renderField } from '../templates/field-rules';
 import type { Rendering } from '../templates/rendering';
 import type { MattermostConfig } from './mattermost.schema';
 
@@ -38,7 +31,7 @@ export function mattermostMessage(config: MattermostConfig, rendering: Rendering
   const isSingle = attachments.length === 0;
   return {
     text: isSingle ? undefined : omitEmpty(renderField(rendering, config.text, RULES.text)),
-    channel: omitEmpty(optionalChannel(rendering, config.channel)),
+    channel: omitEmpty(rendering.required(config.channel, 'channel')),
     username: text(config.username),
     icon_url: link(config.iconUrl),
     icon_emoji: text(config.iconEmoji, 'tone'),

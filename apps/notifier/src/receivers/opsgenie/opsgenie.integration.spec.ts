@@ -161,7 +161,7 @@ describe('opsgenieRequests', () => {
     const lengths = Object.entries(body).map(([name, value]) => [name, [...value].length]);
     expect(Object.fromEntries(lengths)).toEqual({
       ...{ alias: 64, message: 24, description: 15_000, source: 100, note: 25_000, entity: 512 },
-      ...{ tags: 20, actions: 10, responders: 50 },
+      ...{ tags: 20, actions: 10, responders: 60 },
     });
     expect(body['tags']?.[0]).toBe(`0${'x'.repeat(48)}…`);
     expect(JSON.stringify(details).length).toBeLessThan(8_100);
@@ -175,9 +175,14 @@ describe('opsgenieRequests', () => {
     });
   });
 
+  it('fails instead of leaving out a responder whose template fails', () => {
+    expect(() => bodyOf({ responders: [{ name: '{{ broken }}', type: 'team' }] })).toThrow(
+      'failed to template responders',
+    );
+  });
+
   it('is a fallback message if a template fails', () => {
-    const responders = [{ name: 'a', type: '{{ .broken }}' }];
-    const own = { description: '{{ broken }}', details: { bad: '{{ broken }}' }, priority: 'P1', responders };
+    const own = { description: '{{ broken }}', details: { bad: '{{ broken }}' }, priority: 'P1' };
     expect(bodyOf(own)).toEqual({
       alias: ALIAS,
       message: '[FIRING:1] DiskFull',

@@ -35,7 +35,6 @@ const RULES = {
 const MAX_USER = 100;
 const MAX_TAGS = 20;
 const MAX_ACTIONS = 10;
-const MAX_RESPONDERS = 50;
 /** Of a tag or an action. */
 const MAX_ITEM = 50;
 /** Names and values together. */
@@ -71,9 +70,7 @@ export function opsgenieRequests(config: OpsgenieConfig, rendering: Rendering): 
     description,
     details: detailsOf(config, rendering),
     source,
-    responders: omitEmpty(
-      config.responders.flatMap((responder) => respondersOf(responder, rendering)).slice(0, MAX_RESPONDERS),
-    ),
+    responders: omitEmpty(config.responders.flatMap((responder) => respondersOf(responder, rendering))),
     tags: omitEmpty(itemsOf(rendering.text(config.tags), MAX_TAGS)),
     note: omitEmpty(renderField(rendering, config.note, RULES.note)),
     priority: priorityOf(config, rendering),
@@ -125,12 +122,11 @@ function itemsOf(text: string, maxItems: number): string[] {
  *  run templates in labels. */
 function respondersOf(responder: OpsgenieResponder, rendering: Rendering): object[] {
   const [id, name, username, type] = [responder.id, responder.name, responder.username, responder.type].map((source) =>
-    rendering.text(source),
+    rendering.required(source, 'responders'),
   );
   if (type === 'teams') return listOf(name ?? '').map((team) => ({ name: team, type: 'team' }));
   const isEmpty = !id && !name && !username && !type;
-  // Opsgenie rejects responders without type.
-  if (isEmpty || (!type && rendering.fallback !== null)) return [];
+  if (isEmpty) return [];
   return [{ id: omitEmpty(id), name: omitEmpty(name), username: omitEmpty(username), type }];
 }
 

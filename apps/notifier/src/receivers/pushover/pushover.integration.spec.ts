@@ -248,6 +248,10 @@ describe('pushoverParameters', () => {
     });
   });
 
+  it('fails instead of sending to all devices if the template of the device fails', () => {
+    expect(() => parametersOf({ device: '{{ broken }}' })).toThrow('failed to template device');
+  });
+
   it('has an HTML fallback message with `html`', () => {
     expect(parametersOf({ html: true, message: '{{ broken }}' })).toMatchObject({
       html: '1',

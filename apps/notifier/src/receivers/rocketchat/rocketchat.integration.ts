@@ -2,7 +2,7 @@ import { omitEmpty } from '@tocsin/go/encoding/json';
 import { joinUrl } from '@tocsin/go/net/url';
 import type { HttpResponse } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery';
-import { LONG_RESPONSE_BYTES, parseJsonObject, refusalIn } from '../sending/http-outcome';
+import { isConfirmedBy, LONG_RESPONSE_BYTES, refusalIn } from '../sending/http-outcome';
 import { sendJson } from '../sending/http.sender';
 import { settingOf } from '../sending/secret-file.loader';
 import { DELIVERED, type HttpAttempt, inChannel, retryable } from '../sending/sender';
@@ -74,10 +74,9 @@ function attachment(config: RocketchatConfig, rendering: Rendering): object {
 }
 
 /** The outcome of a response with status 2xx. It may come from a proxy, such as a login page. */
-export function rocketchatResponseOutcome({ body, truncated }: HttpResponse): DeliveryOutcome {
-  // Only the response to an accepted message can be this long: it contains the message.
-  if (truncated || parseJsonObject(body)?.['success'] === true) return DELIVERED;
-  const error = refusalIn(body);
+export function rocketchatResponseOutcome(response: HttpResponse): DeliveryOutcome {
+  if (isConfirmedBy('success', response)) return DELIVERED;
+  const error = refusalIn(response.body);
   if (error !== null)
     return { kind: 'rejected', reason: 'clientError', message: `error response from Rocketchat: ${error}` };
   return retryable('the response does not contain "success": true');

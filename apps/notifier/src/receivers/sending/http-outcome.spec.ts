@@ -1,6 +1,6 @@
 import type { HttpResponse } from '@tocsin/http/client/http-result';
 import { describe, expect, it } from 'vitest';
-import { httpOutcome, parseJsonObject, refusalIn, stringList, stringMember } from './http-outcome';
+import { httpOutcome, isConfirmedBy, parseJsonObject, refusalIn, stringList, stringMember } from './http-outcome';
 
 const nowMs = Date.UTC(2026, 0, 1);
 
@@ -137,6 +137,17 @@ describe('stringList', () => {
   });
 });
 
+describe('isConfirmedBy', () => {
+  it.each([
+    ['{"ok":true}', false, true],
+    ['{"ok":"true"}', false, false],
+    ['{"message":"a long', true, true],
+    ['<html>a long login page', true, false],
+  ])('reads %j, truncated: %s, as %s', (body, truncated, isConfirmed) => {
+    expect(isConfirmedBy('ok', { ...response(200), body, truncated })).toBe(isConfirmed);
+  });
+});
+
 describe('refusalIn', () => {
   it.each([
     ['Slack', 'ok'],
@@ -153,7 +164,7 @@ describe('refusalIn', () => {
     ['a bridge without JSON', 'Message delivered_to 3 channels'],
     ['a bridge without text', ''],
     ['a bridge with a list', '[]'],
-  ])('takes the answer of %s for a success', (_, body) => expect(refusalIn(body)).toBeNull());
+  ])('finds no error in the response of %s', (_, body) => expect(refusalIn(body)).toBeNull());
 
   it.each([
     ['Slack', 'account_inactive\n', 'account_inactive'],

@@ -107,12 +107,14 @@ export function stringList(object: JsonObject, name: string): string[] {
 const ERROR_CODE =
   /^(?:(?:no|invalid|missing|too_many)_\w+|\w+_(?:archived|denied|disabled|error|expired|failed|inactive|limited|not_found|prohibited|revoked|too_long))$/i;
 
-/**
- * Why a response with status 2xx says that the message was refused; null: it was accepted.
- *
- * Many chats and bridges take messages for Slack. They answer with another JSON object, another text, HTML
- * or nothing. So a response is a refusal only if it says so. Otherwise these chats would get each message again and again.
- */
+/** Returns whether a response is a JSON object in which `member` is true. An object that exceeds the size limit also counts, because
+ *  only the response to an accepted message, which repeats that message, is so long. */
+export function isConfirmedBy(member: string, { body, truncated }: HttpResponse): boolean {
+  return truncated ? body.trimStart().startsWith('{') : parseJsonObject(body)?.[member] === true;
+}
+
+/** Returns the error that the body of a 2xx response reports, in the formats of common chats. Null if it reports none, which doesn't
+ *  prove that the message was accepted. */
 export function refusalIn(body: string): string | null {
   const text = body.trim();
   const json = parseJsonObject(text);

@@ -92,23 +92,22 @@ describe('sending to slack', () => {
   });
 
   it.each([
-    ['{"success":true}'],
-    ['{"ok":true}'],
-    ['{"id":"17","error":null}'],
-    ['{}'],
-    ['[]'],
-    ['null'],
-    [''],
-    ['ok\n'],
-    ['Message received.'],
-    ['<html><body>OK</body></html>'],
-    ['{"ok":true'],
-  ])('takes the answer %j of other chats for a success', async (body) => {
+    ['text/html', 'ok', 'delivered'],
+    ['text/plain', 'ok\n', 'delivered'],
+    ['application/json', '{"ok":true}', 'delivered'],
+    ['application/json', '{"success":true}', 'delivered'],
+    ['application/json', '{"ok":false,"success":true}', 'rejected'],
+    ['application/json', '{"id":"17","error":null}', 'rejected'],
+    ['application/json', '{}', 'rejected'],
+    ['application/json', '{"ok":true', 'retryable'],
+    ['application/json', '', 'retryable'],
+    ['text/plain', '', 'rejected'],
+    ['text/plain', 'Please sign in', 'rejected'],
+    ['text/html', '<html><body>OK</body></html>', 'rejected'],
+  ])('counts a %s response %j as %s', async (type, body, kind) => {
+    peer.answer = json(body, type);
     const integration = builtIntegration('slack', { api_url: peer.origin() });
-    for (const type of ['application/json', 'text/html']) {
-      peer.answer = json(body, type);
-      expect(await integration.notify(aNotification(), signal)).toEqual({ kind: 'delivered' });
-    }
+    expect(await integration.notify(aNotification(), signal)).toMatchObject({ kind });
   });
 
   it('waits as long as Slack asks for in a response with status 200', async () => {

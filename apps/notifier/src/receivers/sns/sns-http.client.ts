@@ -1,5 +1,5 @@
 import type { HttpClient } from '@tocsin/http/client/http-client.client';
-import type { HttpFailure } from '@tocsin/http/client/http-result';
+import { type HttpFailure, isSuccess } from '@tocsin/http/client/http-result';
 
 /** For requests without a signal, such as those for credentials. */
 const TIMEOUT_MS = 30_000;
@@ -28,7 +28,7 @@ export class SnsHttp {
 
   constructor(private readonly http: HttpClient) {}
 
-  /** Rejects with an `SnsTransportError`. */
+  /** Rejects with an `SnsTransportError` if there is no response, and with an `Error` if the response is a web page. */
   async handle(request: SdkRequest, { abortSignal }: { abortSignal?: unknown } = {}) {
     const headers = lowerCase(request.headers);
     const result = await this.http.request(request.method, urlOf(request), {
@@ -38,6 +38,9 @@ export class SnsHttp {
       secrets: [headers['authorization'] ?? '', headers['x-amz-security-token'] ?? ''],
     });
     if (result.kind === 'error') throw new SnsTransportError(result);
+    // The SDK would take a web page that happens to be valid XML for a success.
+    if (isSuccess(result.status) && /<html[\s>]/i.test(result.body))
+      throw new Error('expected a response from AWS, got a web page, perhaps the login of a proxy');
     const received = Object.entries(result.headers).map(([name, value = '']) => [name, String(value)] as const);
     return {
       response: { statusCode: result.status, headers: Object.fromEntries(received), body: Buffer.from(result.body) },

@@ -94,12 +94,16 @@ describe('snsMessage', () => {
   });
 
   it('is a fallback message if a template fails', () => {
-    expect(inputOf({ message: '{{ broken }}', attributes: { a: '{{ broken }}', b: 'c' } })).toEqual({
+    expect(inputOf({ message: '{{ broken }}', attributes: { b: 'c' } })).toEqual({
       TopicArn: 'arn:aws:sns:eu-west-1:1:ops',
       Subject: '[FIRING:1] DiskFull',
       Message: expect.stringContaining('firing {alertname="DiskFull"'),
       MessageAttributes: { b: text('c') },
     });
+  });
+
+  it('fails instead of leaving out an attribute whose template fails', () => {
+    expect(() => messageOf({ attributes: { team: '{{ broken }}' } })).toThrow('failed to template attributes');
   });
 
   it.each(['topic_arn', 'api_url'])('fails if the template of %s fails', (name) => {

@@ -51,8 +51,10 @@ function subjectOf(text: string): string {
 
 function attributesOf({ attributes }: SnsConfig, rendering: Rendering): Map<string, string> {
   const made = Object.entries(attributes).map(([name, value]) => {
-    const part = /^AWS\..*PRIORITY$/.test(name) ? 'tone' : undefined;
-    return [attributeName(rendering.text(name)), rendering.text(value, part).toWellFormed()] as const;
+    // Subscriptions filter by attributes, so a message that lacks one may reach the wrong subscribers.
+    const render = (source: string): string => rendering.required(source, 'attributes');
+    const text = /^AWS\..*PRIORITY$/.test(name) ? rendering.text(value, 'tone') : render(value);
+    return [attributeName(render(name)), text.toWellFormed()] as const;
   });
   // SNS rejects empty ones.
   return new Map(made.filter(([name, value]) => name !== '' && value !== ''));

@@ -103,6 +103,14 @@ describe('SnsSender', () => {
     expect(new Set([id, ...others]).size).toBe(3);
   });
 
+  it.each(['<html><body>Sign in</body></html>', '<!doctype html><p>Sign in', '{"error":"no"}', 'Sign in'])(
+    'fails if a proxy responds with status 200 and %s',
+    async (body) => {
+      peer.answer = (_, response) => response.end(body);
+      expect(await notify(built({}))).toMatchObject({ kind: 'retryable' });
+    },
+  );
+
   it('sends a fallback message if a template fails', async () => {
     expect(await notify(built({ message: '{{ broken }}' }))).toEqual({ kind: 'delivered', degraded: BROKEN });
     expect(formOf(peer.only)).toMatchObject({

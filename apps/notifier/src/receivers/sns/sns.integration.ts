@@ -2,6 +2,7 @@ import type { SNSClient } from '@aws-sdk/client-sns';
 import { reasonOf } from '@tocsin/common/log/log';
 import { HttpClient } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
+import { isSuccess } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
 import type { DeliveryOutcome } from '../../notifications/delivery';
 import { httpOutcome } from '../sending/http-outcome';
@@ -97,6 +98,9 @@ export class SnsSender implements Sender {
     if (error instanceof SnsTransportError) return httpOutcome(error.failure, nowMs);
     const { name = '', $metadata, $response } = (error instanceof Error ? error : {}) as SdkError;
     const status = $metadata?.httpStatusCode ?? $response?.statusCode;
+    // The SDK's error can quote the body, from which the HTTP client removes secrets only after an error status.
+    if (status !== undefined && isSuccess(status))
+      return retryable(`the response with status ${status} is not from SNS`);
     if (status !== undefined) {
       // Source: Alertmanager, `sns`: the status code decides.
       const [headers, body] = [$response?.headers ?? {}, (error as Error).message];

@@ -4,6 +4,7 @@ import type { DeliveryOutcome } from '../../notifications/delivery';
 import type { Notification } from '../../notifications/integration';
 import {
   httpOutcome,
+  isConfirmedBy,
   LONG_RESPONSE_BYTES,
   parseJsonObject,
   refusalIn,
@@ -128,8 +129,7 @@ export function telegramOutcome(result: HttpResult, nowMs: number): DeliveryOutc
   const describeError = (): string => descriptionOf(result);
   const outcome = httpOutcome(result, nowMs, RETRY_ALL, describeError);
   if (result.kind === 'error' || outcome.kind !== 'delivered') return outcome;
-  // Only the response to an accepted message can be this long: it contains the message.
-  if (result.truncated || parseJsonObject(result.body)?.['ok'] === true) return outcome;
+  if (isConfirmedBy('ok', result)) return outcome;
   const error = refusalIn(result.body) ?? 'it does not contain "ok": true';
   return retryable(`error response from Telegram: ${error}`);
 }

@@ -94,6 +94,19 @@ export class Rendering {
 
   /** Renders the templates within a configured value, see `renderValue`. Undefined if one fails in a fallback message. */
   value(configured: unknown): unknown {
+    return this.orOmitted(() => this.renderConfigured(configured));
+  }
+
+  /** Renders like `value`, but throws even in a fallback message. `what` is the setting's name in the error message. */
+  requiredValue(configured: unknown, what: string): unknown {
+    try {
+      return this.renderConfigured(configured);
+    } catch (error) {
+      throw new Error(`failed to template ${what}`, { cause: error });
+    }
+  }
+
+  private renderConfigured(configured: unknown): unknown {
     const text = (source: string): string => this.render(source, 'text');
     const note = this.facts.acknowledgement;
     // YAML would read `Acknowledged by bob: looking` as a map.
@@ -104,7 +117,7 @@ export class Rendering {
       if (!result.ok) throw new Error(result.error);
       return result.value;
     };
-    return this.orOmitted(() => renderValue(configured, text, valueOf));
+    return renderValue(configured, text, valueOf);
   }
 
   private optional(source: string, form: TemplateForm): string {
