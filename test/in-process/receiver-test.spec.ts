@@ -26,7 +26,7 @@ class Sink {
     request.on('data', (chunk: Buffer) => chunks.push(chunk));
     request.on('end', () => {
       this.requests.push({ path: request.url ?? '', body: JSON.parse(Buffer.concat(chunks).toString()) as Json });
-      response.writeHead(202).end();
+      response.writeHead(202).end(`queued\n\u001b${'x'.repeat(1_000)}`);
     });
   });
 
@@ -90,11 +90,12 @@ describe.each<[string, () => RedisPlace | null]>([
       expect(answer.status).toBe(200);
       expect(answer.text).not.toContain('CANARY');
       const durationMs = expect.any(Number) as number;
+      const response = { status: 202, body: `queued ${'x'.repeat(292)}…` };
       expect(JSON.parse(answer.text)).toEqual({
         receiver: 'un/used',
         integrations: [
-          { integration: 'un/used/pagerduty/0', outcome: 'delivered', ended: true, durationMs },
-          { integration: 'un/used/webhook/0', outcome: 'delivered', durationMs },
+          { integration: 'un/used/pagerduty/0', outcome: 'delivered', ended: true, durationMs, response },
+          { integration: 'un/used/webhook/0', outcome: 'delivered', durationMs, response },
           { integration: 'un/used/webhook/1', outcome: 'failed', error: 'connection refused', durationMs },
         ],
       });

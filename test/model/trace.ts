@@ -148,7 +148,9 @@ export class Trace {
       process,
       shared,
       config: this.configs[this.isNew[index] ? 1 : 0],
-      integrations: buildIntegrations(scenario, (key, ...args) => this.receivers.notify(process, key, ...args)),
+      integrations: buildIntegrations(scenario, (key, notification, signal) =>
+        this.receivers.notify(process, key, notification, signal),
+      ),
       metrics,
       notifierCount: scenario.skewsMs.length,
       clock: this.clock,

@@ -61,6 +61,27 @@ export interface IntegrationTest {
   /** Only if it failed. */
   readonly error?: string;
   readonly durationMs: number;
+  /** What the receiver responded. Absent if there was no response; for email and SNS, also absent after a failure. */
+  readonly response?: ReceiverResponse;
+}
+
+/** A receiver's response to a test notification, without secrets. */
+export interface ReceiverResponse {
+  /** The HTTP status or SMTP reply code. */
+  readonly status: number;
+  /** The first 300 characters, on one line. */
+  readonly body: string;
+  /** The URL that the request was redirected to. Absent if there was no redirect. */
+  readonly redirectedTo?: string | undefined;
+}
+
+/** Returns the response as text, such as `200 ok`. Null if there was none, or if the error already contains it. */
+export function describeTestResponse({ response, error }: IntegrationTest): string | null {
+  if (response === undefined) return null;
+  const { status, body, redirectedTo } = response;
+  if (error?.includes(String(status)) && error.includes(body.replace(/…$/, ''))) return null;
+  const redirect = redirectedTo === undefined ? '' : ` (redirected to ${redirectedTo})`;
+  return `${status}${redirect} ${body}`.trimEnd();
 }
 
 // The API calls failed notifications "dead letters", and has kept its field names since version 0.1.0.

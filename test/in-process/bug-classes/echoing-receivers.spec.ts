@@ -1,3 +1,4 @@
+import type { Receivers } from '@tocsin/api/receivers';
 import { createLogger } from '@tocsin/common/log/logger';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { integrationKinds } from '@tocsin/notifier/receivers/integration-kinds';
@@ -14,6 +15,13 @@ const started = new Started();
 afterEach(() => started.stopAll());
 
 const modes: readonly EchoMode[] = ['rejects', 'fails', 'reports an error with status 200', 'redirects'];
+
+/** Sends a test notification to each receiver, and returns the API's responses as JSON. */
+async function testAllReceivers(notifier: ClockedNotifier): Promise<string> {
+  const { receivers } = (await notifier.request('GET', '/api/tocsin/v1/receivers')) as Receivers;
+  const results = receivers.map(({ name }) => notifier.request('POST', `/api/tocsin/v1/receivers/${name}/test`, {}));
+  return JSON.stringify(await Promise.all(results));
+}
 
 describe('secrets sent to receivers that repeat them', () => {
   it.each(modes)('do not appear in API, log or state if the receiver %s', async (mode) => {
@@ -39,7 +47,11 @@ describe('secrets sent to receivers that repeat them', () => {
     expect(new Set(received.match(/CANARY-[\w-]+/g)).size).toBeGreaterThan(30);
     expect(servers.smtp.connections).toBeGreaterThan(0);
 
+    const tested = await testAllReceivers(notifier);
+    expect(tested).toContain('"body":');
+
     const found = [
+      ...leaks('test notification', tested),
       ...(await apiLeaks(notifier, 'b')),
       ...lines.flatMap((line) => leaks('log', line)),
       ...stateLines(notifier).flatMap((line) => leaks('state', line)),

@@ -305,6 +305,7 @@ describe('the receivers page', () => {
     await waitFor('the notification', () => rejectingSink.accepted.length > 0);
     await button('Send test').last().click();
     await page.getByText(/^Delivered \(rejecting\/webhook\/0/).waitFor();
+    await page.getByText('Response: 200').waitFor();
     await post('alerts', asResolved([rejected]));
   });
 

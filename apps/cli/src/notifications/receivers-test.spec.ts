@@ -65,6 +65,21 @@ describe('tocsin receivers test', () => {
     expect(err).toMatch(message);
   });
 
+  it.each([
+    [{ ...delivered, response: { status: 200, body: 'ok' } }, 'delivered; response: 200 ok'],
+    [{ ...delivered, response: { status: 204, body: '' } }, 'delivered; response: 204'],
+    [
+      { ...delivered, response: { status: 200, body: '<html>', redirectedTo: 'https://a.test/login' } },
+      'delivered; response: 200 (redirected to https://a.test/login) <html>',
+    ],
+    [{ ...failed, error: 'no chat', response: { status: 200, body: '{}' } }, 'no chat; response: 200 {}'],
+    [{ ...failed, error: 'status code 500: busy', response: { status: 500, body: 'busy' } }, 'status code 500: busy'],
+  ])("prints the receiver's response unless the error contains it: %j", async (result, text) => {
+    notifier.responses = { [path]: { receiver: 'team / a', integrations: [result] } };
+    const { out } = await test('team / a');
+    expect(out.split(' ms  ')[1]).toBe(`${text}\n`);
+  });
+
   it('shows resolved notifications and fallback messages', () => {
     const integrations = [
       { ...delivered, outcome: 'delivered' as const, ended: true as const },

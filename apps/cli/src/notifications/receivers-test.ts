@@ -1,4 +1,4 @@
-import { type ReceiverTest, type IntegrationTest } from '@tocsin/api/receivers';
+import { describeTestResponse, type ReceiverTest, type IntegrationTest } from '@tocsin/api/receivers';
 import { callNotifier } from '../client/call-api';
 import { parsePairs } from '../command-line/arguments';
 import { type RunCommand, UsageError } from '../command-line/command';
@@ -29,9 +29,14 @@ export function receiverTestText({ integrations }: ReceiverTest): string {
       tested.outcome === 'delivered' ? 'ok' : 'FAIL',
       tested.integration,
       `${tested.durationMs} ms`,
-      outcomeText(tested),
+      describeResult(tested),
     ]),
   );
+}
+
+function describeResult(tested: IntegrationTest): string {
+  const response = describeTestResponse(tested);
+  return response === null ? outcomeText(tested) : `${outcomeText(tested)}; response: ${response}`;
 }
 
 function outcomeText({ outcome, ended, degraded, error }: IntegrationTest): string {

@@ -20,11 +20,23 @@ export interface Integration {
   readonly maxAlerts: number;
   /** True for a webhook that has not asked for acknowledgements. It is notified as if there were none. */
   readonly ignoresAcknowledgements?: boolean;
-  /** Sends one notification. Errors of receiver and network are outcomes, not exceptions. Ends when `signal` aborts. */
-  notify(notification: Notification, signal: AbortSignal): Promise<DeliveryOutcome>;
+  /** Sends one notification. Errors of receiver and network are outcomes, not exceptions. Ends when `signal` aborts.
+   *  `onResponse` is called with the response to each request that sends something. */
+  notify(notification: Notification, signal: AbortSignal, onResponse?: OnResponse): Promise<DeliveryOutcome>;
   /** Closes connections, after the notifications that are being sent. */
   close(): Promise<void>;
 }
+
+/** A receiver's response, without secrets. */
+export interface ReceiverResponse {
+  /** The HTTP status or SMTP reply code. */
+  readonly status: number;
+  readonly body: string;
+  /** The URL that the request was redirected to. Absent if there was no redirect. */
+  readonly redirectedTo?: string | undefined;
+}
+
+export type OnResponse = (response: ReceiverResponse) => void;
 
 /** See `Integration.key`. */
 export function integrationKey(receiver: string, kind: string, index: number): string {

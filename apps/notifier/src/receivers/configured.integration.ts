@@ -1,7 +1,7 @@
 import { excerpt } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
 import type { DeliveryOutcome } from '../notifications/delivery';
-import type { Integration, Notification } from '../notifications/integration';
+import type { Integration, Notification, OnResponse } from '../notifications/integration';
 import { describeIntegration, type IntegrationConfig, type SenderCode, settings } from './integration-kinds';
 import { HttpSender } from './sending/http.sender';
 import { type Attempt, type IntegrationContext, NotSent, rejected } from './sending/sender';
@@ -29,7 +29,11 @@ export function buildIntegration(
   const { traits } = settings[configured.kind];
   const running = new Set<Promise<DeliveryOutcome>>();
 
-  async function attempt(notification: Notification, signal: AbortSignal): Promise<DeliveryOutcome> {
+  async function attempt(
+    notification: Notification,
+    signal: AbortSignal,
+    onResponse?: OnResponse,
+  ): Promise<DeliveryOutcome> {
     const unknownAs = traits.isForPrograms ? 'resolved' : 'unknown';
     const facts = new NotificationFacts(notification, receiver, context.externalUrl(), unknownAs);
     let templateError: string | null = null;
@@ -40,7 +44,7 @@ export function buildIntegration(
       return rendered.message;
     };
     const outcome = await sender
-      .send({ integrationKey: described.key, notification, facts, signal, render })
+      .send({ integrationKey: described.key, notification, facts, signal, render, onResponse })
       .catch((error: unknown) => (error instanceof NotSent ? error.outcome : Promise.reject(error)));
     return withShortErrors(outcome, notification, templateError);
   }
@@ -49,8 +53,8 @@ export function buildIntegration(
     ...described,
     ignoresAcknowledgements:
       configured.kind === 'webhook' && !wantsAcknowledgements(configured.config, context.templates),
-    notify(notification, signal) {
-      const outcome = attempt(notification, signal).finally(() => running.delete(outcome));
+    notify(notification, signal, onResponse) {
+      const outcome = attempt(notification, signal, onResponse).finally(() => running.delete(outcome));
       running.add(outcome);
       return outcome;
     },

@@ -1,6 +1,7 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { DEFAULT_LIMITS } from '../../notifications/delivery';
 import type { Integration, Notification } from '../../notifications/integration';
 import { IntegrationRegistry } from '../../receivers/configured.integration';
 import { anIntegration, aNotifierConfig } from '../../testing/a-config';
@@ -19,7 +20,7 @@ beforeEach(() => {
   events = [];
 });
 
-type Overrides = Partial<Pick<Integration, 'kind' | 'index' | 'notify' | 'sendResolved'>>;
+type Overrides = Partial<Pick<Integration, 'kind' | 'index' | 'notify' | 'sendResolved' | 'limits'>>;
 
 /** An integration of the receiver `team`. */
 function integration({ notify, ...rest }: Overrides = {}): Integration {
@@ -128,17 +129,23 @@ describe('TestNotificationsService', () => {
     expect(await send(2)).toEqual(['done', 20_000]);
   });
 
-  it("aborts attempts after the integration's time limit", async () => {
+  it.each([
+    ["the integration's timeout", 30_000, 30_000],
+    ['55 seconds by default', null, 55_000],
+  ])('aborts attempts after %s', async (_name, attemptTimeoutMs, durationMs) => {
     const notify: Integration['notify'] = (_, signal) =>
       new Promise((resolve) =>
         signal.addEventListener('abort', () =>
           resolve({ kind: 'retryable', reason: 'contextDeadlineExceeded', message: String(signal.reason.name) }),
         ),
       );
-    const result = serviceWith([integration({ notify })]).send('team', request);
-    await clock.advance(30_000);
+    const result = serviceWith([integration({ notify, limits: { ...DEFAULT_LIMITS, attemptTimeoutMs } })]).send(
+      'team',
+      request,
+    );
+    await clock.advance(durationMs);
     expect(await result).toMatchObject({
-      integrations: [{ durationMs: 30_000, outcome: { kind: 'failed', error: 'TimeoutError' } }],
+      integrations: [{ durationMs, outcome: { kind: 'failed', error: 'TimeoutError' } }],
     });
   });
 

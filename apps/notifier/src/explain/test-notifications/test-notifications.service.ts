@@ -2,11 +2,13 @@ import { integrationText } from '@tocsin/api/timeline';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { nextTokenMs, refill, type TokenBucket, wholeTokens } from '@tocsin/common/time/token-bucket';
+import { excerpt } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery';
-import type { Integration, Notification } from '../../notifications/integration';
+import type { Integration, Notification, OnResponse, ReceiverResponse } from '../../notifications/integration';
 import type { ActiveConfig } from '../../pipeline/active-config';
 import { Attempts } from '../../pipeline/delivery/deliver-due.service';
 import type { Receiver } from '../../receivers/receiver.schema';
+import { oneLine } from '../../receivers/templates/field-rules';
 import type { Timeline } from '../../timeline/timeline-event';
 import {
   buildResolvedNotification,
@@ -26,6 +28,8 @@ export interface IntegrationTestResult {
   /** `receiver/kind/index`. */
   readonly integration: string;
   readonly durationMs: number;
+  /** The response to the test notification, or to the resolved one if that failed, shortened to one line. Absent if there was none. */
+  readonly response?: ReceiverResponse;
   readonly outcome:
     /** `degraded`: why the fallback message was sent; null: the configured message was sent. `isResolved`: a resolved
      *  notification was sent, too. */
@@ -33,11 +37,18 @@ export interface IntegrationTestResult {
     | { readonly kind: 'failed'; readonly error: string };
 }
 
+interface TestOutcome {
+  readonly outcome: IntegrationTestResult['outcome'];
+  readonly response?: ReceiverResponse | undefined;
+}
+
 /** For each receiver: three tests at once, then one every 20 s. */
 const RATE = { perSecond: 1 / 20, burst: 3 };
 
 /** The time limit of an attempt without a configured timeout. Two attempts fit into the command line's two-minute timeout. */
 const DEFAULT_TIMEOUT_MS = 55_000;
+
+const MAX_RESPONSE_LENGTH = 300;
 
 /** Sends test notifications, also to receivers that no route uses. Only the timeline and the log record them. */
 export class TestNotificationsService {
@@ -71,10 +82,16 @@ export class TestNotificationsService {
           ...buildTestNotification(request, name, startedMs),
           ...(config.people.includes(name) && { isForPerson: true as const }),
         };
-        const outcome: IntegrationTestResult['outcome'] = integration
+        const { outcome, response }: TestOutcome = integration
           ? await this.test(integration, notification, isResolvedAfterwards(request, integration.kind))
-          : { kind: 'failed', error: integrations.buildError(key) ?? 'the integration could not be created' };
-        const result = { integration: key, durationMs: this.clock.nowMs() - startedMs, outcome };
+          : {
+              outcome: {
+                kind: 'failed',
+                error: integrations.buildError(key) ?? 'the integration could not be created',
+              },
+            };
+        const durationMs = this.clock.nowMs() - startedMs;
+        const result = { integration: key, durationMs, outcome, ...(response && { response }) };
         this.record(name, notification, result);
         return result;
       }),
@@ -96,32 +113,39 @@ export class TestNotificationsService {
     return null;
   }
 
-  private async test(
-    integration: Integration,
-    notification: Notification,
-    isResolved: boolean,
-  ): Promise<IntegrationTestResult['outcome']> {
-    const first = await this.attempt(integration, notification);
-    if (first.kind !== 'delivered') return { kind: 'failed', error: first.message };
-    if (!isResolved) return { kind: 'delivered', degraded: first.degraded ?? null, isResolved };
+  private async test(integration: Integration, notification: Notification, isResolved: boolean): Promise<TestOutcome> {
+    const { outcome: first, response } = await this.attempt(integration, notification);
+    if (first.kind !== 'delivered') return { outcome: { kind: 'failed', error: first.message }, response };
+    if (!isResolved) return { outcome: { kind: 'delivered', degraded: first.degraded ?? null, isResolved }, response };
     const resolved = buildResolvedNotification(notification, first.receiverData ?? {}, this.clock.nowMs());
-    const second = await this.attempt(integration, resolved);
-    if (second.kind !== 'delivered')
-      return { kind: 'failed', error: `resolved notification failed: ${second.message}` };
-    return { kind: 'delivered', degraded: first.degraded ?? second.degraded ?? null, isResolved };
+    const { outcome: second, response: secondResponse } = await this.attempt(integration, resolved);
+    if (second.kind !== 'delivered') {
+      const error = `resolved notification failed: ${second.message}`;
+      return { outcome: { kind: 'failed', error }, response: secondResponse };
+    }
+    return {
+      outcome: { kind: 'delivered', degraded: first.degraded ?? second.degraded ?? null, isResolved },
+      response,
+    };
   }
 
-  private async attempt(integration: Integration, notification: Notification): Promise<DeliveryOutcome> {
+  /** Makes one attempt. Returns its outcome and the last response, if there was one. Never rejects. */
+  private async attempt(
+    integration: Integration,
+    notification: Notification,
+  ): Promise<{ outcome: DeliveryOutcome; response?: ReceiverResponse | undefined }> {
+    const timeoutMs = integration.limits.attemptTimeoutMs ?? DEFAULT_TIMEOUT_MS;
+    let response: ReceiverResponse | undefined;
+    const onResponse: OnResponse = ({ status, body, redirectedTo }) => {
+      response = { status, body: excerpt(oneLine(body), MAX_RESPONSE_LENGTH), redirectedTo };
+    };
     try {
-      return await this.attempts.run(
-        integration,
-        notification,
-        integration.limits.attemptTimeoutMs ?? DEFAULT_TIMEOUT_MS,
-      );
+      const outcome = await this.attempts.run(integration, notification, timeoutMs, onResponse);
+      return { outcome, response };
     } catch (error) {
       // `notify` should never throw. If it does, the results of the other integrations are still returned.
       this.log.error('Test notification failed', { integration: integration.key, err: reasonOf(error) });
-      return { kind: 'rejected', reason: 'other', message: 'internal error, see the log' };
+      return { outcome: { kind: 'rejected', reason: 'other', message: 'internal error, see the log' } };
     }
   }
 

@@ -175,6 +175,17 @@ describe('DeliverDueService', () => {
     expect(fixture.times()).toEqual([1_000, 61_000, 61_000]);
   });
 
+  it.each([
+    [['team'], true],
+    [['alice'], undefined],
+  ])('marks a notification to team as one for a person if the people are %j: %s', async (people, isForPerson) => {
+    begin();
+    Object.assign(fixture.active.config, { people });
+    await fixture.fire('a');
+    await fixture.clock.advance(1_000);
+    expect(fixture.attempts.map(({ notification }) => notification.isForPerson)).toEqual([isForPerson]);
+  });
+
   it('warns once an hour that a redirect may have discarded a notification', async () => {
     begin({}, { groupIntervalMs: 60_000, repeatIntervalMs: 600_000 });
     fixture.answer = async () => ({ kind: 'delivered', redirectedTo: 'https://hook.test/' });

@@ -61,6 +61,13 @@ describe('EmailSender', () => {
     expect(await notify(integration)).toMatchObject(outcome);
   });
 
+  it("reports the server's reply", async () => {
+    const peer = await peerWith();
+    const responses: unknown[] = [];
+    await integrationTo(peer.port).notify(aNotification(), signal, (response) => responses.push(response));
+    expect(responses).toEqual([{ status: 250, body: 'OK: message queued' }]);
+  });
+
   it('keeps lines that contain only a dot', async () => {
     const peer = await peerWith();
     await notify(integrationTo(peer.port, { text: 'a\n.\nb\n' }));

@@ -4,6 +4,7 @@ import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-cli
 import { redact } from '@tocsin/http/client/redact';
 import { type TlsConnect, TlsOptions } from '@tocsin/http/client/tls-options.client';
 import type { DeliveryOutcome } from '../../notifications/delivery';
+import type { ReceiverResponse } from '../../notifications/integration';
 import { settingOf } from '../sending/secret-file.loader';
 import {
   abortedOutcome,
@@ -57,6 +58,7 @@ export class EmailSender implements Sender {
         throw result.failure;
       }
       this.recipients.forget(facts);
+      attempt.onResponse?.(parseReply(redact(result.reply, secretsOf(credentials))));
       return { kind: 'delivered', receiverData: { thread: mail.thread } };
     } catch (error) {
       if (signal.aborted) return abortedOutcome(signal, isSending);
@@ -97,4 +99,9 @@ export class EmailSender implements Sender {
       throw new NotSent(retryable(`parse TLS configuration: ${(error as Error).message}`));
     }
   }
+}
+
+/** Splits an SMTP reply into its three-digit code and its text. */
+function parseReply(reply: string): ReceiverResponse {
+  return { status: Number(reply.slice(0, 3)), body: reply.slice(4) };
 }

@@ -27,8 +27,11 @@ export class SmtpFailure extends Error {
   }
 }
 
-/** Recipients that the server rejected while it accepted others. */
-export interface RejectedAddresses {
+/** The result of an email that the server accepted for at least one recipient. */
+export interface SmtpResult {
+  /** The server's last reply, such as `250 2.0.0 Ok: queued as 4F2A1`. */
+  readonly reply: string;
+  /** The recipients that the server rejected. */
   readonly addresses: readonly string[];
   /** Null: no address was rejected. */
   readonly failure: SmtpFailure | null;
@@ -109,12 +112,7 @@ export class SmtpSession {
   }
 
   /** Sends a mail. `onSending` is called when the server starts to receive its text. */
-  async send(
-    mail: Mail,
-    to: readonly string[],
-    signal: AbortSignal,
-    onSending: () => void,
-  ): Promise<RejectedAddresses> {
+  async send(mail: Mail, to: readonly string[], signal: AbortSignal, onSending: () => void): Promise<SmtpResult> {
     // Read after the server has accepted the addresses.
     const text = Readable.from(
       (function* () {
@@ -123,13 +121,18 @@ export class SmtpSession {
       })(),
     );
     const envelope = { from: mail.from, to: [...to], size: Buffer.byteLength(mail.text) };
-    const { rejected, rejectedErrors } = await this.guard(signal, () =>
-      this.step<{ rejected: string[]; rejectedErrors?: Error[] | undefined }>('deliver', (done) =>
-        this.connection.send(envelope, text, done),
+    const { response, rejected, rejectedErrors } = await this.guard(signal, () =>
+      this.step<{ response?: string | undefined; rejected: string[]; rejectedErrors?: Error[] | undefined }>(
+        'deliver',
+        (done) => this.connection.send(envelope, text, done),
       ),
     );
     const [error] = rejectedErrors ?? [];
-    return { addresses: rejected, failure: error === undefined ? null : failureOf('deliver', error) };
+    return {
+      reply: response ?? '',
+      addresses: rejected,
+      failure: error === undefined ? null : failureOf('deliver', error),
+    };
   }
 
   /** Ends the session and waits up to a second for the server, so that the next connection doesn't exceed its limit. Never rejects. */

@@ -60,6 +60,16 @@ describe('HttpSender', () => {
     },
   );
 
+  it('reports a successful response without the secrets that it repeats', async () => {
+    peer.answer = ({ target, headers }, response) => response.end(`${target} ${headers.authorization}`);
+    const entry = { url: `${peer.origin()}/secret-path`, http_config: { bearer_token: 'secret-token' } };
+    const bodies: string[] = [];
+    const integration = builtIntegration('webhook', entry);
+    await integration.notify(aNotification(), signal, ({ body }) => bodies.push(body));
+    await integration.close();
+    expect(bodies).toEqual(['<redacted> Bearer <redacted>']);
+  });
+
   it('can be closed between two requests of a notification, as a reload does', async () => {
     const tokens = await HttpPeer.start((_, response) => {
       response.end('{"access_token":"a","token_type":"bearer","expires_in":1}');

@@ -40,7 +40,7 @@ export class SnsSender implements Sender {
     const message = attempt.render((rendering) => snsMessage(this.config, rendering, idempotencyKey(attempt)));
     const { signal } = attempt;
     if (signal.aborted) return abortedOutcome(signal);
-    const published = this.publish(message, signal).catch((error: unknown) => this.failed(error));
+    const published = this.publish(message, attempt).catch((error: unknown) => this.failed(error));
     return untilAborted(signal, published);
   }
 
@@ -50,10 +50,13 @@ export class SnsSender implements Sender {
   }
 
   /** Rejects with the error of the SDK. */
-  private async publish({ apiUrl, input }: SnsMessage, abortSignal: AbortSignal): Promise<DeliveryOutcome> {
+  private async publish({ apiUrl, input }: SnsMessage, { signal, onResponse }: Attempt): Promise<DeliveryOutcome> {
     const { PublishCommand } = await import('@aws-sdk/client-sns');
     const sns = await this.clientFor(apiUrl);
-    await sns.send(new PublishCommand(input), { abortSignal });
+    const { $metadata, MessageId } = await sns.send(new PublishCommand(input), { abortSignal: signal });
+    // Only the ID is shown, because the HTTP client hasn't removed secrets from this response.
+    const isId = MessageId !== undefined && /^[\da-f-]+$/.test(MessageId);
+    onResponse?.({ status: $metadata.httpStatusCode ?? 200, body: isId ? `MessageId ${MessageId}` : '' });
     return DELIVERED;
   }
 

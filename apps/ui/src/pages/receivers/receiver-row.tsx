@@ -1,6 +1,12 @@
 import { Button } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
-import type { Integration, IntegrationTest, Receiver, ReceiverTest } from '@tocsin/api/receivers';
+import {
+  describeTestResponse,
+  type Integration,
+  type IntegrationTest,
+  type Receiver,
+  type ReceiverTest,
+} from '@tocsin/api/receivers';
 import { type IntegrationHistory, integrationName } from '@tocsin/api/timeline';
 import { useState } from 'react';
 import { request } from '../../api/request.client';
@@ -83,6 +89,7 @@ export function ReceiverRow({ receiver: { name, integrations, escalation }, hist
           {test.data.integrations.map((result) => (
             <li key={result.integration} data-outcome={result.outcome}>
               {testResultText(result)}
+              <TestResponse result={result} />
             </li>
           ))}
         </ul>
@@ -145,6 +152,11 @@ function DeliveryStatus({ integration }: { integration: Integration }) {
       {waiting > 0 && <strong>; {waiting} pending</strong>}
     </>
   );
+}
+
+function TestResponse({ result }: { result: IntegrationTest }) {
+  const response = describeTestResponse(result);
+  return response === null ? null : <div className={`dimmed ${classes.testResponse}`}>Response: {response}</div>;
 }
 
 function testResultText({ integration, outcome, degraded, error, durationMs }: IntegrationTest): string {
