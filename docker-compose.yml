@@ -29,7 +29,7 @@ x-evaluator: &evaluator
     - --rule.file=/etc/tocsin/rules.yml
     - --datasource.url=http://prometheus:9090
     - --remote-write.url=http://prometheus:9090/api/v1/write
-    # Alerts go to the notifiers directly, so they also arrive while Redis is unavailable.
+    # Alerts go through the queue in Redis. These URLs are the fallback while Redis is unavailable.
     - --notifier.url=http://notifier-1:9093
     - --notifier.url=http://notifier-2:9093
   environment:

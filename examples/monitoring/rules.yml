@@ -140,6 +140,23 @@ groups:
           description: Notifications are still sent, and may be repeated by other notifiers. Evaluators reach notifiers only by --notifier.url. Repair Redis.
           documentation: docs/operations.md#redis-outages
 
+      - alert: TocsinAlertsQueueStuck
+        expr: max by (job) (tocsin_alerts_queue_oldest_job_age_seconds{job=~".*tocsin.*"}) > 120
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: Alerts have been waiting for a notifier for {{ $value | humanizeDuration }}
+          description: No one is notified of these alerts yet. Check that a notifier is running and has the same REDIS_URL and --redis.prefix as the evaluators.
+          documentation: docs/operations.md#the-alerts-queue
+
+      - alert: TocsinAlertsQueueFailing
+        expr: max by (job) (tocsin_alerts_queue_failed_jobs{job=~".*tocsin.*"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: Notifiers failed to process {{ $value }} jobs with alerts in the past hour
+          description: Evaluators send these alerts again, so notifications may have been late. Search the notifiers' logs for "Message failed permanently".
+          documentation: docs/operations.md#the-alerts-queue
+
       - alert: TocsinConfigurationsDiffer
         expr: tocsin_cluster_config_divergent_instances{job=~".*tocsin.*"} > 0
         for: 20m

@@ -182,6 +182,21 @@ tests:
         exp_samples:
           - { labels: '{alertname="TocsinDiscoveryFailing", config="node"}', value: 1 }
 
+  - name: an alerts queue that no notifier reads, one that is only busy, and one with failed jobs
+    interval: 1m
+    input_series:
+      - { series: 'tocsin_alerts_queue_oldest_job_age_seconds{job="tocsin", instance="a"}', values: 0+60x10 }
+      - { series: 'tocsin_alerts_queue_oldest_job_age_seconds{job="tocsin", instance="b"}', values: 0+60x10 }
+      - { series: 'tocsin_alerts_queue_failed_jobs{job="tocsin", instance="a"}', values: 0x10 }
+      - { series: 'tocsin_alerts_queue_oldest_job_age_seconds{job="tocsin-busy", instance="c"}', values: 5x10 }
+      - { series: 'tocsin_alerts_queue_failed_jobs{job="tocsin-failing", instance="d"}', values: 0x5 2x5 }
+    promql_expr_test:
+      - eval_time: 10m
+        expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="TocsinAlertsQueueStuck", job="tocsin"}', value: 1 }
+          - { labels: '{alertname="TocsinAlertsQueueFailing", job="tocsin-failing"}', value: 1 }
+
   - name: alerts and samples that cannot be sent
     interval: 1m
     input_series:

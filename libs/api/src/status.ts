@@ -59,6 +59,18 @@ export interface SharedState {
   readonly epoch: string;
   /** Number of changes in Redis that this instance has not applied yet. */
   readonly replicaLag: number;
+  /** Null while Redis is unavailable. */
+  readonly queue: AlertsQueue | null;
+}
+
+/** The BullMQ queue that carries alerts from the evaluators to the notifiers. */
+export interface AlertsQueue {
+  /** Number of jobs that no notifier has finished processing. */
+  readonly depth: number;
+  /** Age of the oldest of these jobs, or 0 if there are none. */
+  readonly oldestJobAgeSeconds: number;
+  /** Number of jobs that failed their last attempt within the past hour. */
+  readonly failedJobs: number;
 }
 
 /** Answer of `GET /api/tocsin/v1/config`. */

@@ -81,11 +81,11 @@ describe.concurrent('work done twice (BMQ#439, OptimalBits/bull#1310, PR#311)', 
     await start();
     const backend = await redisBackend(redis);
     const slotMs = Date.now();
-    // BullMQ ignores a known job ID only while the job exists. Here, each copy has another ID.
+    // Each copy has its own key, so that none of them replaces another.
     for (let copy = 0; copy < 3; copy++) {
       const producer = openBullmqProducer({
         ...backend,
-        definition: { ...alertsQueue, jobId: () => `copy-${copy}` },
+        definition: { ...alertsQueue, key: () => `copy-${copy}` },
         log: nullLog,
       });
       await producer.add(message(slotMs, 'a', 'b'));
@@ -140,8 +140,10 @@ describe.concurrent('failed job', () => {
     await waitFor('both attempts', () => handled.length === 2);
     const queue = new Queue(definition.name, { connection: backend.redis.commands, prefix: backend.keys.jobs() });
     await waitFor('the failed job', async () => (await queue.getFailedCount()) === 1);
-    for (const slotMs of [2, 3, 4]) await producer.add(message(slotMs, 'a'));
-    await waitFor('the next evaluations', () => handled.includes(4));
+    for (const slotMs of [2, 3, 4]) {
+      await producer.add(message(slotMs, 'a'));
+      await waitFor('the next evaluation', () => handled.includes(slotMs));
+    }
     // BullMQ may hand out a job again if Redis answers late.
     expect([...new Set(handled)]).toEqual([1, 2, 3, 4]);
     // Completed jobs are removed, so they cannot prevent others.

@@ -4,7 +4,7 @@ import { reportOfEvaluators } from './play-evaluators';
 
 describe('evaluators with shared state', () => {
   it(
-    'go on evaluating, fire when "for" is met, and resolve nothing wrongly, under random faults',
+    'fire when "for" is met, resolve nothing wrongly, and revive nothing, through the queue and its HTTP fallback',
     async () => {
       const seeds = seedsOf({ long: 3_000, all: 40, quick: 6 });
       for (const seed of seeds) expect(await reportOfEvaluators(seed)).toBeNull();

@@ -2,13 +2,13 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { FakeDatasource, vector } from '@tocsin/evaluator/datasource/fake-datasource';
 import type { SeriesSample, SeriesWriter } from '@tocsin/evaluator/recording/series-writer';
 import { aRuleGroup } from '@tocsin/evaluator/testing/a-rule-group';
-import { type Alert, isResolved } from '@tocsin/labels/alert';
+import type { HttpResult } from '@tocsin/http/client/http-result';
+import { isResolved } from '@tocsin/labels/alert';
 import { labelSetText } from '@tocsin/labels/label-set';
-import { mergeAlert } from '@tocsin/notifier/alerts/plan-writes';
-import { alertOf } from '@tocsin/notifier/pipeline/ingest/alerts.processor';
 import { type Random, randomFrom } from '../../support/random';
 import { settle, withoutTurns } from '../settle';
 import { GRACE_MS, ModelEvaluator, ModelRedis, type RedisFault, type Surroundings } from './model-evaluator';
+import { ModelNotifier } from './model-notifier';
 
 const [SECOND, MINUTE] = [1_000, 60_000];
 const START_MS = Date.UTC(2026, 0, 1);
@@ -71,8 +71,9 @@ class Trace implements Surroundings {
   private readonly faults: Span[] = [];
   /** What is wrong with Redis, by machine. */
   private readonly redisFaults = new Map<number, RedisFault>();
-  /** What the notifier knows, by id of the problem. */
-  private readonly alerts = new Map<string, Alert>();
+  private readonly notifier = new ModelNotifier(this.clock);
+  /** Notifier 0 always responds. Notifier 1 may be down, or so slow that later messages overtake its requests. */
+  private secondNotifier: 'up' | 'down' | 'slow' = 'up';
   private readonly evaluatedAtMs = new Map<string, number>();
   /** The last sample of each series of `ALERTS_FOR_STATE`. */
   private readonly written = new Map<string, SeriesSample>();
@@ -101,7 +102,8 @@ class Trace implements Surroundings {
       do await settle();
       while (this.clock.fireNext(untilMs));
       this.clock.set(untilMs);
-      const found = this.check(untilMs);
+      await this.consumeJobs();
+      const found = this.notifier.violation ?? this.check(untilMs);
       if (found !== null) return `${timeText(untilMs)}: ${found}`;
     }
     return null;
@@ -111,16 +113,26 @@ class Trace implements Surroundings {
     return this.redisFaults.get(machine) ?? null;
   }
 
-  receive: Surroundings['receive'] = ({ alerts }) => {
-    const nowMs = this.clock.nowMs();
-    for (const message of alerts) {
-      const id = message.labels['id'] ?? '';
-      this.alerts.set(id, mergeAlert(this.alerts.get(id), alertOf(message, nowMs, nowMs), nowMs));
-    }
-  };
+  async post(notifier: number, body: string): Promise<HttpResult> {
+    const state = notifier === 0 ? 'up' : this.secondNotifier;
+    if (state === 'down') return { kind: 'error', code: 'network', message: 'connection refused', isSent: false };
+    return this.notifier.post(body, state === 'slow' ? this.random.integer(0, 3 * INTERVAL_MS) : 2);
+  }
 
   log(text: string): void {
     this.events.push(`${timeText(this.clock.nowMs())} ${text}`);
+  }
+
+  /** Takes the waiting jobs. One in ten gets a second, late attempt, as after the crash of a worker. */
+  private async consumeJobs(): Promise<void> {
+    if (!this.notifier.hasRedis) return;
+    const messages = [...this.redis.jobs.values()];
+    this.redis.jobs.clear();
+    for (const message of messages) {
+      await this.notifier.consume(message);
+      const isRepeated = this.random.integer(0, 9) === 0;
+      if (isRepeated) this.clock.setTimer(this.random.integer(0, MINUTE), () => void this.notifier.consume(message));
+    }
   }
 
   private startEvaluator(machine: number): void {
@@ -149,6 +161,13 @@ class Trace implements Surroundings {
       at(fromMs, `Redis is ${kind} for evaluator ${one}`, () => this.redisFaults.set(one, kind));
       at(backMs + reconnectMs, `Redis is back for evaluator ${one}`, () => this.redisFaults.delete(one));
     }
+    // Redis may also fail for the notifiers alone.
+    if (kind === null ? !isShort : cutOff === null) {
+      at(fromMs, 'the notifiers lose Redis', () => (this.notifier.hasRedis = false));
+      at(backMs + random.integer(0, 8 * SECOND), 'the notifiers have Redis', () => (this.notifier.hasRedis = true));
+    }
+    const second = random.pick(['up', 'down', 'slow'] as const);
+    at(fromMs, `notifier 1 is ${second}`, () => (this.secondNotifier = second));
     const how = random.pick([null, 'killed', 'killed', 'killed', 'paused'] as const);
     const downMs = random.pick([fromMs, fromMs, random.integer(fromMs, backMs)]);
     // A new evaluator on an empty Redis has nothing to go by, unless others have worked alone or saved their states again.
@@ -210,7 +229,7 @@ class Trace implements Surroundings {
 
   private checkAlert(problem: Problem, nowMs: number): string | null {
     const { rule, fromMs, untilMs } = problem;
-    const alert = this.alerts.get(problem.id);
+    const alert = this.notifier.alerts.get(problem.id);
     const isFiring = alert !== undefined && !isResolved(alert, nowMs);
     problem.hasFired ||= isFiring;
     const faultsSince = (sinceMs: number) =>

@@ -1,9 +1,12 @@
+import { Queue } from 'bullmq';
+import { Redis } from 'ioredis';
+import { redisKeys } from '@tocsin/state/redis/redis-keys';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { anAlert } from '../../support/alerts';
 import { startOwnRedis, type TestRedis } from '../../support/redis';
 import { startNotifier, type Tocsin } from '../../support/tocsin';
 import { openPage, startBrowser } from './browser';
-import { accessibilityViolations, saveScreenshot } from './page-checks';
+import { accessibilityViolations, checkLayout, saveScreenshot } from './page-checks';
 import { RoundRobinProxy } from './round-robin-proxy';
 
 let redis: TestRedis;
@@ -52,6 +55,23 @@ describe('the web page of a cluster', () => {
       await notifiers[1]?.restart();
     } finally {
       await browser.close();
+    }
+  });
+
+  it('shows a delayed and a failed job of the alerts queue under Status', async () => {
+    const connection = new Redis(redis.url);
+    const queue = new Queue('alerts', { connection, prefix: redisKeys(redis.prefix).jobs() });
+    const browser = await startBrowser();
+    try {
+      await queue.add('alerts', { invalid: true });
+      await queue.add('alerts', {}, { timestamp: Date.now() - 300_000, delay: 3_600_000 });
+      const { page } = await openPage(browser, `${proxy.url}/#/status`);
+      await page.getByText(/^\d+m\. Alerts are delayed/).waitFor();
+      await page.getByText("1. The notifiers' logs say why.").waitFor();
+      await checkLayout(page, 'status with a delayed queue');
+    } finally {
+      await Promise.all([browser.close(), queue.close()]);
+      connection.disconnect();
     }
   });
 

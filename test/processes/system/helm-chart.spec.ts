@@ -249,7 +249,6 @@ describe.skipIf(missing !== '' && !process.env['CI'])(`the Helm chart${missing &
   it('gives the evaluator a way to each notifier beside Redis', () => {
     const args = argsOf(`${EVALUATOR}redis: { url: "redis://a" }\nnotifier: { replicas: 2 }`, 'evaluator');
     expect(args.filter((arg) => arg.startsWith('--notifier.'))).toEqual([
-      '--notifier.queue=always',
       '--notifier.url=http://tocsin-notifier-0.tocsin-notifier-headless:9093',
       '--notifier.url=http://tocsin-notifier-1.tocsin-notifier-headless:9093',
     ]);

@@ -5,19 +5,17 @@ import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { hostPort, parseExternalUrl } from '@tocsin/http/server/listen-address';
 import { type Listener, listenOn } from '@tocsin/http/server/listener.client';
 import { remoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
-import { type AlertsMessage, alertsQueue } from '@tocsin/state/queue/alerts.queue';
-import type { QueueProducer } from '@tocsin/state/queue/queue';
 import { type OpenDatasource, openDatasource } from '../datasource/open-datasource.client';
 import { EvaluatorMetrics, prometheusVersion } from '../metrics/evaluator.metrics';
 import { ActiveFiles } from '../reload/evaluator-files.loader';
 import { RemoteWriteService } from '../remote-write/remote-write.service';
 import type { External } from '../rules/rule-template';
 import { METRICS_SINCE } from '../scheduling/group-schedule';
-import { AlertmanagerAlertSender } from '../sending/alertmanager-alert.sender';
-import { CombinedAlertSender, QueueAlertSender } from '../sending/combined-alert.sender';
+import { GroupStatesService } from '../state/group-states.service';
 import { systemGroup } from '../system-alerts/system-rules';
 import type { EvaluatorOptions } from './evaluator-options';
 import type { LoadedEvaluator } from './load-evaluator';
+import { type AlertSenders, openAlertSenders } from './open-alert-senders';
 import { type EvaluatorStores, openStores } from './open-stores';
 
 export interface OpenEvaluator extends LoadedEvaluator {
@@ -30,6 +28,7 @@ export interface OpenEvaluator extends LoadedEvaluator {
   /** As of the last reload. */
   readonly external: () => External;
   readonly stores: EvaluatorStores;
+  readonly states: GroupStatesService;
   readonly remoteWrite: RemoteWriteService;
   readonly alerts: AlertSenders;
   /** Null: rules are not evaluated. */
@@ -64,7 +63,9 @@ export async function openEvaluator(loaded: LoadedEvaluator): Promise<OpenEvalua
   const remoteWrite = new RemoteWriteService({ ...stores, http, registry, log });
   shutdown.add('queues', 'remote write', () => remoteWrite.stop());
   await remoteWrite.writer.prepare(files.config.remoteWrites, files.config.externalLabels).use();
-  const alerts = await openAlertSenders(options, { active, http, metrics, shutdown, stores });
+  const states = new GroupStatesService(stores.states, log, stores.unreadable);
+  const alerts = await openAlertSenders(options, { active, http, stores, states, registry, metrics });
+  shutdown.add('queues', 'alerts', () => alerts.sender.close());
   if (options.metricsSource) {
     registry.include(options.metricsSource);
     // The metrics source has it, too. Without labels, it must not appear twice.
@@ -73,19 +74,18 @@ export async function openEvaluator(loaded: LoadedEvaluator): Promise<OpenEvalua
   if (datasource?.kind === 'remote') shutdown.add('queues', 'datasource', () => datasource.servers.close());
 
   const external = (): External => ({ labels: active.config.externalLabels, url });
-  const connections = { listeners, pushListeners, address, stores, remoteWrite, alerts, datasource };
+  const connections = { listeners, pushListeners, address, stores, states, remoteWrite, alerts, datasource };
   const opened = { ...loaded, ...connections, active, external, registry, metrics, shutdown };
   registry.beforeScrape(() => setGauges(opened));
   return opened;
 }
 
-function setGauges({ options: { build }, metrics: { all }, stores, kubernetes, active, alerts }: OpenEvaluator): void {
+function setGauges({ options: { build }, metrics: { all }, stores, kubernetes, active }: OpenEvaluator): void {
   all.buildInfo.set(buildInfoLabels({ ...build, version: prometheusVersion(build.version) }), 1);
   all.unreadableRows.set(stores.unreadable.count);
   all.alone.set(stores.mode?.isAlone ? 1 : 0);
   all.kubernetesUnavailable.set(kubernetes?.isCurrent === false ? 1 : 0);
   all.resourceErrors.set(active.resources.errors.length);
-  all.alertmanagers.set(alerts.sender.alertmanagers);
 }
 
 function outageOptions(options: EvaluatorOptions, active: ActiveFiles) {
@@ -105,48 +105,4 @@ function externalUrlOf({ externalUrl, hostname }: EvaluatorOptions, port: number
   const parsed = parseExternalUrl({ externalUrl, routePrefix: undefined, hostname, port, isSecure });
   if (!parsed.ok) throw new AppError('evaluator.external-url-invalid', parsed.error);
   return parsed.externalUrl;
-}
-
-interface AlertSenders {
-  /** Sends to the Alertmanagers and the notifier. */
-  readonly sender: CombinedAlertSender;
-  readonly alertmanagers: AlertmanagerAlertSender;
-}
-
-type SenderParts = Pick<OpenEvaluator, 'active' | 'http' | 'metrics' | 'shutdown' | 'stores'>;
-
-async function openAlertSenders(options: EvaluatorOptions, parts: SenderParts): Promise<AlertSenders> {
-  const { active, http, metrics, shutdown, stores } = parts;
-  const alertmanagers = new AlertmanagerAlertSender(http, metrics, options.log);
-  alertmanagers.prepare(active.config.alertmanagers).use();
-  const producer = await openProducer(options, parts);
-  const isCutOff = (): boolean => !options.notifier && stores.mode?.isAlone === true;
-  const sender = new CombinedAlertSender({
-    alertmanagers,
-    notifier: producer && new QueueAlertSender(producer, metrics, options.backend.clock, isCutOff),
-    // Who starts a notifier in this process wants it to notify, also if prometheus.yml still names the old Alertmanager.
-    queueUse: options.notifier && options.notifierQueue === 'auto' ? 'always' : options.notifierQueue,
-    relabelConfigs: () => active.config.alertRelabelConfigs,
-  });
-  shutdown.add('queues', 'alerts', () => sender.close());
-  return { sender, alertmanagers };
-}
-
-/** Sends to the notifier of this installation; null if there is none. */
-async function openProducer(
-  options: EvaluatorOptions,
-  { stores }: SenderParts,
-): Promise<QueueProducer<AlertsMessage> | null> {
-  const { backend, notifier, log } = options;
-  const inProcess = notifier
-    ? { add: (message: AlertsMessage) => notifier.receive(message), close: async () => {} }
-    : null;
-  if (backend.kind !== 'redis') return inProcess;
-  // Imported only if needed, because loading BullMQ takes as long as half of the start.
-  const { openBullmqProducer } = await import('@tocsin/state/queue/bullmq-queue');
-  const queue = openBullmqProducer({ ...backend, definition: alertsQueue, log });
-  return {
-    add: (message) => ((stores.mode?.isAlone && inProcess) || queue).add(message),
-    close: () => queue.close(),
-  };
 }

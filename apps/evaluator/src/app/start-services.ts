@@ -14,7 +14,6 @@ import type { RuleGroup } from '../rules/rule-group';
 import { AbandonedGroupsService } from '../scheduling/abandoned-groups.service';
 import { GroupSchedulerService } from '../scheduling/group-scheduler.service';
 import { sentLabels } from '../sending/alerts-to-send';
-import { GroupStatesService } from '../state/group-states.service';
 import { systemGroup } from '../system-alerts/system-rules';
 import { EvaluatorModule, PushModule } from './app.module';
 import { createGroupEvaluator } from './group-evaluator';
@@ -26,14 +25,13 @@ const HOME_LINKS = ['-/ready', 'metrics', 'api/v1/rules', 'api/v1/alerts'];
 export async function startServices(
   opened: OpenEvaluator,
 ): Promise<{ server: HttpServer; reloader: RuleReloadService }> {
-  const { options, active, stores, remoteWrite, alerts, datasource, metrics, shutdown } = opened;
+  const { options, active, stores, states, remoteWrite, alerts, datasource, metrics, shutdown } = opened;
   const { backend, log } = options;
   const { clock } = backend;
   const systemGroups = options.systemAlerts?.length ? [systemGroup(options.systemAlerts)] : [];
   const groups = (): RuleGroup[] => [...active.groups, ...systemGroups];
   const evaluatedGroups = (): RuleGroup[] => (datasource === null ? systemGroups : groups());
 
-  const states = new GroupStatesService(stores.states, log, stores.unreadable);
   const history = new EvaluationHistory();
   const evaluator = createGroupEvaluator({
     datasource: datasource?.client ?? null,

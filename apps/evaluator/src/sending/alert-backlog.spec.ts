@@ -1,13 +1,13 @@
 import type { AlertMessage } from '@tocsin/state/queue/alerts.queue';
 import { describe, expect, it } from 'vitest';
-import { AlertBacklog, sentAt, type WaitingAlert } from './alert-backlog';
+import { AlertBacklog, sentAt, toWaitingAlerts, type WaitingAlert } from './alert-backlog';
 
 function alert(name: string, endsAtMs = 0): AlertMessage {
   return { labels: { alertname: name }, annotations: {}, startsAtMs: 0, endsAtMs, generatorURL: '' };
 }
 
 function waiting(...alerts: readonly AlertMessage[]): WaitingAlert[] {
-  return alerts.map((alert) => ({ alert, evaluationTimeMs: 0 }));
+  return toWaitingAlerts({ v: 1, ruleGroupId: 'g', slotMs: 0, alerts: [...alerts] }, false, 0);
 }
 
 function names(alerts: readonly WaitingAlert[]): (string | undefined)[] {
@@ -32,6 +32,14 @@ describe('AlertBacklog', () => {
       ['b', 1],
       ['a', 2],
     ]);
+  });
+
+  it('keeps the message about the later evaluation if an earlier one is added after it', () => {
+    const backlog = new AlertBacklog(10);
+    const later = waiting(alert('a', 2)).map((one) => ({ ...one, evaluationTimeMs: 1_000 }));
+    backlog.add(later);
+    backlog.add(waiting(alert('a', 1)));
+    expect(backlog.oldest()).toEqual(later);
   });
 
   it('drops the oldest alerts beyond its capacity and returns their number', () => {

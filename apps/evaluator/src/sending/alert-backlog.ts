@@ -1,16 +1,35 @@
 import { endOnArrival } from '@tocsin/labels/alert';
-import type { AlertMessage } from '@tocsin/state/queue/alerts.queue';
+import type { Labels } from '@tocsin/labels/label-set';
+import { type AlertMessage, type AlertsMessage, isLaterEvaluation } from '@tocsin/state/queue/alerts.queue';
 import { labelsKey } from '../state/alert-state';
 
 export interface WaitingAlert {
   readonly alert: AlertMessage;
   /** Evaluation time of the alert, epoch ms. */
   readonly evaluationTimeMs: number;
+  readonly ruleGroupId: string;
+  /** The alert's labels before the `alert_relabel_configs` of one Alertmanager. */
+  readonly sourceLabels: Labels;
+  /** When the alert began to wait, epoch ms. */
+  readonly addedAtMs: number;
+  /** Whether the alert is also in the queue `alerts`, so that notifiers that read the queue don't need it. */
+  readonly isQueued: boolean;
+}
+
+/** Returns the alerts of a message as they wait in a backlog. */
+export function toWaitingAlerts(message: AlertsMessage, isQueued: boolean, nowMs: number): WaitingAlert[] {
+  const { ruleGroupId, slotMs: evaluationTimeMs } = message;
+  return message.alerts.map((alert) => {
+    return { alert, evaluationTimeMs, ruleGroupId, sourceLabels: alert.labels, addedAtMs: nowMs, isQueued };
+  });
 }
 
 /** The message to send now. The end time of an alert that was firing moves with the delay, so that waiting does not
  *  resolve it. */
-export function sentAt({ alert, evaluationTimeMs }: WaitingAlert, nowMs: number): AlertMessage {
+export function sentAt(
+  { alert, evaluationTimeMs }: Pick<WaitingAlert, 'alert' | 'evaluationTimeMs'>,
+  nowMs: number,
+): AlertMessage {
   return { ...alert, endsAtMs: endOnArrival(alert.endsAtMs, evaluationTimeMs, nowMs) };
 }
 
@@ -31,6 +50,8 @@ export class AlertBacklog {
   add(waiting: readonly WaitingAlert[]): number {
     for (const one of waiting) {
       const key = labelsKey(one.alert.labels);
+      const known = this.alerts.get(key);
+      if (known && isLaterEvaluation(known.evaluationTimeMs, one.evaluationTimeMs, one.addedAtMs)) continue;
       this.alerts.delete(key);
       this.alerts.set(key, one);
     }

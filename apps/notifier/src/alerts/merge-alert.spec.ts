@@ -141,3 +141,11 @@ describe('mergeAlert', () => {
     expect(Object.keys(merged).sort()).toEqual(Object.keys({ ...sentAt('old', [0, 0, 0]), resolution: '' }).sort());
   });
 });
+
+describe('mergeAlert for an evaluator', () => {
+  it('ignores a message about an earlier evaluation even if it overlaps', () => {
+    const stored = sentAt('old', [900, 1_300, 900]);
+    const late = { ...sentAt('new', [100, 1_200, 800]), resolution: { because: 'no-data' as const } };
+    expect(mergeAlert(stored, late, nowMs)).toBe(stored);
+  });
+});

@@ -16,14 +16,13 @@
 {{- if and .Values.notifier.enabled (not (include "tocsin.hasRedis" .)) }}
 {{- $_ := set $flags "notifier.url" (printf "http://%s-notifier:9093" (include "tocsin.name" .)) }}
 {{- else if .Values.notifier.enabled }}
-{{- /* While Redis is unavailable, each notifier needs the alerts. The queue is used, too, because these URLs fail if notifiers need TLS or a password. */}}
+{{- /* Alerts go through the queue in Redis. These URLs are the fallback during a Redis outage, when each notifier needs the alerts. */}}
 {{- $name := printf "%s-notifier" (include "tocsin.name" .) }}
 {{- $urls := list }}
 {{- range until (int .Values.notifier.replicas) }}
 {{- $urls = append $urls (printf "http://%s-%d.%s-headless:9093" $name . $name) }}
 {{- end }}
 {{- $_ := set $flags "notifier.url" $urls }}
-{{- $_ := set $flags "notifier.queue" "always" }}
 {{- end }}
 {{- with .Values.notifier.externalUrl }}{{ $_ := set $flags "notifier.public-url" . }}{{ end }}
 {{- if $rules.enabled }}

@@ -105,6 +105,16 @@ export class RedisInstanceRegistry implements InstanceRegistry {
   }
 }
 
+/** Returns whether the named instance of an application has a recent heartbeat in this Redis. Rejects if Redis fails. */
+export async function isInstanceLive(
+  { redis, keys, clock }: Pick<RedisInstanceRegistryOptions, 'redis' | 'keys' | 'clock'>,
+  app: string,
+  name: string,
+): Promise<boolean> {
+  const members = await redis.commands.zrangebyscore(keys.instances(app), clock.nowMs() - INSTANCE_TTL_MS, '+inf');
+  return members.some((member) => readInstance(member).name === name);
+}
+
 function readInstance(member: string): Instance {
   const at = member.indexOf(' ');
   return { name: member.slice(0, at), address: member.slice(at + 1) };

@@ -1,4 +1,6 @@
+import { wasSetAhead } from '@tocsin/common/time/set-back';
 import { RESOLUTION_REASONS } from '@tocsin/labels/alert';
+import { fingerprint } from '@tocsin/labels/fingerprint';
 import { swapNoDataNames } from '@tocsin/labels/stored-annotations';
 import * as z from 'zod';
 import type { QueueDefinition } from './queue';
@@ -23,6 +25,10 @@ const alertMessage = z.object({
   generatorURL: z.string(),
   /** What its end means. Absent: the evaluator is of an older version. */
   resolution: resolutionSchema,
+  /** Evaluation time of an alert that was carried over from a replaced message, epoch ms. Default: the message's `slotMs`. */
+  evaluatedAtMs: z.int().optional(),
+  /** True if the alert began to fire while its group's message was waiting, so no notifier has read about it in the queue. */
+  firedWhileQueued: z.boolean().optional(),
 });
 export type AlertMessage = z.infer<typeof alertMessage>;
 
@@ -41,12 +47,57 @@ function swapAnnotationNames(message: AlertsMessage): AlertsMessage {
   return { ...message, alerts: message.alerts.map(swapNoDataNames) };
 }
 
-/** Carries alerts from evaluators to notifiers: one message per evaluation. */
+/** Carries alerts from evaluators to notifiers. At most one message waits for each rule group (ADR 28). */
 export const alertsQueue: QueueDefinition<AlertsMessage> = {
   name: 'alerts',
   payload: alertsMessage.transform(swapAnnotationNames),
   encode: swapAnnotationNames,
-  jobId: ({ ruleGroupId, slotMs }) => `${ruleGroupId}-${slotMs}`,
+  key: ({ ruleGroupId }) => ruleGroupId,
+  merge: mergeAlertsMessages,
   attempts: 10,
   backoffMs: 500,
 };
+
+/**
+ * The response header of `POST /api/v2/alerts` that tells an evaluator whether a notifier reads its queue.
+ *
+ * Its value is the notifier's URL-encoded instance name, or `NO_CONSUMER` while the notifier can't use its Redis. A notifier that has
+ * no Redis doesn't send it.
+ */
+export const CONSUMER_HEADER = 'tocsin-queue-consumer';
+export const NO_CONSUMER = 'none';
+
+/** How long an evaluator repeats a resolved alert, ms. */
+const RESOLVED_REPEAT_MS = 15 * 60_000;
+
+/**
+ * Returns one message with the latest state of every alert in two messages of a rule group.
+ *
+ * An evaluation only sends the alerts that are due, so the other alerts of `waiting` are carried over with their own evaluation
+ * times. Only an alert that both fired and ended while the message was waiting is dropped, after 15 minutes: no notifier knows it,
+ * and short-lived label values would otherwise make the message grow without limit.
+ */
+export function mergeAlertsMessages(waiting: AlertsMessage, added: AlertsMessage, nowMs: number): AlertsMessage {
+  const carriedByFingerprint = new Map(
+    waiting.alerts.map((alert) => [fingerprint(alert.labels), { evaluatedAtMs: waiting.slotMs, ...alert }]),
+  );
+  const current: AlertMessage[] = [];
+  for (const alert of added.alerts) {
+    const key = fingerprint(alert.labels);
+    const carried = carriedByFingerprint.get(key);
+    if (isLaterEvaluation(carried?.evaluatedAtMs ?? -Infinity, alert.evaluatedAtMs ?? added.slotMs, nowMs)) continue;
+    carriedByFingerprint.delete(key);
+    const hasJustFired = alert.startsAtMs === added.slotMs && added.slotMs > waiting.slotMs;
+    const firedWhileQueued = carried === undefined ? hasJustFired : carried.firedWhileQueued;
+    current.push(firedWhileQueued ? { ...alert, firedWhileQueued } : alert);
+  }
+  const isNeeded = (alert: AlertMessage): boolean =>
+    !alert.firedWhileQueued || alert.endsAtMs > added.slotMs - RESOLVED_REPEAT_MS;
+  const stillNeeded = [...carriedByFingerprint.values()].filter(isNeeded);
+  return { ...added, alerts: [...stillNeeded, ...current] };
+}
+
+/** Returns whether one evaluation came after another. A time in the future is from before the clock was set back, so it didn't. */
+export function isLaterEvaluation(evaluatedAtMs: number, otherMs: number, nowMs: number): boolean {
+  return evaluatedAtMs > otherMs && !wasSetAhead(evaluatedAtMs, Math.max(nowMs, otherMs));
+}

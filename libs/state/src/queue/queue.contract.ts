@@ -5,7 +5,8 @@ import type { QueueConsumer, QueueDefinition, QueueProducer } from './queue';
 export const greetings: QueueDefinition<Greeting> = {
   name: 'greetings',
   payload: z.looseObject({ v: z.literal(1), to: z.string() }),
-  jobId: ({ to }) => `greet-${to}`,
+  key: ({ to }) => `greet-${to}`,
+  merge: (waiting, added) => ({ ...waiting, ...added }),
   attempts: 3,
   backoffMs: 10,
 };

@@ -6,8 +6,10 @@ export interface QueueDefinition<Payload> {
   readonly payload: z.ZodType<Payload>;
   /** Converts a payload to the form that `payload` parses. By default, a payload is stored as it is. */
   encode?(payload: Payload): unknown;
-  /** Derived from the content: an existing job with the same id is not added again. Must not contain `:`. */
-  readonly jobId: (payload: Payload) => string;
+  /** Returns what a message is about. Only one message with the same key waits in the queue. */
+  readonly key: (payload: Payload) => string;
+  /** Returns the message that replaces a waiting one when another message with the same key is added. */
+  readonly merge: (waiting: Payload, added: Payload, nowMs: number) => Payload;
   readonly attempts: number;
   /** Delay before the second attempt, ms. Doubles with each further attempt. */
   readonly backoffMs: number;

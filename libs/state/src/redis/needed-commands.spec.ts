@@ -9,7 +9,7 @@ const root = fileURLToPath(new URL('../../../..', import.meta.url));
 
 /** BullMQ's Lua commands for the features that Tocsin uses. */
 const BULLMQ_SCRIPTS =
-  /^(addStandardJob|extendLocks|moveStalledJobsToWait|moveToActive|moveToDelayed|moveToFinished)-\d+\.js$/;
+  /^(addStandardJob|extendLocks|moveStalledJobsToWait|moveToActive|moveToDelayed|moveToFinished|removeJob)-\d+\.js$/;
 
 function filesIn(folder: string, isWanted: (name: string) => boolean): string[] {
   return readdirSync(join(root, folder), { recursive: true })

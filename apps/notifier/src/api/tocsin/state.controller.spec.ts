@@ -7,11 +7,11 @@ const instances = [{ name: 'a', address: 'a:9093', config: '1' }];
 
 describe('clusterJson', () => {
   it('has no instances while the notifier starts', () => {
-    expect(clusterJson(null, null)).toEqual({ self: null, instances: [], mode: 'standalone' });
+    expect(clusterJson(null, null, null)).toEqual({ self: null, instances: [], mode: 'standalone' });
   });
 
   it('is standalone without Redis', () => {
-    expect(clusterJson(registry, null)).toEqual({ self: 'a', instances, mode: 'standalone' });
+    expect(clusterJson(registry, null, null)).toEqual({ self: 'a', instances, mode: 'standalone' });
   });
 
   it('has the shared state with Redis', () => {
@@ -23,7 +23,7 @@ describe('clusterJson', () => {
       epoch: 'e',
       replicaLag: 2,
     } as const;
-    expect(clusterJson(registry, state)).toEqual({
+    expect(clusterJson(registry, state, { depth: 3, oldestAgeMs: 1_500, failed: 1 })).toEqual({
       self: 'a',
       instances,
       mode: 'alone',
@@ -32,6 +32,7 @@ describe('clusterJson', () => {
       stateReachedAt: '1970-01-01T00:00:00.000Z',
       epoch: 'e',
       replicaLag: 2,
+      queue: { depth: 3, oldestJobAgeSeconds: 1.5, failedJobs: 1 },
     });
   });
 });

@@ -32,17 +32,19 @@ export class AlertsProcessor {
 
 /** Whether a firing alert has waited in Redis for so long that it may have resolved and been forgotten meanwhile, as during an outage.
  *  If it still fires, its evaluator sends it again. */
-function isOutdated({ endsAtMs }: AlertMessage, slotMs: number, nowMs: number): boolean {
-  return endsAtMs > slotMs && endsAtMs <= nowMs && nowMs - slotMs > KEPT_MS;
+function isOutdated(alert: AlertMessage, slotMs: number, nowMs: number): boolean {
+  const { endsAtMs, evaluatedAtMs = slotMs } = alert;
+  return endsAtMs > evaluatedAtMs && endsAtMs <= nowMs && nowMs - evaluatedAtMs > KEPT_MS;
 }
 
 /** An alert of an evaluator that arrives at `nowMs`. */
 export function alertOf(message: AlertMessage, slotMs: number, nowMs: number): Alert {
+  const { evaluatedAtMs = slotMs, firedWhileQueued: _, ...fields } = message;
   return {
-    ...message,
+    ...fields,
     fingerprint: fingerprint(message.labels),
-    endsAtMs: endOnArrival(message.endsAtMs, slotMs, nowMs),
-    updatedAtMs: slotMs,
+    endsAtMs: endOnArrival(message.endsAtMs, evaluatedAtMs, nowMs),
+    updatedAtMs: evaluatedAtMs,
     timeout: false,
     startsAtOffsetMin: 0,
     endsAtOffsetMin: 0,

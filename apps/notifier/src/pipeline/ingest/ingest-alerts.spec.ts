@@ -196,6 +196,17 @@ describe('AlertsProcessor', () => {
     expect(counted).toEqual([['queue', { firing: 0, resolved: 0, [state]: 1 }]]);
   });
 
+  it('lets no carried-over alert replace a later state that came by another path', async () => {
+    const { alertStore, service } = setUp();
+    const processor = new AlertsProcessor(service, clock, metrics);
+    const alert = { labels, annotations: {}, startsAtMs: nowMs - 9 * minuteMs, generatorURL: '' };
+    const resolved = { ...alert, endsAtMs: nowMs - minuteMs };
+    await processor.process({ v: 1, ruleGroupId: 'g', slotMs: nowMs - minuteMs, alerts: [resolved] });
+    const firing = { ...alert, endsAtMs: nowMs + 2 * minuteMs, evaluatedAtMs: nowMs - 2 * minuteMs };
+    await processor.process({ v: 1, ruleGroupId: 'g', slotMs: nowMs, alerts: [firing] });
+    expect([...alertStore.stored.values()]).toMatchObject([resolved]);
+  });
+
   it('ignores firing alerts that have waited for so long that their end may be forgotten', async () => {
     const slotMs = nowMs - 3_600_000;
     const alerts = [0, 240_000, 7_200_000].map((validMs) => {

@@ -1,16 +1,19 @@
 import { Code } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
-import type { Cluster, ConfigLint, LintFinding, RunningConfig, Status } from '@tocsin/api/status';
+import type { AlertsQueue, Cluster, ConfigLint, LintFinding, RunningConfig, Status } from '@tocsin/api/status';
 import { request, useApi } from '../../api/request.client';
 import { CopyTextButton } from '../../components/copy-text-button';
 import { DocumentPage, Fact, PageSection } from '../../components/page-layout';
 import { Loading, NotLoaded, StaleNote } from '../../components/states';
+import { durationText } from '../../time/format-time';
 import { ClockTime, TimeFromNow } from '../../time/times';
 import classes from './status.module.css';
 
 const REFRESH_MS = 5_000;
+/** A job normally waits for milliseconds. */
+const STUCK_AFTER_SECONDS = 60;
 
-/** `#/status`: version, storage, cluster members and configuration. */
+/** `#/status`: version, storage, alerts queue, cluster members and configuration. */
 export default function StatusPage() {
   const clusterQuery = useApi<Cluster>('tocsin/v1/cluster', { refetchInterval: REFRESH_MS });
   const cluster = clusterQuery.data;
@@ -56,6 +59,14 @@ export default function StatusPage() {
         </Fact>
       </dl>
       {cluster.mode !== 'standalone' && (
+        <PageSection
+          title="Alerts queue"
+          note={cluster.queue ? 'From the evaluators to the notifiers' : "Can't be read while Redis is unavailable"}
+        >
+          {cluster.queue && <QueueFacts queue={cluster.queue} />}
+        </PageSection>
+      )}
+      {cluster.mode !== 'standalone' && (
         <PageSection title="Cluster members">
           <ClusterMembers cluster={cluster} />
         </PageSection>
@@ -95,6 +106,22 @@ function StorageState({ cluster }: { cluster: Cluster }) {
     );
   }
   return `Redis${replicaLag > 0 ? `, ${replicaLag} changes behind` : ''}${mode === 'shared' ? '' : ` (${mode})`}`;
+}
+
+function QueueFacts({ queue: { depth, oldestJobAgeSeconds, failedJobs } }: { queue: AlertsQueue }) {
+  const age = depth === 0 ? 'None' : durationText(oldestJobAgeSeconds * 1_000);
+  const isStuck = oldestJobAgeSeconds > STUCK_AFTER_SECONDS;
+  return (
+    <dl className={classes.facts}>
+      <Fact name="Waiting jobs">{depth}</Fact>
+      <Fact name="Oldest job">
+        {isStuck ? <strong className="error">{age}. Alerts are delayed; check the notifiers' logs.</strong> : age}
+      </Fact>
+      <Fact name="Failed jobs in the past hour">
+        {failedJobs > 0 ? <strong className="error">{failedJobs}. The notifiers' logs say why.</strong> : 0}
+      </Fact>
+    </dl>
+  );
 }
 
 function ClusterMembers({ cluster: { self, instances } }: { cluster: Cluster }) {

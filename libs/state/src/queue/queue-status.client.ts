@@ -1,0 +1,54 @@
+import { type Clock, resultWithin } from '@tocsin/common/time/clock';
+import type { RedisConnection } from '../redis/redis-connection.client';
+import type { RedisKeys } from '../redis/redis-keys';
+import { alertsQueue } from './alerts.queue';
+
+/** How far the notifiers are behind the evaluators. */
+export interface QueueStatus {
+  /** Number of jobs that are waiting, being processed, or due for a retry. */
+  readonly depth: number;
+  /** Time since the oldest of them was added, ms. A job inherits the age of the job that it replaces. 0 if there are none. */
+  readonly oldestAgeMs: number;
+  /** Number of jobs that failed their last attempt within the past hour, at most 100. */
+  readonly failed: number;
+}
+
+export interface QueueLocation {
+  readonly redis: RedisConnection;
+  readonly keys: RedisKeys;
+  readonly clock: Clock;
+}
+
+const FAILED_WINDOW_MS = 3_600_000;
+/** How many jobs of each state are examined for their age, beginning with the next ones to be processed. */
+const MAX_EXAMINED_JOBS = 1_000;
+/** A scrape or API request waits this long for Redis, ms. */
+const READ_TIMEOUT_MS = 1_000;
+
+/** Returns the status of the queue `alerts`. Never rejects; returns null if Redis fails or doesn't respond within a second. */
+export function readAlertsQueueStatus(location: QueueLocation): Promise<QueueStatus | null> {
+  const reading = readStatus(location).catch(() => null);
+  return resultWithin(location.clock, READ_TIMEOUT_MS, reading);
+}
+
+/** Reads BullMQ's keys directly, because its own getters load the data of every job and need more Redis permissions. */
+async function readStatus({ redis: { commands }, keys, clock }: QueueLocation): Promise<QueueStatus> {
+  const toKey = (name: string): string => `${keys.jobs()}:${alertsQueue.name}:${name}`;
+  const nowMs = clock.nowMs();
+  const [waitingCount, delayedCount, waitingIds, delayedIds, activeIds, failedIds] = await Promise.all([
+    commands.llen(toKey('wait')),
+    commands.zcard(toKey('delayed')),
+    commands.lrange(toKey('wait'), -MAX_EXAMINED_JOBS, -1),
+    commands.zrange(toKey('delayed'), '0', String(MAX_EXAMINED_JOBS - 1)),
+    commands.lrange(toKey('active'), 0, -1),
+    commands.zrangebyscore(toKey('failed'), nowMs - FAILED_WINDOW_MS, '+inf'),
+  ]);
+  const ids = [...waitingIds, ...delayedIds, ...activeIds];
+  const timestamps = await Promise.all(ids.map((id) => commands.hget(toKey(id), 'timestamp')));
+  const oldestMs = Math.min(nowMs, ...timestamps.filter((text) => text !== null).map(Number));
+  return {
+    depth: waitingCount + delayedCount + activeIds.length,
+    oldestAgeMs: nowMs - oldestMs,
+    failed: failedIds.length,
+  };
+}
