@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { NO_DATA } from '@tocsin/labels/alert';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { deadLinks, leadsNowhere, linksOf, targetOf } from '../../../docs/.vitepress/links';
@@ -88,7 +89,8 @@ describe('the pages for users', () => {
   it('name only documented metrics', () => {
     const documented = read('docs/metrics.md');
     // Names of two words are labels, keys and packages.
-    const metrics = named(/`(?:rate\()?((?:alertmanager|prometheus|tocsin)_[a-z]+_[a-z_]+)/g);
+    const names = named(/`(?:rate\()?((?:alertmanager|prometheus|tocsin)_[a-z]+_[a-z_]+)/g);
+    const metrics = names.filter((name) => name !== NO_DATA);
     expect(metrics.length).toBeGreaterThan(4);
     expect(metrics.filter((name) => !documented.includes(`\`${name}\``))).toEqual([]);
   });
