@@ -1,7 +1,7 @@
 import { type Log, loggedAttempts } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { pause } from '@tocsin/common/time/slices';
-import { isResolved } from '@tocsin/labels/alert';
+import { hasNoData, isResolved } from '@tocsin/labels/alert';
 import type { Arm, DueQueue } from '@tocsin/state/due-queue/due-queue';
 import type { AlertChange, AlertStore, StoredAlert } from '../../alerts/alert-store';
 import { findSuppressed, type SuppressedBy, type Suppression } from '../../notifications/suppression';
@@ -38,7 +38,7 @@ export interface EarlyFlushesParts {
 
 /**
  * Arms early flushes for ends that flushes cannot foresee: a user expires or replaces a silence, a source alert
- * resolves, or the last alert of a group with `resolved_wait` does.
+ * resolves or loses its data, an inhibited alert gets its data back, or the last alert of a group with `resolved_wait` resolves.
  *
  * For this, it remembers which silences and source alerts suppress the groups that this notifier has flushed. After a
  * restart it looks at all groups once.
@@ -109,6 +109,8 @@ export class EarlyFlushesService {
     for (const { before, after } of changes) if (before !== null && after === null) this.forgetGroupsOf(before);
     const ended = changes.flatMap(({ fingerprint, before, after }) => this.endOf(fingerprint, before, after));
     if (ended.length > 0) void this.armAll(ended);
+    const endedByData = changes.flatMap((change) => this.findEndByData(change));
+    if (endedByData.length > 0) void this.armAll(endedByData);
     const resolved = this.resolvedGroups(changes);
     if (resolved.length > 0) void this.arm(resolved);
   }
@@ -148,6 +150,19 @@ export class EarlyFlushesService {
     if (after === null) this.remove(suppressor, groupIds);
     if (before === null || after === null || after.endsAtMs >= before.endsAtMs) return [];
     return [{ groupIds, endedAtMs: after.endsAtMs }];
+  }
+
+  /** Returns the inhibition that may end with this change, because a source without data inhibits only targets without data. */
+  private findEndByData({ fingerprint, before, after }: AlertChange): EarlyEnd[] {
+    if (before === null || after === null || hasNoData(before) === hasNoData(after)) return [];
+    const groupIds = hasNoData(after) ? this.groupsBy.get(fingerprint) : this.findGroupsInhibiting(after);
+    return groupIds?.size ? [{ groupIds, endedAtMs: after.updatedAtMs }] : [];
+  }
+
+  /** Returns the ids of the groups in which the alert was inhibited at the last flush. */
+  private findGroupsInhibiting(alert: StoredAlert): ReadonlySet<string> {
+    const groupIds = this.parts.active.groups.groupsOf(alert).map(({ id }) => id);
+    return new Set(groupIds.filter((id) => this.suppressedIn.get(id)?.get(alert.fingerprint)?.kind === 'inhibition'));
   }
 
   private async armAll(ended: readonly EarlyEnd[]): Promise<void> {
