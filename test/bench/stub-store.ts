@@ -57,7 +57,7 @@ const server = createServer((request, response) => {
   void bodyOf(request).then((body) => {
     if (!url.includes('/api/v1/query')) {
       if (url.includes('/alerts')) counts.alerts++;
-      else counts.writes++;
+      else if (request.method === 'POST') counts.writes++;
       response.writeHead(url.includes('/alerts') ? 200 : NO_CONTENT).end();
       return;
     }

@@ -29,6 +29,7 @@ export class FakeQueryApi {
     const server = createServer();
     const api = new FakeQueryApi(server);
     server.on('request', (request, response) => {
+      if (request.url?.includes('/api/v1/scrape_pools')) return void response.writeHead(404).end();
       void readParameters(request).then((parameters) => {
         response.setHeader('content-type', 'application/json').end(JSON.stringify(api.reply(parameters)));
       });

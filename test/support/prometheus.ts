@@ -28,6 +28,7 @@ export class Prometheus {
     private readonly address: string,
     private readonly args: readonly string[],
     private readonly folder: TempFolder,
+    private readonly config: object,
   ) {}
 
   static async start(options: PrometheusOptions): Promise<Prometheus> {
@@ -56,9 +57,16 @@ export class Prometheus {
       '--rules.alert.resend-delay=1s',
       ...flags,
     ];
-    const prometheus = new Prometheus(`127.0.0.1:${await freePort()}`, args, folder);
+    const prometheus = new Prometheus(`127.0.0.1:${await freePort()}`, args, folder, config);
     await prometheus.startProcess();
     return prometheus;
+  }
+
+  /** Replaces its section `scrape_configs`. This needs the flag `--web.enable-lifecycle`. */
+  async reload(scrapeConfigs: readonly object[]): Promise<void> {
+    this.folder.write('prometheus.yml', JSON.stringify({ ...this.config, scrape_configs: scrapeConfigs }));
+    const response = await fetch(`${this.url}/-/reload`, { method: 'POST' });
+    if (!response.ok) throw new Error(`cannot reload Prometheus: ${await response.text()}`);
   }
 
   /** `kill -9`. `startProcess` continues with its data. */

@@ -30,7 +30,8 @@ let cleanUps: (() => Promise<unknown>)[];
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'tocsin-evaluators-'));
   queried = new Map();
-  prometheus = await HttpPeer.start(({ body }, response) => {
+  prometheus = await HttpPeer.start(({ target, body }, response) => {
+    if (target !== '/api/v1/query') return void response.writeHead(404).end();
     const form = new URLSearchParams(body);
     const expr = form.get('query') ?? '';
     // Alerts of a new group are first restored from its series.
@@ -114,6 +115,8 @@ describe('evaluators with shared Redis', () => {
     const missed = missedByOne + (await missedBy(two));
     await two.stop();
     expect(queried.size).toBe(GROUPS);
+    // Each instance asks for the scrape pools, and stops asking after the 404.
+    expect(prometheus.requests.filter(({ target }) => target === '/api/v1/scrape_pools')).toHaveLength(2);
     let gaps = 0;
     for (const times of queried.values()) {
       // The evaluation that the stop cancelled is repeated by the other instance.

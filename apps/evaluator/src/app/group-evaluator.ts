@@ -8,6 +8,7 @@ import {
   AS_PROMETHEUS,
   type MissingDataSettings,
 } from '../missing-data/alert-ends.service';
+import { NO_REMOVED_JOBS, type RemovedJobs } from '../missing-data/scrape-pools.service';
 import { endsOfSystemAlerts, SilentJobsService } from '../missing-data/silent-jobs.service';
 import type { RuleGroup } from '../rules/rule-group';
 import type { GroupEvaluator } from '../scheduling/group-scheduler.service';
@@ -22,21 +23,23 @@ export interface EvaluationSettings extends Omit<RuleSettings, 'findsMissingSeri
 export interface GroupEvaluatorParts extends Omit<EvaluationParts, 'datasource' | 'ends'> {
   /** Null: only system alerts are evaluated. */
   readonly datasource: Datasource | null;
+  /** Defaults to `NO_REMOVED_JOBS`. */
+  readonly scrapePools?: RemovedJobs;
   readonly settings: EvaluationSettings & RuleSettings;
 }
 
 /** Creates the evaluators of configured groups and of system alerts, which have different datasources. */
 export function createGroupEvaluator(parts: GroupEvaluatorParts): GroupEvaluator {
-  const { datasource, states, groups, settings, clock } = parts;
+  const { datasource, scrapePools = NO_REMOVED_JOBS, states, groups, settings, clock } = parts;
   const limit = new RuleConcurrencyLimit(settings.maxConcurrentRules);
   const evaluatorOf = (source: Datasource, ends: AlertEnds, restoreToleranceMs: number): EvaluateGroupService => {
     return new EvaluateGroupService({ ...parts, datasource: source, ends, restoreToleranceMs }, limit);
   };
-  const silentJobs = datasource && new SilentJobsService(datasource);
+  const silentJobs = datasource && new SilentJobsService({ datasource, scrapePools });
   const systemDatasource = new SystemDatasource(groups, states, silentJobs, clock);
   const ofSystemAlerts = evaluatorOf(systemDatasource, silentJobs ? endsOfSystemAlerts(silentJobs) : AS_PROMETHEUS, 0);
-  const ofFiles =
-    datasource && evaluatorOf(datasource, new AlertEndsService({ ...parts, datasource }), parts.restoreToleranceMs);
+  const ends = datasource && new AlertEndsService({ ...parts, datasource, scrapePools });
+  const ofFiles = datasource && ends && evaluatorOf(datasource, ends, parts.restoreToleranceMs);
   const evaluatorFor = ({ file }: RuleGroup): EvaluateGroupService => {
     return file === SYSTEM_FILE ? ofSystemAlerts : (ofFiles ?? ofSystemAlerts);
   };

@@ -3,10 +3,13 @@ import { HttpServer, type HttpServerOptions } from '@tocsin/http/server/http-ser
 import { readOwnHosts } from '@tocsin/http/server/web-guard.service';
 import { redactedConfig } from '@tocsin/prometheus-config/redacted-config';
 import { unhealthyBecause } from '@tocsin/state/instance/backend.client';
+import { diskMap, redisMap } from '@tocsin/state/values/stored-map.store';
 import type { ApiParts } from '../api/api-parts';
 import { BODY_LIMITS, isMetricsInput } from '../api/paths';
 import { TryRuleClient } from '../api/try-rule.client';
+import { ScrapePoolsClient } from '../datasource/scrape-pools.client';
 import { EvaluationHistory } from '../evaluation/evaluation-history';
+import { NO_REMOVED_JOBS, type RemovedJobs, ScrapePoolsService } from '../missing-data/scrape-pools.service';
 import { BuiltInSeriesWriter } from '../recording/built-in-series-writer.client';
 import type { SeriesWriter } from '../recording/series-writer';
 import { RuleReloadService } from '../reload/rule-reload.service';
@@ -35,6 +38,7 @@ export async function startServices(
   const history = new EvaluationHistory();
   const evaluator = createGroupEvaluator({
     datasource: datasource?.client ?? null,
+    scrapePools: startScrapePools(opened),
     states,
     sender: alerts.sender,
     writer: writerOf(opened),
@@ -66,6 +70,25 @@ export async function startServices(
   abandoned.start();
   opened.kubernetes?.follow(() => void reloader.resourcesChanged());
   return { server, reloader };
+}
+
+/** Starts to follow the scrape pools of a remote datasource. Every evaluator does so, because any of them may get any rule group. */
+function startScrapePools({ datasource, options: { backend, log }, shutdown }: OpenEvaluator): RemovedJobs {
+  if (datasource?.kind !== 'remote') return NO_REMOVED_JOBS;
+  const { servers } = datasource;
+  const store =
+    backend.kind === 'embedded'
+      ? diskMap(backend.store, backend.store.textTable('scrape-pools'))
+      : redisMap(backend.redis.commands, backend.keys.scrapePools());
+  const datasourceKey = servers.options.urls
+    .map((url) => displayUrl(url))
+    .sort()
+    .join(' ');
+  const api = new ScrapePoolsClient(servers);
+  const scrapePools = new ScrapePoolsService({ api, store, datasourceKey, clock: backend.clock, log });
+  shutdown.add('workers', 'scrape pools', () => scrapePools.stop());
+  scrapePools.start();
+  return scrapePools;
 }
 
 /** The built-in metrics source forwards the series of its rules to remote write targets, like all others. */

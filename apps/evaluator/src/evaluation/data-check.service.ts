@@ -1,7 +1,9 @@
 import { getOrAdd } from '@tocsin/common/collections';
+import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { printExpression } from '@tocsin/promql/print-expression';
 import type { Datasource, QueryVector } from '../datasource/datasource';
+import { BackgroundChecks, limitCheckQueries } from '../missing-data/background-checks.service';
 import type { Rule } from '../rules/rule-group';
 import { type GroupEvaluation, queryTime } from './evaluation';
 
@@ -14,7 +16,6 @@ function delayOf({ id }: Rule): number {
 }
 
 interface SeriesCheck {
-  hasNone: boolean;
   /** Time of the last check, or when the rule was added. */
   sinceMs: number;
   /** Time until the next check, ms. */
@@ -24,8 +25,15 @@ interface SeriesCheck {
 /** Checks whether the datasource has the series that rules read. */
 export class DataCheckService {
   private readonly seriesChecks = new WeakMap<Rule, SeriesCheck>();
+  /** The rules for which the last finished check found no series. */
+  private readonly rulesWithoutSeries = new WeakSet<Rule>();
+  private readonly checks: BackgroundChecks<boolean>;
+  private readonly query: Datasource['query'];
 
-  constructor(private readonly datasource: Datasource) {}
+  constructor(datasource: Datasource, clock: Clock) {
+    this.checks = new BackgroundChecks(clock);
+    this.query = limitCheckQueries(datasource);
+  }
 
   /** Whether no series that the rule reads exists. This is checked at most once an hour, and first some minutes after
    *  the rule was added, so that not all rules are checked together. */
@@ -33,22 +41,29 @@ export class DataCheckService {
     if (result.samples.length > 0 || !result.isComplete) return false;
     if (result.seriesFetched !== undefined) return result.seriesFetched === 0;
     const atMs = queryTime(evaluation);
-    const known = getOrAdd(this.seriesChecks, rule, () => ({ hasNone: false, sinceMs: atMs, waitMs: delayOf(rule) }));
-    if (!hasPassed(known.waitMs, known.sinceMs, atMs)) return known.hasNone;
+    const known = getOrAdd(this.seriesChecks, rule, () => ({ sinceMs: atMs, waitMs: delayOf(rule) }));
+    if (!hasPassed(known.waitMs, known.sinceMs, atMs)) return this.rulesWithoutSeries.has(rule);
     Object.assign(known, { sinceMs: atMs, waitMs: SERIES_CHECK_MS });
-    known.hasNone = !(await this.hasSeries(evaluation, rule, result));
-    return known.hasNone;
+    return !(await this.hasSeries(evaluation, rule, result));
   }
 
-  /** Whether any series that the rule reads exists. */
+  /** Returns whether any series that the rule reads exists. If the check is slow, returns the result of the previous one. */
   async hasSeries(evaluation: GroupEvaluation, rule: Rule, result: QueryVector): Promise<boolean> {
     if (result.seriesFetched !== undefined) return result.seriesFetched > 0;
     if (rule.reads === null || rule.reads.length === 0) return true;
     const counts = rule.reads.map((selector) => `count(${printExpression(selector)})`);
     const expr = [...new Set(counts)].join(' or ');
+    await this.checks.run(evaluation, rule, () => this.checkSeries(evaluation, rule, expr));
+    return !this.rulesWithoutSeries.has(rule);
+  }
+
+  private async checkSeries(evaluation: GroupEvaluation, rule: Rule, expr: string): Promise<boolean> {
     const { group, signal } = evaluation;
-    const counted = await this.datasource.query(expr, queryTime(evaluation), signal, group.queryExtras);
+    const counted = await this.query(expr, queryTime(evaluation), signal, group.queryExtras);
     // After a failed query, series may exist.
-    return counted.kind === 'failed' || !counted.isComplete || counted.samples.length > 0;
+    const hasSeries = counted.kind === 'failed' || !counted.isComplete || counted.samples.length > 0;
+    if (hasSeries) this.rulesWithoutSeries.delete(rule);
+    else this.rulesWithoutSeries.add(rule);
+    return hasSeries;
   }
 }

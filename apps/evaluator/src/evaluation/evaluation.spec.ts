@@ -1,3 +1,4 @@
+import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { describe, expect, it } from 'vitest';
 import type { DatasourceResult } from '../datasource/datasource';
 import { FakeDatasource, vector } from '../datasource/fake-datasource';
@@ -38,7 +39,7 @@ describe('missing data', () => {
 
   it('is looked for at once after the clock was ahead', async () => {
     const datasource = new FakeDatasource();
-    const check = new DataCheckService(datasource);
+    const check = new DataCheckService(datasource, new FakeClock());
     const group = aRuleGroup({ rules: [{ expr: 'disk > 1' }] });
     const evaluation = { group, unevaluatedMs: 0, signal: never, storesSeries: false };
     const hasNoSeries = (atMs: number) =>

@@ -31,6 +31,8 @@ export interface GroupEvaluation {
   readonly restored?: RestoredAlerts;
   /** Results that are already known. The other rules are queried one by one. */
   readonly results?: ReadonlyMap<Rule, DatasourceResult>;
+  /** Lets the next rules of the group start while the data of `rule` is being checked. */
+  readonly onDataCheck?: (rule: Rule) => void;
 }
 
 /** The result of evaluating a rule. Nothing has been sent, written or saved yet. */

@@ -26,17 +26,24 @@ export interface RunOptions {
   readonly signal: AbortSignal;
 }
 
+/** A task's share of the concurrency limits. */
+export interface TaskSlot {
+  /** Lets another task start before this one has finished. The tasks that depend on this one still wait. */
+  release(): void;
+}
+
 /** Runs tasks in order, each after the tasks that `after` lists for it. If a task fails or the signal aborts, no
  *  further task starts, and the promise settles when all running ones have ended. */
 export function runInOrder(
   after: readonly (readonly number[])[],
-  run: (task: number) => Promise<void>,
+  run: (task: number, slot: TaskSlot) => Promise<void>,
   { tasks, concurrency, concurrencyLimit, signal }: RunOptions,
 ): Promise<void> {
   const waiting = new Set(tasks);
   const unfinished = new Set(waiting);
   const failures: unknown[] = [];
   let running = 0;
+  let usedSlots = 0;
   /** Whether a task runs that does not count towards `concurrencyLimit`. */
   let hasUncounted = false;
   const nextReady = (): number | undefined => {
@@ -47,21 +54,32 @@ export function runInOrder(
     const start = (task: number, isCounted: boolean): void => {
       waiting.delete(task);
       running++;
+      usedSlots++;
       if (!isCounted) hasUncounted = true;
-      void run(task)
+      let holdsSlot = true;
+      const freeSlot = (): void => {
+        if (!holdsSlot) return;
+        holdsSlot = false;
+        usedSlots--;
+        if (isCounted) concurrencyLimit.release();
+        else hasUncounted = false;
+      };
+      const release = (): void => {
+        freeSlot();
+        startAll();
+      };
+      void run(task, { release })
         .catch((error: unknown) => failures.push(error))
         .then(() => {
           unfinished.delete(task);
           running--;
-          if (isCounted) concurrencyLimit.release();
-          else hasUncounted = false;
-          startAll();
+          release();
         });
     };
     const startAll = (): void => {
       while (!signal.aborted && failures.length === 0) {
         const task = nextReady();
-        if (task === undefined || running >= concurrency) break;
+        if (task === undefined || usedSlots >= concurrency) break;
         const isCounted = hasUncounted;
         if (isCounted && !concurrencyLimit.tryAcquire()) break;
         start(task, isCounted);

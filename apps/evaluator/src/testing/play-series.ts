@@ -10,7 +10,7 @@ import { anEvaluator, type EvaluatorParts } from './an-evaluator';
 const MINUTE_MS = 60_000;
 const NEVER = new AbortController().signal;
 
-export interface Play extends Pick<EvaluatorParts, 'onNoData' | 'relabelConfigs' | 'externalLabels'> {
+export interface Play extends Pick<EvaluatorParts, 'onNoData' | 'relabelConfigs' | 'externalLabels' | 'scrapePools'> {
   /** In the notation of rule tests, with a value for each minute: `mem{instance="a"} 90x5 stale`. */
   readonly series: readonly string[];
   /** What is evaluated at a minute. None: the evaluator is off. */
@@ -23,7 +23,7 @@ export interface Play extends Pick<EvaluatorParts, 'onNoData' | 'relabelConfigs'
 
 /** Evaluates groups 10 s after each minute. Each evaluation reads its state from disk, as after a restart. */
 export async function playSeries({ series, groupsAt, until, through = (same) => same, ...parts }: Play) {
-  const store = storeOf(series);
+  const store = loadSeries(series);
   const source = through(new SeriesDatasource(store.all));
   const queries: string[][] = [];
   const datasource = Object.assign(Object.create(source) as Datasource, {
@@ -51,7 +51,8 @@ export async function playSeries({ series, groupsAt, until, through = (same) => 
   return { ...evaluator, /** Such as `5m a resolved: 71, threshold 80`. */ changes, /** By minute. */ queries };
 }
 
-function storeOf(series: readonly string[]): RuleTestSeries {
+/** Returns a store with these series, in the notation of `Play.series`. */
+export function loadSeries(series: readonly string[]): RuleTestSeries {
   const inputs = series.map((text) => {
     const parsed = parseSeries(text);
     if (!parsed.ok) throw new Error(`${text}: ${parsed.error}`);
@@ -64,6 +65,6 @@ function storeOf(series: readonly string[]): RuleTestSeries {
 
 function stateText({ annotations, endsAtMs, resolution }: AlertMessage, atMs: number): string {
   const noData = annotations[NO_DATA];
-  if (endsAtMs > atMs) return noData === undefined ? 'firing' : `in doubt: ${noData}`;
+  if (endsAtMs > atMs) return noData === undefined ? 'firing' : `no data: ${noData}`;
   return noData === undefined ? `resolved: ${resolution?.value ?? resolution?.because}` : `ended: ${noData}`;
 }

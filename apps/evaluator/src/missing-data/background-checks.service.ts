@@ -1,0 +1,76 @@
+import { type Clock, resultWithin } from '@tocsin/common/time/clock';
+import { ConcurrencyLimit } from '@tocsin/common/time/concurrency-limit';
+import type { Datasource } from '../datasource/datasource';
+import type { Rule, RuleGroup } from '../rules/rule-group';
+
+/** The longest time that an evaluation waits for a check. It waits a quarter of the group's interval if that is shorter. */
+const MAX_WAIT_MS = 1_000;
+
+const MAX_CONCURRENT_QUERIES = 8;
+
+/** The evaluation of a rule group in which a check runs. */
+export interface CheckedEvaluation {
+  readonly group: RuleGroup;
+  readonly evaluationTimeMs: number;
+  /** Absent in the first evaluation of the group. */
+  readonly previous?: { readonly evaluationTimeMs: number } | undefined;
+  /** Lets the next rules of the group start while the data of `rule` is being checked. */
+  readonly onDataCheck?: (rule: Rule) => void;
+}
+
+/** A check that did not finish during the evaluation that started it. */
+interface LateCheck<Result> {
+  readonly result: Promise<Result>;
+  isDone: boolean;
+  /** The time of the last evaluation that asked for the result. */
+  askedAtMs: number;
+}
+
+/**
+ * Runs checks of a rule's data so that they do not hold up the other rules of its group.
+ *
+ * The next rules start immediately. A slow check continues in the background, and a later evaluation gets its result. Each rule has at
+ * most one check running.
+ */
+export class BackgroundChecks<Result extends object | boolean> {
+  private readonly lateChecksByRule = new WeakMap<Rule, LateCheck<Result>>();
+
+  constructor(private readonly clock: Clock) {}
+
+  /**
+   * Returns the result of `check`, or that of a check that an earlier evaluation started. Null if the result is not available yet.
+   *
+   * Rejects if the check rejects.
+   */
+  async run(evaluation: CheckedEvaluation, rule: Rule, check: () => Promise<Result>): Promise<Result | null> {
+    const late = this.lateChecksByRule.get(rule);
+    if (late?.isDone === false) {
+      late.askedAtMs = evaluation.evaluationTimeMs;
+      return null;
+    }
+    this.lateChecksByRule.delete(rule);
+    // If an evaluation in between did not need the result, it is out of date.
+    if (late && late.askedAtMs === evaluation.previous?.evaluationTimeMs) return late.result;
+
+    evaluation.onDataCheck?.(rule);
+    const running = check();
+    const waitMs = Math.min(MAX_WAIT_MS, evaluation.group.intervalMs / 4);
+    const result = await resultWithin(this.clock, waitMs, running);
+    if (result === null) this.keepForLater(rule, running, evaluation.evaluationTimeMs);
+    return result;
+  }
+
+  private keepForLater(rule: Rule, result: Promise<Result>, askedAtMs: number): void {
+    const late: LateCheck<Result> = { result, isDone: false, askedAtMs };
+    const markDone = () => (late.isDone = true);
+    void result.then(markDone, markDone);
+    this.lateChecksByRule.set(rule, late);
+  }
+}
+
+/** Returns a `query` function for checks. It leaves most of the datasource's concurrency to the rules, even if its own queries hang. */
+export function limitCheckQueries(datasource: Datasource): Datasource['query'] {
+  const share = Math.floor((datasource.maxConcurrency ?? Infinity) / 4);
+  const limit = new ConcurrencyLimit(Math.max(1, Math.min(share, MAX_CONCURRENT_QUERIES)));
+  return (...query) => limit.run(() => datasource.query(...query));
+}
