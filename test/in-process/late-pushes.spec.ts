@@ -1,4 +1,4 @@
-import { LAST_PUSHES } from '@tocsin/notifier/explain/datasource.client';
+import { LAST_PUSHES } from '@tocsin/notifier/evaluator/datasource.client';
 import { describe, expect, it } from 'vitest';
 import { runScript } from '../processes/conformance/promql/run-script';
 

@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type Receivers } from '@tocsin/api/receivers';
 import { type Routes } from '@tocsin/api/routes';
-import { EvaluatorClient } from '@tocsin/notifier/api/tocsin/evaluator.client';
+import { EvaluatorClient } from '@tocsin/notifier/evaluator/evaluator.client';
 import { machineClock } from '@tocsin/common/time/clock';
 import { portOf } from '../support/port-of';
 import { Started } from '../support/started';

@@ -1,5 +1,5 @@
 import { type RunningEvaluator, startEvaluator } from '@tocsin/evaluator/main';
-import type { KnownEvaluator } from '@tocsin/notifier/api/tocsin/evaluator.client';
+import type { KnownEvaluator } from '@tocsin/notifier/evaluator/evaluator.client';
 import type { MetricsSource } from '@tocsin/promql-engine/metrics-source';
 import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';

@@ -3,8 +3,8 @@ import { runInSlices } from '@tocsin/common/time/slices';
 import type { HttpResult } from '@tocsin/http/client/http-result';
 import { type Alert, isResolved } from '@tocsin/labels/alert';
 import { mergeAlert } from '@tocsin/notifier/alerts/plan-writes';
-import { parsePostedAlerts } from '@tocsin/notifier/api/v2/alerts.schema';
-import { AlertsProcessor } from '@tocsin/notifier/pipeline/ingest/alerts.processor';
+import { parsePostedAlerts } from '@tocsin/notifier/ingest/alerts.schema';
+import { AlertsProcessor } from '@tocsin/notifier/ingest/alerts.processor';
 import { type AlertsMessage, CONSUMER_HEADER, NO_CONSUMER } from '@tocsin/state/queue/alerts.queue';
 
 export const NOTIFIER_NAME = 'notifier';

@@ -35,7 +35,7 @@ export const simulate: RunCommand = async (flags, args, console) => {
 /** Needs no server. */
 export async function simulateWith(config: NotifierConfig, scenario: Scenario): Promise<Simulation> {
   const { SimulateService } = await import('@tocsin/notifier/explain/simulation/simulate.service');
-  const { simulationJson } = await import('@tocsin/notifier/api/tocsin/explain/simulation-json');
+  const { simulationJson } = await import('@tocsin/notifier/explain/simulation-json');
   return simulationJson(await new SimulateService('fallback', BUILD).simulate(config, scenario));
 }
 

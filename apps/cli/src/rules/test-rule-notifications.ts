@@ -57,7 +57,7 @@ export async function openNotificationTester(
 
 /** Until the end of the last evaluation interval. */
 async function scenarioOf(test: RuleTest, sent: readonly AlertsMessage[], intervalMs: number): Promise<Scenario> {
-  const { alertOf } = await import('@tocsin/notifier/pipeline/ingest/alerts.processor');
+  const { alertOf } = await import('@tocsin/notifier/ingest/alerts.processor');
   const { startMs } = test;
   const endMs = startMs + (Math.floor(lastEvalTime(test) / intervalMs) + 1) * intervalMs - 1;
   const alerts = sent.flatMap(({ slotMs, alerts }) =>

@@ -11,8 +11,8 @@ import { longestSilence, type Silence } from '../silences/silence';
 import { describeRejection } from '../timeline/rejection';
 import type { Explanation, InhibitionTrace } from './explain-alert';
 import { differingLabels, labelTexts } from './meant-alert';
-import { dataText, missingText } from './rule-data';
-import { type EvaluatedRule, findRuleAlert, firesAtMs, type RuleLookup } from './rule-lookup';
+import { dataText, missingText } from '../evaluator/rule-data';
+import { type EvaluatedRule, findRuleAlert, firesAtMs, type RuleLookup } from '../evaluator/rule-lookup';
 import {
   joinSentences,
   type Sentence,

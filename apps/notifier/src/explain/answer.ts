@@ -6,7 +6,7 @@ import {
   type DeliveredNotification,
   openFingerprints,
 } from '../notifications/notification-record';
-import { ENDED_HINTS } from '../pipeline/ingest/ingest-alerts.service';
+import { ENDED_HINTS } from '../ingest/ingest-alerts.service';
 import { suppressionIn } from '../timeline/alert-events';
 import { suppressionSentence } from './alert-sentences';
 import {
@@ -19,7 +19,7 @@ import {
   undeliveredAnswer,
 } from './delivery-answer';
 import type { Explanation, LaterExplanation } from './explain-alert';
-import { findRuleAlert, firesAtMs } from './rule-lookup';
+import { findRuleAlert, firesAtMs } from '../evaluator/rule-lookup';
 import { type Sentence, sentence, settingText, spanText } from './sentence';
 import type { GroupTrace, IntegrationTrace, StepTrace } from './trace-group';
 

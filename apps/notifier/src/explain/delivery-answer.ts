@@ -6,7 +6,7 @@ import {
   isNotifiedAsFiring,
   type PendingNotification,
 } from '../notifications/notification-record';
-import type { EndedOnArrival } from '../pipeline/ingest/ingest-alerts.service';
+import type { EndedOnArrival } from '../ingest/ingest-alerts.service';
 import { openAlerts } from '../pipeline/steps/notify-of-changes';
 import type { TimelineEvent } from '../timeline/timeline-event';
 import { type Sentence, sentence, settingText } from './sentence';

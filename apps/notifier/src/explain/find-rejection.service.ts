@@ -1,11 +1,11 @@
 import { type Labels, labelSetsEqual } from '@tocsin/labels/label-set';
 import { queryMatchers } from '@tocsin/labels/matchers/matcher';
-import type { RejectedAlertsService } from '../pipeline/ingest/rejected-alerts.service';
+import type { RejectedAlertsService } from '../ingest/rejected-alerts.service';
 import { type DatedRejection, fromRejectedEvent } from '../timeline/rejection';
 import type { TimelineEvent } from '../timeline/timeline-event';
 import { ANY_EVENT, type TimelineQueriesService, type TimelineQuestion } from '../timeline/timeline-queries.service';
 import type { Explanation } from './explain-alert';
-import { hasLabels } from './rule-lookup';
+import { hasLabels } from '../evaluator/rule-lookup';
 
 /** How long a rejection explains why an alert is missing. */
 const LOOKBACK_MS = 24 * 3_600_000;

@@ -3,7 +3,7 @@ import { isResolved } from '@tocsin/labels/alert';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { AlertView, StoredAlert } from '../alerts/alert-store';
-import { hasLabels, type RuleLookup } from './rule-lookup';
+import { hasLabels, type RuleLookup } from '../evaluator/rule-lookup';
 
 /** Which alert a question is about. */
 export interface MeantAlert {

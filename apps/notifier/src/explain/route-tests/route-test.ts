@@ -1,5 +1,5 @@
 import type { Labels } from '@tocsin/labels/label-set';
-import { hasLabels } from '../rule-lookup';
+import { hasLabels } from '../../evaluator/rule-lookup';
 import type { ExpectedGroup, ExpectedNotification, RouteTest } from './route-test.schema';
 
 export interface ActualGroup {

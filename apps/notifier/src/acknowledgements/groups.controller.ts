@@ -1,0 +1,148 @@
+import { Body, Controller, Delete, Get, Inject, Param, Post, Query as QueryOf, Req, Res } from '@nestjs/common';
+import type { AcknowledgedGroup, FiringGroup } from '@tocsin/api/acknowledgements';
+import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { quote } from '@tocsin/go/text/quote';
+import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
+import { sendJson } from '@tocsin/http/server/error.filter';
+import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
+import type { JsonBody } from '@tocsin/http/server/json-body';
+import { sendJsonPieces } from '@tocsin/http/server/json-slices.sender';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import * as z from 'zod';
+import type { AcknowledgementSummary } from '../notifications/notification-record';
+import { nameText, noteText } from '../on-call/acknowledgement';
+import type { AcknowledgementsService, Refusal } from '../on-call/acknowledgements.service';
+import type { CurrentAcknowledgements } from '../on-call/current-acknowledgements';
+import { answerQuery, API_PARTS, type ApiParts, requesterOf } from '../api/api-parts';
+import { acknowledgementJson } from '../live/event-text';
+import { type Found, type GroupWithAlerts, queryGroups } from '../alert-queries/alert-queries';
+import type { Query } from '../alert-queries/alert-query.schema';
+import { listJson } from '../alert-queries/alerts-json';
+import { parseBody, parseOptionalBody } from '../requests/request.schema';
+
+/** A time, or a duration from now on. */
+type End = { readonly kind: 'at'; readonly ms: number } | { readonly kind: 'after'; readonly ms: number };
+
+const end = z.string().transform((text, context): End => {
+  const duration = parsePrometheusDuration(text);
+  if (duration.ok && duration.ms > 0) return { kind: 'after', ms: duration.ms };
+  const time = parseRfc3339(text);
+  if (time.ok && text !== '') return { kind: 'at', ms: time.ms };
+  context.addIssue(`expected a duration such as 2h, or a time such as 2026-01-31T12:00:00Z, got '${text}'`);
+  return z.NEVER;
+});
+
+/** Body of `POST /api/tocsin/v1/groups/{id}/acknowledgement`. */
+const newAcknowledgement = z.strictObject({
+  by: z.string().transform(nameText).refine(Boolean, 'expected who acknowledges the alerts'),
+  note: z.string().transform(noteText).default(''),
+  until: end.nullable().default(null),
+  alerts: z.array(z.string()).nullable().default(null),
+  replace: z.boolean().default(true),
+});
+
+/** Body of `DELETE /api/tocsin/v1/groups/{id}/acknowledgement`, if there is one. */
+const withdrawnAcknowledgement = newAcknowledgement.pick({ alerts: true });
+
+export interface AcknowledgingParts {
+  readonly service: Pick<AcknowledgementsService, 'acknowledge' | 'withdraw'>;
+  readonly at: (nowMs: number) => Pick<CurrentAcknowledgements, 'ofAlert'>;
+}
+
+export const GROUP_ACKNOWLEDGEMENTS = Symbol('Acknowledgements');
+
+/** `/api/tocsin/v1/groups`: groups with firing alerts, and their acknowledgements. */
+@Controller('api/tocsin/v1/groups')
+export class GroupsController {
+  constructor(
+    @Inject(API_PARTS) private readonly parts: ApiParts,
+    @Inject(GROUP_ACKNOWLEDGEMENTS) private readonly acknowledgements: AcknowledgingParts,
+  ) {}
+
+  @Get()
+  list(@QueryOf() query: Query, @Res() reply: FastifyReply): Promise<void> {
+    const found = answerQuery(queryGroups, query, this.parts);
+    return sendJsonPieces(reply, groupsJson(found, this.acknowledgements.at(this.parts.clock.nowMs())));
+  }
+
+  @Post(':id/acknowledgement')
+  async acknowledge(
+    @Param('id') id: string,
+    @Body() body: JsonBody | undefined,
+    @Req() request: FastifyRequest,
+    @Res() reply: FastifyReply,
+  ): Promise<void> {
+    const { by, note, until, alerts, replace: replaces } = parseBody(body, newAcknowledgement);
+    const nowMs = this.parts.clock.nowMs();
+    const untilMs = until && (until.kind === 'at' ? until.ms : nowMs + until.ms);
+    if (untilMs !== null && untilMs <= nowMs) throw badRequest('until: expected a time in the future');
+    const person = requesterOf(request, by) ?? by;
+    const options = { alerts: alerts && new Set(alerts), replaces };
+    const result = await this.acknowledgements.service.acknowledge(id, { by: person, note, untilMs }, options);
+    if (typeof result === 'string') throw refused(id, result);
+    const answer: AcknowledgedGroup = {
+      ...acknowledgementJson(result),
+      alerts: result.alerts,
+      ...(result.by !== person && { kept: true }),
+    };
+    sendJson(reply, answer);
+  }
+
+  @Delete(':id/acknowledgement')
+  async withdraw(
+    @Param('id') id: string,
+    @QueryOf() { by, of }: Query,
+    @Body() body: JsonBody | undefined,
+    @Req() request: FastifyRequest,
+    @Res() reply: FastifyReply,
+  ): Promise<void> {
+    const { 'content-length': length = '0', 'transfer-encoding': encoding } = request.headers;
+    // A body of another type was not read. Without it, the acknowledgements of all alerts would end.
+    if (!body && (Number(length) > 0 || encoding !== undefined)) {
+      throw badRequest('the body needs the header Content-Type: application/json');
+    }
+    const { alerts } = parseOptionalBody(body, withdrawnAcknowledgement);
+    const result = await this.acknowledgements.service.withdraw(id, requesterOf(request, by) ?? '', {
+      of: typeof of === 'string' ? of : null,
+      alerts: alerts && new Set(alerts),
+    });
+    if (typeof result === 'string') throw refused(id, result);
+    void reply.status(200).send();
+  }
+}
+
+function refused(id: string, reason: Refusal): ProblemError {
+  const messages = {
+    'unknown group': `no group with alerts has the ID ${quote(id)}`,
+    'not acknowledged': `group ${quote(id)} is not acknowledged`,
+    'nothing fires': `group ${quote(id)} has no firing alerts`,
+  };
+  return new ProblemError({ kind: 'not-found', message: messages[reason] });
+}
+
+/** JSON of `FiringGroups`, group by group. */
+function* groupsJson(
+  found: Found<GroupWithAlerts>,
+  acknowledgements: Pick<CurrentAcknowledgements, 'ofAlert'>,
+): Generator<string> {
+  yield '{"groups":';
+  yield* listJson(found, (item) => {
+    const { id, route, labels } = item.group;
+    const given = new Map<AcknowledgementSummary, number>();
+    for (const { alert } of item.alerts) {
+      const acknowledgement = acknowledgements.ofAlert(alert, id);
+      if (acknowledgement !== null) given.set(acknowledgement, (given.get(acknowledgement) ?? 0) + 1);
+    }
+    const group: FiringGroup = {
+      id,
+      receiver: route.receiver,
+      labels,
+      alerts: item.alerts.map(({ alert }) => alert.fingerprint),
+      ...(given.size > 0 && {
+        acknowledgements: Array.from(given, ([one, alerts]) => ({ ...acknowledgementJson(one), alerts })),
+      }),
+    };
+    return JSON.stringify(group);
+  });
+  yield '}';
+}

@@ -1,0 +1,184 @@
+import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { escapeHtml } from '@tocsin/go/text/escape';
+import { labelValue } from '@tocsin/labels/label-set';
+import type { StoredAlert } from '../alerts/alert-store';
+import type { AlertGraph } from '../evaluator/datasource.client';
+import type { LinkedAction } from '../on-call/action-links';
+import type { LinkState } from '../on-call/linked-actions.service';
+import { alertTarget } from '../receivers/templates/alert-texts';
+import { httpUrl } from '../receivers/templates/links';
+import { minuteText } from '../receivers/templates/notification-facts';
+import { graphPicture } from './graph-picture';
+
+export interface LinkPage {
+  readonly status: number;
+  readonly html: string;
+}
+
+export interface LinkPageContext {
+  /** Of the web page. */
+  readonly externalUrl: string;
+  readonly nonce: string;
+  readonly nowMs: number;
+  /** Of the first alert. */
+  readonly graph: AlertGraph | null;
+}
+
+const MAX_ALERTS = 5;
+const MAX_LINKED = 100;
+
+const BUTTONS: Readonly<Record<LinkedAction, string>> = { acknowledge: 'Acknowledge', silence: 'Silence for 1 h' };
+
+/** A page for a phone at night: one button or what happened, what fires, and where to go on. */
+export function linkPage(state: LinkState, { externalUrl, nonce, nowMs, graph }: LinkPageContext): LinkPage {
+  const { status, title, text, alerts = [], button, canWithdraw = false } = contentOf(state, nowMs);
+  const [first] = alerts;
+  const more = alerts.length - MAX_ALERTS;
+  const items = alerts.slice(0, MAX_ALERTS).map((alert) => {
+    const picture = alert === first && graph !== null ? graphPicture(graph, alert.startsAtMs) : '';
+    return `<li>${alertHtml(alert, nowMs)}${picture}</li>`;
+  });
+  const list = `<ul>${items.join('')}${more > 0 ? `<li>and ${more} more</li>` : ''}</ul>`;
+  const runbook =
+    first && httpUrl(labelValue(first.annotations, 'runbook_url') || labelValue(first.annotations, 'runbook') || '');
+  const link = (url: string, words: string): string => `<a href="${escapeHtml(url)}">${words}</a>`;
+  const form = (what: string, words: string): string =>
+    `<form method="post" action="?do=${what}"><button>${words}</button></form>`;
+  const buttons = [
+    button === undefined ? '' : form('act', button),
+    link(externalUrl + pathOf(alerts), ['All alerts', 'Open alert'][alerts.length] ?? 'Open alerts'),
+    runbook ? link(runbook, 'Runbook') : '',
+    canWithdraw ? form('withdraw', 'Withdraw') : '',
+  ];
+  const html = [
+    '<!DOCTYPE html><html lang="en"><head><meta charset="utf-8">',
+    '<meta name="viewport" content="width=device-width, initial-scale=1, minimum-scale=1"><meta name="color-scheme" content="light dark">',
+    `<meta name="robots" content="noindex"><title>${escapeHtml(title)}</title><style nonce="${nonce}">${STYLE}</style></head><body><main>`,
+    `<h1>${escapeHtml(title)}</h1>`,
+    text === '' ? '' : `<p>${escapeHtml(text)}</p>`,
+    items.length === 0 ? '' : list,
+    `<nav>${buttons.join('')}</nav></main></body></html>\n`,
+  ].join('');
+  return { status, html };
+}
+
+/** One alert, the list of a few, or that of all. */
+function pathOf(alerts: readonly StoredAlert[]): string {
+  const ids = alerts.map(({ fingerprint }) => fingerprint);
+  if (ids.length === 0 || ids.length > MAX_LINKED) return '/';
+  return ids.length === 1
+    ? `/#/alerts?alert=${ids[0]}`
+    : `/#/alerts?filter=${encodeURIComponent(`@fingerprint=~"${ids.join('|')}"`)}`;
+}
+
+/** What somebody reads who has pressed a button in a chat. */
+export function answerText(state: LinkState, nowMs: number): string {
+  if (state.kind === 'invalid') return 'This button is not valid. Open the alerts instead.';
+  if (state.kind === 'expired') return 'Buttons work for a day. Open the alerts instead.';
+  const { title, text, alerts = [] } = contentOf(state, nowMs);
+  // Who silences alerts must see which ones: nobody is notified of them.
+  const isSilenced = state.kind === 'done' && state.action === 'silence';
+  return [title, text, isSilenced ? namesText(alerts) : ''].filter(Boolean).join('\n');
+}
+
+interface Content {
+  readonly status: number;
+  readonly title: string;
+  /** '' for none. */
+  readonly text: string;
+  readonly alerts?: readonly StoredAlert[];
+  /** Absent: nothing can be done. */
+  readonly button?: string;
+  readonly canWithdraw?: boolean;
+}
+
+function contentOf(state: LinkState, nowMs: number): Content {
+  switch (state.kind) {
+    case 'invalid':
+      return { status: 404, title: 'This link is not valid', text: 'It may have been cut. Open the alerts instead.' };
+    case 'expired':
+      return { status: 410, title: 'This link has expired', text: 'Links work for a day. Open the alerts instead.' };
+    case 'unavailable':
+      return { status: 503, title: 'Not possible at the moment', text: 'Tocsin has just started. Try again.' };
+    case 'refused':
+      return { status: 400, title: 'Not possible', text: state.message };
+    case 'resolved':
+      // Not "resolved": they may have ended without data.
+      return { status: 200, title: 'The alerts no longer fire', text: 'There is nothing to acknowledge or silence.' };
+    case 'outdated': {
+      const text = 'This notification is too old to act on them. Use the latest one, or open the alerts.';
+      // Not 200: ntfy would remove the notification, as if it had worked.
+      return { status: 409, title: 'Nothing changed: the alerts fire', text, alerts: state.alerts };
+    }
+    case 'silenced':
+      return { status: 200, title: 'Already silenced', text: '', alerts: state.alerts };
+    case 'acknowledged': {
+      const { by, atMs, note } = state.acknowledgement;
+      const minutes = Math.floor((nowMs - atMs) / 60_000);
+      const ago = minutes < 1 ? 'just now' : `${formatPrometheusDuration(minutes * 60_000)} ago`;
+      const text = note === '' ? ago : `${ago}: ${note}`;
+      const canWithdraw = by === state.by;
+      return { status: 200, title: `Already acknowledged by ${by}`, text, alerts: state.alerts, canWithdraw };
+    }
+    case 'withdrawn': {
+      const text = 'People are notified of these alerts again.';
+      return {
+        status: 200,
+        title: 'Acknowledgement withdrawn',
+        text,
+        alerts: state.alerts,
+        button: BUTTONS.acknowledge,
+      };
+    }
+    case 'possible': {
+      const { action, by, alerts } = state;
+      const title = `${alerts.length} firing ${alerts.length === 1 ? 'alert' : 'alerts'}`;
+      return { status: 200, title, text: `You act as ${by}.`, alerts, button: BUTTONS[action] };
+    }
+    case 'done': {
+      const { by, alerts } = state;
+      if (state.action === 'silence') {
+        const text = `By ${by}, until ${minuteText(state.untilMs)}. Only these alerts:`;
+        return { status: 200, title: 'Silenced for 1 h', text, alerts };
+      }
+      const text = state.areSuppressed
+        ? 'The alerts are silenced, inhibited or muted. While that lasts, nobody gets a message.'
+        : 'Everybody who was notified gets a message. The next people on call are not notified.';
+      const lasts = state.untilMs && formatPrometheusDuration(Math.round((state.untilMs - nowMs) / 60_000) * 60_000);
+      const end =
+        lasts && !state.areSuppressed ? ` If the alerts still fire in ${lasts}, people are called again.` : '';
+      return { status: 200, title: `Acknowledged by ${by}`, text: text + end, alerts, canWithdraw: true };
+    }
+  }
+}
+
+/** `DiskFull db1, DiskFull db2 and 3 more` */
+function namesText(alerts: readonly StoredAlert[]): string {
+  const more = alerts.length - MAX_ALERTS;
+  return `${alerts.slice(0, MAX_ALERTS).map(nameOf).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+}
+
+function nameOf({ labels }: StoredAlert): string {
+  return [labelValue(labels, 'alertname') ?? '', alertTarget(labels)].filter(Boolean).join(' ');
+}
+
+function alertHtml({ labels, annotations, startsAtMs }: StoredAlert, nowMs: number): string {
+  const duration = formatPrometheusDuration(Math.max(1, Math.floor((nowMs - startsAtMs) / 60_000)) * 60_000);
+  const place = [alertTarget(labels), `firing for ${duration}`].filter(Boolean).join(' · ');
+  const summary = labelValue(annotations, 'summary') ?? '';
+  return `<b>${escapeHtml(labelValue(labels, 'alertname') ?? '')}</b><small>${escapeHtml(place)}</small>${escapeHtml(summary)}`;
+}
+
+/** The colours are those of the web page. The buttons stay in sight below a long list. */
+const STYLE = [
+  ':root{--ground:#f4f6f8;--surface:#fff;--ink:#1b2430;--dim:#566273;--line:#cbd3dc;--red:#c5221f;--soft:#fdeceb}',
+  '@media (prefers-color-scheme:dark){:root{--ground:#10151b;--surface:#161c24;--ink:#dde4ec;--dim:#97a4b3;--line:#3a4552;--red:#ff8a80;--soft:#3a2023}}',
+  'body{max-width:30rem;margin:0 auto;padding:1.25rem 1rem 0;background:var(--ground);color:var(--ink);font:1rem/1.45 system-ui,sans-serif;overflow-wrap:anywhere}',
+  'h1{margin:0;font-size:1.375rem;line-height:1.3}p{margin:.5rem 0 1rem}small,figcaption{display:block;color:var(--dim);font-size:.875rem}',
+  'ul{margin:1rem 0 0;padding:.3rem 1rem;border-left:3px solid var(--red);border-radius:4px;background:var(--surface);list-style:none}li,figure{margin:.6rem 0}',
+  'text{fill:var(--dim);font-size:12px}.firing{fill:var(--soft)}.threshold{stroke:var(--red);stroke-dasharray:5 4}',
+  '.series{fill:none;stroke:#4a82d4;stroke-width:2;stroke-linecap:round;stroke-linejoin:round}',
+  'nav{position:sticky;bottom:0;display:flex;flex-wrap:wrap;gap:.5rem;padding:1rem 0;background:var(--ground)}nav>*{flex:1 0 40%;display:grid}',
+  'a,button{padding:.75rem 0;border:0;border-radius:4px;box-shadow:inset 0 0 0 1px var(--line);background:var(--surface);color:inherit;font:inherit;font-weight:600;text-align:center;text-decoration:none}',
+  'nav>:first-child{flex-basis:100%}nav>a:first-child,nav>:first-child button{padding:1rem 0;box-shadow:none;background:#3d6cb5;color:#fff}',
+].join('');

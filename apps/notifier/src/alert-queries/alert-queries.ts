@@ -1,0 +1,155 @@
+import { sortedInSlices } from '@tocsin/common/time/slices';
+import { compareBytes } from '@tocsin/go/text/strings';
+import { compareLabelSets, type Labels, labelValue } from '@tocsin/labels/label-set';
+import type { LabelRegex } from '@tocsin/labels/matchers/label-regex';
+import type { Matcher } from '@tocsin/labels/matchers/matcher';
+import type { AlertView, StoredAlert } from '../alerts/alert-store';
+import type { Suppression } from '../notifications/suppression';
+import { flushOrder, type GroupIndex, type GroupRef } from '../pipeline/groups';
+import type { Receiver } from '../receivers/receiver.schema';
+
+/** The current state, which is all in memory. */
+export interface AlertQuerySource {
+  readonly alerts: AlertView;
+  readonly groups: Pick<GroupIndex, 'groups' | 'groupsOf' | 'members'>;
+  readonly receivers: readonly Receiver[];
+  readonly suppression: Suppression;
+}
+
+/** All conditions must be met. Source: parameters of Alertmanager's `GET /api/v2/alerts`. */
+export interface AlertFilter {
+  /** False: without alerts that are neither silenced nor inhibited. */
+  readonly active: boolean;
+  /** False: without silenced alerts. */
+  readonly silenced: boolean;
+  /** False: without inhibited alerts. */
+  readonly inhibited: boolean;
+  /** False: without groups that are muted by a time interval. */
+  readonly muted: boolean;
+  readonly matchers: readonly Matcher[];
+  /** Must match one of the alert's receivers. */
+  readonly receiver: LabelRegex | null;
+  /** Must all match the labels of one receiver. */
+  readonly receiverMatchers: readonly Matcher[];
+}
+
+export interface AlertWithReceivers {
+  readonly alert: StoredAlert;
+  /** Names in the order of the routes; a name may occur several times. */
+  readonly receivers: readonly string[];
+  readonly status: AlertStatus;
+}
+
+export interface AlertStatus {
+  /** Silence IDs. */
+  readonly silencedBy: readonly string[];
+  /** Fingerprint of the inhibiting alert; null: not inhibited. */
+  readonly inhibitedBy: string | null;
+}
+
+export interface GroupWithAlerts {
+  readonly group: GroupRef;
+  /** Names of time intervals. */
+  readonly mutedBy: readonly string[];
+  /** In flush order. */
+  readonly alerts: readonly AlertWithReceivers[];
+}
+
+/** What a query finds. It yields nothing where it can be interrupted, because it may look at 100 000 alerts before it finds one. */
+export type Found<T> = Generator<T | void, void, void>;
+
+/** Alerts that are not resolved and match the filter, sorted by fingerprint. */
+export function* queryAlerts(source: AlertQuerySource, filter: AlertFilter, nowMs: number): Found<AlertWithReceivers> {
+  const matchesReceiver = receiverTest(source.receivers, filter);
+  const buckets: StoredAlert[][] = Array.from({ length: 256 }, () => []);
+  const fingerprints = Array.from(source.alerts.values(), ({ fingerprint }) => fingerprint);
+  for (const fingerprint of fingerprints) {
+    yield;
+    // It may have changed in a pause.
+    const alert = source.alerts.get(fingerprint);
+    if (alert === undefined || !matchesFilter(alert, source.suppression, filter, nowMs)) continue;
+    if (matchesReceiver !== null && !receiversOf(source, alert).some(matchesReceiver)) continue;
+    buckets[Number.parseInt(fingerprint.slice(0, 2), 16)]?.push(alert);
+  }
+  for (const bucket of buckets) {
+    // For hex digits, this sorts by bytes, and is several times as fast as `compareBytes`.
+    bucket.sort((a, b) => (a.fingerprint < b.fingerprint ? -1 : 1));
+    for (const alert of bucket) {
+      if (source.alerts.get(alert.fingerprint) === undefined) continue;
+      yield { alert, receivers: receiversOf(source, alert), status: statusOf(alert, source.suppression) };
+    }
+  }
+}
+
+/** Groups with at least one alert that matches the filter, sorted by labels and receiver. */
+export function* queryGroups(source: AlertQuerySource, filter: AlertFilter, nowMs: number): Found<GroupWithAlerts> {
+  const matchesReceiver = receiverTest(source.receivers, filter);
+  const groups = [...source.groups.groups()].filter(({ route }) => matchesReceiver?.(route.receiver) ?? true);
+  for (const group of yield* sortedInSlices(groups, compareGroups)) {
+    yield;
+    const mutedBy = source.suppression.timeMute(group.route)?.names ?? [];
+    if (mutedBy.length > 0 && !filter.muted) continue;
+    const alerts: AlertWithReceivers[] = [];
+    for (const fingerprint of [...source.groups.members(group.id)]) {
+      yield;
+      const alert = source.alerts.get(fingerprint);
+      if (alert === undefined || !matchesFilter(alert, source.suppression, filter, nowMs)) continue;
+      const receivers = receiversOf(source, alert).sort(compareBytes);
+      // Like Alertmanager, the response only has the receivers that match the filter.
+      const named = matchesReceiver === null ? receivers : receivers.filter(matchesReceiver);
+      alerts.push({ alert, receivers: named, status: statusOf(alert, source.suppression) });
+    }
+    if (alerts.length === 0) continue;
+    yield { group, mutedBy, alerts: yield* sortedInSlices(alerts, (a, b) => flushOrder(a.alert, b.alert)) };
+  }
+}
+
+function compareGroups(a: GroupRef, b: GroupRef): number {
+  return compareLabelSets(a.labels, b.labels) || compareBytes(a.route.receiver, b.route.receiver);
+}
+
+/** Receivers whose labels match all matchers, in the order of the configuration. */
+export function queryReceivers(receivers: readonly Receiver[], matchers: readonly Matcher[]): Receiver[] {
+  return receivers.filter(({ labels }) => matchers.every((matcher) => filterMatches(matcher, labels)));
+}
+
+function matchesFilter(alert: StoredAlert, suppression: Suppression, filter: AlertFilter, nowMs: number): boolean {
+  // Not `isResolved`: at the moment of its end, an alert is still in the answer. Source: Alertmanager, `alertFilter`.
+  if (alert.endsAtMs < nowMs) return false;
+  if (!filter.matchers.every((matcher) => filterMatches(matcher, alert.labels))) return false;
+  if (filter.active && filter.silenced && filter.inhibited) return true;
+  const { silencedBy, inhibitedBy } = statusOf(alert, suppression);
+  const isSilenced = silencedBy.length > 0;
+  const isInhibited = inhibitedBy !== null;
+  if (!isSilenced && !isInhibited) return filter.active;
+  return (filter.silenced || !isSilenced) && (filter.inhibited || !isInhibited);
+}
+
+function statusOf(alert: StoredAlert, suppression: Suppression): AlertStatus {
+  return {
+    silencedBy: suppression.silencedBy(alert),
+    inhibitedBy: suppression.inhibitedBy(alert)?.fingerprint ?? null,
+  };
+}
+
+/** Unlike for other matchers, an empty value tests whether the label exists. Source: Alertmanager, `alertMatchesFilterLabels`. */
+function filterMatches(matcher: Matcher, labels: Labels): boolean {
+  const value = labelValue(labels, matcher.name);
+  if (matcher.value !== '') return matcher.matches(value ?? '');
+  const wantsAbsent = matcher.op === '=' || matcher.op === '=~';
+  return wantsAbsent ? value === undefined || matcher.matches(value) : value !== undefined || matcher.matches('');
+}
+
+/** Null: any receiver matches. */
+function receiverTest(receivers: readonly Receiver[], filter: AlertFilter): ((name: string) => boolean) | null {
+  const { receiver, receiverMatchers } = filter;
+  if (receiver === null && receiverMatchers.length === 0) return null;
+  const byLabels = queryReceivers(receivers, receiverMatchers).map(({ name }) => name);
+  const names = new Set(byLabels.filter((name) => receiver?.test(name) ?? true));
+  return (name) => names.has(name);
+}
+
+/** In the order of the routes. */
+function receiversOf({ groups }: AlertQuerySource, alert: StoredAlert): string[] {
+  return groups.groupsOf(alert).map(({ route }) => route.receiver);
+}

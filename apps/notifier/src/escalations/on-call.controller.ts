@@ -1,0 +1,81 @@
+import { Controller, Get, Inject, Query, Res } from '@nestjs/common';
+import type * as api from '@tocsin/api/receivers';
+import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { sendJson } from '@tocsin/http/server/error.filter';
+import type { FastifyReply } from 'fastify';
+import { z } from 'zod';
+import type { NotificationLog } from '../notifications/notification-log';
+import { INCIDENT } from '../notifications/notification-record';
+import { stepsAt } from '../on-call/escalation';
+import { incidentText } from '../on-call/incident-text';
+import { type Schedule, shiftsBetween } from '../on-call/schedule';
+import { API_PARTS, type ApiParts } from '../api/api-parts';
+import { parameter, parseQuery } from '../requests/request.schema';
+
+const WEEK_MS = 7 * 24 * 3_600_000;
+const DEFAULT_WEEKS = 4;
+const schedulesQuery = z.object({
+  weeks: parameter('a number from 1 to 9', (text) => (/^[1-9]$/.test(text) ? Number(text) : null)),
+});
+
+/** Further incidents are only counted: nobody reads that many. */
+const MAX_INCIDENTS = 200;
+
+export type Records = Pick<NotificationLog, 'load'>;
+export const RECORDS = Symbol('Records');
+
+@Controller('api/tocsin/v1')
+export class OnCallController {
+  constructor(
+    @Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'active' | 'clock'>,
+    @Inject(RECORDS) private readonly records: Records,
+  ) {}
+
+  /** Who is on call, now and in the next weeks. */
+  @Get('schedules')
+  async schedules(@Query() query: unknown, @Res() reply: FastifyReply): Promise<void> {
+    const nowMs = this.parts.clock.nowMs();
+    const endMs = nowMs + (parseQuery(query, schedulesQuery).weeks ?? DEFAULT_WEEKS) * WEEK_MS;
+    sendJson(reply, await runInSlices(schedulesJson(this.parts.active.config.schedules, nowMs, endMs)));
+  }
+
+  /** Who was called for each group with an escalation policy, and who is next. */
+  @Get('incidents')
+  async incidents(@Res() reply: FastifyReply): Promise<void> {
+    const { active, clock } = this.parts;
+    const policies = active.config.escalationPolicies;
+    const all = [...active.groups.groups()].filter(({ route }) => policies.has(route.receiver));
+    const groups = all.slice(0, MAX_INCIDENTS);
+    const loaded = await this.records.load(groups.map(({ id }) => id));
+    const incidents = groups.map(({ id, route }) => {
+      const run = loaded.records.get(id)?.get(INCIDENT)?.incident?.run ?? null;
+      const text = incidentText(run, stepsAt(policies.get(route.receiver)!, clock.nowMs()));
+      const called = text.map((part) =>
+        typeof part === 'string' ? part : 'atMs' in part ? { time: formatRfc3339Millis(part.atMs) } : '',
+      );
+      return { group: id, called };
+    });
+    sendJson(reply, { incidents, more: all.length - groups.length } satisfies api.Incidents);
+  }
+}
+
+/** Clients may be in another time zone. */
+const LOCAL_NAME = new Intl.DateTimeFormat().resolvedOptions().timeZone;
+
+function* schedulesJson(schedules: readonly Schedule[], nowMs: number, endMs: number): Sliced<api.Schedules> {
+  const shown: api.Schedule[] = [];
+  for (const schedule of schedules) {
+    const shifts = yield* shiftsBetween(schedule, nowMs, endMs);
+    shown.push({
+      name: schedule.name,
+      location: schedule.zone.name === 'Local' ? LOCAL_NAME : schedule.zone.name,
+      shifts: shifts.map((shift) => ({
+        person: shift.person,
+        from: formatRfc3339Millis(shift.startMs),
+        until: shift.endMs === endMs ? null : formatRfc3339Millis(shift.endMs),
+      })),
+    });
+  }
+  return { schedules: shown };
+}

@@ -1,0 +1,123 @@
+// What a rule finds in the datasource. An empty result looks the same whether a disk has space or its exporter is dead.
+import { type Labels, labelValue } from '@tocsin/labels/label-set';
+import type { LabelMatcher, VectorSelector } from '@tocsin/promql/ast';
+import { comparedValue } from '@tocsin/promql/compared-value';
+import { replaceSelectors } from '@tocsin/promql/expressions';
+import { ALL_FEATURES } from '@tocsin/promql/features';
+import { type Input, inputsOf } from '@tocsin/promql/inputs-of';
+import { parseExpression } from '@tocsin/promql/parse-expression';
+import { printExpression } from '@tocsin/promql/print-expression';
+import type { EvaluatedRule } from './rule-lookup';
+import type { Sentence } from '../explain/sentence';
+
+export type RuleData =
+  | {
+      readonly kind: 'data';
+      /** Selectors without any series. */
+      readonly missing: readonly string[];
+      /** Targets that are down and may have its series: the first few, and the number of all. */
+      readonly down: { readonly names: readonly string[]; readonly count: number };
+      /** The lowest and the highest value that the rule compares. Empty: unknown. */
+      readonly values: readonly number[];
+      readonly threshold: number | null;
+      /** Labels of the series with these values. */
+      readonly series: readonly Labels[];
+    }
+  | { readonly kind: 'failed'; readonly reason: string };
+
+export interface Series {
+  readonly labels: Labels;
+  readonly value: number;
+}
+
+/** Instant queries. Each has a few series as its result, however many the rule reads. */
+export interface DataQueries {
+  /** The number of series, by selector. */
+  readonly counts: ReadonlyMap<string, string>;
+  readonly down: string;
+  /** Null: the rule compares nothing. */
+  readonly values: string | null;
+  readonly threshold: number | null;
+}
+
+const MAX_INPUTS = 5;
+const MAX_TARGETS = 3;
+
+/** The queries for the series that an alert with these labels would come from. Null: the rule has no inputs, or is not PromQL. */
+export function dataQueries(rule: EvaluatedRule, labels: Labels): DataQueries | null {
+  const parsed = parseExpression(rule.query, ALL_FEATURES);
+  if (!parsed.ok) return null;
+  const ofSeries = seriesLabels(rule, labels);
+  const narrowed = new Map(inputsOf(parsed.expression).map((input) => [input.selector, narrow(input, ofSeries)]));
+  const inputs = [...new Map(Array.from(narrowed.values(), (one) => [printExpression(one), one]))].slice(0, MAX_INPUTS);
+  if (inputs.length === 0) return null;
+  const down = inputs.map(([text, selector]) => downTargets(text, selector)).join(' or ');
+  const compared = comparedValue(parsed.expression);
+  const value = compared && printExpression(replaceSelectors(compared.value, (one) => narrowed.get(one) ?? one));
+  return {
+    counts: new Map(inputs.map(([text]) => [text, `count(${text})`])),
+    down: `topk(${MAX_TARGETS}, ${down}) or count(${down})`,
+    values: value && `bottomk(1, ${value}) or topk(1, ${value})`,
+    threshold: compared?.threshold ?? null,
+  };
+}
+
+/** Without the labels that the rule and the evaluator add. */
+function seriesLabels({ labels: own, sentLabels = {} }: EvaluatedRule, labels: Labels): LabelMatcher[] {
+  return Object.entries(labels)
+    .filter(([name, value]) => name !== 'alertname' && !Object.hasOwn(own, name) && sentLabels[name] !== value)
+    .map(([name, value]) => ({ name, operator: '=', value }));
+}
+
+function narrow({ selector, shares }: Input, labels: readonly LabelMatcher[]): VectorSelector {
+  const isNew = ({ name, value }: LabelMatcher): boolean =>
+    !selector.matchers.some((one) => one.name === name && one.operator === '=' && one.value === value);
+  return { ...selector, matchers: [...labels.filter((one) => shares(one.name) && isNew(one)), ...selector.matchers] };
+}
+
+/** A query for the targets that are down in the jobs that have the series. Without any series, it is for all jobs. */
+function downTargets(text: string, selector: VectorSelector): string {
+  const matchers = selector.matchers.filter(({ name }) => name === 'job' || name === 'instance');
+  const down = `${printExpression({ ...selector, name: 'up', matchers, edges: null })} == 0`;
+  return `${down} and on (job) ${text} or ${down} and on () absent(${text})`;
+}
+
+/** `resultOf`: the result of one of the queries. */
+export function readRuleData(queries: DataQueries, resultOf: (query: string) => readonly Series[]): RuleData {
+  const down = resultOf(queries.down);
+  const names = down.flatMap(({ labels }) => labelValue(labels, 'instance') ?? labelValue(labels, 'job') ?? []);
+  const values = queries.values === null ? [] : resultOf(queries.values);
+  return {
+    kind: 'data',
+    missing: [...queries.counts].flatMap(([selector, query]) => (resultOf(query).length === 0 ? [selector] : [])),
+    // The result has the targets with the value 0, and their count as one more series.
+    down: { names: names.sort(), count: Math.max(0, ...down.map(({ value }) => value)) },
+    values: [...new Set(values.map(({ value }) => value))].sort((a, b) => a - b),
+    series: values.map(({ labels }) => labels),
+    threshold: queries.threshold,
+  };
+}
+
+/** "there is no series disk_used_ratio". Null: the rule has something to read. */
+export function missingText(data: RuleData | null): string | null {
+  if (data?.kind !== 'data' || data.missing.length === 0 || data.values.length > 0) return null;
+  return `there is no series ${data.missing.join(', and no ')}`;
+}
+
+/** Sentences about the value and the targets that are down, each after a space. */
+export function dataText(data: RuleData | null): Sentence {
+  if (data === null) return [];
+  if (data.kind === 'failed') return [' Whether the rule has data is not known.', { error: data.reason }];
+  const { values, threshold, down } = data;
+  const subject = values.length === 1 ? 'The value is' : 'The values are';
+  const limit = threshold === null ? '' : `, threshold ${numberText(threshold)}`;
+  const value = values.length === 0 ? '' : ` ${subject} now ${values.map(numberText).join(' to ')}${limit}.`;
+  if (down.names.length === 0) return [value];
+  const more = down.count > down.names.length ? ` and ${down.count - down.names.length} more` : '';
+  const targets = `${down.names.join(', ')}${more}`;
+  return [`${value} ${down.count === 1 ? `Target ${targets} is` : `Targets ${targets} are`} down.`];
+}
+
+function numberText(value: number): string {
+  return String(Math.abs(value) >= 1_000 ? Math.round(value) : Number(value.toPrecision(4)));
+}

@@ -1,0 +1,171 @@
+import { Body, Controller, Inject, Post, Res } from '@nestjs/common';
+import type * as api from '@tocsin/api/explanation';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { sendJson } from '@tocsin/http/server/error.filter';
+import type { JsonBody } from '@tocsin/http/server/json-body';
+import { NO_DATA } from '@tocsin/labels/alert';
+import { fingerprint } from '@tocsin/labels/fingerprint';
+import { labelValue } from '@tocsin/labels/label-set';
+import { matchersText } from '@tocsin/labels/matchers/matcher';
+import type { FastifyReply } from 'fastify';
+import * as z from 'zod';
+import type { StoredAlert } from '../alerts/alert-store';
+import { resolvedText, whyResolved } from '../alerts/why-resolved';
+import { firingSentence } from './alert-sentences';
+import { answerFor, answerWithoutIntegrations } from './answer';
+import type { Answer } from './delivery-answer';
+import type { Explanation } from './explain-alert';
+import { ExplainService } from './explain.service';
+import { labelSet, timestamp } from './request-fields.schema';
+import { type Sentence, sentenceText } from './sentence';
+import type { GroupTrace, IntegrationTrace } from './trace-group';
+import { ENDED_HINTS } from '../ingest/ingest-alerts.service';
+import type { Silence } from '../silences/silence';
+import { parseBody } from '../requests/request.schema';
+
+/** `at`: the time for which to answer; null: now. `exact`: the alert has no further labels. */
+const explainRequest = z.strictObject({
+  labels: labelSet,
+  at: timestamp.nullable().default(null),
+  exact: z.boolean().default(false),
+});
+
+/** `POST /api/tocsin/v1/explain`: why an alert is or is not notified. */
+@Controller('api/tocsin/v1/explain')
+export class ExplainController {
+  constructor(@Inject(ExplainService) private readonly service: Pick<ExplainService, 'explain'>) {}
+
+  @Post()
+  async post(@Body() body: JsonBody | undefined, @Res() reply: FastifyReply): Promise<void> {
+    const { labels, at, exact } = parseBody(body, explainRequest);
+    sendJson(reply, explanationJson(await this.service.explain(labels, at, exact)));
+  }
+}
+
+/** More alerts than anybody reads. */
+const MAX_MATCHING = 100;
+
+function explanationJson(explanation: Explanation): api.Explanation {
+  const { nowMs, fingerprint, labels, alert, isFiring, ended, inhibition } = explanation;
+  return {
+    at: formatRfc3339Millis(nowMs),
+    fingerprint,
+    labels,
+    firing: statementJson(firingSentence(explanation), nowMs),
+    matching: explanation.matching.slice(0, MAX_MATCHING),
+    answers: explanation.groups.flatMap((group) => answersOf(explanation, group)),
+    alert: alert && {
+      status: isFiring ? 'firing' : 'resolved',
+      startsAt: formatRfc3339Millis(alert.startsAtMs),
+      endsAt: formatRfc3339Millis(alert.endsAtMs),
+      ...reasonJson(alert, nowMs),
+      ...(ended && {
+        endedOnArrival: { at: formatRfc3339Millis(ended.receivedAtMs), hint: ENDED_HINTS[ended.because] },
+      }),
+    },
+    route: explanation.route,
+    inhibitedBy: inhibition,
+    silencedBy: explanation.silences.map(silenceJson),
+    groups: explanation.groups.map(groupJson),
+  };
+}
+
+function answersOf(explanation: Explanation, trace: GroupTrace): api.ExplainedAnswer[] {
+  const { group, integrations } = trace;
+  const view = (integration: string | null, { state, sentence }: Answer): api.ExplainedAnswer => ({
+    receiver: group.route.receiver,
+    integration,
+    group: group.id,
+    state,
+    ...statementJson(sentence, explanation.nowMs),
+  });
+  if (integrations.length === 0) return [view(null, answerWithoutIntegrations(trace))];
+  return integrations.map((integration) => view(integration.key, answerFor(explanation, trace, integration)));
+}
+
+function statementJson(sentence: Sentence, nowMs: number): api.Statement {
+  const errors = new Set<string>();
+  const parts = sentence.flatMap((part): api.SentencePart[] => {
+    if (typeof part === 'string' || 'text' in part) return [part];
+    if ('atMs' in part) return [{ time: formatRfc3339Millis(part.atMs) }];
+    errors.add(part.error);
+    return [];
+  });
+  return { sentence: sentenceText(sentence, nowMs), parts, ...(errors.size > 0 && { errors: [...errors] }) };
+}
+
+function reasonJson(alert: StoredAlert, nowMs: number): Pick<api.ExplainedAlert, 'inDoubt' | 'resolved'> {
+  const why = whyResolved(alert, nowMs);
+  const inDoubt = labelValue(alert.annotations, NO_DATA);
+  if (why === null) return inDoubt === undefined ? {} : { inDoubt };
+  const { because, continuedBy } = why;
+  const successor = continuedBy && { continuedBy: fingerprint(continuedBy) };
+  return { resolved: { because, text: resolvedText(alert, nowMs) ?? '', ...successor } };
+}
+
+function silenceJson({ id, matcherSets, createdBy, comment, startsAtMs, endsAtMs }: Silence): api.ExplainedSilence {
+  return {
+    id,
+    matchers: matcherSets.map(matchersText),
+    createdBy,
+    comment,
+    startsAt: formatRfc3339Millis(startsAtMs),
+    endsAt: formatRfc3339Millis(endsAtMs),
+  };
+}
+
+function groupJson(trace: GroupTrace): api.ExplainedGroup {
+  const { group, members, timeMute, nextFlushMs, exists, integrations } = trace;
+  const calls = trace.calls.map(({ name, atMs, state }) => ({ name, at: formatRfc3339Millis(atMs), state }));
+  return {
+    id: group.id,
+    key: group.key,
+    labels: group.labels,
+    receiver: group.route.receiver,
+    alerts: members,
+    exists,
+    nextFlush: formatRfc3339Millis(nextFlushMs),
+    mutedByTime: timeMute && {
+      kind: timeMute.kind,
+      intervals: timeMute.names,
+      timeZones: timeMute.timeZones,
+      until: timeMute.endMs === null ? null : formatRfc3339Millis(timeMute.endMs),
+    },
+    integrations: integrations.map(integrationJson),
+    ...(calls.length > 0 && { calls }),
+  };
+}
+
+/** The API calls the last notification `told`. */
+function integrationJson({
+  key,
+  verdict,
+  record,
+  nextRepeatMs,
+  nextAttemptMs,
+}: IntegrationTrace): api.ExplainedIntegration {
+  const { lastNotified, pending, lastFailed } = record;
+  return {
+    integration: key,
+    verdict,
+    told: lastNotified && {
+      at: formatRfc3339Millis(lastNotified.atMs),
+      firing: lastNotified.firing,
+      resolved: lastNotified.resolved,
+    },
+    pending: pending && {
+      reason: pending.reason,
+      since: formatRfc3339Millis(pending.decidedAtMs),
+      until: formatRfc3339Millis(pending.deadlineMs),
+      attempts: pending.attempts,
+      error: pending.lastError,
+      nextAttempt: nextAttemptMs === null ? null : formatRfc3339Millis(nextAttemptMs),
+    },
+    deadLetter: lastFailed && {
+      reason: lastFailed.reason,
+      at: formatRfc3339Millis(lastFailed.atMs),
+      error: lastFailed.error,
+    },
+    nextRepeat: nextRepeatMs === null ? null : formatRfc3339Millis(nextRepeatMs),
+  };
+}

@@ -1,0 +1,63 @@
+import { isDeepStrictEqual } from 'node:util';
+import { inputErrorLines } from '@tocsin/common/errors/input-errors';
+import type { BuildInfo } from '@tocsin/common/metrics/build-info';
+import { serveTasks } from '@tocsin/common/worker/serve.processor';
+import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
+import { parseScenario } from './simulation/scenario.schema';
+import { SimulateService } from './simulation/simulate.service';
+import { MAX_WORK } from './simulation/simulation';
+import { renderPreview, type TemplatePreview } from './templates/render-template.service';
+import { buildTemplates, type TemplateFile } from '../receivers/templates/open-templates.loader';
+import type { Rendered, TemplateLibrary } from '../receivers/templates/templates';
+import { simulationJson } from './simulation-json';
+
+export interface SimulationTask {
+  /** JSON. */
+  readonly request: string;
+  readonly nowMs: number;
+  /** The text of the running configuration, for requests without one. */
+  readonly running: string;
+  readonly matcherMode: MatcherMode;
+  readonly build: BuildInfo;
+}
+
+export interface RenderTask {
+  /** Of the running configuration. */
+  readonly templateFiles: readonly TemplateFile[];
+  readonly preview: TemplatePreview;
+}
+
+/** `json`: the response. */
+export type SimulationAnswer =
+  { readonly ok: true; readonly json: string } | { readonly ok: false; readonly error: string };
+
+const tasks = { simulate, render };
+
+/** What the notifier runs in another thread for clients of its API. */
+export type PreviewTasks = typeof tasks;
+
+serveTasks(tasks);
+
+async function simulate({ request, nowMs, running, matcherMode, build }: SimulationTask): Promise<SimulationAnswer> {
+  const parsed = parseScenario(JSON.parse(request), nowMs);
+  if (!parsed.ok) return { ok: false, error: inputErrorLines(parsed.errors) };
+  const service = new SimulateService(matcherMode, build);
+  const read = await service.prepareConfig(parsed.config ?? running);
+  if (!read.ok) return read;
+  const result = await service.simulateWithin(MAX_WORK, read.config, parsed.scenario);
+  if (result.kind === 'done') return { ok: true, json: JSON.stringify(simulationJson(result.simulation)) };
+  return { ok: false, error: 'too many flushes: use a shorter duration or fewer alerts' };
+}
+
+/** The templates of the last preview, because a person tries several with the same configuration. */
+let last: { readonly files: readonly TemplateFile[]; readonly library: TemplateLibrary } | null = null;
+
+async function render({ templateFiles: files, preview }: RenderTask): Promise<Rendered> {
+  if (last === null || !isDeepStrictEqual(last.files, files)) {
+    const built = await buildTemplates(files, false);
+    // The running configuration was checked.
+    if (!built.ok) throw new Error(built.errors.map(({ message }) => message).join('\n'));
+    last = { files, library: built.templates };
+  }
+  return renderPreview(last.library, preview);
+}

@@ -1,0 +1,52 @@
+import { tookEffect } from '@tocsin/common/errors/disk.errors';
+import type { Clock } from '@tocsin/common/time/clock';
+import { type Alert, endOnArrival, isResolved } from '@tocsin/labels/alert';
+import { fingerprint } from '@tocsin/labels/fingerprint';
+import type { AlertMessage, AlertsMessage } from '@tocsin/state/queue/alerts.queue';
+import { KEPT_MS } from '../alerts/forget-alerts.service';
+import type { NotifierMetrics } from '../pipeline/notifier.metrics';
+import type { IngestAlertsService } from './ingest-alerts.service';
+
+/** Handles alerts of Tocsin's evaluators, from the queue `alerts`. */
+export class AlertsProcessor {
+  constructor(
+    private readonly ingestAlerts: Pick<IngestAlertsService, 'ingest'>,
+    private readonly clock: Clock,
+    private readonly metrics: Pick<NotifierMetrics, 'alertsReceived'>,
+  ) {}
+
+  /** Resolves when the alerts are stored. If the disk is full, it resolves although they are in memory only: otherwise an
+   *  evaluator in the same process would send them again and again, and evaluate no rules meanwhile. */
+  async process(message: AlertsMessage): Promise<void> {
+    const nowMs = this.clock.nowMs();
+    const alerts = message.alerts
+      .filter((alert) => !isOutdated(alert, message.slotMs, nowMs))
+      .map((alert) => alertOf(alert, message.slotMs, nowMs));
+    const resolved = alerts.filter((alert) => isResolved(alert, nowMs)).length;
+    this.metrics.alertsReceived('queue', { firing: alerts.length - resolved, resolved });
+    await this.ingestAlerts.ingest(alerts, nowMs).catch((error: unknown) => {
+      if (!tookEffect(error)) throw error;
+    });
+  }
+}
+
+/** Whether a firing alert has waited in Redis for so long that it may have resolved and been forgotten meanwhile, as during an outage.
+ *  If it still fires, its evaluator sends it again. */
+function isOutdated(alert: AlertMessage, slotMs: number, nowMs: number): boolean {
+  const { endsAtMs, evaluatedAtMs = slotMs } = alert;
+  return endsAtMs > evaluatedAtMs && endsAtMs <= nowMs && nowMs - evaluatedAtMs > KEPT_MS;
+}
+
+/** An alert of an evaluator that arrives at `nowMs`. */
+export function alertOf(message: AlertMessage, slotMs: number, nowMs: number): Alert {
+  const { evaluatedAtMs = slotMs, firedWhileQueued: _, ...fields } = message;
+  return {
+    ...fields,
+    fingerprint: fingerprint(message.labels),
+    endsAtMs: endOnArrival(message.endsAtMs, evaluatedAtMs, nowMs),
+    updatedAtMs: evaluatedAtMs,
+    timeout: false,
+    startsAtOffsetMin: 0,
+    endsAtOffsetMin: 0,
+  };
+}

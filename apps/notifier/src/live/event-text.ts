@@ -1,0 +1,109 @@
+// Server-sent events as text. Their data are the types of `libs/api/src/live-events.ts`. Items are written by hand, because
+// the JSON of labels is cached.
+import type { Acknowledgement } from '@tocsin/api/acknowledgements';
+import type * as api from '@tocsin/api/live-events';
+import { getOrAdd } from '@tocsin/common/collections';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { firingSinceMs, publicTextsJson } from '@tocsin/labels/alert';
+import type { AcknowledgementSummary } from '../notifications/notification-record';
+import { labelsJson, silenceJson } from '../alert-queries/alerts-json';
+import type { LiveAlert, LiveGroup, LiveSnapshot } from './live-snapshot';
+
+/** Characters after which a `changes` event ends. So other work can run in between, and pages can show their progress. */
+const PART_LENGTH = 256 * 1024;
+
+export function helloEvent(snapshot: LiveSnapshot, isResumed: boolean, nowMs: number): string {
+  const hello: api.Hello = {
+    resumed: isResumed,
+    now: formatRfc3339Millis(nowMs),
+    alerts: snapshot.alerts.size,
+    groups: snapshot.groups.size,
+    silences: snapshot.silences.size,
+  };
+  return event('hello', JSON.stringify(hello));
+}
+
+/** The events that bring a page from `version` to the current state: `changes`, in parts, then `ready` with the ID `id`. `version` null:
+ *  the page has nothing yet. Items are read when their part is requested. */
+export function* eventsSince(
+  snapshot: LiveSnapshot,
+  version: number | null,
+  id: string,
+  nowMs: number,
+): Generator<string> {
+  let items = new Map<ListName, string[]>();
+  let length = 0;
+  for (const [name, item] of changedItems(snapshot, version, nowMs)) {
+    getOrAdd(items, name, () => []).push(item);
+    length += item.length;
+    if (length < PART_LENGTH) continue;
+    yield event('changes', `{${listFields(items).join(',')}}`);
+    items = new Map();
+    length = 0;
+  }
+  const { groups, alerts, silences, status } = snapshot;
+  const gone: api.RemovedItems = {
+    groups: groups.removedSince(version),
+    alerts: alerts.removedSince(version),
+    silences: silences.removedSince(version),
+  };
+  const fields = [...listFields(items), JSON.stringify({ ...status, gone } satisfies api.Changes).slice(1)];
+  yield `${event('changes', `{${fields.join(',')}`)}id: ${id}\n${event('ready', '{}')}`;
+}
+
+type ListName = 'alerts' | 'groups' | 'silences';
+
+/** Groups come last: an alert that was added meanwhile is sent with its groups. */
+function* changedItems(
+  { alerts, groups, silences }: LiveSnapshot,
+  version: number | null,
+  nowMs: number,
+): Generator<[ListName, string]> {
+  for (const alert of alerts.changedSince(version)) yield ['alerts', alertJson(alert)];
+  for (const silence of silences.changedSince(version)) yield ['silences', silenceJson(silence, nowMs)];
+  for (const group of groups.changedSince(version)) yield ['groups', groupJson(group)];
+}
+
+function listFields(items: ReadonlyMap<ListName, readonly string[]>): string[] {
+  return Array.from(items, ([name, list]) => `"${name}":[${list.join(',')}]`);
+}
+
+function event(name: string, data: string): string {
+  return `event: ${name}\ndata: ${data}\n\n`;
+}
+
+/** JSON of `api.Group`. */
+function groupJson({ id, route, receiver, labels, mutedBy, failed, retrying, unreached }: LiveGroup): string {
+  const muted = mutedBy.length === 0 ? '' : `,"mutedBy":${JSON.stringify(mutedBy)}`;
+  const failures = failed.length === 0 ? '' : `,"failed":${JSON.stringify(failed)}`;
+  const retries = retrying.length === 0 ? '' : `,"retrying":${JSON.stringify(retrying)}`;
+  const people = unreached === '' ? '' : `,"unreached":${JSON.stringify(unreached)}`;
+  const text = `{"id":"${id}","route":"${route}","receiver":${JSON.stringify(receiver)},"labels":${labelsJson(labels)}`;
+  return `${text}${muted}${failures}${retries}${people}}`;
+}
+
+/** JSON of `api.Alert`. */
+function alertJson(item: LiveAlert): string {
+  const { alert, groups, silencedBy, inhibitedBy, isUndelivered, acknowledgements } = item;
+  const { fingerprint, labels, annotations } = alert;
+  return (
+    `{"fingerprint":"${fingerprint}","labels":${labelsJson(labels)},"annotations":${labelsJson(annotations)},` +
+    `"startsAt":${firingSinceMs(alert)},"groups":${JSON.stringify(groups.map(({ id }) => id))}` +
+    publicTextsJson(alert, 'omit empty') +
+    (silencedBy.length === 0 ? '' : `,"silencedBy":${JSON.stringify(silencedBy)}`) +
+    (inhibitedBy === null ? '' : `,"inhibitedBy":"${inhibitedBy}"`) +
+    (isUndelivered ? ',"undelivered":true' : '') +
+    (acknowledgements.size === 0 ? '' : `,"acknowledgements":${acknowledgementsJson(acknowledgements)}`) +
+    '}'
+  );
+}
+
+function acknowledgementsJson(acknowledgements: LiveAlert['acknowledgements']): string {
+  return JSON.stringify(
+    Object.fromEntries(Array.from(acknowledgements, ([id, one]) => [id, acknowledgementJson(one)])),
+  );
+}
+
+export function acknowledgementJson({ by, atMs, note, untilMs }: AcknowledgementSummary): Acknowledgement {
+  return { by, at: atMs, ...(note !== '' && { note }), ...(untilMs !== null && { until: untilMs }) };
+}

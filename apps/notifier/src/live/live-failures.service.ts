@@ -1,0 +1,158 @@
+import { integrationName } from '@tocsin/api/timeline';
+import { type Clock, sleep } from '@tocsin/common/time/clock';
+import { hasPassed } from '@tocsin/common/time/set-back';
+import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
+import type { FailedNotificationIndex, NotificationLog } from '../notifications/notification-log';
+import { INCIDENT, type NotificationRecord, openFingerprints } from '../notifications/notification-record';
+import type { ActiveConfig } from '../pipeline/active-config';
+
+/** The failed notifications that web pages show. */
+export interface LiveFailures {
+  /** Number of all failed notifications, also those of groups without alerts. */
+  readonly count: number;
+  /** The group of each one that was loaded. */
+  readonly groupIds: readonly string[];
+  /** By group ID. */
+  readonly groups: ReadonlyMap<string, GroupFailures>;
+}
+
+export interface GroupFailures {
+  /** Integrations whose last notification failed, as `receiver/kind/index`. */
+  readonly integrations: readonly string[];
+  /** Other integrations, whose notification is being retried after a failed attempt. */
+  readonly retrying: readonly string[];
+  /** See `api.Group`. */
+  readonly unreached?: string | undefined;
+  /** A notification has failed, has been retried for a while, or has nobody to go to. */
+  readonly isLasting: boolean;
+  /** Whether any integration was notified that the alert with this fingerprint is firing. */
+  readonly hasNotified: (fingerprint: string) => boolean;
+}
+
+export const NO_FAILURES: LiveFailures = { count: 0, groupIds: [], groups: new Map() };
+
+/** Only this many failed notifications, and groups with pending ones, are loaded, so that a receiver that fails for every group
+ *  costs little. */
+const MAX_MARKED = 1_000;
+
+/** A notification that is retried for less than this may still arrive in time. */
+const LASTING_MS = 10_000;
+
+/** Minimum time between two loads. It is longer if loading takes more than a tenth of the time. */
+const MIN_INTERVAL_MS = 1_000;
+/** Loading can seem to take hours, because the clock jumped meanwhile. */
+const MAX_INTERVAL_MS = 60_000;
+
+/** How long a page that opens waits for the failures. */
+const MAX_WAIT_MS = 200;
+
+/** The notifications that wait for their delivery. */
+export interface PendingDeliveries {
+  readonly active: Pick<ActiveConfig, 'integrations'>;
+  readonly deliveryQueue: Pick<DueQueue, 'members'>;
+}
+
+/** Loads failed notifications in the background, so that web pages get alerts at once even if Redis does not answer. */
+export class LiveFailuresService {
+  private loaded = NO_FAILURES;
+  private loading: Promise<void> | null = null;
+  private loadedAtMs = -Infinity;
+  private intervalMs = MIN_INTERVAL_MS;
+
+  constructor(
+    private readonly records: Pick<NotificationLog, 'load'> & FailedNotificationIndex,
+    private readonly deliveries: PendingDeliveries,
+    private readonly clock: Clock,
+    /** Called when other notifications have failed than before. */
+    private readonly onChange: () => void,
+  ) {}
+
+  /** Returns what was loaded last, and loads it again if that was a while ago. */
+  current(): LiveFailures {
+    if (hasPassed(this.intervalMs, this.loadedAtMs, this.clock.nowMs())) this.loading ??= this.reload();
+    return this.loaded;
+  }
+
+  /** Resolves when `current` is up to date, or after a short time. A warning that comes after the alerts would push them down the page. */
+  async refresh(): Promise<void> {
+    this.current();
+    const done = new AbortController();
+    await Promise.race([this.loading, sleep(this.clock, MAX_WAIT_MS, done.signal)]);
+    done.abort();
+  }
+
+  private async reload(): Promise<void> {
+    const startMs = this.clock.nowMs();
+    const before = this.loaded;
+    // If the records cannot be loaded, the last known failures stay. The API reports that Redis is unavailable.
+    this.loaded = await this.load().catch(() => before);
+    this.loadedAtMs = this.clock.nowMs();
+    this.intervalMs = Math.min(Math.max(MIN_INTERVAL_MS, 10 * (this.loadedAtMs - startMs)), MAX_INTERVAL_MS);
+    this.loading = null;
+    if (keyOf(before) !== keyOf(this.loaded)) this.onChange();
+  }
+
+  private async load(): Promise<LiveFailures> {
+    const [{ entries, next }, waiting] = await Promise.all([
+      this.records.failedNotifications(MAX_MARKED, ''),
+      this.waitingGroups(),
+    ]);
+    const groupIds = entries.map(({ groupId }) => groupId);
+    const ids = [...new Set([...groupIds, ...waiting])];
+    if (ids.length === 0) return NO_FAILURES;
+    const { records } = await this.records.load(ids);
+    const groups = new Map<string, GroupFailures>();
+    for (const [id, ofGroup] of records) {
+      const failures = this.failuresOf(ofGroup);
+      if (failures.integrations.length + failures.retrying.length > 0 || failures.unreached) groups.set(id, failures);
+    }
+    return { count: next === null ? entries.length : await this.records.failedCount(), groupIds, groups };
+  }
+
+  private async waitingGroups(): Promise<readonly string[]> {
+    const { active, deliveryQueue } = this.deliveries;
+    const members = await Promise.all(active.integrations.all().map(({ key }) => deliveryQueue.members(key)));
+    // So that many notifications to one receiver do not hide the few to another one.
+    const fewestFirst = members.toSorted((a, b) => a.length - b.length);
+    return fewestFirst.flat().slice(0, MAX_MARKED);
+  }
+
+  private failuresOf(records: ReadonlyMap<string, NotificationRecord>): GroupFailures {
+    const integrations: string[] = [];
+    const retrying: string[] = [];
+    let retriedSinceMs = Infinity;
+    for (const [integration, { lastFailed, pending }] of records) {
+      if (integration === INCIDENT) continue;
+      if (lastFailed !== null) integrations.push(integration);
+      else if (pending !== null && pending.attempts > 0) {
+        retrying.push(integration);
+        retriedSinceMs = Math.min(retriedSinceMs, pending.decidedAtMs);
+      }
+    }
+    const unreached = records.get(INCIDENT)?.lastFailed;
+    // If no person is reached, the receiver of the group is still notified, if it has integrations.
+    const mayArrive = ([key, { pending }]: [string, NotificationRecord]): boolean =>
+      pending !== null || integrationName(key).receiver === unreached?.receiver;
+    const goesNowhere = Boolean(unreached) && ![...records].some(mayArrive);
+    const isLasting = goesNowhere || integrations.length > 0 || this.clock.nowMs() >= retriedSinceMs + LASTING_MS;
+    return { integrations, retrying, unreached: unreached?.error, isLasting, hasNotified: notifiedIn(records) };
+  }
+}
+
+function notifiedIn(records: ReadonlyMap<string, NotificationRecord>): GroupFailures['hasNotified'] {
+  const notified = new Set<string>();
+  let hasImported = false;
+  for (const { lastNotified } of records.values()) {
+    for (const fingerprint of openFingerprints(lastNotified)) notified.add(fingerprint);
+    hasImported ||= lastNotified?.hashing !== undefined;
+  }
+  // An imported record may identify alerts by other hashes. It belongs to a group that was notified.
+  return (fingerprint) => hasImported || notified.has(fingerprint);
+}
+
+function keyOf({ count, groups }: LiveFailures): string {
+  const marks = Array.from(groups, ([id, { integrations, retrying, unreached, isLasting }]) => {
+    return [id, integrations, retrying, unreached, isLasting];
+  });
+  return JSON.stringify([count, ...marks]);
+}

@@ -1,0 +1,220 @@
+import { isDeepStrictEqual } from 'node:util';
+import {
+  ALL_EVALUATED,
+  type Changes,
+  type EvaluatorStatus,
+  type Group,
+  type ScheduleGap,
+} from '@tocsin/api/live-events';
+import type { Sliced } from '@tocsin/common/time/slices';
+import { notifiedFields } from '@tocsin/labels/alert';
+import type { AlertView, StoredAlert } from '../alerts/alert-store';
+import type { AcknowledgementSummary } from '../notifications/notification-record';
+import type { Suppression, TimeMute } from '../notifications/suppression';
+import type { CurrentAcknowledgements } from '../on-call/current-acknowledgements';
+import { gapWarning } from '../on-call/incident-text';
+import type { GroupIndex, GroupRef } from '../pipeline/groups';
+import type { StoredSilence } from '../silences/silence';
+import type { SilenceView } from '../silences/silence-store';
+import type { LiveFailures } from './live-failures.service';
+import { LiveItems } from './live-items';
+
+/** The current state, which is all in memory. */
+export interface LiveSource {
+  readonly alerts: AlertView;
+  readonly groups: Pick<GroupIndex, 'groups' | 'groupsOf' | 'members'>;
+  readonly silences: SilenceView;
+  readonly suppression: Suppression;
+  readonly acknowledgements: Pick<CurrentAcknowledgements, 'isEmpty' | 'ofAlert'>;
+  readonly failures: LiveFailures;
+  /** Epoch ms. Null: it is available, or not used. */
+  readonly redisUnavailableSinceMs: number | null;
+  /** See `api.Changes`. */
+  readonly scheduleGaps: readonly ScheduleGap[];
+  readonly evaluator: EvaluatorStatus;
+}
+
+/** An alert that is not resolved. */
+export interface LiveAlert {
+  readonly alert: StoredAlert;
+  /** In the order of their routes. */
+  readonly groups: readonly GroupRef[];
+  /** Silence IDs. */
+  readonly silencedBy: readonly string[];
+  /** Fingerprint of the inhibiting alert; null: not inhibited. */
+  readonly inhibitedBy: string | null;
+  /** No integration was notified of it, and in each of its groups a notification failed, or has been retried for a while. */
+  readonly isUndelivered: boolean;
+  /** Who works on it, by ID of the group in which they have acknowledged it. */
+  readonly acknowledgements: ReadonlyMap<string, AcknowledgementSummary>;
+}
+
+export type LiveGroup = Required<Group>;
+
+/** Expired silences stay in the snapshot for this long. */
+const KEEP_EXPIRED_SILENCES_MS = 3_600_000;
+
+/**
+ * The alerts, groups and silences that web pages show, and what has changed since each earlier version. So nothing has to be kept
+ * for slow pages, and each gets only the latest state of an item.
+ *
+ * Whether an alert is suppressed depends on silences, other alerts, the configuration and the time. So an update compares
+ * everything, instead of working out which alerts an event affects.
+ */
+export class LiveSnapshot {
+  readonly alerts: LiveItems<LiveAlert>;
+  readonly groups: LiveItems<LiveGroup>;
+  readonly silences: LiveItems<StoredSilence>;
+  /** What pages show besides the items. */
+  status: Omit<Changes, 'alerts' | 'groups' | 'silences' | 'gone'> = {
+    failedNotifications: 0,
+    redisUnavailableSince: null,
+    warnings: [],
+    scheduleGaps: [],
+    evaluator: ALL_EVALUATED,
+  };
+
+  constructor(
+    /** Incremented by each update that changes something. */
+    public version: number,
+  ) {
+    this.alerts = new LiveItems(isSameAlert, version);
+    this.groups = new LiveItems(isSameGroup, version);
+    this.silences = new LiveItems((a, b) => a.version === b.version, version);
+  }
+
+  /** Whether all changes since this version are known. */
+  knows(version: number): boolean {
+    return version <= this.version && this.lists().every(({ knownSince }) => knownSince <= version);
+  }
+
+  /** Replaces the snapshot by the current state. */
+  *update(source: LiveSource, nowMs: number): Sliced<void> {
+    const next = this.version + 1;
+    const otherGroups = yield* this.groups.put(currentGroups(source), next);
+    const otherAlerts = yield* this.alerts.put(currentAlerts(source, nowMs), next);
+    const otherSilences = yield* this.silences.put(currentSilences(source, nowMs), next);
+    // All at once, so that no page has an alert without its groups.
+    this.groups.remove(otherGroups, next);
+    this.alerts.remove(otherAlerts, next);
+    this.silences.remove(otherSilences, next);
+    const { redisUnavailableSinceMs: redisUnavailableSince, scheduleGaps, evaluator } = source;
+    const status = {
+      failedNotifications: failedWhileFiring(source, nowMs),
+      redisUnavailableSince,
+      warnings: scheduleGaps.map(gapWarning),
+      scheduleGaps,
+      evaluator,
+    };
+    const hasOtherStatus = !isDeepStrictEqual(status, this.status);
+    this.status = status;
+    if (hasOtherStatus || this.lists().some(({ changedIn }) => changedIn === next)) this.version = next;
+  }
+
+  private lists(): readonly Pick<LiveItems<unknown>, 'changedIn' | 'knownSince'>[] {
+    return [this.alerts, this.groups, this.silences];
+  }
+}
+
+function* currentGroups({ groups, suppression, failures }: LiveSource): Generator<[string, LiveGroup]> {
+  for (const { id, route, labels } of groups.groups()) {
+    const mutedBy = intervalTexts(suppression.timeMute(route));
+    const { integrations: failed = NONE, retrying = NONE, unreached = '' } = failures.groups.get(id) ?? {};
+    yield [id, { id, route: route.id, receiver: route.receiver, labels, mutedBy, failed, retrying, unreached }];
+  }
+}
+
+function* currentAlerts(source: LiveSource, nowMs: number): Generator<[string, LiveAlert]> {
+  const { alerts, groups: index, suppression, failures } = source;
+  for (const alert of alerts.values()) {
+    if (alert.endsAtMs < nowMs) continue;
+    const groups = index.groupsOf(alert);
+    const silencedBy = suppression.silencedBy(alert);
+    const inhibitedBy = suppression.inhibitedBy(alert)?.fingerprint ?? null;
+    const isUndelivered = hasFailedEverywhere(alert.fingerprint, groups, failures);
+    const acknowledgements = acknowledgementsOf(alert, groups, source);
+    yield [alert.fingerprint, { alert, groups, silencedBy, inhibitedBy, isUndelivered, acknowledgements }];
+  }
+}
+
+function acknowledgementsOf(
+  alert: StoredAlert,
+  groups: readonly GroupRef[],
+  { acknowledgements }: Pick<LiveSource, 'acknowledgements'>,
+): LiveAlert['acknowledgements'] {
+  if (acknowledgements.isEmpty) return NOBODY;
+  const found = groups.flatMap(({ id }) => {
+    const acknowledgement = acknowledgements.ofAlert(alert, id);
+    return acknowledgement === null ? [] : [[id, acknowledgement] as const];
+  });
+  return found.length === 0 ? NOBODY : new Map(found);
+}
+
+function* currentSilences({ silences }: LiveSource, nowMs: number): Generator<[string, StoredSilence]> {
+  for (const silence of silences.values()) {
+    if (silence.endsAtMs >= nowMs - KEEP_EXPIRED_SILENCES_MS) yield [silence.id, silence];
+  }
+}
+
+/** A failed notification of alerts that are over needs nobody's attention. */
+function failedWhileFiring({ failures, groups, alerts }: LiveSource, nowMs: number): number {
+  const isFiring = (fingerprint: string): boolean => (alerts.get(fingerprint)?.endsAtMs ?? 0) >= nowMs;
+  return failures.count - failures.groupIds.filter((id) => ![...groups.members(id)].some(isFiring)).length;
+}
+
+/** A group without lasting failures has notified its receiver, or will. */
+function hasFailedEverywhere(fingerprint: string, groups: readonly GroupRef[], failures: LiveFailures): boolean {
+  if (failures.groups.size === 0 || groups.length === 0) return false;
+  return groups.every(({ id }) => {
+    const group = failures.groups.get(id);
+    return group?.isLasting === true && !group.hasNotified(fingerprint);
+  });
+}
+
+function intervalTexts(mute: TimeMute | null): readonly string[] {
+  if (mute === null) return NONE;
+  return mute.kind === 'active_time_interval' ? mute.names.map((name) => `outside ${name}`) : mute.names;
+}
+
+const NONE: readonly string[] = [];
+const NOBODY: LiveAlert['acknowledgements'] = new Map();
+
+/** The ID is made of the route and the labels. */
+function isSameGroup(a: LiveGroup, b: LiveGroup): boolean {
+  return (
+    a.receiver === b.receiver &&
+    a.unreached === b.unreached &&
+    areEqual(a.mutedBy, b.mutedBy) &&
+    areEqual(a.failed, b.failed) &&
+    areEqual(a.retrying, b.retrying)
+  );
+}
+
+function areSameAcknowledgements(a: LiveAlert['acknowledgements'], b: LiveAlert['acknowledgements']): boolean {
+  if (a.size !== b.size) return false;
+  for (const [id, { by, atMs, note, untilMs }] of a) {
+    const other = b.get(id);
+    if (other?.by !== by || other.atMs !== atMs || other.note !== note || other.untilMs !== untilMs) return false;
+  }
+  return true;
+}
+
+/** Ignores `endsAt` and `updatedAt`, which change whenever the alert is sent again. */
+function isSameAlert(a: LiveAlert, b: LiveAlert): boolean {
+  return (
+    notifiedFields.areSame(a.alert, b.alert) &&
+    a.inhibitedBy === b.inhibitedBy &&
+    a.isUndelivered === b.isUndelivered &&
+    hasSameGroups(a, b) &&
+    areEqual(a.silencedBy, b.silencedBy) &&
+    areSameAcknowledgements(a.acknowledgements, b.acknowledgements)
+  );
+}
+
+function hasSameGroups({ groups: a }: LiveAlert, { groups: b }: LiveAlert): boolean {
+  return a === b || (a.length === b.length && a.every(({ id }, index) => id === b[index]?.id));
+}
+
+function areEqual(a: readonly string[], b: readonly string[]): boolean {
+  return a === b || (a.length === b.length && a.every((text, index) => text === b[index]));
+}

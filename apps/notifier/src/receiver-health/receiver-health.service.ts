@@ -1,0 +1,58 @@
+import type * as api from '@tocsin/api/receivers';
+import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
+import type { Integration } from '../notifications/integration';
+import type { EscalationStep } from '../on-call/escalation';
+import type { ActiveConfig } from '../pipeline/active-config';
+import type { DeliverDueService } from '../pipeline/delivery/deliver-due.service';
+import type { GateState } from '../pipeline/delivery/delivery-gate';
+
+/** Delivery status of all receivers. */
+export class ReceiverHealthService {
+  constructor(
+    private readonly active: Pick<ActiveConfig, 'config' | 'integrations'>,
+    private readonly deliveryQueue: Pick<DueQueue, 'size'>,
+    private readonly deliverer: Pick<DeliverDueService, 'gateState'>,
+  ) {}
+
+  /** In the order of the configuration. */
+  async list(): Promise<api.Receivers> {
+    const { config, integrations } = this.active;
+    const receivers = config.receivers.map(async ({ name }) => {
+      const policy = config.escalationPolicies.get(name);
+      const statuses = await Promise.all(integrations.ofReceiver(name).map((one) => this.statusOf(one)));
+      return { name, integrations: statuses, ...(policy && { escalation: policy.steps.map(stepJson) }) };
+    });
+    return { receivers: await Promise.all(receivers) };
+  }
+
+  private async statusOf({ key, kind, sendResolved }: Integration): Promise<api.Integration> {
+    const waiting = await this.deliveryQueue.size([key]);
+    // Null: no delivery on this instance since the start.
+    const gate = this.deliverer.gateState(key);
+    const pausedUntilMs = gate?.waitUntilMs ?? null;
+    return {
+      integration: key,
+      kind,
+      sendResolved,
+      waiting,
+      inFlight: gate?.inFlight ?? 0,
+      circuit: 'closed',
+      pausedUntil: pausedUntilMs === null ? null : formatRfc3339Millis(pausedUntilMs),
+      lastAttempt: gate?.last ? attemptJson(gate.last) : null,
+    };
+  }
+}
+
+function stepJson({ afterMs, people, receivers, schedules }: EscalationStep): api.EscalationStep {
+  const onCall = schedules.map(({ name }) => `schedule ${name}`);
+  return { after: formatPrometheusDuration(afterMs), notify: [...onCall, ...people, ...receivers] };
+}
+
+function attemptJson({ atMs, outcome }: NonNullable<GateState['last']>): api.Integration['lastAttempt'] {
+  const at = formatRfc3339Millis(atMs);
+  return outcome.kind === 'delivered'
+    ? { at, outcome: 'delivered' }
+    : { at, outcome: 'failed', error: outcome.message };
+}

@@ -1,0 +1,69 @@
+import { type Log, reasonOf } from '@tocsin/common/log/log';
+import type { AlertStore } from '../alerts/alert-store';
+import type { NotificationLog } from '../notifications/notification-log';
+import { type AcknowledgementStore, carryOverAcknowledgements } from '../on-call/acknowledgement';
+import { retryConflicts } from '../shared-rows/change-rows.service';
+import type { ActiveConfig } from '../pipeline/active-config';
+import type { GroupIndex, GroupRef } from '../pipeline/groups';
+import { carryOverRecords, findMoves, type Move } from './carry-over';
+
+/** Number of groups in one command. */
+const MAX_BATCH = 100;
+
+/**
+ * Keeps escalations and acknowledgements when a changed configuration moves alerts to other groups of the same receiver, for example
+ * after an edit of a route's matchers or `group_by`. People on call don't notice such an edit.
+ */
+export class CarryOverService {
+  constructor(
+    private readonly alertStore: Pick<AlertStore, 'alerts'>,
+    private readonly records: Pick<NotificationLog, 'load' | 'write'>,
+    private readonly acknowledgements: Pick<AcknowledgementStore, 'get' | 'write'>,
+    private readonly log: Log,
+  ) {}
+
+  /** Copies the state from the `previous` groups. Call it before the `next` groups are flushed; it is safe to call it again later.
+   *  Never throws: after a failure, people are paged again. */
+  async carryOver(previous: GroupIndex, next: Pick<ActiveConfig, 'config' | 'groups'>): Promise<void> {
+    const hasPolicy = ({ route }: GroupRef): boolean => next.config.escalationPolicies.has(route.receiver);
+    const isOnCall = (group: GroupRef): boolean =>
+      hasPolicy(group) || this.acknowledgements.get(group.id) !== undefined;
+    const moves = findMoves(previous, next.groups, this.alertStore.alerts, isOnCall);
+    try {
+      for (let start = 0; start < moves.length; start += MAX_BATCH) {
+        const batch = moves.slice(start, start + MAX_BATCH);
+        await Promise.all(batch.map((move) => this.copyAcknowledgements(move)));
+        // A group that already existed has its own escalation, to which the alerts are new.
+        await this.copyRecords(batch.filter(({ target, isNewGroup }) => isNewGroup && hasPolicy(target)));
+      }
+    } catch (error) {
+      this.log.warn('Cannot move escalations to the changed routes; people may be paged again', {
+        err: reasonOf(error),
+      });
+    }
+  }
+
+  private async copyAcknowledgements({ target, alertsBySource }: Move): Promise<void> {
+    const store = this.acknowledgements;
+    await retryConflicts(`the acknowledgement of group ${target.id}`, async () => {
+      const sources = [...alertsBySource].flatMap(([groupId, alerts]) => {
+        const row = store.get(groupId);
+        return row === undefined ? [] : [{ row, alerts }];
+      });
+      const known = store.get(target.id);
+      const row = carryOverAcknowledgements(target.id, known ?? null, sources);
+      return row === null ? 'unchanged' : store.write([{ kind: 'store', expectedVersion: known?.version ?? 0, row }]);
+    });
+  }
+
+  /** A conflict needs no retry: another notifier has copied the same records, or has flushed the group. */
+  private async copyRecords(moves: readonly Move[]): Promise<void> {
+    if (moves.length === 0) return;
+    const groupIds = new Set(moves.flatMap(({ target, alertsBySource }) => [target.id, ...alertsBySource.keys()]));
+    const { records } = await this.records.load([...groupIds]);
+    const writes = moves.map((move) => {
+      return { groupId: move.target.id, fence: null, changes: carryOverRecords(move, records), arms: [] };
+    });
+    await this.records.write(writes.filter(({ changes }) => changes.length > 0));
+  }
+}

@@ -1,0 +1,47 @@
+import type { Log } from '@tocsin/common/log/log';
+import type { Clock } from '@tocsin/common/time/clock';
+import { Repeated } from '@tocsin/common/time/repeated';
+import type { Instance } from '@tocsin/state/instance/instance-registry';
+import type { NotifierConfig } from '../config/notifier-config';
+import type { Timeline } from '../timeline/timeline-event';
+
+/** Longer than a reload takes to reach all notifiers. */
+const CHECK_INTERVAL_MS = 15_000;
+
+/** Reports when the notifiers of a cluster start or stop to run different configurations, and finds those that use other ids for the same
+ *  routes. */
+export function comparisonOfConfigs(
+  instances: () => readonly Instance[],
+  own: () => Pick<NotifierConfig, 'hash' | 'routes'>,
+  clock: Clock,
+  log: Log,
+  timeline: Timeline,
+  onOtherIds: () => Promise<void>,
+): Repeated {
+  /** Names of the instances with another configuration, as last reported. */
+  let reported = '';
+  const report = (divergent: string): void => {
+    if (divergent === reported) return;
+    reported = divergent;
+    if (divergent === '') log.info('Configuration in sync on all notifiers');
+    else log.warn('Configuration differs on other notifiers', { others: divergent });
+    const message =
+      divergent === '' ? 'configuration in sync on all notifiers' : `configuration differs on ${divergent}`;
+    timeline.record({ atMs: clock.nowMs(), kind: 'cluster', message });
+  };
+  const round = async (): Promise<void> => {
+    const { hash, routes } = own();
+    const config = String(hash);
+    const live = instances();
+    const others = live.filter(({ details }) => (details?.['config'] ?? config) !== config);
+    report(others.map(({ name }) => name).join(', '));
+    // Notifiers of version 0.2.0 do not report their routes, and may use other ids.
+    const hasOtherIds = live.some(
+      ({ details }) => details?.['config'] === config && details['routes'] !== routes.partition,
+    );
+    if (hasOtherIds) await onOtherIds();
+  };
+  const failed = 'Configurations of the notifiers could not be compared';
+  const recovered = 'Configurations of the notifiers are compared again';
+  return new Repeated({ clock, delayMs: () => CHECK_INTERVAL_MS, round, report: { log, failed, recovered } });
+}

@@ -1,0 +1,251 @@
+import { Reloads } from '@tocsin/common/lifecycle/reloads.service';
+import { type Log, reasonOf } from '@tocsin/common/log/log';
+import type { Clock } from '@tocsin/common/time/clock';
+import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
+import { findingLines } from '@tocsin/config/yaml-document';
+import { copyMembers, type DueQueue } from '@tocsin/state/due-queue/due-queue';
+import type { AlertStore, AlertView } from '../alerts/alert-store';
+import { buildIntegrations } from '../config/build-integrations.service';
+import { type ConfigOptions, loadConfig } from '../config/config.loader';
+import type { NotifierConfig } from '../config/notifier-config';
+import { indexInhibition } from '../inhibition/inhibition-index';
+import type { IntegrationRegistry } from '../receivers/configured.integration';
+import type { OutgoingContext } from '../receivers/sending/sender';
+import type { RouteTree } from '../routing/route';
+import type { Timeline } from '../timeline/timeline-event';
+import type { ActiveConfig } from '../pipeline/active-config';
+import type { GroupTimersService } from '../pipeline/group-timers.service';
+import { GroupIndex } from '../pipeline/groups';
+import type { NotifierMetrics } from '../pipeline/notifier.metrics';
+import type { CarryOverService } from './carry-over.service';
+import type { RemovedByReload } from './removed-groups.service';
+
+/** The validated configuration, or all errors in it. */
+export type LoadResult = { ok: true; config: NotifierConfig } | { ok: false; error: string };
+
+export interface ConfigSource {
+  load(): Promise<LoadResult>;
+  /** Throws if an integration cannot be created, such as for a missing certificate. The message is for the operator. */
+  buildIntegrations(config: NotifierConfig): Promise<IntegrationRegistry>;
+}
+
+export interface ConfigReloadParts {
+  readonly source: ConfigSource;
+  readonly active: ActiveConfig;
+  readonly alertStore: Pick<AlertStore, 'alerts'>;
+  readonly flushQueue: DueQueue;
+  readonly carryOver: Pick<CarryOverService, 'carryOver'>;
+  readonly timers: Pick<GroupTimersService, 'setMissing' | 'shortenWaits' | 'restart'>;
+  readonly clock: Clock;
+  readonly metrics: Pick<NotifierMetrics, 'configLoaded' | 'configReloadFailed'>;
+  readonly log: Log;
+  readonly timeline: Timeline;
+  /** `restart timers` is Alertmanager's behavior. Source: `--dispatch.restart-timers-on-reload`. */
+  readonly mode: 'keep timers' | 'restart timers';
+  /** See `UsedConfigsService`. */
+  readonly withKeptIds: (config: NotifierConfig) => Promise<NotifierConfig>;
+  readonly onRemoved: (removed: Omit<RemovedByReload, 'onDone'>) => void;
+  /** Called at the end of each successful reload. */
+  readonly onReloaded: () => Promise<void>;
+}
+
+/** Due times copied in one command. */
+const MAX_BATCH = 1_000;
+
+/**
+ * Replaces the running configuration. Everything that can fail is done first; then all parts are replaced at once.
+ *
+ * Groups keep their timers if their route is the same, but do not wait for longer than it says now. Groups of new routes wait for
+ * `group_wait`.
+ */
+export class ConfigReloadService {
+  private readonly reloads: Reloads<LoadResult>;
+  private lastChange: Promise<unknown> = Promise.resolve();
+
+  constructor(private readonly parts: ConfigReloadParts) {
+    this.reloads = new Reloads(() => this.reloadOnce(), parts.clock);
+  }
+
+  /** If there is any error, the running configuration stays. */
+  reload(): Promise<LoadResult> {
+    return this.reloads.reload();
+  }
+
+  /** Resolves when the current reload has finished. */
+  stop(): Promise<void> {
+    return this.reloads.stop();
+  }
+
+  /** Runs one change of the running configuration after the other. Reloads are such changes, too. */
+  inTurn<T>(change: () => Promise<T>): Promise<T> {
+    const changed = this.lastChange.then(change);
+    this.lastChange = changed.catch(() => undefined);
+    return changed;
+  }
+
+  private async reloadOnce(): Promise<LoadResult> {
+    const loaded = await this.loadAndBuild();
+    if (!loaded.ok) return this.failed(loaded.error);
+    return this.inTurn(() => this.replace(loaded));
+  }
+
+  private async replace(loaded: LoadedConfig): Promise<LoadResult> {
+    const { config, integrations } = loaded;
+    const { active, timers, mode, clock, metrics, log, withKeptIds } = this.parts;
+    const old = { ...active };
+    try {
+      // With the same text, keep routes and groups. Templates and secrets in other files may have changed.
+      if (config.hash === old.config.hash) {
+        Object.assign(active, { integrations, config: { ...config, routes: old.config.routes } });
+      } else {
+        await activate(this.parts, await withKeptIds(config), integrations);
+      }
+    } catch (error) {
+      void integrations.close();
+      return this.failed(`group timers could not be copied: ${reasonOf(error)}`);
+    }
+    void old.integrations.close();
+    const replaced: ReplacedConfig = {
+      hash: old.config.hash,
+      partition: old.config.routes.partition,
+      groups: old.groups,
+      integrations: old.integrations.all().map(({ key }) => key),
+    };
+    this.parts.onRemoved(removedByReload(replaced, active));
+    if (mode === 'restart timers') await timers.restart();
+    else await timers.setMissing().then(() => timers.shortenWaits(old.config.routes));
+    metrics.configLoaded(config, clock.nowMs());
+    log.info('Completed loading of configuration file', {
+      receivers: config.receivers.length,
+      routes: config.routes.byId.size,
+    });
+    this.record('configuration reloaded', { hash: config.hash });
+    await this.parts.onReloaded();
+    return loaded;
+  }
+
+  private failed(error: string): LoadResult {
+    this.parts.metrics.configReloadFailed();
+    this.parts.log.error('Loading configuration file failed', { err: error });
+    this.record(`configuration reload failed: ${error}`, {});
+    return { ok: false, error };
+  }
+
+  private record(message: string, detail: Readonly<Record<string, unknown>>): void {
+    const { timeline, clock } = this.parts;
+    timeline.record({ atMs: clock.nowMs(), kind: 'config', message, detail });
+  }
+
+  private async loadAndBuild(): Promise<LoadedConfig | { ok: false; error: string }> {
+    const { source } = this.parts;
+    try {
+      const loaded = await source.load();
+      if (!loaded.ok) return loaded;
+      return { ...loaded, integrations: await source.buildIntegrations(loaded.config) };
+    } catch (error) {
+      return { ok: false as const, error: reasonOf(error) };
+    }
+  }
+}
+
+interface LoadedConfig {
+  readonly ok: true;
+  readonly config: NotifierConfig;
+  readonly integrations: IntegrationRegistry;
+}
+
+/** Replaces the running configuration. Groups keep their timers if their route is the same. */
+export async function activate(
+  {
+    active,
+    alertStore,
+    flushQueue,
+    carryOver,
+  }: Pick<ConfigReloadParts, 'active' | 'alertStore' | 'flushQueue' | 'carryOver'>,
+  config: NotifierConfig,
+  integrations: IntegrationRegistry,
+): Promise<void> {
+  const from = active.config.routes;
+  const groups = new GroupIndex(config.routes);
+  const inhibition = indexInhibition(config.inhibitRules, []);
+  active.incoming = { groups, inhibition };
+  try {
+    await runInSlices(addAlerts(alertStore.alerts, active.incoming));
+    if (from.partition !== config.routes.partition) await copyTimers(flushQueue, from, config.routes, groups);
+    await carryOver.carryOver(active.groups, { config, groups });
+    Object.assign(active, { config, integrations, groups, inhibition });
+  } finally {
+    active.incoming = null;
+  }
+}
+
+/** Adds all alerts to indexes that already follow the alert store. */
+function* addAlerts(
+  alerts: AlertView,
+  { groups, inhibition }: Pick<ActiveConfig, 'groups' | 'inhibition'>,
+): Sliced<void> {
+  for (const fingerprint of Array.from(alerts.values(), (alert) => alert.fingerprint)) {
+    yield;
+    // The alert may have changed in the meantime.
+    const after = alerts.get(fingerprint);
+    if (after === undefined) continue;
+    const added = [{ fingerprint, before: null, after }];
+    groups.apply(added);
+    inhibition?.apply(added);
+  }
+}
+
+/** Copies the due times of groups whose route exists in both trees. */
+export async function copyTimers(queue: DueQueue, from: RouteTree, to: RouteTree, groups: GroupIndex): Promise<void> {
+  const kept = [...groups.groups()].filter(({ route }) => from.byId.has(route.id)).map(({ id }) => id);
+  for (let start = 0; start < kept.length; start += MAX_BATCH) {
+    await copyMembers(queue, from.partition, to.partition, kept.slice(start, start + MAX_BATCH));
+  }
+}
+
+/** The parts of a previous configuration that the running one may lack. */
+export interface ReplacedConfig {
+  /** Null: only the ids of its routes were replaced. */
+  readonly hash: number | null;
+  /** Of the due queue `groups`. */
+  readonly partition: string;
+  readonly groups: GroupIndex;
+  /** Keys. */
+  readonly integrations: readonly string[];
+}
+
+export function removedByReload(
+  previous: ReplacedConfig,
+  active: Pick<ActiveConfig, 'config' | 'groups' | 'integrations'>,
+): Omit<RemovedByReload, 'onDone'> {
+  return {
+    configHash: previous.hash,
+    partition: previous.partition === active.config.routes.partition ? null : previous.partition,
+    previousGroups: previous.groups,
+    // Also with the same routes: in another order, they may take other alerts.
+    groups: [...previous.groups.groups()].filter(({ id }) => active.groups.group(id) === undefined),
+    integrations: previous.integrations.filter((key) => active.integrations.byKey(key) === undefined),
+  };
+}
+
+export function configFileSource(
+  file: string,
+  options: ConfigOptions,
+  context: OutgoingContext,
+  log: Log,
+): ConfigSource {
+  return {
+    load: async () => {
+      const loaded = await loadConfig(file, options);
+      if (!loaded.ok) return { ok: false, error: findingLines(file, loaded.findings) };
+      for (const { file: own = file, line, column, message } of loaded.warnings) {
+        log.warn('Configuration has warnings', { file: own, line, column, finding: message });
+      }
+      for (const { file: own = file, line, column, code, message } of loaded.config.lint) {
+        log.warn('Configuration has lint warnings', { file: own, line, column, code, finding: message });
+      }
+      return loaded;
+    },
+    buildIntegrations: (config) => buildIntegrations(config, context),
+  };
+}

@@ -1,0 +1,94 @@
+import { Controller, Get, Inject, Res } from '@nestjs/common';
+import type { ConfigLint, RunningConfig } from '@tocsin/api/status';
+import type * as api from '@tocsin/api/routes';
+import { pathText } from '@tocsin/common/errors/input-errors';
+import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { sendJson } from '@tocsin/http/server/error.filter';
+import { matcherText } from '@tocsin/labels/matchers/matcher';
+import type { FastifyReply } from 'fastify';
+import type { NotifierConfig } from '../config/notifier-config';
+import type { GroupIndex } from '../pipeline/groups';
+import type { Route } from '../routing/route';
+import { spansOf } from '../time-intervals/interval-spans';
+import { intervalsContaining, type TimeIntervals, timeMute } from '../time-intervals/time-interval';
+import { intervalView } from '../time-intervals/time-interval.schema';
+import { API_PARTS, type ApiParts } from '../api/api-parts';
+
+/** The running configuration. */
+@Controller('api/tocsin/v1')
+export class ConfigController {
+  constructor(@Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'active' | 'clock'>) {}
+
+  @Get('config')
+  get(@Res() reply: FastifyReply): void {
+    const { printed, hash } = this.parts.active.config;
+    sendJson(reply, { config: printed(), hash: String(hash) } satisfies RunningConfig);
+  }
+
+  @Get('config/lint')
+  lint(@Res() reply: FastifyReply): void {
+    const { lint } = this.parts.active.config;
+    const findings = lint.map(({ code, file, line, column, path, message }) => ({
+      code,
+      ...(file !== undefined && { file }),
+      line,
+      column,
+      path: pathText(path),
+      message,
+    }));
+    sendJson(reply, { findings } satisfies ConfigLint);
+  }
+
+  /** The routing tree with its numbers of groups and alerts, and the time intervals. */
+  @Get('routes')
+  routes(@Res() reply: FastifyReply): void {
+    const { active, clock } = this.parts;
+    sendJson(reply, routesJson(active.config, active.groups, clock.nowMs()));
+  }
+}
+
+const DAY_MS = 24 * 3_600_000;
+const HOUR_MS = 3_600_000;
+
+function routesJson(
+  { routes, timeIntervals }: Pick<NotifierConfig, 'routes' | 'timeIntervals'>,
+  groups: Pick<GroupIndex, 'groups' | 'members'>,
+  nowMs: number,
+): api.Routes {
+  const counts = new Map<string, { groups: number; alerts: number }>();
+  for (const { id, route } of groups.groups()) {
+    const count = counts.get(route.id) ?? { groups: 0, alerts: 0 };
+    counts.set(route.id, { groups: count.groups + 1, alerts: count.alerts + groups.members(id).size });
+  }
+  const routeJson = (route: Route): api.Route => ({
+    id: route.id,
+    receiver: route.receiver,
+    matchers: route.matchers.map(matcherText),
+    continue: route.continue,
+    groupBy: route.groupBy === 'all' ? ['...'] : route.groupBy,
+    groupWait: formatPrometheusDuration(route.groupWaitMs),
+    groupInterval: formatPrometheusDuration(route.groupIntervalMs),
+    repeatInterval: formatPrometheusDuration(route.repeatIntervalMs),
+    muteTimeIntervals: route.muteTimeIntervals,
+    activeTimeIntervals: route.activeTimeIntervals,
+    isMutedByTime: timeMute(route, timeIntervals, nowMs) !== null,
+    groups: counts.get(route.id)?.groups ?? 0,
+    alerts: counts.get(route.id)?.alerts ?? 0,
+    routes: route.children.map(routeJson),
+  });
+  return { route: routeJson(routes.root), timeIntervals: intervalsJson(timeIntervals, nowMs) };
+}
+
+function intervalsJson(intervals: TimeIntervals, nowMs: number): api.TimeInterval[] {
+  const fromMs = Math.floor(nowMs / HOUR_MS) * HOUR_MS - DAY_MS;
+  return Array.from(intervals, ([name, elements]) => ({
+    name,
+    isActive: intervalsContaining([name], intervals, nowMs).length > 0,
+    elements: elements.map(intervalView),
+    spans: spansOf(elements, fromMs, fromMs + 9 * DAY_MS).map((span) => ({
+      from: formatRfc3339Millis(span.fromMs),
+      to: formatRfc3339Millis(span.toMs),
+    })),
+  }));
+}

@@ -1,0 +1,211 @@
+import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import type { Clock, Timer } from '@tocsin/common/time/clock';
+import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
+import type { Instance } from '@tocsin/state/instance/instance-registry';
+import type { NotificationLog, RecordChange } from '../notifications/notification-log';
+import {
+  nextSequence,
+  type NotificationRecord,
+  openFingerprints,
+  recordExpiryMs,
+} from '../notifications/notification-record';
+import type { Timeline } from '../timeline/timeline-event';
+import type { ActiveConfig } from '../pipeline/active-config';
+import type { GroupIndex, GroupRef } from '../pipeline/groups';
+import type { GroupRecords } from './carry-over';
+import type { CarryOverService } from './carry-over.service';
+
+/** What the previous configuration had and the running one lacks. */
+export interface RemovedByReload {
+  /** Hash of the previous configuration. Null if only the IDs of its routes were replaced. */
+  readonly configHash: number | null;
+  /** Its partition of the due queue `groups`. Null if that is still in use. */
+  readonly partition: string | null;
+  /** All groups of the previous configuration. */
+  readonly previousGroups: GroupIndex;
+  /** Those of them that have no alerts in the running configuration. */
+  readonly groups: readonly GroupRef[];
+  /** Keys of the removed integrations. */
+  readonly integrations: readonly string[];
+  /** Called when the cleanup is done. */
+  readonly onDone: () => void;
+}
+
+/** Wait between two rounds: a thirtieth of the time since the last removal, within these limits. */
+const MIN_INTERVAL_MS = 1_000;
+const MAX_INTERVAL_MS = 30_000;
+const WAIT_RATIO = 1 / 30;
+const MAX_BATCH = 100;
+/** For the log. */
+const MAX_EXAMPLES = 3;
+
+export interface RemovedGroupsParts {
+  readonly active: Pick<ActiveConfig, 'config' | 'groups' | 'integrations'>;
+  readonly records: NotificationLog;
+  readonly flushQueue: Pick<DueQueue, 'removePartition'>;
+  readonly deliveryQueue: Pick<DueQueue, 'removePartition'>;
+  readonly carryOver: Pick<CarryOverService, 'carryOver'>;
+  /** Null if the running notifiers are not known yet. */
+  readonly instances: () => readonly Instance[] | null;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly timeline: Timeline;
+}
+
+/**
+ * Cleans up after the groups that a reload removed: cancels their pending notifications, ends their escalations and deletes their due
+ * times. As in Alertmanager, their receivers are not notified, because the alerts are still firing.
+ *
+ * It waits until no notifier runs the previous configuration or one with the same routes, because the groups still exist there.
+ */
+export class RemovedGroupsService {
+  private waiting: Waiting[] = [];
+  private timer: Timer | null = null;
+  private isRunning = false;
+  private running: Promise<void> = Promise.resolve();
+  private isStopped = false;
+  private readonly failure;
+
+  constructor(private readonly parts: RemovedGroupsParts) {
+    this.failure = onReasonChange(parts.log);
+  }
+
+  add(removed: RemovedByReload): void {
+    const { partition, groups, integrations } = removed;
+    if (partition === null && groups.length === 0 && integrations.length === 0) return removed.onDone();
+    this.waiting.push({ ...removed, removedAtMs: this.parts.clock.nowMs() });
+    this.schedule(0);
+  }
+
+  /** Resolves when the current round has finished. */
+  async stop(): Promise<void> {
+    this.isStopped = true;
+    this.timer?.cancel();
+    await this.running;
+  }
+
+  private schedule(delayMs: number): void {
+    if (this.isStopped || this.isRunning || this.waiting.length === 0) return;
+    this.timer?.cancel();
+    this.timer = this.parts.clock.setTimer(delayMs, () => {
+      this.isRunning = true;
+      this.running = this.processAll().then(() => {
+        this.isRunning = false;
+        this.schedule(this.intervalMs());
+      });
+    });
+  }
+
+  private intervalMs(): number {
+    const removedAtMs = Math.max(...this.waiting.map((removed) => removed.removedAtMs));
+    const waitedMs = this.parts.clock.nowMs() - removedAtMs;
+    return Math.min(Math.max(waitedMs * WAIT_RATIO, MIN_INTERVAL_MS), MAX_INTERVAL_MS);
+  }
+
+  private async processAll(): Promise<void> {
+    for (const removed of [...this.waiting]) {
+      if (this.isInUse(removed)) continue;
+      try {
+        // Someone may have acknowledged an alert on a notifier that still had the previous configuration.
+        await this.parts.carryOver.carryOver(removed.previousGroups, this.parts.active);
+        const groups = await this.retireAll(removed.groups);
+        const rest = groups.length > 0 ? [{ ...removed, groups }] : [];
+        if (rest.length === 0) await this.removeDueTimes(removed);
+        this.waiting = this.waiting.flatMap((other) => (other === removed ? rest : other));
+        if (rest.length === 0) removed.onDone();
+        this.failure.recovered('Cleaned up after removed routes');
+      } catch (error) {
+        this.failure.failed('Cannot clean up after removed routes; retrying', error);
+      }
+    }
+  }
+
+  private isInUse({ configHash, partition }: RemovedByReload): boolean {
+    const instances = this.parts.instances();
+    if (instances === null) return true;
+    const hash = String(configHash);
+    // A later reload may have brought the routes back here: then nothing of them is removed.
+    const isRemoved = partition !== this.parts.active.config.routes.partition;
+    return instances.some(({ details }) => {
+      // An instance that does not report its configuration may be running this one.
+      const { config = hash, routes } = details ?? {};
+      return config === hash || (isRemoved && routes === partition);
+    });
+  }
+
+  /** Returns the groups whose records changed meanwhile, which need another round. */
+  private async retireAll(groups: readonly GroupRef[]): Promise<readonly GroupRef[]> {
+    const { active, clock, records } = this.parts;
+    const removed = groups.filter(({ id }) => active.groups.group(id) === undefined);
+    const unfinished: GroupRef[] = [];
+    const leftOpen: GroupRef[] = [];
+    for (let start = 0; start < removed.length; start += MAX_BATCH) {
+      const batch = removed.slice(start, start + MAX_BATCH);
+      const loaded = (await records.load(batch.map(({ id }) => id))).records;
+      const nowMs = clock.nowMs();
+      const writes = batch
+        .map(({ id }) => ({ groupId: id, fence: null, changes: retireRecords(loaded.get(id), nowMs), arms: [] }))
+        .filter(({ changes }) => changes.length > 0);
+      const results = await records.write(writes);
+      const rejected = new Set(writes.filter((_, at) => results[at] !== 'written').map(({ groupId }) => groupId));
+      await records.expire(batch.map(({ id, route }) => ({ groupId: id, expiresAtMs: recordExpiryMs(nowMs, route) })));
+      for (const group of batch) {
+        if (rejected.has(group.id)) unfinished.push(group);
+        else if (hasOpenAlerts(loaded.get(group.id))) leftOpen.push(group);
+      }
+    }
+    this.reportLeftOpen(leftOpen);
+    return unfinished;
+  }
+
+  private async removeDueTimes({ partition, integrations }: RemovedByReload): Promise<void> {
+    const { active, flushQueue, deliveryQueue } = this.parts;
+    if (partition !== null && partition !== active.config.routes.partition) await flushQueue.removePartition(partition);
+    for (const key of integrations) {
+      if (active.integrations.byKey(key) === undefined) await deliveryQueue.removePartition(key);
+    }
+  }
+
+  private reportLeftOpen(groups: readonly GroupRef[]): void {
+    if (groups.length === 0) return;
+    const { log, clock, timeline } = this.parts;
+    log.warn('Changed routes removed groups with firing alerts; incidents opened for them stay open', {
+      count: groups.length,
+      examples: groups.slice(0, MAX_EXAMPLES).map(({ key, route }) => `${key} (${route.receiver})`),
+    });
+    const nowMs = clock.nowMs();
+    for (const { id, key, route } of groups) {
+      timeline.record({
+        atMs: nowMs,
+        kind: 'config',
+        group: id,
+        groupKey: key,
+        receiver: route.receiver,
+        message: 'route removed: no resolved notification is sent for this group',
+      });
+    }
+  }
+}
+
+interface Waiting extends RemovedByReload {
+  readonly removedAtMs: number;
+}
+
+/**
+ * Returns the writes for the records of a removed group. A pending notification could arrive after one of the group that has its alerts
+ * now, and contradict it. An escalation would be continued if the route came back, and skip its first steps.
+ */
+function retireRecords(records: GroupRecords | undefined, nowMs: number): RecordChange[] {
+  return [...(records ?? [])].flatMap(([integration, { incident, ...record }]) => {
+    if (record.pending === null && incident === undefined) return [];
+    const retired: NotificationRecord =
+      incident === undefined
+        ? { ...record, pending: null }
+        : { ...record, sequence: nextSequence(record, nowMs), lastFailed: null };
+    return [{ integration, expectedRevision: record.revision, record: retired }];
+  });
+}
+
+function hasOpenAlerts(records: GroupRecords | undefined): boolean {
+  return [...(records?.values() ?? [])].some(({ lastNotified }) => openFingerprints(lastNotified).length > 0);
+}

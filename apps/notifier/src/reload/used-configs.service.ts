@@ -1,0 +1,162 @@
+import { reasonOf } from '@tocsin/common/log/log';
+import type { NotifierConfig } from '../config/notifier-config';
+import { decodeRoutes, encodeRoutes, keepRouteIds } from '../routing/earlier-routes';
+import type { RouteTree } from '../routing/route';
+import type { EarlyFlushesService } from '../pipeline/flush/early-flushes.service';
+import type { GroupTimersService } from '../pipeline/group-timers.service';
+import { GroupIndex } from '../pipeline/groups';
+import { activate, type ConfigReloadParts, copyTimers, removedByReload } from './config-reload.service';
+import type { RemovedByReload, RemovedGroupsService } from './removed-groups.service';
+import type { UsedConfig, UsedConfigs } from './used-configs.store';
+
+export interface UsedConfigsParts extends Pick<
+  ConfigReloadParts,
+  'active' | 'alertStore' | 'flushQueue' | 'carryOver' | 'log' | 'mode'
+> {
+  readonly store: UsedConfigs;
+  readonly timers: Pick<GroupTimersService, 'setMissing' | 'shortenWaits'>;
+  readonly earlyFlushes: Pick<EarlyFlushesService, 'rememberAll'>;
+  readonly removedGroups: Pick<RemovedGroupsService, 'add'>;
+}
+
+/**
+ * Gives a restart with another configuration the effects of a reload: groups keep their timers if their route is the same, and
+ * escalations follow their alerts to new groups.
+ *
+ * The stored ids of a configuration apply to all notifiers. `start` and `update` must not run during a reload.
+ */
+export class UsedConfigsService {
+  private hasStarted = false;
+
+  constructor(private readonly parts: UsedConfigsParts) {}
+
+  /** Call it before groups without timer get a new one. */
+  async start(): Promise<void> {
+    const { store, active, log } = this.parts;
+    try {
+      const routes = await routesWithKeptIds(store, active.config, this.knownConfig());
+      if (routes.partition !== active.config.routes.partition) {
+        await activate(this.parts, { ...active.config, routes }, active.integrations);
+      }
+      const previous = this.hasStarted ? [] : await store.all();
+      for (const config of previous) if (!this.isActive(config.hash)) await this.replace(config);
+      await store.remember(this.running());
+      this.hasStarted = true;
+    } catch (error) {
+      log.warn('Cannot read the previous configurations; receivers of changed routes may be notified again', {
+        err: reasonOf(error),
+      });
+    }
+  }
+
+  /** Call it when another state is in use, or another notifier uses other ids. If Redis was unavailable at the start, the previous
+   *  configurations are not known yet. */
+  async update(): Promise<void> {
+    const { active, timers, earlyFlushes } = this.parts;
+    const { config, groups } = active;
+    const { partition } = config.routes;
+    await this.start();
+    if (active.config.routes.partition === partition) return;
+    const replaced = { hash: null, partition, groups, integrations: [] };
+    this.add(removedByReload(replaced, active));
+    await timers.setMissing();
+    await earlyFlushes.rememberAll();
+  }
+
+  /** The new configuration with the ids of routes that the notifiers know. Does not throw. */
+  async withKeptIds(config: NotifierConfig): Promise<NotifierConfig> {
+    const { store, active } = this.parts;
+    try {
+      return { ...config, routes: await routesWithKeptIds(store, config, this.knownConfig()) };
+    } catch (error) {
+      this.warn(error);
+      return { ...config, routes: keepRouteIds(config.routes, [active.config.routes]) };
+    }
+  }
+
+  /** Call it after each reload. */
+  reloaded(removed: Omit<RemovedByReload, 'onDone'>): void {
+    this.parts.store.remember(this.running()).catch((error: unknown) => this.warn(error));
+    this.add(removed);
+  }
+
+  /** The running configuration. Undefined before the start: its routes may not have the stored ids yet. */
+  private knownConfig(): NotifierConfig | undefined {
+    return this.hasStarted ? this.parts.active.config : undefined;
+  }
+
+  private async replace(used: UsedConfig): Promise<void> {
+    const { store, active, alertStore, flushQueue, carryOver, timers, mode } = this.parts;
+    const { hash, integrations } = used;
+    const tree = treeOf(used);
+    if (tree === null) return store.forget(hash);
+    const { config, groups } = active;
+    if (mode === 'keep timers') {
+      if (tree.partition !== config.routes.partition) await copyTimers(flushQueue, tree, config.routes, groups);
+      await timers.shortenWaits(tree);
+    }
+    const previousGroups = new GroupIndex(tree, alertStore.alerts.values());
+    await carryOver.carryOver(previousGroups, active);
+    const replaced = { hash, partition: tree.partition, groups: previousGroups, integrations };
+    this.add(removedByReload(replaced, active));
+  }
+
+  private add(removed: Omit<RemovedByReload, 'onDone'>): void {
+    const { store, removedGroups } = this.parts;
+    const { configHash } = removed;
+    const onDone = (): void => {
+      if (configHash !== null && !this.isActive(configHash))
+        store.forget(configHash).catch((error: unknown) => this.warn(error));
+    };
+    removedGroups.add({ ...removed, onDone });
+  }
+
+  private running(): UsedConfig {
+    const { config, integrations } = this.parts.active;
+    const { hash, routes } = config;
+    const kept = [...routes.idByHash].filter(([ofRoute, id]) => ofRoute !== id);
+    return {
+      hash,
+      routes: encodeRoutes(routes),
+      ...(kept.length > 0 && { keptIds: Object.fromEntries(kept) }),
+      integrations: integrations.all().map(({ key }) => key),
+    };
+  }
+
+  private isActive(hash: number): boolean {
+    return hash === this.parts.active.config.hash;
+  }
+
+  private warn(error: unknown): void {
+    this.parts.log.warn(
+      'Ids of routes cannot be read or stored: after the next change, receivers may be notified again',
+      { err: reasonOf(error) },
+    );
+  }
+}
+
+type RoutedConfig = Pick<NotifierConfig, 'hash' | 'routes'>;
+
+/** The routes of a configuration with the ids that the notifiers of the installation use for them. If none has used the
+ *  configuration yet, routes keep the ids that they have in `running` and in the other ones. Throws if these cannot be read. */
+export async function routesWithKeptIds(
+  store: Pick<UsedConfigs, 'all'>,
+  { hash, routes }: RoutedConfig,
+  running?: RoutedConfig,
+): Promise<RouteTree> {
+  const used = await store.all();
+  const same = treesOf(used.filter((config) => config.hash === hash));
+  if (same.length > 0) return keepRouteIds(routes, same);
+  // In the same order on all notifiers.
+  const others = used.filter((config) => config.hash !== running?.hash).sort((a, b) => a.hash - b.hash);
+  const earlier = [...(running ? [running.routes] : []), ...treesOf(others)];
+  return keepRouteIds(routes, earlier);
+}
+
+function treesOf(used: readonly UsedConfig[]): RouteTree[] {
+  return used.flatMap((config) => treeOf(config) ?? []);
+}
+
+function treeOf({ routes, keptIds = {} }: UsedConfig): RouteTree | null {
+  return decodeRoutes(routes, new Map(Object.entries(keptIds)));
+}

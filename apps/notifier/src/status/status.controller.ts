@@ -1,0 +1,99 @@
+import { Controller, Delete, Get, Inject, Post, Req, Res } from '@nestjs/common';
+import type * as api from '@tocsin/api/status';
+import { compareBytes } from '@tocsin/go/text/strings';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { pathOf, sendJson } from '@tocsin/http/server/error.filter';
+import { getClientAddress, readJsonValue } from '@tocsin/http/server/rejected-request';
+import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { alertmanagerVersion } from '../pipeline/alertmanager-version';
+import { API_PARTS, type ApiParts } from '../api/api-parts';
+import { findLabelSets } from '../ingest/rejected-requests';
+import document from './openapi.json';
+
+/** The notifier and its API. */
+@Controller('api/v2')
+export class StatusController {
+  constructor(@Inject(API_PARTS) private readonly parts: ApiParts) {}
+
+  /** Fields are sorted by name, as Alertmanager sends them. */
+  @Get('status')
+  status(@Res() reply: FastifyReply): void {
+    const { active, build, startedAtMs, instances } = this.parts;
+    const { branch, buildDate, buildUser, runtime, revision, version } = build;
+    sendJson(reply, {
+      cluster: clusterJson(instances()),
+      config: { original: active.config.original() },
+      uptime: formatRfc3339Millis(startedAtMs),
+      versionInfo: {
+        branch,
+        buildDate,
+        buildUser,
+        goVersion: runtime,
+        revision,
+        version: alertmanagerVersion(version),
+      },
+    } satisfies api.Status);
+  }
+
+  /** Alertmanager has this document, but does not serve it. */
+  @Get('openapi.json')
+  openApi(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
+    const serverUrl = pathOf(request).replace(/\/openapi\.json\/?$/, '');
+    const info = { ...document.info, version: this.parts.build.version };
+    sendJson(reply, { ...document, info, servers: [{ url: serverUrl }] });
+  }
+}
+
+/** All live notifiers are peers, and never `settling`. `instances`: null while the notifier starts. */
+function clusterJson(instances: InstanceRegistry | null): api.Status['cluster'] {
+  if (instances === null) return { peers: [], status: 'disabled' };
+  const peers = instances.live().map(({ name, address }) => ({ address, name }));
+  peers.sort((a, b) => compareBytes(a.name, b.name));
+  return { name: instances.self.name, peers, status: 'ready' };
+}
+
+/** Source: Alertmanager, `api/v1_deprecation_router.go`. */
+const REMOVED = {
+  status: 'deprecated',
+  error:
+    'The Alertmanager v1 API was deprecated in version 0.16.0 and is removed as of version 0.27.0' +
+    ' - please use the equivalent route in the v2 API',
+};
+
+/** `/api/v1`, which Alertmanager has removed. Old clients get an error that names the new API. */
+@Controller('api/v1')
+export class V1RemovedController {
+  constructor(@Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'log' | 'rejectedAlerts'>) {}
+
+  @Get(['status', 'receivers', 'alerts', 'silences', 'silence/:sid'])
+  get(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
+    this.answer(request, reply);
+  }
+
+  @Post('alerts')
+  postAlerts(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
+    this.parts.rejectedAlerts.report({
+      sender: getClientAddress(request.raw),
+      status: 410,
+      reason: '/api/v1/alerts was removed; send alerts to /api/v2/alerts',
+      labelSets: findLabelSets(readJsonValue(request.body)),
+    });
+    sendJson(reply, REMOVED, 410);
+  }
+
+  @Post('silences')
+  post(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
+    this.answer(request, reply);
+  }
+
+  @Delete('silence/:sid')
+  delete(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
+    this.answer(request, reply);
+  }
+
+  private answer({ method, url }: FastifyRequest, reply: FastifyReply): void {
+    this.parts.log.warn('Request to the removed v1 API', { method, path: url });
+    sendJson(reply, REMOVED, 410);
+  }
+}

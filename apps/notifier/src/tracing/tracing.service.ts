@@ -1,0 +1,68 @@
+import { AppError } from '@tocsin/common/errors/app-error';
+import { type Log, reasonOf } from '@tocsin/common/log/log';
+import { Secret } from '@tocsin/config/secret';
+import type { TracingConfig } from './tracing.schema';
+import type { Tracer, Tracing } from './tracer';
+
+/** A tracer that sends spans in batches. */
+export interface OpenTracer extends Tracer {
+  /** Sends the remaining spans within `limitMs`. Returns false if some were lost. Never rejects. */
+  stop(limitMs: number): Promise<boolean>;
+}
+
+/** Time limit for sending the remaining spans of an old tracer, ms. Source: Alertmanager, `tracing.Manager`. */
+const STOP_LIMIT_MS = 5_000;
+
+/** Holds the tracer of the current configuration, so that a reload can replace it. */
+export class TracingService implements Tracing {
+  tracer: OpenTracer | null = null;
+  private key = keyOf(null);
+
+  constructor(
+    /** Loads the SDK, which takes time and memory, and creates a tracer. Rejects if a TLS file cannot be used. */
+    private readonly open: (config: TracingConfig) => Promise<OpenTracer>,
+    private readonly log: Log,
+  ) {}
+
+  /** Replaces the tracer if `build` succeeds, which creates the other parts of a new configuration. Otherwise the old one stays. */
+  async replaceWith<T>(config: TracingConfig | null, build: () => Promise<T>): Promise<T> {
+    const key = keyOf(config);
+    if (key === this.key) return build();
+    const opened = config && (await this.open(config).catch(cannotBuild));
+    const built = await build().catch((error: unknown) => {
+      void opened?.stop(0);
+      throw error;
+    });
+    void this.swap(opened, key);
+    if (config !== null) this.log.info('Tracing enabled', { clientType: config.clientType, endpoint: config.endpoint });
+    return built;
+  }
+
+  /** Disables tracing and sends the remaining spans. */
+  stop(): Promise<void> {
+    return this.swap(null, keyOf(null));
+  }
+
+  /** Resolves when the old tracer has sent its spans. Lost spans are only logged. */
+  private async swap(opened: OpenTracer | null, key: string): Promise<void> {
+    const old = this.tracer;
+    this.tracer = opened;
+    this.key = key;
+    if (old !== null && !(await old.stop(STOP_LIMIT_MS)))
+      this.log.warn('Some spans were lost when tracing was stopped');
+  }
+}
+
+/** Equal for equal configurations, including secrets. Certificate files are not compared, since they are reloaded on
+ *  change. */
+function keyOf(config: TracingConfig | null): string {
+  return JSON.stringify(config, function (this: Record<string, unknown>, name, value: unknown) {
+    // `value` is the result of `Secret.toJSON`, which hides the secret.
+    const original = this[name];
+    return original instanceof Secret ? original.reveal() : value;
+  });
+}
+
+function cannotBuild(error: unknown): never {
+  throw new AppError('config.invalid', `failed to build a new tracer provider: ${reasonOf(error)}`);
+}

@@ -1,0 +1,25 @@
+import { describe, expect, it } from 'vitest';
+import { ServerUrls } from '../app/open-notifier';
+
+const options = { externalUrl: undefined, routePrefix: undefined, hostname: 'box' };
+
+describe('ServerUrls', () => {
+  it.each([
+    ['the configured port', { host: undefined, port: 9093 }, 'http://box:9093'],
+    ['the actual port if any free one is configured', { host: undefined, port: 0 }, 'http://box:41234'],
+    ['the actual port of a systemd socket', { fd: 3 }, 'http://box:41234'],
+  ])('contain %s', (_, address, expected) => {
+    const urls = new ServerUrls({ ...options, listen: [address] }, false);
+    urls.setPort('port' in address && address.port !== 0 ? address.port : 41_234);
+    expect(urls.external).toBe(expected);
+  });
+
+  it('take the route prefix from the external URL', () => {
+    const urls = new ServerUrls({ ...options, externalUrl: 'https://example.com/alerts/', listen: [] }, false);
+    expect([urls.external, urls.routePrefix]).toEqual(['https://example.com/alerts', '/alerts']);
+  });
+
+  it('reject an invalid external URL', () => {
+    expect(() => new ServerUrls({ ...options, externalUrl: 'example', listen: [] }, false)).toThrow('external URL');
+  });
+});
