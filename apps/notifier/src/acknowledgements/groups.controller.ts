@@ -9,16 +9,17 @@ import type { JsonBody } from '@tocsin/http/server/json-body';
 import { sendJsonPieces } from '@tocsin/http/server/json-slices.sender';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import * as z from 'zod';
+import { type Found, type GroupWithAlerts, queryGroups } from '../alert-queries/alert-queries';
+import { answerQuery, API_PARTS, type ApiParts } from '../api/api-parts';
 import type { AcknowledgementSummary } from '../notifications/notification-record';
-import { nameText, noteText } from '../on-call/acknowledgement';
+import { noteText } from '../on-call/acknowledgement';
 import type { AcknowledgementsService, Refusal } from '../on-call/acknowledgements.service';
 import type { CurrentAcknowledgements } from '../on-call/current-acknowledgements';
-import { answerQuery, API_PARTS, type ApiParts, requesterOf } from '../api/api-parts';
-import { acknowledgementJson } from '../live/event-text';
-import { type Found, type GroupWithAlerts, queryGroups } from '../alert-queries/alert-queries';
-import type { Query } from '../alert-queries/alert-query.schema';
-import { listJson } from '../alert-queries/alerts-json';
+import { listJson } from '../requests/json-text';
+import type { Query } from '../requests/query.schema';
 import { parseBody, parseOptionalBody } from '../requests/request.schema';
+import { nameText, requesterOf } from '../requests/requester';
+import { acknowledgementJson } from './acknowledgement-json';
 
 /** A time, or a duration from now on. */
 type End = { readonly kind: 'at'; readonly ms: number } | { readonly kind: 'after'; readonly ms: number };

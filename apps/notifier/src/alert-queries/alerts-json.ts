@@ -1,10 +1,10 @@
-import { cached, getOrAdd } from '@tocsin/common/collections';
+import { cached } from '@tocsin/common/collections';
 import { escapeJson, stringMapJson } from '@tocsin/go/encoding/json';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { publicTextsJson } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { Receiver } from '../receivers/receiver.schema';
-import { type Silence, type SilenceMatcher, silenceState } from '../silences/silence';
+import { htmlSafeJson, labelsJson, listJson } from '../requests/json-text';
 import type { AlertStatus, AlertWithReceivers, Found, GroupWithAlerts } from './alert-queries';
 
 /** Labels as Go writes a map: sorted by the bytes of the names. */
@@ -12,20 +12,8 @@ function mapJson(labels: Labels): string {
   return escapeSeparators(stringMapJson(labels));
 }
 
-/** Label sets are immutable, so their JSON is cached. */
-const labelsJsonCache = new WeakMap<Labels, string>();
-
-/** Labels or annotations as Go's `json.Marshal` writes them: sorted, and safe inside HTML. */
-export function labelsJson(labels: Labels): string {
-  return getOrAdd(labelsJsonCache, labels, () => escapeJson(stringMapJson(labels)));
-}
-
 function escapeSeparators(json: string): string {
   return json.replace(/[\u2028\u2029]/g, (separator) => escapeJson(separator));
-}
-
-function htmlSafeJson(value: unknown): string {
-  return escapeJson(JSON.stringify(value));
 }
 
 function textJson(text: string): string {
@@ -53,28 +41,6 @@ export function* groupsJson(
     yield `,"labels":${mapJson(group.labels)},"receiver":{"name":${name}},"routeLabels":${labels}}`;
   });
   yield '\n';
-}
-
-/** A list, item by item. `jsonOf` returns the text of an item, or its pieces. */
-export function* listJson<Item>(
-  found: Iterable<Item | void>,
-  jsonOf: (item: Item) => string | Generator<string>,
-): Generator<string> {
-  let separator = '[';
-  for (const item of found) {
-    if (item === undefined) {
-      yield '';
-      continue;
-    }
-    const json = jsonOf(item);
-    if (typeof json === 'string') yield separator + json;
-    else {
-      yield separator;
-      yield* json;
-    }
-    separator = ',';
-  }
-  yield separator === '[' ? '[]' : ']';
 }
 
 /** `gettableAlert` of Alertmanager's API. */
@@ -113,30 +79,4 @@ const utcText = cached(MAX_CACHED, (ms: number) => formatRfc3339Millis(ms));
 
 function timeText(ms: number, offsetMin: number): string {
   return offsetMin === 0 ? utcText(ms) : formatRfc3339Millis(ms, offsetMin);
-}
-
-/** `gettableSilence` of Alertmanager's API, which has only one set of matchers. */
-export function silenceJson(silence: Silence, nowMs: number): string {
-  const { id, createdBy, login, changedBy, comment, annotations, startsAtMs, endsAtMs, updatedAtMs } = silence;
-  const [matchers = []] = silence.matcherSets;
-  return (
-    `{"id":${htmlSafeJson(id)},"status":{"state":"${silenceState(silence, nowMs)}"},"updatedAt":"${formatRfc3339Millis(updatedAtMs)}",` +
-    (Object.keys(annotations).length === 0 ? '' : `"annotations":${labelsJson(annotations)},`) +
-    (changedBy === undefined ? '' : `"changedBy":${htmlSafeJson(changedBy)},`) +
-    `"comment":${htmlSafeJson(comment)},"createdBy":${htmlSafeJson(createdBy)},"endsAt":"${formatRfc3339Millis(endsAtMs)}",` +
-    (login === undefined ? '' : `"login":${htmlSafeJson(login)},`) +
-    `"matchers":[${matchers.map(matcherJson).join(',')}],"startsAt":"${formatRfc3339Millis(startsAtMs)}"}`
-  );
-}
-
-/** The response of `GET /silences`. */
-export function* silencesJson(silences: readonly Silence[], nowMs: number): Generator<string> {
-  yield* listJson(silences, (silence) => silenceJson(silence, nowMs));
-  yield '\n';
-}
-
-function matcherJson({ name, op, value }: SilenceMatcher): string {
-  const isEqual = op === '=' || op === '=~';
-  const isRegex = op === '=~' || op === '!~';
-  return `{"isEqual":${isEqual},"isRegex":${isRegex},"name":${htmlSafeJson(name)},"value":${htmlSafeJson(value)}}`;
 }

@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { type Log, nullLog } from '@tocsin/common/log/log';
 import { describe, expect, it } from 'vitest';
 import type { OutgoingContext } from '../receivers/sending/sender';
-import { configFileSource } from '../reload/config-reload.service';
+import { configFileSource } from './config-source.service';
 
 describe('configFileSource', () => {
   it('logs lint warnings when it loads the file', async () => {

@@ -1,6 +1,7 @@
 import type { Labels } from '@tocsin/labels/label-set';
 import { describe, expect, it } from 'vitest';
-import { dataQueries, dataText, missingText, readRuleData, type Series } from './rule-data';
+import { dataText, missingText } from '../explain/rule-data-text';
+import { dataQueries, readRuleData, type Series } from './rule-data';
 import type { EvaluatedRule } from './rule-lookup';
 
 const queriesOf = (query: string, labels: Labels = {}) => {

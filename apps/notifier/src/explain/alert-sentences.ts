@@ -7,12 +7,12 @@ import { fingerprint } from '@tocsin/labels/fingerprint';
 import { type Labels, labelSetText, labelValue } from '@tocsin/labels/label-set';
 import type { StoredAlert } from '../alerts/alert-store';
 import { resolvedText, whyResolved } from '../alerts/why-resolved';
+import { type EvaluatedRule, findRuleAlert, firesAtMs, type RuleLookup } from '../evaluator/rule-lookup';
 import { longestSilence, type Silence } from '../silences/silence';
 import { describeRejection } from '../timeline/rejection';
 import type { Explanation, InhibitionTrace } from './explain-alert';
 import { differingLabels, labelTexts } from './meant-alert';
-import { dataText, missingText } from '../evaluator/rule-data';
-import { type EvaluatedRule, findRuleAlert, firesAtMs, type RuleLookup } from '../evaluator/rule-lookup';
+import { dataText, missingText } from './rule-data-text';
 import {
   joinSentences,
   type Sentence,

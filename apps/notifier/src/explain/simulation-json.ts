@@ -1,9 +1,8 @@
 import type * as api from '@tocsin/api/explanation';
-import type { TimelineEvent as ShownEvent } from '@tocsin/api/timeline';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import type { SimulatedNotification, Simulation } from './simulation/simulation';
 import type { NotifiedAlert } from '../notifications/notification-record';
-import type { TimelineEvent } from '../timeline/timeline-event';
+import { eventJson } from '../timeline/event-json';
+import type { SimulatedNotification, Simulation } from './simulation/simulation';
 
 export function simulationJson({ startMs, endMs, notifications, events }: Simulation): api.Simulation {
   return {
@@ -39,9 +38,4 @@ function alertJson({ fingerprint, labels, annotations, startsAtMs, endsAtMs }: N
     startsAt: formatRfc3339Millis(startsAtMs),
     ...(endsAtMs !== 0 && { endsAt: formatRfc3339Millis(endsAtMs) }),
   };
-}
-
-export function eventJson(event: TimelineEvent): ShownEvent {
-  const { atMs, state: _, ...fields } = event;
-  return { at: formatRfc3339Millis(atMs), ...fields };
 }

@@ -7,14 +7,15 @@ import { getClientAddress } from '@tocsin/http/server/rejected-request';
 import type { Labels } from '@tocsin/labels/label-set';
 import { CONSUMER_HEADER, NO_CONSUMER } from '@tocsin/state/queue/alerts.queue';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import { type GroupWithAlerts, queryAlerts, queryGroups, queryReceivers } from '../alert-queries/alert-queries';
+import { parseReceiverMatchers } from '../alert-queries/alert-query.schema';
+import { alertsJson, groupsJson, receiversJson } from '../alert-queries/alerts-json';
+import { answerQuery, API_PARTS, type ApiParts } from '../api/api-parts';
 import { groupMembers } from '../pipeline/groups';
 import { haveTemplates } from '../receivers/templates/render-route-labels';
+import type { Query } from '../requests/query.schema';
 import { labelNameMode } from '../routing/matchers.schema';
-import { answerQuery, API_PARTS, type ApiParts } from '../api/api-parts';
-import { type GroupWithAlerts, queryAlerts, queryGroups, queryReceivers } from '../alert-queries/alert-queries';
-import { parseReceiverMatchers, type Query } from '../alert-queries/alert-query.schema';
 import { type InvalidAlert, parsePostedAlerts } from './alerts.schema';
-import { alertsJson, groupsJson, receiversJson } from '../alert-queries/alerts-json';
 
 /** Maximum number of errors in a response. */
 const MAX_ERRORS = 1_000;

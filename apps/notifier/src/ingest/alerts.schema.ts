@@ -15,6 +15,7 @@ import {
 } from '@tocsin/labels/label-set';
 import { swapNoDataNames } from '@tocsin/labels/stored-annotations';
 import { resolutionSchema } from '@tocsin/state/queue/alerts.queue';
+import { postedValue, unreadable, wrongType } from '../requests/posted-body.schema';
 
 export interface PostedAlerts {
   readonly alerts: readonly Alert[];
@@ -246,23 +247,6 @@ function whyInvalid(
     if (!isValidLabelName(name, mode)) return `invalid annotations: invalid name ${quote(name)}`;
   }
   return null;
-}
-
-/** The JSON in a body. `name`: what the API calls the body. */
-export function postedValue(name: string, body: JsonBody | undefined): unknown {
-  if (body?.kind === 'value') return body.value;
-  if (body?.kind === 'malformed') throw unreadable(name, body.error);
-  throw new ProblemError({ kind: 'required', where: `${name} in body` });
-}
-
-/** Go's error for a wrong JSON type. */
-export function wrongType(name: string, value: unknown, target: string): ProblemError {
-  const kind = Array.isArray(value) ? 'array' : typeof value === 'boolean' ? 'bool' : typeof value;
-  return unreadable(name, `json: cannot unmarshal ${kind} into Go ${target}`);
-}
-
-export function unreadable(name: string, reason: string): ProblemError {
-  return new ProblemError({ kind: 'unreadable-body', name, reason });
 }
 
 /** Whether Go's `url.ParseRequestURI` accepts it: an absolute URI or an absolute path. Source: go-openapi, format `uri`. */

@@ -1,12 +1,12 @@
 // Server-sent events as text. Their data are the types of `libs/api/src/live-events.ts`. Items are written by hand, because
 // the JSON of labels is cached.
-import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type * as api from '@tocsin/api/live-events';
 import { getOrAdd } from '@tocsin/common/collections';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { firingSinceMs, publicTextsJson } from '@tocsin/labels/alert';
-import type { AcknowledgementSummary } from '../notifications/notification-record';
-import { labelsJson, silenceJson } from '../alert-queries/alerts-json';
+import { acknowledgementJson } from '../acknowledgements/acknowledgement-json';
+import { labelsJson } from '../requests/json-text';
+import { silenceJson } from '../silences/silence-json';
 import type { LiveAlert, LiveGroup, LiveSnapshot } from './live-snapshot';
 
 /** Characters after which a `changes` event ends. So other work can run in between, and pages can show their progress. */
@@ -102,8 +102,4 @@ function acknowledgementsJson(acknowledgements: LiveAlert['acknowledgements']): 
   return JSON.stringify(
     Object.fromEntries(Array.from(acknowledgements, ([id, one]) => [id, acknowledgementJson(one)])),
   );
-}
-
-export function acknowledgementJson({ by, atMs, note, untilMs }: AcknowledgementSummary): Acknowledgement {
-  return { by, at: atMs, ...(note !== '' && { note }), ...(untilMs !== null && { until: untilMs }) };
 }

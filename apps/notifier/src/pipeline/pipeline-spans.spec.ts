@@ -2,14 +2,15 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import type { Alert } from '@tocsin/labels/alert';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { AlertStore } from '../alerts/alert-store';
+import { tracedAlertStore, tracedIngest } from '../ingest/ingest-spans.service';
 import type { DeliveryOutcome } from '../notifications/delivery';
 import type { Notification } from '../notifications/integration';
-import type { Delivery } from './delivery/delivery-report.service';
-import type { GroupFlush } from './flush/flush-report.service';
 import { anIntegration } from '../testing/a-config';
-import { attemptSpans, tracedAlertStore, tracedFlushReport, tracedIngest } from '../tracing/spans.service';
 import { aRef, FakeTracer } from '../tracing/testing/fake-tracer';
 import { TraceCauses } from '../tracing/tracer';
+import type { Delivery } from './delivery/delivery-report.service';
+import type { GroupFlush } from './flush/flush-report.service';
+import { attemptSpans, tracedFlushReport } from './pipeline-spans.service';
 
 const integration = anIntegration();
 let tracer: FakeTracer;

@@ -2,32 +2,20 @@ import { Reloads } from '@tocsin/common/lifecycle/reloads.service';
 import { type Log, reasonOf } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
-import { findingLines } from '@tocsin/config/yaml-document';
 import { copyMembers, type DueQueue } from '@tocsin/state/due-queue/due-queue';
 import type { AlertStore, AlertView } from '../alerts/alert-store';
-import { buildIntegrations } from '../config/build-integrations.service';
-import { type ConfigOptions, loadConfig } from '../config/config.loader';
+import type { ConfigSource, LoadResult } from '../config/config-source.service';
 import type { NotifierConfig } from '../config/notifier-config';
 import { indexInhibition } from '../inhibition/inhibition-index';
-import type { IntegrationRegistry } from '../receivers/configured.integration';
-import type { OutgoingContext } from '../receivers/sending/sender';
-import type { RouteTree } from '../routing/route';
-import type { Timeline } from '../timeline/timeline-event';
 import type { ActiveConfig } from '../pipeline/active-config';
 import type { GroupTimersService } from '../pipeline/group-timers.service';
 import { GroupIndex } from '../pipeline/groups';
 import type { NotifierMetrics } from '../pipeline/notifier.metrics';
+import type { IntegrationRegistry } from '../receivers/configured.integration';
+import type { RouteTree } from '../routing/route';
+import type { Timeline } from '../timeline/timeline-event';
 import type { CarryOverService } from './carry-over.service';
 import type { RemovedByReload } from './removed-groups.service';
-
-/** The validated configuration, or all errors in it. */
-export type LoadResult = { ok: true; config: NotifierConfig } | { ok: false; error: string };
-
-export interface ConfigSource {
-  load(): Promise<LoadResult>;
-  /** Throws if an integration cannot be created, such as for a missing certificate. The message is for the operator. */
-  buildIntegrations(config: NotifierConfig): Promise<IntegrationRegistry>;
-}
 
 export interface ConfigReloadParts {
   readonly source: ConfigSource;
@@ -225,27 +213,5 @@ export function removedByReload(
     // Also with the same routes: in another order, they may take other alerts.
     groups: [...previous.groups.groups()].filter(({ id }) => active.groups.group(id) === undefined),
     integrations: previous.integrations.filter((key) => active.integrations.byKey(key) === undefined),
-  };
-}
-
-export function configFileSource(
-  file: string,
-  options: ConfigOptions,
-  context: OutgoingContext,
-  log: Log,
-): ConfigSource {
-  return {
-    load: async () => {
-      const loaded = await loadConfig(file, options);
-      if (!loaded.ok) return { ok: false, error: findingLines(file, loaded.findings) };
-      for (const { file: own = file, line, column, message } of loaded.warnings) {
-        log.warn('Configuration has warnings', { file: own, line, column, finding: message });
-      }
-      for (const { file: own = file, line, column, code, message } of loaded.config.lint) {
-        log.warn('Configuration has lint warnings', { file: own, line, column, code, finding: message });
-      }
-      return loaded;
-    },
-    buildIntegrations: (config) => buildIntegrations(config, context),
   };
 }

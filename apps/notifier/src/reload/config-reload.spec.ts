@@ -1,14 +1,15 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { beforeEach, describe, expect, it } from 'vitest';
+import type { ConfigSource } from '../config/config-source.service';
 import { InhibitionIndex } from '../inhibition/inhibition-index';
-import { IntegrationRegistry } from '../receivers/configured.integration';
-import { buildRouteTree } from '../routing/route';
-import { aNotifierConfig, aRoute } from '../testing/a-config';
 import type { ActiveConfig } from '../pipeline/active-config';
 import { GroupTimersService } from '../pipeline/group-timers.service';
 import { GroupIndex } from '../pipeline/groups';
-import { ConfigReloadService, type ConfigSource } from './config-reload.service';
+import { IntegrationRegistry } from '../receivers/configured.integration';
+import { buildRouteTree } from '../routing/route';
+import { aNotifierConfig, aRoute } from '../testing/a-config';
+import { ConfigReloadService } from './config-reload.service';
 
 const configOf = (hash: number) => aNotifierConfig({ hash, routes: buildRouteTree(aRoute({ receiver: `r${hash}` })) });
 

@@ -2,11 +2,7 @@ import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import {
-  type TimelineAnswer,
-  TimelineQueriesService,
-  type TimelineQuestion,
-} from './timeline-queries.service';
+import { type TimelineAnswer, TimelineQueriesService, type TimelineQuestion } from './timeline-queries.service';
 import { API_PARTS } from '../api/api-parts';
 import { TimelineController } from './timeline.controller';
 

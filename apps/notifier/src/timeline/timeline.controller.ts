@@ -1,18 +1,18 @@
 import { Controller, Get, Inject, Query, Res } from '@nestjs/common';
-import type { TimelineKind } from '@tocsin/api/timeline';
 import type * as api from '@tocsin/api/timeline';
+import type { TimelineKind } from '@tocsin/api/timeline';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
 import { sendJson } from '@tocsin/http/server/error.filter';
 import { queryMatchers } from '@tocsin/labels/matchers/matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import type { FastifyReply } from 'fastify';
 import * as z from 'zod';
+import { API_PARTS, type ApiParts } from '../api/api-parts';
+import { checkFilterLength } from '../requests/query.schema';
+import { limitParameter, parameter, parseQuery, textParameter } from '../requests/request.schema';
+import { eventJson } from './event-json';
 import { type TimelineAnswer, TimelineQueriesService } from './timeline-queries.service';
 import { formatCursor, isBatchId, parseCursor } from './timeline-query';
-import { API_PARTS, type ApiParts } from '../api/api-parts';
-import { checkFilterLength } from '../alert-queries/alert-query.schema';
-import { eventJson } from '../explain/simulation-json';
-import { limitParameter, parameter, parseQuery, textParameter } from '../requests/request.schema';
 
 const KINDS: Readonly<Record<TimelineKind, true>> = {
   received: true,

@@ -1,0 +1,38 @@
+import type { Log } from '@tocsin/common/log/log';
+import { findingLines } from '@tocsin/config/yaml-document';
+import { IntegrationRegistry } from '../receivers/configured.integration';
+import type { OutgoingContext } from '../receivers/sending/sender';
+import { buildIntegrations } from './build-integrations.service';
+import { type ConfigOptions, loadConfig } from './config.loader';
+import type { NotifierConfig } from './notifier-config';
+
+/** The validated configuration, or all errors in it. */
+export type LoadResult = { ok: true; config: NotifierConfig } | { ok: false; error: string };
+
+export interface ConfigSource {
+  load(): Promise<LoadResult>;
+  /** Throws if an integration cannot be created, such as for a missing certificate. The message is for the operator. */
+  buildIntegrations(config: NotifierConfig): Promise<IntegrationRegistry>;
+}
+
+export function configFileSource(
+  file: string,
+  options: ConfigOptions,
+  context: OutgoingContext,
+  log: Log,
+): ConfigSource {
+  return {
+    load: async () => {
+      const loaded = await loadConfig(file, options);
+      if (!loaded.ok) return { ok: false, error: findingLines(file, loaded.findings) };
+      for (const { file: own = file, line, column, message } of loaded.warnings) {
+        log.warn('Configuration has warnings', { file: own, line, column, finding: message });
+      }
+      for (const { file: own = file, line, column, code, message } of loaded.config.lint) {
+        log.warn('Configuration has lint warnings', { file: own, line, column, code, finding: message });
+      }
+      return loaded;
+    },
+    buildIntegrations: (config) => buildIntegrations(config, context),
+  };
+}

@@ -1,0 +1,22 @@
+import type { RuleData } from '../evaluator/rule-data';
+import type { Sentence } from './sentence';
+
+/** "there is no series disk_used_ratio". Null: the rule has something to read. */
+export function missingText(data: RuleData | null): string | null {
+  if (data?.kind !== 'data' || data.missing.length === 0 || data.values.length > 0) return null;
+  return `there is no series ${data.missing.join(', and no ')}`;
+}
+
+/** Sentences about the value and the targets that are down, each after a space. */
+export function dataText(data: RuleData | null): Sentence {
+  if (data === null) return [];
+  if (data.kind === 'failed') return [' Whether the rule has data is not known.', { error: data.reason }];
+  const { values, threshold, down } = data;
+  const subject = values.length === 1 ? 'The value is' : 'The values are';
+  const limit = threshold === null ? '' : `, threshold ${numberText(threshold)}`;
+  const value = values.length === 0 ? '' : ` ${subject} now ${values.map(numberText).join(' to ')}${limit}.`;
+  if (down.names.length === 0) return [value];
+  const more = down.count > down.names.length ? ` and ${down.count - down.names.length} more` : '';
+  const targets = `${down.names.join(', ')}${more}`;
+  return [`${value} ${down.count === 1 ? `Target ${targets} is` : `Targets ${targets} are`} down.`];
+}

@@ -1,0 +1,40 @@
+import type { AlertStore } from '../alerts/alert-store';
+import { TraceCauses, type Tracing } from '../tracing/tracer';
+import { IngestAlertsService } from './ingest-alerts.service';
+
+type Ingest = Pick<IngestAlertsService, 'ingest'>;
+
+/** Creates a span for the alerts of a request. */
+export function tracedIngest(tracing: Tracing, inner: Ingest): Ingest {
+  return {
+    ingest(alerts, nowMs, sender) {
+      const { tracer } = tracing;
+      if (tracer === null) return inner.ingest(alerts, nowMs, sender);
+      const attributes = { 'alerting.alerts.count': alerts.length };
+      return tracer.run({ name: 'provider.mem.Put', kind: 'producer', attributes }, () =>
+        inner.ingest(alerts, nowMs, sender),
+      );
+    },
+  };
+}
+
+/** Remembers for each commit which request changed the alerts of a group. */
+export function tracedAlertStore(
+  tracing: Tracing,
+  causes: TraceCauses,
+  alertStore: Pick<AlertStore, 'alerts' | 'commit'>,
+): Pick<AlertStore, 'alerts' | 'commit'> {
+  return {
+    alerts: alertStore.alerts,
+    commit(batch) {
+      const request = tracing.tracer?.current();
+      if (request?.isSampled) {
+        causes.armed(
+          batch.arms.map(({ id }) => id),
+          request,
+        );
+      }
+      return alertStore.commit(batch);
+    },
+  };
+}
