@@ -96,7 +96,3 @@ export function readRuleData(queries: DataQueries, resultOf: (query: string) => 
     threshold: queries.threshold,
   };
 }
-
-function numberText(value: number): string {
-  return String(Math.abs(value) >= 1_000 ? Math.round(value) : Number(value.toPrecision(4)));
-}

@@ -20,3 +20,7 @@ export function dataText(data: RuleData | null): Sentence {
   const targets = `${down.names.join(', ')}${more}`;
   return [`${value} ${down.count === 1 ? `Target ${targets} is` : `Targets ${targets} are`} down.`];
 }
+
+function numberText(value: number): string {
+  return String(Math.abs(value) >= 1_000 ? Math.round(value) : Number(value.toPrecision(4)));
+}
