@@ -101,7 +101,7 @@ groups:
         annotations:
           summary: Nobody on call can be reached for an alert
           description: The list of failed notifications names the group. "tocsin receivers test" shows which contacts work.
-          documentation: docs/oncall.md#who-is-called
+          documentation: docs/oncall.md#who-is-paged
 
       - alert: TocsinNobodyOnCall
         expr: max by (job, schedule) (tocsin_oncall_uncovered{job=~".*tocsin.*"}) == 1

@@ -26,6 +26,7 @@ const FOLDER = 'test/saved-state';
 
 /** Names of stored fields that were added after the oldest recorded version. A renamed field does not belong here. */
 const ADDED_FIELDS: ReadonlySet<string> = new Set([
+  'returnsAtMs',
   'lastResult',
   'expr',
   'resolvedWaitMs',

@@ -1,5 +1,5 @@
 import { UTC } from '@tocsin/go/time/zone';
-import { buildPolicy, type EscalationPolicy } from '@tocsin/notifier/on-call/escalation';
+import { buildPolicy, type EscalationPolicy } from '@tocsin/notifier/on-call/escalation-policy';
 import { type Schedule } from '@tocsin/notifier/on-call/schedule';
 import { type NightPolicy, type NightShift, START_MS } from './night';
 

@@ -118,6 +118,35 @@ describe.skipIf(LAST_RELEASE === null)(`with the last release, ${release}`, () =
     await expectNotifiedOnce(['old'], ['only-old', 'new-and-old', 'new', 'back']);
   });
 
+  it.each(['one process', 'one of two notifiers'])('an escalation continues when %s is upgraded', async (how) => {
+    sink = await started.add(WebhookSink.start());
+    const escalating = `
+route: { receiver: db, group_wait: 0s, group_interval: 1s }
+receivers:
+  - { name: db }
+${['alice', 'bob'].map((name) => `  - { name: ${name}, webhook_configs: [{ url: "${sink.url}${name}" }] }`).join('\n')}
+escalation_policies:
+  db: { steps: [{ notify: [receiver: alice] }, { after: 20s, notify: [receiver: bob] }] }
+`;
+    const redis = how === 'one process' ? undefined : await started.add(startRedis());
+    const start = () => started.add(startNotifier({ config: escalating, program: released, ...(redis && { redis }) }));
+    const [upgraded] = await Promise.all(redis ? [start(), start()] : [start()]);
+    const listPages = (name: string) =>
+      sink.accepted
+        .filter(({ path, body }) => path === `/${name}` && 'loudness' in body && body.loudness === 'call')
+        .map((arrival) => gist(arrival, 'group'));
+    await postAlerts(upgraded!.url, [alertIn('first')]);
+    await waitFor('the first page', () => listPages('alice').length > 0);
+    // Version 0.3 sends an update about this alert, and holds its page back for 15 minutes.
+    await postAlerts(upgraded!.url, [alertIn('second')]);
+    await waitFor('a notification of the second alert', () => sink.accepted.length > 1);
+
+    await upgraded!.replaceBy(PROGRAM);
+    await waitFor('the second step', () => listPages('bob').length > 0);
+    await waitFor('the page that was held back', () => listPages('alice').includes('firing first, second'));
+    expect(listPages('bob')[0]).toBe('firing first, second');
+  });
+
   it.each(['notifier', 'evaluator'])('the last release of the %s works with this version of the other', async (old) => {
     await startSink();
     const redis = await started.add(startRedis());

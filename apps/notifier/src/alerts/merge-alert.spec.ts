@@ -138,7 +138,9 @@ describe('mergeAlert', () => {
   it('drops other fields of the known alert', () => {
     const stored = { ...sentAt('old', [100, 1_100, 500]), version: 7, settledIn: ['g'] };
     const merged = mergeAlert(stored, sentAt('new', [200, 1_050, 400]), nowMs);
-    expect(Object.keys(merged).sort()).toEqual(Object.keys({ ...sentAt('old', [0, 0, 0]), resolution: '' }).sort());
+    expect(Object.keys(merged).sort()).toEqual(
+      Object.keys({ ...sentAt('old', [0, 0, 0]), resolution: '', returnsAtMs: [] }).sort(),
+    );
   });
 });
 

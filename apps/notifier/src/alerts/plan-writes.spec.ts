@@ -136,7 +136,7 @@ describe('planWrites', () => {
     const again = message({ startsAtMs: nowMs, annotations: {} });
     const other = message({ fingerprint: 'g' });
     expect(planWrites(viewOf(firing), [end, other, again], nowMs)).toEqual([
-      { kind: 'store', expected: firing, alert: again },
+      { kind: 'store', expected: firing, alert: { ...again, returnsAtMs: [nowMs] } },
       { kind: 'store', expected: null, alert: other },
     ]);
     expect(planWrites(viewOf(null), [message(), end], nowMs)).toMatchObject([

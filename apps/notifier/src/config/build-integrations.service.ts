@@ -1,6 +1,6 @@
 import { AppError } from '@tocsin/common/errors/app-error';
 import { type Integration, integrationKey } from '../notifications/integration';
-import { namesIn } from '../on-call/escalation';
+import { namesIn } from '../on-call/escalation-policy';
 import { peopleOf } from '../on-call/schedule';
 import { buildIntegration, IntegrationRegistry } from '../receivers/configured.integration';
 import { importSender } from '../receivers/integration-kinds';

@@ -1,11 +1,13 @@
 import { quote } from '@tocsin/go/text/quote';
 import { endedWithoutData, NO_DATA } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../alerts/alert-store';
+import { countRecentFirings } from '../alerts/recent-firings';
 import {
   type AcknowledgementSummary,
   type DeliveredNotification,
   openFingerprints,
 } from '../notifications/notification-record';
+import { describeFlapping } from '../on-call/escalation-text';
 import { ENDED_HINTS } from '../pipeline/ingest/ingest-alerts.service';
 import { suppressionIn } from '../timeline/alert-events';
 import { suppressionSentence } from './alert-sentences';
@@ -25,6 +27,13 @@ import type { GroupTrace, IntegrationTrace, StepTrace } from './trace-group';
 
 /** Answers "Why was I (not) notified?" for one integration. Command line and web page show this sentence first. */
 export function answerFor(explanation: Explanation, group: GroupTrace, integration: IntegrationTrace): Answer {
+  const { alert, nowMs } = explanation;
+  const answer = describeDelivery(explanation, group, integration);
+  const hint = alert === null ? '' : describeFlapping('The alert', countRecentFirings(alert, nowMs));
+  return hint === '' ? answer : { ...answer, sentence: sentence`${answer.sentence} ${hint}` };
+}
+
+function describeDelivery(explanation: Explanation, group: GroupTrace, integration: IntegrationTrace): Answer {
   const { nowMs, alert, isFiring, ended, past } = explanation;
   const suppression = suppressionSentence(explanation, group);
   const { rejection } = explanation;

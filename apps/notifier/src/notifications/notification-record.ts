@@ -1,7 +1,7 @@
 import { NO_DATA, type NotifiedFields } from '@tocsin/labels/alert';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { OnMuted } from '../routing/route';
-import type { Incident } from './incident';
+import type { Escalation } from './escalation';
 
 /** Why a notification is sent. Source: Alertmanager's dedup stage. Ours are `muted by …` (with `on_muted: close`),
  *  `acknowledged` (somebody works on the alerts) and `not acknowledged` (nobody does
@@ -37,8 +37,8 @@ export interface NotificationRecord {
    *  notification, and then needs a resolved one. */
   readonly isCancelled: boolean;
   readonly lastFailed: FailedNotification | null;
-  /** Only in the record `INCIDENT` of a group with an escalation policy. Absent: nothing fires. */
-  readonly incident?: Incident;
+  /** Only in the record `ESCALATION` of a group with an escalation policy. Absent if there is no escalation. */
+  readonly escalation?: Escalation;
 }
 
 /** The last notification that the receiver accepted. */
@@ -213,8 +213,8 @@ export interface FailedNotification extends Pick<NotifiedGroup, 'receiver' | 'gr
   readonly earlier?: { readonly count: number; readonly sinceMs: number };
 }
 
-/** Stands for an integration in the record that contains the incident of a group. The list of failed notifications shows it. */
-export const INCIDENT = 'people on call';
+/** Stands for an integration in the record that contains the escalation of a group. The list of failed notifications shows it. */
+export const ESCALATION = 'people on call';
 
 export const NO_RECORD: NotificationRecord = {
   revision: 0,

@@ -12,7 +12,7 @@ import {
 } from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
 import { isScalar } from 'yaml';
-import { buildPolicy, type EscalationPolicy, type Rounds } from './escalation';
+import { buildPolicy, type EscalationPolicy, type Rounds } from './escalation-policy';
 import type { Schedule } from './schedule';
 
 /** An escalation policy as written in the file. */

@@ -2,7 +2,7 @@ import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { describe, expect, it } from 'vitest';
 import type { FailedNotificationEntry } from '../notifications/notification-log';
-import { INCIDENT } from '../notifications/notification-record';
+import { ESCALATION } from '../notifications/notification-record';
 import { AcknowledgementsMetrics, acknowledgementsMetrics, observeOnCall, onCallMetrics } from './on-call.metrics';
 import { aSchedule } from './testing/a-schedule';
 
@@ -15,7 +15,7 @@ describe('onCallMetrics', () => {
     const registry = new MetricsRegistry(false);
     const active = { config: { schedules: [aSchedule('db', { startLocalMs: 1_000 }), aSchedule('web')] } };
     let nowMs = 999;
-    const entries = [{ integration: INCIDENT } as FailedNotificationEntry];
+    const entries = [{ integration: ESCALATION } as FailedNotificationEntry];
     const records = { failedNotifications: async () => ({ entries, next: null }) };
     observeOnCall({ registry, active, records, clock: { nowMs: () => nowMs } });
     expect(await registry.metrics()).toContain('tocsin_oncall_unreached 1');

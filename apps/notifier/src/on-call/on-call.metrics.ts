@@ -2,7 +2,7 @@ import { counter, gauge } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { FailedNotificationIndex } from '../notifications/notification-log';
-import { INCIDENT } from '../notifications/notification-record';
+import { ESCALATION } from '../notifications/notification-record';
 import { type Schedule, shiftAt } from './schedule';
 
 export const onCallMetrics = {
@@ -26,7 +26,7 @@ export function observeOnCall({ registry, active, records, clock }: OnCallState)
   const { uncovered, unreached } = registerMetrics(registry, onCallMetrics);
   registry.beforeScrape(async () => {
     const { entries } = await records.failedNotifications(MAX_FAILED, '');
-    unreached.set(entries.some(({ integration }) => integration === INCIDENT) ? 1 : 0);
+    unreached.set(entries.some(({ integration }) => integration === ESCALATION) ? 1 : 0);
     uncovered.reset();
     for (const schedule of active.config.schedules) {
       uncovered.set({ schedule: schedule.name }, shiftAt(schedule, clock.nowMs()).person === null ? 1 : 0);

@@ -36,11 +36,11 @@ export class NotificationReplica {
     getOrAdd(this.byGroup, groupId, () => new Map()).set(integration, withoutPending(record));
   }
 
-  /** Whether the last notification of a record, or its incident, is later than the known one. */
+  /** Whether the last notification of a record, or its escalation, is later than the known one. */
   isNew({ groupId, integration, record }: ReplicatedRecord): boolean {
-    const { lastNotified, incident, sequence } = this.byGroup.get(groupId)?.get(integration) ?? NO_RECORD;
+    const { lastNotified, escalation, sequence } = this.byGroup.get(groupId)?.get(integration) ?? NO_RECORD;
     if (record.lastNotified !== null) return isLater(record.lastNotified, lastNotified);
-    return (record.incident ?? incident) !== undefined && record.sequence > sequence;
+    return (record.escalation ?? escalation) !== undefined && record.sequence > sequence;
   }
 
   /** Records by group and integration. */

@@ -3,7 +3,7 @@ import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
 import type { FailedNotificationIndex, NotificationLog } from '../../notifications/notification-log';
-import { INCIDENT, type NotificationRecord, openFingerprints } from '../../notifications/notification-record';
+import { ESCALATION, type NotificationRecord, openFingerprints } from '../../notifications/notification-record';
 import type { ActiveConfig } from '../../pipeline/active-config';
 
 /** The failed notifications that web pages show. */
@@ -122,14 +122,14 @@ export class LiveFailuresService {
     const retrying: string[] = [];
     let retriedSinceMs = Infinity;
     for (const [integration, { lastFailed, pending }] of records) {
-      if (integration === INCIDENT) continue;
+      if (integration === ESCALATION) continue;
       if (lastFailed !== null) integrations.push(integration);
       else if (pending !== null && pending.attempts > 0) {
         retrying.push(integration);
         retriedSinceMs = Math.min(retriedSinceMs, pending.decidedAtMs);
       }
     }
-    const unreached = records.get(INCIDENT)?.lastFailed;
+    const unreached = records.get(ESCALATION)?.lastFailed;
     // If no person is reached, the receiver of the group is still notified, if it has integrations.
     const mayArrive = ([key, { pending }]: [string, NotificationRecord]): boolean =>
       pending !== null || integrationName(key).receiver === unreached?.receiver;

@@ -3,7 +3,7 @@ import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duratio
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
 import type { Integration } from '../../notifications/integration';
-import type { EscalationStep } from '../../on-call/escalation';
+import type { EscalationStep } from '../../on-call/escalation-policy';
 import type { ActiveConfig } from '../../pipeline/active-config';
 import type { DeliverDueService } from '../../pipeline/delivery/deliver-due.service';
 import type { GateState } from '../../pipeline/delivery/delivery-gate';

@@ -27,7 +27,7 @@ function events(
     nowMs: 5,
   };
   const record = { pending: { alerts: ['a', 'b', 'c'].map(alertOf) } };
-  const decision = { verdicts: [verdict], changes: [{ integration: 'default/webhook/0', record }], incident: null };
+  const decision = { verdicts: [verdict], changes: [{ integration: 'default/webhook/0', record }], escalation: null };
   const flush = { group, context, decision } as unknown as GroupFlush;
   return [...flushEvents(flush, suppressorNames(new Map(), new Map()))];
 }

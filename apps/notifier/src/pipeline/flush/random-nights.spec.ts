@@ -2,7 +2,7 @@ import { randomRuns } from '@tocsin/common/testing/random-runs';
 import { UTC } from '@tocsin/go/time/zone';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { buildPolicy, type EscalationPolicy } from '../../on-call/escalation';
+import { buildPolicy, type EscalationPolicy } from '../../on-call/escalation-policy';
 import { onCallAt } from '../../on-call/schedule';
 import { MINUTE_MS, type NightEvent, OWN, PAGERDUTY, playNight, policyOf, START_MS } from './testing/play-night';
 
@@ -72,7 +72,7 @@ describe('random nights on call', () => {
     });
   });
 
-  it('open an acknowledged incident again, once, when nobody works on one of its alerts', () => {
+  it('open an acknowledged escalation again, once, when nobody works on one of its alerts', () => {
     check(({ notifications }) => {
       let isAcknowledged = false;
       for (const { receiver, reason, firing, acknowledgedBy, reopens } of notifications) {

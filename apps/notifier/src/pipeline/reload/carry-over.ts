@@ -1,11 +1,11 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import type { AlertView } from '../../alerts/alert-store';
-import type { Incident } from '../../notifications/incident';
 import { getReceiverName } from '../../notifications/integration';
 import type { RecordChange } from '../../notifications/notification-log';
 import {
   type DeliveredNotification,
-  INCIDENT,
+  ESCALATION,
+  isNotifiedAsFiring,
   NO_RECORD,
   type NotificationRecord,
   openFingerprints,
@@ -66,7 +66,7 @@ export function carryOverRecords(move: Move, recordsByGroup: ReadonlyMap<string,
   const { id, route } = move.target;
   const selectOnCall = (groupId: string): GroupRecords => {
     const records = [...(recordsByGroup.get(groupId) ?? [])];
-    return new Map(records.filter(([key]) => key === INCIDENT || getReceiverName(key) !== route.receiver));
+    return new Map(records.filter(([key]) => key === ESCALATION || getReceiverName(key) !== route.receiver));
   };
   const target = selectOnCall(id);
   const sources = Array.from(move.alertsBySource, ([groupId, alerts]) => ({ records: selectOnCall(groupId), alerts }));
@@ -75,15 +75,15 @@ export function carryOverRecords(move: Move, recordsByGroup: ReadonlyMap<string,
   const keys = new Set(sources.flatMap(({ records }) => [...records.keys()]));
   return [...keys].flatMap((key) => {
     const current = target.get(key) ?? NO_RECORD;
-    const record = key === INCIDENT ? continueEscalation(current, sources) : continueContact(key, current, sources);
+    const record = key === ESCALATION ? continueEscalation(current, sources) : continueContact(key, current, sources);
     return record === null ? [] : [{ integration: key, expectedRevision: current.revision, record }];
   });
 }
 
 /** Returns the sequence number of the last notification or change of the escalation, or 0 if there is none. */
 function getLastSequence(records: GroupRecords): number {
-  const sequences = Array.from(records.values(), ({ sequence, lastNotified, pending, incident }) => {
-    return incident === undefined ? ((pending ?? lastNotified)?.sequence ?? 0) : sequence;
+  const sequences = Array.from(records.values(), ({ sequence, lastNotified, pending, escalation }) => {
+    return escalation === undefined ? ((pending ?? lastNotified)?.sequence ?? 0) : sequence;
   });
   return Math.max(0, ...sequences);
 }
@@ -95,8 +95,13 @@ function continueContact(
   sources: readonly Source[],
 ): NotificationRecord | null {
   const parts = sources.flatMap(({ records, alerts }) => {
-    const lastNotified = records.get(key)?.lastNotified ?? null;
-    return lastNotified === null ? [] : (narrowNotification(lastNotified, alerts) ?? []);
+    const { lastNotified, pending, lastFailed } = records.get(key) ?? NO_RECORD;
+    const part = lastNotified && narrowNotification(lastNotified, alerts);
+    if (part === null) return [];
+    // A later notification may have arrived without a response, and said that an alert has resolved.
+    const isUncertain =
+      (lastFailed?.sequence ?? 0) > part.sequence || pending?.alerts.some((alert) => !isNotifiedAsFiring(alert));
+    return isUncertain ? { ...part, firing: [] } : part;
   });
   if (parts.length === 0) return null;
   const latest = parts.reduce((a, b) => (b.sequence > a.sequence ? b : a));
@@ -138,26 +143,11 @@ function narrowNotification(
 
 /** Returns null if no source has an escalation. Of several, the one that started last continues, so that no step is skipped. */
 function continueEscalation(current: NotificationRecord, sources: readonly Source[]): NotificationRecord | null {
-  const escalating = sources.flatMap(({ records, alerts }) => {
-    const { incident, sequence } = records.get(INCIDENT) ?? NO_RECORD;
-    return incident === undefined ? [] : [{ incident, sequence, alerts }];
-  });
-  if (escalating.length === 0) return null;
-  const getStartMs = ({ run }: Incident): number => run?.startMs ?? 0;
-  const latest = escalating.map(({ incident }) => incident).reduce((a, b) => (getStartMs(b) > getStartMs(a) ? b : a));
-  const moved = escalating.flatMap(({ incident, alerts }) =>
-    Object.entries(incident.alerts).filter(([fingerprint]) => alerts.has(fingerprint)),
-  );
-  // A page that is still being sent is canceled with its group. Without its entry, the new group sends it again.
-  const beingPaged = listBeingPaged(sources);
-  const calls = Object.entries(latest.run?.calls ?? {}).filter(([name]) => !beingPaged.has(name));
-  const run = latest.run && { ...latest.run, calls: Object.fromEntries(calls) };
-  const sequence = Math.max(current.sequence + 1, ...escalating.map((source) => source.sequence));
-  return { ...current, sequence, incident: { ...latest, alerts: Object.fromEntries(moved), run } };
-}
-
-function listBeingPaged(sources: readonly Source[]): ReadonlySet<string> {
-  const records = sources.flatMap((source) => [...source.records]);
-  const paging = records.filter(([, { pending }]) => pending?.calledAtMs !== undefined);
-  return new Set(paging.map(([key]) => getReceiverName(key)));
+  const records = sources.flatMap((source) => source.records.get(ESCALATION) ?? []);
+  const all = records.flatMap(({ escalation }) => escalation ?? []);
+  const running = all.filter(({ pausedSinceMs }) => pausedSinceMs === undefined);
+  const [escalation] = (running.length > 0 ? running : all).toSorted((a, b) => b.startMs - a.startMs);
+  if (escalation === undefined) return null;
+  const sequence = Math.max(current.sequence + 1, ...records.map((record) => record.sequence));
+  return { ...current, sequence, escalation };
 }

@@ -196,10 +196,10 @@ interface Waiting extends RemovedByReload {
  * now, and contradict it. An escalation would be continued if the route came back, and skip its first steps.
  */
 function retireRecords(records: GroupRecords | undefined, nowMs: number): RecordChange[] {
-  return [...(records ?? [])].flatMap(([integration, { incident, ...record }]) => {
-    if (record.pending === null && incident === undefined) return [];
+  return [...(records ?? [])].flatMap(([integration, { escalation, ...record }]) => {
+    if (record.pending === null && escalation === undefined) return [];
     const retired: NotificationRecord =
-      incident === undefined
+      escalation === undefined
         ? { ...record, pending: null }
         : { ...record, sequence: nextSequence(record, nowMs), lastFailed: null };
     return [{ integration, expectedRevision: record.revision, record: retired }];

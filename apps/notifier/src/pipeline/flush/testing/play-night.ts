@@ -6,7 +6,7 @@ import {
   type NotifiedAcknowledgement,
 } from '../../../notifications/notification-record';
 import { type GroupAcknowledgements, withAcknowledged, withWithdrawn } from '../../../on-call/acknowledgement';
-import { buildPolicy, type EscalationPolicy, namesIn } from '../../../on-call/escalation';
+import { buildPolicy, type EscalationPolicy, namesIn } from '../../../on-call/escalation-policy';
 import { peopleOf } from '../../../on-call/schedule';
 import { buildRouteTree } from '../../../routing/route';
 import { anIntegration, aRoute } from '../../../testing/a-config';

@@ -1,7 +1,7 @@
 import { loadZone } from '@tocsin/go/time/zone';
 import { describe, expect, it } from 'vitest';
-import { buildPolicy } from './escalation';
-import { gapWarning, scheduleGaps } from './incident-text';
+import { buildPolicy } from './escalation-policy';
+import { gapWarning, scheduleGaps } from './escalation-text';
 import type { Schedule } from './schedule';
 import { aSchedule } from './testing/a-schedule';
 

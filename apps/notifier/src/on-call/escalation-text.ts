@@ -2,23 +2,23 @@ import type { ScheduleGap } from '@tocsin/api/live-events';
 import { formatTime } from '@tocsin/go/time/format-time';
 import { instantOfMs } from '@tocsin/go/time/instant';
 import { UTC, type Zone } from '@tocsin/go/time/zone';
-import type { Call, Incident, Run } from '../notifications/incident';
+import type { Page, Escalation } from '../notifications/escalation';
 import { localMsAt } from '../time-intervals/time-interval';
-import { type CallReason, nextStep } from './advance-incident';
-import type { EscalationPolicy, StepNow } from './escalation';
+import { type PageReason, nextStep } from './advance-escalation';
+import type { EscalationPolicy, StepNow } from './escalation-policy';
 import { minuteText, onCallAt, type Schedule, shiftAt } from './schedule';
 
 /** Text with times, which each reader shows in their own time zone, and raw errors. */
 export type TimedText = readonly (string | { readonly atMs: number } | { readonly error: string })[];
 
 /** `alice was called at 03:00 (failed: 404), bob at 03:00; next: carol at 03:10` */
-export function incidentText(run: Run | null, steps: readonly StepNow[]): TimedText {
-  if (run === null) return [];
-  const called = byTime(run).flatMap(([name, { atMs, outcome }], at) => {
+export function describeEscalation(escalation: Escalation | null, steps: readonly StepNow[]): TimedText {
+  if (escalation === null) return [];
+  const called = byTime(escalation).flatMap(([name, { atMs, outcome }], at) => {
     const failed = outcome?.kind === 'failed' ? [' (failed', { error: outcome.error }, ')'] : [];
     return [`${at === 0 ? '' : ', '}${name}${at === 0 ? ' was called' : ''} at `, { atMs }, ...failed];
   });
-  const coming = nextStep(run, steps);
+  const coming = nextStep(escalation, steps);
   if (coming === null) return [...called, called.length === 0 ? 'nobody is on call' : '; all steps have run'];
   const { next, dueMs } = coming;
   const start = called.length === 0 ? '' : '; ';
@@ -32,12 +32,12 @@ export interface CallTrace {
 }
 
 /** The same as a list, oldest first. */
-export function callsOf(run: Run | null, steps: readonly StepNow[]): CallTrace[] {
-  if (run === null) return [];
-  const calls = byTime(run).map(([name, { atMs, outcome }]): CallTrace => {
+export function callsOf(escalation: Escalation | null, steps: readonly StepNow[]): CallTrace[] {
+  if (escalation === null) return [];
+  const calls = byTime(escalation).map(([name, { atMs, outcome }]): CallTrace => {
     return { name, atMs, state: outcome?.kind === 'failed' ? 'not reached' : 'called' };
   });
-  const coming = nextStep(run, steps);
+  const coming = nextStep(escalation, steps);
   return calls.concat(coming?.next.names.map((name) => ({ name, atMs: coming.dueMs, state: 'next' })) ?? []);
 }
 
@@ -49,14 +49,16 @@ export function utcText(parts: TimedText): string {
   return `${texts.join('')} (UTC)`;
 }
 
-function byTime({ calls }: Run): [string, Call][] {
-  return Object.entries(calls).sort(([, a], [, b]) => a.atMs - b.atMs);
+function byTime({ pages }: Escalation): [string, Page][] {
+  return Object.entries(pages).sort(([, a], [, b]) => a.atMs - b.atMs);
 }
 
-export interface CallContext {
-  readonly reason: CallReason;
-  /** With the calls that are made now. */
-  readonly incident: Incident;
+export interface PageContext {
+  readonly reason: PageReason;
+  /** With the pages that are sent now. */
+  readonly escalation: Escalation;
+  /** Whether someone has acknowledged another alert of the group. */
+  readonly isAnyAcknowledged: boolean;
   /** For what somebody is on call: schedules, or the receiver of the group. Empty: it is no person. */
   readonly duties: readonly string[];
   /** Who can react: see `StepNow`. */
@@ -70,18 +72,15 @@ export interface CallContext {
 const MAX_SHOWN = 3;
 
 /** Why somebody is called: `You are on call for db. Alice was called at 03:02 UTC and has not reacted.` */
-export function whyCalled(name: string, context: CallContext): string {
-  const { reason, incident, duties, people, zone, nowMs } = context;
+export function describePageReason(name: string, context: PageContext): string {
+  const { reason, escalation, isAnyAcknowledged, duties, people, zone, nowMs } = context;
   const time = (atMs: number): string => {
     const { abbreviation } = zone.at(Math.floor(atMs / 1000));
     return `${minuteText(localMsAt(atMs, zone)).slice(-5)} ${abbreviation}`.trim();
   };
-  const alerts = Object.values(incident.alerts);
-  const others =
-    incident.run === null ? [] : byTime(incident.run).filter(([other]) => other !== name && people.has(other));
+  const others = byTime(escalation).filter(([other]) => other !== name && people.has(other));
   const before = others.filter(([, { atMs }]) => atMs < nowMs);
-  // Perhaps one of them works on another alert.
-  const reaction = alerts.some(({ isAcknowledged }) => isAcknowledged) ? '' : ' and has not reacted';
+  const reaction = isAnyAcknowledged ? '' : ' and has not reacted';
   const called = before
     .slice(-MAX_SHOWN)
     .map(([other, { atMs, outcome }]) =>
@@ -93,14 +92,8 @@ export function whyCalled(name: string, context: CallContext): string {
 
   function reasonOf(): string[] {
     switch (reason) {
-      case 'comes and goes': {
-        const { starts = 2, firstMs = nowMs } = incident.flapping ?? {};
-        return [`Alerts come and go: ${starts === 2 ? 'twice' : `${starts} times`} since ${time(firstMs)}.`];
-      }
-      case 'repeat': {
-        const open = alerts.filter(({ isAcknowledged, goneMs }) => !isAcknowledged && goneMs === undefined);
-        return [`Nobody has acknowledged it since ${time(Math.min(...open.map(({ sinceMs }) => sinceMs)))}.`];
-      }
+      case 'repeat':
+        return [`Nobody has acknowledged it since ${time(escalation.startMs)}.`];
       case 'new alerts':
         return [];
       case 'nobody reached':
@@ -109,6 +102,15 @@ export function whyCalled(name: string, context: CallContext): string {
         return called;
     }
   }
+}
+
+/** An alert that returns for the third time within an hour is flapping. */
+const FLAPPING_FIRINGS = 4;
+
+/** Returns advice for an alert that has fired this often in the last hour, or '' if it isn't flapping. */
+export function describeFlapping(alertName: string, firings: number): string {
+  if (firings < FLAPPING_FIRINGS) return '';
+  return `${alertName} is flapping: it has fired ${firings} times in the last hour. Set keep_firing_for in its rule to be notified only once.`;
 }
 
 /** A first name at the start of a sentence. */

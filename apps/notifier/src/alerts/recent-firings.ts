@@ -1,0 +1,24 @@
+import { type Alert, isResolved } from '@tocsin/labels/alert';
+
+const WINDOW_MS = 60 * 60_000;
+
+/** Limits the size of an alert that flaps every few seconds. */
+const MAX_RETURNS = 99;
+
+/** Returns the `returnsAtMs` of an alert after `merged` has replaced `stored`. */
+export function trackReturns(stored: Alert, merged: Alert, nowMs: number): Alert['returnsAtMs'] {
+  // A notifier that has been in outage mode merges alerts with their own history.
+  if (merged.returnsAtMs !== undefined) return merged.returnsAtMs;
+  const hasReturned = merged.startsAtMs > stored.startsAtMs && !isResolved(merged, nowMs);
+  if (!hasReturned) return stored.returnsAtMs;
+  return [...listRecentReturns(stored, nowMs), nowMs].slice(-MAX_RETURNS);
+}
+
+/** Returns how often an alert has fired in the last hour, as far as the notifier has seen it. It is at least 1. */
+export function countRecentFirings(alert: Pick<Alert, 'returnsAtMs'>, nowMs: number): number {
+  return listRecentReturns(alert, nowMs).length + 1;
+}
+
+function listRecentReturns({ returnsAtMs = [] }: Pick<Alert, 'returnsAtMs'>, nowMs: number): readonly number[] {
+  return returnsAtMs.filter((atMs) => nowMs - atMs <= WINDOW_MS);
+}

@@ -1,0 +1,263 @@
+import { wasSetAhead } from '@tocsin/common/time/set-back';
+import type { Escalation, Page, PageOutcome } from '../notifications/escalation';
+import type { StepNow } from './escalation-policy';
+
+/** What a flush knows about a group. An alert is *open* while it fires and is neither suppressed nor acknowledged. */
+export interface Situation {
+  readonly nowMs: number;
+  /** `waiting` means that all open alerts are new and wait for `group_interval`. They keep the steps running, but don't start them. */
+  readonly open: 'none' | 'waiting' | 'some';
+  /** When a firing alert was last acknowledged, or -Infinity if none is acknowledged. */
+  readonly acknowledgedMs: number;
+  /** When an alert that is still in the group last resolved, or -Infinity if none has. */
+  readonly resolvedMs: number;
+  /** At least one. */
+  readonly steps: readonly StepNow[];
+  /** The receiver of the group, which is paged if no one else is reachable. Null if it has no integrations. */
+  readonly fallback: string | null;
+  /** Returns what became of a page, or null if it is still owed. */
+  readonly getOutcome: (name: string, pagedMs: number) => PageOutcome | null;
+  /** Returns how many of the open alerts a person knows of, and how many are news to them. Waiting alerts don't count. */
+  readonly countKnown: (name: string) => { readonly known: number; readonly unknown: number };
+  readonly repeatIntervalMs: number;
+}
+
+export type PageReason = 'step' | 'nobody reached before' | 'came on call' | 'new alerts' | 'repeat' | 'nobody reached';
+
+export interface AdvancedEscalation {
+  /** Null if it has ended or has not started. */
+  readonly escalation: Escalation | null;
+  /** Who is paged now, and why. */
+  readonly pages: ReadonlyMap<string, PageReason>;
+  /** When to look again if nothing happens before, epoch ms, or Infinity. */
+  readonly nextMs: number;
+}
+
+const MINUTE_MS = 60_000;
+
+/** How long to wait for a page to be delivered before treating the person as unreachable. */
+const PAGE_DELIVERY_TIMEOUT_MS = MINUTE_MS;
+
+/** How long to wait before the steps start again if the last one has reached no one. */
+const RESTART_WAIT_MS = 10 * MINUTE_MS;
+
+/** An escalation ends when no alert has been open for this long. */
+const MAX_PAUSE_MS = 15 * MINUTE_MS;
+
+/** Decides who is paged now. The comments in this file cite the rules in `docs/oncall.md` by number. */
+export function advanceEscalation(stored: Escalation | null, now: Situation): AdvancedEscalation {
+  const { nowMs, open } = now;
+  const updated = stored && withOutcomes(withShortFiring(stored, now), now);
+  const current = updated === null || hasEnded(updated, now) ? null : updated;
+  const isRunning = current !== null && current.pausedSinceMs === undefined;
+  // Rule 2: the clock of the steps runs only while an alert is open.
+  if (open === 'none' || (open === 'waiting' && !isRunning)) {
+    return { escalation: isRunning ? pause(current, nowMs) : current, pages: new Map(), nextMs: Infinity };
+  }
+  // Rule 1: an open alert starts the steps.
+  return makeMoves(current === null ? { startMs: nowMs, step: null, pages: {} } : resume(current, nowMs), now);
+}
+
+function hasEnded(escalation: Escalation, { nowMs, open, acknowledgedMs, countKnown }: Situation): boolean {
+  const { startMs, step, pages, pausedSinceMs = nowMs } = escalation;
+  const times = [startMs, pausedSinceMs, step?.atMs ?? 0, ...Object.values(pages).map(({ atMs }) => atMs)];
+  // If the clock was set back, the stored times mean nothing.
+  if (wasSetAhead(Math.max(...times), nowMs)) return true;
+  if (nowMs - pausedSinceMs >= MAX_PAUSE_MS) return true;
+  if (acknowledgedMs < startMs) return false;
+  if (open === 'none') return true;
+  // People have acknowledged everything that they know of, so the other alerts get steps of their own.
+  const delivered = Object.keys(pages).filter((name) => isDelivered(pages[name]));
+  return delivered.length > 0 && delivered.every((name) => countKnown(name).known === 0);
+}
+
+function isDelivered(page: Page | undefined): boolean {
+  return page?.outcome?.kind === 'accepted';
+}
+
+/** Forgets pages that were not delivered, so that they are sent again if the escalation resumes. */
+function pause({ startMs, step, pages }: Escalation, nowMs: number): Escalation {
+  const delivered = Object.entries(pages).filter(([, page]) => isDelivered(page));
+  return { startMs, step, pages: Object.fromEntries(delivered), pausedSinceMs: nowMs };
+}
+
+function resume({ pausedSinceMs, ...escalation }: Escalation, nowMs: number): Escalation {
+  const { startMs, step } = escalation;
+  const pausedMs = nowMs - (pausedSinceMs ?? nowMs);
+  return { ...escalation, startMs: startMs + pausedMs, step: step && { ...step, atMs: step.atMs + pausedMs } };
+}
+
+/** An alert that fired and resolved between two flushes starts the pause anew, so that the escalation doesn't end. */
+function withShortFiring(escalation: Escalation, { resolvedMs }: Situation): Escalation {
+  const pausedMs = resolvedMs - (escalation.pausedSinceMs ?? Infinity);
+  return pausedMs > 0 && pausedMs < MAX_PAUSE_MS ? pause(resume(escalation, resolvedMs), resolvedMs) : escalation;
+}
+
+/** Adds what has become of the pages, and removes people who are no longer in the steps. */
+function withOutcomes(escalation: Escalation, { steps, fallback, getOutcome }: Situation): Escalation {
+  const names = new Set([fallback, ...steps.flatMap((step) => step.names)]);
+  const entries = Object.entries(escalation.pages)
+    .filter(([name]) => names.has(name))
+    .map(([name, { atMs, outcome }]): [string, Page] => [name, { atMs, outcome: outcome ?? getOutcome(name, atMs) }]);
+  const pages = Object.fromEntries(entries);
+  const isAnyoneReachable = steps.some(({ people }) => people.some((name) => isDelivered(pages[name])));
+  const { unreachedMs: _, ...reachable } = escalation;
+  return { ...(isAnyoneReachable ? reachable : escalation), pages };
+}
+
+type Move =
+  | { readonly kind: 'wait'; readonly untilMs: number; readonly isUnreached?: boolean }
+  | { readonly kind: 'restart' }
+  | {
+      readonly kind: 'page';
+      readonly names: readonly string[];
+      readonly reason: PageReason;
+      /** The step that runs with this move. */
+      readonly step?: Escalation['step'];
+    };
+
+/** Makes all moves that are due. */
+function makeMoves(start: Escalation, now: Situation): AdvancedEscalation {
+  const { nowMs, steps } = now;
+  const pages = new Map<string, PageReason>();
+  let escalation = start;
+  for (;;) {
+    const progress = new Progress(escalation, now);
+    const move = runDueStep(progress) ?? pageForNews(progress) ?? skipUnreachable(progress) ?? waitOrRepeat(progress);
+    switch (move.kind) {
+      case 'wait': {
+        const { unreachedMs = nowMs } = escalation;
+        const nextMs = Math.min(move.untilMs, progress.getNextTimeoutMs());
+        return { escalation: move.isUnreached ? { ...escalation, unreachedMs } : escalation, pages, nextMs };
+      }
+      case 'restart':
+        // No one has acknowledged anything so far, so the first step doesn't wait again.
+        escalation = { ...escalation, startMs: nowMs - steps[0]!.afterMs, step: null };
+        break;
+      case 'page': {
+        for (const name of move.names) pages.set(name, move.reason);
+        const owed = Object.fromEntries(move.names.map((name) => [name, { atMs: nowMs, outcome: null }]));
+        escalation = { ...escalation, step: move.step ?? escalation.step, pages: { ...escalation.pages, ...owed } };
+      }
+    }
+  }
+}
+
+/** Rule 1: each step pages its people at its time. */
+function runDueStep(progress: Progress): Move | null {
+  const { coming, now } = progress;
+  if (coming === null || coming.dueMs > now.nowMs) return null;
+  // A step that is late moves the later ones, so that everyone has time to respond.
+  const isLate = now.nowMs - coming.dueMs >= MINUTE_MS;
+  return runStep(progress, coming.next, isLate ? now.nowMs : coming.dueMs, 'step');
+}
+
+function runStep(progress: Progress, { afterMs, names }: StepNow, atMs: number, reason: PageReason): Move {
+  const paged = names.filter((name) => !progress.wasJustPaged(name) || progress.hasNews(name));
+  return { kind: 'page', names: paged, reason, step: { afterMs, atMs } };
+}
+
+/** Rule 3: news pages the current step, and whoever comes on call is paged too. After the last step, the steps start again instead. */
+function pageForNews(progress: Progress): Move | null {
+  const { pastSteps, currentStep, coming, escalation } = progress;
+  const arrived = pastSteps.flatMap(({ names }) => names).filter((name) => escalation.pages[name] === undefined);
+  const hasNews = currentStep?.people.some((name) => progress.hasNews(name)) ?? false;
+  if (arrived.length === 0 && !hasNews) return null;
+  if (coming === null) return { kind: 'restart' };
+  if (arrived.length > 0) return { kind: 'page', names: arrived, reason: 'came on call' };
+  const names = currentStep!.names.filter((name) => progress.hasNews(name) || !progress.isReachable(name));
+  return { kind: 'page', names, reason: 'new alerts' };
+}
+
+/** Rule 4: if a step reaches no one, the next one runs immediately. After the last one, the steps start again ten minutes later. */
+function skipUnreachable(progress: Progress): Move | null {
+  const { pastSteps, currentStep, coming, escalation } = progress;
+  const { fallback, nowMs } = progress.now;
+  const lastStep = pastSteps.at(-1);
+  if (lastStep === undefined || lastStep === currentStep) return null;
+  if (coming !== null) return runStep(progress, coming.next, nowMs, 'nobody reached before');
+
+  const isUnreached = currentStep === undefined;
+  const stepMs = escalation.step?.atMs ?? escalation.startMs;
+  if (isUnreached && fallback !== null) {
+    const isFallbackDue = !isDelivered(escalation.pages[fallback]) && progress.getPagedMs(fallback) < stepMs;
+    if (isFallbackDue) return { kind: 'page', names: [fallback], reason: 'nobody reached' };
+  }
+  const restartMs = Math.max(stepMs, ...lastStep.names.map((name) => progress.getPagedMs(name))) + RESTART_WAIT_MS;
+  return restartMs > nowMs ? { kind: 'wait', untilMs: restartMs, isUnreached } : { kind: 'restart' };
+}
+
+/** Rule 8: after the last step, `repeat_interval` pages the first step that is reachable. */
+function waitOrRepeat(progress: Progress): Move {
+  const { steps, repeatIntervalMs, nowMs } = progress.now;
+  if (progress.coming !== null) return { kind: 'wait', untilMs: progress.coming.dueMs };
+  const reachable = steps.flatMap(({ people }) => people).filter((name) => progress.isReachable(name));
+  const lastPagedMs = Math.max(...reachable.map((name) => progress.getPagedMs(name)));
+  const repeatMs = lastPagedMs + Math.max(repeatIntervalMs, PAGE_DELIVERY_TIMEOUT_MS);
+  if (repeatMs > nowMs) return { kind: 'wait', untilMs: repeatMs };
+  const first = steps.find(({ people }) => people.some((name) => reachable.includes(name)))!;
+  return { kind: 'page', names: first.names, reason: 'repeat' };
+}
+
+export interface ComingStep {
+  readonly next: StepNow;
+  /** Epoch ms. */
+  readonly dueMs: number;
+}
+
+/** Returns the step after the last one that has run, or null if all have run. */
+export function nextStep(
+  { startMs, step }: Pick<Escalation, 'startMs' | 'step'>,
+  steps: readonly StepNow[],
+): ComingStep | null {
+  const next = steps.find(({ afterMs }) => step === null || afterMs > step.afterMs);
+  const { afterMs, atMs } = step ?? { afterMs: 0, atMs: startMs };
+  return next === undefined ? null : { next, dueMs: atMs + next.afterMs - afterMs };
+}
+
+/** What an escalation says about its steps and people at one instant. */
+class Progress {
+  readonly pastSteps: readonly StepNow[];
+  /** The last of `pastSteps` with a reachable person. */
+  readonly currentStep: StepNow | undefined;
+  readonly coming: ComingStep | null;
+
+  constructor(
+    readonly escalation: Escalation,
+    readonly now: Situation,
+  ) {
+    const { step } = escalation;
+    this.pastSteps = now.steps.filter(({ afterMs }) => step !== null && afterMs <= step.afterMs);
+    this.currentStep = this.pastSteps.findLast(({ people }) => people.some((name) => this.isReachable(name)));
+    this.coming = nextStep(escalation, now.steps);
+  }
+
+  /** Returns when someone was last paged, or -Infinity. */
+  getPagedMs(name: string): number {
+    return this.escalation.pages[name]?.atMs ?? -Infinity;
+  }
+
+  wasJustPaged(name: string): boolean {
+    return this.now.nowMs - this.getPagedMs(name) < PAGE_DELIVERY_TIMEOUT_MS;
+  }
+
+  /** Returns whether their last page was delivered, or still has time for that. */
+  isReachable(name: string): boolean {
+    return isDelivered(this.escalation.pages[name]) || this.isInFlight(name);
+  }
+
+  /** A page that is still owed will list all alerts, so nothing is news until it has been delivered. */
+  hasNews(name: string): boolean {
+    return isDelivered(this.escalation.pages[name]) && this.now.countKnown(name).unknown > 0;
+  }
+
+  /** Returns when the first page that is in flight runs out of time, or Infinity. */
+  getNextTimeoutMs(): number {
+    const inFlight = Object.keys(this.escalation.pages).filter((name) => this.isInFlight(name));
+    return Math.min(...inFlight.map((name) => this.getPagedMs(name) + PAGE_DELIVERY_TIMEOUT_MS));
+  }
+
+  private isInFlight(name: string): boolean {
+    return this.escalation.pages[name]?.outcome === null && this.wasJustPaged(name);
+  }
+}
