@@ -1,12 +1,15 @@
 import { quote } from '@tocsin/go/text/quote';
 import { endedWithoutData, NO_DATA } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../alerts/alert-store';
+import { countRecentFirings } from '../alerts/recent-firings';
+import { findRuleAlert, firesAtMs } from '../evaluator/rule-lookup';
+import { ENDED_HINTS } from '../ingest/ingest-alerts.service';
 import {
   type AcknowledgementSummary,
   type DeliveredNotification,
   openFingerprints,
 } from '../notifications/notification-record';
-import { ENDED_HINTS } from '../ingest/ingest-alerts.service';
+import { describeFlapping } from '../on-call/escalation-text';
 import { suppressionIn } from '../timeline/alert-events';
 import { suppressionSentence } from './alert-sentences';
 import {
@@ -19,12 +22,18 @@ import {
   undeliveredAnswer,
 } from './delivery-answer';
 import type { Explanation, LaterExplanation } from './explain-alert';
-import { findRuleAlert, firesAtMs } from '../evaluator/rule-lookup';
 import { type Sentence, sentence, settingText, spanText } from './sentence';
 import type { GroupTrace, IntegrationTrace, StepTrace } from './trace-group';
 
 /** Answers "Why was I (not) notified?" for one integration. Command line and web page show this sentence first. */
 export function answerFor(explanation: Explanation, group: GroupTrace, integration: IntegrationTrace): Answer {
+  const { alert, nowMs } = explanation;
+  const answer = describeDelivery(explanation, group, integration);
+  const hint = alert === null ? '' : describeFlapping('The alert', countRecentFirings(alert, nowMs));
+  return hint === '' ? answer : { ...answer, sentence: sentence`${answer.sentence} ${hint}` };
+}
+
+function describeDelivery(explanation: Explanation, group: GroupTrace, integration: IntegrationTrace): Answer {
   const { nowMs, alert, isFiring, ended, past } = explanation;
   const suppression = suppressionSentence(explanation, group);
   const { rejection } = explanation;
