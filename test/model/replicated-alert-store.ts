@@ -1,9 +1,15 @@
 import type { Clock } from '@tocsin/common/time/clock';
 import { AlertReplica, fingerprintOf } from '@tocsin/notifier/alerts/alert-replica';
 import type { AlertChange, AlertCommit, AlertStore, AlertView } from '@tocsin/notifier/alerts/alert-store';
-import { RowReplica, type RowState, type RowWriteResult } from '@tocsin/notifier/shared-rows/row-store';
+import {
+  type RowKind,
+  RowReplica,
+  type RowState,
+  type RowStore,
+  type RowWriteResult,
+} from '@tocsin/notifier/shared-rows/row-store';
 import type { Silence } from '@tocsin/notifier/silences/silence';
-import type { SilenceStore, SilenceWrite } from '@tocsin/notifier/silences/silence-store';
+import { SILENCES, type SilenceStore, type SilenceWrite } from '@tocsin/notifier/silences/silence-store';
 import type { SharedState, StreamEntry } from './shared-state';
 
 /** The way of a replica to the shared state and back. */
@@ -37,6 +43,13 @@ export class ReplicatedAlertStore implements AlertStore {
     this.silences = Object.assign(new RowReplica<Silence>(() => this.replica.position), {
       write: (writes: readonly SilenceWrite[]) => this.track(this.writeSilences(writes)),
     });
+  }
+
+  /** Returns the store of a table. Silences stand for all tables in the change stream; changes of the others arrive immediately. */
+  table<Row>(kind: RowKind<Row>): RowStore<Row> {
+    return kind.table === SILENCES.table
+      ? (this.silences as RowStore<unknown> as RowStore<Row>)
+      : this.shared.rows.of(kind);
   }
 
   get alerts(): AlertView {

@@ -4,19 +4,16 @@ import { join } from 'node:path';
 import { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { describe, expect, it } from 'vitest';
-import { ACKNOWLEDGEMENTS } from '../on-call/acknowledgement';
 import { SILENCES } from '../silences/silence-store';
 import { aSilence } from '../silences/testing/a-silence';
 import { DiskRowStore } from './disk-row.store';
-import { describeSharedTables } from './row-store.contract';
+import { CONTRACT_TABLES, describeSharedTables } from './row-store.contract';
+import { RowTables } from './row-tables';
 
 describeSharedTables('embedded', async () => {
   const path = await mkdtemp(join(tmpdir(), 'tocsin-rows-'));
   let store = await DiskStore.open(path);
-  const tables = () => ({
-    silences: new DiskRowStore(SILENCES, store),
-    acknowledgements: new DiskRowStore(ACKNOWLEDGEMENTS, store),
-  });
+  const tables = () => new RowTables(CONTRACT_TABLES, (kind) => new DiskRowStore(kind, store));
   const instance = tables();
   return {
     a: instance,

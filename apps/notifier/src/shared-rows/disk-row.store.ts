@@ -2,6 +2,8 @@ import { committedIfPossible, readRow, type TableStore, type TextTable } from '@
 import {
   decodeRow,
   encodeRow,
+  fromRowKey,
+  getStoredNames,
   NO_LIMIT,
   type RowKind,
   RowReplica,
@@ -9,6 +11,7 @@ import {
   type RowWrite,
   type RowWriteResult,
   stateAfter,
+  toRowKey,
   type Versioned,
 } from './row-store';
 
@@ -25,9 +28,9 @@ export class DiskRowStore<Row> extends RowReplica<Row> implements RowStore<Row> 
   ) {
     // There is no stream: each write is the newest one.
     super(() => this.lastVersion);
-    this.table = store.textTable(kind.table);
+    this.table = store.textTable(getStoredNames(kind).table);
     const stored = [...this.table.entries()].flatMap(
-      ({ key, value }) => readRow(this.table, key, value, (text) => decodeRow(kind, key, text)) ?? [],
+      ({ key, value }) => readRow(this.table, key, value, (text) => decodeRow(kind, fromRowKey(key), text)) ?? [],
     );
     const states = [...stored, ...known].map((row) => ({ id: kind.idOf(row), row }));
     for (const { row } of states) this.lastVersion = Math.max(this.lastVersion, row.version);
@@ -44,8 +47,8 @@ export class DiskRowStore<Row> extends RowReplica<Row> implements RowStore<Row> 
     }
     if (added > 0 && this.size + added > maxCount) return 'limit';
     for (const { id, row } of states) {
-      if (row === null) this.table.remove(id);
-      else this.table.put(id, encodeRow(this.kind, row));
+      if (row === null) this.table.remove(toRowKey(id));
+      else this.table.put(toRowKey(id), encodeRow(this.kind, row));
     }
     this.apply(++this.lastVersion, states);
     // A client must get an error if its row is not on disk. The removal of old rows can continue.

@@ -125,6 +125,14 @@ describe('MergeBackService', () => {
     expect(alerts[0]).toMatchObject({ fingerprint: 'firing', endsAtMs: nowMs - 1 });
   });
 
+  it('deletes the rows that were deleted locally', async () => {
+    const { shared, notifier } = await open();
+    const local = await notifier.openLocalState();
+    await local.ports.silences.write([{ kind: 'delete', id: 's' }]);
+    await notifier.mergeBack(local, false);
+    expect([shared.silences.size, shared.acknowledgements.size]).toEqual([0, 1]);
+  });
+
   it('replaces what was changed while the clock was ahead', async () => {
     const { shared, notifier } = await open();
     const local = await notifier.openLocalState();

@@ -1,0 +1,33 @@
+import { fields, parseStored, time } from '@tocsin/common/shape';
+import type { RowKind } from './row-store';
+
+/**
+ * A tombstone: the record that a notifier deleted a row in outage mode.
+ *
+ * It keeps other notifiers from restoring their copy of the row to a Redis that has lost its data.
+ */
+export interface DeletedRow {
+  /** See `toDeletedRowId`. */
+  readonly id: string;
+  /** When the deleted row had last been changed, epoch ms. The deletion doesn't apply to a later change. */
+  readonly changedAtMs: number;
+  readonly deletedAtMs: number;
+}
+
+export function toDeletedRowId(table: string, id: string): string {
+  return `${table}:${id}`;
+}
+
+const bodyShape = fields<Omit<DeletedRow, 'id'>>({ changedAtMs: time, deletedAtMs: time });
+
+export const DELETED_ROWS: RowKind<DeletedRow> = {
+  table: 'deleted-rows',
+  idOf: ({ id }) => id,
+  changedAtMs: ({ changedAtMs }) => changedAtMs,
+  corrected: (row, { byMs }) => ({ ...row, changedAtMs: row.changedAtMs - byMs }),
+  encode: ({ changedAtMs, deletedAtMs }) => JSON.stringify({ v: 1, changedAtMs, deletedAtMs }),
+  decode: (id, text) => {
+    const { changedAtMs, deletedAtMs } = parseStored(text, bodyShape);
+    return { id, changedAtMs, deletedAtMs };
+  },
+};

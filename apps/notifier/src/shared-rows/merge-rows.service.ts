@@ -1,0 +1,136 @@
+import type { Clock } from '@tocsin/common/time/clock';
+import { wasSetAhead } from '@tocsin/common/time/set-back';
+import { DELETED_ROWS, type DeletedRow, toDeletedRowId } from './deleted-row';
+import type { RowKind } from './row-store';
+import type { RowTables } from './row-tables';
+
+/** What a notifier has changed in outage mode, by table name and row ID. The value is null if the row was stored. */
+export type ChangedRows = ReadonlyMap<string, ReadonlyMap<string, DeletedRow | null>>;
+
+/** Attempts to write a row that other notifiers change at the same time. */
+const MAX_ATTEMPTS = 10;
+
+/** How long a tombstone waits for notifiers that are still in outage mode. The first merge after that removes it. */
+const TOMBSTONE_RETENTION_MS = 7 * 86_400_000;
+
+/** Returns a view of all changes that are made to these tables from now on. */
+export function trackChangedRows(tables: RowTables, clock: Clock): ChangedRows {
+  const changedRows = new Map<string, ReadonlyMap<string, DeletedRow | null>>();
+  for (const [kind, store] of tables.all()) {
+    const changed = new Map<string, DeletedRow | null>();
+    changedRows.set(kind.table, changed);
+    store.onChange((changes) => {
+      for (const { id, before, after } of changes) {
+        if (before === null || after !== null) {
+          changed.set(id, null);
+          continue;
+        }
+        const changedAtMs = kind.changedAtMs(before);
+        changed.set(id, { id: toDeletedRowId(kind.table, id), changedAtMs, deletedAtMs: clock.nowMs() });
+      }
+    });
+  }
+  return changedRows;
+}
+
+/**
+ * Merges the tables of a notifier that ran without Redis into the shared tables.
+ *
+ * Of two versions of a row, the one that was changed last counts. A deletion applies to the version that was deleted and to older
+ * ones, so a change that the deleting notifier never saw survives.
+ */
+export class MergeRowsService {
+  constructor(
+    private readonly shared: RowTables,
+    private readonly clock: Clock,
+  ) {}
+
+  /** Returns the number of rows written or deleted, by table name. With `lostData`, it also merges the unchanged rows. */
+  async merge(local: RowTables, changedRows: ChangedRows, lostData: boolean): Promise<Record<string, number>> {
+    await this.removeOldTombstones();
+    const counts: Record<string, number> = {};
+    for (const [kind, store] of local.all()) {
+      if (kind.table === DELETED_ROWS.table) continue;
+      const changed = changedRows.get(kind.table) ?? new Map<string, DeletedRow | null>();
+      const rows = [...store.values()].filter((row) => lostData || changed.has(kind.idOf(row)));
+      counts[kind.table] = (await this.mergeDeletions(kind, changed)) + (await this.mergeStored(kind, rows));
+    }
+    return counts;
+  }
+
+  private async mergeDeletions<Row>(
+    kind: RowKind<Row>,
+    changed: ReadonlyMap<string, DeletedRow | null>,
+  ): Promise<number> {
+    let count = 0;
+    for (const [id, tombstone] of changed) {
+      if (tombstone === null) continue;
+      await this.storeIfNewer(DELETED_ROWS, tombstone);
+      if (await this.applyTombstone(kind, id)) count++;
+    }
+    return count;
+  }
+
+  private async mergeStored<Row>(kind: RowKind<Row>, rows: readonly Row[]): Promise<number> {
+    const written: Row[] = [];
+    for (const row of rows) {
+      if (!this.isDeleted(kind, row) && (await this.storeIfNewer(kind, row))) written.push(row);
+    }
+    // Another notifier may be merging a deletion right now. It writes the tombstone and then reads the row, and this notifier
+    // writes the row and then reads the tombstone, so at least one of them sees both.
+    await this.readTombstones(written.map((row) => toDeletedRowId(kind.table, kind.idOf(row))));
+    for (const row of written) {
+      if (this.isDeleted(kind, row)) await this.applyTombstone(kind, kind.idOf(row));
+    }
+    return written.length;
+  }
+
+  /** Returns whether the row was written. */
+  private async storeIfNewer<Row>(kind: RowKind<Row>, row: Row): Promise<boolean> {
+    const store = this.shared.of(kind);
+    for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      const known = store.get(kind.idOf(row));
+      if (known !== undefined && this.isCurrent(kind.changedAtMs(known), kind.changedAtMs(row))) return false;
+      const result = await store.write([{ kind: 'store', expectedVersion: known?.version ?? 0, row }]);
+      if (result === 'written') return true;
+    }
+    return false;
+  }
+
+  /** Deletes the shared row unless it was changed after the deleted version. Returns whether a row was deleted. */
+  private async applyTombstone<Row>(kind: RowKind<Row>, id: string): Promise<boolean> {
+    const store = this.shared.of(kind);
+    for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      const known = store.get(id);
+      if (known !== undefined && !this.isDeleted(kind, known)) return false;
+      // If the replica lacks a row that exists, the conflict loads it.
+      const result = await store.write([{ kind: 'delete', id, expectedVersion: known?.version ?? 0 }]);
+      if (result === 'written') return known !== undefined;
+    }
+    return false;
+  }
+
+  /** Brings these tombstones into the replica. A deletion that expects no row changes nothing, and its conflict loads the row. */
+  private async readTombstones(ids: readonly string[]): Promise<void> {
+    if (ids.length === 0) return;
+    await this.shared.of(DELETED_ROWS).write(ids.map((id) => ({ kind: 'delete', id, expectedVersion: 0 })));
+  }
+
+  private async removeOldTombstones(): Promise<void> {
+    const tombstones = this.shared.of(DELETED_ROWS);
+    const beforeMs = this.clock.nowMs() - TOMBSTONE_RETENTION_MS;
+    const old = [...tombstones.values()].filter(({ deletedAtMs }) => deletedAtMs < beforeMs);
+    if (old.length === 0) return;
+    await tombstones.write(old.map(({ id, version }) => ({ kind: 'delete', id, expectedVersion: version })));
+  }
+
+  private isDeleted<Row>(kind: RowKind<Row>, row: Row): boolean {
+    const tombstone = this.shared.of(DELETED_ROWS).get(toDeletedRowId(kind.table, kind.idOf(row)));
+    return tombstone !== undefined && this.isCurrent(tombstone.changedAtMs, kind.changedAtMs(row));
+  }
+
+  /** Returns whether the shared version stays. One that was changed while the clock was ahead would hide later changes. */
+  private isCurrent(sharedMs: number, localMs: number): boolean {
+    return sharedMs === localMs || (sharedMs > localMs && !wasSetAhead(sharedMs, this.clock.nowMs()));
+  }
+}
