@@ -9,7 +9,7 @@ export interface Situation {
   readonly open: 'none' | 'waiting' | 'some';
   /** When a firing alert was last acknowledged, or -Infinity if none is acknowledged. */
   readonly acknowledgedMs: number;
-  /** When an alert that is still in the group last resolved, or -Infinity if none has. */
+  /** When an alert last resolved that had started after the escalation was paused, or -Infinity if none has. */
   readonly resolvedMs: number;
   /** At least one. */
   readonly steps: readonly StepNow[];
