@@ -3,10 +3,10 @@ import type { AcknowledgedGroup, FiringGroup } from '@tocsin/api/acknowledgement
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { quote } from '@tocsin/go/text/quote';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
-import { sendJson } from '@tocsin/http/server/error.filter';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
-import type { JsonBody } from '@tocsin/http/server/json-body';
 import { sendJsonPieces } from '@tocsin/http/server/json-slices.sender';
+import { Operation } from '@tocsin/http/server/operation.decorator';
+import { MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import * as z from 'zod';
 import { type Found, type GroupWithAlerts, queryGroups } from '../alert-queries/alert-queries';
@@ -17,9 +17,12 @@ import type { AcknowledgementsService, Refusal } from '../on-call/acknowledgemen
 import type { CurrentAcknowledgements } from '../on-call/current-acknowledgements';
 import { listJson } from '../requests/json-text';
 import type { Query } from '../requests/query.schema';
-import { parseBody, parseOptionalBody } from '../requests/request.schema';
+import { BodyPipe } from '../requests/request.pipe';
 import { nameText, requesterOf } from '../requests/requester';
 import { acknowledgementJson } from './acknowledgement-json';
+
+/** A body can name all alerts of the group. */
+const MAX_BODY_BYTES = 4 * MIB;
 
 /** A time, or a duration from now on. */
 type End = { readonly kind: 'at'; readonly ms: number } | { readonly kind: 'after'; readonly ms: number };
@@ -61,19 +64,28 @@ export class GroupsController {
   ) {}
 
   @Get()
+  @Operation({ id: 'listGroups', summary: "Groups with firing alerts, and who has acknowledged them", query: {
+      filter: 'A matcher such as `alertname="DiskFull"`. It can be repeated: all must match.',
+      receiver: 'A regular expression for the name of the receiver.',
+      silenced: '`false` leaves out silenced alerts.',
+      inhibited: '`false` leaves out inhibited alerts.',
+      muted: '`false` leaves out groups that a time interval mutes.',
+    }, response: 'FiringGroups' })
   list(@QueryOf() query: Query, @Res() reply: FastifyReply): Promise<void> {
+    // The response can be very large, so it is streamed.
     const found = answerQuery(queryGroups, query, this.parts);
     return sendJsonPieces(reply, groupsJson(found, this.acknowledgements.at(this.parts.clock.nowMs())));
   }
 
   @Post(':id/acknowledgement')
+  @RouteFlags({ maxBodyBytes: MAX_BODY_BYTES })
+  @Operation({ id: 'acknowledge', summary: "Acknowledges the alerts of a group", body: 'NewAcknowledgement', response: 'AcknowledgedGroup', errors: { 404: 'There is no such group, or none of these alerts fires.' } })
   async acknowledge(
     @Param('id') id: string,
-    @Body() body: JsonBody | undefined,
+    @Body(new BodyPipe(newAcknowledgement)) body: z.output<typeof newAcknowledgement>,
     @Req() request: FastifyRequest,
-    @Res() reply: FastifyReply,
-  ): Promise<void> {
-    const { by, note, until, alerts, replace: replaces } = parseBody(body, newAcknowledgement);
+  ): Promise<AcknowledgedGroup> {
+    const { by, note, until, alerts, replace: replaces } = body;
     const nowMs = this.parts.clock.nowMs();
     const untilMs = until && (until.kind === 'at' ? until.ms : nowMs + until.ms);
     if (untilMs !== null && untilMs <= nowMs) throw badRequest('until: expected a time in the future');
@@ -81,34 +93,32 @@ export class GroupsController {
     const options = { alerts: alerts && new Set(alerts), replaces };
     const result = await this.acknowledgements.service.acknowledge(id, { by: person, note, untilMs }, options);
     if (typeof result === 'string') throw refused(id, result);
-    const answer: AcknowledgedGroup = {
+    return {
       ...acknowledgementJson(result),
       alerts: result.alerts,
       ...(result.by !== person && { kept: true }),
     };
-    sendJson(reply, answer);
   }
 
   @Delete(':id/acknowledgement')
+  @RouteFlags({ maxBodyBytes: MAX_BODY_BYTES })
+  @Operation({ id: 'withdrawAcknowledgement', summary: "Withdraws acknowledgements", query: { by: 'Who withdraws them.', of: 'Only what this person has acknowledged.' }, body: 'WithdrawnAcknowledgement', errors: { 404: 'There is no such acknowledgement.' } })
   async withdraw(
     @Param('id') id: string,
     @QueryOf() { by, of }: Query,
-    @Body() body: JsonBody | undefined,
+    @Body(new BodyPipe(withdrawnAcknowledgement, { isOptional: true })) { alerts }: z.output<typeof withdrawnAcknowledgement>,
     @Req() request: FastifyRequest,
-    @Res() reply: FastifyReply,
   ): Promise<void> {
     const { 'content-length': length = '0', 'transfer-encoding': encoding } = request.headers;
     // A body of another type was not read. Without it, the acknowledgements of all alerts would end.
-    if (!body && (Number(length) > 0 || encoding !== undefined)) {
+    if (!request.body && (Number(length) > 0 || encoding !== undefined)) {
       throw badRequest('the body needs the header Content-Type: application/json');
     }
-    const { alerts } = parseOptionalBody(body, withdrawnAcknowledgement);
     const result = await this.acknowledgements.service.withdraw(id, requesterOf(request, by) ?? '', {
       of: typeof of === 'string' ? of : null,
       alerts: alerts && new Set(alerts),
     });
     if (typeof result === 'string') throw refused(id, result);
-    void reply.status(200).send();
   }
 }
 

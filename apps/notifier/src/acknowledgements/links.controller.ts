@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { Body, Controller, Get, Head, Inject, Param, Post, Query, Req, Res } from '@nestjs/common';
-import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
+import { KIB, MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { DatasourceClient } from '../evaluator/datasource.client';
 import type { ButtonChat } from '../on-call/chat-buttons.schema';
@@ -42,14 +42,15 @@ export class LinksController {
     await this.answer(reply, await this.parts.actions[what === 'withdraw' ? 'withdraw' : 'act'](token));
   }
 
+  /** The body contains the whole message with the button. */
   @Post('slack')
-  @RouteFlags({ hasOwnPermission: true, hasRawBody: true })
+  @RouteFlags({ maxBodyBytes: MIB, hasOwnPermission: true, hasRawBody: true })
   pressedInSlack(@Req() request: FastifyRequest, @Body() body: unknown, @Res() reply: FastifyReply): Promise<void> {
     return this.pressed('slack', request, body, reply);
   }
 
   @Post('telegram')
-  @RouteFlags({ hasOwnPermission: true, hasRawBody: true })
+  @RouteFlags({ maxBodyBytes: 256 * KIB, hasOwnPermission: true, hasRawBody: true })
   pressedInTelegram(@Req() request: FastifyRequest, @Body() body: unknown, @Res() reply: FastifyReply): Promise<void> {
     return this.pressed('telegram', request, body, reply);
   }

@@ -1,11 +1,10 @@
-import { Controller, Get, Inject, Res } from '@nestjs/common';
+import { Controller, Get, Inject } from '@nestjs/common';
 import type { SilenceMatches } from '@tocsin/api/silences';
 import type { Cluster } from '@tocsin/api/status';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { sendJson } from '@tocsin/http/server/error.filter';
+import { Operation } from '@tocsin/http/server/operation.decorator';
 import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import type { QueueStatus } from '@tocsin/state/queue/queue-status.client';
-import type { FastifyReply } from 'fastify';
 import { LastMatchesService } from '../silences/last-matches.service';
 import type { StateStatus } from '../state/state-phase';
 import { API_PARTS, type ApiParts } from '../api/api-parts';
@@ -18,18 +17,18 @@ export class StateController {
     @Inject(LastMatchesService) private readonly matches: Pick<LastMatchesService, 'all'>,
   ) {}
 
-  /** The notifiers of the cluster, and their shared state. */
   @Get('cluster')
-  async cluster(@Res() reply: FastifyReply): Promise<void> {
+  @Operation({ id: 'getCluster', summary: "The notifiers, and whether they reach Redis", response: 'Cluster' })
+  async cluster(): Promise<Cluster> {
     const queue = await this.parts.readQueueStatus();
-    sendJson(reply, clusterJson(this.parts.instances(), this.parts.state(), queue));
+    return clusterJson(this.parts.instances(), this.parts.state(), queue);
   }
 
-  /** When each silence last matched an alert. */
   @Get('silence-matches')
-  async silenceMatches(@Res() reply: FastifyReply): Promise<void> {
+  @Operation({ id: 'listSilenceMatches', summary: "When each silence last matched an alert", response: 'SilenceMatches' })
+  async silenceMatches(): Promise<SilenceMatches> {
     const times = [...(await this.matches.all())].map(([id, ms]) => [id, formatRfc3339Millis(ms)] as const);
-    sendJson(reply, Object.fromEntries(times) satisfies SilenceMatches);
+    return Object.fromEntries(times);
   }
 }
 

@@ -1,9 +1,8 @@
-import { Controller, Get, Inject, Query, Res } from '@nestjs/common';
+import { Controller, Get, Inject, Query } from '@nestjs/common';
 import type * as api from '@tocsin/api/receivers';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { sendJson } from '@tocsin/http/server/error.filter';
-import type { FastifyReply } from 'fastify';
+import { Operation } from '@tocsin/http/server/operation.decorator';
 import { z } from 'zod';
 import { API_PARTS, type ApiParts } from '../api/api-parts';
 import type { NotificationLog } from '../notifications/notification-log';
@@ -11,12 +10,13 @@ import { ESCALATION } from '../notifications/notification-record';
 import { stepsAt } from '../on-call/escalation-policy';
 import { describeEscalation } from '../on-call/escalation-text';
 import { type Schedule, shiftsBetween } from '../on-call/schedule';
-import { parameter, parseQuery } from '../requests/request.schema';
+import { QueryPipe } from '../requests/request.pipe';
+import { parameter } from '../requests/request.schema';
 
 const WEEK_MS = 7 * 24 * 3_600_000;
 const DEFAULT_WEEKS = 4;
 const schedulesQuery = z.object({
-  weeks: parameter('a number from 1 to 9', (text) => (/^[1-9]$/.test(text) ? Number(text) : null)),
+  weeks: parameter('a number from 1 to 9', (text) => (/^[1-9]$/.test(text) ? Number(text) : null)).describe(`From 1 to 9. Default: ${DEFAULT_WEEKS}.`),
 });
 
 /** Further incidents are only counted: nobody reads that many. */
@@ -32,17 +32,17 @@ export class OnCallController {
     @Inject(RECORDS) private readonly records: Records,
   ) {}
 
-  /** Who is on call, now and in the next weeks. */
   @Get('schedules')
-  async schedules(@Query() query: unknown, @Res() reply: FastifyReply): Promise<void> {
+  @Operation({ id: 'listSchedules', summary: "Who is on call, now and in the next weeks", response: 'Schedules' })
+  schedules(@Query(new QueryPipe(schedulesQuery)) { weeks }: z.output<typeof schedulesQuery>): Promise<api.Schedules> {
     const nowMs = this.parts.clock.nowMs();
-    const endMs = nowMs + (parseQuery(query, schedulesQuery).weeks ?? DEFAULT_WEEKS) * WEEK_MS;
-    sendJson(reply, await runInSlices(schedulesJson(this.parts.active.config.schedules, nowMs, endMs)));
+    const endMs = nowMs + (weeks ?? DEFAULT_WEEKS) * WEEK_MS;
+    return runInSlices(schedulesJson(this.parts.active.config.schedules, nowMs, endMs));
   }
 
-  /** Who was called for each group with an escalation policy, and who is next. */
   @Get('incidents')
-  async incidents(@Res() reply: FastifyReply): Promise<void> {
+  @Operation({ id: 'listIncidents', summary: "Who was paged for each group with an escalation policy, and who is next", isInternal: true, response: 'Incidents' })
+  async incidents(): Promise<api.Incidents> {
     const { active, clock } = this.parts;
     const policies = active.config.escalationPolicies;
     const all = [...active.groups.groups()].filter(({ route }) => policies.has(route.receiver));
@@ -56,7 +56,7 @@ export class OnCallController {
       );
       return { group: id, called };
     });
-    sendJson(reply, { incidents, more: all.length - groups.length } satisfies api.Incidents);
+    return { incidents, more: all.length - groups.length };
   }
 }
 

@@ -1,12 +1,19 @@
 import { Controller, Get, Inject, Param, Req, Res } from '@nestjs/common';
-import { pathOf, sendJson } from '@tocsin/http/server/error.filter';
+import type { LastPush } from '@tocsin/api/pushes';
+import { pathOf } from '@tocsin/http/server/error.filter';
 import { pathPart, ProblemError } from '@tocsin/http/server/http.errors';
+import { Operation } from '@tocsin/http/server/operation.decorator';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { DatasourceClient } from './datasource.client';
 import { EvaluatorClient } from './evaluator.client';
 
-/** Paths of Prometheus' API that the web page needs for its pages Query and Targets, below `/api/v1/`. */
-const QUERIES = ['query', 'query_range', 'series', 'labels', 'metadata', 'targets', 'format_query'];
+const SERIES_QUERY = { 'match[]': 'A series selector.', start: 'Start of the period.', end: 'End of the period.' };
+const STRINGS = { type: 'array', items: { type: 'string' } };
+
+/** Describes a route that forwards to `/api/v1/PATH` of the evaluator. */
+function describeQuery(path: string, facts: Pick<Operation, 'id' | 'query' | 'response'>): Operation {
+  return { ...facts, summary: `The evaluator's \`/api/v1/${path}\``, isInternal: true, isForwarded: true };
+}
 
 /** What the web page shows of an evaluator, because browsers may not reach it. Status 204: none is configured. */
 @Controller('api/tocsin/v1')
@@ -18,30 +25,67 @@ export class EvaluatorController {
 
   /** Pushed groups whose last push is older than usual. */
   @Get('pushes')
-  async pushes(@Res() reply: FastifyReply): Promise<void> {
-    sendJson(reply, await this.datasource.lastPushes());
+  @Operation({ id: 'listLatePushes', summary: "Jobs that push late", isInternal: true, response: 'LastPush[]' })
+  pushes(): Promise<readonly LastPush[]> {
+    return this.datasource.lastPushes();
   }
 
-  /** Has the parameters of Prometheus' `/api/v1/rules`. */
   @Get('rules')
+  @Operation(describeQuery('rules', { id: 'listRules', response: 'Rules', query: { type: '`alert` or `record`.', exclude_alerts: '`true` leaves out the alerts.' } }))
   rules(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     return this.forward(`api/v1/rules${searchOf(request)}`, reply);
   }
 
-  /** The last evaluations of a rule. */
   @Get('rules/:group/:rule/evaluations')
+  @Operation({ id: 'listEvaluations', summary: "The last evaluations of a rule, by the IDs in `/api/v1/rules`. The evaluator has it, too", isForwarded: true, response: 'RuleEvaluations' })
   evaluations(@Param('group') group: string, @Param('rule') rule: string, @Res() reply: FastifyReply): Promise<void> {
     return this.forward(`api/tocsin/v1/rules/${pathPart(group)}/${pathPart(rule)}/evaluations`, reply);
   }
 
-  /** Metrics of the evaluator's datasource, and the targets that it scrapes. */
-  @Get(QUERIES.map((name) => `metrics/${name}`))
-  metrics(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    const name = (request.routeOptions.url ?? '').replace(/^.*\//, '');
-    return this.forward(`api/v1/${name}${searchOf(request)}`, reply);
+  @Get('metrics/query')
+  @Operation(describeQuery('query', { id: 'query', response: 'InstantQueryData', query: { query: 'Required. PromQL.', time: 'Default: now.' } }))
+  query(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+    return this.forward(`api/v1/query${searchOf(request)}`, reply);
+  }
+
+  @Get('metrics/query_range')
+  @Operation(describeQuery('query_range', { id: 'queryRange', response: 'RangeQueryData', query: { query: 'Required. PromQL.', start: 'Required. Start of the period.', end: 'Required. End of the period.', step: 'Required. Such as `15s`.' } }))
+  queryRange(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+    return this.forward(`api/v1/query_range${searchOf(request)}`, reply);
+  }
+
+  @Get('metrics/series')
+  @Operation(describeQuery('series', { id: 'listSeries', response: 'Labels[]', query: SERIES_QUERY }))
+  listSeries(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+    return this.forward(`api/v1/series${searchOf(request)}`, reply);
+  }
+
+  @Get('metrics/labels')
+  @Operation(describeQuery('labels', { id: 'listLabelNames', response: STRINGS, query: SERIES_QUERY }))
+  listLabelNames(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+    return this.forward(`api/v1/labels${searchOf(request)}`, reply);
+  }
+
+  @Get('metrics/metadata')
+  @Operation(describeQuery('metadata', { id: 'listMetadata', response: { type: 'object' }, query: { metric: 'Only of this metric.' } }))
+  listMetadata(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+    return this.forward(`api/v1/metadata${searchOf(request)}`, reply);
+  }
+
+  @Get('metrics/targets')
+  @Operation(describeQuery('targets', { id: 'listTargets', response: 'Targets', query: { state: '`active`, `dropped` or `any`.' } }))
+  listTargets(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+    return this.forward(`api/v1/targets${searchOf(request)}`, reply);
+  }
+
+  @Get('metrics/format_query')
+  @Operation(describeQuery('format_query', { id: 'formatQuery', response: { type: 'string' }, query: { query: 'Required. PromQL.' } }))
+  formatQuery(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+    return this.forward(`api/v1/format_query${searchOf(request)}`, reply);
   }
 
   @Get('metrics/label/:name/values')
+  @Operation(describeQuery('label/{name}/values', { id: 'listLabelValues', response: STRINGS, query: SERIES_QUERY }))
   labelValues(@Param('name') name: string, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     return this.forward(`api/v1/label/${pathPart(name)}/values${searchOf(request)}`, reply);
   }

@@ -1,13 +1,12 @@
-import { Body, Controller, Inject, Post, Res } from '@nestjs/common';
+import { Body, Controller, Inject, Post } from '@nestjs/common';
 import type * as api from '@tocsin/api/explanation';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { sendJson } from '@tocsin/http/server/error.filter';
-import type { JsonBody } from '@tocsin/http/server/json-body';
+import { Operation } from '@tocsin/http/server/operation.decorator';
+import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import { NO_DATA } from '@tocsin/labels/alert';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import { labelValue } from '@tocsin/labels/label-set';
 import { matchersText } from '@tocsin/labels/matchers/matcher';
-import type { FastifyReply } from 'fastify';
 import * as z from 'zod';
 import type { StoredAlert } from '../alerts/alert-store';
 import { resolvedText, whyResolved } from '../alerts/why-resolved';
@@ -21,13 +20,12 @@ import { type Sentence, sentenceText } from './sentence';
 import type { GroupTrace, IntegrationTrace } from './trace-group';
 import { ENDED_HINTS } from '../ingest/ingest-alerts.service';
 import type { Silence } from '../silences/silence';
-import { parseBody } from '../requests/request.schema';
+import { BodyPipe } from '../requests/request.pipe';
 
-/** `at`: the time for which to answer; null: now. `exact`: the alert has no further labels. */
 const explainRequest = z.strictObject({
   labels: labelSet,
-  at: timestamp.nullable().default(null),
-  exact: z.boolean().default(false),
+  at: timestamp.nullable().default(null).describe('The time for which to answer, RFC 3339. Default: now.'),
+  exact: z.boolean().default(false).describe('The alert has no further labels. Default: false.'),
 });
 
 /** `POST /api/tocsin/v1/explain`: why an alert is or is not notified. */
@@ -36,9 +34,10 @@ export class ExplainController {
   constructor(@Inject(ExplainService) private readonly service: Pick<ExplainService, 'explain'>) {}
 
   @Post()
-  async post(@Body() body: JsonBody | undefined, @Res() reply: FastifyReply): Promise<void> {
-    const { labels, at, exact } = parseBody(body, explainRequest);
-    sendJson(reply, explanationJson(await this.service.explain(labels, at, exact)));
+  @RouteFlags({ isReadOnly: true, rejectsOtherOrigins: true })
+  @Operation({ id: 'explain', summary: "Why an alert is or is not notified", response: 'Explanation' })
+  async post(@Body(new BodyPipe(explainRequest)) { labels, at, exact }: z.output<typeof explainRequest>): Promise<api.Explanation> {
+    return explanationJson(await this.service.explain(labels, at, exact));
   }
 }
 

@@ -1,20 +1,16 @@
-import { Body, Controller, Inject, Post, Res } from '@nestjs/common';
+import { Body, Controller, Header, Inject, Post } from '@nestjs/common';
 import type * as api from '@tocsin/api/receivers';
 import { quote } from '@tocsin/go/text/quote';
-import { sendJson, sendJsonText } from '@tocsin/http/server/error.filter';
-import { badRequest } from '@tocsin/http/server/http.errors';
-import type { JsonBody } from '@tocsin/http/server/json-body';
-import { type Labels, labelsOf } from '@tocsin/labels/label-set';
-import type { FastifyReply } from 'fastify';
+import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
+import { Operation } from '@tocsin/http/server/operation.decorator';
+import { KIB, MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import * as z from 'zod';
-import { labelSet, timestamp } from './request-fields.schema';
-import { RenderTemplateService, type TemplateRequest } from './templates/render-template.service';
-import type { NotifyReason } from '../notifications/notification-record';
-import type { ExampleAlert } from '../receivers/templates/examples';
-import { TEMPLATE_LANGUAGES } from '../receivers/templates/templates';
+import { RenderTemplateService } from './templates/render-template.service';
 import { API_PARTS, type ApiParts } from '../api/api-parts';
-import { parseBody } from '../requests/request.schema';
+import { BodyPipe } from '../requests/request.pipe';
 import { PreviewClient } from './preview.client';
+import { scenarioFile } from './simulation/scenario.schema';
+import { renderRequest, toTemplateRequest } from './template-request.schema';
 
 /** `POST /api/tocsin/v1/simulate`: which notifications given alerts and silences would cause. */
 @Controller('api/tocsin/v1/simulate')
@@ -24,11 +20,15 @@ export class SimulateController {
     @Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'clock'>,
   ) {}
 
+  /** A worker thread validates the scenario and returns the result as JSON text, because both can be large. */
   @Post()
-  async post(@Body() body: JsonBody | undefined, @Res() reply: FastifyReply): Promise<void> {
-    const answer = await this.preview.simulate(parseBody(body, z.unknown()) ?? null, this.parts.clock.nowMs());
+  @RouteFlags({ maxBodyBytes: MIB, isReadOnly: true, rejectsOtherOrigins: true })
+  @Operation({ id: 'simulate', summary: "Which notifications given alerts would cause", body: scenarioFile, response: 'Simulation' })
+  @Header('Content-Type', 'application/json; charset=utf-8')
+  async post(@Body(new BodyPipe(z.unknown())) scenario: unknown): Promise<string> {
+    const answer = await this.preview.simulate(scenario ?? null, this.parts.clock.nowMs());
     if (!answer.ok) throw badRequest(answer.error);
-    sendJsonText(reply, `${answer.json}\n`);
+    return answer.json;
   }
 }
 
@@ -38,68 +38,14 @@ export class RenderTemplateController {
   constructor(@Inject(RenderTemplateService) private readonly service: Pick<RenderTemplateService, 'render'>) {}
 
   @Post()
-  async post(@Body() body: JsonBody | undefined, @Res() reply: FastifyReply): Promise<void> {
-    const request = parseTemplateRequest(body);
+  @RouteFlags({ maxBodyBytes: 256 * KIB, isReadOnly: true, rejectsOtherOrigins: true })
+  @Operation({ id: 'renderTemplate', summary: "Renders a template, with those of the running configuration", response: 'RenderedTemplate', errors: { 400: 'The request is invalid, or the template fails: then the JSON field `error` names the place.' }, hasJsonErrors: true })
+  async post(@Body(new BodyPipe(renderRequest)) body: z.output<typeof renderRequest>): Promise<api.RenderedTemplate> {
+    const request = toTemplateRequest(body);
+    if (request === null) throw badRequest('alerts: required with groupLabels or reason');
     const rendered = await this.service.render(request);
     if (rendered === 'unknown receiver') throw badRequest(`unknown receiver ${quote(request.receiver ?? '')}`);
-    if (rendered.ok) sendJson(reply, { text: rendered.text } satisfies api.RenderedTemplate);
-    else sendJson(reply, { error: rendered.error } satisfies api.RenderedTemplate, 400);
+    if (!rendered.ok) throw new ProblemError({ kind: 'bad-request-json', body: { error: rendered.error } });
+    return { text: rendered.text };
   }
-}
-
-const MAX_ALERTS = 500;
-
-const REASONS = [
-  'first notification',
-  'new alerts added',
-  'all alerts resolved',
-  'some alerts resolved',
-  'repeat interval elapsed',
-  'acknowledged',
-  'not acknowledged',
-  'no data',
-] as const;
-
-const reason = z.string().transform((text, context): NotifyReason => {
-  const known = REASONS.find((one) => one === text);
-  if (known !== undefined) return known;
-  if (text.startsWith('muted by ')) return `muted by ${text.slice('muted by '.length)}`;
-  context.addIssue(`expected one of ${REASONS.join(', ')} or muted by …, got '${text}'`);
-  return z.NEVER;
-});
-
-const labels = z.record(z.string(), z.string()).transform((record): Labels => labelsOf(Object.entries(record)));
-
-const alert = z.strictObject({
-  labels: labelSet,
-  annotations: labels.optional(),
-  status: z.enum(['firing', 'resolved'], 'expected firing or resolved').optional(),
-  startsAt: timestamp.optional(),
-  endsAt: timestamp.optional(),
-  generatorURL: z.string().optional(),
-});
-
-const renderRequest = z.strictObject({
-  template: z.string(),
-  language: z
-    .enum(TEMPLATE_LANGUAGES, `expected ${TEMPLATE_LANGUAGES.join(' or ')}`)
-    .nullable()
-    .default(null),
-  type: z.enum(['text', 'html'], 'expected text or html').default('text'),
-  receiver: z.string().nullable().default(null),
-  alerts: z.array(alert).max(MAX_ALERTS, `expected at most ${MAX_ALERTS} items`).optional(),
-  groupLabels: labels.nullable().default(null),
-  reason: reason.nullable().default(null),
-});
-
-function parseTemplateRequest(body: JsonBody | undefined): TemplateRequest {
-  const { alerts, groupLabels, reason, ...request } = parseBody(body, renderRequest);
-  if (alerts !== undefined) return { ...request, group: { alerts: alerts.map(exampleAlert), groupLabels, reason } };
-  if (groupLabels !== null || reason !== null) throw badRequest('alerts: required with groupLabels or reason');
-  return { ...request, group: null };
-}
-
-function exampleAlert(fields: z.output<typeof alert>): ExampleAlert {
-  const { annotations = {}, status = null, startsAt = null, endsAt = null, generatorURL = '' } = fields;
-  return { labels: fields.labels, annotations, status, startsAtMs: startsAt, endsAtMs: endsAt, generatorURL };
 }

@@ -5,7 +5,6 @@ import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RenderTemplateService } from './templates/render-template.service';
 import { aNotifierConfig } from '../testing/a-config';
-import { BODY_LIMITS } from '../api/api.module';
 import { PreviewClient } from './preview.client';
 import { RenderTemplateController } from './preview.controller';
 
@@ -28,7 +27,7 @@ class TestModule {}
 let server: HttpServer;
 let url: string;
 beforeAll(async () => {
-  server = await HttpServer.create({ module: TestModule, log: nullLog, bodyLimits: BODY_LIMITS });
+  server = await HttpServer.create({ module: TestModule, log: nullLog });
   const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
   url = `http://127.0.0.1:${port}/api/tocsin/v1/templates/render`;
 });

@@ -5,7 +5,6 @@ import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { aNotifierConfig } from '../testing/a-config';
 import { API_PARTS } from '../api/api-parts';
-import { BODY_LIMITS } from '../api/api.module';
 import { PreviewClient } from './preview.client';
 import { SimulateController } from './preview.controller';
 
@@ -27,7 +26,7 @@ let server: HttpServer;
 let url: string;
 
 beforeAll(async () => {
-  server = await HttpServer.create({ module: TestModule, log: nullLog, bodyLimits: BODY_LIMITS });
+  server = await HttpServer.create({ module: TestModule, log: nullLog });
   const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
   url = `http://127.0.0.1:${port}/api/tocsin/v1/simulate`;
 });

@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { type IncomingMessage, request } from 'node:http';
+import { text as readText } from 'node:stream/consumers';
 import type { Alert } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -114,13 +117,13 @@ describe('POST /alerts with a large body', () => {
     expect(api.alertStore.stored.size).toBe(0);
   });
 
-  it('rejects more than the limit', async () => {
-    await api.stop();
-    api = await ApiFixture.start({ '/api/v2/alerts': 1_000 });
-    expect(await api.post([alert(1)])).toMatchObject({
-      status: 413,
-      text: '"request body is larger than 1000 bytes"\n',
-    });
+  it('rejects more than 128 MiB before it reads the body', async () => {
+    const headers = { 'content-type': 'application/json', 'content-length': 128 * 1024 * 1024 + 1 };
+    const sent = request(`${api.url}/api/v2/alerts`, { method: 'POST', headers });
+    sent.flushHeaders();
+    const [response] = (await once(sent, 'response')) as [IncomingMessage];
+    expect([response.statusCode, await readText(response)]).toEqual([413, '"request body is larger than 134217728 bytes"\n']);
+    sent.destroy();
   });
 });
 

@@ -4,6 +4,7 @@ import { sendJson } from '@tocsin/http/server/error.filter';
 import type { JsonBody } from '@tocsin/http/server/json-body';
 import { sendJsonPieces } from '@tocsin/http/server/json-slices.sender';
 import { getClientAddress } from '@tocsin/http/server/rejected-request';
+import { MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { Labels } from '@tocsin/labels/label-set';
 import { CONSUMER_HEADER, NO_CONSUMER } from '@tocsin/state/queue/alerts.queue';
 import type { FastifyReply, FastifyRequest } from 'fastify';
@@ -31,6 +32,8 @@ export class AlertsController {
   }
 
   @Post('alerts')
+  // Alertmanager has no limit. This one only prevents a single request from crashing the process.
+  @RouteFlags({ maxBodyBytes: 128 * MIB })
   async post(
     @Body() body: JsonBody | undefined,
     @Req() request: FastifyRequest,

@@ -3,6 +3,7 @@ import { constants, createGzip } from 'node:zlib';
 import { Controller, Get, Inject, Query, Req, Res } from '@nestjs/common';
 import { ProblemError } from '@tocsin/http/server/http.errors';
 import { acceptsGzip } from '@tocsin/http/server/negotiation';
+import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { LiveFeedService } from './live-feed.service';
@@ -24,6 +25,8 @@ export class EventsController {
 
   @Get()
   @RouteFlags({ isUnlimited: true })
+  @Operation({ id: 'streamEvents', summary: "Alerts, groups and silences as server-sent events", isInternal: true, query: { after: 'ID of the last event `ready`: only later changes follow.' }, events: {
+ description: 'The event `hello` with `Hello`, then `changes` with `Changes`, and `ready` whenever the client is up to date.', types: ['Hello', 'Changes'] } })
   async get(
     @Query() query: Readonly<Record<string, unknown>>,
     @Req() request: FastifyRequest,

@@ -1,10 +1,8 @@
-import { Body, Controller, Get, Inject, Param, Post, Res } from '@nestjs/common';
+import { Body, Controller, Get, Inject, Param, Post } from '@nestjs/common';
 import type * as api from '@tocsin/api/receivers';
 import { quote } from '@tocsin/go/text/quote';
-import { sendJson } from '@tocsin/http/server/error.filter';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
-import type { JsonBody } from '@tocsin/http/server/json-body';
-import type { FastifyReply } from 'fastify';
+import { Operation } from '@tocsin/http/server/operation.decorator';
 import * as z from 'zod';
 import { labelSet } from '../explain/request-fields.schema';
 import {
@@ -12,16 +10,15 @@ import {
   TestNotificationsService,
 } from '../explain/test-notifications/test-notifications.service';
 import { ReceiverHealthService } from './receiver-health.service';
-import { parseOptionalBody } from '../requests/request.schema';
+import { BodyPipe } from '../requests/request.pipe';
 
 /** Body of `POST /api/tocsin/v1/receivers/{name}/test`, which may be empty. */
 const testRequest = z.strictObject({
   labels: labelSet.default({}),
   annotations: z.record(z.string(), z.string()).default({}),
-  status: z.enum(['firing', 'resolved'], 'expected firing or resolved').default('firing'),
-  /** Such as `slack/0`. Default: all integrations of the receiver. */
-  integration: z.string().nullable().default(null),
-  resolve: z.boolean().nullable().default(null),
+  status: z.enum(['firing', 'resolved'], 'expected firing or resolved').default('firing').describe('Default: firing.'),
+  integration: z.string().nullable().default(null).describe('Such as `slack/0`. Default: all of the receiver.'),
+  resolve: z.boolean().nullable().default(null).describe('Send a resolved notification afterwards. By default, the kind of receiver decides.'),
 });
 
 /** `/api/tocsin/v1/receivers`: delivery status, and test notifications. */
@@ -33,17 +30,17 @@ export class ReceiversController {
   ) {}
 
   @Get()
-  async list(@Res() reply: FastifyReply): Promise<void> {
-    sendJson(reply, await this.health.list());
+  @Operation({ id: 'listReceivers', summary: "Receivers, and whether they work", response: 'Receivers' })
+  list(): Promise<api.Receivers> {
+    return this.health.list();
   }
 
   @Post(':name/test')
+  @Operation({ id: 'testReceiver', summary: "Sends a test notification", response: 'ReceiverTest', errors: { 404: 'There is no such receiver.', 429: 'Too many tests: see the header `Retry-After`.' } })
   async test(
     @Param('name') name: string,
-    @Body() body: JsonBody | undefined,
-    @Res() reply: FastifyReply,
-  ): Promise<void> {
-    const request = parseOptionalBody(body, testRequest);
+    @Body(new BodyPipe(testRequest, { isOptional: true })) request: z.output<typeof testRequest>,
+  ): Promise<api.ReceiverTest> {
     const result = await this.testNotifications.send(name, request);
     switch (result.kind) {
       case 'unknown receiver':
@@ -57,10 +54,7 @@ export class ReceiversController {
           againMs: result.retryAfterMs,
         });
       case 'done':
-        sendJson(reply, {
-          receiver: name,
-          integrations: result.integrations.map(integrationTestJson),
-        } satisfies api.ReceiverTest);
+        return { receiver: name, integrations: result.integrations.map(integrationTestJson) };
     }
   }
 }

@@ -1,12 +1,11 @@
-import { Controller, Get, Inject, Res } from '@nestjs/common';
+import { Controller, Get, Inject } from '@nestjs/common';
 import type { ConfigLint, RunningConfig } from '@tocsin/api/status';
 import type * as api from '@tocsin/api/routes';
 import { pathText } from '@tocsin/common/errors/input-errors';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { sendJson } from '@tocsin/http/server/error.filter';
+import { Operation } from '@tocsin/http/server/operation.decorator';
 import { matcherText } from '@tocsin/labels/matchers/matcher';
-import type { FastifyReply } from 'fastify';
 import type { NotifierConfig } from '../config/notifier-config';
 import type { GroupIndex } from '../pipeline/groups';
 import type { Route } from '../routing/route';
@@ -21,13 +20,15 @@ export class ConfigController {
   constructor(@Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'active' | 'clock'>) {}
 
   @Get('config')
-  get(@Res() reply: FastifyReply): void {
+  @Operation({ id: 'getConfig', summary: "The running configuration, without secrets", response: 'RunningConfig' })
+  get(): RunningConfig {
     const { printed, hash } = this.parts.active.config;
-    sendJson(reply, { config: printed(), hash: String(hash) } satisfies RunningConfig);
+    return { config: printed(), hash: String(hash) };
   }
 
   @Get('config/lint')
-  lint(@Res() reply: FastifyReply): void {
+  @Operation({ id: 'lintConfig', summary: "Warnings about the configuration", response: 'ConfigLint' })
+  lint(): ConfigLint {
     const { lint } = this.parts.active.config;
     const findings = lint.map(({ code, file, line, column, path, message }) => ({
       code,
@@ -37,14 +38,14 @@ export class ConfigController {
       path: pathText(path),
       message,
     }));
-    sendJson(reply, { findings } satisfies ConfigLint);
+    return { findings };
   }
 
-  /** The routing tree with its numbers of groups and alerts, and the time intervals. */
   @Get('routes')
-  routes(@Res() reply: FastifyReply): void {
+  @Operation({ id: 'getRoutes', summary: "The routing tree and the time intervals", response: 'Routes' })
+  routes(): api.Routes {
     const { active, clock } = this.parts;
-    sendJson(reply, routesJson(active.config, active.groups, clock.nowMs()));
+    return routesJson(active.config, active.groups, clock.nowMs());
   }
 }
 

@@ -4,6 +4,7 @@ import { compareBytes } from '@tocsin/go/text/strings';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { pathOf, sendJson } from '@tocsin/http/server/error.filter';
 import { getClientAddress, readJsonValue } from '@tocsin/http/server/rejected-request';
+import { MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { alertmanagerVersion } from '../pipeline/alertmanager-version';
@@ -72,6 +73,8 @@ export class V1RemovedController {
   }
 
   @Post('alerts')
+  // The response is always 410, but the body names the alerts that are lost.
+  @RouteFlags({ maxBodyBytes: 4 * MIB })
   postAlerts(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
     this.parts.rejectedAlerts.report({
       sender: getClientAddress(request.raw),

@@ -14,7 +14,7 @@ import { SILENCES } from '../silences/silence-store';
 import { aSilencesService } from '../silences/testing/a-silences-service';
 import { aNotifierConfig, aRoute } from './a-config';
 import { NO_SUPPRESSION } from './no-suppression';
-import { API_BASE, ApiModule, BODY_LIMITS } from '../api/api.module';
+import { API_BASE, ApiModule } from '../api/api.module';
 
 function byAlertname(overrides: Partial<RouteSpec>): RouteSpec {
   return aRoute({ groupBy: ['alertname'], ...overrides });
@@ -78,10 +78,10 @@ export class ApiFixture {
   url = '';
   private server!: HttpServer;
 
-  static async start(bodyLimits = BODY_LIMITS): Promise<ApiFixture> {
+  static async start(): Promise<ApiFixture> {
     const fixture = new ApiFixture();
     const log: Log = { ...nullLog, warn: (message, fields) => void fixture.warnings.push([message, fields]) };
-    fixture.server = await HttpServer.create({ module: fixture.module(log), log, jsonBase: API_BASE, bodyLimits });
+    fixture.server = await HttpServer.create({ module: fixture.module(log), log, jsonBase: API_BASE });
     const { port } = await fixture.server.listen({ host: '127.0.0.1', port: 0 });
     fixture.url = `http://127.0.0.1:${port}`;
     return fixture;

@@ -1,15 +1,15 @@
-import { Controller, Get, Inject, Query, Res } from '@nestjs/common';
+import { Controller, Get, Inject, Query } from '@nestjs/common';
 import type * as api from '@tocsin/api/timeline';
 import type { TimelineKind } from '@tocsin/api/timeline';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
-import { sendJson } from '@tocsin/http/server/error.filter';
+import { Operation } from '@tocsin/http/server/operation.decorator';
 import { queryMatchers } from '@tocsin/labels/matchers/matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
-import type { FastifyReply } from 'fastify';
 import * as z from 'zod';
 import { API_PARTS, type ApiParts } from '../api/api-parts';
 import { checkFilterLength } from '../requests/query.schema';
-import { limitParameter, parameter, parseQuery, textParameter } from '../requests/request.schema';
+import { QueryPipe } from '../requests/request.pipe';
+import { limitParameter, parameter, textParameter } from '../requests/request.schema';
 import { eventJson } from './event-json';
 import { type TimelineAnswer, TimelineQueriesService } from './timeline-queries.service';
 import { formatCursor, isBatchId, parseCursor } from './timeline-query';
@@ -40,25 +40,26 @@ const matchersParameter = parameter('matchers such as {severity="critical"}', (t
 });
 
 const timelineQuery = z.strictObject({
-  fingerprint: parameter('a fingerprint of 16 hex digits', (text) => (/^[\da-f]{16}$/.test(text) ? text : null)),
-  group: textParameter,
-  receiver: textParameter,
-  integration: textParameter,
-  filter: matchersParameter,
+  fingerprint: parameter('a fingerprint of 16 hex digits', (text) => (/^[\da-f]{16}$/.test(text) ? text : null)).describe('Only about this alert.'),
+  group: textParameter.describe('Only about the group with this ID.'),
+  receiver: textParameter.describe('Only about this receiver.'),
+  integration: textParameter.describe('Only about this integration: `receiver/kind/index`.'),
+  filter: matchersParameter.describe('Only about alerts with these matchers, such as `{severity="critical"}`.'),
   kind: parameter(`one or several of ${Object.keys(KINDS).join(', ')}`, (text) => {
     const kinds = text.split(',');
     return kinds.every((kind) => Object.hasOwn(KINDS, kind)) ? (kinds as TimelineKind[]) : null;
-  }),
-  from: timeParameter,
-  to: timeParameter,
+  }).describe('Kinds of events, separated by commas: see `TimelineKind`.'),
+  from: timeParameter.describe('Start of the period, RFC 3339.'),
+  to: timeParameter.describe('End of the period, RFC 3339.'),
   limit: limitParameter,
-  before: parameter('`next` of the previous page', parseCursor),
-  after: parameter('`latest` of an earlier answer', (text) => (isBatchId(text) ? text : null)),
+  before: parameter('`next` of the previous page', parseCursor).describe('`next` of the previous page.'),
+  after: parameter('`latest` of an earlier answer', (text) => (isBatchId(text) ? text : null)).describe('`latest` of an earlier answer.'),
 });
 
 const historyQuery = timelineQuery
   .omit({ group: true, receiver: true, integration: true, before: true, after: true })
-  .extend({ text: textParameter, people: parameter('true', (text) => text === 'true' || null) });
+  .extend({
+ text: textParameter.describe('In a label, an annotation, or the name of somebody who was notified or has acknowledged.'), people: parameter('true', (text) => text === 'true' || null).describe('`true`: only alerts for which somebody was called, or that somebody acknowledged.') });
 
 /** `GET /api/tocsin/v1/timeline`: the notification history, newest first. */
 @Controller('api/tocsin/v1/timeline')
@@ -70,24 +71,26 @@ export class TimelineController {
   ) {}
 
   @Get()
-  async get(@Query() query: unknown, @Res() reply: FastifyReply): Promise<void> {
-    const { from, to, kind, filter, ...rest } = parseQuery(query, timelineQuery);
+  @Operation({ id: 'listEvents', summary: "What happened, newest first", response: 'TimelinePage' })
+  async get(@Query(new QueryPipe(timelineQuery)) query: z.output<typeof timelineQuery>): Promise<api.TimelinePage> {
+    const { from, to, kind, filter, ...rest } = query;
     const question = { ...rest, kinds: kind, matchers: queryMatchers(filter ?? []), fromMs: from, toMs: to };
-    sendJson(reply, timelineJson(await this.queries.query(question)));
+    return timelineJson(await this.queries.query(question));
   }
 
   @Get('history')
-  async history(@Query() query: unknown, @Res() reply: FastifyReply): Promise<void> {
-    const { from, to, kind, filter, people, ...rest } = parseQuery(query, historyQuery);
+  @Operation({ id: 'getHistory', summary: "What became of the alerts of a period", isInternal: true, response: 'History' })
+  history(@Query(new QueryPipe(historyQuery)) query: z.output<typeof historyQuery>): Promise<api.History> {
+    const { from, to, kind, filter, people, ...rest } = query;
     const matchers = queryMatchers(filter ?? []);
     const question = { ...rest, kinds: kind, matchers, fromMs: from, toMs: to, isPeopleOnly: !!people };
-    sendJson(reply, await this.queries.history(question, this.parts.clock.nowMs()));
+    return this.queries.history(question, this.parts.clock.nowMs());
   }
 
-  /** Counts the notifications of the last 24 hours. */
   @Get('notifications')
-  async notifications(@Res() reply: FastifyReply): Promise<void> {
-    sendJson(reply, await this.queries.countNotifications(this.parts.clock.nowMs()));
+  @Operation({ id: 'countNotifications', summary: "Numbers of notifications in the last 24 hours", response: 'NotificationHistory' })
+  notifications(): Promise<api.NotificationHistory> {
+    return this.queries.countNotifications(this.parts.clock.nowMs());
   }
 }
 

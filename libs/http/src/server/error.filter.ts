@@ -47,6 +47,7 @@ export class ErrorFilter implements ExceptionFilter {
     const isJson = refusal.kind !== 'overloaded' && isBelow(request, this.style);
     if (refusal.kind === 'no-route')
       return isJson ? this.noRouteJson(request, reply) : this.noRouteText(request, reply);
+    if (refusal.kind === 'bad-request-json') return sendJson(reply, refusal.body, 400);
     const [status, message, code] = answerOf(refusal);
     if (!isJson) sendText(reply, message, status);
     else if (code !== undefined) sendFramework(reply, status, code, message);
@@ -74,14 +75,13 @@ export class ErrorFilter implements ExceptionFilter {
     // The client has disconnected before the end of the body.
     if (request.raw.destroyed && !request.raw.complete)
       return { kind: 'bad-request', message: 'the body is incomplete' };
-    // The framework refused the request before it reached a handler.
-    const status = error instanceof HttpException ? error.getStatus() : 500;
-    if (status === 404) return { kind: 'no-route' };
+    if (!(error instanceof HttpException)) return { kind: 'failed' };
+    // Either the framework rejected the request before it reached a handler, or a guard, pipe, or handler threw.
+    const status = error.getStatus();
+    if (status === 404 && request.is404) return { kind: 'no-route' };
     if (status === 413) return { kind: 'body-too-large', limitBytes: request.routeOptions.bodyLimit };
     if (status === 415) return typeRefusal(request.headers['content-type']);
-    return status < 500 && error instanceof Error
-      ? { kind: 'bad-request', message: error.message }
-      : { kind: 'failed' };
+    return status < 500 || status === 503 ? { kind: 'status', status, message: error.message } : { kind: 'failed' };
   }
 
   private noRouteJson(request: FastifyRequest, reply: FastifyReply): void {
@@ -109,6 +109,10 @@ function answerOf(refusal: Exclude<Refusal, { kind: 'no-route' }>): [status: num
   switch (refusal.kind) {
     case 'bad-request':
       return [400, refusal.message];
+    case 'bad-request-json':
+      return [400, JSON.stringify(refusal.body)];
+    case 'status':
+      return [refusal.status, refusal.message];
     case 'not-found':
       return [404, refusal.message];
     case 'too-soon':

@@ -6,6 +6,7 @@ import { Registry } from 'prom-client';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { HttpBaseModule } from './http-base.module';
 import { HttpServer, type TracedRequest } from './http-server.service';
+import { RouteFlags } from './route-flags.controller';
 
 const underWay = new AsyncLocalStorage<string>();
 let seen: (string | undefined)[] = [];
@@ -13,6 +14,7 @@ let seen: (string | undefined)[] = [];
 @Controller()
 class ThingsController {
   @Post('api/v2/things')
+  @RouteFlags({ maxBodyBytes: 1_000_000 })
   async post(@Body() _body: unknown, @Res() reply: FastifyReply): Promise<void> {
     seen.push(underWay.getStore());
     await Promise.resolve();
@@ -57,7 +59,6 @@ beforeEach(async () => {
     log: nullLog,
     jsonBase: '/api/v2',
     routePrefix: '/x',
-    bodyLimits: { '/api/v2/things': 1_000_000 },
     spans: {
       begin(request) {
         begun.push(request);

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { join } from 'node:path';
-import { Body, Controller, Get, Module, Post, Res } from '@nestjs/common';
+import { Body, ConflictException, Controller, ForbiddenException, Get, InternalServerErrorException, Module, NotFoundException, Post, Res, UnauthorizedException, UseGuards } from '@nestjs/common';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_FULL, STORAGE_WRITE_FAILED } from '@tocsin/common/errors/disk.errors';
 import { type Log, type LogFields, nullLog } from '@tocsin/common/log/log';
@@ -36,6 +36,22 @@ class ThingsController {
   thing(@Res() reply: FastifyReply): void {
     sendJson(reply, { thing: 1 });
   }
+
+  @Post('api/v2/large')
+  @RouteFlags({ maxBodyBytes: 1_000_000 })
+  large(@Body() body: unknown, @Res() reply: FastifyReply): void {
+    this.post(body, reply);
+  }
+
+  @Get('guarded')
+  @UseGuards({ canActivate: () => false })
+  guarded(): string {
+    return 'secret';
+  }
+
+  @Post('expensive')
+  @RouteFlags({ isReadOnly: true, rejectsOtherOrigins: true })
+  expensive(): void {}
 
   @Post('query')
   @RouteFlags({ isReadOnly: true })
@@ -279,6 +295,32 @@ describe('HttpServer, for plain routes,', () => {
   });
 });
 
+describe('HttpServer, with the tools of NestJS,', () => {
+  it('responds with 403 if a guard rejects the request', async () => {
+    await start();
+    expect(await call('GET', '/guarded')).toMatchObject({ status: 403, text: 'Forbidden resource\n' });
+  });
+
+  it.each([
+    [401, new UnauthorizedException('log in'), 'log in'],
+    [403, new ForbiddenException('not for you'), 'not for you'],
+    [404, new NotFoundException('no such note'), 'no such note'],
+    [409, new ConflictException('it exists'), 'it exists'],
+    [500, new InternalServerErrorException('secret'), 'internal error, see the log'],
+  ])('keeps the status %i of an exception', async (status, error, text) => {
+    await start();
+    seen.problem = error;
+    expect(await call('GET', '/plain')).toMatchObject({ status, text: `${text}\n` });
+  });
+
+  it('keeps pages of other origins from a read-only route that asks for it', async () => {
+    await start();
+    const headers = { origin: 'https://other.example', 'sec-fetch-site': 'cross-site' };
+    expect(await call('POST', '/query', { headers })).toMatchObject({ status: 201 });
+    expect(await call('POST', '/expensive', { headers })).toMatchObject({ status: 403 });
+  });
+});
+
 describe('HttpServer, for JSON bodies,', () => {
   const headers = { 'content-type': 'application/json; charset=utf-8' };
   it.each([
@@ -287,8 +329,8 @@ describe('HttpServer, for JSON bodies,', () => {
     ['nested brackets', '['.repeat(200_000), { kind: 'malformed', error: 'JSON with more than 10000 levels' }],
     ['white space', ' ', { kind: 'empty' }],
   ])('passes on %s', async (_, body, value) => {
-    await start({ bodyLimits: { '/api/v2/things': 1_000_000 } });
-    expect(await call('POST', '/api/v2/things', { headers, body })).toMatchObject({
+    await start();
+    expect(await call('POST', '/api/v2/large', { headers, body })).toMatchObject({
       status: 200,
       type: null,
       text: '',
@@ -296,11 +338,15 @@ describe('HttpServer, for JSON bodies,', () => {
     expect(seen.body).toEqual(value);
   });
 
-  it('refuses bodies above the limit', async () => {
-    await start({ bodyLimits: { '/api/v2/things': 10 }, routePrefix: '/p' });
-    expect(await call('POST', '/api/v2/things', { headers, body: '[1,2,3,4,5]' })).toMatchObject({
+  it.each([
+    ['/api/v2/things', 65_536],
+    ['/api/v2/large', 1_000_000],
+  ])('applies the limit of the route %s', async (path, limit) => {
+    await start({ routePrefix: '/p' });
+    expect(await call('POST', path, { headers, body: ' '.repeat(limit) })).toMatchObject({ status: 200 });
+    expect(await call('POST', path, { headers, body: ' '.repeat(limit + 1) })).toMatchObject({
       status: 413,
-      text: '"request body is larger than 10 bytes"\n',
+      text: `"request body is larger than ${limit} bytes"\n`,
     });
   });
 

@@ -44,41 +44,36 @@ const matcher = z.string().transform((text, context): SilenceMatcher => {
   return z.NEVER;
 });
 
+const timeHelp = (text: string): string => `RFC 3339, or a duration since \`start\`. ${text}`;
+
 const alert = z.strictObject({
   labels: labelSet,
   annotations: z.record(z.string(), z.string()).default({}),
-  /** When it is received. Default: the start of the scenario. */
-  at: scenarioTime.optional(),
-  /** Default: `at`. */
-  startsAt: scenarioTime.optional(),
-  /** Default: it is still firing at the end of the scenario. */
-  endsAt: scenarioTime.optional(),
+  at: scenarioTime.optional().describe(timeHelp('When it is received. Default: `start`.')),
+  startsAt: scenarioTime.optional().describe(timeHelp('Default: `at`.')),
+  endsAt: scenarioTime.optional().describe(timeHelp('Default: it is still firing at the end of the scenario.')),
 });
 
 const silence = z.strictObject({
-  id: z.string().min(1).optional(),
-  matchers: z.array(matcher).min(1, 'expected at least one matcher'),
-  /** Default: the start of the scenario. */
-  startsAt: scenarioTime.optional(),
-  /** Default: the end of the scenario. */
-  endsAt: scenarioTime.optional(),
-  createdBy: z.string().default(''),
-  comment: z.string().default(''),
+  id: z.string().min(1).optional().describe('A name for it in the response.'),
+  matchers: z.array(matcher.describe('Such as `severity="critical"`.')).min(1, 'expected at least one matcher'),
+  startsAt: scenarioTime.optional().describe(timeHelp('Default: `start`.')),
+  endsAt: scenarioTime.optional().describe(timeHelp('Default: the end of the scenario.')),
+  createdBy: z.string().default('').describe('Who creates it.'),
+  comment: z.string().default('').describe('Why.'),
 });
 
 const acknowledgement = z.strictObject({
-  by: z.string().min(1, 'expected who acknowledges the alerts'),
-  /** Default: the start of the scenario. */
-  at: scenarioTime.optional(),
-  /** Default: `acknowledge_timeout`. */
-  until: scenarioTime.optional(),
-  note: z.string().default(''),
+  by: z.string().min(1, 'expected who acknowledges the alerts').describe('Who acknowledges.'),
+  at: scenarioTime.optional().describe(timeHelp('Default: `start`.')),
+  until: scenarioTime.optional().describe(timeHelp('Default: `acknowledge_timeout`.')),
+  note: z.string().default('').describe('What they say.'),
 });
 
 /** Fields of a scenario in files and requests. */
 export const scenarioFields = {
-  start: timestamp.optional(),
-  duration: duration.optional(),
+  start: timestamp.optional().describe('RFC 3339. Default: now.'),
+  duration: duration.optional().describe('Default: 1h.'),
   alerts: z.array(alert).max(1_000, 'expected at most 1000 items').default([]),
   silences: z.array(silence).max(100, 'expected at most 100 items').default([]),
   acknowledgements: z.array(acknowledgement).max(100, 'expected at most 100 items').default([]),
@@ -159,9 +154,9 @@ function alertOf({ labels, annotations }: z.output<typeof alert>, atMs: number) 
   };
 }
 
-const scenarioFile = z.strictObject({
-  /** In a file: the name of a configuration file, relative to it. In a request: its text. */
-  config: z.string().min(1, 'must not be empty').nullish(),
+export const scenarioFile = z.strictObject({
+  /** In a file, this is the name of a configuration file, relative to it. */
+  config: z.string().min(1, 'must not be empty').nullish().describe('The text of an alertmanager.yml. Default: the running configuration.'),
   ...scenarioFields,
 });
 

@@ -1,0 +1,38 @@
+import { applyDecorators, HttpCode, SetMetadata } from '@nestjs/common';
+
+/** The name of a type in `libs/api`, such as `Cluster` or `LastPush[]`, a zod schema, or a JSON Schema. */
+export type PayloadType = string | object;
+
+/**
+ * The description of a route of Tocsin's own API.
+ *
+ * The OpenAPI description and the table in docs/api.md are generated from it, and from the route's method, path, flags, and pipes.
+ */
+export interface Operation {
+  /** OpenAPI's `operationId`, unique in the API. Generated clients use it as a function name. */
+  readonly id: string;
+  readonly summary: string;
+  /** The route is made for the web UI, and may change in any version. */
+  readonly isInternal?: true;
+  /** The notifier passes the request on to its evaluator. */
+  readonly isForwarded?: true;
+  /** Descriptions of the query parameters, by name. Begin with "Required." if one is. Default: those in the route's `QueryPipe`. */
+  readonly query?: Readonly<Record<string, string>>;
+  /** Default: the schema of the route's `BodyPipe`. */
+  readonly body?: PayloadType;
+  /** The body of a successful response, which an evaluator wraps in Prometheus' envelope. Default: there is no body. */
+  readonly response?: PayloadType;
+  /** For a response of server-sent events: their order, and the types of their data. */
+  readonly events?: { readonly description: string; readonly types: readonly PayloadType[] };
+  /** What each error status means, apart from the usual 400 and 503. */
+  readonly errors?: Readonly<Record<number, string>>;
+  /** Errors may be JSON with the field `error`, like those of an evaluator, instead of plain text. */
+  readonly hasJsonErrors?: true;
+}
+
+export const OPERATION_METADATA = Symbol('Operation');
+
+/** Describes a route of Tocsin's own API. The route responds with status 200, even to `POST`, where NestJS's default is 201. */
+export function Operation(operation: Operation): MethodDecorator {
+  return applyDecorators(SetMetadata(OPERATION_METADATA, operation), HttpCode(200));
+}
