@@ -26,9 +26,9 @@ const SLOW_INTERVAL_MS = 10 * 60_000;
 const STORE_TIMEOUT_MS = 1_000;
 
 /** Tells which jobs the datasource has stopped scraping. */
-export interface RemovedJobs {
+export abstract class RemovedJobs {
   /** Never rejects. A job is left out if its removal is not known. */
-  listRemovedJobs(): Promise<RemovalTimesByJob>;
+  abstract listRemovedJobs(): Promise<RemovalTimesByJob>;
 }
 
 /** For the built-in metrics store, which ends the series of removed jobs with stale markers. */

@@ -1,7 +1,8 @@
 import { quote } from '@tocsin/go/text/quote';
 import { templatesOf } from '../rules/compile-rules';
-import { type AlertingRule, emptyGroup, groupIdOf, type RuleGroup, ruleIds } from '../rules/rule-group';
+import { type AlertingRule, emptyGroup, type RuleGroup, ruleIds } from '../rules/rule-group';
 import { RuleTemplates } from '../rules/rule-template';
+import { SYSTEM_FILE, SYSTEM_GROUP_ID, SYSTEM_GROUP_NAME } from '../rules/system-group';
 
 interface SystemAlert {
   /** The built-in series that it queries: see `system-series.ts`. */
@@ -93,10 +94,6 @@ export function systemAlertsOf(text: string): ChosenAlerts {
   return { ok: true, names: SYSTEM_ALERT_NAMES.filter((name) => wanted.includes(name)) };
 }
 
-/** The file of system alerts in the API and in `rule_group`. */
-export const SYSTEM_FILE = 'built-in';
-
-const GROUP_NAME = 'tocsin';
 const INTERVAL_MS = 30_000;
 
 /** `reason` is only for annotations, and an empty label is removed: the alert stays the same if the reason changes. */
@@ -130,6 +127,6 @@ export function systemGroup(names: readonly SystemAlertName[]): RuleGroup {
       },
     };
   });
-  const id = groupIdOf(SYSTEM_FILE, GROUP_NAME);
-  return { ...emptyGroup({ id, file: SYSTEM_FILE, name: GROUP_NAME, intervalMs: INTERVAL_MS }), rules };
+  const identity = { id: SYSTEM_GROUP_ID, file: SYSTEM_FILE, name: SYSTEM_GROUP_NAME };
+  return { ...emptyGroup({ ...identity, intervalMs: INTERVAL_MS }), rules };
 }

@@ -1,0 +1,59 @@
+import { Injectable, type OnModuleInit } from '@nestjs/common';
+import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
+import { resultWithin } from '@tocsin/common/time/clock';
+import type { RedisBackend } from '@tocsin/state/instance/backend.client';
+import { Platform } from '@tocsin/state/instance/platform';
+import { readAlertsQueueStatus } from '@tocsin/state/queue/queue-status.client';
+import { observeAlertsQueue } from '@tocsin/state/queue/queue.metrics';
+import { EvaluatorMetrics } from '../metrics/evaluator.metrics';
+import { OutageMode } from '../state/outage-mode';
+import { AlertmanagerAlertSender } from './alertmanager-alert.sender';
+import { CombinedAlertSender } from './combined-alert.sender';
+
+/** How long a scrape waits for Redis. */
+const SCRAPE_TIMEOUT_MS = 1_000;
+
+/** Reports the number of Alertmanagers and the state of the `alerts` queue on each scrape. */
+@Injectable()
+export class SendingMetrics implements OnModuleInit {
+  private hasHadNotifier = false;
+
+  constructor(
+    private readonly sender: CombinedAlertSender,
+    private readonly alertmanagers: AlertmanagerAlertSender,
+    private readonly outage: OutageMode,
+    private readonly registry: MetricsRegistry,
+    private readonly metrics: EvaluatorMetrics,
+    private readonly platform: Platform,
+  ) {}
+
+  onModuleInit(): void {
+    this.registry.beforeScrape(() => this.countAlertmanagers());
+    const { backend } = this.platform;
+    if (backend.kind !== 'redis') return;
+    observeAlertsQueue(this.registry, async () => {
+      const isReported = this.outage.isAvailable && (await this.expectsNotifier());
+      return isReported ? readAlertsQueueStatus(backend) : null;
+    });
+  }
+
+  private async countAlertmanagers(): Promise<void> {
+    const isCountedSeparately = (await this.expectsNotifier()) && !this.alertmanagers.hasQueueConsumer;
+    this.metrics.all.alertmanagers.set(this.alertmanagers.count + (isCountedSeparately ? 1 : 0));
+  }
+
+  /** An evaluator that only sends to other Alertmanagers has no one to read its queue, which must not look like a problem. */
+  private async expectsNotifier(): Promise<boolean> {
+    const { backend } = this.platform;
+    if (!this.sender.sendsToOwnNotifiers) return false;
+    if (backend.kind !== 'redis') return true;
+    if (!this.hasHadNotifier && this.outage.isAvailable) this.hasHadNotifier = await hasEpoch(backend);
+    return this.hasHadNotifier || !this.alertmanagers.isConfigured;
+  }
+}
+
+/** Returns whether a notifier has ever used this Redis and prefix: only notifiers write the epoch. False if Redis fails. */
+async function hasEpoch({ redis, keys, clock }: RedisBackend): Promise<boolean> {
+  const reading = redis.commands.exists(keys.epoch()).catch(() => 0);
+  return (await resultWithin(clock, SCRAPE_TIMEOUT_MS, reading)) === 1;
+}
