@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { evaluatorRoutes, notifierRoutes, type Route } from '../support/hostile/routes';
+import { BASE } from '../support/openapi/endpoints';
+import { evaluatorRoutes, notifierRoutes, type Route } from '../support/routes';
 
 const page = readFileSync(fileURLToPath(new URL('../../docs/security.md', import.meta.url)), 'utf8');
 const [, notifier = '', evaluator = ''] = page.split(/^\| (?:Notifier|Evaluator) \|/m);
@@ -21,7 +22,9 @@ describe('docs/security.md', () => {
     const patterns = documented(table);
     const endpoints = routes.map(({ method, path }) => `${method} ${path.replace(/(?<=.)\/$/, '')}`);
     expect(endpoints.length).toBeGreaterThan(15);
-    expect(endpoints.filter((endpoint) => !patterns.some((pattern) => pattern.test(endpoint)))).toEqual([]);
+    // For Tocsin's own API, the page refers to the generated table in api.md.
+    const others = endpoints.filter((endpoint) => !endpoint.includes(` ${BASE}/`));
+    expect(others.filter((endpoint) => !patterns.some((pattern) => pattern.test(endpoint)))).toEqual([]);
     const unknown = patterns.filter((pattern) => !endpoints.some((endpoint) => pattern.test(endpoint)));
     expect(unknown).toEqual([]);
   });

@@ -7,6 +7,9 @@ export interface Route {
   readonly method: string;
   /** With parameters, such as `/api/v2/silence/:id`. */
   readonly path: string;
+  readonly controller: Type;
+  /** The name of the controller's method. */
+  readonly handlerName: string;
 }
 
 const base = {
@@ -64,6 +67,8 @@ function routesIn(controller: Type): Route[] {
       pathsOf(handler).map((path) => ({
         method: RequestMethod[method],
         path: `/${parent}/${path}`.replace(/\/+/g, '/'),
+        controller,
+        handlerName: name,
       })),
     );
   });

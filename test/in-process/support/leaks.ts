@@ -1,4 +1,5 @@
-import { notifierRoutes } from '../../support/hostile/routes';
+import { needsNoInput, toEndpoint } from '../../support/openapi/endpoints';
+import { notifierRoutes, type Route } from '../../support/routes';
 import { type ClockedNotifier } from './clocked-notifier';
 
 /** Every secret of these tests has this word in it. */
@@ -24,10 +25,15 @@ const EVENTS = '/api/tocsin/v1/events';
 /** The page, which needs a build, API v1, which no longer exists, and what an evaluator answers. */
 const UNAVAILABLE = /^\/$|^\/api\/v1\/|^\/api\/tocsin\/v1\/(?:rules|metrics)\b/;
 
+function needsInput(route: Route): boolean {
+  const endpoint = toEndpoint(route, 'notifier');
+  return endpoint === null ? route.method !== 'GET' || route.path.includes(':') : !needsNoInput(endpoint);
+}
+
 /** All that can be read without knowing an ID. */
 const readablePaths = (): readonly string[] =>
   notifierRoutes()
-    .filter(({ method, path }) => method === 'GET' && !path.includes(':') && !UNAVAILABLE.test(path))
+    .filter((route) => !needsInput(route) && !UNAVAILABLE.test(route.path))
     .map(({ path }) => path.replace(/\/$/, ''))
     .filter((path) => path !== EVENTS);
 

@@ -11,7 +11,7 @@ import { WebhookSink } from '../webhook-sink';
 import { HealthWatch } from './health-watch';
 import { HostileReceivers } from './hostile-receivers';
 import { hostileRequest, sendBytes } from './hostile-requests';
-import { evaluatorRoutes, notifierRoutes, type Route } from './routes';
+import { evaluatorRoutes, notifierRoutes, type Route } from '../routes';
 
 /** Hostile clients at the same time. */
 const CLIENTS = 6;

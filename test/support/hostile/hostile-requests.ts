@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { type Random } from '../random';
 import { hostileText, hostileValue, mutated, PARAMETERS } from './hostile-values';
-import { type Route } from './routes';
+import { type Route } from '../routes';
 
 /** How long a request may stay open, ms. Some endpoints stream. */
 const MAX_OPEN_MS = 4_000;

@@ -1,21 +1,30 @@
+import type { PayloadType } from '@tocsin/http/server/operation.decorator';
+import * as z from 'zod';
 import { ApiTypes, type Schema } from './api-types';
-import { type Operation, OPERATIONS } from './operations';
+import { BASE, type Endpoint, isRequired, listEndpoints } from './endpoints';
 
-export const BASE = '/api/tocsin/v1';
+export const ENDPOINTS = listEndpoints();
 
 const types = new ApiTypes();
 
-/** Of the body of an answer with status 200. */
-export function answerSchema({ answer, server }: Operation): Schema | undefined {
-  if (answer === undefined) return undefined;
-  const data = schemaOf(answer);
-  if (server === undefined) return data;
+const isFromEvaluator = ({ server, isForwarded }: Endpoint): boolean => server === 'evaluator' || isForwarded === true;
+
+/** Returns the schema of a response with status 200. Undefined if it has no body. */
+export function responseSchema(endpoint: Endpoint): Schema | undefined {
+  if (endpoint.response === undefined) return undefined;
+  const data = schemaOf(endpoint.response, 'output');
+  if (!isFromEvaluator(endpoint)) return data;
   const properties = { status: { const: 'success' }, data, warnings: { type: 'array', items: { type: 'string' } } };
   return { type: 'object', properties, required: ['status', 'data'] };
 }
 
-export function schemaOf(type: string | Schema): Schema {
-  if (typeof type !== 'string') return type;
+/** `io` selects the side of a zod schema: `input` for requests, and `output` for responses. */
+export function schemaOf(type: PayloadType, io: 'input' | 'output' = 'input'): Schema {
+  if (type instanceof z.ZodType) {
+    const { $schema: _, ...schema } = z.toJSONSchema(type, { io, unrepresentable: 'any' });
+    return schema;
+  }
+  if (typeof type !== 'string') return type as Schema;
   return type.endsWith('[]') ? { type: 'array', items: types.ref(type.slice(0, -2)) } : types.ref(type);
 }
 
@@ -23,33 +32,36 @@ const json = (schema: Schema) => ({ 'application/json': { schema } });
 const plainText = { 'text/plain': { schema: { type: 'string' } } };
 const jsonError = json({ type: 'object', properties: { error: { type: 'string' } }, required: ['error'] });
 
-function responsesOf(operation: Operation): Schema {
-  const { id, server, errors = {} } = operation;
-  const schema = answerSchema(operation);
+function describeSuccess(endpoint: Endpoint): Schema {
+  if (endpoint.events !== undefined) {
+    const anyOf = endpoint.events.types.map((type) => schemaOf(type, 'output'));
+    return { description: endpoint.events.description, content: { 'text/event-stream': { schema: { anyOf } } } };
+  }
+  const schema = responseSchema(endpoint);
+  return { description: 'Success.', ...(schema && { content: json(schema) }) };
+}
+
+function responsesOf(endpoint: Endpoint): Schema {
+  const { isForwarded, hasJsonErrors, errors = {} } = endpoint;
   const failure = (description: string) => ({
     description,
-    content: { ...plainText, ...((server !== undefined || id === 'renderTemplate') && jsonError) },
+    content: { ...plainText, ...((isFromEvaluator(endpoint) || hasJsonErrors) && jsonError) },
   });
-  const events = {
-    description:
-      'The event `hello` with `Hello`, then `changes` with `Changes`, and `ready` whenever the client is up to date.',
-    content: { 'text/event-stream': { schema: { anyOf: [types.ref('Hello'), types.ref('Changes')] } } },
-  };
   return {
-    200: id === 'streamEvents' ? events : { description: 'Success.', ...(schema && { content: json(schema) }) },
-    ...(server === 'forwarded' && { 204: { description: 'The notifier has no evaluator.' } }),
+    200: describeSuccess(endpoint),
+    ...(isForwarded && { 204: { description: 'The notifier has no evaluator.' } }),
     ...Object.fromEntries(Object.entries(errors).map(([status, description]) => [status, failure(description)])),
     default: failure('400: the request is invalid. 503: try again later.'),
   };
 }
 
-function describe(operation: Operation): Schema {
-  const { endpoint, id, summary, isInternal, server, query = {}, body, isBodyOptional } = operation;
+function describe(endpoint: Endpoint): Schema {
+  const { path, id, summary, isInternal, server, query, body, isBodyOptional, maxBodyBytes } = endpoint;
   const schema = { type: 'string' };
   const parameters = [
-    ...Array.from(endpoint.matchAll(/\{(\w+)\}/g), ([, name]) => ({ name, in: 'path', required: true, schema })),
+    ...Array.from(path.matchAll(/\{(\w+)\}/g), ([, name]) => ({ name, in: 'path', required: true, schema })),
     ...Object.entries(query).map(([name, description]) => {
-      return { name, in: 'query', description, required: description.startsWith('Required.'), schema };
+      return { name, in: 'query', description, required: isRequired(description), schema };
     }),
   ];
   return {
@@ -58,15 +70,21 @@ function describe(operation: Operation): Schema {
     tags: [isInternal ? 'web page' : 'stable'],
     ...(server === 'evaluator' && { servers: [{ url: `http://localhost:8880${BASE}`, description: 'The evaluator' }] }),
     ...(parameters.length > 0 && { parameters }),
-    ...(body !== undefined && { requestBody: { required: !isBodyOptional, content: json(schemaOf(body)) } }),
-    responses: responsesOf(operation),
+    ...(body !== undefined && {
+      requestBody: {
+        description: `At most ${maxBodyBytes / 1024} KiB.`,
+        required: !isBodyOptional,
+        content: json(schemaOf(body)),
+      },
+    }),
+    responses: responsesOf(endpoint),
   };
 }
 
 const paths: Record<string, Schema> = {};
-for (const operation of OPERATIONS) {
-  const [method = '', path = ''] = operation.endpoint.split(' ');
-  paths[path] = { ...paths[path], [method.toLowerCase()]: describe(operation) };
+for (const endpoint of ENDPOINTS) {
+  const { method, path } = endpoint;
+  paths[path] = { ...paths[path], [method.toLowerCase()]: describe(endpoint) };
 }
 
 export const openApi = {

@@ -64,13 +64,18 @@ export class GroupsController {
   ) {}
 
   @Get()
-  @Operation({ id: 'listGroups', summary: "Groups with firing alerts, and who has acknowledged them", query: {
+  @Operation({
+    id: 'listGroups',
+    summary: 'Groups with firing alerts, and who has acknowledged them',
+    query: {
       filter: 'A matcher such as `alertname="DiskFull"`. It can be repeated: all must match.',
       receiver: 'A regular expression for the name of the receiver.',
       silenced: '`false` leaves out silenced alerts.',
       inhibited: '`false` leaves out inhibited alerts.',
       muted: '`false` leaves out groups that a time interval mutes.',
-    }, response: 'FiringGroups' })
+    },
+    response: 'FiringGroups',
+  })
   list(@QueryOf() query: Query, @Res() reply: FastifyReply): Promise<void> {
     // The response can be very large, so it is streamed.
     const found = answerQuery(queryGroups, query, this.parts);
@@ -79,7 +84,13 @@ export class GroupsController {
 
   @Post(':id/acknowledgement')
   @RouteFlags({ maxBodyBytes: MAX_BODY_BYTES })
-  @Operation({ id: 'acknowledge', summary: "Acknowledges the alerts of a group", body: 'NewAcknowledgement', response: 'AcknowledgedGroup', errors: { 404: 'There is no such group, or none of these alerts fires.' } })
+  @Operation({
+    id: 'acknowledge',
+    summary: 'Acknowledges the alerts of a group',
+    body: 'NewAcknowledgement',
+    response: 'AcknowledgedGroup',
+    errors: { 404: 'There is no such group, or none of these alerts fires.' },
+  })
   async acknowledge(
     @Param('id') id: string,
     @Body(new BodyPipe(newAcknowledgement)) body: z.output<typeof newAcknowledgement>,
@@ -102,11 +113,18 @@ export class GroupsController {
 
   @Delete(':id/acknowledgement')
   @RouteFlags({ maxBodyBytes: MAX_BODY_BYTES })
-  @Operation({ id: 'withdrawAcknowledgement', summary: "Withdraws acknowledgements", query: { by: 'Who withdraws them.', of: 'Only what this person has acknowledged.' }, body: 'WithdrawnAcknowledgement', errors: { 404: 'There is no such acknowledgement.' } })
+  @Operation({
+    id: 'withdrawAcknowledgement',
+    summary: 'Withdraws acknowledgements',
+    query: { by: 'Who withdraws them.', of: 'Only what this person has acknowledged.' },
+    body: 'WithdrawnAcknowledgement',
+    errors: { 404: 'There is no such acknowledgement.' },
+  })
   async withdraw(
     @Param('id') id: string,
     @QueryOf() { by, of }: Query,
-    @Body(new BodyPipe(withdrawnAcknowledgement, { isOptional: true })) { alerts }: z.output<typeof withdrawnAcknowledgement>,
+    @Body(new BodyPipe(withdrawnAcknowledgement, { isOptional: true }))
+    { alerts }: z.output<typeof withdrawnAcknowledgement>,
     @Req() request: FastifyRequest,
   ): Promise<void> {
     const { 'content-length': length = '0', 'transfer-encoding': encoding } = request.headers;

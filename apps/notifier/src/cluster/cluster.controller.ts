@@ -18,14 +18,18 @@ export class StateController {
   ) {}
 
   @Get('cluster')
-  @Operation({ id: 'getCluster', summary: "The notifiers, and whether they reach Redis", response: 'Cluster' })
+  @Operation({ id: 'getCluster', summary: 'The notifiers, and whether they reach Redis', response: 'Cluster' })
   async cluster(): Promise<Cluster> {
     const queue = await this.parts.readQueueStatus();
     return clusterJson(this.parts.instances(), this.parts.state(), queue);
   }
 
   @Get('silence-matches')
-  @Operation({ id: 'listSilenceMatches', summary: "When each silence last matched an alert", response: 'SilenceMatches' })
+  @Operation({
+    id: 'listSilenceMatches',
+    summary: 'When each silence last matched an alert',
+    response: 'SilenceMatches',
+  })
   async silenceMatches(): Promise<SilenceMatches> {
     const times = [...(await this.matches.all())].map(([id, ms]) => [id, formatRfc3339Millis(ms)] as const);
     return Object.fromEntries(times);

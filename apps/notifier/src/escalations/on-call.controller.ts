@@ -16,7 +16,9 @@ import { parameter } from '../requests/request.schema';
 const WEEK_MS = 7 * 24 * 3_600_000;
 const DEFAULT_WEEKS = 4;
 const schedulesQuery = z.object({
-  weeks: parameter('a number from 1 to 9', (text) => (/^[1-9]$/.test(text) ? Number(text) : null)).describe(`From 1 to 9. Default: ${DEFAULT_WEEKS}.`),
+  weeks: parameter('a number from 1 to 9', (text) => (/^[1-9]$/.test(text) ? Number(text) : null)).describe(
+    `From 1 to 9. Default: ${DEFAULT_WEEKS}.`,
+  ),
 });
 
 /** Further incidents are only counted: nobody reads that many. */
@@ -33,7 +35,7 @@ export class OnCallController {
   ) {}
 
   @Get('schedules')
-  @Operation({ id: 'listSchedules', summary: "Who is on call, now and in the next weeks", response: 'Schedules' })
+  @Operation({ id: 'listSchedules', summary: 'Who is on call, now and in the next weeks', response: 'Schedules' })
   schedules(@Query(new QueryPipe(schedulesQuery)) { weeks }: z.output<typeof schedulesQuery>): Promise<api.Schedules> {
     const nowMs = this.parts.clock.nowMs();
     const endMs = nowMs + (weeks ?? DEFAULT_WEEKS) * WEEK_MS;
@@ -41,7 +43,12 @@ export class OnCallController {
   }
 
   @Get('incidents')
-  @Operation({ id: 'listIncidents', summary: "Who was paged for each group with an escalation policy, and who is next", isInternal: true, response: 'Incidents' })
+  @Operation({
+    id: 'listIncidents',
+    summary: 'Who was paged for each group with an escalation policy, and who is next',
+    isInternal: true,
+    response: 'Incidents',
+  })
   async incidents(): Promise<api.Incidents> {
     const { active, clock } = this.parts;
     const policies = active.config.escalationPolicies;

@@ -15,10 +15,10 @@ describe('EvaluatorController', () => {
       { lastPushes: async () => [] },
     );
     const reply = {} as FastifyReply;
-    const request = (url: string, route = '') => ({ url, routeOptions: { url: route } }) as FastifyRequest;
+    const request = (url: string) => ({ url }) as FastifyRequest;
     await expect(controller.evaluations('a/b', '..c', reply)).rejects.toThrow('unavailable');
-    const query = request('/x/api/tocsin/v1/metrics/query/?query=up', '/x/api/tocsin/v1/metrics/query');
-    await expect(controller.metrics(query, reply)).rejects.toThrow();
+    const query = request('/x/api/tocsin/v1/metrics/query/?query=up');
+    await expect(controller.query(query, reply)).rejects.toThrow();
     await expect(controller.labelValues('a?b', request('/x/values?limit=1'), reply)).rejects.toThrow('unavailable');
     expect(paths).toEqual([
       'api/tocsin/v1/rules/a%2Fb/..c/evaluations',

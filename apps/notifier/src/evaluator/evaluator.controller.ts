@@ -25,31 +25,59 @@ export class EvaluatorController {
 
   /** Pushed groups whose last push is older than usual. */
   @Get('pushes')
-  @Operation({ id: 'listLatePushes', summary: "Jobs that push late", isInternal: true, response: 'LastPush[]' })
+  @Operation({ id: 'listLatePushes', summary: 'Jobs that push late', isInternal: true, response: 'LastPush[]' })
   pushes(): Promise<readonly LastPush[]> {
     return this.datasource.lastPushes();
   }
 
   @Get('rules')
-  @Operation(describeQuery('rules', { id: 'listRules', response: 'Rules', query: { type: '`alert` or `record`.', exclude_alerts: '`true` leaves out the alerts.' } }))
+  @Operation(
+    describeQuery('rules', {
+      id: 'listRules',
+      response: 'Rules',
+      query: { type: '`alert` or `record`.', exclude_alerts: '`true` leaves out the alerts.' },
+    }),
+  )
   rules(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     return this.forward(`api/v1/rules${searchOf(request)}`, reply);
   }
 
   @Get('rules/:group/:rule/evaluations')
-  @Operation({ id: 'listEvaluations', summary: "The last evaluations of a rule, by the IDs in `/api/v1/rules`. The evaluator has it, too", isForwarded: true, response: 'RuleEvaluations' })
+  @Operation({
+    id: 'listEvaluations',
+    summary: 'The last evaluations of a rule, by the IDs in `/api/v1/rules`. The evaluator has it, too',
+    isForwarded: true,
+    response: 'RuleEvaluations',
+  })
   evaluations(@Param('group') group: string, @Param('rule') rule: string, @Res() reply: FastifyReply): Promise<void> {
     return this.forward(`api/tocsin/v1/rules/${pathPart(group)}/${pathPart(rule)}/evaluations`, reply);
   }
 
   @Get('metrics/query')
-  @Operation(describeQuery('query', { id: 'query', response: 'InstantQueryData', query: { query: 'Required. PromQL.', time: 'Default: now.' } }))
+  @Operation(
+    describeQuery('query', {
+      id: 'query',
+      response: 'InstantQueryData',
+      query: { query: 'Required. PromQL.', time: 'Default: now.' },
+    }),
+  )
   query(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     return this.forward(`api/v1/query${searchOf(request)}`, reply);
   }
 
   @Get('metrics/query_range')
-  @Operation(describeQuery('query_range', { id: 'queryRange', response: 'RangeQueryData', query: { query: 'Required. PromQL.', start: 'Required. Start of the period.', end: 'Required. End of the period.', step: 'Required. Such as `15s`.' } }))
+  @Operation(
+    describeQuery('query_range', {
+      id: 'queryRange',
+      response: 'RangeQueryData',
+      query: {
+        query: 'Required. PromQL.',
+        start: 'Required. Start of the period.',
+        end: 'Required. End of the period.',
+        step: 'Required. Such as `15s`.',
+      },
+    }),
+  )
   queryRange(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     return this.forward(`api/v1/query_range${searchOf(request)}`, reply);
   }
@@ -67,19 +95,37 @@ export class EvaluatorController {
   }
 
   @Get('metrics/metadata')
-  @Operation(describeQuery('metadata', { id: 'listMetadata', response: { type: 'object' }, query: { metric: 'Only of this metric.' } }))
+  @Operation(
+    describeQuery('metadata', {
+      id: 'listMetadata',
+      response: { type: 'object' },
+      query: { metric: 'Only of this metric.' },
+    }),
+  )
   listMetadata(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     return this.forward(`api/v1/metadata${searchOf(request)}`, reply);
   }
 
   @Get('metrics/targets')
-  @Operation(describeQuery('targets', { id: 'listTargets', response: 'Targets', query: { state: '`active`, `dropped` or `any`.' } }))
+  @Operation(
+    describeQuery('targets', {
+      id: 'listTargets',
+      response: 'Targets',
+      query: { state: '`active`, `dropped` or `any`.' },
+    }),
+  )
   listTargets(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     return this.forward(`api/v1/targets${searchOf(request)}`, reply);
   }
 
   @Get('metrics/format_query')
-  @Operation(describeQuery('format_query', { id: 'formatQuery', response: { type: 'string' }, query: { query: 'Required. PromQL.' } }))
+  @Operation(
+    describeQuery('format_query', {
+      id: 'formatQuery',
+      response: { type: 'string' },
+      query: { query: 'Required. PromQL.' },
+    }),
+  )
   formatQuery(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     return this.forward(`api/v1/format_query${searchOf(request)}`, reply);
   }

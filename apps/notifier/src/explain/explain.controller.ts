@@ -35,8 +35,10 @@ export class ExplainController {
 
   @Post()
   @RouteFlags({ isReadOnly: true, rejectsOtherOrigins: true })
-  @Operation({ id: 'explain', summary: "Why an alert is or is not notified", response: 'Explanation' })
-  async post(@Body(new BodyPipe(explainRequest)) { labels, at, exact }: z.output<typeof explainRequest>): Promise<api.Explanation> {
+  @Operation({ id: 'explain', summary: 'Why an alert is or is not notified', response: 'Explanation' })
+  async post(
+    @Body(new BodyPipe(explainRequest)) { labels, at, exact }: z.output<typeof explainRequest>,
+  ): Promise<api.Explanation> {
     return explanationJson(await this.service.explain(labels, at, exact));
   }
 }

@@ -23,7 +23,12 @@ export class SimulateController {
   /** A worker thread validates the scenario and returns the result as JSON text, because both can be large. */
   @Post()
   @RouteFlags({ maxBodyBytes: MIB, isReadOnly: true, rejectsOtherOrigins: true })
-  @Operation({ id: 'simulate', summary: "Which notifications given alerts would cause", body: scenarioFile, response: 'Simulation' })
+  @Operation({
+    id: 'simulate',
+    summary: 'Which notifications given alerts would cause',
+    body: scenarioFile,
+    response: 'Simulation',
+  })
   @Header('Content-Type', 'application/json; charset=utf-8')
   async post(@Body(new BodyPipe(z.unknown())) scenario: unknown): Promise<string> {
     const answer = await this.preview.simulate(scenario ?? null, this.parts.clock.nowMs());
@@ -39,7 +44,13 @@ export class RenderTemplateController {
 
   @Post()
   @RouteFlags({ maxBodyBytes: 256 * KIB, isReadOnly: true, rejectsOtherOrigins: true })
-  @Operation({ id: 'renderTemplate', summary: "Renders a template, with those of the running configuration", response: 'RenderedTemplate', errors: { 400: 'The request is invalid, or the template fails: then the JSON field `error` names the place.' }, hasJsonErrors: true })
+  @Operation({
+    id: 'renderTemplate',
+    summary: 'Renders a template, with those of the running configuration',
+    response: 'RenderedTemplate',
+    errors: { 400: 'The request is invalid, or the template fails: then the JSON field `error` names the place.' },
+    hasJsonErrors: true,
+  })
   async post(@Body(new BodyPipe(renderRequest)) body: z.output<typeof renderRequest>): Promise<api.RenderedTemplate> {
     const request = toTemplateRequest(body);
     if (request === null) throw badRequest('alerts: required with groupLabels or reason');

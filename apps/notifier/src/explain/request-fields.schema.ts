@@ -14,7 +14,9 @@ export const timestamp = z.string().transform((text, context): number => {
 /** `z.record` would drop a label called `__proto__`. */
 const stringMap = z.preprocess(
   (value) => (isRecord(value) ? new Map(Object.entries(value)) : value),
-  z.map(z.string(), z.string(), 'expected an object').meta({ type: 'object', additionalProperties: { type: 'string' } }),
+  z
+    .map(z.string(), z.string(), 'expected an object')
+    .meta({ type: 'object', additionalProperties: { type: 'string' } }),
 );
 
 /** The labels of an alert. Labels without a value are removed; one must remain. */

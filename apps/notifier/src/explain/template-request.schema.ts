@@ -44,12 +44,20 @@ export const renderRequest = z.strictObject({
   language: z
     .enum(TEMPLATE_LANGUAGES, `expected ${TEMPLATE_LANGUAGES.join(' or ')}`)
     .nullable()
-    .default(null).describe('Default: that of the receiver, or of `global`.'),
+    .default(null)
+    .describe('Default: that of the receiver, or of `global`.'),
   type: z.enum(['text', 'html'], 'expected text or html').default('text').describe('Default: text.'),
   receiver: z.string().nullable().default(null).describe('The receiver whose name and language are used.'),
-  alerts: z.array(alert).max(MAX_ALERTS, `expected at most ${MAX_ALERTS} items`).optional().describe(`At most ${MAX_ALERTS}. Default: an example.`),
+  alerts: z
+    .array(alert)
+    .max(MAX_ALERTS, `expected at most ${MAX_ALERTS} items`)
+    .optional()
+    .describe(`At most ${MAX_ALERTS}. Default: an example.`),
   groupLabels: labels.nullable().default(null),
-  reason: reason.nullable().default(null).describe('Why the notification is sent, such as `first notification`. Needs `alerts`.'),
+  reason: reason
+    .nullable()
+    .default(null)
+    .describe('Why the notification is sent, such as `first notification`. Needs `alerts`.'),
 });
 
 /** Returns null if `groupLabels` or `reason` is given without `alerts`. */

@@ -122,7 +122,10 @@ describe('POST /alerts with a large body', () => {
     const sent = request(`${api.url}/api/v2/alerts`, { method: 'POST', headers });
     sent.flushHeaders();
     const [response] = (await once(sent, 'response')) as [IncomingMessage];
-    expect([response.statusCode, await readText(response)]).toEqual([413, '"request body is larger than 134217728 bytes"\n']);
+    expect([response.statusCode, await readText(response)]).toEqual([
+      413,
+      '"request body is larger than 134217728 bytes"\n',
+    ]);
     sent.destroy();
   });
 });

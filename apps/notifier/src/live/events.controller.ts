@@ -25,8 +25,17 @@ export class EventsController {
 
   @Get()
   @RouteFlags({ isUnlimited: true })
-  @Operation({ id: 'streamEvents', summary: "Alerts, groups and silences as server-sent events", isInternal: true, query: { after: 'ID of the last event `ready`: only later changes follow.' }, events: {
- description: 'The event `hello` with `Hello`, then `changes` with `Changes`, and `ready` whenever the client is up to date.', types: ['Hello', 'Changes'] } })
+  @Operation({
+    id: 'streamEvents',
+    summary: 'Alerts, groups and silences as server-sent events',
+    isInternal: true,
+    query: { after: 'ID of the last event `ready`: only later changes follow.' },
+    events: {
+      description:
+        'The event `hello` with `Hello`, then `changes` with `Changes`, and `ready` whenever the client is up to date.',
+      types: ['Hello', 'Changes'],
+    },
+  })
   async get(
     @Query() query: Readonly<Record<string, unknown>>,
     @Req() request: FastifyRequest,

@@ -18,7 +18,11 @@ const testRequest = z.strictObject({
   annotations: z.record(z.string(), z.string()).default({}),
   status: z.enum(['firing', 'resolved'], 'expected firing or resolved').default('firing').describe('Default: firing.'),
   integration: z.string().nullable().default(null).describe('Such as `slack/0`. Default: all of the receiver.'),
-  resolve: z.boolean().nullable().default(null).describe('Send a resolved notification afterwards. By default, the kind of receiver decides.'),
+  resolve: z
+    .boolean()
+    .nullable()
+    .default(null)
+    .describe('Send a resolved notification afterwards. By default, the kind of receiver decides.'),
 });
 
 /** `/api/tocsin/v1/receivers`: delivery status, and test notifications. */
@@ -30,13 +34,18 @@ export class ReceiversController {
   ) {}
 
   @Get()
-  @Operation({ id: 'listReceivers', summary: "Receivers, and whether they work", response: 'Receivers' })
+  @Operation({ id: 'listReceivers', summary: 'Receivers, and whether they work', response: 'Receivers' })
   list(): Promise<api.Receivers> {
     return this.health.list();
   }
 
   @Post(':name/test')
-  @Operation({ id: 'testReceiver', summary: "Sends a test notification", response: 'ReceiverTest', errors: { 404: 'There is no such receiver.', 429: 'Too many tests: see the header `Retry-After`.' } })
+  @Operation({
+    id: 'testReceiver',
+    summary: 'Sends a test notification',
+    response: 'ReceiverTest',
+    errors: { 404: 'There is no such receiver.', 429: 'Too many tests: see the header `Retry-After`.' },
+  })
   async test(
     @Param('name') name: string,
     @Body(new BodyPipe(testRequest, { isOptional: true })) request: z.output<typeof testRequest>,

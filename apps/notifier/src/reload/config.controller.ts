@@ -20,14 +20,14 @@ export class ConfigController {
   constructor(@Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'active' | 'clock'>) {}
 
   @Get('config')
-  @Operation({ id: 'getConfig', summary: "The running configuration, without secrets", response: 'RunningConfig' })
+  @Operation({ id: 'getConfig', summary: 'The running configuration, without secrets', response: 'RunningConfig' })
   get(): RunningConfig {
     const { printed, hash } = this.parts.active.config;
     return { config: printed(), hash: String(hash) };
   }
 
   @Get('config/lint')
-  @Operation({ id: 'lintConfig', summary: "Warnings about the configuration", response: 'ConfigLint' })
+  @Operation({ id: 'lintConfig', summary: 'Warnings about the configuration', response: 'ConfigLint' })
   lint(): ConfigLint {
     const { lint } = this.parts.active.config;
     const findings = lint.map(({ code, file, line, column, path, message }) => ({
@@ -42,7 +42,7 @@ export class ConfigController {
   }
 
   @Get('routes')
-  @Operation({ id: 'getRoutes', summary: "The routing tree and the time intervals", response: 'Routes' })
+  @Operation({ id: 'getRoutes', summary: 'The routing tree and the time intervals', response: 'Routes' })
   routes(): api.Routes {
     const { active, clock } = this.parts;
     return routesJson(active.config, active.groups, clock.nowMs());

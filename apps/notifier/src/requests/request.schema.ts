@@ -20,4 +20,6 @@ const MAX_LIMIT = 1_000;
 export const limitParameter = parameter(`a number from 1 to ${MAX_LIMIT}`, (text) => {
   const limit = /^\d{1,9}$/.test(text) ? Number(text) : 0;
   return limit >= 1 && limit <= MAX_LIMIT ? limit : null;
-}).transform((limit) => limit ?? DEFAULT_LIMIT).describe(`Number of items on a page, up to ${MAX_LIMIT}. Default: ${DEFAULT_LIMIT}.`);
+})
+  .transform((limit) => limit ?? DEFAULT_LIMIT)
+  .describe(`Number of items on a page, up to ${MAX_LIMIT}. Default: ${DEFAULT_LIMIT}.`);

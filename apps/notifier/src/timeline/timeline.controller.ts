@@ -40,7 +40,9 @@ const matchersParameter = parameter('matchers such as {severity="critical"}', (t
 });
 
 const timelineQuery = z.strictObject({
-  fingerprint: parameter('a fingerprint of 16 hex digits', (text) => (/^[\da-f]{16}$/.test(text) ? text : null)).describe('Only about this alert.'),
+  fingerprint: parameter('a fingerprint of 16 hex digits', (text) =>
+    /^[\da-f]{16}$/.test(text) ? text : null,
+  ).describe('Only about this alert.'),
   group: textParameter.describe('Only about the group with this ID.'),
   receiver: textParameter.describe('Only about this receiver.'),
   integration: textParameter.describe('Only about this integration: `receiver/kind/index`.'),
@@ -53,13 +55,21 @@ const timelineQuery = z.strictObject({
   to: timeParameter.describe('End of the period, RFC 3339.'),
   limit: limitParameter,
   before: parameter('`next` of the previous page', parseCursor).describe('`next` of the previous page.'),
-  after: parameter('`latest` of an earlier answer', (text) => (isBatchId(text) ? text : null)).describe('`latest` of an earlier answer.'),
+  after: parameter('`latest` of an earlier answer', (text) => (isBatchId(text) ? text : null)).describe(
+    '`latest` of an earlier answer.',
+  ),
 });
 
 const historyQuery = timelineQuery
   .omit({ group: true, receiver: true, integration: true, before: true, after: true })
   .extend({
- text: textParameter.describe('In a label, an annotation, or the name of somebody who was notified or has acknowledged.'), people: parameter('true', (text) => text === 'true' || null).describe('`true`: only alerts for which somebody was called, or that somebody acknowledged.') });
+    text: textParameter.describe(
+      'In a label, an annotation, or the name of somebody who was notified or has acknowledged.',
+    ),
+    people: parameter('true', (text) => text === 'true' || null).describe(
+      '`true`: only alerts for which somebody was called, or that somebody acknowledged.',
+    ),
+  });
 
 /** `GET /api/tocsin/v1/timeline`: the notification history, newest first. */
 @Controller('api/tocsin/v1/timeline')
@@ -71,7 +81,7 @@ export class TimelineController {
   ) {}
 
   @Get()
-  @Operation({ id: 'listEvents', summary: "What happened, newest first", response: 'TimelinePage' })
+  @Operation({ id: 'listEvents', summary: 'What happened, newest first', response: 'TimelinePage' })
   async get(@Query(new QueryPipe(timelineQuery)) query: z.output<typeof timelineQuery>): Promise<api.TimelinePage> {
     const { from, to, kind, filter, ...rest } = query;
     const question = { ...rest, kinds: kind, matchers: queryMatchers(filter ?? []), fromMs: from, toMs: to };
@@ -79,7 +89,12 @@ export class TimelineController {
   }
 
   @Get('history')
-  @Operation({ id: 'getHistory', summary: "What became of the alerts of a period", isInternal: true, response: 'History' })
+  @Operation({
+    id: 'getHistory',
+    summary: 'What became of the alerts of a period',
+    isInternal: true,
+    response: 'History',
+  })
   history(@Query(new QueryPipe(historyQuery)) query: z.output<typeof historyQuery>): Promise<api.History> {
     const { from, to, kind, filter, people, ...rest } = query;
     const matchers = queryMatchers(filter ?? []);
@@ -88,7 +103,11 @@ export class TimelineController {
   }
 
   @Get('notifications')
-  @Operation({ id: 'countNotifications', summary: "Numbers of notifications in the last 24 hours", response: 'NotificationHistory' })
+  @Operation({
+    id: 'countNotifications',
+    summary: 'Numbers of notifications in the last 24 hours',
+    response: 'NotificationHistory',
+  })
   notifications(): Promise<api.NotificationHistory> {
     return this.queries.countNotifications(this.parts.clock.nowMs());
   }

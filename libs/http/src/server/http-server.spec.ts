@@ -1,7 +1,20 @@
 import { writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { join } from 'node:path';
-import { Body, ConflictException, Controller, ForbiddenException, Get, InternalServerErrorException, Module, NotFoundException, Post, Res, UnauthorizedException, UseGuards } from '@nestjs/common';
+import {
+  Body,
+  ConflictException,
+  Controller,
+  ForbiddenException,
+  Get,
+  InternalServerErrorException,
+  Module,
+  NotFoundException,
+  Post,
+  Res,
+  UnauthorizedException,
+  UseGuards,
+} from '@nestjs/common';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_FULL, STORAGE_WRITE_FAILED } from '@tocsin/common/errors/disk.errors';
 import { type Log, type LogFields, nullLog } from '@tocsin/common/log/log';

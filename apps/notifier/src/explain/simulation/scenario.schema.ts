@@ -156,7 +156,11 @@ function alertOf({ labels, annotations }: z.output<typeof alert>, atMs: number) 
 
 export const scenarioFile = z.strictObject({
   /** In a file, this is the name of a configuration file, relative to it. */
-  config: z.string().min(1, 'must not be empty').nullish().describe('The text of an alertmanager.yml. Default: the running configuration.'),
+  config: z
+    .string()
+    .min(1, 'must not be empty')
+    .nullish()
+    .describe('The text of an alertmanager.yml. Default: the running configuration.'),
   ...scenarioFields,
 });
 
