@@ -86,9 +86,9 @@ describe('AlertmanagerEndpoint', () => {
     expect(requests).toMatchObject([[], [{ evaluatedAtMs: 0 }], [{ evaluatedAtMs: MINUTE_MS }]]);
   });
 
-  it('sends alerts to a server that rejects the empty list', async () => {
+  it.each([400, 404, 500])('sends alerts to a server that responds to the empty list with %i', async (status) => {
     const { send, server, received } = setUp();
-    server.emptyListStatus = 400;
+    server.emptyListStatus = status;
     await send('A', true);
     expect(received()).toEqual(['A']);
   });
