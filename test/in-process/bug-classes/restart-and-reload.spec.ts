@@ -78,6 +78,39 @@ describe('a notification whose receiver needs ten seconds', () => {
   });
 });
 
+describe('a request that hangs during a reload', () => {
+  const slowConfig = (url: string, otherUrl = url) => `
+route: { receiver: team, group_wait: 0s, group_interval: 1h }
+receivers:
+  - { name: team, webhook_configs: [{ url: "${url}" }] }
+  - { name: other, webhook_configs: [{ url: "${otherUrl}" }] }
+`;
+
+  it.each([
+    [
+      'is repeated at the new URL of its webhook',
+      (url: string) => slowConfig(`${url}new`),
+      ['firing a', 'new firing a'],
+    ],
+    ['continues if only another webhook has changed', (url: string) => slowConfig(url, `${url}new`), ['firing a']],
+  ])('%s', async (_, edit, expected) => {
+    const run = await NotifierRun.start(started, slowConfig);
+    const { notifier, sink } = run;
+    const response = Promise.withResolvers<void>();
+    await sink.behave({ kind: 'accept', after: response.promise });
+    notifier.unanswered = 1;
+    await notifier.fire(['a']);
+    await notifier.pass(5_000);
+    await expect.poll(() => sink.arrivals).toHaveLength(1);
+    await sink.behave({ kind: 'accept' });
+    await notifier.reload(edit(sink.url));
+    response.resolve();
+    notifier.unanswered = 0;
+    await notifier.pass(10_000);
+    expect(run.gists).toEqual(expected);
+  });
+});
+
 describe('repeat_interval', () => {
   it('of 30 days leads to one repeated notification in 40 days (AM#1806, AM#2890, AM#2934, AM#2961, G#72308, SigNoz#10043)', async () => {
     const groupIntervalMs = 6 * HOUR_MS;

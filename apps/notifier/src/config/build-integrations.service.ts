@@ -15,8 +15,7 @@ const RECEIVER_UNUSABLE = 'receivers.unusable';
  * Builds the integrations of all receivers. Throws if one that a route or an escalation policy uses cannot be built; the
  * message lists all of them.
  *
- * Unused receivers are built, too: they may have to send resolved notifications for groups whose route was removed. Alertmanager
- * ignores them, so errors there do not stop the start.
+ * Unused receivers are built, too, so that they can be tested. Alertmanager ignores them, so errors there do not stop the start.
  */
 export async function buildIntegrations(
   { receivers, routes, escalationPolicies, schedules, templates }: NotifierConfig,

@@ -20,6 +20,8 @@ export interface Integration {
   readonly maxAlerts: number;
   /** True for a webhook that has not asked for acknowledgements. It is notified as if there were none. */
   readonly ignoresAcknowledgements?: boolean;
+  /** Returns a hash of its settings, including secrets but not the contents of files. Absent if it has no settings, as in a simulation. */
+  hashSettings?(): string;
   /** Sends one notification. Errors of receiver and network are outcomes, not exceptions. Ends when `signal` aborts.
    *  `onResponse` is called with the response to each request that sends something. */
   notify(notification: Notification, signal: AbortSignal, onResponse?: OnResponse): Promise<DeliveryOutcome>;

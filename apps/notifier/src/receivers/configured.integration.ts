@@ -1,3 +1,5 @@
+import { hash } from 'node:crypto';
+import { Secret } from '@tocsin/config/secret';
 import { excerpt } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
 import type { DeliveryOutcome } from '../notifications/delivery';
@@ -28,6 +30,7 @@ export function buildIntegration(
   const described = describeIntegration(receiver, configured);
   const { traits } = settings[configured.kind];
   const running = new Set<Promise<DeliveryOutcome>>();
+  let settingsHash: string | undefined;
 
   async function attempt(
     notification: Notification,
@@ -53,6 +56,7 @@ export function buildIntegration(
     ...described,
     ignoresAcknowledgements:
       configured.kind === 'webhook' && !wantsAcknowledgements(configured.config, context.templates),
+    hashSettings: () => (settingsHash ??= hash('sha256', JSON.stringify(config, revealValue))),
     notify(notification, signal, onResponse) {
       const outcome = attempt(notification, signal, onResponse).finally(() => running.delete(outcome));
       running.add(outcome);
@@ -63,6 +67,15 @@ export function buildIntegration(
       await sender.close();
     },
   };
+}
+
+/** A replacer for `JSON.stringify` that keeps the values that JSON would hide or reject. */
+function revealValue(this: Record<string, unknown>, name: string, value: unknown): unknown {
+  // `value` is the result of `toJSON`, which hides a secret.
+  const original = this[name];
+  if (original instanceof Secret) return original.reveal();
+  if (original instanceof Map || original instanceof Set) return [...original];
+  return typeof value === 'bigint' ? String(value) : value;
 }
 
 function withShortErrors(
