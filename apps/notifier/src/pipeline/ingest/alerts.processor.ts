@@ -13,6 +13,7 @@ export class AlertsProcessor {
     private readonly ingestAlerts: Pick<IngestAlertsService, 'ingest'>,
     private readonly clock: Clock,
     private readonly metrics: Pick<NotifierMetrics, 'alertsReceived'>,
+    private readonly findAlert: (fingerprint: string) => Alert | undefined = () => undefined,
   ) {}
 
   /** Resolves when the alerts are stored. If the disk is full, it resolves although they are in memory only: otherwise an
@@ -20,7 +21,7 @@ export class AlertsProcessor {
   async process(message: AlertsMessage): Promise<void> {
     const nowMs = this.clock.nowMs();
     const alerts = message.alerts
-      .filter((alert) => !isOutdated(alert, message.slotMs, nowMs))
+      .filter((alert) => !this.isOutdated(alert, message.slotMs, nowMs))
       .map((alert) => alertOf(alert, message.slotMs, nowMs));
     const resolved = alerts.filter((alert) => isResolved(alert, nowMs)).length;
     this.metrics.alertsReceived('queue', { firing: alerts.length - resolved, resolved });
@@ -28,13 +29,21 @@ export class AlertsProcessor {
       if (!tookEffect(error)) throw error;
     });
   }
-}
 
-/** Whether a firing alert has waited in Redis for so long that it may have resolved and been forgotten meanwhile, as during an outage.
- *  If it still fires, its evaluator sends it again. */
-function isOutdated(alert: AlertMessage, slotMs: number, nowMs: number): boolean {
-  const { endsAtMs, evaluatedAtMs = slotMs } = alert;
-  return endsAtMs > evaluatedAtMs && endsAtMs <= nowMs && nowMs - evaluatedAtMs > KEPT_MS;
+  /**
+   * Returns whether a firing alert has waited in Redis past its end and must be ignored. If it still fires, its evaluator sends it again.
+   *
+   * Such a message gets a new lifetime, which is only right if it brings news. An alert that is already firing here would restart a
+   * heartbeat although its evaluator is dead. A very old alert may have resolved and been forgotten in the meantime.
+   */
+  private isOutdated(alert: AlertMessage, slotMs: number, nowMs: number): boolean {
+    const { labels, startsAtMs, endsAtMs, evaluatedAtMs = slotMs } = alert;
+    const hasExpired = endsAtMs > evaluatedAtMs && endsAtMs <= nowMs;
+    if (!hasExpired) return false;
+    if (nowMs - evaluatedAtMs > KEPT_MS) return true;
+    const known = this.findAlert(fingerprint(labels));
+    return known !== undefined && known.startsAtMs === startsAtMs && !isResolved(known, nowMs);
+  }
 }
 
 /** An alert of an evaluator that arrives at `nowMs`. */

@@ -207,6 +207,22 @@ describe('AlertsProcessor', () => {
     expect([...alertStore.stored.values()]).toMatchObject([resolved]);
   });
 
+  it.each([
+    ['does not renew an alert that is kept firing, so that its heartbeat stays off', 0, nowMs + minuteMs, false],
+    ['renews an alert that has timed out', 0, nowMs - minuteMs, true],
+    ['replaces an earlier firing of the alert', -minuteMs, nowMs + minuteMs, true],
+  ])('with a message that has waited past its end %s', async (_, startsAtMs, endsAtMs, isIngested) => {
+    const slotMs = nowMs - 10 * minuteMs;
+    const known = anAlertWith(labels, { startsAtMs, endsAtMs });
+    const ingested: unknown[] = [];
+    const ingest = async (alerts: readonly unknown[]) => void ingested.push(...alerts);
+    const findAlert = (id: string) => (id === known.fingerprint ? known : undefined);
+    const alert = { labels, annotations: {}, startsAtMs: 0, endsAtMs: slotMs + 4 * minuteMs, generatorURL: '' };
+    const processor = new AlertsProcessor({ ingest }, clock, metrics, findAlert);
+    await processor.process({ v: 1, ruleGroupId: 'g', slotMs, alerts: [alert] });
+    expect(ingested).toHaveLength(isIngested ? 1 : 0);
+  });
+
   it('ignores firing alerts that have waited for so long that their end may be forgotten', async () => {
     const slotMs = nowMs - 3_600_000;
     const alerts = [0, 240_000, 7_200_000].map((validMs) => {
