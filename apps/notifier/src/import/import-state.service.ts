@@ -4,7 +4,7 @@ import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { hasState } from '@tocsin/state/disk/load-state.service';
 import type { AlertWrite } from '../alerts/alert-store';
 import { OutageGuardService } from '../alerts/outage-guard.service';
-import { ImportAlertmanagerService } from '../import/import-alertmanager.service';
+import { ImportAlertmanagerService } from './import-alertmanager.service';
 import { GroupIndex } from '../pipeline/groups';
 import { routesWithKeptIds } from '../reload/used-configs.service';
 import { DiskUsedConfigs, type UsedConfigs } from '../reload/used-configs.store';
