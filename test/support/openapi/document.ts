@@ -21,11 +21,22 @@ export function responseSchema(endpoint: Endpoint): Schema | undefined {
 /** `io` selects the side of a zod schema: `input` for requests, and `output` for responses. */
 export function schemaOf(type: PayloadType, io: 'input' | 'output' = 'input'): Schema {
   if (type instanceof z.ZodType) {
-    const { $schema: _, ...schema } = z.toJSONSchema(type, { io, unrepresentable: 'any' });
+    const { $schema: _, ...schema } = z.toJSONSchema(type, {
+      io,
+      unrepresentable: 'any',
+      // zod takes every field with `z.preprocess` for optional.
+      override: ({ zodSchema, jsonSchema }) => {
+        if (io === 'input' && zodSchema instanceof z.ZodObject) jsonSchema.required = listRequiredFields(zodSchema);
+      },
+    });
     return schema;
   }
   if (typeof type !== 'string') return type as Schema;
   return type.endsWith('[]') ? { type: 'array', items: types.ref(type.slice(0, -2)) } : types.ref(type);
+}
+
+function listRequiredFields({ shape }: z.ZodObject): string[] {
+  return Object.keys(shape).filter((name) => !z.safeParse(shape[name], undefined).success);
 }
 
 const json = (schema: Schema) => ({ 'application/json': { schema } });

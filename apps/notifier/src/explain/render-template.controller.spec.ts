@@ -80,7 +80,7 @@ describe('POST /api/tocsin/v1/templates/render', () => {
       'hbs',
     ],
   ])('renders %s', async (_, body, text) => {
-    expect(await post(body)).toEqual({ status: 200, text: `${JSON.stringify({ text })}\n` });
+    expect(await post(body)).toEqual({ status: 200, text: JSON.stringify({ text }) });
   });
 
   it.each([

@@ -71,7 +71,7 @@ describe('POST /api/tocsin/v1/receivers/{name}/test', () => {
         '{"receiver":"a/b","integrations":[' +
         '{"integration":"a/b/slack/0","outcome":"delivered","ended":true,"degraded":"template: x","durationMs":12},' +
         '{"integration":"a/b/slack/1","outcome":"delivered","durationMs":3},' +
-        '{"integration":"a/b/email/0","outcome":"failed","error":"no","durationMs":4}]}\n',
+        '{"integration":"a/b/email/0","outcome":"failed","error":"no","durationMs":4}]}',
       retryAfter: null,
     });
   });
