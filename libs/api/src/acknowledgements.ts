@@ -26,7 +26,8 @@ export interface NewAcknowledgement {
   /** RFC 3339, or a duration such as `2h`. Default: `acknowledge_timeout` of the escalation policy, otherwise until its alerts
    *  resolve. */
   readonly until?: string;
-  /** Fingerprints. Default: all alerts of the group that fire, also those that the user has not seen. */
+  /** The fingerprints of the alerts to acknowledge. Defaults to the firing alerts in the last notifications to `by`, or in those to anyone
+   *  if `by` got none. If nothing has been sent about the group's alerts yet, defaults to all that are firing. */
   readonly alerts?: readonly string[];
   /** Default true. False: alerts that somebody has acknowledged stay as they are. */
   readonly replace?: boolean;

@@ -66,7 +66,9 @@ export const OPERATIONS: readonly Operation[] = [
     summary: 'Acknowledges the alerts of a group',
     body: 'NewAcknowledgement',
     answer: 'AcknowledgedGroup',
-    errors: { 404: 'There is no such group, or none of these alerts fires.' },
+    errors: {
+      404: 'There is no such group, none of these alerts is firing, or `alerts` is absent and the firing alerts are newer than the last notifications.',
+    },
   },
   {
     endpoint: 'DELETE /groups/{id}/acknowledgement',
