@@ -57,6 +57,7 @@ export class DataCheckService {
     return !this.rulesWithoutSeries.has(rule);
   }
 
+  /** Returns whether `expr` finds any series, and updates `rulesWithoutSeries`, even if the evaluation has stopped waiting. */
   private async checkSeries(evaluation: GroupEvaluation, rule: Rule, expr: string): Promise<boolean> {
     const { group, signal } = evaluation;
     const counted = await this.query(expr, queryTime(evaluation), signal, group.queryExtras);

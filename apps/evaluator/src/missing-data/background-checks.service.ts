@@ -6,6 +6,7 @@ import type { Rule, RuleGroup } from '../rules/rule-group';
 /** The longest time that an evaluation waits for a check. It waits a quarter of the group's interval if that is shorter. */
 const MAX_WAIT_MS = 1_000;
 
+/** The most queries that one `limitCheckQueries` function runs at the same time. */
 const MAX_CONCURRENT_QUERIES = 8;
 
 /** The evaluation of a rule group in which a check runs. */
@@ -22,7 +23,7 @@ export interface CheckedEvaluation {
 interface LateCheck<Result> {
   readonly result: Promise<Result>;
   isDone: boolean;
-  /** The time of the last evaluation that asked for the result. */
+  /** The time of the last evaluation that asked for the result, epoch ms. */
   askedAtMs: number;
 }
 
@@ -68,7 +69,7 @@ export class BackgroundChecks<Result extends object | boolean> {
   }
 }
 
-/** Returns a `query` function for checks. It leaves most of the datasource's concurrency to the rules, even if its own queries hang. */
+/** Returns a `query` function that uses at most a quarter of the datasource's concurrency, so that checks that hang don't block rules. */
 export function limitCheckQueries(datasource: Datasource): Datasource['query'] {
   const share = Math.floor((datasource.maxConcurrency ?? Infinity) / 4);
   const limit = new ConcurrencyLimit(Math.max(1, Math.min(share, MAX_CONCURRENT_QUERIES)));

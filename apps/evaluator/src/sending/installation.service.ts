@@ -12,7 +12,7 @@ export interface InstallationParts {
   readonly toSentKey: (labels: Labels) => string;
 }
 
-/** What the instances that share a Redis know about the alerts that wait in one evaluator's memory (ADR 28). */
+/** Uses the shared state in Redis to tell which alerts in an HTTP backlog still have to be sent, and to which endpoints (ADR 28). */
 export class InstallationService {
   constructor(private readonly parts: InstallationParts) {}
 

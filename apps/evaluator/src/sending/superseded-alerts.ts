@@ -23,7 +23,8 @@ export function findSuperseded(
   return earlier.filter((one) => isSuperseded(one, trackedBySentKey.get(labelsKey(one.sourceLabels)) ?? []));
 }
 
-/** `tracked` has several alerts if relabeling makes them equal. */
+/** Returns whether an alert has ended or been sent again since. `tracked` is its current state, with several entries if relabeling makes
+ *  alerts equal. */
 function isSuperseded({ alert, evaluationTimeMs }: WaitingAlert, tracked: readonly TrackedAlert[]): boolean {
   const wasFiring = alert.endsAtMs > evaluationTimeMs;
   if (wasFiring && !tracked.some(({ state }) => state.phase === 'firing')) return true;

@@ -5,9 +5,9 @@ const WINDOW_MS = 60 * 60_000;
 /** Limits the size of an alert that flaps every few seconds. */
 const MAX_RETURNS = 99;
 
-/** Returns the `returnsAtMs` of an alert after `merged` has replaced `stored`. */
+/** Returns the `returnsAtMs` of an alert after `merged` has replaced `stored`, with `nowMs` appended if the alert is firing again. */
 export function trackReturns(stored: Alert, merged: Alert, nowMs: number): Alert['returnsAtMs'] {
-  // A notifier that has been in outage mode merges alerts with their own history.
+  // Only the merge after a Redis outage brings alerts that already have this field.
   if (merged.returnsAtMs !== undefined) return merged.returnsAtMs;
   const hasReturned = merged.startsAtMs > stored.startsAtMs && !isResolved(merged, nowMs);
   if (!hasReturned) return stored.returnsAtMs;

@@ -9,7 +9,7 @@ import type { AlertChange, StoredAlert } from './alert-store';
  * Every notifier derives this from the changes of the alert store, and keeps it in memory only.
  */
 export class ReportedEnds {
-  /** Epoch ms. */
+  /** The reported end of each extended alert, epoch ms. */
   private readonly endsByFingerprint = new Map<string, number>();
 
   /** Follows the changes of the alert store. An extension is a change of the end without a new message. */

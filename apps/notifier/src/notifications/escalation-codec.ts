@@ -22,12 +22,13 @@ interface StoredRun extends Pick<Escalation, 'startMs' | 'step' | 'unreachedMs'>
   readonly calls: Escalation['pages'];
 }
 
+/** Converts an escalation to its stored form. A pause is stored as the time at which the placeholder alert was gone. */
 export function toStoredEscalation({ pages, pausedSinceMs, ...run }: Escalation): StoredEscalation {
-  const all = { startsAtMs: 0, sinceMs: 0, ...(pausedSinceMs !== undefined && { goneMs: pausedSinceMs }) };
-  return { alerts: { all }, run: { ...run, calls: pages } };
+  const placeholder = { startsAtMs: 0, sinceMs: 0, ...(pausedSinceMs !== undefined && { goneMs: pausedSinceMs }) };
+  return { alerts: { all: placeholder }, run: { ...run, calls: pages } };
 }
 
-/** Returns null if the escalation has ended. */
+/** Converts an escalation that this version or version 0.3 has stored. Null if the escalation has ended. */
 export function fromStoredEscalation({ alerts, run }: StoredEscalation): Escalation | null {
   if (run === null) return null;
   const { calls, ...progress } = run;
@@ -37,7 +38,7 @@ export function fromStoredEscalation({ alerts, run }: StoredEscalation): Escalat
     const pausedSinceMs = unacknowledged.reduce((latestMs, { goneMs = 0 }) => Math.max(latestMs, goneMs), 0);
     return { ...progress, pages: calls, pausedSinceMs };
   }
-  // Version 0.3 held pages for new alerts back. Whoever it still had to page counts as not paged yet.
+  // Version 0.3 held pages for new alerts back. Anyone it still had to page counts as not paged yet.
   const newestMs = open.reduce((latestMs, { sinceMs }) => Math.max(latestMs, sinceMs), 0);
   const pages = Object.entries(calls).filter(([, { atMs }]) => atMs >= newestMs);
   return { ...progress, pages: Object.fromEntries(pages) };

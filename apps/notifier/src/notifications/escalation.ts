@@ -13,22 +13,23 @@
 export interface Escalation {
   /** When the steps last started from the beginning, epoch ms. A pause moves it, and the time of `step`, forward. */
   readonly startMs: number;
-  /** The last step that has run, and when. The times of later steps count from it. Null if none has run. */
+  /** The last step that has run: its `after` in the policy, and when it ran, epoch ms. Later steps count from then. Null if none has run. */
   readonly step: { readonly afterMs: number; readonly atMs: number } | null;
   /** The last page of each person and receiver in the steps, by name. */
   readonly pages: Readonly<Record<string, Page>>;
-  /** Since when no alert is open. Absent while the steps run. */
+  /** When the last open alert stopped being open, epoch ms. Absent while the steps run. */
   readonly pausedSinceMs?: number;
-  /** Since when no one is reachable. Absent if someone is. */
+  /** When it turned out that no one is reachable, epoch ms. Absent if someone is. */
   readonly unreachedMs?: number;
 }
 
+/** A page to one person or receiver, through all of their contact methods. */
 export interface Page {
-  /** When it was decided, epoch ms. */
+  /** When a flush decided to send it, epoch ms. This also identifies the page in notification records, as `calledAtMs`. */
   readonly atMs: number;
-  /** Null while the page is still owed. */
+  /** Null while the page is still *owed*: no contact method has accepted it, and not all of them have failed. */
   readonly outcome: PageOutcome | null;
 }
 
-/** `accepted` by any contact method, or `failed` at all of them. */
+/** The result of a page: `accepted` if any contact method accepted it, and `failed` if all of them failed. */
 export type PageOutcome = { readonly kind: 'accepted' } | { readonly kind: 'failed'; readonly error: string };

@@ -45,11 +45,6 @@ export function integrationKey(receiver: string, kind: string, index: number): s
   return `${receiver}/${kind}/${index}`;
 }
 
-/** Returns the name of the receiver in an `Integration.key`. */
-export function getReceiverName(key: string): string {
-  return key.split('/').slice(0, -2).join('/');
-}
-
 /** One notification to one integration. */
 export interface Notification extends Pick<
   PendingNotification,

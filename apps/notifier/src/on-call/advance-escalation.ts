@@ -2,7 +2,12 @@ import { wasSetAhead } from '@tocsin/common/time/set-back';
 import type { Escalation, Page, PageOutcome } from '../notifications/escalation';
 import type { StepNow } from './escalation-policy';
 
-/** What a flush knows about a group. An alert is *open* while it fires and is neither suppressed nor acknowledged. */
+/**
+ * The state of a group at one flush, as far as its escalation depends on it. All times are epoch ms, and a `name` is that of a person or
+ * receiver in the steps.
+ *
+ * An alert is *open* while it fires and is neither suppressed nor acknowledged.
+ */
 export interface Situation {
   readonly nowMs: number;
   /** `waiting` means that all open alerts are new and wait for `group_interval`. They keep the steps running, but don't start them. */
@@ -11,25 +16,27 @@ export interface Situation {
   readonly acknowledgedMs: number;
   /** When an alert last resolved that had started after the escalation was paused, or -Infinity if none has. */
   readonly resolvedMs: number;
-  /** At least one. */
+  /** The policy's steps in order, with the people who are on call now. Never empty. */
   readonly steps: readonly StepNow[];
   /** The receiver of the group, which is paged if no one else is reachable. Null if it has no integrations. */
   readonly fallback: string | null;
-  /** Returns what became of a page, or null if it is still owed. */
+  /** Returns the outcome of the page that was decided at `pagedMs`, or null if it has neither been accepted nor failed yet. */
   readonly getOutcome: (name: string, pagedMs: number) => PageOutcome | null;
-  /** Returns how many of the open alerts a person knows of, and how many are news to them. Waiting alerts don't count. */
+  /** Returns how many of the open alerts a person has been notified of, and how many they haven't. Waiting alerts don't count. */
   readonly countKnown: (name: string) => { readonly known: number; readonly unknown: number };
   readonly repeatIntervalMs: number;
 }
 
+/** Why someone is paged. `nobody reached before` is a step that runs early, and `nobody reached` is the page to the `fallback`. */
 export type PageReason = 'step' | 'nobody reached before' | 'came on call' | 'new alerts' | 'repeat' | 'nobody reached';
 
+/** The result of `advanceEscalation`. */
 export interface AdvancedEscalation {
-  /** Null if it has ended or has not started. */
+  /** The escalation to store. Null if it has ended or has not started. */
   readonly escalation: Escalation | null;
-  /** Who is paged now, and why. */
+  /** The reason for each page to send now, by the name of the person or receiver. */
   readonly pages: ReadonlyMap<string, PageReason>;
-  /** When to look again if nothing happens before, epoch ms, or Infinity. */
+  /** When to flush the group again even if nothing changes, epoch ms. Infinity if that isn't needed. */
   readonly nextMs: number;
 }
 
@@ -58,6 +65,7 @@ export function advanceEscalation(stored: Escalation | null, now: Situation): Ad
   return makeMoves(current === null ? { startMs: nowMs, step: null, pages: {} } : resume(current, nowMs), now);
 }
 
+/** Rule 2: an escalation ends after a long pause, or when everything that its people were paged for is acknowledged. */
 function hasEnded(escalation: Escalation, { nowMs, open, acknowledgedMs, countKnown }: Situation): boolean {
   const { startMs, step, pages, pausedSinceMs = nowMs } = escalation;
   const times = [startMs, pausedSinceMs, step?.atMs ?? 0, ...Object.values(pages).map(({ atMs }) => atMs)];
@@ -81,19 +89,20 @@ function pause({ startMs, step, pages }: Escalation, nowMs: number): Escalation 
   return { startMs, step, pages: Object.fromEntries(delivered), pausedSinceMs: nowMs };
 }
 
+/** Ends a pause, and moves the times of the steps forward by its length. Changes nothing if the escalation isn't paused. */
 function resume({ pausedSinceMs, ...escalation }: Escalation, nowMs: number): Escalation {
   const { startMs, step } = escalation;
   const pausedMs = nowMs - (pausedSinceMs ?? nowMs);
   return { ...escalation, startMs: startMs + pausedMs, step: step && { ...step, atMs: step.atMs + pausedMs } };
 }
 
-/** An alert that fired and resolved between two flushes starts the pause anew, so that the escalation doesn't end. */
+/** Restarts the pause if an alert fired and resolved between two flushes, so that the escalation doesn't end while the alert flaps. */
 function withShortFiring(escalation: Escalation, { resolvedMs }: Situation): Escalation {
   const pausedMs = resolvedMs - (escalation.pausedSinceMs ?? Infinity);
   return pausedMs > 0 && pausedMs < MAX_PAUSE_MS ? pause(resume(escalation, resolvedMs), resolvedMs) : escalation;
 }
 
-/** Adds what has become of the pages, and removes people who are no longer in the steps. */
+/** Adds the outcomes of the pages, and removes people who are no longer in the steps. */
 function withOutcomes(escalation: Escalation, { steps, fallback, getOutcome }: Situation): Escalation {
   const names = new Set([fallback, ...steps.flatMap((step) => step.names)]);
   const entries = Object.entries(escalation.pages)
@@ -105,6 +114,7 @@ function withOutcomes(escalation: Escalation, { steps, fallback, getOutcome }: S
   return { ...(isAnyoneReachable ? reachable : escalation), pages };
 }
 
+/** One transition of a running escalation. `wait` is the last one of a flush, and `restart` goes back to the first step. */
 type Move =
   | { readonly kind: 'wait'; readonly untilMs: number; readonly isUnreached?: boolean }
   | { readonly kind: 'restart' }
@@ -116,7 +126,7 @@ type Move =
       readonly step?: Escalation['step'];
     };
 
-/** Makes all moves that are due. */
+/** Applies the rules in order of precedence, again and again, until one of them says to wait. */
 function makeMoves(start: Escalation, now: Situation): AdvancedEscalation {
   const { nowMs, steps } = now;
   const pages = new Map<string, PageReason>();
@@ -152,6 +162,7 @@ function runDueStep(progress: Progress): Move | null {
   return runStep(progress, coming.next, isLate ? now.nowMs : coming.dueMs, 'step');
 }
 
+/** Returns the move that runs a step. It leaves out anyone who was paged within the last minute, unless there is news for them. */
 function runStep(progress: Progress, { afterMs, names }: StepNow, atMs: number, reason: PageReason): Move {
   const paged = names.filter((name) => !progress.wasJustPaged(name) || progress.hasNews(name));
   return { kind: 'page', names: paged, reason, step: { afterMs, atMs } };
@@ -232,7 +243,7 @@ class Progress {
     this.coming = nextStep(escalation, now.steps);
   }
 
-  /** Returns when someone was last paged, or -Infinity. */
+  /** Returns when someone was last paged, epoch ms, or -Infinity if they haven't been. */
   getPagedMs(name: string): number {
     return this.escalation.pages[name]?.atMs ?? -Infinity;
   }
@@ -241,17 +252,17 @@ class Progress {
     return this.now.nowMs - this.getPagedMs(name) < PAGE_DELIVERY_TIMEOUT_MS;
   }
 
-  /** Returns whether their last page was delivered, or still has time for that. */
+  /** Returns whether someone's last page was delivered, or is being sent and hasn't timed out. */
   isReachable(name: string): boolean {
     return isDelivered(this.escalation.pages[name]) || this.isInFlight(name);
   }
 
-  /** A page that is still owed will list all alerts, so nothing is news until it has been delivered. */
+  /** Returns whether an open alert is new to someone. False until their last page is delivered, because that page will list all alerts. */
   hasNews(name: string): boolean {
     return isDelivered(this.escalation.pages[name]) && this.now.countKnown(name).unknown > 0;
   }
 
-  /** Returns when the first page that is in flight runs out of time, or Infinity. */
+  /** Returns when the first page that is being sent times out, epoch ms, or Infinity if there is none. */
   getNextTimeoutMs(): number {
     const inFlight = Object.keys(this.escalation.pages).filter((name) => this.isInFlight(name));
     return Math.min(...inFlight.map((name) => this.getPagedMs(name) + PAGE_DELIVERY_TIMEOUT_MS));

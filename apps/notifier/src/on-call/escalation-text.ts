@@ -11,7 +11,7 @@ import { minuteText, onCallAt, type Schedule, shiftAt } from './schedule';
 /** Text with times, which each reader shows in their own time zone, and raw errors. */
 export type TimedText = readonly (string | { readonly atMs: number } | { readonly error: string })[];
 
-/** `alice was called at 03:00 (failed: 404), bob at 03:00; next: carol at 03:10` */
+/** Returns who was paged and who is next, such as `alice was called at 03:00 (failed: 404); next: bob at 03:10`. Empty for null. */
 export function describeEscalation(escalation: Escalation | null, steps: readonly StepNow[]): TimedText {
   if (escalation === null) return [];
   const called = byTime(escalation).flatMap(([name, { atMs, outcome }], at) => {
@@ -31,7 +31,7 @@ export interface CallTrace {
   readonly state: 'called' | 'not reached' | 'next';
 }
 
-/** The same as a list, oldest first. */
+/** Returns who was paged, oldest first, followed by the people of the next step. */
 export function callsOf(escalation: Escalation | null, steps: readonly StepNow[]): CallTrace[] {
   if (escalation === null) return [];
   const calls = byTime(escalation).map(([name, { atMs, outcome }]): CallTrace => {
@@ -55,7 +55,7 @@ function byTime({ pages }: Escalation): [string, Page][] {
 
 export interface PageContext {
   readonly reason: PageReason;
-  /** With the pages that are sent now. */
+  /** The escalation, including the pages that are being sent now. */
   readonly escalation: Escalation;
   /** Whether someone has acknowledged another alert of the group. */
   readonly isAnyAcknowledged: boolean;
@@ -71,7 +71,7 @@ export interface PageContext {
 /** Earlier calls in a text. */
 const MAX_SHOWN = 3;
 
-/** Why somebody is called: `You are on call for db. Alice was called at 03:02 UTC and has not reacted.` */
+/** Returns why someone is paged, such as `You are on call for db. Alice was called at 03:02 UTC and has not reacted.` */
 export function describePageReason(name: string, context: PageContext): string {
   const { reason, escalation, isAnyAcknowledged, duties, people, zone, nowMs } = context;
   const time = (atMs: number): string => {

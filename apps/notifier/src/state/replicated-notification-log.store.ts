@@ -18,7 +18,7 @@ export interface ReplicatedRecord {
 }
 
 /**
- * The last notifications of all groups and integrations, sent by any notifier, and the incidents of their groups, as far as this one knows.
+ * The last notifications of all groups and integrations, sent by any notifier, and the groups' escalations, as far as this one knows.
  *
  * It is used while the shared notification log is unavailable, and to restore a log that was lost. It also knows which groups
  * have pending notifications, but not these notifications themselves.

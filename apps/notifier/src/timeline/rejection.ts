@@ -11,7 +11,7 @@ export interface DatedRejection extends Rejection {
   readonly atMs: number;
 }
 
-// A stranger chooses all texts of a rejection, so each one has a limit, in characters.
+// Anyone who can reach the API chooses the texts of a rejection, so each one has a limit, in characters.
 const MAX_REASON_LENGTH = 300;
 const MAX_LABEL_LENGTH = 200;
 const MAX_LABEL_SET_LENGTH = 1_500;
@@ -19,7 +19,7 @@ const MAX_LABEL_SET_LENGTH = 1_500;
 /** What a label adds to the length of its set besides its name and value, so that many tiny labels count, too. */
 const LABEL_OVERHEAD = 20;
 
-/** The maximum number of alerts that are kept of one rejection. */
+/** The maximum number of alerts that one rejection keeps. */
 export const MAX_REJECTED_ALERTS = 1_000;
 
 /** The maximum number of alert names in a message. */
@@ -71,6 +71,7 @@ export function describeRejection({ sender, status, reason }: Rejection): string
   return `from ${sender}${status === undefined ? '' : ` (status ${status})`}: ${reason}`;
 }
 
+/** Returns the timeline event for a rejection. Its `fingerprints` are in the order of `labelSets`. */
 export function toRejectedEvent(rejection: Rejection, atMs: number): TimelineEvent {
   const { labelSets } = rejection;
   const subject = labelSets.length === 0 ? 'a request with alerts' : listAlertNames(labelSets);
@@ -83,7 +84,7 @@ export function toRejectedEvent(rejection: Rejection, atMs: number): TimelineEve
   };
 }
 
-/** Converts an event of the kind `rejected`. */
+/** Returns the rejection in a timeline event, which must be of the kind `rejected`. */
 export function fromRejectedEvent({ atMs, detail }: TimelineEvent): DatedRejection {
   return { ...(detail as unknown as RejectedDetail), atMs };
 }

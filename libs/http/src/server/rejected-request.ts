@@ -1,6 +1,6 @@
 import { type JsonBody, MAX_BYTES_AT_ONCE, parseJsonBody } from './json-body';
 
-/** A request that the server answered with a status from 400 to 499. */
+/** A request that the server rejected with a status from 400 to 499. */
 export interface RejectedRequest {
   /** The path as the client sent it, without the query. */
   readonly path: string;

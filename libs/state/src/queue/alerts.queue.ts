@@ -67,7 +67,7 @@ export const alertsQueue: QueueDefinition<AlertsMessage> = {
 export const CONSUMER_HEADER = 'tocsin-queue-consumer';
 export const NO_CONSUMER = 'none';
 
-/** How long an evaluator repeats a resolved alert, ms. */
+/** How long an evaluator repeats a resolved alert. This must equal the evaluator's `RESOLVED_RETENTION_MS`. */
 const RESOLVED_REPEAT_MS = 15 * 60_000;
 
 /**

@@ -42,6 +42,10 @@ interface TestOutcome {
   readonly response?: ReceiverResponse | undefined;
 }
 
+function toFailure(error: string, response?: ReceiverResponse): TestOutcome {
+  return { outcome: { kind: 'failed', error }, response };
+}
+
 /** For each receiver: three tests at once, then one every 20 s. */
 const RATE = { perSecond: 1 / 20, burst: 3 };
 
@@ -65,37 +69,14 @@ export class TestNotificationsService {
   }
 
   async send(name: string, request: TestRequest): Promise<ReceiverTestResult> {
-    const { config, integrations } = this.active;
-    const receiver = config.receivers.find((one) => one.name === name);
+    const receiver = this.active.config.receivers.find((one) => one.name === name);
     if (receiver === undefined) return { kind: 'unknown receiver' };
     const known = integrationsOf(receiver);
     const tested = known.filter((one) => request.integration === null || one === request.integration);
     if (tested.length === 0) return { kind: 'unknown integration', known };
     const retryAfterMs = this.takeToken(name);
     if (retryAfterMs !== null) return { kind: 'rate limited', retryAfterMs };
-    const results = await Promise.all(
-      tested.map(async (one) => {
-        const key = `${name}/${one}`;
-        const integration = integrations.byKey(key);
-        const startedMs = this.clock.nowMs();
-        const notification = {
-          ...buildTestNotification(request, name, startedMs),
-          ...(config.people.includes(name) && { isForPerson: true as const }),
-        };
-        const { outcome, response }: TestOutcome = integration
-          ? await this.test(integration, notification, isResolvedAfterwards(request, integration.kind))
-          : {
-              outcome: {
-                kind: 'failed',
-                error: integrations.buildError(key) ?? 'the integration could not be created',
-              },
-            };
-        const durationMs = this.clock.nowMs() - startedMs;
-        const result = { integration: key, durationMs, outcome, ...(response && { response }) };
-        this.record(name, notification, result);
-        return result;
-      }),
-    );
+    const results = await Promise.all(tested.map((one) => this.testIntegration(name, `${name}/${one}`, request)));
     return { kind: 'done', integrations: results };
   }
 
@@ -113,16 +94,32 @@ export class TestNotificationsService {
     return null;
   }
 
+  /** Tests the integration with this key, and records the result in the log and the timeline. */
+  private async testIntegration(receiver: string, key: string, request: TestRequest): Promise<IntegrationTestResult> {
+    const { config, integrations } = this.active;
+    const integration = integrations.byKey(key);
+    const startedMs = this.clock.nowMs();
+    const notification = {
+      ...buildTestNotification(request, receiver, startedMs),
+      ...(config.people.includes(receiver) && { isForPerson: true as const }),
+    };
+    const { outcome, response } = integration
+      ? await this.test(integration, notification, isResolvedAfterwards(request, integration.kind))
+      : toFailure(integrations.buildError(key) ?? 'the integration could not be created');
+    const durationMs = this.clock.nowMs() - startedMs;
+    const result = { integration: key, durationMs, outcome, ...(response && { response }) };
+    this.record(receiver, notification, result);
+    return result;
+  }
+
   private async test(integration: Integration, notification: Notification, isResolved: boolean): Promise<TestOutcome> {
     const { outcome: first, response } = await this.attempt(integration, notification);
-    if (first.kind !== 'delivered') return { outcome: { kind: 'failed', error: first.message }, response };
+    if (first.kind !== 'delivered') return toFailure(first.message, response);
     if (!isResolved) return { outcome: { kind: 'delivered', degraded: first.degraded ?? null, isResolved }, response };
     const resolved = buildResolvedNotification(notification, first.receiverData ?? {}, this.clock.nowMs());
     const { outcome: second, response: secondResponse } = await this.attempt(integration, resolved);
-    if (second.kind !== 'delivered') {
-      const error = `resolved notification failed: ${second.message}`;
-      return { outcome: { kind: 'failed', error }, response: secondResponse };
-    }
+    if (second.kind !== 'delivered')
+      return toFailure(`resolved notification failed: ${second.message}`, secondResponse);
     return {
       outcome: { kind: 'delivered', degraded: first.degraded ?? second.degraded ?? null, isResolved },
       response,

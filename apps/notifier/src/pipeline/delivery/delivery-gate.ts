@@ -51,7 +51,7 @@ const FEW = 1 / 4;
 
 /** Without `max_in_flight`, this many attempts run at the same time, not counting slow ones. */
 const DEFAULT_IN_FLIGHT = 128;
-/** An attempt is slow after this time. It then gives up its place, so that requests that hang don't delay other groups. */
+/** An attempt is slow after this time. It then stops counting toward the limit, so that requests that hang don't delay other groups. */
 const SLOW_MS = 1_000;
 /** The limit including slow attempts. It keeps one receiver that hangs from using up the file descriptors of the process. */
 const MAX_IN_FLIGHT_WITH_SLOW = 4_096;

@@ -39,7 +39,7 @@ export class IngestAlertsService {
   ) {}
 
   /** Resolves when all alerts are durable. Calling it again with the same alerts has no effect. `sender` is the IP
-   *  address that posted them. */
+   *  address that posted them, and names the source if the alertname limit rejects any. */
   async ingest(received: readonly Alert[], nowMs: number, sender = 'the evaluator'): Promise<void> {
     if (this.endedOnArrival !== null) await this.endedOnArrival.inspect(received, nowMs);
     for (let start = 0; start < received.length; start += SLICE) {

@@ -83,6 +83,7 @@ export class RejectedAlertsService {
     this.timelineBudget = new Budget({ burst, perSecond: entries / (retentionMs / 1_000) });
   }
 
+  /** Counts a rejection and remembers it. Also logs it and adds it to the timeline, as far as the rate limits allow. */
   report(reported: Rejection): void {
     const rejection = sanitizeRejection(reported);
     const nowMs = this.parts.clock.nowMs();
@@ -92,7 +93,7 @@ export class RejectedAlertsService {
     const source = this.sourcesByKey.get(sourceKey) ?? { loggedAtMs: null, repeats: 0, events: null };
     setNewest(this.sourcesByKey, MAX_REMEMBERED_SOURCES, sourceKey, source);
     const isLogDue = source.loggedAtMs === null || hasPassed(LOG_INTERVAL_MS, source.loggedAtMs, nowMs);
-    // Neither strangers nor one noisy sender may use up the budgets and hide the mistake of another sender.
+    // Neither unauthenticated clients nor one noisy sender may use up the budgets and hide the mistake of another sender.
     const mayUseReserve = isLogDue && rejection.status !== 401 && rejection.status !== 429;
 
     if (isLogDue && this.logBudget.spend(1, mayUseReserve, nowMs)) this.writeLog(rejection, source, nowMs);
@@ -125,6 +126,7 @@ export class RejectedAlertsService {
     source.repeats = 0;
   }
 
+  /** Stores the rejection for each of its alerts, and returns these entries. A request whose alerts are unknown has one entry. */
   private remember(rejection: Rejection, sourceKey: string, nowMs: number): RejectedAlert[] {
     const reasonKey = toReasonKey(rejection.reason);
     const rememberOne = (key: string, labelSets: readonly Labels[]): RejectedAlert => {
@@ -154,7 +156,7 @@ export class RejectedAlertsService {
   }
 }
 
-/** A token bucket whose lower half is a reserve. */
+/** A token bucket that keeps half of its tokens for callers who may use the reserve. */
 class Budget {
   private bucket: TokenBucket | null = null;
 

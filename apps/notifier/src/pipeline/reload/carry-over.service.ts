@@ -7,7 +7,7 @@ import type { ActiveConfig } from '../active-config';
 import type { GroupIndex, GroupRef } from '../groups';
 import { carryOverRecords, findMoves, type Move } from './carry-over';
 
-/** Number of groups in one command. */
+/** The maximum number of groups in one Redis command. */
 const MAX_BATCH = 100;
 
 /**

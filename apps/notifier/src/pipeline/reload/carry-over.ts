@@ -1,6 +1,6 @@
+import { integrationName } from '@tocsin/api/timeline';
 import { getOrAdd } from '@tocsin/common/collections';
 import type { AlertView } from '../../alerts/alert-store';
-import { getReceiverName } from '../../notifications/integration';
 import type { RecordChange } from '../../notifications/notification-log';
 import {
   type DeliveredNotification,
@@ -66,7 +66,7 @@ export function carryOverRecords(move: Move, recordsByGroup: ReadonlyMap<string,
   const { id, route } = move.target;
   const selectOnCall = (groupId: string): GroupRecords => {
     const records = [...(recordsByGroup.get(groupId) ?? [])];
-    return new Map(records.filter(([key]) => key === ESCALATION || getReceiverName(key) !== route.receiver));
+    return new Map(records.filter(([key]) => key === ESCALATION || integrationName(key).receiver !== route.receiver));
   };
   const target = selectOnCall(id);
   const sources = Array.from(move.alertsBySource, ([groupId, alerts]) => ({ records: selectOnCall(groupId), alerts }));
@@ -88,7 +88,7 @@ function getLastSequence(records: GroupRecords): number {
   return Math.max(0, ...sequences);
 }
 
-/** Returns null if the contact method was not notified of any of the alerts. */
+/** Returns the record of a contact method with what it was notified of in the source groups. Null if that includes none of the alerts. */
 function continueContact(
   key: string,
   current: NotificationRecord,
@@ -141,7 +141,8 @@ function narrowNotification(
   };
 }
 
-/** Returns null if no source has an escalation. Of several, the one that started last continues, so that no step is skipped. */
+/** Returns the record with the escalation that continues, or null if no source has one. Of several, the running one that started last
+ *  continues, so that no step is skipped. */
 function continueEscalation(current: NotificationRecord, sources: readonly Source[]): NotificationRecord | null {
   const records = sources.flatMap((source) => source.records.get(ESCALATION) ?? []);
   const all = records.flatMap(({ escalation }) => escalation ?? []);

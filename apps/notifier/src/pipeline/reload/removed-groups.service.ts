@@ -23,7 +23,7 @@ export interface RemovedByReload {
   readonly partition: string | null;
   /** All groups of the previous configuration. */
   readonly previousGroups: GroupIndex;
-  /** Those of them that have no alerts in the running configuration. */
+  /** The previous groups that have no alerts in the running configuration. */
   readonly groups: readonly GroupRef[];
   /** Keys of the removed integrations. */
   readonly integrations: readonly string[];
@@ -31,13 +31,14 @@ export interface RemovedByReload {
   readonly onDone: () => void;
 }
 
-/** Wait between two rounds: a thirtieth of the time since the last removal, within these limits. */
+// The wait between two cleanup rounds is a thirtieth of the time since the last removal, within these limits.
 const MIN_INTERVAL_MS = 1_000;
 const MAX_INTERVAL_MS = 30_000;
 const WAIT_RATIO = 1 / 30;
+
+/** The maximum number of groups in one Redis command. */
 const MAX_BATCH = 100;
-/** For the log. */
-const MAX_EXAMPLES = 3;
+const MAX_LOGGED_GROUPS = 3;
 
 export interface RemovedGroupsParts {
   readonly active: Pick<ActiveConfig, 'config' | 'groups' | 'integrations'>;
@@ -70,6 +71,7 @@ export class RemovedGroupsService {
     this.failure = onReasonChange(parts.log);
   }
 
+  /** Schedules the cleanup. Calls `removed.onDone` right away if nothing was removed. */
   add(removed: RemovedByReload): void {
     const { partition, groups, integrations } = removed;
     if (partition === null && groups.length === 0 && integrations.length === 0) return removed.onDone();
@@ -120,11 +122,12 @@ export class RemovedGroupsService {
     }
   }
 
+  /** Returns whether any notifier may still run the removed routes. True while the running notifiers are unknown. */
   private isInUse({ configHash, partition }: RemovedByReload): boolean {
     const instances = this.parts.instances();
     if (instances === null) return true;
     const hash = String(configHash);
-    // A later reload may have brought the routes back here: then nothing of them is removed.
+    // If a later reload has restored the routes on this notifier, their partition stays, so other users of it don't matter.
     const isRemoved = partition !== this.parts.active.config.routes.partition;
     return instances.some(({ details }) => {
       // An instance that does not report its configuration may be running this one.
@@ -169,9 +172,9 @@ export class RemovedGroupsService {
   private reportLeftOpen(groups: readonly GroupRef[]): void {
     if (groups.length === 0) return;
     const { log, clock, timeline } = this.parts;
-    log.warn('Changed routes removed groups with firing alerts; incidents opened for them stay open', {
+    log.warn('A route change removed groups with firing alerts; their incidents stay open until someone closes them', {
       count: groups.length,
-      examples: groups.slice(0, MAX_EXAMPLES).map(({ key, route }) => `${key} (${route.receiver})`),
+      examples: groups.slice(0, MAX_LOGGED_GROUPS).map(({ key, route }) => `${key} (${route.receiver})`),
     });
     const nowMs = clock.nowMs();
     for (const { id, key, route } of groups) {
@@ -192,8 +195,10 @@ interface Waiting extends RemovedByReload {
 }
 
 /**
- * Returns the writes for the records of a removed group. A pending notification could arrive after one of the group that has its alerts
- * now, and contradict it. An escalation would be continued if the route came back, and skip its first steps.
+ * Returns the writes that drop the pending notifications and the escalation of a removed group.
+ *
+ * A pending notification could arrive after one from the alerts' new group, and contradict it. If the route came back, a leftover
+ * escalation would continue and skip its first steps.
  */
 function retireRecords(records: GroupRecords | undefined, nowMs: number): RecordChange[] {
   return [...(records ?? [])].flatMap(([integration, { escalation, ...record }]) => {

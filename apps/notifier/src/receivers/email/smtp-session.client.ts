@@ -135,7 +135,7 @@ export class SmtpSession {
     };
   }
 
-  /** Ends the session and waits up to a second for the server, so that the next connection doesn't exceed its limit. Never rejects. */
+  /** Ends the session and waits up to a second for the server, so that the next email stays within its connection limit. Never rejects. */
   async quit(): Promise<void> {
     const ended = (done: Done<void>): void => {
       this.connection.once('end', () => done());

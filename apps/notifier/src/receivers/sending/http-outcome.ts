@@ -108,7 +108,7 @@ const ERROR_CODE =
   /^(?:(?:no|invalid|missing|too_many)_\w+|\w+_(?:archived|denied|disabled|error|expired|failed|inactive|limited|not_found|prohibited|revoked|too_long))$/i;
 
 /** Returns whether a response is a JSON object in which `member` is true. An object that exceeds the size limit also counts, because
- *  only the response to an accepted message, which repeats that message, is so long. */
+ *  a response is only that long if it echoes an accepted message. */
 export function isConfirmedBy(member: string, { body, truncated }: HttpResponse): boolean {
   return truncated ? body.trimStart().startsWith('{') : parseJsonObject(body)?.[member] === true;
 }

@@ -51,7 +51,7 @@ export const webhook = integrationSettings({
     timeoutMs: timeoutMs('timeout'),
     /** Replaces the default message; null: none. */
     payload: anything('payload'),
-    /** Null if `payload` decides: see `wantsAcknowledgements`. */
+    /** Null if it isn't set, in which case `payload` decides: see `wantsAcknowledgements`. */
     sendAcknowledgements: tocsinField(flagOrUnset('send_acknowledgements')),
   },
   checks: (own) => [exactlyOne(own, 'url')],
@@ -64,7 +64,7 @@ export const webhook = integrationSettings({
 
 export type WebhookConfig = ConfigOf<typeof webhook>;
 
-/** By template language: the fields that only Tocsin has to describe acknowledgements, and the call of another template. */
+/** Patterns for each template language. `news` finds Tocsin's own fields about acknowledgements, and `call` captures a called template. */
 const SYNTAX = {
   go: { news: /\.(?:Acknowledgement|News)\b/, call: /\btemplate\s+["`]([^"`]+)/g },
   handlebars: {
