@@ -13,13 +13,12 @@ const RUNTIME_PACKAGES = [
   '@aws-sdk/credential-providers',
   'bcryptjs',
   'handlebars',
-  'lmdb',
   'nodemailer',
   'snappy',
 ];
 
-/** Files of packages that are never loaded: types, source maps, and native code for musl or other versions of Node.js. */
-const NOT_NEEDED = /\.d\.[cm]?ts$|\.map$|\.musl\.node$|\.abi\d+\.glibc\.node$/;
+/** Files of packages that are never loaded: types, source maps, and native code for musl. */
+const NOT_NEEDED = /\.d\.[cm]?ts$|\.map$|\.musl\.node$/;
 
 export const manifest = JSON.parse(readFileSync(`${root}package.json`, 'utf8'));
 

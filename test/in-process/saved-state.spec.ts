@@ -7,16 +7,19 @@ import { Started } from '../support/started';
 import { waitFor } from '../support/wait-for';
 import { readAnswers } from '../saved-state/answers';
 import { SLACK_ANSWER } from '../saved-state/fake-receivers';
-import { type Mode, SavedState } from '../saved-state/saved-state';
+import { type Mode, SavedState, usesLmdb } from '../saved-state/saved-state';
 import { alertOf, seriesOf } from '../saved-state/scenario';
 
 const started = new Started();
 afterEach(() => started.stopAll());
 
-const versions = readdirSync('test/saved-state', { withFileTypes: true }).filter((entry) => entry.isDirectory());
-const cases = versions.flatMap(({ name }) =>
-  (['embedded', 'redis'] as const).map((mode): [string, Mode] => [name, mode]),
-);
+const versions = readdirSync('test/saved-state', { withFileTypes: true })
+  .filter((entry) => entry.isDirectory())
+  .map(({ name }) => name);
+const cases = versions.flatMap((version) => {
+  const modes: Mode[] = usesLmdb(version) ? ['redis'] : ['embedded', 'redis'];
+  return modes.map((mode): [string, Mode] => [version, mode]);
+});
 
 /** Waits until exactly these were notified, in any order. */
 async function notified({ receivers }: SavedState, expected: readonly string[]): Promise<void> {
@@ -124,17 +127,22 @@ describe.each(cases)('state of version %s, %s', (version, mode) => {
   });
 });
 
-describe.each(versions.map(({ name }) => name))(
-  'state of version %s, with a configuration that was changed meanwhile',
-  (version) => {
-    it('leads to no other notifications', async () => {
-      const edit = (config: string): string =>
-        config.replace('group_by: [alertname]', 'group_by: [alertname, cluster]');
-      const state = await SavedState.load(started, version, 'embedded', edit);
-      const url = await state.startNotifier();
-      await notified(state, ['firing Pending a']);
-      await postAlerts(url, [alertOf('Open', 'critical', { severity: 'critical' }, -1, state.clock.nowMs())]);
-      await notified(state, ['firing Pending a', 'resolved Open critical', 'firing Inhibited critical']);
-    });
-  },
-);
+describe.each(versions)('state of version %s, with a configuration that was changed meanwhile', (version) => {
+  it('leads to no other notifications', async () => {
+    const edit = (config: string): string => config.replace('group_by: [alertname]', 'group_by: [alertname, cluster]');
+    const mode = usesLmdb(version) ? 'redis' : 'embedded';
+    const state = await SavedState.load(started, version, mode, edit);
+    const url = await state.startNotifier();
+    const stillDue = [...queuedIn(mode), 'firing Pending a'];
+    await notified(state, stillDue);
+    await postAlerts(url, [alertOf('Open', 'critical', { severity: 'critical' }, -1, state.clock.nowMs())]);
+    await notified(state, [...stillDue, 'resolved Open critical', 'firing Inhibited critical']);
+  });
+});
+
+describe.each(versions.filter(usesLmdb))('LMDB file of version %s', (version) => {
+  it('is rejected with an error that names the upgrade through 0.3', async () => {
+    const starting = SavedState.load(started, version, 'embedded').then((state) => state.startNotifier());
+    await expect(starting).rejects.toThrow('start Tocsin 0.3 once with the same --storage.path');
+  });
+});

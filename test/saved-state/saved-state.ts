@@ -91,7 +91,7 @@ export class SavedState {
     const temp = await started.add(new TempFolder());
     const place =
       mode === 'embedded'
-        ? restoreFolder(temp.file('data'), `${FOLDER}/${version}`)
+        ? restoreFolder(temp.file('data'), version)
         : await restoreRedis(started, addressed(saved('redis.jsonl').toString()));
     const fieldsBefore = fieldNamesIn(await place.values());
     const opened = await openBackend({ ...place, clock, log: nullLog });
@@ -176,11 +176,15 @@ interface Place {
   values(): Promise<string>;
 }
 
-function restoreFolder(storagePath: string, recorded: string): Place {
-  const isLmdb = existsSync(`${recorded}/data.mdb.gz`);
-  const [packed, file] = isLmdb ? ['data.mdb.gz', 'state/data.mdb'] : ['state.sqlite.gz', 'state.sqlite'];
+/** Returns whether this version kept its state in LMDB when it ran without Redis. */
+export function usesLmdb(version: string): boolean {
+  return existsSync(`${FOLDER}/${version}/data.mdb.gz`);
+}
+
+function restoreFolder(storagePath: string, version: string): Place {
+  const [packed, file] = usesLmdb(version) ? ['data.mdb.gz', 'state/data.mdb'] : ['state.sqlite.gz', 'state.sqlite'];
   mkdirSync(dirname(`${storagePath}/${file}`), { recursive: true });
-  writeFileSync(`${storagePath}/${file}`, gunzipSync(readFileSync(`${recorded}/${packed}`)));
+  writeFileSync(`${storagePath}/${file}`, gunzipSync(readFileSync(`${FOLDER}/${version}/${packed}`)));
   const values = async () => {
     const { tables } = loadState(storagePath, false, nullLog);
     return [...tables.values()].flatMap((rows) => [...rows.values()]).join('\n');

@@ -1,5 +1,3 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { gunzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { silenceOf } from '../../saved-state/scenario';
 import { getAlerts, postAlerts } from '../../support/alertmanager-api';
@@ -175,26 +173,8 @@ escalation_policies:
 
     await tocsin.replaceBy(released);
     await expectSilenced('silenced-by-old', tocsin);
-    // That version cannot read SQLite, and continues with the state of the upgrade.
-    if (release !== '0.2.0') await expectSilenced('silenced-by-new', tocsin);
+    await expectSilenced('silenced-by-new', tocsin);
     await resolve('old', tocsin);
     await expectNotifiedOnce(['new'], ['old']);
-  });
-});
-
-// Whichever the last release is: this test goes together with the reader of LMDB.
-describe('with the files of version 0.2.0', () => {
-  it('the built program continues with their silences', async () => {
-    const recorded = (name: string) => readFileSync(`test/saved-state/0.2.0/${name}`);
-    const folder = new TempFolder();
-    mkdirSync(folder.file('data/state'), { recursive: true });
-    writeFileSync(folder.file('data/state/data.mdb'), gunzipSync(recorded('data.mdb.gz')));
-    const config = 'route: { receiver: nobody }\nreceivers: [{ name: nobody }]';
-    // They have expired long ago.
-    const flags = ['--data.retention=876000h'];
-    const { url } = await started.add(startNotifier({ config, flags, folder }));
-    const ids = (silences: unknown) => (silences as { id: string }[]).map(({ id }) => id).sort();
-    const { silences } = JSON.parse(recorded('embedded.answers.json').toString()) as { silences: unknown };
-    expect(ids(await (await fetch(`${url}/api/v2/silences`)).json())).toEqual(ids(silences));
   });
 });

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -88,10 +88,9 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
     }
   });
 
-  it('the archive has the native code that remote write and the state of 0.2 need', async () => {
+  it('the archive has the native code that remote write needs', async () => {
     const folder = new TempFolder();
     try {
-      copyFileSync(`${ROOT}test/saved-state/0.2.0/data.mdb.gz`, folder.file('data.mdb.gz'));
       // A request without series, compressed with Snappy, is one zero.
       folder.write(
         'write.mjs',
@@ -102,14 +101,11 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
         `
         tar -xf /packages/tocsin-*-linux-*.tar.gz
         cd tocsin-*
-        mkdir -p data/state
-        zcat /mnt/data.mdb.gz > data/state/data.mdb
         ./tocsin standalone --config.file=examples/quickstart/alertmanager.yml &
         until ./tocsin rules list > /dev/null 2>&1; do kill -0 $!; sleep 0.2; done
         bin/node /mnt/write.mjs`,
         folder.path,
       );
-      expect(output).toContain('Taking over the state of version 0.2');
       expect(output).toContain('remote write: 204');
     } finally {
       await folder.stop();

@@ -5,7 +5,6 @@ import { STORAGE_FULL, STORAGE_UNUSABLE, STORAGE_WRITE_FAILED } from '@tocsin/co
 import { type Log, type LogFields, nullLog, onReasonChange, reasonOf } from '@tocsin/common/log/log';
 import { committedIfPossible, DEFERRED_MS, type LargeTable, MemoryStore, rowId, type Write } from './disk-table';
 import { type FolderLock, isReadOnlyError, lockFolder, makeFolder } from './folder-lock.client';
-import { noteTakeover } from './lmdb-state.client';
 import { type LoadedState, loadState } from './load-state.service';
 import { stateFileIn } from './state-file.store';
 import { DiskWriter } from './writer.client';
@@ -97,7 +96,6 @@ export class DiskStore extends MemoryStore {
       const state = loadState(path, lock === null, log);
       const store = new DiskStore(path, state, disk.writer(stateFileIn(path), state.needsNewFile), lock, log);
       if (state.needsNewFile) await store.writeAll();
-      if (existsSync(stateFileIn(path))) noteTakeover(path);
       return store;
     } catch (cause) {
       await lock?.release();
