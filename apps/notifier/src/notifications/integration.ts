@@ -22,6 +22,9 @@ export interface Integration {
   readonly ignoresAcknowledgements?: boolean;
   /** Returns a hash of its settings, including secrets but not the contents of files. Absent if it has no settings, as in a simulation. */
   hashSettings?(): string;
+  /** Returns whether `lastNotified` keeps ringing at the receiver until another request stops it. `notify` is then called when the alerts
+   *  resolve, even with `send_resolved: false`. Absent if the receiver never rings like that. */
+  readonly isRinging?: ((lastNotified: DeliveredNotification | null) => boolean) | undefined;
   /** Sends one notification. Errors of receiver and network are outcomes, not exceptions. Ends when `signal` aborts.
    *  `onResponse` is called with the response to each request that sends something. */
   notify(notification: Notification, signal: AbortSignal, onResponse?: OnResponse): Promise<DeliveryOutcome>;

@@ -75,11 +75,6 @@ export interface DeliveredNotification {
  *  imported. */
 export type ReceiverData = Readonly<Record<string, string | number>>;
 
-/** The path that stops Pushover's emergency; '': none rings. Its end needs a request also with `send_resolved: false`. */
-export function stopPathOf(lastNotified: DeliveredNotification | null | undefined): string {
-  return String(lastNotified?.receiverData?.['stopPath'] ?? '');
-}
-
 /** A notification that was decided, but not accepted by its receiver yet. */
 export interface PendingNotification {
   readonly sequence: number;

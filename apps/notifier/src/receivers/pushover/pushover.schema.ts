@@ -1,13 +1,20 @@
+import type { DeliveredNotification } from '../../notifications/notification-record';
 import { exactlyOne } from '../settings/checks';
 import { file, flag, goDurationMs, httpConfigField, secretText, text } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
 
 export const DEFAULT_PRIORITY = '{{ if eq .Status "firing" }}2{{ else }}0{{ end }}';
 
+/** Returns the API path that stops the ringing emergency. Empty if none is ringing. */
+export function getStopPath(lastNotified: DeliveredNotification | null | undefined): string {
+  return String(lastNotified?.receiverData?.['stopPath'] ?? '');
+}
+
 /** Source: Alertmanager configuration, `pushover_config`. */
 export const pushover = integrationSettings({
   name: 'pushover',
   sendResolved: true,
+  isRinging: (lastNotified) => getStopPath(lastNotified) !== '',
   fields: {
     httpConfig: httpConfigField,
     userKey: secretText('user_key'),

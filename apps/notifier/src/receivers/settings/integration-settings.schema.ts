@@ -4,6 +4,7 @@ import type { Secret } from '@tocsin/config/secret';
 import { type HttpConfig, resolveHttpFiles } from '@tocsin/http/client/http-config';
 import type { ConfigView } from '@tocsin/http/client/http-config-view';
 import { violations } from '@tocsin/http/client/tls-config.schema';
+import type { Integration } from '../../notifications/integration';
 import { type DeliveryLimits, type DeliverySettings, mergeLimits } from '../../notifications/delivery';
 import type { OnMuted } from '../../routing/route';
 import { onMuted } from '../../routing/route.schema';
@@ -74,7 +75,7 @@ export type ConfigOf<S> = S extends IntegrationSettings<infer _Written, infer Co
 export type WrittenOf<S> = S extends IntegrationSettings<infer Written, infer _Config> ? Written : never;
 
 /** How a kind differs from a chat, which gets a short built-in message for an acknowledgement or an end without data. */
-export interface KindTraits {
+export interface KindTraits extends Pick<Integration, 'isRinging'> {
   /** It opens one incident or ticket for a group. `acknowledged`: that is acknowledged there, too. `updated`: it knows only firing
    *  and resolved alerts, so an acknowledgement is sent as the usual message. */
   readonly incidents?: 'acknowledged' | 'updated';
