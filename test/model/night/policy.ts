@@ -1,17 +1,21 @@
 import { UTC } from '@tocsin/go/time/zone';
 import { buildPolicy, type EscalationPolicy } from '@tocsin/notifier/on-call/escalation-policy';
 import { type Schedule } from '@tocsin/notifier/on-call/schedule';
-import { type NightPolicy, type NightShift, START_MS } from './night';
+import { type NightPolicy, type NightShift, PEOPLE, START_MS } from './night';
 
 /** All that the nights need to know of how policies and schedules are built. */
 export function policyOf({ steps, repeat }: NightPolicy, schedules: ReadonlyMap<string, Schedule>): EscalationPolicy {
   const built = steps.map(({ afterMs, names }) => ({
     afterMs,
-    people: names.filter((name) => !schedules.has(name)),
-    receivers: [],
+    people: names.filter(isPerson),
+    receivers: names.filter((name) => !isPerson(name) && !schedules.has(name)),
     schedules: names.flatMap((name) => schedules.get(name) ?? []),
   }));
   return buildPolicy(built, { repeat, repeatAfterMs: null }, null);
+}
+
+function isPerson(name: string): boolean {
+  return PEOPLE.some((person) => person === name);
 }
 
 export function scheduleOf(name: string, shifts: readonly NightShift[]): Schedule {
