@@ -2,6 +2,7 @@ import { cpSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:
 import { type Log, type LogFields, nullLog } from '@tocsin/common/log/log';
 import { randomRuns } from '@tocsin/common/testing/random-runs';
 import { startNotifier } from '@tocsin/notifier/main';
+import { DEFAULT_OPTIONS } from '@tocsin/notifier/testing/default-options';
 import { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { openBackend } from '@tocsin/state/instance/backend.client';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -12,7 +13,6 @@ import { Started } from '../support/started';
 import { TempFolder } from '../support/temp-folder';
 import { waitFor } from '../support/wait-for';
 import { gist, WebhookSink } from '../support/webhook-sink';
-import { DEFAULT_OPTIONS } from './support/in-process-notifier';
 import { MovableClock } from './support/movable-clock';
 
 const started = new Started();

@@ -3,13 +3,13 @@ import { machineClock } from '@tocsin/common/time/clock';
 import { egressPolicy } from '@tocsin/http/client/egress.client';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { startNotifier } from '@tocsin/notifier/main';
+import { DEFAULT_OPTIONS } from '@tocsin/notifier/testing/default-options';
 import { openBackend } from '@tocsin/state/instance/backend.client';
 import { afterEach, describe, expect, it } from 'vitest';
 import { anAlert } from '../support/alerts';
 import { Started } from '../support/started';
 import { TempFolder } from '../support/temp-folder';
 import { waitFor } from '../support/wait-for';
-import { DEFAULT_OPTIONS } from './support/in-process-notifier';
 
 const started = new Started();
 afterEach(() => started.stopAll());

@@ -1,5 +1,6 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { startNotifier } from '@tocsin/notifier/main';
+import { DEFAULT_OPTIONS } from '@tocsin/notifier/testing/default-options';
 import { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { FaultyDisk } from '@tocsin/state/testing/faulty-disk';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -9,7 +10,6 @@ import { Started } from '../support/started';
 import { TempFolder } from '../support/temp-folder';
 import { waitFor } from '../support/wait-for';
 import { gist, WebhookSink } from '../support/webhook-sink';
-import { DEFAULT_OPTIONS } from './support/in-process-notifier';
 import { MovableClock } from './support/movable-clock';
 
 const started = new Started();

@@ -1,15 +1,15 @@
-import fc from 'fast-check';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { randomRuns } from '@tocsin/common/testing/random-runs';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { buildScenario, scenarioFields } from '@tocsin/notifier/explain/simulation/scenario.schema';
 import { SimulateService } from '@tocsin/notifier/explain/simulation/simulate.service';
-import { type Scenario } from '@tocsin/notifier/explain/simulation/simulation';
-import { z } from 'zod';
+import type { Scenario } from '@tocsin/notifier/explain/simulation/simulation';
+import { DEFAULT_OPTIONS } from '@tocsin/notifier/testing/default-options';
+import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { randomRuns } from '@tocsin/common/testing/random-runs';
+import { z } from 'zod';
 import { type WebhookBody, WebhookSink } from '../support/webhook-sink';
 import { ClockedNotifier } from './support/clocked-notifier';
-import { DEFAULT_OPTIONS } from './support/in-process-notifier';
 
 /** Compares the result of `simulate` with the notifications of a running notifier, for random configurations and
  *  alerts. */

@@ -1,10 +1,10 @@
 import { type RunningEvaluator, startEvaluator } from '@tocsin/evaluator/main';
 import type { KnownEvaluator } from '@tocsin/notifier/evaluator/evaluator.client';
+import { DEFAULT_OPTIONS } from '@tocsin/notifier/testing/default-options';
 import type { MetricsSource } from '@tocsin/promql-engine/metrics-source';
 import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import type { Started } from '../../support/started';
-import { DEFAULT_OPTIONS } from '../support/in-process-notifier';
 import { NotifierRun } from '../support/notifier-run';
 import { configOf, type SituationConfig } from './situation';
 

@@ -4,12 +4,12 @@ import type { Clock } from '@tocsin/common/time/clock';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { NotifierOptions } from '@tocsin/notifier/app/notifier-options';
 import { type RunningNotifier, startNotifier } from '@tocsin/notifier/main';
+import { DEFAULT_OPTIONS } from '@tocsin/notifier/testing/default-options';
 import { DiskLineLog } from '@tocsin/state/disk/disk-line-log';
 import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
 import { TempFolder } from '../../support/temp-folder';
-import { DEFAULT_OPTIONS } from './in-process-notifier';
 
 /** Maximum number of checks whether a notifier is idle; one per ms while it waits for the network. */
 const MAX_CHECKS = 20_000;

@@ -1,49 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { nullLog } from '@tocsin/common/log/log';
-import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { NotifierOptions } from '@tocsin/notifier/app/notifier-options';
 import { type RunningNotifier, startNotifier } from '@tocsin/notifier/main';
+import { DEFAULT_OPTIONS } from '@tocsin/notifier/testing/default-options';
 import { type Backend, openBackend } from '@tocsin/state/instance/backend.client';
 import type { RedisPlace } from '../../support/redis';
 import { TempFolder } from '../../support/temp-folder';
-
-/** The defaults of the flags, but with a free port. */
-export const DEFAULT_OPTIONS: Omit<NotifierOptions, 'configFile' | 'instance' | 'backend'> = {
-  listen: [{ host: '127.0.0.1', port: 0 }],
-  externalUrl: undefined,
-  extensionsFile: null,
-  onCallFile: null,
-  variables: null,
-  routePrefix: undefined,
-  matcherMode: 'fallback',
-  forgetIntervalMs: 1_800_000,
-  dataRetentionMs: 432_000_000,
-  maintenanceIntervalMs: 900_000,
-  maxSilences: null,
-  maxSilenceBytes: null,
-  logSilences: false,
-  perAlertnameLimit: null,
-  dispatchStartDelayMs: 0,
-  restartTimersOnReload: false,
-  getConcurrency: 8,
-  webTimeoutMs: null,
-  webConfigFile: null,
-  egress: { refusal: () => null },
-  timelineRetentionMs: 172_800_000,
-  evaluator: () => null,
-  timelineMaxEntries: 200_000,
-  redisOutageGraceMs: 30_000,
-  storagePath: null,
-  features: {
-    receiverNameInMetrics: false,
-    alertNamesInMetrics: false,
-    groupKeyInMetrics: false,
-  },
-  build: { ...NO_BUILD, version: 'test' },
-  hostname: 'localhost',
-  log: nullLog,
-};
 
 /** A complete notifier in the test's process, so that its clock can be moved. It keeps its state over `halt` and
  *  `resume`. */

@@ -2,8 +2,8 @@ import { inputErrorLines, inputErrors } from '@tocsin/common/errors/input-errors
 import { buildScenario, scenarioFields } from '@tocsin/notifier/explain/simulation/scenario.schema';
 import { SimulateService } from '@tocsin/notifier/explain/simulation/simulate.service';
 import type { SimulatedNotification, Simulation } from '@tocsin/notifier/explain/simulation/simulation';
+import { DEFAULT_OPTIONS } from '@tocsin/notifier/testing/default-options';
 import { z } from 'zod';
-import { DEFAULT_OPTIONS } from './in-process-notifier';
 import { NOON_MS } from './notifier-run';
 
 /** Simulates a scenario in the format of `POST /api/tocsin/v1/simulate`. */

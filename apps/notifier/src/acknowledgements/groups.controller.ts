@@ -1,5 +1,6 @@
-import { Body, Controller, Delete, Get, Inject, Param, Post, Query as QueryOf, Req, Res } from '@nestjs/common';
+import { Body, Controller, Delete, Get, Param, Post, Query as QueryOf, Req, Res } from '@nestjs/common';
 import type { AcknowledgedGroup, FiringGroup } from '@tocsin/api/acknowledgements';
+import { Clock } from '@tocsin/common/time/clock';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { quote } from '@tocsin/go/text/quote';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
@@ -9,17 +10,18 @@ import type { JsonBody } from '@tocsin/http/server/json-body';
 import { sendJsonPieces } from '@tocsin/http/server/json-slices.sender';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import * as z from 'zod';
-import { type Found, type GroupWithAlerts, queryGroups } from '../alert-queries/alert-queries';
-import { answerQuery, API_PARTS, type ApiParts } from '../api/api-parts';
+import type { Found, GroupWithAlerts } from '../alert-queries/alert-queries';
+import { AlertQueriesService } from '../alert-queries/alert-queries.service';
 import type { AcknowledgementSummary } from '../notifications/notification-record';
 import { noteText } from '../on-call/acknowledgement';
-import type { AcknowledgementsService, Refusal } from '../on-call/acknowledgements.service';
+import { AcknowledgementsService, type Refusal } from '../on-call/acknowledgements.service';
 import type { CurrentAcknowledgements } from '../on-call/current-acknowledgements';
 import { listJson } from '../requests/json-text';
 import type { Query } from '../requests/query.schema';
 import { parseBody, parseOptionalBody } from '../requests/request.schema';
 import { nameText, requesterOf } from '../requests/requester';
 import { acknowledgementJson } from './acknowledgement-json';
+import { CurrentAcknowledgementsService } from './current-acknowledgements.service';
 
 /** A time, or a duration from now on. */
 type End = { readonly kind: 'at'; readonly ms: number } | { readonly kind: 'after'; readonly ms: number };
@@ -45,25 +47,20 @@ const newAcknowledgement = z.strictObject({
 /** Body of `DELETE /api/tocsin/v1/groups/{id}/acknowledgement`, if there is one. */
 const withdrawnAcknowledgement = newAcknowledgement.pick({ alerts: true });
 
-export interface AcknowledgingParts {
-  readonly service: Pick<AcknowledgementsService, 'acknowledge' | 'withdraw'>;
-  readonly at: (nowMs: number) => Pick<CurrentAcknowledgements, 'ofAlert'>;
-}
-
-export const GROUP_ACKNOWLEDGEMENTS = Symbol('Acknowledgements');
-
 /** `/api/tocsin/v1/groups`: groups with firing alerts, and their acknowledgements. */
 @Controller('api/tocsin/v1/groups')
 export class GroupsController {
   constructor(
-    @Inject(API_PARTS) private readonly parts: ApiParts,
-    @Inject(GROUP_ACKNOWLEDGEMENTS) private readonly acknowledgements: AcknowledgingParts,
+    private readonly queries: AlertQueriesService,
+    private readonly acknowledgements: AcknowledgementsService,
+    private readonly current: CurrentAcknowledgementsService,
+    private readonly clock: Clock,
   ) {}
 
   @Get()
   list(@QueryOf() query: Query, @Res() reply: FastifyReply): Promise<void> {
-    const found = answerQuery(queryGroups, query, this.parts);
-    return sendJsonPieces(reply, groupsJson(found, this.acknowledgements.at(this.parts.clock.nowMs())));
+    const found = this.queries.findGroups(query);
+    return sendJsonPieces(reply, groupsJson(found, this.current.at(this.clock.nowMs())));
   }
 
   @Post(':id/acknowledgement')
@@ -74,12 +71,12 @@ export class GroupsController {
     @Res() reply: FastifyReply,
   ): Promise<void> {
     const { by, note, until, alerts, replace: replaces } = parseBody(body, newAcknowledgement);
-    const nowMs = this.parts.clock.nowMs();
+    const nowMs = this.clock.nowMs();
     const untilMs = until && (until.kind === 'at' ? until.ms : nowMs + until.ms);
     if (untilMs !== null && untilMs <= nowMs) throw badRequest('until: expected a time in the future');
     const person = requesterOf(request, by) ?? by;
     const options = { alerts: alerts && new Set(alerts), replaces };
-    const result = await this.acknowledgements.service.acknowledge(id, { by: person, note, untilMs }, options);
+    const result = await this.acknowledgements.acknowledge(id, { by: person, note, untilMs }, options);
     if (typeof result === 'string') throw refused(id, result);
     const answer: AcknowledgedGroup = {
       ...acknowledgementJson(result),
@@ -103,7 +100,7 @@ export class GroupsController {
       throw badRequest('the body needs the header Content-Type: application/json');
     }
     const { alerts } = parseOptionalBody(body, withdrawnAcknowledgement);
-    const result = await this.acknowledgements.service.withdraw(id, requesterOf(request, by) ?? '', {
+    const result = await this.acknowledgements.withdraw(id, requesterOf(request, by) ?? '', {
       of: typeof of === 'string' ? of : null,
       alerts: alerts && new Set(alerts),
     });

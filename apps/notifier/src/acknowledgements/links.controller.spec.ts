@@ -1,12 +1,14 @@
 import { nullLog } from '@tocsin/common/log/log';
+import { Clock } from '@tocsin/common/time/clock';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { StoredAlert } from '../alerts/alert-store';
 import { type AlertGraph, DatasourceClient } from '../evaluator/datasource.client';
 import type { AcknowledgedAlerts } from '../on-call/acknowledgements.service';
 import { receiverHash, signLink } from '../on-call/action-links';
-import { LinkedActionsService } from '../on-call/linked-actions.service';
-import { LINKS_PARTS, LinksController, type LinksParts } from './links.controller';
+import { ButtonPressesService, LinkedActionsService } from '../on-call/linked-actions.service';
+import { ServerUrls } from '../server-urls/server-urls';
+import { LinksController } from './links.controller';
 
 const NOW_MS = Date.UTC(2026, 0, 5, 3);
 const GROUP = '0123456789abcdef01234567';
@@ -92,13 +94,15 @@ beforeEach(async () => {
     clock: { nowMs: () => NOW_MS },
   });
   const presses = { handle: async () => ({ kind: 'not configured' }) as const };
-  const parts: LinksParts = { actions, presses, externalUrl: () => 'http://tocsin.test', nowMs: () => NOW_MS };
   class LinksModule {}
   const module = {
     module: LinksModule,
     controllers: [LinksController],
     providers: [
-      { provide: LINKS_PARTS, useValue: parts },
+      { provide: LinkedActionsService, useValue: actions },
+      { provide: ButtonPressesService, useValue: presses },
+      { provide: ServerUrls, useValue: { external: 'http://tocsin.test' } },
+      { provide: Clock, useValue: { nowMs: () => NOW_MS } },
       { provide: DatasourceClient, useValue: { graphOf: async () => GRAPH } },
     ],
   };

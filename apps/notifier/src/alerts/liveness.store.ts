@@ -7,19 +7,19 @@ import lockLivenessLua from './commands/lockLiveness-1.lua';
 import recoverLivenessLua from './commands/recoverLiveness-1.lua';
 
 /** Heartbeats of all notifiers of an installation. They show whether there was a time without any running notifier. */
-export interface Liveness {
+export abstract class Liveness {
   /** Records that this notifier is running. If no notifier was for longer than `OUTAGE_AFTER_MS`, it returns that
    *  outage instead, until `recovered` is called. The first start of an installation is no outage. */
-  beat(nowMs: number): Promise<Beat>;
+  abstract beat(nowMs: number): Promise<Beat>;
 
   /** The last heartbeat of any notifier, epoch ms. Null: there was none yet. */
-  lastBeatMs(): Promise<number | null>;
+  abstract lastBeatMs(): Promise<number | null>;
 
   /** Acquires or renews the lock for restoring alerts after an outage. Null: another notifier holds it. */
-  acquireRestoreLock(request: RestoreLockRequest): Promise<RestoreProgress | null>;
+  abstract acquireRestoreLock(request: RestoreLockRequest): Promise<RestoreProgress | null>;
 
   /** Ends the outage, if `owner` still holds the lock. */
-  recovered(owner: string, nowMs: number): Promise<void>;
+  abstract recovered(owner: string, nowMs: number): Promise<void>;
 }
 
 export type Beat = { kind: 'ok' } | { kind: 'outage'; sinceMs: number };

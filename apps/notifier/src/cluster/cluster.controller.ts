@@ -1,35 +1,23 @@
-import { Controller, Get, Inject, Res } from '@nestjs/common';
-import type { SilenceMatches } from '@tocsin/api/silences';
+import { Controller, Get, Res } from '@nestjs/common';
 import type { Cluster } from '@tocsin/api/status';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { sendJson } from '@tocsin/http/server/error.filter';
 import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import type { QueueStatus } from '@tocsin/state/queue/queue-status.client';
 import type { FastifyReply } from 'fastify';
-import { LastMatchesService } from '../silences/last-matches.service';
-import type { StateStatus } from '../state/state-phase';
-import { API_PARTS, type ApiParts } from '../api/api-parts';
+import { StateConnection } from './state-connection';
+import type { StateStatus } from './state-status';
 
 /** What all notifiers of an installation share. */
 @Controller('api/tocsin/v1')
-export class StateController {
-  constructor(
-    @Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'instances' | 'state' | 'readQueueStatus'>,
-    @Inject(LastMatchesService) private readonly matches: Pick<LastMatchesService, 'all'>,
-  ) {}
+export class ClusterController {
+  constructor(private readonly connection: StateConnection) {}
 
   /** The notifiers of the cluster, and their shared state. */
   @Get('cluster')
   async cluster(@Res() reply: FastifyReply): Promise<void> {
-    const queue = await this.parts.readQueueStatus();
-    sendJson(reply, clusterJson(this.parts.instances(), this.parts.state(), queue));
-  }
-
-  /** When each silence last matched an alert. */
-  @Get('silence-matches')
-  async silenceMatches(@Res() reply: FastifyReply): Promise<void> {
-    const times = [...(await this.matches.all())].map(([id, ms]) => [id, formatRfc3339Millis(ms)] as const);
-    sendJson(reply, Object.fromEntries(times) satisfies SilenceMatches);
+    const queue = await this.connection.readQueueStatus();
+    sendJson(reply, clusterJson(this.connection.instances(), this.connection.status(), queue));
   }
 }
 

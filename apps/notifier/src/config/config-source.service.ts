@@ -9,10 +9,10 @@ import type { NotifierConfig } from './notifier-config';
 /** The validated configuration, or all errors in it. */
 export type LoadResult = { ok: true; config: NotifierConfig } | { ok: false; error: string };
 
-export interface ConfigSource {
-  load(): Promise<LoadResult>;
+export abstract class ConfigSource {
+  abstract load(): Promise<LoadResult>;
   /** Throws if an integration cannot be created, such as for a missing certificate. The message is for the operator. */
-  buildIntegrations(config: NotifierConfig): Promise<IntegrationRegistry>;
+  abstract buildIntegrations(config: NotifierConfig): Promise<IntegrationRegistry>;
 }
 
 export function configFileSource(

@@ -1,16 +1,17 @@
-import { Controller, Get, Inject, Query, Res } from '@nestjs/common';
+import { Controller, Get, Query, Res } from '@nestjs/common';
 import type * as api from '@tocsin/api/receivers';
+import { Clock } from '@tocsin/common/time/clock';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { sendJson } from '@tocsin/http/server/error.filter';
 import type { FastifyReply } from 'fastify';
 import { z } from 'zod';
-import { API_PARTS, type ApiParts } from '../api/api-parts';
-import type { NotificationLog } from '../notifications/notification-log';
+import { NotificationLog } from '../notifications/notification-log';
 import { ESCALATION } from '../notifications/notification-record';
 import { stepsAt } from '../on-call/escalation-policy';
 import { describeEscalation } from '../on-call/escalation-text';
 import { type Schedule, shiftsBetween } from '../on-call/schedule';
+import { ActiveConfig } from '../pipeline/active-config';
 import { parameter, parseQuery } from '../requests/request.schema';
 
 const WEEK_MS = 7 * 24 * 3_600_000;
@@ -22,28 +23,26 @@ const schedulesQuery = z.object({
 /** Further incidents are only counted: nobody reads that many. */
 const MAX_INCIDENTS = 200;
 
-export type Records = Pick<NotificationLog, 'load'>;
-export const RECORDS = Symbol('Records');
-
 @Controller('api/tocsin/v1')
 export class OnCallController {
   constructor(
-    @Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'active' | 'clock'>,
-    @Inject(RECORDS) private readonly records: Records,
+    private readonly active: ActiveConfig,
+    private readonly records: NotificationLog,
+    private readonly clock: Clock,
   ) {}
 
   /** Who is on call, now and in the next weeks. */
   @Get('schedules')
   async schedules(@Query() query: unknown, @Res() reply: FastifyReply): Promise<void> {
-    const nowMs = this.parts.clock.nowMs();
+    const nowMs = this.clock.nowMs();
     const endMs = nowMs + (parseQuery(query, schedulesQuery).weeks ?? DEFAULT_WEEKS) * WEEK_MS;
-    sendJson(reply, await runInSlices(schedulesJson(this.parts.active.config.schedules, nowMs, endMs)));
+    sendJson(reply, await runInSlices(schedulesJson(this.active.config.schedules, nowMs, endMs)));
   }
 
   /** Who was called for each group with an escalation policy, and who is next. */
   @Get('incidents')
   async incidents(@Res() reply: FastifyReply): Promise<void> {
-    const { active, clock } = this.parts;
+    const { active, clock } = this;
     const policies = active.config.escalationPolicies;
     const all = [...active.groups.groups()].filter(({ route }) => policies.has(route.receiver));
     const groups = all.slice(0, MAX_INCIDENTS);

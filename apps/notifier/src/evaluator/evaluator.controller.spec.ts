@@ -1,5 +1,7 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { describe, expect, it } from 'vitest';
+import { DatasourceClient } from './datasource.client';
+import { EvaluatorClient } from './evaluator.client';
 import { EvaluatorController } from './evaluator.controller';
 
 describe('EvaluatorController', () => {
@@ -11,8 +13,8 @@ describe('EvaluatorController', () => {
           paths.push(path);
           return { kind: 'failed', reason: 'unavailable' };
         },
-      },
-      { lastPushes: async () => [] },
+      } as EvaluatorClient,
+      {} as DatasourceClient,
     );
     const reply = {} as FastifyReply;
     const request = (url: string, route = '') => ({ url, routeOptions: { url: route } }) as FastifyRequest;

@@ -1,4 +1,4 @@
-import { Controller, Get, Inject, Param, Req, Res } from '@nestjs/common';
+import { Controller, Get, Param, Req, Res } from '@nestjs/common';
 import { pathOf, sendJson } from '@tocsin/http/server/error.filter';
 import { pathPart, ProblemError } from '@tocsin/http/server/http.errors';
 import type { FastifyReply, FastifyRequest } from 'fastify';
@@ -12,8 +12,8 @@ const QUERIES = ['query', 'query_range', 'series', 'labels', 'metadata', 'target
 @Controller('api/tocsin/v1')
 export class EvaluatorController {
   constructor(
-    @Inject(EvaluatorClient) private readonly evaluator: Pick<EvaluatorClient, 'get'>,
-    @Inject(DatasourceClient) private readonly datasource: Pick<DatasourceClient, 'lastPushes'>,
+    private readonly evaluator: EvaluatorClient,
+    private readonly datasource: DatasourceClient,
   ) {}
 
   /** Pushed groups whose last push is older than usual. */

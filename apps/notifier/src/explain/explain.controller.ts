@@ -1,4 +1,4 @@
-import { Body, Controller, Inject, Post, Res } from '@nestjs/common';
+import { Body, Controller, Post, Res } from '@nestjs/common';
 import type * as api from '@tocsin/api/explanation';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { sendJson } from '@tocsin/http/server/error.filter';
@@ -11,6 +11,9 @@ import type { FastifyReply } from 'fastify';
 import * as z from 'zod';
 import type { StoredAlert } from '../alerts/alert-store';
 import { resolvedText, whyResolved } from '../alerts/why-resolved';
+import { ENDED_HINTS } from '../ingest/ingest-alerts.service';
+import { parseBody } from '../requests/request.schema';
+import type { Silence } from '../silences/silence';
 import { firingSentence } from './alert-sentences';
 import { answerFor, answerWithoutIntegrations } from './answer';
 import type { Answer } from './delivery-answer';
@@ -19,9 +22,6 @@ import { ExplainService } from './explain.service';
 import { labelSet, timestamp } from './request-fields.schema';
 import { type Sentence, sentenceText } from './sentence';
 import type { GroupTrace, IntegrationTrace } from './trace-group';
-import { ENDED_HINTS } from '../ingest/ingest-alerts.service';
-import type { Silence } from '../silences/silence';
-import { parseBody } from '../requests/request.schema';
 
 /** `at`: the time for which to answer; null: now. `exact`: the alert has no further labels. */
 const explainRequest = z.strictObject({
@@ -33,7 +33,7 @@ const explainRequest = z.strictObject({
 /** `POST /api/tocsin/v1/explain`: why an alert is or is not notified. */
 @Controller('api/tocsin/v1/explain')
 export class ExplainController {
-  constructor(@Inject(ExplainService) private readonly service: Pick<ExplainService, 'explain'>) {}
+  constructor(private readonly service: ExplainService) {}
 
   @Post()
   async post(@Body() body: JsonBody | undefined, @Res() reply: FastifyReply): Promise<void> {

@@ -1,5 +1,6 @@
-import { Body, Controller, Inject, Post, Res } from '@nestjs/common';
+import { Body, Controller, Post, Res } from '@nestjs/common';
 import type * as api from '@tocsin/api/receivers';
+import { Clock } from '@tocsin/common/time/clock';
 import { quote } from '@tocsin/go/text/quote';
 import { sendJson, sendJsonText } from '@tocsin/http/server/error.filter';
 import { badRequest } from '@tocsin/http/server/http.errors';
@@ -7,26 +8,25 @@ import type { JsonBody } from '@tocsin/http/server/json-body';
 import { type Labels, labelsOf } from '@tocsin/labels/label-set';
 import type { FastifyReply } from 'fastify';
 import * as z from 'zod';
-import { labelSet, timestamp } from './request-fields.schema';
-import { RenderTemplateService, type TemplateRequest } from './templates/render-template.service';
 import type { NotifyReason } from '../notifications/notification-record';
 import type { ExampleAlert } from '../receivers/templates/examples';
 import { TEMPLATE_LANGUAGES } from '../receivers/templates/templates';
-import { API_PARTS, type ApiParts } from '../api/api-parts';
 import { parseBody } from '../requests/request.schema';
 import { PreviewClient } from './preview.client';
+import { labelSet, timestamp } from './request-fields.schema';
+import { RenderTemplateService, type TemplateRequest } from './templates/render-template.service';
 
 /** `POST /api/tocsin/v1/simulate`: which notifications given alerts and silences would cause. */
 @Controller('api/tocsin/v1/simulate')
 export class SimulateController {
   constructor(
-    @Inject(PreviewClient) private readonly preview: Pick<PreviewClient, 'simulate'>,
-    @Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'clock'>,
+    private readonly preview: PreviewClient,
+    private readonly clock: Clock,
   ) {}
 
   @Post()
   async post(@Body() body: JsonBody | undefined, @Res() reply: FastifyReply): Promise<void> {
-    const answer = await this.preview.simulate(parseBody(body, z.unknown()) ?? null, this.parts.clock.nowMs());
+    const answer = await this.preview.simulate(parseBody(body, z.unknown()) ?? null, this.clock.nowMs());
     if (!answer.ok) throw badRequest(answer.error);
     sendJsonText(reply, `${answer.json}\n`);
   }
@@ -35,7 +35,7 @@ export class SimulateController {
 /** `POST /api/tocsin/v1/templates/render`: renders a template for given alerts. */
 @Controller('api/tocsin/v1/templates/render')
 export class RenderTemplateController {
-  constructor(@Inject(RenderTemplateService) private readonly service: Pick<RenderTemplateService, 'render'>) {}
+  constructor(private readonly service: RenderTemplateService) {}
 
   @Post()
   async post(@Body() body: JsonBody | undefined, @Res() reply: FastifyReply): Promise<void> {

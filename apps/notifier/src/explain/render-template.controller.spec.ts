@@ -3,11 +3,11 @@ import { nullLog } from '@tocsin/common/log/log';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { RenderTemplateService } from './templates/render-template.service';
 import { aNotifierConfig } from '../testing/a-config';
-import { BODY_LIMITS } from '../api/api.module';
+import { BODY_LIMITS } from '../web/body-limits';
 import { PreviewClient } from './preview.client';
 import { RenderTemplateController } from './preview.controller';
+import { RenderTemplateService } from './templates/render-template.service';
 
 const nowMs = Date.UTC(2026, 0, 5, 12);
 const own = { path: 'own.tmpl', name: 'own.tmpl', text: '{{ define "own" }}own {{ .Receiver }}{{ end }}', at: 0 };

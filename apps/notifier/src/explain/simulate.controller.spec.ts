@@ -1,11 +1,11 @@
 import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
+import { Clock } from '@tocsin/common/time/clock';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { aNotifierConfig } from '../testing/a-config';
-import { API_PARTS } from '../api/api-parts';
-import { BODY_LIMITS } from '../api/api.module';
+import { BODY_LIMITS } from '../web/body-limits';
 import { PreviewClient } from './preview.client';
 import { SimulateController } from './preview.controller';
 
@@ -18,7 +18,7 @@ const preview = new PreviewClient({ config }, 'fallback', NO_BUILD);
   controllers: [SimulateController],
   providers: [
     { provide: PreviewClient, useValue: preview },
-    { provide: API_PARTS, useValue: { clock: { nowMs: () => startMs } } },
+    { provide: Clock, useValue: { nowMs: () => startMs } },
   ],
 })
 class TestModule {}

@@ -1,91 +1,178 @@
+import { Injectable } from '@nestjs/common';
 import { reasonOf } from '@tocsin/common/log/log';
-import type { Clock } from '@tocsin/common/time/clock';
+import { Clock } from '@tocsin/common/time/clock';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { hasState } from '@tocsin/state/disk/load-state.service';
+import type { Backend } from '@tocsin/state/instance/backend.client';
+import { Platform } from '@tocsin/state/instance/platform';
+import { DiskText, redisText, type StoredText } from '@tocsin/state/values/stored-text.store';
 import type { AlertWrite } from '../alerts/alert-store';
 import { OutageGuardService } from '../alerts/outage-guard.service';
-import { ImportAlertmanagerService } from '../import/import-alertmanager.service';
+import { LinkKeyService, openDiskLinkKey } from '../on-call/link-key.store';
+import { ActiveConfig } from '../pipeline/active-config';
 import { GroupIndex } from '../pipeline/groups';
 import { routesWithKeptIds } from '../reload/used-configs.service';
-import { DiskUsedConfigs, type UsedConfigs } from '../reload/used-configs.store';
+import { DiskUsedConfigs, UsedConfigs } from '../reload/used-configs.store';
+import { RetentionOptions } from '../shared-rows/retention-options';
 import { silenceState } from '../silences/silence';
 import type { SilenceView } from '../silences/silence-store';
+import { movedToRedis, openDiskPorts } from '../state/disk-ports';
 import { MergeBackService, type MergedCounts } from '../state/merge-back.service';
 import { NotificationReplica, ReplicatedNotificationLog } from '../state/replicated-notification-log.store';
-import { knownGroups } from '../state/state-ports';
-import type { OpenNotifier } from '../app/open-notifier';
-import { movedToRedis, openDiskPorts } from '../app/open-state';
+import { knownGroups, StatePorts } from '../state/state-ports';
+import { Timeline } from '../timeline/timeline-event';
+import { ImportAlertmanagerService } from './import-alertmanager.service';
+
+export abstract class StorageOptions extends RetentionOptions {
+  /** The directory that may contain the state of an Alertmanager, or of a notifier without Redis. Null if there is none. Source:
+   *  `--storage.path`. */
+  abstract readonly storagePath: string | null;
+}
 
 type DiskPorts = ReturnType<typeof openDiskPorts>;
 
-/** A folder is not imported into a Redis that was used for this long after it, ms. */
+/** A directory is not imported into a Redis that was still in use this long after the directory was, ms. */
 const OUTDATED_AFTER_MS = 86_400_000;
 
-/** Imports what others have stored in `--storage.path`, once: a notifier without Redis, or an Alertmanager. */
-export async function importState(opened: OpenNotifier): Promise<void> {
-  const { storagePath, backend } = opened.options;
-  if (storagePath === null) return;
-  // The notifier without Redis has already imported the files of the Alertmanager.
-  const isFromNotifier = backend.kind === 'redis' && hasState(storagePath);
-  await (isFromNotifier ? importNotifier(opened, storagePath) : importAlertmanager(opened, storagePath));
+/** Moves the state of a notifier that ran without Redis into Redis. */
+@Injectable()
+export class ImportNotifierService {
+  constructor(
+    private readonly options: StorageOptions,
+    private readonly platform: Platform,
+    private readonly target: StatePorts,
+    private readonly usedConfigs: UsedConfigs,
+    private readonly linkKey: LinkKeyService,
+    private readonly active: ActiveConfig,
+    private readonly clock: Clock,
+  ) {}
+
+  /** Never throws, because the notifier also works without the imported state. */
+  async run(folder: string): Promise<void> {
+    const { log } = this.platform;
+    try {
+      const { DiskStore } = await import('@tocsin/state/disk/disk-store.client');
+      const store = await DiskStore.open(folder, log);
+      try {
+        await this.move(store, folder);
+      } finally {
+        await store.close();
+      }
+    } catch (error) {
+      log.warn('Import from an earlier notifier failed; retrying at the next start', { folder, err: reasonOf(error) });
+    }
+  }
+
+  private async move(store: DiskStore, folder: string): Promise<void> {
+    const ports = openDiskPorts(store, this.clock, this.options.dataRetentionMs, this.target.rows.kinds);
+    const progress = movedToRedis(store);
+    if ((await progress.read()) === 'done') return;
+    const lastUsedMs = await ports.liveness.lastBeatMs();
+    if (lastUsedMs !== null && (await this.isOutdated(lastUsedMs))) {
+      this.reportOutdated(ports.silences, lastUsedMs, folder);
+      return;
+    }
+    await this.linkKey.continueFrom(openDiskLinkKey(store));
+    await moveUsedConfigs(new DiskUsedConfigs(store), this.usedConfigs);
+    const counts = await this.mergeIntoRedis(ports);
+    this.platform.log.info('Moved the state of an earlier notifier to Redis', { folder, ...counts });
+    await removeState(ports, this.clock);
+    await progress.write('done');
+  }
+
+  /** Returns whether Redis was still in use long after the directory. Its old alerts and silences would then come as a surprise. */
+  private async isOutdated(lastUsedMs: number): Promise<boolean> {
+    const redisUsedMs = await this.target.liveness.lastBeatMs();
+    return redisUsedMs !== null && redisUsedMs - lastUsedMs > OUTDATED_AFTER_MS;
+  }
+
+  private reportOutdated(silences: SilenceView, lastUsedMs: number, folder: string): void {
+    const nowMs = this.clock.nowMs();
+    const left = [...silences.values()].filter((silence) => silenceState(silence, nowMs) !== 'expired').length;
+    if (left === 0) return;
+    this.platform.log.warn(
+      'Silences of an earlier notifier are not used: it stopped long ago, and Redis has newer state',
+      {
+        folder,
+        silences: left,
+        stopped: formatRfc3339Millis(lastUsedMs),
+        hint: 'to copy them, start a notifier without Redis on this folder, and use "tocsin silence query --output=json" and "tocsin silence import"',
+      },
+    );
+  }
+
+  /** Merges the state as if it came from a notifier that had been in outage mode. */
+  private async mergeIntoRedis(ports: DiskPorts): Promise<MergedCounts> {
+    const { active, clock } = this;
+    const { instance, log } = this.platform;
+    // Alerts get back the lifetime that they had left when the notifier stopped.
+    const guard = new OutageGuardService(ports.alertStore, ports.liveness, clock, log, instance);
+    await guard.start();
+    await guard.stop();
+    const replica = new NotificationReplica();
+    await new ReplicatedNotificationLog(ports.records, replica, () => undefined).load([...ports.records.groupIds()]);
+    const routes = await routesWithKeptIds(this.usedConfigs, active.config);
+    const config = { ...active.config, routes };
+    const index = new GroupIndex(routes, ports.alertStore.alerts.values());
+    const groups = knownGroups({ config, groups: index }, this.options.dataRetentionMs);
+    const none = new Set<string>();
+    const changed = { alerts: none, groups: none, rows: new Map() };
+    const local = { ports, lastKnownMs: new Map(), suspendedTimeouts: new Map(), changed };
+    return new MergeBackService(this.target, replica, () => groups, clock).mergeBack(local, true);
+  }
 }
 
-/** Moves the state of the folder into Redis. Never throws: the notifier also works without it. */
-async function importNotifier(opened: OpenNotifier, folder: string): Promise<void> {
-  const { backend, dataRetentionMs, log } = opened.options;
-  const { clock } = backend;
-  try {
-    const { DiskStore } = await import('@tocsin/state/disk/disk-store.client');
-    const store = await DiskStore.open(folder, log);
-    const ports = openDiskPorts(store, clock, dataRetentionMs, opened.stores.rows.kinds);
-    const progress = movedToRedis(store);
-    try {
-      if ((await progress.read()) === 'done') return;
-      const lastUsedMs = await ports.liveness.lastBeatMs();
-      if (lastUsedMs !== null && (await isOutdated(lastUsedMs, opened))) {
-        reportOutdated(ports.silences, lastUsedMs, opened, folder);
-        return;
-      }
-      await opened.linkKey.continueFrom(ports.linkKey);
-      await moveUsedConfigs(new DiskUsedConfigs(store), opened.stores.usedConfigs);
-      log.info('Moved the state of an earlier notifier to Redis', { folder, ...(await mergeIntoRedis(ports, opened)) });
-      await removeState(ports, clock);
-      await progress.write('done');
-    } finally {
-      await store.close();
-    }
-  } catch (error) {
-    log.warn('Import from an earlier notifier failed; retrying at the next start', { folder, err: reasonOf(error) });
+/** Imports what an Alertmanager, or a notifier without Redis, has stored in `--storage.path`. Each is imported only once. */
+@Injectable()
+export class ImportStateService {
+  constructor(
+    private readonly options: StorageOptions,
+    private readonly platform: Platform,
+    private readonly importNotifier: ImportNotifierService,
+    private readonly target: StatePorts,
+    private readonly active: ActiveConfig,
+    private readonly timeline: Timeline,
+  ) {}
+
+  async run(): Promise<void> {
+    const { storagePath } = this.options;
+    if (storagePath === null) return;
+    // The notifier without Redis has already imported the files of the Alertmanager.
+    const isFromNotifier = this.platform.backend.kind === 'redis' && hasState(storagePath);
+    await (isFromNotifier ? this.importNotifier.run(storagePath) : this.importAlertmanager(storagePath));
   }
+
+  private async importAlertmanager(folder: string): Promise<void> {
+    const { backend, log } = this.platform;
+    const { alertStore, silences, records } = this.target;
+    const { config, integrations } = this.active;
+    const service = new ImportAlertmanagerService({
+      folder,
+      progress: openProgress(backend),
+      isUnused: () => alertStore.alerts.size === 0 && silences.size === 0,
+      silences,
+      records,
+      routes: config.routes,
+      isIntegration: (key) => integrations.byKey(key) !== undefined,
+      clock: backend.clock,
+      log,
+      timeline: this.timeline,
+    });
+    await service.run();
+  }
+}
+
+/** Returns the record of how far the import from Alertmanager has come. */
+function openProgress(backend: Backend): StoredText {
+  if (backend.kind === 'embedded') return new DiskText(backend.store, 'moved-in', 'state');
+  return redisText(backend.redis.commands, backend.keys.importProgress());
 }
 
 /** They say under which ids the groups of the folder are stored. */
 async function moveUsedConfigs(from: UsedConfigs, to: UsedConfigs): Promise<void> {
   const known = new Set((await to.all()).map(({ hash }) => hash));
   for (const config of await from.all()) if (!known.has(config.hash)) await to.remember(config);
-}
-
-/** Whether Redis was still in use long after the folder. Then its old alerts and silences would come as a surprise. */
-async function isOutdated(lastUsedMs: number, { stores }: OpenNotifier): Promise<boolean> {
-  const redisUsedMs = await stores.liveness.lastBeatMs();
-  return redisUsedMs !== null && redisUsedMs - lastUsedMs > OUTDATED_AFTER_MS;
-}
-
-function reportOutdated(
-  silences: SilenceView,
-  lastUsedMs: number,
-  { options: { backend, log } }: OpenNotifier,
-  folder: string,
-): void {
-  const nowMs = backend.clock.nowMs();
-  const left = [...silences.values()].filter((silence) => silenceState(silence, nowMs) !== 'expired').length;
-  if (left === 0) return;
-  log.warn('Silences of an earlier notifier are not used: it stopped long ago, and Redis has newer state', {
-    folder,
-    silences: left,
-    stopped: formatRfc3339Millis(lastUsedMs),
-    hint: 'to copy them, start a notifier without Redis on this folder, and use "tocsin silence query --output=json" and "tocsin silence import"',
-  });
 }
 
 /** Otherwise, a later start without Redis would bring back silences that have been expired, and alerts that have been resolved. */
@@ -102,43 +189,4 @@ async function removeState(ports: DiskPorts, clock: Clock): Promise<void> {
   }
   const expiresAtMs = clock.nowMs();
   await records.expire(Array.from(records.groupIds(), (groupId) => ({ groupId, expiresAtMs })));
-}
-
-/** Merges the state as that of a notifier that worked alone while Redis was unavailable. */
-async function mergeIntoRedis(ports: DiskPorts, { options, stores, active }: OpenNotifier): Promise<MergedCounts> {
-  const { backend, instance, dataRetentionMs, log } = options;
-  const { clock } = backend;
-  // Alerts get back the lifetime that they had left when the notifier stopped.
-  const guard = new OutageGuardService(ports.alertStore, ports.liveness, clock, log, instance);
-  await guard.start();
-  await guard.stop();
-  const replica = new NotificationReplica();
-  await new ReplicatedNotificationLog(ports.records, replica, () => undefined).load([...ports.records.groupIds()]);
-  const routes = await routesWithKeptIds(stores.usedConfigs, active.config);
-  const config = { ...active.config, routes };
-  const index = new GroupIndex(routes, ports.alertStore.alerts.values());
-  const groups = knownGroups({ config, groups: index }, dataRetentionMs);
-  const none = new Set<string>();
-  const changed = { alerts: none, groups: none, rows: new Map() };
-  const local = { ports, lastKnownMs: new Map(), suspendedTimeouts: new Map(), changed };
-  return new MergeBackService(stores, replica, () => groups, clock).mergeBack(local, true);
-}
-
-async function importAlertmanager({ options, stores, active, timeline }: OpenNotifier, folder: string): Promise<void> {
-  const { backend, log } = options;
-  const { alertStore, silences, records, importProgress } = stores;
-  const { config, integrations } = active;
-  const service = new ImportAlertmanagerService({
-    folder,
-    progress: importProgress,
-    isUnused: () => alertStore.alerts.size === 0 && silences.size === 0,
-    silences,
-    records,
-    routes: config.routes,
-    isIntegration: (key) => integrations.byKey(key) !== undefined,
-    clock: backend.clock,
-    log,
-    timeline,
-  });
-  await service.run();
 }

@@ -2,10 +2,13 @@ import type { AlertStore } from '../alerts/alert-store';
 import { TraceCauses, type Tracing } from '../tracing/tracer';
 import { IngestAlertsService } from './ingest-alerts.service';
 
-type Ingest = Pick<IngestAlertsService, 'ingest'>;
+/** Stores incoming alerts. It is `IngestAlertsService`, wrapped in a span. */
+export abstract class AlertIntake {
+  abstract readonly ingest: IngestAlertsService['ingest'];
+}
 
 /** Creates a span for the alerts of a request. */
-export function tracedIngest(tracing: Tracing, inner: Ingest): Ingest {
+export function tracedIngest(tracing: Tracing, inner: AlertIntake): AlertIntake {
   return {
     ingest(alerts, nowMs, sender) {
       const { tracer } = tracing;

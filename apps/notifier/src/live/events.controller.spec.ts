@@ -5,6 +5,7 @@ import { type AddressInfo, connect } from 'node:net';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { afterEach, describe, expect, it } from 'vitest';
 import { EventsController } from './events.controller';
+import { LiveFeedService } from './live-feed.service';
 
 let server: Server;
 afterEach(() => server.close());
@@ -15,7 +16,8 @@ describe('EventsController', () => {
     const texts = (async function* () {
       for (;;) yield randomBytes(2 ** 19).toString('hex');
     })();
-    const controller = new EventsController({ open: async () => ({ texts, close: () => (isClosed = true) }) });
+    const feed: Pick<LiveFeedService, 'open'> = { open: async () => ({ texts, close: () => (isClosed = true) }) };
+    const controller = new EventsController(feed as LiveFeedService);
     server = createServer((raw, response) => {
       // A minute in a tenth of a second.
       const setTimeout = response.setTimeout.bind(response);

@@ -1,6 +1,6 @@
 import { pipeline, Readable } from 'node:stream';
 import { constants, createGzip } from 'node:zlib';
-import { Controller, Get, Inject, Query, Req, Res } from '@nestjs/common';
+import { Controller, Get, Query, Req, Res } from '@nestjs/common';
 import { ProblemError } from '@tocsin/http/server/http.errors';
 import { acceptsGzip } from '@tocsin/http/server/negotiation';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
@@ -20,7 +20,7 @@ const STALLED_MS = 60_000;
 /** `GET /api/tocsin/v1/events`: alerts, groups and silences as server-sent events: everything, then the changes. */
 @Controller('api/tocsin/v1/events')
 export class EventsController {
-  constructor(@Inject(LiveFeedService) private readonly feed: Pick<LiveFeedService, 'open'>) {}
+  constructor(private readonly feed: LiveFeedService) {}
 
   @Get()
   @RouteFlags({ isUnlimited: true })

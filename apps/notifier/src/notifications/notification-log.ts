@@ -3,17 +3,17 @@ import type { Arm, Claim, NextDue } from '@tocsin/state/due-queue/due-queue';
 import type { FailedNotification, NotificationRecord } from './notification-record';
 
 /** Stores the notification records, by group id and integration key. */
-export interface NotificationLog {
+export abstract class NotificationLog {
   /** Loads the records of these groups, and at the same moment the end of the alert store's change stream. */
-  load(groupIds: readonly string[]): Promise<LoadedRecords>;
+  abstract load(groupIds: readonly string[]): Promise<LoadedRecords>;
 
   /** Writes records, sets due times of deliveries, and completes claims in one command. All writes of a group
    *  succeed, or none does. */
-  write(writes: readonly RecordWrite[]): Promise<readonly RecordWriteResult[]>;
+  abstract write(writes: readonly RecordWrite[]): Promise<readonly RecordWriteResult[]>;
 
   /** Lets the records of these groups expire at `expiresAtMs`, at the latest after the retention of the log. A later write
    *  cancels that, except with `keepsExpiry`. */
-  expire(groups: readonly { groupId: string; expiresAtMs: number }[]): Promise<void>;
+  abstract expire(groups: readonly { groupId: string; expiresAtMs: number }[]): Promise<void>;
 }
 
 export interface LoadedRecords {
@@ -52,12 +52,12 @@ export interface RecordChange {
 export type RecordWriteResult = 'written' | 'lost' | 'conflict';
 
 /** Finds the notification records with a failed notification without loading all records. */
-export interface FailedNotificationIndex {
+export abstract class FailedNotificationIndex {
   /** At most `limit` entries, starting after `cursor`. '' is the first page. */
-  failedNotifications(limit: number, cursor: string): Promise<FailedNotificationPage>;
+  abstract failedNotifications(limit: number, cursor: string): Promise<FailedNotificationPage>;
 
   /** May include expired records for a while. */
-  failedCount(): Promise<number>;
+  abstract failedCount(): Promise<number>;
 }
 
 export interface FailedNotificationPage {

@@ -1,7 +1,8 @@
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
-import type { StoredText } from '@tocsin/state/values/stored-text.store';
+import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { DiskText, type StoredText } from '@tocsin/state/values/stored-text.store';
 
 /** How long a key is used before it is read again, ms. If Redis lost it, a notifier that still knows it stores it again. */
 const READ_INTERVAL_MS = 60_000;
@@ -43,4 +44,8 @@ export class LinkKeyService {
       this.failure.failed('Failed to read the key for links in notifications', error);
     }
   }
+}
+
+export function openDiskLinkKey(store: DiskStore): StoredText {
+  return new DiskText(store, 'link-key', 'key');
 }

@@ -1,5 +1,6 @@
+import { Injectable } from '@nestjs/common';
 import { counter, gauge } from '@tocsin/common/metrics/metric-definition';
-import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
+import { MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { FailedNotificationIndex } from '../notifications/notification-log';
 import { ESCALATION } from '../notifications/notification-record';
@@ -39,6 +40,7 @@ export const acknowledgementsMetrics = {
   changes: counter('tocsin_acknowledgement_changes_total', 'Acknowledgements that were made or withdrawn.', ['action']),
 } as const;
 
+@Injectable()
 export class AcknowledgementsMetrics {
   private readonly metrics;
 

@@ -7,6 +7,11 @@ import type { ActiveConfig } from './active-config';
 import type { RouteLabelsOf } from './groups';
 import { notifiedAlert } from './steps/flush';
 
+/** Holds the result of `routeLabelsFor`, because NestJS cannot inject a function by its type. */
+export abstract class RouteLabels {
+  abstract readonly render: RouteLabelsOf;
+}
+
 /** Renders the labels of routes. A label whose template fails is left out; the log has one line for each new error. */
 export function routeLabelsFor(
   active: Pick<ActiveConfig, 'config'>,

@@ -1,19 +1,21 @@
+import { Injectable } from '@nestjs/common';
 import type * as api from '@tocsin/api/receivers';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
+import { DeliveryQueue } from '../notifications/due-queues';
 import type { Integration } from '../notifications/integration';
 import type { EscalationStep } from '../on-call/escalation-policy';
-import type { ActiveConfig } from '../pipeline/active-config';
+import { ActiveConfig } from '../pipeline/active-config';
 import { DeliverDueService } from '../pipeline/delivery/deliver-due.service';
 import type { GateState } from '../pipeline/delivery/delivery-gate';
 
 /** Delivery status of all receivers. */
+@Injectable()
 export class ReceiverHealthService {
   constructor(
-    private readonly active: Pick<ActiveConfig, 'config' | 'integrations'>,
-    private readonly deliveryQueue: Pick<DueQueue, 'size'>,
-    private readonly deliverer: Pick<DeliverDueService, 'gateState'>,
+    private readonly active: ActiveConfig,
+    private readonly deliveryQueue: DeliveryQueue,
+    private readonly deliverer: DeliverDueService,
   ) {}
 
   /** In the order of the configuration. */

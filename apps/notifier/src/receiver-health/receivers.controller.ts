@@ -1,4 +1,4 @@
-import { Body, Controller, Get, Inject, Param, Post, Res } from '@nestjs/common';
+import { Body, Controller, Get, Param, Post, Res } from '@nestjs/common';
 import type * as api from '@tocsin/api/receivers';
 import { quote } from '@tocsin/go/text/quote';
 import { sendJson } from '@tocsin/http/server/error.filter';
@@ -11,8 +11,8 @@ import {
   type IntegrationTestResult,
   TestNotificationsService,
 } from '../explain/test-notifications/test-notifications.service';
-import { ReceiverHealthService } from './receiver-health.service';
 import { parseOptionalBody } from '../requests/request.schema';
+import { ReceiverHealthService } from './receiver-health.service';
 
 /** Body of `POST /api/tocsin/v1/receivers/{name}/test`, which may be empty. */
 const testRequest = z.strictObject({
@@ -28,8 +28,8 @@ const testRequest = z.strictObject({
 @Controller('api/tocsin/v1/receivers')
 export class ReceiversController {
   constructor(
-    @Inject(ReceiverHealthService) private readonly health: Pick<ReceiverHealthService, 'list'>,
-    @Inject(TestNotificationsService) private readonly testNotifications: Pick<TestNotificationsService, 'send'>,
+    private readonly health: ReceiverHealthService,
+    private readonly testNotifications: TestNotificationsService,
   ) {}
 
   @Get()

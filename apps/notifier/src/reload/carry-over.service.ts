@@ -1,10 +1,11 @@
-import { type Log, reasonOf } from '@tocsin/common/log/log';
-import type { AlertStore } from '../alerts/alert-store';
-import type { NotificationLog } from '../notifications/notification-log';
-import { type AcknowledgementStore, carryOverAcknowledgements } from '../on-call/acknowledgement';
-import { retryConflicts } from '../shared-rows/change-rows.service';
+import { Injectable } from '@nestjs/common';
+import { Log, reasonOf } from '@tocsin/common/log/log';
+import { AlertStore } from '../alerts/alert-store';
+import { NotificationLog } from '../notifications/notification-log';
+import { AcknowledgementStore, carryOverAcknowledgements } from '../on-call/acknowledgement';
 import type { ActiveConfig } from '../pipeline/active-config';
 import type { GroupIndex, GroupRef } from '../pipeline/groups';
+import { retryConflicts } from '../shared-rows/change-rows.service';
 import { carryOverRecords, findMoves, type Move } from './carry-over';
 
 /** Number of groups in one command. */
@@ -14,11 +15,12 @@ const MAX_BATCH = 100;
  * Keeps escalations and acknowledgements when a changed configuration moves alerts to other groups of the same receiver, for example
  * after an edit of a route's matchers or `group_by`. People on call don't notice such an edit.
  */
+@Injectable()
 export class CarryOverService {
   constructor(
-    private readonly alertStore: Pick<AlertStore, 'alerts'>,
-    private readonly records: Pick<NotificationLog, 'load' | 'write'>,
-    private readonly acknowledgements: Pick<AcknowledgementStore, 'get' | 'write'>,
+    private readonly alertStore: AlertStore,
+    private readonly records: NotificationLog,
+    private readonly acknowledgements: AcknowledgementStore,
     private readonly log: Log,
   ) {}
 

@@ -1,10 +1,11 @@
 import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
+import { Clock, machineClock } from '@tocsin/common/time/clock';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { LintFinding } from '../config/notifier-config';
+import { ActiveConfig } from '../pipeline/active-config';
 import { aNotifierConfig } from '../testing/a-config';
-import { API_PARTS } from '../api/api-parts';
 import { ConfigController } from './config.controller';
 
 const finding: LintFinding = {
@@ -18,7 +19,10 @@ const active = { config: aNotifierConfig({ lint: [finding] }) };
 
 @Module({
   controllers: [ConfigController],
-  providers: [{ provide: API_PARTS, useValue: { active } }],
+  providers: [
+    { provide: ActiveConfig, useValue: active },
+    { provide: Clock, useValue: machineClock },
+  ],
 })
 class TestModule {}
 

@@ -1,34 +1,38 @@
-import { Controller, Get, Inject, Res } from '@nestjs/common';
-import type { ConfigLint, RunningConfig } from '@tocsin/api/status';
+import { Controller, Get, Res } from '@nestjs/common';
 import type * as api from '@tocsin/api/routes';
+import type { ConfigLint, RunningConfig } from '@tocsin/api/status';
 import { pathText } from '@tocsin/common/errors/input-errors';
+import { Clock } from '@tocsin/common/time/clock';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { sendJson } from '@tocsin/http/server/error.filter';
 import { matcherText } from '@tocsin/labels/matchers/matcher';
 import type { FastifyReply } from 'fastify';
 import type { NotifierConfig } from '../config/notifier-config';
+import { ActiveConfig } from '../pipeline/active-config';
 import type { GroupIndex } from '../pipeline/groups';
 import type { Route } from '../routing/route';
 import { spansOf } from '../time-intervals/interval-spans';
 import { intervalsContaining, type TimeIntervals, timeMute } from '../time-intervals/time-interval';
 import { intervalView } from '../time-intervals/time-interval.schema';
-import { API_PARTS, type ApiParts } from '../api/api-parts';
 
 /** The running configuration. */
 @Controller('api/tocsin/v1')
 export class ConfigController {
-  constructor(@Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'active' | 'clock'>) {}
+  constructor(
+    private readonly active: ActiveConfig,
+    private readonly clock: Clock,
+  ) {}
 
   @Get('config')
   get(@Res() reply: FastifyReply): void {
-    const { printed, hash } = this.parts.active.config;
+    const { printed, hash } = this.active.config;
     sendJson(reply, { config: printed(), hash: String(hash) } satisfies RunningConfig);
   }
 
   @Get('config/lint')
   lint(@Res() reply: FastifyReply): void {
-    const { lint } = this.parts.active.config;
+    const { lint } = this.active.config;
     const findings = lint.map(({ code, file, line, column, path, message }) => ({
       code,
       ...(file !== undefined && { file }),
@@ -43,7 +47,7 @@ export class ConfigController {
   /** The routing tree with its numbers of groups and alerts, and the time intervals. */
   @Get('routes')
   routes(@Res() reply: FastifyReply): void {
-    const { active, clock } = this.parts;
+    const { active, clock } = this;
     sendJson(reply, routesJson(active.config, active.groups, clock.nowMs()));
   }
 }

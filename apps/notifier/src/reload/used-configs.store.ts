@@ -23,10 +23,10 @@ export const usedConfig = fields<UsedConfig>({
 });
 
 /** Stores which configurations the notifiers of an installation have used. */
-export interface UsedConfigs {
-  all(): Promise<readonly UsedConfig[]>;
-  remember(config: UsedConfig): Promise<void>;
-  forget(hash: number): Promise<void>;
+export abstract class UsedConfigs {
+  abstract all(): Promise<readonly UsedConfig[]>;
+  abstract remember(config: UsedConfig): Promise<void>;
+  abstract forget(hash: number): Promise<void>;
 }
 
 /** The configurations that a single process has used, on disk. */

@@ -1,8 +1,9 @@
+import { Injectable } from '@nestjs/common';
 import { counter, gauge } from '@tocsin/common/metrics/metric-definition';
-import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
+import { MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { type UnreadableRows, unreadableRowsGauge } from '@tocsin/state/stored/unreadable-rows';
-import type { StateStatus } from './state-phase';
+import type { StateStatus } from '../cluster/state-status';
 
 export const outageMetrics = {
   available: gauge('tocsin_state_available', 'Whether the state was available and writable at the last check.'),
@@ -14,6 +15,7 @@ export const outageMetrics = {
   ),
 } as const;
 
+@Injectable()
 export class OutageMetrics {
   private readonly metrics;
 

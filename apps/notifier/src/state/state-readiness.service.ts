@@ -1,20 +1,19 @@
+import { Injectable } from '@nestjs/common';
 import type { Readiness } from '@tocsin/http/server/http-base.module';
-import type { StateStatus } from './state-phase';
+import { OutageGuardService } from '../alerts/outage-guard.service';
+import { StateConnection } from '../cluster/state-connection';
+import type { StateStatus } from '../cluster/state-status';
+import { RedisStateOptions } from './redis-connection.service';
 
-export interface StateReadinessOptions {
-  /** Null: the state is embedded. */
-  readonly status: () => StateStatus | null;
-  readonly graceMs: number;
-  /** Why the available state cannot be used yet. Null: it can. */
-  readonly notUsableBecause: () => string | null;
-  /** Why embedded state cannot be written to disk. Null: it can. */
-  readonly writeProblem: () => string | null;
-}
-
+@Injectable()
 export class StateReadiness implements Readiness {
   private isRestored = false;
 
-  constructor(private readonly options: StateReadinessOptions) {}
+  constructor(
+    private readonly options: RedisStateOptions,
+    private readonly connection: StateConnection,
+    private readonly outageGuard: OutageGuardService,
+  ) {}
 
   /** From now on the API can be used. */
   stateRestored(): void {
@@ -22,9 +21,8 @@ export class StateReadiness implements Readiness {
   }
 
   notReadyBecause(): string | null {
-    const { status, graceMs, notUsableBecause } = this.options;
-    const state = status();
-    return (state && notReadyBecause(state, graceMs)) ?? notUsableBecause();
+    const state = this.connection.status();
+    return (state && notReadyBecause(state, this.options.redisOutageGraceMs)) ?? this.outageGuard.notReadyBecause();
   }
 
   /** Why the API cannot answer. Unlike readiness, this ends when the state has been restored for the first time. */
@@ -32,11 +30,10 @@ export class StateReadiness implements Readiness {
     this.isRestored ? null : (this.notReadyBecause() ?? 'the state is being restored');
 
   note(): string | null {
-    const { status, writeProblem } = this.options;
-    const state = status();
+    const state = this.connection.status();
     if (state !== null) return readyNote(state);
     // The error behind the colon can name files. The log has it.
-    const problem = writeProblem()?.split(':')[0] ?? null;
+    const problem = this.connection.writeProblem()?.split(':')[0] ?? null;
     return problem && `${problem}; the notifier works, but keeps new state in memory only`;
   }
 }

@@ -1,14 +1,13 @@
-import { RequestMethod } from '@nestjs/common';
-import { METHOD_METADATA, PATH_METADATA } from '@nestjs/common/constants';
+import { RequestMethod, type Type } from '@nestjs/common';
+import { METHOD_METADATA, MODULE_METADATA, PATH_METADATA } from '@nestjs/common/constants';
 import { describe, expect, it } from 'vitest';
-import type { ApiParts } from '../api/api-parts';
-import { ApiModule } from '../api/api.module';
 import { ApiFixture } from '../testing/api-fixture';
+import { ApiV2Module } from '../testing/api-v2.module';
 import document from './openapi.json';
 
 /** The routes that the controllers declare, such as `GET /api/v2/silence/{silenceID}`. */
 function routes(): string[] {
-  const { controllers = [] } = ApiModule.of({} as ApiParts);
+  const controllers: Type[] = Reflect.getMetadata(MODULE_METADATA.CONTROLLERS, ApiV2Module);
   return controllers.flatMap((controller) => {
     const base = String(Reflect.getMetadata(PATH_METADATA, controller));
     const { prototype } = controller as { prototype: Record<string, object> };

@@ -1,30 +1,39 @@
-import { Controller, Delete, Get, Inject, Post, Req, Res } from '@nestjs/common';
+import { Controller, Delete, Get, Post, Req, Res } from '@nestjs/common';
 import type * as api from '@tocsin/api/status';
+import { LifecycleService } from '@tocsin/common/lifecycle/lifecycle.service';
+import { Log } from '@tocsin/common/log/log';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { pathOf, sendJson } from '@tocsin/http/server/error.filter';
 import { getClientAddress, readJsonValue } from '@tocsin/http/server/rejected-request';
 import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import { Platform } from '@tocsin/state/instance/platform';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { alertmanagerVersion } from '../pipeline/alertmanager-version';
-import { API_PARTS, type ApiParts } from '../api/api-parts';
+import { StateConnection } from '../cluster/state-connection';
+import { RejectedAlertsService } from '../ingest/rejected-alerts.service';
 import { findLabelSets } from '../ingest/rejected-requests';
+import { ActiveConfig } from '../pipeline/active-config';
+import { alertmanagerVersion } from '../pipeline/alertmanager-version';
 import document from './openapi.json';
 
 /** The notifier and its API. */
 @Controller('api/v2')
 export class StatusController {
-  constructor(@Inject(API_PARTS) private readonly parts: ApiParts) {}
+  constructor(
+    private readonly active: ActiveConfig,
+    private readonly connection: StateConnection,
+    private readonly platform: Platform,
+    private readonly lifecycle: LifecycleService,
+  ) {}
 
   /** Fields are sorted by name, as Alertmanager sends them. */
   @Get('status')
   status(@Res() reply: FastifyReply): void {
-    const { active, build, startedAtMs, instances } = this.parts;
-    const { branch, buildDate, buildUser, runtime, revision, version } = build;
+    const { branch, buildDate, buildUser, runtime, revision, version } = this.platform.build;
     sendJson(reply, {
-      cluster: clusterJson(instances()),
-      config: { original: active.config.original() },
-      uptime: formatRfc3339Millis(startedAtMs),
+      cluster: clusterJson(this.connection.instances()),
+      config: { original: this.active.config.original() },
+      uptime: formatRfc3339Millis(this.lifecycle.startedAtMs),
       versionInfo: {
         branch,
         buildDate,
@@ -40,7 +49,7 @@ export class StatusController {
   @Get('openapi.json')
   openApi(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
     const serverUrl = pathOf(request).replace(/\/openapi\.json\/?$/, '');
-    const info = { ...document.info, version: this.parts.build.version };
+    const info = { ...document.info, version: this.platform.build.version };
     sendJson(reply, { ...document, info, servers: [{ url: serverUrl }] });
   }
 }
@@ -64,7 +73,10 @@ const REMOVED = {
 /** `/api/v1`, which Alertmanager has removed. Old clients get an error that names the new API. */
 @Controller('api/v1')
 export class V1RemovedController {
-  constructor(@Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'log' | 'rejectedAlerts'>) {}
+  constructor(
+    private readonly rejectedAlerts: RejectedAlertsService,
+    private readonly log: Log,
+  ) {}
 
   @Get(['status', 'receivers', 'alerts', 'silences', 'silence/:sid'])
   get(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
@@ -73,7 +85,7 @@ export class V1RemovedController {
 
   @Post('alerts')
   postAlerts(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
-    this.parts.rejectedAlerts.report({
+    this.rejectedAlerts.report({
       sender: getClientAddress(request.raw),
       status: 410,
       reason: '/api/v1/alerts was removed; send alerts to /api/v2/alerts',
@@ -93,7 +105,7 @@ export class V1RemovedController {
   }
 
   private answer({ method, url }: FastifyRequest, reply: FastifyReply): void {
-    this.parts.log.warn('Request to the removed v1 API', { method, path: url });
+    this.log.warn('Request to the removed v1 API', { method, path: url });
     sendJson(reply, REMOVED, 410);
   }
 }

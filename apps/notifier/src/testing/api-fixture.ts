@@ -6,15 +6,14 @@ import { createMatcher } from '@tocsin/labels/matchers/matcher';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { FakeAlertStore } from '../alerts/fake-alert-store';
 import type { Suppression } from '../notifications/suppression';
-import { configuredRouteLabels, GroupIndex, type RouteLabelsOf } from '../pipeline/groups';
-import { IngestAlertsService } from '../ingest/ingest-alerts.service';
+import { configuredRouteLabels, type RouteLabelsOf } from '../pipeline/groups';
 import { buildRouteTree, type RouteSpec } from '../routing/route';
 import { DiskRowStore } from '../shared-rows/disk-row.store';
 import { SILENCES } from '../silences/silence-store';
-import { aSilencesService } from '../silences/testing/a-silences-service';
+import { API_BASE, BODY_LIMITS } from '../web/body-limits';
 import { aNotifierConfig, aRoute } from './a-config';
+import { ApiV2Module } from './api-v2.module';
 import { NO_SUPPRESSION } from './no-suppression';
-import { API_BASE, ApiModule, BODY_LIMITS } from '../api/api.module';
 
 function byAlertname(overrides: Partial<RouteSpec>): RouteSpec {
   return aRoute({ groupBy: ['alertname'], ...overrides });
@@ -113,28 +112,22 @@ export class ApiFixture {
   }
 
   private module(log: Log) {
-    const groups = new GroupIndex(routes);
-    this.alertStore.onChange((changes) => groups.apply(changes));
     const config = aNotifierConfig({ routes, receivers, printed: () => 'route: {}\n', original: () => 'route: {}\n' });
-    return ApiModule.of({
+    return ApiV2Module.forRoot({
       clock: this.clock,
       log,
-      alerts: this.alertStore.alerts,
-      ingest: new IngestAlertsService(this.alertStore, { config, groups }, this.clock),
+      config,
+      alertStore: this.alertStore,
+      silenceStore: this.silenceStore,
       rejectedAlerts: { report: (rejection) => void this.warnings.push(rejection) },
-      active: { config, groups },
       suppression: { at: () => ({ ...NO_SUPPRESSION, ...this.suppression }) },
-      silences: aSilencesService(this.clock, { store: this.silenceStore }),
       metrics: {
         alertsReceived: (intake, received) => void this.counted.push([intake, received]),
         alertsInvalid: (intake, count) => void this.counted.push([intake, count]),
       },
-      matcherMode: 'fallback',
       build,
       startedAtMs: Date.UTC(2025, 11, 31),
       instances: () => this.instances && { self: this.instances[0]!, live: () => this.instances! },
-      state: () => null,
-      readQueueStatus: async () => null,
       routeLabelsOf: (...args) => this.routeLabelsOf(...args),
     });
   }

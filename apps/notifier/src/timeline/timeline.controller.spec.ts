@@ -1,9 +1,9 @@
 import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
+import { Clock, machineClock } from '@tocsin/common/time/clock';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type TimelineAnswer, TimelineQueriesService, type TimelineQuestion } from './timeline-queries.service';
-import { API_PARTS } from '../api/api-parts';
 import { TimelineController } from './timeline.controller';
 
 let questions: TimelineQuestion[] = [];
@@ -14,7 +14,7 @@ let url: string;
 @Module({
   controllers: [TimelineController],
   providers: [
-    { provide: API_PARTS, useValue: {} },
+    { provide: Clock, useValue: machineClock },
     {
       provide: TimelineQueriesService,
       useValue: {

@@ -1,13 +1,13 @@
-import { Controller, Get, Inject, Query, Res } from '@nestjs/common';
+import { Controller, Get, Query, Res } from '@nestjs/common';
 import type * as api from '@tocsin/api/timeline';
 import type { TimelineKind } from '@tocsin/api/timeline';
+import { Clock } from '@tocsin/common/time/clock';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
 import { sendJson } from '@tocsin/http/server/error.filter';
 import { queryMatchers } from '@tocsin/labels/matchers/matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import type { FastifyReply } from 'fastify';
 import * as z from 'zod';
-import { API_PARTS, type ApiParts } from '../api/api-parts';
 import { checkFilterLength } from '../requests/query.schema';
 import { limitParameter, parameter, parseQuery, textParameter } from '../requests/request.schema';
 import { eventJson } from './event-json';
@@ -64,9 +64,8 @@ const historyQuery = timelineQuery
 @Controller('api/tocsin/v1/timeline')
 export class TimelineController {
   constructor(
-    @Inject(TimelineQueriesService)
-    private readonly queries: Pick<TimelineQueriesService, 'query' | 'history' | 'countNotifications'>,
-    @Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'clock'>,
+    private readonly queries: TimelineQueriesService,
+    private readonly clock: Clock,
   ) {}
 
   @Get()
@@ -81,13 +80,13 @@ export class TimelineController {
     const { from, to, kind, filter, people, ...rest } = parseQuery(query, historyQuery);
     const matchers = queryMatchers(filter ?? []);
     const question = { ...rest, kinds: kind, matchers, fromMs: from, toMs: to, isPeopleOnly: !!people };
-    sendJson(reply, await this.queries.history(question, this.parts.clock.nowMs()));
+    sendJson(reply, await this.queries.history(question, this.clock.nowMs()));
   }
 
   /** Counts the notifications of the last 24 hours. */
   @Get('notifications')
   async notifications(@Res() reply: FastifyReply): Promise<void> {
-    sendJson(reply, await this.queries.countNotifications(this.parts.clock.nowMs()));
+    sendJson(reply, await this.queries.countNotifications(this.clock.nowMs()));
   }
 }
 

@@ -1,7 +1,9 @@
-import { type Log, onReasonChange } from '@tocsin/common/log/log';
-import type { Clock, Timer } from '@tocsin/common/time/clock';
+import { Injectable } from '@nestjs/common';
+import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { Log, onReasonChange } from '@tocsin/common/log/log';
+import { Clock, type Timer } from '@tocsin/common/time/clock';
 import type { Timeline, TimelineEvent } from './timeline-event';
-import type { TimelineStore } from './timeline-store';
+import { TimelineStore } from './timeline-store';
 
 /** Maximum number of events that wait to be stored. */
 const MAX_WAITING = 8_192;
@@ -11,13 +13,14 @@ const MAX_BATCH = 256;
 const FLUSH_DELAY_MS = 200;
 const RETRY_DELAY_MS = 2_000;
 
-export interface TimelineMetrics {
+export abstract class TimelineMetrics {
   /** Counts stored events. */
-  timelineRecorded(events: number): void;
-  timelineDropped(events: number): void;
+  abstract timelineRecorded(events: number): void;
+  abstract timelineDropped(events: number): void;
 }
 
 /** Stores events in batches, in the background. While the store fails, events wait; if too many do, the newest are dropped. */
+@Injectable()
 export class TimelineService implements Timeline {
   private waiting: TimelineEvent[] = [];
   private timer: Timer | null = null;
@@ -51,6 +54,7 @@ export class TimelineService implements Timeline {
   }
 
   /** Makes a last attempt to store the waiting events. Later ones are dropped. */
+  @OnStop('queues', 'timeline')
   async stop(): Promise<void> {
     this.isStopped = true;
     await this.flush();

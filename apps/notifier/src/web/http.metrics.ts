@@ -1,5 +1,6 @@
+import { Injectable } from '@nestjs/common';
 import { counter, DEFAULT_BUCKETS, gauge, histogram } from '@tocsin/common/metrics/metric-definition';
-import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
+import { MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import type { AnsweredRequest, GetLimit } from '@tocsin/http/server/http-server.service';
 
 /** Names, types and labels are those of Alertmanager. */
@@ -26,6 +27,7 @@ export const httpMetrics = {
 const GET = { method: 'get' };
 
 /** Metrics of the notifier's HTTP server. */
+@Injectable()
 export class HttpMetrics {
   private readonly metrics;
 

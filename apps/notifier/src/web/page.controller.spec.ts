@@ -6,7 +6,7 @@ import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { PAGE_HOME, PageController, PageFiles } from './page.controller';
+import { PageController, PageFiles, PageHome } from './page.controller';
 
 let folder: string;
 let server: HttpServer;
@@ -16,7 +16,7 @@ async function start(routePrefix = ''): Promise<void> {
   @Module({
     controllers: [PageController],
     providers: [
-      { provide: PAGE_HOME, useValue: { name: 'Things', version: '1', links: ['metrics'] } },
+      { provide: PageHome, useValue: { name: 'Things', version: '1', links: ['metrics'] } },
       { provide: PageFiles, useValue: new PageFiles(`${folder}/`) },
     ],
   })

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
-import { Controller, Get, Inject, Param, Req, Res } from '@nestjs/common';
+import { Controller, Get, Param, Req, Res } from '@nestjs/common';
 import { getOrAdd } from '@tocsin/common/collections';
 import { pathOf } from '@tocsin/http/server/error.filter';
 import { type Home, homePage } from '@tocsin/http/server/http-base.module';
@@ -68,7 +68,12 @@ export class PageFiles {
   }
 }
 
-export const PAGE_HOME = Symbol('PageHome');
+/** The page for clients that are not browsers. */
+export abstract class PageHome implements Home {
+  abstract readonly name: string;
+  abstract readonly version: string;
+  abstract readonly links: Home['links'];
+}
 
 /** Placeholder in the built page for the nonce of its styles. */
 const NONCE_PLACEHOLDER = '__NONCE__';
@@ -77,8 +82,8 @@ const NONCE_PLACEHOLDER = '__NONCE__';
 @Controller()
 export class PageController {
   constructor(
-    @Inject(PageFiles) private readonly files: PageFiles,
-    @Inject(PAGE_HOME) private readonly home: Home,
+    private readonly files: PageFiles,
+    private readonly home: PageHome,
   ) {}
 
   @Get()

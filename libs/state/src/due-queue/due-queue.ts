@@ -4,43 +4,51 @@
  * A partition is a set of members ordered by time. A member is either waiting, until its due time, or leased, until the end of the
  * lease: then it is due again, so that a crash of the claimer only delays the work.
  */
-export interface DueQueue {
+export abstract class DueQueue {
   /** Adds work to members: increments their revision, and creates them or changes their due time as `mode` says. */
-  arm(arms: readonly Arm[]): Promise<void>;
+  abstract readonly arm: (arms: readonly Arm[]) => Promise<void>;
 
   /** Leases due members, those with the earliest due time first, at most `max` of each partition. */
-  claim(partitions: readonly PartitionCapacity[], leaseMs: number): Promise<ClaimResult>;
+  abstract readonly claim: (partitions: readonly PartitionCapacity[], leaseMs: number) => Promise<ClaimResult>;
 
   /** Leases these members if they are due. */
-  claimMembers(partition: string, ids: readonly string[], leaseMs: number): Promise<readonly MemberClaim[]>;
+  abstract readonly claimMembers: (
+    partition: string,
+    ids: readonly string[],
+    leaseMs: number,
+  ) => Promise<readonly MemberClaim[]>;
 
   /** Renews leases. Returns the lost claims: those whose member was removed or leased by another claimer. */
-  extend(claims: readonly Claim[], leaseMs: number): Promise<readonly Claim[]>;
+  abstract readonly extend: (claims: readonly Claim[], leaseMs: number) => Promise<readonly Claim[]>;
 
   /** Ends claims: sets the next due time of each member or removes it. Does nothing for lost claims. */
-  complete(completions: readonly Completion[]): Promise<readonly CompletionResult[]>;
+  abstract readonly complete: (completions: readonly Completion[]) => Promise<readonly CompletionResult[]>;
 
   /** Corrects members with later times than `latest`: these were set before the clock was set back. They are due now; if they are leased, a
    *  lease from now. `ids`: default all. Returns the number of corrected members. */
-  bringForward(partitions: readonly string[], latest: LatestTimes, ids?: readonly string[]): Promise<number>;
+  abstract readonly bringForward: (
+    partitions: readonly string[],
+    latest: LatestTimes,
+    ids?: readonly string[],
+  ) => Promise<number>;
 
   /** Removes members that are waiting and still have this revision. */
-  removeUnchanged(members: readonly MemberRevision[]): Promise<void>;
+  abstract readonly removeUnchanged: (members: readonly MemberRevision[]) => Promise<void>;
 
   /** Removes a partition that is no longer used, with all its members. */
-  removePartition(partition: string): Promise<void>;
+  abstract readonly removePartition: (partition: string) => Promise<void>;
 
   /** When the members can be claimed: their due time or the end of their lease; null for an unknown member. */
-  dueTimes(partition: string, ids: readonly string[]): Promise<readonly (number | null)[]>;
+  abstract readonly dueTimes: (partition: string, ids: readonly string[]) => Promise<readonly (number | null)[]>;
 
   /** Ids of all waiting and leased members, unordered. */
-  members(partition: string): Promise<readonly string[]>;
+  abstract readonly members: (partition: string) => Promise<readonly string[]>;
 
   /** Number of waiting and leased members of all these partitions. */
-  size(partitions: readonly string[]): Promise<number>;
+  abstract readonly size: (partitions: readonly string[]) => Promise<number>;
 
   /** Calls `listener` when a member is due earlier than all others of its partition. */
-  onArmed(listener: (partition: string, dueMs: number) => void): void;
+  abstract readonly onArmed: (listener: (partition: string, dueMs: number) => void) => void;
 }
 
 export interface Arm {

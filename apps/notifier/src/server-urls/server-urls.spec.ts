@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ServerUrls } from '../app/open-notifier';
+import { ServerUrls } from './server-urls';
 
 const options = { externalUrl: undefined, routePrefix: undefined, hostname: 'box' };
 

@@ -1,0 +1,148 @@
+import { Injectable, Module, type OnModuleInit } from '@nestjs/common';
+import { factory } from '@tocsin/common/lifecycle/factory.provider';
+import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { Log } from '@tocsin/common/log/log';
+import { Clock } from '@tocsin/common/time/clock';
+import { Repeated } from '@tocsin/common/time/repeated';
+import { AlertQueriesModule } from '../alert-queries/alert-queries.module';
+import { AlertStore, type StoredAlert } from '../alerts/alert-store';
+import { EvaluatorModule } from '../evaluator/evaluator.module';
+import { FlushQueue } from '../notifications/due-queues';
+import { NotificationLog } from '../notifications/notification-log';
+import { findSuppressed } from '../notifications/suppression';
+import { AcknowledgementStore } from '../on-call/acknowledgement';
+import { AcknowledgementsService, deletionOfOldAcknowledgements } from '../on-call/acknowledgements.service';
+import { LinkKeyService } from '../on-call/link-key.store';
+import { ButtonPressesService, type LinkedActionsParts, LinkedActionsService } from '../on-call/linked-actions.service';
+import { AcknowledgementsMetrics } from '../on-call/on-call.metrics';
+import { OnCallModule } from '../on-call/on-call.module';
+import { AcknowledgeableGroups } from '../pipeline/acknowledgeable-groups.service';
+import { ActiveConfig } from '../pipeline/active-config';
+import { DispatchModule } from '../pipeline/dispatch.module';
+import { CurrentSuppression } from '../pipeline/flush/current-suppression';
+import { ServerUrlsModule } from '../server-urls/server-urls.module';
+import { RetentionOptions } from '../shared-rows/retention-options';
+import { longestSilence } from '../silences/silence';
+import { SilenceStore } from '../silences/silence-store';
+import { SilencesModule } from '../silences/silences.module';
+import { SilencesService } from '../silences/silences.service';
+import { Timeline } from '../timeline/timeline-event';
+import { TimelineModule } from '../timeline/timeline.module';
+import { CurrentAcknowledgementsService } from './current-acknowledgements.service';
+import { GroupsController } from './groups.controller';
+import { LinksController } from './links.controller';
+
+/** Collects the dependencies of `LinkedActionsService`. */
+@Injectable()
+class InjectedLinkParts implements LinkedActionsParts {
+  constructor(
+    readonly key: LinkKeyService,
+    readonly acknowledgements: AcknowledgementsService,
+    readonly silences: SilencesService,
+    readonly clock: Clock,
+    private readonly groups: AcknowledgeableGroups,
+    private readonly current: CurrentAcknowledgementsService,
+    private readonly suppression: CurrentSuppression,
+    private readonly silenceStore: SilenceStore,
+    private readonly active: ActiveConfig,
+  ) {}
+
+  readonly group = (id: string) => this.groups.group(id);
+  readonly notifiedOf = (groupId: string, receiver: string) => this.groups.notifiedOf(groupId, receiver);
+  readonly firingAgain = (groupId: string, receiver: string) => this.groups.firingAgain(groupId, receiver);
+  readonly groupsOf = (alert: StoredAlert) => this.active.groups.groupsOf(alert);
+  readonly acknowledgedAt = (nowMs: number) => this.current.at(nowMs);
+  readonly receivers = () => this.active.config.receivers.map(({ name }) => name);
+
+  readonly silencedUntilMs = (alert: StoredAlert): number => {
+    const ids = this.suppression.at(this.clock.nowMs()).silencedBy(alert);
+    return longestSilence(ids.flatMap((id) => this.silenceStore.get(id) ?? []))?.endsAtMs ?? -Infinity;
+  };
+
+  readonly areSuppressed = (groupId: string, alerts: readonly StoredAlert[]): boolean => {
+    const route = this.active.groups.group(groupId)?.route;
+    if (route === undefined) return false;
+    return findSuppressed(alerts, route, this.suppression.at(this.clock.nowMs())).size === alerts.length;
+  };
+}
+
+/** Deletes acknowledgements that no longer apply to any alert. */
+@Injectable()
+class OldAcknowledgementsService {
+  private readonly rounds: Repeated;
+
+  constructor(
+    options: RetentionOptions,
+    store: AcknowledgementStore,
+    { group }: AcknowledgeableGroups,
+    clock: Clock,
+    log: Log,
+  ) {
+    this.rounds = deletionOfOldAcknowledgements({ store, group, clock, log }, options);
+  }
+
+  @OnStart('workers')
+  start(): void {
+    this.rounds.start();
+  }
+
+  @OnStop('workers', 'removal of old acknowledgements')
+  stop(): Promise<void> {
+    return this.rounds.stop();
+  }
+}
+
+/** Lets people acknowledge alerts through the API, the links in notifications, and the buttons in chats. */
+@Module({
+  imports: [
+    AlertQueriesModule,
+    DispatchModule,
+    EvaluatorModule,
+    OnCallModule,
+    ServerUrlsModule,
+    SilencesModule,
+    TimelineModule,
+  ],
+  controllers: [GroupsController, LinksController],
+  providers: [
+    AcknowledgementsMetrics,
+    CurrentAcknowledgementsService,
+    InjectedLinkParts,
+    OldAcknowledgementsService,
+    factory({
+      provide: AcknowledgeableGroups,
+      inject: [ActiveConfig, AlertStore, NotificationLog, FlushQueue, Clock],
+      useFactory: (active, alertStore, records, flushQueue, clock) =>
+        new AcknowledgeableGroups({ active, alertStore, records, flushQueue, clock }),
+    }),
+    factory({
+      provide: AcknowledgementsService,
+      inject: [AcknowledgementStore, AcknowledgeableGroups, AcknowledgementsMetrics, Timeline, Clock, Log],
+      useFactory: (store, { group, listSeen, flushNow }, metrics, timeline, clock, log) =>
+        new AcknowledgementsService({ store, group, listSeen, flushNow, metrics, timeline, clock, log }),
+    }),
+    factory({
+      provide: LinkedActionsService,
+      inject: [InjectedLinkParts],
+      useFactory: (parts) => new LinkedActionsService(parts),
+    }),
+    factory({
+      provide: ButtonPressesService,
+      inject: [LinkedActionsService, ActiveConfig, Clock, Log],
+      useFactory: (actions, active, clock, log) =>
+        new ButtonPressesService({ config: () => active.config, actions, clock, log }),
+    }),
+  ],
+  exports: [CurrentAcknowledgementsService],
+})
+export class AcknowledgementsModule implements OnModuleInit {
+  constructor(
+    private readonly metrics: AcknowledgementsMetrics,
+    private readonly current: CurrentAcknowledgementsService,
+    private readonly clock: Clock,
+  ) {}
+
+  onModuleInit(): void {
+    this.metrics.observe(() => this.current.countGroups(this.clock.nowMs()));
+  }
+}

@@ -1,0 +1,52 @@
+import { Controller, Get, Query as QueryOf, Res } from '@nestjs/common';
+import { Clock } from '@tocsin/common/time/clock';
+import { sendJsonPieces } from '@tocsin/http/server/json-slices.sender';
+import type { Labels } from '@tocsin/labels/label-set';
+import type { FastifyReply } from 'fastify';
+import { AlertStore } from '../alerts/alert-store';
+import { ActiveConfig } from '../pipeline/active-config';
+import { groupMembers } from '../pipeline/groups';
+import { RouteLabels } from '../pipeline/route-labels.service';
+import { haveTemplates } from '../receivers/templates/render-route-labels';
+import { MatcherParsing, type Query } from '../requests/query.schema';
+import { type GroupWithAlerts, queryReceivers } from './alert-queries';
+import { AlertQueriesService } from './alert-queries.service';
+import { parseReceiverMatchers } from './alert-query.schema';
+import { alertsJson, groupsJson, receiversJson } from './alerts-json';
+
+/** Lists alerts, their groups, and their receivers. */
+@Controller('api/v2')
+export class AlertQueriesController {
+  constructor(
+    private readonly queries: AlertQueriesService,
+    private readonly alertStore: AlertStore,
+    private readonly active: ActiveConfig,
+    private readonly routeLabels: RouteLabels,
+    private readonly parsing: MatcherParsing,
+    private readonly clock: Clock,
+  ) {}
+
+  @Get('alerts')
+  get(@QueryOf() query: Query, @Res() reply: FastifyReply): Promise<void> {
+    return sendJsonPieces(reply, alertsJson(this.queries.findAlerts(query)));
+  }
+
+  @Get('alerts/groups')
+  groups(@QueryOf() query: Query, @Res() reply: FastifyReply): Promise<void> {
+    const { alertStore, active, routeLabels, clock } = this;
+    const nowMs = clock.nowMs();
+    const labelsOf = ({ group }: GroupWithAlerts): Labels => {
+      const { labels } = group.route;
+      if (!haveTemplates(labels)) return labels;
+      return routeLabels.render(group, groupMembers(active.groups, alertStore.alerts, group.id), nowMs);
+    };
+    return sendJsonPieces(reply, groupsJson(this.queries.findGroups(query), labelsOf));
+  }
+
+  /** All receivers of the configuration, also those that no route uses. */
+  @Get('receivers')
+  receivers(@QueryOf() query: Query, @Res() reply: FastifyReply): Promise<void> {
+    const matchers = parseReceiverMatchers(query, this.parsing);
+    return sendJsonPieces(reply, receiversJson(queryReceivers(this.active.config.receivers, matchers)));
+  }
+}

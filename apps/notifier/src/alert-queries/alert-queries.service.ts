@@ -1,0 +1,46 @@
+import { Injectable } from '@nestjs/common';
+import { Clock } from '@tocsin/common/time/clock';
+import { AlertStore } from '../alerts/alert-store';
+import { ActiveConfig } from '../pipeline/active-config';
+import { CurrentSuppression } from '../pipeline/flush/current-suppression';
+import { MatcherParsing, type Query } from '../requests/query.schema';
+import {
+  type AlertQuerySource,
+  type AlertWithReceivers,
+  type Found,
+  type GroupWithAlerts,
+  queryAlerts,
+  queryGroups,
+} from './alert-queries';
+import { parseAlertFilter } from './alert-query.schema';
+
+/** Searches the current alerts with the query parameters of Alertmanager's API. Throws a `ProblemError` for an invalid parameter. */
+@Injectable()
+export class AlertQueriesService {
+  constructor(
+    private readonly alertStore: AlertStore,
+    private readonly active: ActiveConfig,
+    private readonly suppression: CurrentSuppression,
+    private readonly parsing: MatcherParsing,
+    private readonly clock: Clock,
+  ) {}
+
+  findAlerts(query: Query): Found<AlertWithReceivers> {
+    const nowMs = this.clock.nowMs();
+    return queryAlerts(this.getSource(nowMs), parseAlertFilter(query, this.parsing), nowMs);
+  }
+
+  findGroups(query: Query): Found<GroupWithAlerts> {
+    const nowMs = this.clock.nowMs();
+    return queryGroups(this.getSource(nowMs), parseAlertFilter(query, this.parsing), nowMs);
+  }
+
+  private getSource(nowMs: number): AlertQuerySource {
+    return {
+      alerts: this.alertStore.alerts,
+      groups: this.active.groups,
+      receivers: this.active.config.receivers,
+      suppression: this.suppression.at(nowMs),
+    };
+  }
+}

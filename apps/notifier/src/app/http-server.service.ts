@@ -1,0 +1,85 @@
+import { type INestApplication, Injectable } from '@nestjs/common';
+import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { HttpServer, type HttpServerOptions } from '@tocsin/http/server/http-server.service';
+import { localUrl } from '@tocsin/http/server/listen-address';
+import { readOwnHosts } from '@tocsin/http/server/web-guard.service';
+import { Platform } from '@tocsin/state/instance/platform';
+import { RejectedAlertsService } from '../ingest/rejected-alerts.service';
+import { watchAlertRequests } from '../ingest/rejected-requests';
+import { isLinkPath } from '../on-call/action-links';
+import { AddressOptions, ServerUrls } from '../server-urls/server-urls';
+import { WebAccess } from '../server-urls/server-urls.module';
+import { StateReadiness } from '../state/state-readiness.service';
+import { serverSpans } from '../tracing/spans.service';
+import { TracingService } from '../tracing/tracing.service';
+import { API_BASE, BODY_LIMITS } from '../web/body-limits';
+import { HttpMetrics } from '../web/http.metrics';
+import { OpenPorts } from '../web/web.module';
+
+export abstract class WebOptions {
+  /** The maximum number of concurrent GET requests. Default: the number of CPUs, at least 8. Source: `--web.get-concurrency`. */
+  abstract readonly getConcurrency: number;
+  /** The time limit of a request, ms. Null if there is none. Source: `--web.timeout`. */
+  abstract readonly webTimeoutMs: number | null;
+  /** Other origins whose pages may change something. Default: none. Source: `--web.allowed-origins`. */
+  abstract readonly allowedOrigins?: readonly string[];
+  /** Returns whether pages of an origin may use the API, without the browser's saved credentials. Default: none may. Source:
+   *  `--web.cors.origin`. */
+  abstract readonly allowsCors?: (origin: string) => boolean;
+}
+
+/** Runs the HTTP server, with the rules that apply to all routes. */
+@Injectable()
+export class HttpServerService {
+  private server: HttpServer | null = null;
+
+  constructor(
+    private readonly options: WebOptions,
+    private readonly addresses: AddressOptions,
+    private readonly platform: Platform,
+    private readonly ports: OpenPorts,
+    private readonly urls: ServerUrls,
+    private readonly access: WebAccess,
+    private readonly readiness: StateReadiness,
+    private readonly rejectedAlerts: RejectedAlertsService,
+    private readonly tracing: TracingService,
+    private readonly metrics: HttpMetrics,
+  ) {}
+
+  /** Initializes the application and serves it. Returns its URL for clients on this machine, without a trailing slash. */
+  async serve(app: INestApplication): Promise<string> {
+    const server = await HttpServer.attach(app, this.createServerOptions());
+    this.server = server;
+    for (const listener of this.ports.listeners) server.serve(listener);
+    this.platform.log.info('Web page available', { url: this.urls.external });
+    return localUrl(server.scheme, this.ports.address) + this.urls.routePrefix;
+  }
+
+  @OnStop('intake', 'http server')
+  async stop(): Promise<void> {
+    await this.server?.close();
+  }
+
+  private createServerOptions(): HttpServerOptions {
+    const { options, urls, metrics } = this;
+    const { externalUrl } = this.addresses;
+    return {
+      log: this.platform.log,
+      routePrefix: urls.routePrefix,
+      jsonBase: API_BASE,
+      bodyLimits: BODY_LIMITS,
+      getLimit: metrics.getLimit(options.getConcurrency),
+      timeoutMs: options.webTimeoutMs,
+      guard: this.access.guard,
+      allowedOrigins: () => [urls.external, ...(options.allowedOrigins ?? [])],
+      ...(options.allowsCors && { allowsCors: options.allowsCors }),
+      isOpen: (path) => path.startsWith(urls.routePrefix) && isLinkPath(path.slice(urls.routePrefix.length)),
+      // Without an external URL, people may open the web UI under any name.
+      hosts: externalUrl ? readOwnHosts([externalUrl], this.platform.hostname) : null,
+      spans: serverSpans(this.tracing, `${urls.routePrefix}/api/`),
+      unavailableBecause: this.readiness.apiUnavailableBecause,
+      rejections: watchAlertRequests(this.rejectedAlerts),
+      observe: (request) => metrics.answered(request),
+    };
+  }
+}

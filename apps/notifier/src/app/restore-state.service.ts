@@ -1,0 +1,55 @@
+import { Injectable } from '@nestjs/common';
+import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { OutageGuardService } from '../alerts/outage-guard.service';
+import { StateConnection } from '../cluster/state-connection';
+import { ImportStateService } from '../import/import-state.service';
+import { LinkKeyService } from '../on-call/link-key.store';
+import { EarlyFlushesService } from '../pipeline/flush/early-flushes.service';
+import { GroupTimersService } from '../pipeline/group-timers.service';
+import { ConfigSyncService } from '../reload/config-sync.service';
+import { StateReadiness } from '../state/state-readiness.service';
+import { StartAnnouncementService } from './start-announcement.service';
+
+/**
+ * Does everything that must happen before the API may be used and groups may be flushed.
+ *
+ * These steps belong to several modules, but each needs the result of the one before, and the hooks of one phase run concurrently.
+ */
+@Injectable()
+export class RestoreStateService {
+  constructor(
+    private readonly importState: ImportStateService,
+    private readonly linkKey: LinkKeyService,
+    private readonly configSync: ConfigSyncService,
+    private readonly timers: GroupTimersService,
+    private readonly earlyFlushes: EarlyFlushesService,
+    private readonly outageGuard: OutageGuardService,
+    private readonly readiness: StateReadiness,
+    private readonly connection: StateConnection,
+    private readonly announcement: StartAnnouncementService,
+  ) {}
+
+  @OnStart('state')
+  async restore(): Promise<void> {
+    await this.importState.run();
+    await this.linkKey.read();
+    // The key is stored only when it is read, and Redis may have lost it since.
+    this.connection.onSwitch(() => void this.linkKey.read());
+    await this.configSync.restore();
+    await this.timers.start();
+    await this.earlyFlushes.rememberAll();
+    await this.outageGuard.start();
+    this.readiness.stateRestored();
+    await this.announcement.announce(this.outageGuard.outageSinceMs);
+  }
+
+  @OnStop('workers', 'group timers')
+  stopTimers(): Promise<void> {
+    return this.timers.stop();
+  }
+
+  @OnStop('workers', 'outage guard')
+  stopOutageGuard(): Promise<void> {
+    return this.outageGuard.stop();
+  }
+}

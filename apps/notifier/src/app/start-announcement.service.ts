@@ -1,0 +1,53 @@
+import { Injectable } from '@nestjs/common';
+import type { NotifierDetail } from '@tocsin/api/timeline';
+import { LifecycleService, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { Clock } from '@tocsin/common/time/clock';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { Platform } from '@tocsin/state/instance/platform';
+import { StateConnection } from '../cluster/state-connection';
+import { ActiveConfig } from '../pipeline/active-config';
+import { StatePorts } from '../state/state-ports';
+import { Timeline } from '../timeline/timeline-event';
+import { OpenPorts } from '../web/web.module';
+
+/** Tells the timeline, the log, and the other notifiers that this notifier has started. Tells the timeline when it stops. */
+@Injectable()
+export class StartAnnouncementService {
+  private hasStarted = false;
+
+  constructor(
+    private readonly platform: Platform,
+    private readonly lifecycle: LifecycleService,
+    private readonly state: StatePorts,
+    private readonly active: ActiveConfig,
+    private readonly connection: StateConnection,
+    private readonly ports: OpenPorts,
+    private readonly timeline: Timeline,
+    private readonly clock: Clock,
+  ) {}
+
+  /** A crash leaves no event, so the start says since when no notifier was running. `downSinceMs` is null if there was no downtime. */
+  async announce(downSinceMs: number | null): Promise<void> {
+    this.hasStarted = true;
+    this.record('started', downSinceMs === null ? '' : `; none was running since ${formatRfc3339Millis(downSinceMs)}`);
+    this.platform.log.info('State restored', {
+      alerts: this.state.alertStore.alerts.size,
+      silences: this.state.silences.size,
+      groups: [...this.active.groups.groups()].length,
+      durationMs: this.clock.nowMs() - this.lifecycle.startedAtMs,
+    });
+    await this.connection.join(this.ports.address);
+  }
+
+  @OnStop('workers', 'timeline event')
+  recordStop(): void {
+    if (this.hasStarted) this.record('stopped');
+  }
+
+  private record(change: 'started' | 'stopped', more = ''): void {
+    const { instance } = this.platform;
+    const message = `notifier ${instance} ${change}${more}`;
+    const detail = { notifier: change, instance } satisfies NotifierDetail;
+    this.timeline.record({ atMs: this.clock.nowMs(), kind: 'system', message, detail });
+  }
+}

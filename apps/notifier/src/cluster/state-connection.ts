@@ -1,0 +1,23 @@
+import { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import type { QueueStatus } from '@tocsin/state/queue/queue-status.client';
+import type { StateStatus } from './state-status';
+
+/** The connection of a notifier to its state, and to the notifiers that share it. The stores module provides it. */
+export abstract class StateConnection {
+  /** Returns null if the state is on disk. */
+  abstract status(): StateStatus | null;
+  /** Calls the listener whenever the notifier switches between the shared state and a local one. The due queues may then lack entries. */
+  abstract onSwitch(listener: (isShared: boolean) => void): void;
+  /** Returns why new state is kept only in memory, or null if it is stored. */
+  abstract writeProblem(): string | null;
+  /** Returns the position in the change stream up to which this notifier has applied all changes. */
+  abstract replicaPosition(): number;
+  /** Returns null until `join` has finished. */
+  abstract instances(): InstanceRegistry | null;
+  /** Returns the last heartbeat of any evaluator in Redis, epoch ms. Null if there is none, or if Redis is not used or unavailable. */
+  abstract evaluatorHeartbeatMs(): Promise<number | null>;
+  /** Returns the status of the queue `alerts`. Null if Redis is not used or unavailable. */
+  abstract readQueueStatus(): Promise<QueueStatus | null>;
+  /** Announces this notifier to the others. `address` is its `host:port`. */
+  abstract join(address: string): Promise<void>;
+}

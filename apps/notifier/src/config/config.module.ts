@@ -1,0 +1,89 @@
+import { Module } from '@nestjs/common';
+import { AppError } from '@tocsin/common/errors/app-error';
+import { factory } from '@tocsin/common/lifecycle/factory.provider';
+import { Log } from '@tocsin/common/log/log';
+import type { Variables } from '@tocsin/config/variables';
+import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
+import { IntegrationRegistry } from '../receivers/configured.integration';
+import { OutgoingContext } from '../receivers/sending/sender';
+import { ServerUrlsModule } from '../server-urls/server-urls.module';
+import { clientSpans } from '../tracing/spans.service';
+import { TracingModule } from '../tracing/tracing.module';
+import { TracingService } from '../tracing/tracing.service';
+import { configFileSource, ConfigSource } from './config-source.service';
+import type { NotifierConfig } from './notifier-config';
+
+export abstract class ConfigFileOptions {
+  /** Source: `--config.file`. */
+  abstract readonly configFile: string;
+  /** The file with Tocsin's own settings. Null if they are in `configFile`. */
+  abstract readonly extensionsFile: string | null;
+  /** The file with people and escalation policies. Null if there is none. Source: `--oncall.file`. */
+  abstract readonly onCallFile: string | null;
+  /** The environment variables that these files can use. Null if none are replaced. Source: `--config.expand-env`. */
+  abstract readonly variables: Variables | null;
+  abstract readonly matcherMode: MatcherMode;
+  /** Changes the text of these files before it is parsed. */
+  abstract readonly editConfig?: (text: string) => string;
+}
+
+interface BuiltConfig {
+  readonly config: NotifierConfig;
+  readonly integrations: IntegrationRegistry;
+}
+
+/** The configuration that was read at the start. A provider that injects it is created only if the configuration is valid. */
+export class InitialConfig {
+  constructor(private built: BuiltConfig | null) {}
+
+  /** Hands the configuration over, so that its memory can be freed after a reload. Throws if it is called twice. */
+  take(): BuiltConfig {
+    const { built } = this;
+    if (built === null) throw new Error('the initial configuration was already taken; inject ActiveConfig instead');
+    this.built = null;
+    return built;
+  }
+}
+
+/** Reads the configuration files. To use the configuration, inject `ActiveConfig`, which follows reloads. */
+@Module({
+  imports: [ServerUrlsModule, TracingModule],
+  providers: [
+    factory({
+      provide: ConfigSource,
+      inject: [ConfigFileOptions, OutgoingContext, TracingService, Log],
+      useFactory: createConfigSource,
+    }),
+    factory({ provide: InitialConfig, inject: [ConfigSource, ConfigFileOptions, Log], useFactory: loadInitialConfig }),
+  ],
+  exports: [ConfigSource, InitialConfig],
+})
+export class ConfigModule {}
+
+/** Returns a source that replaces the tracer whenever it builds the integrations of a configuration. */
+function createConfigSource(
+  options: ConfigFileOptions,
+  outgoing: OutgoingContext,
+  tracing: TracingService,
+  log: Log,
+): ConfigSource {
+  const files = configFileSource(options.configFile, options, { ...outgoing, spans: clientSpans(tracing) }, log);
+  return {
+    load: () => files.load(),
+    buildIntegrations: (config) => tracing.replaceWith(config.tracing, () => files.buildIntegrations(config)),
+  };
+}
+
+/** Throws if the configuration is invalid. */
+async function loadInitialConfig(source: ConfigSource, options: ConfigFileOptions, log: Log): Promise<InitialConfig> {
+  const loaded = await source.load();
+  if (!loaded.ok) throw new AppError('config.invalid', loaded.error);
+  const { config } = loaded;
+  const integrations = await source.buildIntegrations(config);
+  log.info('Completed loading of configuration file', {
+    file: options.configFile,
+    receivers: config.receivers.length,
+    routes: config.routes.byId.size,
+  });
+  return new InitialConfig({ config, integrations });
+}

@@ -1,0 +1,93 @@
+import { Injectable, Module } from '@nestjs/common';
+import { factory } from '@tocsin/common/lifecycle/factory.provider';
+import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { Clock } from '@tocsin/common/time/clock';
+import { Platform } from '@tocsin/state/instance/platform';
+import { AlertStore } from '../alerts/alert-store';
+import { ReportedEnds } from '../alerts/reported-ends';
+import { DatasourceClient } from '../evaluator/datasource.client';
+import { EvaluatorClient } from '../evaluator/evaluator.client';
+import { EvaluatorModule } from '../evaluator/evaluator.module';
+import { EndedOnArrivalService } from '../ingest/ingest-alerts.service';
+import { IngestModule } from '../ingest/ingest.module';
+import { RejectedAlertsService } from '../ingest/rejected-alerts.service';
+import { DeliveryQueue, FlushQueue } from '../notifications/due-queues';
+import { NotificationLog } from '../notifications/notification-log';
+import { AcknowledgementStore } from '../on-call/acknowledgement';
+import { OnCallModule } from '../on-call/on-call.module';
+import { ActiveConfig } from '../pipeline/active-config';
+import { DeliverDueService } from '../pipeline/delivery/deliver-due.service';
+import { DispatchModule } from '../pipeline/dispatch.module';
+import { CurrentSuppression } from '../pipeline/flush/current-suppression';
+import { MatcherParsing } from '../requests/query.schema';
+import { ServerUrls } from '../server-urls/server-urls';
+import { ServerUrlsModule } from '../server-urls/server-urls.module';
+import { SilenceStore } from '../silences/silence-store';
+import { SilencesModule } from '../silences/silences.module';
+import { TimelineQueriesService } from '../timeline/timeline-queries.service';
+import { TimelineModule } from '../timeline/timeline.module';
+import { ExplainController } from './explain.controller';
+import { type ExplainParts, ExplainService } from './explain.service';
+import { PreviewClient } from './preview.client';
+import { RenderTemplateController, SimulateController } from './preview.controller';
+import { RenderTemplateService } from './templates/render-template.service';
+
+/** Collects the dependencies of `ExplainService`, which looks at every step on the way of an alert. */
+@Injectable()
+class InjectedParts implements ExplainParts {
+  constructor(
+    readonly active: ActiveConfig,
+    readonly alertStore: AlertStore,
+    readonly records: NotificationLog,
+    readonly flushQueue: FlushQueue,
+    readonly deliveryQueue: DeliveryQueue,
+    readonly deliverer: DeliverDueService,
+    readonly suppression: CurrentSuppression,
+    readonly silences: SilenceStore,
+    readonly acknowledgements: AcknowledgementStore,
+    readonly reportedEnds: ReportedEnds,
+    readonly endedOnArrival: EndedOnArrivalService,
+    readonly rejectedAlerts: RejectedAlertsService,
+    readonly history: TimelineQueriesService,
+    readonly evaluator: EvaluatorClient,
+    readonly datasource: DatasourceClient,
+    readonly clock: Clock,
+  ) {}
+}
+
+/** Explains what happened to an alert, simulates what would happen, and previews templates. */
+@Module({
+  imports: [
+    DispatchModule,
+    EvaluatorModule,
+    IngestModule,
+    OnCallModule,
+    ServerUrlsModule,
+    SilencesModule,
+    TimelineModule,
+  ],
+  controllers: [ExplainController, SimulateController, RenderTemplateController],
+  providers: [
+    InjectedParts,
+    factory({ provide: ExplainService, inject: [InjectedParts], useFactory: (parts) => new ExplainService(parts) }),
+    factory({
+      provide: PreviewClient,
+      inject: [ActiveConfig, MatcherParsing, Platform],
+      useFactory: (active, { matcherMode }, { build }) => new PreviewClient(active, matcherMode, build),
+    }),
+    factory({
+      provide: RenderTemplateService,
+      inject: [ActiveConfig, PreviewClient, ServerUrls, Clock],
+      useFactory: (active, preview, urls, clock) =>
+        new RenderTemplateService(active, clock, () => urls.external, preview),
+    }),
+  ],
+})
+export class ExplainModule {
+  constructor(private readonly preview: PreviewClient) {}
+
+  @OnStop('intake', 'simulations and templates')
+  close(): Promise<void> {
+    return this.preview.close();
+  }
+}

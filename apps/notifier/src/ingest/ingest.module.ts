@@ -1,0 +1,67 @@
+import { Module } from '@nestjs/common';
+import { factory } from '@tocsin/common/lifecycle/factory.provider';
+import { Log } from '@tocsin/common/log/log';
+import { Clock } from '@tocsin/common/time/clock';
+import { AlertStore } from '../alerts/alert-store';
+import { ActiveConfig } from '../pipeline/active-config';
+import { NotifierMetrics } from '../pipeline/notifier.metrics';
+import { Timeline } from '../timeline/timeline-event';
+import { TimelineModule, TimelineOptions } from '../timeline/timeline.module';
+import { TraceCauses } from '../tracing/tracer';
+import { TracingModule } from '../tracing/tracing.module';
+import { TracingService } from '../tracing/tracing.service';
+import { AlertLimitService } from './alert-limit.service';
+import { AlertsQueueService } from './alerts-queue.service';
+import { AlertsController } from './alerts.controller';
+import { AlertsProcessor } from './alerts.processor';
+import { EndedOnArrivalService, IngestAlertsService } from './ingest-alerts.service';
+import { AlertIntake, tracedAlertStore, tracedIngest } from './ingest-spans.service';
+import { RejectedAlertsService } from './rejected-alerts.service';
+
+/** Accepts alerts over HTTP, from the queue in Redis, and from an evaluator in the same process. */
+@Module({
+  imports: [TimelineModule, TracingModule],
+  controllers: [AlertsController],
+  providers: [
+    AlertLimitService,
+    AlertsQueueService,
+    factory({
+      provide: AlertIntake,
+      inject: [
+        AlertStore,
+        ActiveConfig,
+        AlertLimitService,
+        EndedOnArrivalService,
+        TracingService,
+        TraceCauses,
+        Timeline,
+        Clock,
+      ],
+      useFactory: (alertStore, active, { limit }, endedOnArrival, tracing, causes, timeline, clock) => {
+        const tracedStore = tracedAlertStore(tracing, causes, alertStore);
+        const service = new IngestAlertsService(tracedStore, active, clock, timeline, limit, endedOnArrival);
+        return tracedIngest(tracing, service);
+      },
+    }),
+    factory({
+      provide: AlertsProcessor,
+      inject: [AlertIntake, Clock, NotifierMetrics],
+      useFactory: (intake, clock, metrics) => new AlertsProcessor(intake, clock, metrics),
+    }),
+    factory({
+      provide: EndedOnArrivalService,
+      inject: [AlertStore, NotifierMetrics, Log],
+      useFactory: ({ alerts }, metrics, log) => new EndedOnArrivalService(alerts, metrics, log),
+    }),
+    factory({
+      provide: RejectedAlertsService,
+      inject: [TimelineOptions, AlertStore, NotifierMetrics, Timeline, Clock, Log],
+      useFactory: (options, { alerts }, metrics, timeline, clock, log) => {
+        const limits = { maxEntries: options.timelineMaxEntries, retentionMs: options.timelineRetentionMs };
+        return new RejectedAlertsService({ clock, log, metrics, timeline, alerts }, limits);
+      },
+    }),
+  ],
+  exports: [AlertsProcessor, EndedOnArrivalService, RejectedAlertsService],
+})
+export class IngestModule {}

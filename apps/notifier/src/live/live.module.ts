@@ -1,0 +1,110 @@
+import { randomUUID } from 'node:crypto';
+import { Injectable, Module } from '@nestjs/common';
+import { factory } from '@tocsin/common/lifecycle/factory.provider';
+import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { Log } from '@tocsin/common/log/log';
+import { Clock } from '@tocsin/common/time/clock';
+import { AcknowledgementsModule } from '../acknowledgements/acknowledgements.module';
+import { CurrentAcknowledgementsService } from '../acknowledgements/current-acknowledgements.service';
+import { type AlertChange, AlertStore } from '../alerts/alert-store';
+import { StateConnection } from '../cluster/state-connection';
+import { unavailableSinceMs } from '../cluster/state-status';
+import { EvaluatorClient } from '../evaluator/evaluator.client';
+import { EvaluatorModule } from '../evaluator/evaluator.module';
+import { AcknowledgementStore } from '../on-call/acknowledgement';
+import { scheduleGaps } from '../on-call/escalation-text';
+import { OnCallModule } from '../on-call/on-call.module';
+import { ActiveConfig } from '../pipeline/active-config';
+import { DispatchModule } from '../pipeline/dispatch.module';
+import { CurrentSuppression } from '../pipeline/flush/current-suppression';
+import { SilenceStore } from '../silences/silence-store';
+import { SilencesModule } from '../silences/silences.module';
+import { StatePorts } from '../state/state-ports';
+import { EvaluatorStatusService } from './evaluator-status.service';
+import { EventsController } from './events.controller';
+import { LiveFailuresService } from './live-failures.service';
+import { LiveFeedService } from './live-feed.service';
+import type { LiveSource } from './live-snapshot';
+
+/** Connects the live feed to everything that the web UI shows. The feed reads the state only while a browser is connected. */
+@Injectable()
+class LiveSourcesService {
+  readonly feed: LiveFeedService;
+  private readonly failures: LiveFailuresService;
+  private readonly evaluatorStatus: EvaluatorStatusService;
+
+  constructor(
+    private readonly active: ActiveConfig,
+    private readonly alertStore: AlertStore,
+    private readonly silences: SilenceStore,
+    private readonly acknowledgements: AcknowledgementStore,
+    private readonly currentAcknowledgements: CurrentAcknowledgementsService,
+    private readonly suppression: CurrentSuppression,
+    private readonly connection: StateConnection,
+    { records, deliveryQueue }: StatePorts,
+    evaluator: EvaluatorClient,
+    clock: Clock,
+    log: Log,
+  ) {
+    const onChange = (): void => this.feed.changed();
+    const lastHeartbeatMs = () => connection.evaluatorHeartbeatMs();
+    this.failures = new LiveFailuresService(records, { active, deliveryQueue }, clock, onChange);
+    this.evaluatorStatus = new EvaluatorStatusService({ evaluator, lastHeartbeatMs, clock, onChange });
+    this.feed = new LiveFeedService(
+      (nowMs) => this.read(nowMs),
+      clock,
+      log,
+      randomUUID(),
+      () => this.follow(onChange),
+      () => this.failures.refresh(),
+    );
+  }
+
+  /** Runs in the first phase, because the web UI shows the evaluator's status even while Redis is unavailable. */
+  @OnStart('http')
+  start(): void {
+    this.evaluatorStatus.start();
+  }
+
+  @OnStop('intake', 'live feed')
+  stop(): Promise<void> {
+    this.evaluatorStatus.stop();
+    return this.feed.stop();
+  }
+
+  private read(nowMs: number): LiveSource {
+    return {
+      redisUnavailableSinceMs: unavailableSinceMs(this.connection.status()),
+      evaluator: this.evaluatorStatus.current(),
+      scheduleGaps: scheduleGaps(this.active.config.escalationPolicies.values(), nowMs),
+      alerts: this.alertStore.alerts,
+      groups: this.active.groups,
+      silences: this.silences,
+      suppression: this.suppression.at(nowMs),
+      acknowledgements: this.currentAcknowledgements.at(nowMs),
+      failures: this.failures.current(),
+    };
+  }
+
+  private follow(onChange: () => void): void {
+    this.alertStore.onChange((changes) => changes.some(hasNewVersion) && onChange());
+    this.silences.onChange(onChange);
+    this.acknowledgements.onChange(onChange);
+  }
+}
+
+/** Streams changes to the web UI as server-sent events. */
+@Module({
+  imports: [AcknowledgementsModule, DispatchModule, EvaluatorModule, OnCallModule, SilencesModule],
+  controllers: [EventsController],
+  providers: [
+    LiveSourcesService,
+    factory({ provide: LiveFeedService, inject: [LiveSourcesService], useFactory: ({ feed }) => feed }),
+  ],
+})
+export class LiveModule {}
+
+/** Returns false for the frequent refreshes of unchanged alerts. */
+function hasNewVersion({ before, after }: AlertChange): boolean {
+  return before?.version !== after?.version;
+}

@@ -1,0 +1,34 @@
+import { randomBytes } from 'node:crypto';
+import { Module } from '@nestjs/common';
+import { factory } from '@tocsin/common/lifecycle/factory.provider';
+import { Log } from '@tocsin/common/log/log';
+import { Clock } from '@tocsin/common/time/clock';
+import type { Backend } from '@tocsin/state/instance/backend.client';
+import { Platform } from '@tocsin/state/instance/platform';
+import { redisText, type StoredText } from '@tocsin/state/values/stored-text.store';
+import { sharedTable } from '../shared-rows/shared-table.provider';
+import { ACKNOWLEDGEMENTS, AcknowledgementStore } from './acknowledgement';
+import { LinkKeyService, openDiskLinkKey } from './link-key.store';
+
+/** Provides the on-call state that flushes and deliveries need: the acknowledgements, and the key that signs links. */
+@Module({
+  providers: [
+    sharedTable(AcknowledgementStore, ACKNOWLEDGEMENTS),
+    factory({
+      provide: LinkKeyService,
+      inject: [Platform, Clock, Log],
+      useFactory: ({ backend }, clock, log) => new LinkKeyService(openLinkKey(backend), clock, log, createLinkKey),
+    }),
+  ],
+  exports: [AcknowledgementStore, LinkKeyService],
+})
+export class OnCallModule {}
+
+function openLinkKey(backend: Backend): StoredText {
+  if (backend.kind === 'embedded') return openDiskLinkKey(backend.store);
+  return redisText(backend.redis.commands, backend.keys.linkKey());
+}
+
+function createLinkKey(): string {
+  return randomBytes(32).toString('base64url');
+}

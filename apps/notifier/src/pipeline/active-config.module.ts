@@ -1,0 +1,38 @@
+import { Global, Module } from '@nestjs/common';
+import { factory } from '@tocsin/common/lifecycle/factory.provider';
+import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { Clock } from '@tocsin/common/time/clock';
+import { AlertStore } from '../alerts/alert-store';
+import { ActiveGroups } from '../alerts/alerts.module';
+import { ConfigModule, InitialConfig } from '../config/config.module';
+import { ActiveRouting } from '../silences/validate-silence';
+import { activateConfig, ActiveConfig } from './active-config';
+import { NotifierMetrics } from './notifier.metrics';
+
+/** Provides the configuration in use. Directories below `pipeline/` can't import `ActiveConfig`, so each declares the part it needs. */
+@Global()
+@Module({
+  imports: [ConfigModule],
+  providers: [
+    factory({
+      provide: ActiveConfig,
+      inject: [InitialConfig, AlertStore, NotifierMetrics, Clock],
+      useFactory: (initial, alertStore, metrics, clock) => {
+        const active = activateConfig(initial.take(), alertStore);
+        metrics.configLoaded(active.config, clock.nowMs());
+        return active;
+      },
+    }),
+    factory({ provide: ActiveGroups, inject: [ActiveConfig], useFactory: (active) => active }),
+    factory({ provide: ActiveRouting, inject: [ActiveConfig], useFactory: (active) => active }),
+  ],
+  exports: [ActiveConfig, ActiveGroups, ActiveRouting],
+})
+export class ActiveConfigModule {
+  constructor(private readonly active: ActiveConfig) {}
+
+  @OnStop('queues', 'receivers')
+  closeReceivers(): Promise<void> {
+    return this.active.integrations.close();
+  }
+}

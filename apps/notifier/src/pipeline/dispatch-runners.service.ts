@@ -1,0 +1,169 @@
+import { Injectable } from '@nestjs/common';
+import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { Log } from '@tocsin/common/log/log';
+import { Clock } from '@tocsin/common/time/clock';
+import { wasSetAhead } from '@tocsin/common/time/set-back';
+import { type Claim, LEASE_MS, POISON_INTERVAL_MS } from '@tocsin/state/due-queue/due-queue';
+import { DueRunner } from '@tocsin/state/due-queue/due-runner.service';
+import { OutageGuardService } from '../alerts/outage-guard.service';
+import { MAX_REQUESTED_WAIT_MS } from '../notifications/delivery';
+import { DeliveryQueue, FlushQueue } from '../notifications/due-queues';
+import { longestGroupDelayMs } from '../routing/route';
+import { Timeline, type TimelineEvent } from '../timeline/timeline-event';
+import { ActiveConfig } from './active-config';
+import { Dispatch } from './create-dispatch';
+import { DeliverDueService } from './delivery/deliver-due.service';
+import { readFlushId } from './groups';
+import { NotifierMetrics } from './notifier.metrics';
+
+export abstract class DispatchOptions {
+  /** The delay before the first notifications after a start, ms. Source: `--dispatch.start-delay`. */
+  abstract readonly dispatchStartDelayMs: number;
+}
+
+/** The maximum number of groups that are flushed concurrently. */
+const MAX_FLUSHES = 512;
+
+/** A shutdown aborts deliveries this long before its deadline, so that their outcome can still be recorded, ms. */
+const ABORT_DELIVERIES_BEFORE_MS = 5_000;
+
+type QueueName = 'groups' | 'deliveries';
+
+/** Tells both runners when they may claim work, and reports their problems. */
+@Injectable()
+export class RunnerSupervisor {
+  private readonly isStartDelayOver: (nowMs: number) => boolean;
+
+  constructor(
+    options: DispatchOptions,
+    private readonly outageGuard: OutageGuardService,
+    private readonly metrics: NotifierMetrics,
+    private readonly timeline: Timeline,
+    private readonly clock: Clock,
+  ) {
+    this.isStartDelayOver = startDelay(options.dispatchStartDelayMs);
+  }
+
+  mayClaim(): boolean {
+    const nowMs = this.clock.nowMs();
+    return this.isStartDelayOver(nowMs) && this.outageGuard.isClear(nowMs);
+  }
+
+  countBroughtForward(queue: QueueName, count: number): void {
+    this.metrics.all.dueTimesCorrected.inc({ queue }, count);
+  }
+
+  reportUnfinished(queue: QueueName, claim: Claim): void {
+    this.metrics.all.unfinishedRetries.inc({ queue });
+    this.timeline.record(unfinishedEvent(queue, claim, this.clock.nowMs()));
+  }
+}
+
+/** Flushes the groups that are due. */
+@Injectable()
+export class FlushRunner {
+  private readonly runner: DueRunner;
+
+  constructor(
+    queue: FlushQueue,
+    { flusher }: Dispatch,
+    active: ActiveConfig,
+    supervisor: RunnerSupervisor,
+    clock: Clock,
+    log: Log,
+  ) {
+    this.runner = new DueRunner({
+      queue,
+      clock,
+      log,
+      leaseMs: LEASE_MS,
+      mayClaim: () => supervisor.mayClaim(),
+      partitions: (running) => [{ partition: active.config.routes.partition, max: MAX_FLUSHES - running }],
+      maxDelayMs: () => Math.max(longestGroupDelayMs(active.config.routes), POISON_INTERVAL_MS),
+      onBroughtForward: (count) => supervisor.countBroughtForward('groups', count),
+      handle: (claims) => flusher.flush(claims),
+      onPoison: (claim) => supervisor.reportUnfinished('groups', claim),
+    });
+  }
+
+  @OnStart('workers')
+  start(): void {
+    this.runner.start();
+  }
+
+  @OnStop('workers', 'flushes')
+  stop(): Promise<void> {
+    return this.runner.stop();
+  }
+}
+
+/** Delivers the notifications that are due. */
+@Injectable()
+export class DeliveryRunner {
+  private readonly runner: DueRunner;
+
+  constructor(
+    queue: DeliveryQueue,
+    private readonly deliverer: DeliverDueService,
+    supervisor: RunnerSupervisor,
+    private readonly clock: Clock,
+    log: Log,
+  ) {
+    this.runner = new DueRunner({
+      queue,
+      clock,
+      log,
+      leaseMs: LEASE_MS,
+      mayClaim: () => supervisor.mayClaim(),
+      partitions: () => deliverer.partitions(),
+      onCapacity: (listener) => deliverer.onCapacity(listener),
+      // This is longer than any wait between attempts.
+      maxDelayMs: () => MAX_REQUESTED_WAIT_MS,
+      onBroughtForward: (count) => supervisor.countBroughtForward('deliveries', count),
+      handle: (claims) => deliverer.deliver(claims),
+      onPoison: (claim) => supervisor.reportUnfinished('deliveries', claim),
+    });
+  }
+
+  @OnStart('workers')
+  start(): void {
+    this.runner.start();
+  }
+
+  /** Waits for running deliveries. Throws if some took too long and were aborted. */
+  @OnStop('workers', 'deliveries')
+  async stop(untilMs: number): Promise<void> {
+    let isAborted = false;
+    const timer = this.clock.setTimer(untilMs - ABORT_DELIVERIES_BEFORE_MS - this.clock.nowMs(), () => {
+      isAborted = true;
+      this.deliverer.cancelAttempts();
+    });
+    await this.runner.stop();
+    timer.cancel();
+    if (isAborted) throw new Error('some notifications took too long and will be sent again');
+  }
+}
+
+/** The delay begins with the first call. Before that the time of Redis is not known, and the local clock may be hours ahead. If the
+ *  clock is set back during the delay, it begins again. */
+function startDelay(delayMs: number): (nowMs: number) => boolean {
+  let endMs: number | null = null;
+  return (nowMs) => {
+    if (endMs === null || wasSetAhead(endMs, nowMs, delayMs)) endMs = nowMs + delayMs;
+    return nowMs >= endMs;
+  };
+}
+
+/** For a flush or delivery that fails or crashes its notifier each time. */
+function unfinishedEvent(queue: QueueName, claim: Claim, nowMs: number): TimelineEvent {
+  const { id, partition, unfinished } = claim;
+  const isFlush = queue === 'groups';
+  return {
+    atMs: nowMs,
+    kind: 'system',
+    group: readFlushId(id).groupId,
+    ...(!isFlush && { integration: partition }),
+    message: `${isFlush ? 'flush' : 'notification'} did not finish in ${unfinished} attempts; retrying once a minute`,
+    detail: { queue, tries: unfinished },
+  };
+}

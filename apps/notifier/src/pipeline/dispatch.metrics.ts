@@ -1,0 +1,62 @@
+import { Injectable, type OnModuleInit } from '@nestjs/common';
+import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
+import { Platform } from '@tocsin/state/instance/platform';
+import { AlertStore } from '../alerts/alert-store';
+import { StateConnection } from '../cluster/state-connection';
+import { DeliveryQueue, FlushQueue } from '../notifications/due-queues';
+import { FailedNotificationIndex } from '../notifications/notification-log';
+import { ActiveConfig } from './active-config';
+import { countAlerts, countAlertsByGroup } from './alert-counts';
+import { DeliverDueService } from './delivery/deliver-due.service';
+import { CurrentSuppression } from './flush/current-suppression';
+import { NotifierMetrics } from './notifier.metrics';
+
+/** Counts alerts, groups, and notifiers at each scrape. */
+@Injectable()
+export class AlertGauges {
+  constructor(
+    metrics: NotifierMetrics,
+    alertStore: AlertStore,
+    active: ActiveConfig,
+    suppression: CurrentSuppression,
+    connection: StateConnection,
+    { backend }: Platform,
+  ) {
+    const { alerts } = alertStore;
+    const nowMs = (): number => backend.clock.nowMs();
+    metrics.observeState({
+      alerts: () => countAlerts(alerts.values(), suppression.at(nowMs()), nowMs()),
+      alertsByGroup: () => countAlertsByGroup(alerts, active.groups, suppression.at(nowMs()), nowMs()),
+      groups: () => [...active.groups.groups()].length,
+      replicaPosition: () => connection.replicaPosition(),
+      instances: () => (backend.kind === 'redis' ? connection.instances() : null),
+    });
+  }
+}
+
+/** Measures the due queues and the state of deliveries at each scrape. */
+@Injectable()
+export class QueueGauges implements OnModuleInit {
+  constructor(
+    private readonly metrics: NotifierMetrics,
+    private readonly registry: MetricsRegistry,
+    private readonly active: ActiveConfig,
+    private readonly deliverer: DeliverDueService,
+    private readonly flushQueue: FlushQueue,
+    private readonly deliveryQueue: DeliveryQueue,
+    private readonly failed: FailedNotificationIndex,
+  ) {}
+
+  onModuleInit(): void {
+    this.registry.beforeScrape(() => this.measure());
+  }
+
+  private async measure(): Promise<void> {
+    const { metrics, active } = this;
+    metrics.setUnavailable(this.deliverer.listUnavailable());
+    metrics.all.queueDepth.set({ queue: 'groups' }, await this.flushQueue.size([active.config.routes.partition]));
+    const integrations = active.integrations.all().map(({ key }) => key);
+    metrics.all.queueDepth.set({ queue: 'deliveries' }, await this.deliveryQueue.size(integrations));
+    metrics.all.failedStored.set(await this.failed.failedCount());
+  }
+}

@@ -1,0 +1,124 @@
+import { Injectable, Module, type OnModuleInit } from '@nestjs/common';
+import { factory } from '@tocsin/common/lifecycle/factory.provider';
+import { Log } from '@tocsin/common/log/log';
+import { Clock } from '@tocsin/common/time/clock';
+import { AlertStore } from '../alerts/alert-store';
+import { AlertsModule } from '../alerts/alerts.module';
+import { ReportedEnds } from '../alerts/reported-ends';
+import { StateConnection } from '../cluster/state-connection';
+import { DeliveryQueue, FlushQueue } from '../notifications/due-queues';
+import { NotificationLog } from '../notifications/notification-log';
+import { AcknowledgementStore } from '../on-call/acknowledgement';
+import { OnCallModule } from '../on-call/on-call.module';
+import { ServerUrls } from '../server-urls/server-urls';
+import { ServerUrlsModule } from '../server-urls/server-urls.module';
+import { LastMatchesService } from '../silences/last-matches.service';
+import { SilenceLookup } from '../silences/silence-lookup';
+import { SilenceStore } from '../silences/silence-store';
+import { SilencesModule } from '../silences/silences.module';
+import { Timeline } from '../timeline/timeline-event';
+import { TimelineModule } from '../timeline/timeline.module';
+import { TraceCauses } from '../tracing/tracer';
+import { TracingModule } from '../tracing/tracing.module';
+import { TracingService } from '../tracing/tracing.service';
+import { ActiveConfig } from './active-config';
+import { createDispatch, Dispatch, type DispatchParts, type DispatchState } from './create-dispatch';
+import { DeliverDueService } from './delivery/deliver-due.service';
+import { DeliveryRunner, FlushRunner, RunnerSupervisor } from './dispatch-runners.service';
+import { AlertGauges, QueueGauges } from './dispatch.metrics';
+import { CurrentSuppression } from './flush/current-suppression';
+import { EarlyFlushesService } from './flush/early-flushes.service';
+import { GroupTimersService } from './group-timers.service';
+import type { RouteLabelsOf } from './groups';
+import { NotificationActionsService } from './notification-actions.service';
+import { NotifierMetrics } from './notifier.metrics';
+import { attemptSpans, tracedFlushReport } from './pipeline-spans.service';
+import { RouteLabels, routeLabelsFor } from './route-labels.service';
+
+/** Collects the dependencies of `createDispatch`, which simulations and model tests also call. */
+@Injectable()
+class InjectedParts implements DispatchParts, DispatchState {
+  readonly state: DispatchState = this;
+  readonly random = Math.random;
+  readonly routeLabelsOf: RouteLabelsOf;
+  readonly notifierCount: DispatchParts['notifierCount'];
+  readonly actionsFor: DispatchParts['actionsFor'];
+  readonly around: DispatchParts['around'];
+  readonly aroundReport: NonNullable<DispatchParts['aroundReport']>;
+
+  constructor(
+    readonly active: ActiveConfig,
+    readonly alertStore: AlertStore,
+    readonly acknowledgements: AcknowledgementStore,
+    readonly records: NotificationLog,
+    readonly flushQueue: FlushQueue,
+    readonly deliveryQueue: DeliveryQueue,
+    readonly silences: SilenceLookup,
+    readonly lastMatches: LastMatchesService,
+    readonly metrics: NotifierMetrics,
+    readonly timeline: Timeline,
+    readonly clock: Clock,
+    readonly log: Log,
+    routeLabels: RouteLabels,
+    connection: StateConnection,
+    actions: NotificationActionsService,
+    tracing: TracingService,
+    causes: TraceCauses,
+  ) {
+    const sizeOf = (groupId: string): number => active.groups.members(groupId).size;
+    this.routeLabelsOf = routeLabels.render;
+    this.notifierCount = () => connection.instances()?.live().length ?? 1;
+    this.actionsFor = (delivery) => actions.createActions(delivery);
+    this.around = attemptSpans(tracing, causes);
+    this.aroundReport = (report) => tracedFlushReport(tracing, causes, clock, sizeOf, report);
+  }
+}
+
+/** The services that other modules may inject. */
+const exported = [
+  factory({ provide: CurrentSuppression, inject: [Dispatch], useFactory: ({ suppression }) => suppression }),
+  factory({ provide: EarlyFlushesService, inject: [Dispatch], useFactory: ({ earlyFlushes }) => earlyFlushes }),
+  factory({ provide: ReportedEnds, inject: [Dispatch], useFactory: ({ reportedEnds }) => reportedEnds }),
+  factory({ provide: DeliverDueService, inject: [Dispatch], useFactory: ({ deliverer }) => deliverer }),
+  factory({
+    provide: GroupTimersService,
+    inject: [FlushQueue, ActiveConfig, AlertStore, Clock, Log],
+    useFactory: (queue, active, alertStore, clock, log) =>
+      new GroupTimersService(queue, active, alertStore, clock, log),
+  }),
+  factory({
+    provide: RouteLabels,
+    inject: [ActiveConfig, ServerUrls, Log],
+    useFactory: (active, urls, log) => ({ render: routeLabelsFor(active, () => urls.external, log) }),
+  }),
+];
+
+/** Turns stored alerts into notifications: it flushes the groups that are due, and delivers what they decide. */
+@Module({
+  imports: [AlertsModule, OnCallModule, ServerUrlsModule, SilencesModule, TimelineModule, TracingModule],
+  providers: [
+    ...exported,
+    InjectedParts,
+    factory({ provide: Dispatch, inject: [InjectedParts], useFactory: createDispatch }),
+    NotificationActionsService,
+    RunnerSupervisor,
+    FlushRunner,
+    DeliveryRunner,
+    AlertGauges,
+    QueueGauges,
+  ],
+  exports: exported,
+})
+export class DispatchModule implements OnModuleInit {
+  constructor(
+    private readonly earlyFlushes: EarlyFlushesService,
+    private readonly timers: GroupTimersService,
+    private readonly silences: SilenceStore,
+    private readonly connection: StateConnection,
+  ) {}
+
+  onModuleInit(): void {
+    this.silences.onChange((changes) => this.earlyFlushes.silencesChanged(changes));
+    this.connection.onSwitch(() => void this.timers.setMissing().then(() => this.earlyFlushes.rememberAll()));
+  }
+}

@@ -1,0 +1,36 @@
+import { Injectable } from '@nestjs/common';
+import { ConfigFileOptions } from '../config/config.module';
+import type { Notification } from '../notifications/integration';
+import { actionTokens, actionUrls } from '../on-call/action-links';
+import { LinkKeyService } from '../on-call/link-key.store';
+import { tocsinKinds } from '../receivers/integration-kinds';
+import { AddressOptions, ServerUrls } from '../server-urls/server-urls';
+import { ActiveConfig } from './active-config';
+import type { Delivery } from './delivery/delivery-report.service';
+
+/** Creates the buttons or links with which people acknowledge or silence the alerts of a notification. */
+@Injectable()
+export class NotificationActionsService {
+  constructor(
+    private readonly active: ActiveConfig,
+    private readonly linkKey: LinkKeyService,
+    private readonly urls: ServerUrls,
+    private readonly addresses: AddressOptions,
+    private readonly files: ConfigFileOptions,
+  ) {}
+
+  /** Returns no links without `--web.external-url`, because phones could not open them. Unless people are on call, Alertmanager's
+   *  receivers get none either, so that their messages stay the same as in Alertmanager. */
+  createActions({ integration, groupId, pending }: Delivery): Pick<Notification, 'links' | 'buttons'> {
+    const { kind, receiver } = integration;
+    const { buttons, escalationPolicies } = this.active.config;
+    const hasButtons = Object.hasOwn(buttons, kind);
+    if (!hasButtons && this.addresses.externalUrl === undefined) return {};
+    const isOnCall =
+      this.files.onCallFile !== null || escalationPolicies.size > 0 || tocsinKinds.some((one) => one === kind);
+    const key = hasButtons || isOnCall ? this.linkKey.current() : null;
+    if (key === null) return {};
+    const tokens = actionTokens({ groupId, receiver, decidedAtMs: pending.decidedAtMs }, key);
+    return hasButtons ? { buttons: tokens } : { links: actionUrls(this.urls.external, tokens) };
+  }
+}

@@ -1,0 +1,58 @@
+import { Injectable } from '@nestjs/common';
+import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { Log } from '@tocsin/common/log/log';
+import { Clock } from '@tocsin/common/time/clock';
+import { Repeated } from '@tocsin/common/time/repeated';
+import { StateConnection } from '../cluster/state-connection';
+import { ActiveConfig } from '../pipeline/active-config';
+import { Timeline } from '../timeline/timeline-event';
+import { comparisonOfConfigs } from './config-divergence.service';
+import { ConfigReloadService } from './config-reload.service';
+import { UsedConfigsService } from './used-configs.service';
+
+/** Keeps the route IDs of the active configuration in line with those of earlier starts and of the other notifiers. */
+@Injectable()
+export class ConfigSyncService {
+  private readonly comparisons: Repeated;
+
+  constructor(
+    private readonly reloader: ConfigReloadService,
+    private readonly usedConfigs: UsedConfigsService,
+    private readonly connection: StateConnection,
+    active: ActiveConfig,
+    timeline: Timeline,
+    clock: Clock,
+    log: Log,
+  ) {
+    const instances = () => connection.instances()?.live() ?? [];
+    this.comparisons = comparisonOfConfigs(
+      instances,
+      () => active.config,
+      clock,
+      log,
+      timeline,
+      () => this.updateIds(),
+    );
+  }
+
+  /** Takes over the groups of previous configurations. Call it before groups without a timer get a new one. */
+  async restore(): Promise<void> {
+    await this.reloader.inTurn(() => this.usedConfigs.start());
+    // The IDs are stored only at a start or a reload, and Redis may have lost them since.
+    this.connection.onSwitch((isShared) => void (isShared && this.updateIds()));
+  }
+
+  @OnStart('workers')
+  start(): void {
+    this.comparisons.start();
+  }
+
+  @OnStop('workers', 'comparison of configurations')
+  stop(): Promise<void> {
+    return this.comparisons.stop();
+  }
+
+  private updateIds(): Promise<void> {
+    return this.reloader.inTurn(() => this.usedConfigs.update());
+  }
+}

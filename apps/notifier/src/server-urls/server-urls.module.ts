@@ -1,0 +1,48 @@
+import { Injectable, Module } from '@nestjs/common';
+import { factory } from '@tocsin/common/lifecycle/factory.provider';
+import { Log } from '@tocsin/common/log/log';
+import { Clock } from '@tocsin/common/time/clock';
+import type { EgressPolicy } from '@tocsin/http/client/egress.client';
+import { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import { openWebGuard, WebGuard } from '@tocsin/http/server/web-guard.service';
+import { Platform } from '@tocsin/state/instance/platform';
+import { OutgoingContext } from '../receivers/sending/sender';
+import { AddressOptions, ServerUrls } from './server-urls';
+
+export abstract class AccessOptions {
+  /** The file with the server's TLS settings, users, and headers. Source: `--web.config.file`. */
+  abstract readonly webConfigFile: string | null;
+  /** Where receivers and tracing may send requests. Source: `--receiver.allowed-hosts`, `--receiver.refuse-private-addresses`. */
+  abstract readonly egress: EgressPolicy;
+}
+
+/** Holds the access control of the HTTP server. Throws if `--web.config.file` is invalid. */
+@Injectable()
+export class WebAccess {
+  /** Null without `--web.config.file`. */
+  readonly guard: WebGuard | null;
+
+  constructor({ webConfigFile }: AccessOptions, clock: Clock, log: Log) {
+    this.guard = openWebGuard(webConfigFile, clock, log);
+  }
+}
+
+/** Provides the URLs at which the notifier is reached, and the context of the requests that it sends. */
+@Module({
+  providers: [
+    WebAccess,
+    factory({
+      provide: ServerUrls,
+      inject: [AddressOptions, Platform, WebAccess],
+      useFactory: ({ listen, externalUrl, routePrefix }, { hostname }, { guard }) =>
+        new ServerUrls({ listen, externalUrl, routePrefix, hostname }, guard?.isSecure ?? false),
+    }),
+    factory({
+      provide: OutgoingContext,
+      inject: [HttpClientOptions, AccessOptions, ServerUrls],
+      useFactory: (client, { egress }, urls) => ({ ...client, egress, externalUrl: () => urls.external }),
+    }),
+  ],
+  exports: [WebAccess, ServerUrls, OutgoingContext],
+})
+export class ServerUrlsModule {}

@@ -1,0 +1,97 @@
+import { type DynamicModule, Global, Injectable, Module } from '@nestjs/common';
+import { DiscoveryModule, DiscoveryService } from '@nestjs/core';
+import { factory } from '@tocsin/common/lifecycle/factory.provider';
+import { OnStart } from '@tocsin/common/lifecycle/lifecycle.service';
+import { DiskBackend } from '@tocsin/state/instance/backend.client';
+import { InstanceRegistry, SingleInstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import { Platform } from '@tocsin/state/instance/platform';
+import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
+import { StateConnection } from '../cluster/state-connection';
+import { ActiveConfig } from '../pipeline/active-config';
+import { RetentionOptions } from '../shared-rows/retention-options';
+import { findSharedTables } from '../shared-rows/shared-table.provider';
+import { OpenPorts, WebModule } from '../web/web.module';
+import { movedToRedis, openDiskPorts } from './disk-ports';
+import { instanceDetails } from './instance-details';
+import { OutageMetrics } from './outage.metrics';
+import { portProviders } from './ports.provider';
+import { StatePorts } from './state-ports';
+
+@Injectable()
+class DiskConnection implements StateConnection {
+  private registry: InstanceRegistry | null = null;
+
+  constructor(
+    private readonly backend: DiskBackend,
+    private readonly platform: Platform,
+    private readonly ports: StatePorts,
+    private readonly active: ActiveConfig,
+    metrics: OutageMetrics,
+  ) {
+    metrics.observeDisk(backend.store);
+  }
+
+  @OnStart('stores')
+  warnIfMoved(): void {
+    if (!movedToRedis(this.backend.store).remove()) return;
+    this.platform.log.warn('Starting without alerts and silences: they were moved to Redis', {
+      hint: 'set REDIS_URL to continue there, or import the silences with "tocsin silence import"',
+    });
+  }
+
+  status(): null {
+    return null;
+  }
+
+  onSwitch(): void {}
+
+  writeProblem(): string | null {
+    return this.backend.store.problem;
+  }
+
+  replicaPosition(): number {
+    return this.ports.alertStore.position;
+  }
+
+  instances(): InstanceRegistry | null {
+    return this.registry;
+  }
+
+  async evaluatorHeartbeatMs(): Promise<null> {
+    return null;
+  }
+
+  async readQueueStatus(): Promise<null> {
+    return null;
+  }
+
+  async join(address: string): Promise<void> {
+    const self = { name: this.platform.instance, address };
+    this.registry = new SingleInstanceRegistry(self, () => instanceDetails(this.active));
+  }
+}
+
+/** Provides the state of a single notifier, in SQLite. */
+@Global()
+@Module({
+  imports: [DiscoveryModule, WebModule],
+  providers: [
+    ...portProviders,
+    OutageMetrics,
+    factory({ provide: UnreadableRows, inject: [DiskBackend], useFactory: ({ store }) => store.unreadable }),
+    { provide: StateConnection, useClass: DiskConnection },
+    // `OpenPorts` is injected so that the state is loaded only after the configuration and the ports have been checked.
+    factory({
+      provide: StatePorts,
+      inject: [DiskBackend, RetentionOptions, DiscoveryService, OpenPorts],
+      useFactory: ({ store, clock }, { dataRetentionMs }, discovery, _ports) =>
+        openDiskPorts(store, clock, dataRetentionMs, findSharedTables(discovery)),
+    }),
+  ],
+  exports: [...portProviders, StatePorts, StateConnection, UnreadableRows],
+})
+export class DiskStoresModule {
+  static forRoot(backend: DiskBackend): DynamicModule {
+    return { module: DiskStoresModule, providers: [{ provide: DiskBackend, useValue: backend }] };
+  }
+}

@@ -1,0 +1,18 @@
+import { factory } from '@tocsin/common/lifecycle/factory.provider';
+import { AlertStore } from '../alerts/alert-store';
+import { Liveness } from '../alerts/liveness.store';
+import { DeliveryQueue, FlushQueue } from '../notifications/due-queues';
+import { FailedNotificationIndex, NotificationLog } from '../notifications/notification-log';
+import { RowTables } from '../shared-rows/row-tables';
+import { StatePorts } from './state-ports';
+
+/** One provider for each port of the state in use, so that a service can inject just the ports it needs. */
+export const portProviders = [
+  factory({ provide: AlertStore, inject: [StatePorts], useFactory: ({ alertStore }) => alertStore }),
+  factory({ provide: RowTables, inject: [StatePorts], useFactory: ({ rows }) => rows }),
+  factory({ provide: NotificationLog, inject: [StatePorts], useFactory: ({ records }) => records }),
+  factory({ provide: FailedNotificationIndex, inject: [StatePorts], useFactory: ({ records }) => records }),
+  factory({ provide: FlushQueue, inject: [StatePorts], useFactory: ({ flushQueue }) => flushQueue }),
+  factory({ provide: DeliveryQueue, inject: [StatePorts], useFactory: ({ deliveryQueue }) => deliveryQueue }),
+  factory({ provide: Liveness, inject: [StatePorts], useFactory: ({ liveness }) => liveness }),
+];

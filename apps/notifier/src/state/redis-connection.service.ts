@@ -1,0 +1,125 @@
+import { Injectable } from '@nestjs/common';
+import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { RedisBackend } from '@tocsin/state/instance/backend.client';
+import { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import { Platform } from '@tocsin/state/instance/platform';
+import { RedisInstanceRegistry } from '@tocsin/state/instance/redis-instance-registry';
+import { type QueueStatus, readAlertsQueueStatus } from '@tocsin/state/queue/queue-status.client';
+import { guardLua } from '@tocsin/state/redis/lua-command.loader';
+import { StateConnection } from '../cluster/state-connection';
+import type { StateStatus } from '../cluster/state-status';
+import { ActiveConfig } from '../pipeline/active-config';
+import { BLOCK_MS } from '../shared-rows/redis-stream';
+import { RetentionOptions } from '../shared-rows/retention-options';
+import { Timeline } from '../timeline/timeline-event';
+import { instanceDetails } from './instance-details';
+import { OutageModeService } from './outage-mode.service';
+import { OutageMetrics } from './outage.metrics';
+import { RedisEpoch } from './redis-epoch.store';
+import { RedisNotificationFollower } from './redis-notification-stream.store';
+import { RedisState } from './redis-state.store';
+import { knownGroups } from './state-ports';
+import { createOutageMode } from './switched-state.store';
+
+export abstract class RedisStateOptions extends RetentionOptions {
+  /** How long Redis may be unavailable before this notifier enters outage mode, ms. Default 30 000. Source: `--redis.outage-grace`. */
+  abstract readonly redisOutageGraceMs: number;
+}
+
+/** Connects the notifier to Redis, and continues with a local state while Redis is unavailable. */
+@Injectable()
+export class RedisConnectionService implements StateConnection {
+  private readonly mode: OutageModeService;
+  private readonly follower: RedisNotificationFollower;
+  private registry: RedisInstanceRegistry | null = null;
+
+  constructor(
+    options: RedisStateOptions,
+    private readonly backend: RedisBackend,
+    private readonly platform: Platform,
+    private readonly state: RedisState,
+    private readonly active: ActiveConfig,
+    timeline: Timeline,
+    metrics: OutageMetrics,
+  ) {
+    const { redis, keys, clock } = backend;
+    const { instance, log } = platform;
+    const { replica, unreadable, records } = state;
+    const groups = () => knownGroups(active, options.dataRetentionMs);
+    const common = { keys, clock, log, instance, replica, groups };
+    metrics.observeRows(unreadable);
+    this.mode = createOutageMode(state.switched, {
+      ...common,
+      readShared: () => state.alertStore.load(),
+      epoch: new RedisEpoch(redis.commands, keys, instance, () => backend.unusableBecause()),
+      onNotified: (count) => metrics.notified(count),
+      graceMs: options.redisOutageGraceMs,
+      timeline,
+      onChange: (status) => metrics.stateChanged(status),
+    });
+    // Redis rejects all commands while its data is not what this notifier knows.
+    const guard = () => this.mode.guard({ epoch: keys.epoch(), position: keys.alertPosition() });
+    for (const connection of [redis.commands, state.blocking]) guardLua(connection, guard);
+    this.follower = new RedisNotificationFollower({ ...common, redis: redis.blocking(BLOCK_MS), unreadable, records });
+  }
+
+  /** Resolves when there is a state to work on. If Redis is unavailable, that is a local one after the grace period. */
+  @OnStart('stores')
+  async connect(): Promise<void> {
+    this.mode.start();
+    // The queues subscribe as soon as Redis is available, so the start must not wait for them.
+    for (const queue of this.state.queues) queue.start().catch(() => undefined);
+    await this.mode.started;
+    void this.follower.start();
+  }
+
+  @OnStop('stores', 'state')
+  async stop(): Promise<void> {
+    await this.registry?.stop();
+    await this.mode.stop();
+    await this.follower.stop();
+    await this.state.alertStore.stop();
+    await Promise.all(this.state.queues.map((queue) => queue.stop()));
+  }
+
+  status(): StateStatus {
+    return this.mode.status();
+  }
+
+  onSwitch(listener: (isShared: boolean) => void): void {
+    const { stateSwitch, shared } = this.state.switched;
+    stateSwitch.onSwitch((_, after) => listener(after === shared));
+  }
+
+  writeProblem(): null {
+    return null;
+  }
+
+  replicaPosition(): number {
+    return this.state.switched.ports.alertStore.position;
+  }
+
+  instances(): InstanceRegistry | null {
+    return this.registry;
+  }
+
+  async evaluatorHeartbeatMs(): Promise<number | null> {
+    if (!this.status().isAvailable) return null;
+    const { redis, keys } = this.backend;
+    return Number(await redis.commands.get(keys.lastHeartbeat('evaluator')).catch(() => null)) || null;
+  }
+
+  async readQueueStatus(): Promise<QueueStatus | null> {
+    return this.status().isAvailable ? readAlertsQueueStatus(this.backend) : null;
+  }
+
+  async join(address: string): Promise<void> {
+    const { redis, keys, clock } = this.backend;
+    const { instance, log } = this.platform;
+    const self = { name: instance, address };
+    const details = () => instanceDetails(this.active);
+    const registry = new RedisInstanceRegistry({ app: 'notifier', self, details, redis, keys, clock, log });
+    await registry.start();
+    this.registry = registry;
+  }
+}

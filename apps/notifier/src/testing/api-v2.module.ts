@@ -1,0 +1,79 @@
+import { type DynamicModule, Module } from '@nestjs/common';
+import { LifecycleService } from '@tocsin/common/lifecycle/lifecycle.service';
+import { Log, nullLog } from '@tocsin/common/log/log';
+import type { BuildInfo } from '@tocsin/common/metrics/build-info';
+import { NO_BUILD } from '@tocsin/common/testing/no-build';
+import { Clock } from '@tocsin/common/time/clock';
+import { Platform } from '@tocsin/state/instance/platform';
+import { AlertQueriesController } from '../alert-queries/alert-queries.controller';
+import { AlertQueriesService } from '../alert-queries/alert-queries.service';
+import { AlertStore } from '../alerts/alert-store';
+import { StateConnection } from '../cluster/state-connection';
+import type { NotifierConfig } from '../config/notifier-config';
+import { AlertsController } from '../ingest/alerts.controller';
+import { IngestAlertsService } from '../ingest/ingest-alerts.service';
+import { AlertIntake } from '../ingest/ingest-spans.service';
+import { RejectedAlertsService } from '../ingest/rejected-alerts.service';
+import { ActiveConfig } from '../pipeline/active-config';
+import { CurrentSuppression } from '../pipeline/flush/current-suppression';
+import { configuredRouteLabels, GroupIndex, type RouteLabelsOf } from '../pipeline/groups';
+import { NotifierMetrics } from '../pipeline/notifier.metrics';
+import { RouteLabels } from '../pipeline/route-labels.service';
+import { MatcherParsing } from '../requests/query.schema';
+import { SilenceStore } from '../silences/silence-store';
+import { SilencesController } from '../silences/silences.controller';
+import { SilencesService } from '../silences/silences.service';
+import { aSilencesService } from '../silences/testing/a-silences-service';
+import { ActiveRouting } from '../silences/validate-silence';
+import { StatusController, V1RemovedController } from '../status/status.controller';
+import { NO_SUPPRESSION } from './no-suppression';
+
+export interface ApiFakes {
+  readonly clock: Clock;
+  readonly config: NotifierConfig;
+  readonly alertStore: AlertStore;
+  readonly silenceStore?: SilenceStore;
+  readonly log?: Log;
+  readonly build?: BuildInfo;
+  readonly startedAtMs?: number;
+  readonly rejectedAlerts?: Pick<RejectedAlertsService, 'report'>;
+  readonly suppression?: Pick<CurrentSuppression, 'at'>;
+  readonly metrics?: Pick<NotifierMetrics, 'alertsReceived' | 'alertsInvalid'>;
+  readonly instances?: StateConnection['instances'];
+  readonly routeLabelsOf?: RouteLabelsOf;
+}
+
+const ignore = (): void => undefined;
+
+/** The controllers of Alertmanager's API, with all state in memory and without workers. */
+@Module({
+  controllers: [AlertsController, AlertQueriesController, SilencesController, StatusController, V1RemovedController],
+  providers: [AlertQueriesService],
+})
+export class ApiV2Module {
+  static forRoot(fakes: ApiFakes): DynamicModule {
+    const { clock, config, alertStore, log = nullLog, instances = () => null } = fakes;
+    const active = { config, groups: new GroupIndex(config.routes) };
+    alertStore.onChange((changes) => active.groups.apply(changes));
+    return {
+      module: ApiV2Module,
+      providers: [
+        { provide: Clock, useValue: clock },
+        { provide: Log, useValue: log },
+        { provide: Platform, useValue: { build: fakes.build ?? NO_BUILD } },
+        { provide: LifecycleService, useValue: { startedAtMs: fakes.startedAtMs ?? 0 } },
+        { provide: MatcherParsing, useValue: { matcherMode: 'fallback', log } },
+        { provide: ActiveConfig, useValue: active },
+        { provide: ActiveRouting, useValue: active },
+        { provide: AlertStore, useValue: alertStore },
+        { provide: AlertIntake, useValue: new IngestAlertsService(alertStore, active, clock) },
+        { provide: SilencesService, useValue: aSilencesService(clock, { store: fakes.silenceStore }) },
+        { provide: RejectedAlertsService, useValue: fakes.rejectedAlerts ?? { report: ignore } },
+        { provide: CurrentSuppression, useValue: fakes.suppression ?? { at: () => NO_SUPPRESSION } },
+        { provide: NotifierMetrics, useValue: fakes.metrics ?? { alertsReceived: ignore, alertsInvalid: ignore } },
+        { provide: StateConnection, useValue: { status: () => null, instances } },
+        { provide: RouteLabels, useValue: { render: fakes.routeLabelsOf ?? configuredRouteLabels } },
+      ],
+    };
+  }
+}

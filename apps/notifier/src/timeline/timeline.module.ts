@@ -1,0 +1,42 @@
+import { Module } from '@nestjs/common';
+import { factory } from '@tocsin/common/lifecycle/factory.provider';
+import { Platform } from '@tocsin/state/instance/platform';
+import { AlertStore } from '../alerts/alert-store';
+import { DiskTimeline } from './disk-timeline.store';
+import { RedisTimeline } from './redis-timeline.store';
+import { Timeline } from './timeline-event';
+import { TimelineQueriesService } from './timeline-queries.service';
+import { TimelineStore } from './timeline-store';
+import { TimelineController } from './timeline.controller';
+import { TimelineService } from './timeline.service';
+
+export abstract class TimelineOptions {
+  /** How long events are kept, ms. Default 172 800 000. Source: `--timeline.retention`. */
+  abstract readonly timelineRetentionMs: number;
+  /** Default 200 000. Source: `--timeline.max-entries`. */
+  abstract readonly timelineMaxEntries: number;
+}
+
+/** Other modules record events through `Timeline`, and search them through `TimelineQueriesService`. */
+@Module({
+  controllers: [TimelineController],
+  providers: [
+    TimelineService,
+    { provide: Timeline, useExisting: TimelineService },
+    factory({ provide: TimelineStore, inject: [Platform, TimelineOptions], useFactory: openTimelineStore }),
+    factory({
+      provide: TimelineQueriesService,
+      inject: [TimelineStore, TimelineService, AlertStore],
+      useFactory: (store, timeline, { alerts }) => new TimelineQueriesService(store, timeline, alerts),
+    }),
+  ],
+  exports: [Timeline, TimelineQueriesService],
+})
+export class TimelineModule {}
+
+function openTimelineStore({ backend }: Platform, options: TimelineOptions): TimelineStore {
+  const { clock } = backend;
+  const limits = { retentionMs: options.timelineRetentionMs, maxEntries: options.timelineMaxEntries };
+  if (backend.kind === 'embedded') return new DiskTimeline({ store: backend.store, clock, limits });
+  return new RedisTimeline({ redis: backend.redis.commands, keys: backend.keys, clock, limits });
+}
