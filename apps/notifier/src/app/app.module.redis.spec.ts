@@ -5,7 +5,7 @@ import { testFolder } from '@tocsin/common/testing/test-folder';
 import { machineClock } from '@tocsin/common/time/clock';
 import { openBackend } from '@tocsin/state/instance/backend.client';
 import { useRedis } from '@tocsin/state/testing/redis-fixture';
-import { expect, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { startNotifier } from '../main';
 import { DEFAULT_OPTIONS } from '../testing/default-options';
 

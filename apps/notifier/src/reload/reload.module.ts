@@ -13,6 +13,7 @@ import { DeliveryQueue, FlushQueue } from '../notifications/due-queues';
 import { NotificationLog } from '../notifications/notification-log';
 import { OnCallModule } from '../on-call/on-call.module';
 import { ActiveConfig } from '../pipeline/active-config';
+import { DeliverDueService } from '../pipeline/delivery/deliver-due.service';
 import { DispatchModule } from '../pipeline/dispatch.module';
 import { EarlyFlushesService } from '../pipeline/flush/early-flushes.service';
 import { GroupTimersService } from '../pipeline/group-timers.service';
@@ -72,13 +73,17 @@ class InjectedReloadParts implements ConfigReloadParts {
     readonly log: Log,
     private readonly usedConfigs: UsedConfigsService,
     private readonly earlyFlushes: EarlyFlushesService,
+    private readonly deliverer: DeliverDueService,
   ) {
     this.mode = toReloadMode(options);
   }
 
   readonly withKeptIds: ConfigReloadParts['withKeptIds'] = (config) => this.usedConfigs.withKeptIds(config);
   readonly onRemoved: ConfigReloadParts['onRemoved'] = (removed) => this.usedConfigs.reloaded(removed);
-  readonly onReloaded: ConfigReloadParts['onReloaded'] = () => this.earlyFlushes.rememberAll();
+  readonly onReloaded: ConfigReloadParts['onReloaded'] = () => {
+    this.deliverer.cancelOutdatedAttempts();
+    return this.earlyFlushes.rememberAll();
+  };
 }
 
 /** Replaces the active configuration, and moves groups from previous configurations to it. */
