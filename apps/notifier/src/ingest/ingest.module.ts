@@ -45,8 +45,9 @@ import { RejectedAlertsService } from './rejected-alerts.service';
     }),
     factory({
       provide: AlertsProcessor,
-      inject: [AlertIntake, Clock, NotifierMetrics],
-      useFactory: (intake, clock, metrics) => new AlertsProcessor(intake, clock, metrics),
+      inject: [AlertIntake, AlertStore, Clock, NotifierMetrics],
+      useFactory: (intake, { alerts }, clock, metrics) =>
+        new AlertsProcessor(intake, clock, metrics, (id) => alerts.get(id)),
     }),
     factory({
       provide: EndedOnArrivalService,
