@@ -28,7 +28,7 @@ interface ReloadParts {
   readonly metrics: NotifierMetrics;
 }
 
-/** The real services that replace a notifier's configuration, assembled as in `start-services.ts`. */
+/** The real services that replace a notifier's configuration, assembled as in `reload.module.ts`. */
 export class ModelReloads {
   private readonly usedConfigs: UsedConfigsService;
   private readonly reloader: ConfigReloadService;

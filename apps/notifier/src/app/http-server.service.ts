@@ -12,7 +12,7 @@ import { WebAccess } from '../server-urls/server-urls.module';
 import { StateReadiness } from '../state/state-readiness.service';
 import { serverSpans } from '../tracing/spans.service';
 import { TracingService } from '../tracing/tracing.service';
-import { API_BASE, BODY_LIMITS } from '../web/body-limits';
+import { API_BASE } from '../web/api-base';
 import { HttpMetrics } from '../web/http.metrics';
 import { OpenPorts } from '../web/web.module';
 
@@ -67,7 +67,6 @@ export class HttpServerService {
       log: this.platform.log,
       routePrefix: urls.routePrefix,
       jsonBase: API_BASE,
-      bodyLimits: BODY_LIMITS,
       getLimit: metrics.getLimit(options.getConcurrency),
       timeoutMs: options.webTimeoutMs,
       guard: this.access.guard,

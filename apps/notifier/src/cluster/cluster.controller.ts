@@ -1,10 +1,9 @@
-import { Controller, Get, Res } from '@nestjs/common';
+import { Controller, Get } from '@nestjs/common';
 import type { Cluster } from '@tocsin/api/status';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { sendJson } from '@tocsin/http/server/error.filter';
+import { Operation } from '@tocsin/http/server/operation.decorator';
 import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import type { QueueStatus } from '@tocsin/state/queue/queue-status.client';
-import type { FastifyReply } from 'fastify';
 import { StateConnection } from './state-connection';
 import type { StateStatus } from './state-status';
 
@@ -13,11 +12,11 @@ import type { StateStatus } from './state-status';
 export class ClusterController {
   constructor(private readonly connection: StateConnection) {}
 
-  /** The notifiers of the cluster, and their shared state. */
   @Get('cluster')
-  async cluster(@Res() reply: FastifyReply): Promise<void> {
+  @Operation({ id: 'getCluster', summary: 'The notifiers, and whether they reach Redis', response: 'Cluster' })
+  async cluster(): Promise<Cluster> {
     const queue = await this.connection.readQueueStatus();
-    sendJson(reply, clusterJson(this.connection.instances(), this.connection.status(), queue));
+    return clusterJson(this.connection.instances(), this.connection.status(), queue);
   }
 }
 

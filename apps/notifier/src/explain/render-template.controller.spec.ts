@@ -4,7 +4,6 @@ import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { aNotifierConfig } from '../testing/a-config';
-import { BODY_LIMITS } from '../web/body-limits';
 import { PreviewClient } from './preview.client';
 import { RenderTemplateController } from './preview.controller';
 import { RenderTemplateService } from './templates/render-template.service';
@@ -28,7 +27,7 @@ class TestModule {}
 let server: HttpServer;
 let url: string;
 beforeAll(async () => {
-  server = await HttpServer.create({ module: TestModule, log: nullLog, bodyLimits: BODY_LIMITS });
+  server = await HttpServer.create({ module: TestModule, log: nullLog });
   const { port } = await server.listen({ host: '127.0.0.1', port: 0 });
   url = `http://127.0.0.1:${port}/api/tocsin/v1/templates/render`;
 });
@@ -81,7 +80,7 @@ describe('POST /api/tocsin/v1/templates/render', () => {
       'hbs',
     ],
   ])('renders %s', async (_, body, text) => {
-    expect(await post(body)).toEqual({ status: 200, text: `${JSON.stringify({ text })}\n` });
+    expect(await post(body)).toEqual({ status: 200, text: JSON.stringify({ text }) });
   });
 
   it.each([

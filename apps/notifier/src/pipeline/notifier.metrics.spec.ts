@@ -41,7 +41,13 @@ describe('NotifierMetrics', () => {
   });
 
   it('are all set', () => {
-    const files = ['notifier.metrics.ts', '../app/create-pipeline.ts'];
+    const files = [
+      'notifier.metrics.ts',
+      'dispatch.metrics.ts',
+      'dispatch-runners.service.ts',
+      '../ingest/alert-limit.service.ts',
+      '../state/redis-stores.module.ts',
+    ];
     const source = files.map((file) => readFileSync(new URL(file, import.meta.url), 'utf8')).join('');
     const isSet = (name: string): boolean => new RegExp(`\\b(metrics|all)\\.${name}\\b`).test(source);
     expect(Object.keys(notifierMetrics).filter((name) => !isSet(name))).toEqual([]);

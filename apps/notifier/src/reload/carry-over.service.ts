@@ -8,7 +8,7 @@ import type { GroupIndex, GroupRef } from '../pipeline/groups';
 import { retryConflicts } from '../shared-rows/change-rows.service';
 import { carryOverRecords, findMoves, type Move } from './carry-over';
 
-/** Number of groups in one command. */
+/** The maximum number of groups in one Redis command. */
 const MAX_BATCH = 100;
 
 /**

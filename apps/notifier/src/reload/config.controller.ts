@@ -1,13 +1,12 @@
-import { Controller, Get, Res } from '@nestjs/common';
+import { Controller, Get } from '@nestjs/common';
 import type * as api from '@tocsin/api/routes';
 import type { ConfigLint, RunningConfig } from '@tocsin/api/status';
 import { pathText } from '@tocsin/common/errors/input-errors';
 import { Clock } from '@tocsin/common/time/clock';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { sendJson } from '@tocsin/http/server/error.filter';
+import { Operation } from '@tocsin/http/server/operation.decorator';
 import { matcherText } from '@tocsin/labels/matchers/matcher';
-import type { FastifyReply } from 'fastify';
 import type { NotifierConfig } from '../config/notifier-config';
 import { ActiveConfig } from '../pipeline/active-config';
 import type { GroupIndex } from '../pipeline/groups';
@@ -25,13 +24,15 @@ export class ConfigController {
   ) {}
 
   @Get('config')
-  get(@Res() reply: FastifyReply): void {
+  @Operation({ id: 'getConfig', summary: 'The running configuration, without secrets', response: 'RunningConfig' })
+  get(): RunningConfig {
     const { printed, hash } = this.active.config;
-    sendJson(reply, { config: printed(), hash: String(hash) } satisfies RunningConfig);
+    return { config: printed(), hash: String(hash) };
   }
 
   @Get('config/lint')
-  lint(@Res() reply: FastifyReply): void {
+  @Operation({ id: 'lintConfig', summary: 'Warnings about the configuration', response: 'ConfigLint' })
+  lint(): ConfigLint {
     const { lint } = this.active.config;
     const findings = lint.map(({ code, file, line, column, path, message }) => ({
       code,
@@ -41,14 +42,14 @@ export class ConfigController {
       path: pathText(path),
       message,
     }));
-    sendJson(reply, { findings } satisfies ConfigLint);
+    return { findings };
   }
 
-  /** The routing tree with its numbers of groups and alerts, and the time intervals. */
   @Get('routes')
-  routes(@Res() reply: FastifyReply): void {
+  @Operation({ id: 'getRoutes', summary: 'The routing tree and the time intervals', response: 'Routes' })
+  routes(): api.Routes {
     const { active, clock } = this;
-    sendJson(reply, routesJson(active.config, active.groups, clock.nowMs()));
+    return routesJson(active.config, active.groups, clock.nowMs());
   }
 }
 

@@ -10,7 +10,7 @@ import { configuredRouteLabels, type RouteLabelsOf } from '../pipeline/groups';
 import { buildRouteTree, type RouteSpec } from '../routing/route';
 import { DiskRowStore } from '../shared-rows/disk-row.store';
 import { SILENCES } from '../silences/silence-store';
-import { API_BASE, BODY_LIMITS } from '../web/body-limits';
+import { API_BASE } from '../web/api-base';
 import { aNotifierConfig, aRoute } from './a-config';
 import { ApiV2Module } from './api-v2.module';
 import { NO_SUPPRESSION } from './no-suppression';
@@ -77,10 +77,10 @@ export class ApiFixture {
   url = '';
   private server!: HttpServer;
 
-  static async start(bodyLimits = BODY_LIMITS): Promise<ApiFixture> {
+  static async start(): Promise<ApiFixture> {
     const fixture = new ApiFixture();
     const log: Log = { ...nullLog, warn: (message, fields) => void fixture.warnings.push([message, fields]) };
-    fixture.server = await HttpServer.create({ module: fixture.module(log), log, jsonBase: API_BASE, bodyLimits });
+    fixture.server = await HttpServer.create({ module: fixture.module(log), log, jsonBase: API_BASE });
     const { port } = await fixture.server.listen({ host: '127.0.0.1', port: 0 });
     fixture.url = `http://127.0.0.1:${port}`;
     return fixture;
