@@ -31,6 +31,28 @@ async function change(notifier: ClockedNotifier, how: Change, config: string): P
   await notifier.start(config);
 }
 
+describe('undoing the edit of a matcher', () => {
+  const config = (url: string, matcher: string, parentGroupBy: string) => `
+route:
+  receiver: team
+  group_by: [${parentGroupBy}]
+  routes: [{ matchers: ['${matcher}'], group_by: [] }]
+receivers: [{ name: team, webhook_configs: [{ url: "${url}" }] }]
+`;
+
+  it('does not notify the original group again, even if the parent route was edited earlier', async () => {
+    const run = await NotifierRun.start(started, (url) => config(url, 'team="db"', 'job'));
+    const { notifier, sink } = run;
+    await notifier.fire(['a'], { team: 'db' }, HOUR_MS);
+    await notifier.pass(60_000);
+    for (const matcher of ['team="db"', 'team=~"db|dba"', 'team="db"']) {
+      await change(notifier, 'reload', config(sink.url, matcher, 'instance'));
+      await notifier.pass(60_000);
+    }
+    expect(sink.arrivals.map(({ body }) => body.groupKey)).toEqual(['{}/{team="db"}:{}', '{}/{team=~"db|dba"}:{}']);
+  });
+});
+
 describe.each(CHANGES)('another receiver with the same PagerDuty service, by %s', (how) => {
   const config = (url: string, receiver: string, service = 'service') => `
 global: { pagerduty_url: "${url}" }

@@ -162,7 +162,9 @@ export class Reference {
     group.recordsEndMs = Infinity;
     group.dueMs = regularMs;
     if (group.members.size > 0) return;
-    group.recordsEndMs = nowMs + 2 * Math.max(group.route.repeatIntervalMs, group.route.groupIntervalMs);
+    const isStillFiring = [...group.records.values()].some(({ firing }) => firing.size > 0);
+    const usualMs = 2 * Math.max(group.route.repeatIntervalMs, group.route.groupIntervalMs);
+    group.recordsEndMs = nowMs + Math.max(usualMs, isStillFiring ? 15 * 60_000 : 0);
     if (!group.integrations.some(({ key }) => this.hasTimer(key, nowMs))) group.dueMs = null;
   }
 

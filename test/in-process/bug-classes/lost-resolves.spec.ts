@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 import { randomRuns } from '@tocsin/common/testing/random-runs';
 import { Started } from '../../support/started';
+import { gist } from '../../support/webhook-sink';
 import { GROUP_INTERVAL_MS, GROUP_WAIT_MS, Pipeline } from '../support/pipeline';
 import { linesOf, simulated } from '../support/simulated';
 import { NOON_MS, NotifierRun } from '../support/notifier-run';
@@ -110,6 +111,44 @@ describe('resolved notifications', () => {
       expect(timeline).not.toContain('updated');
     },
   );
+
+  it('are sent after a silence even if the alert is sent again less often than twice the repeat_interval', async () => {
+    const run = await NotifierRun.start(started, (to) =>
+      closing(to).replace('on_muted: close', '').replace('5m', '30s'),
+    );
+    const { notifier } = run;
+    const labels = { alertname: 'x', team: 'a' };
+    await notifier.fire(['x'], labels);
+    await notifier.pass(15_000);
+    await notifier.silence({ team: 'a' }, 60_000);
+    const resolved = { labels, startsAtMs: NOON_MS, endsAtMs: notifier.clock.nowMs() };
+    await notifier.post([resolved]);
+    await notifier.pass(180_000);
+    await notifier.post([resolved]);
+    await notifier.pass(15_000);
+    expect(run.gists).toEqual(['firing x', 'resolved x']);
+  });
+
+  it('list an alert only once if another integration of the receiver has send_resolved: false', async () => {
+    const run = await NotifierRun.start(
+      started,
+      (to) => `
+route: { receiver: team, group_wait: 10s, group_interval: 30s }
+receivers:
+  - name: team
+    webhook_configs: [{ url: "${to}" }, { url: "${to}firing-only", send_resolved: false }]
+`,
+    );
+    const { notifier, sink } = run;
+    await notifier.fire(['x', 'y']);
+    await notifier.pass(15_000);
+    await notifier.resolve(['y']);
+    await notifier.pass(30_000);
+    await notifier.fire(['z']);
+    await notifier.pass(30_000);
+    const gists = sink.arrivals.filter(({ path }) => path === '/').map((arrival) => gist(arrival));
+    expect(gists).toEqual(['firing x, y', 'firing x; resolved y', 'firing x, z']);
+  });
 
   it('are sent for an alert that fired only between two flushes, if its group is firing', async () => {
     const plain = closing(url).replace('on_muted: close', '');

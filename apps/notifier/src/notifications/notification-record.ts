@@ -306,11 +306,23 @@ export function recordExpiryMs(nowMs: number, route: RouteIntervals): number {
 /** How long records remember an acknowledged incident that was left open. */
 const LEFT_OPEN_MS = 30 * 24 * 3_600_000;
 
-/** The records must be kept at least until this time. After an end without data, an acknowledged incident stays open at the receiver.
- *  The record must remember the acknowledgement; otherwise the next alert of the group would join that incident and call nobody. */
+/** How long Prometheus keeps sending an alert after it has resolved. Source: Prometheus's `resolvedRetention`. */
+const RESOLVED_RESEND_MS = 15 * 60_000;
+
+/**
+ * Returns the time until which the records of an empty group must be kept, whatever its `repeat_interval` is.
+ *
+ * After an end without data, an acknowledged incident stays open at the receiver. The record must remember the acknowledgement;
+ * otherwise the next alert of the group would join that incident and page no one.
+ *
+ * If alerts resolved while they were suppressed, the receiver still has them as firing. The record must remember that while Prometheus
+ * sends them again; otherwise the resolved notification would be lost.
+ */
 export function earliestExpiryMs(nowMs: number, records: Iterable<NotificationRecord>): number {
-  const isLeftOpen = [...records].some(({ lastNotified: last }) => last?.withoutData && last.acknowledged);
-  return isLeftOpen ? nowMs + LEFT_OPEN_MS : nowMs;
+  const notifications = [...records].flatMap(({ lastNotified }) => lastNotified ?? []);
+  if (notifications.some(({ withoutData, acknowledged }) => withoutData && acknowledged)) return nowMs + LEFT_OPEN_MS;
+  if (notifications.some(({ firing }) => firing.length > 0)) return nowMs + RESOLVED_RESEND_MS;
+  return nowMs;
 }
 
 /** The same as `recordExpiryMs` if the group's route is unknown: the latest time of all routes. */

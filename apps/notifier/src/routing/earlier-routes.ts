@@ -8,13 +8,18 @@ import { buildRouteTree, digest, type Route, type RouteSpec, type RouteTree } fr
  * acknowledgements.
  *
  * As in Alertmanager, a route is the same if it has the same matchers from the root on, and the same receiver. Of several such
- * routes, the most similar one is taken.
+ * routes, the most similar one is taken. The trees in `retired` count only for routes that aren't in any of `earlier`.
  */
-export function keepRouteIds(tree: RouteTree, earlier: readonly RouteTree[]): RouteTree {
+export function keepRouteIds(
+  tree: RouteTree,
+  earlier: readonly RouteTree[],
+  retired: readonly RouteTree[] = [],
+): RouteTree {
   const ids = new Map<string, string>();
   const taken = new Set<string>();
-  for (const identityOf of IDENTITIES) {
-    const known = idsByIdentity(earlier, identityOf);
+  const searches = [earlier, retired].flatMap((trees) => IDENTITIES.map((identityOf) => ({ trees, identityOf })));
+  for (const { trees, identityOf } of searches) {
+    const known = idsByIdentity(trees, identityOf);
     for (const [hash, route] of routesOf(tree)) {
       const id = ids.has(hash) ? undefined : known.get(identityOf(hash, route))?.find((one) => !taken.has(one));
       if (id === undefined) continue;

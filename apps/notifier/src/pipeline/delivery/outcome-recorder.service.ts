@@ -204,14 +204,17 @@ export class SettleDeliveredService {
 
   private isAnyStillDue(
     records: Records,
-    { group }: PendingNotification,
+    delivered: PendingNotification,
     alerts: readonly { readonly fingerprint: string }[],
     nowMs: number,
   ): boolean {
     const fingerprints = new Set(alerts.map(({ fingerprint }) => fingerprint));
-    return integrationsFor(this.active, group.receiver, records, nowMs).some(({ key }) => {
+    const hasFiring = delivered.alerts.some(isNotifiedAsFiring);
+    return integrationsFor(this.active, delivered.group.receiver, records, nowMs).some(({ key, sendResolved }) => {
       const record = records.get(key);
-      return record !== undefined && isStillDue(record, fingerprints);
+      // While other alerts fire, an integration without `send_resolved` is never told about these, so there is nothing to wait for.
+      const awaited = hasFiring && !sendResolved ? new Set<string>() : fingerprints;
+      return record !== undefined && isStillDue(record, awaited);
     });
   }
 }

@@ -19,6 +19,8 @@ export interface UsedConfigsParts extends Pick<
   readonly removedGroups: Pick<RemovedGroupsService, 'add'>;
 }
 
+const MAX_RETIRED_TREES = 5;
+
 /**
  * Gives a restart with another configuration the effects of a reload: groups keep their timers if their route is the same, and
  * escalations follow their alerts to new groups.
@@ -27,6 +29,8 @@ export interface UsedConfigsParts extends Pick<
  */
 export class UsedConfigsService {
   private hasStarted = false;
+  /** The last routing trees that lost a route in a reload, newest first. If an edit is undone, the route gets its id back from them. */
+  private retiredTrees: readonly RouteTree[] = [];
 
   constructor(private readonly parts: UsedConfigsParts) {}
 
@@ -66,12 +70,17 @@ export class UsedConfigsService {
   /** The new configuration with the ids of routes that the notifiers know. Does not throw. */
   async withKeptIds(config: NotifierConfig): Promise<NotifierConfig> {
     const { store, active } = this.parts;
+    const running = active.config.routes;
+    let routes: RouteTree;
     try {
-      return { ...config, routes: await routesWithKeptIds(store, config, this.knownConfig()) };
+      routes = await routesWithKeptIds(store, config, this.knownConfig(), this.retiredTrees);
     } catch (error) {
       this.warn(error);
-      return { ...config, routes: keepRouteIds(config.routes, [active.config.routes]) };
+      routes = keepRouteIds(config.routes, [running], this.retiredTrees);
     }
+    const losesRoute = [...running.byId.keys()].some((id) => !routes.byId.has(id));
+    if (losesRoute) this.retiredTrees = [running, ...this.retiredTrees].slice(0, MAX_RETIRED_TREES);
+    return { ...config, routes };
   }
 
   /** Call it after each reload. */
@@ -138,11 +147,13 @@ export class UsedConfigsService {
 type RoutedConfig = Pick<NotifierConfig, 'hash' | 'routes'>;
 
 /** The routes of a configuration with the ids that the notifiers of the installation use for them. If none has used the
- *  configuration yet, routes keep the ids that they have in `running` and in the other ones. Throws if these cannot be read. */
+ *  configuration yet, routes keep the ids that they have in `running` and in the other ones, or else had in `retired`.
+ *  Throws if these cannot be read. */
 export async function routesWithKeptIds(
   store: Pick<UsedConfigs, 'all'>,
   { hash, routes }: RoutedConfig,
   running?: RoutedConfig,
+  retired: readonly RouteTree[] = [],
 ): Promise<RouteTree> {
   const used = await store.all();
   const same = treesOf(used.filter((config) => config.hash === hash));
@@ -150,7 +161,7 @@ export async function routesWithKeptIds(
   // In the same order on all notifiers.
   const others = used.filter((config) => config.hash !== running?.hash).sort((a, b) => a.hash - b.hash);
   const earlier = [...(running ? [running.routes] : []), ...treesOf(others)];
-  return keepRouteIds(routes, earlier);
+  return keepRouteIds(routes, earlier, retired);
 }
 
 function treesOf(used: readonly UsedConfig[]): RouteTree[] {
