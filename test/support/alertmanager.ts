@@ -1,6 +1,15 @@
+import { execFileSync } from 'node:child_process';
 import { type ExitStatus, RunningProcess } from './process';
 import { TempFolder } from './temp-folder';
 import { waitFor } from './wait-for';
+
+const COMMAND = 'prometheus-alertmanager';
+
+/** Returns the version of the Alertmanager on the PATH, such as `0.25.0`. Throws if there is none. */
+export function readAlertmanagerVersion(): string {
+  const output = execFileSync(COMMAND, ['--version'], { encoding: 'utf8' });
+  return /version (\S+)/.exec(output)?.[1] ?? '';
+}
 
 /** Debian's Alertmanager without clustering: the peer we compare with. */
 export class Alertmanager {
@@ -30,11 +39,9 @@ export class Alertmanager {
     await this.startProcess();
   }
 
-  /** Gives it another configuration; throws when it refuses it. */
-  async reload(config: string): Promise<void> {
+  /** Replaces the configuration file, which takes effect at the next reload. */
+  writeConfig(config: string): void {
     this.folder.write('alertmanager.yml', config);
-    const answer = await fetch(`${this.url}/-/reload`, { method: 'POST' });
-    if (!answer.ok) throw new Error(await answer.text());
   }
 
   async stop(): Promise<void> {
@@ -47,7 +54,7 @@ export class Alertmanager {
 
   private async startProcess(): Promise<void> {
     this.process = await RunningProcess.start({
-      command: 'prometheus-alertmanager',
+      command: COMMAND,
       args: [
         `--config.file=${this.folder.file('alertmanager.yml')}`,
         `--storage.path=${this.folder.file('data')}`,

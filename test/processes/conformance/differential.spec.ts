@@ -1,97 +1,119 @@
-import { afterAll, describe, expect, it } from 'vitest';
-import { Alertmanager } from '../../support/alertmanager';
-import { type Bundle, configOf, makeBundle } from '../../support/differential/bundle';
-import { difference, logsOf, play, type Player, Unanswered } from '../../support/differential/run-bundle';
-import { seededRandom } from '../../support/random';
-import { Started } from '../../support/started';
-import { startNotifier } from '../../support/tocsin';
-import { WebhookSink } from '../../support/webhook-sink';
+import { readFileSync } from 'node:fs';
+import { isThorough } from '@tocsin/common/testing/random-runs';
+import { describe, expect, it } from 'vitest';
+import { readAlertmanagerVersion } from '../../support/alertmanager';
+import { compareScenario, type SequenceComparison, summarizeLabels } from '../../support/differential/compare';
+import { EXCEPTIONS } from '../../support/differential/exceptions';
+import { addAnchors, omitVersionDifferences } from '../../support/differential/peer-version';
+import { playScenarios, TocsinHangsError } from '../../support/differential/play';
+import { type Pace } from '../../support/differential/routing';
+import { BRIEF_FAULTS, makeScenario, type Scenario, type Step } from '../../support/differential/scenario';
+import { randomFrom, seededRandom } from '../../support/random';
 
-const started = new Started();
-afterAll(() => started.stopAll());
-
-const IS_LONG = process.env['TOCSIN_LONG'] === '1';
-const SCRIPTS = 20;
-const random = seededRandom('scripts for Alertmanager and Tocsin', 672_365_284);
-const bundles = Array.from({ length: IS_LONG ? 12 : 2 }, (_, index) => ({
-  index,
-  seed: random.integer(1, 2 ** 31),
-  reloads: index % 2 === 1,
-}));
-
-/** Duration of a unit in each attempt, ms. A difference counts only if it occurs in all attempts. In the last one, the
- *  time between steps is so long that a busy machine cannot change their order. */
-const UNITS_MS = [1_200, 1_200, 3_600, 10_800];
-
-/** After a reload, Alertmanager adds resolved alerts that it still stores to their groups and notifies about them
- *  again. Tocsin does not. So both remove resolved alerts quickly. */
-const FORGET = '--alerts.gc-interval=300ms';
+const SCENARIOS_PER_SERVER = 40;
 
 /**
- * Runs the same random scripts of alerts, silences, timeouts and reloads against a real Alertmanager and Tocsin at the same
- * time. Each receiver must get the same notifications for each group, in the same order.
+ * The length of a step in each play. Only the scenarios that differed are played again, and a difference counts only if it shows in
+ * every play. The last play is so slow that a busy machine cannot change the order of events.
  */
-describe('notifications of Alertmanager and Tocsin', () => {
-  it.each(bundles)(
-    `are the same for ${SCRIPTS} random scripts (bundle $index, seed $seed, reloads: $reloads)`,
-    async ({ seed, reloads }) => {
-      let differing = makeBundle(seed, SCRIPTS, reloads, 0).scripts;
-      let differences = new Map<string, string>();
-      for (const unitMs of UNITS_MS) {
-        if (differing.length === 0) break;
-        const ids = new Set(differing.map(({ id }) => id));
-        const bundle = makeBundle(seed, SCRIPTS, reloads, unitMs);
-        const scripts = bundle.scripts.filter(({ id }) => ids.has(id));
-        differences = await playToBoth({ ...bundle, scripts }).catch((error: unknown) => {
-          if (error instanceof TocsinHangs) throw error;
-          // For example, a step was so late that a server rejected it, or Alertmanager hangs.
-          return new Map(scripts.map(({ id }) => [id, String(error)]));
-        });
-        differing = scripts.filter(({ id }) => differences.has(id));
-      }
-      const report = differing.map((script) => `${differences.get(script.id)}\n${JSON.stringify(script)}`);
-      expect(report.join('\n\n')).toBe('');
-    },
-    360_000,
-  );
+const STEP_LENGTHS_MS = [2_000, 2_000, 4_000, 8_000];
+
+const TIMEOUT_MS = 900_000;
+
+const IS_OLD_PEER = readAlertmanagerVersion().startsWith('0.25.');
+
+const random = seededRandom('scenarios for Alertmanager and Tocsin');
+const rounds = Array.from({ length: countRounds() }, (_, index) => index + 1);
+
+function countRounds(): number {
+  if (process.env['TOCSIN_LONG'] === '1') return 20;
+  return isThorough() ? 4 : 1;
+}
+
+describe.each(rounds)('with default flags, webhooks get the same requests as from Alertmanager (round %i)', () => {
+  const quickScenarios = makeScenarios('quick');
+  const slowScenarios = makeScenarios('slow');
+
+  it.concurrent('when reloads edit routes and receivers', () => expectSameRequests(quickScenarios), TIMEOUT_MS);
+
+  it.concurrent('when alerts and silences change between flushes', () => expectSameRequests(slowScenarios), TIMEOUT_MS);
 });
 
-/** Always fails the test, unlike other errors. */
-class TocsinHangs extends Error {}
+describe('the migration guide', () => {
+  const guide = readFileSync(new URL('../../../docs/migrating.md', import.meta.url), 'utf8');
+  const entries = [...guide.matchAll(/^[|-] \*\*([^*]+)\*\*/gm)].map(([, name = '']) => name.replace(/\.$/, ''));
 
-/** Differences by script id. */
-async function playToBoth(bundle: Bundle): Promise<Map<string, string>> {
-  const [peerSink, ourSink] = [await started.add(WebhookSink.start()), await started.add(WebhookSink.start())];
-  const peer = await Alertmanager.start(configOf(bundle, 0, peerSink.url), bundle.reloads ? [FORGET] : []);
-  const tocsin = await startNotifier({
-    config: configOf(bundle, 0, ourSink.url),
-    flags: bundle.reloads ? ['--dispatch.restart-timers-on-reload', FORGET] : [],
+  it.each(EXCEPTIONS)('has the entry $guideEntry, which an exception cites', ({ guideEntry }) => {
+    expect(entries).toContain(guideEntry);
   });
-  try {
-    const startMs = Date.now() + 1_000;
-    const players: Player[] = [
-      { url: peer.url, reload: () => peer.reload(configOf(bundle, 1, peerSink.url)) },
-      {
-        url: tocsin.url,
-        reload: async () => {
-          tocsin.writeConfig(configOf(bundle, 1, ourSink.url));
-          const answer = await tocsin.reload();
-          if (!answer.ok) throw new Error(await answer.text());
-        },
-      },
-    ];
-    await Promise.all(players.map((player) => play(bundle, player, startMs))).catch((error: unknown) => {
-      const isOurs = error instanceof Unanswered && error.url === tocsin.url;
-      throw isOurs ? new TocsinHangs(`${error.message}; it printed:\n${tocsin.process.tail()}`) : error;
-    });
-  } finally {
-    await Promise.all([peer.stop(), tocsin.stop()]);
+});
+
+function makeScenarios(pace: Pace): Scenario[] {
+  const source = randomFrom(random.integer(1, 2 ** 31));
+  const ids = Array.from({ length: SCENARIOS_PER_SERVER }, (_, index) => `${pace}${index}`);
+  const scenarios = ids.map((id) => makeScenario(id, pace, source));
+  return IS_OLD_PEER && pace === 'slow' ? scenarios.map(addAnchors) : scenarios;
+}
+
+async function expectSameRequests(scenarios: readonly Scenario[]): Promise<void> {
+  const equalSequences: SequenceComparison[] = [];
+  let reportsByScenario = new Map(scenarios.map((scenario) => [scenario, 'not played']));
+  for (const stepMs of STEP_LENGTHS_MS) {
+    if (reportsByScenario.size === 0) break;
+    const remaining = [...reportsByScenario.keys()];
+    const result = await playAndCompare(remaining, stepMs);
+    equalSequences.push(...result.equalSequences);
+    reportsByScenario = result.reportsByScenario;
+    const differingIds = [...reportsByScenario.keys()].map(({ id }) => id);
+    if (differingIds.length > 0) console.log(`With steps of ${stepMs} ms, these differed: ${differingIds.join(' ')}`);
   }
-  const [theirs, ours] = [logsOf(bundle, peerSink), logsOf(bundle, ourSink)];
-  return new Map(
-    bundle.scripts.flatMap(({ id }) => {
-      const found = difference(theirs.get(id) ?? new Map(), ours.get(id) ?? new Map());
-      return found === null ? [] : [[id, found] as const];
-    }),
-  );
+  expect([...reportsByScenario.values()].join('\n\n')).toBe('');
+  expectEnoughCompared(equalSequences);
+}
+
+/** Returns the sequences of the scenarios without any difference, and a report for each of the other scenarios. */
+async function playAndCompare(scenarios: readonly Scenario[], stepMs: number) {
+  const equalSequences: SequenceComparison[] = [];
+  const reportsByScenario = new Map<Scenario, string>();
+  try {
+    const played = await playScenarios(scenarios, stepMs, IS_OLD_PEER);
+    const recordings = IS_OLD_PEER ? omitVersionDifferences(played) : played;
+    for (const scenario of scenarios) {
+      const sequences = compareScenario(scenario.id, recordings);
+      const differing = sequences.filter(({ difference }) => difference !== null);
+      if (differing.length === 0) equalSequences.push(...sequences);
+      else reportsByScenario.set(scenario, describeFailure(scenario, differing));
+    }
+  } catch (error) {
+    if (error instanceof TocsinHangsError) throw error;
+    for (const scenario of scenarios) reportsByScenario.set(scenario, `${scenario.id}: ${String(error)}`);
+  }
+  return { equalSequences, reportsByScenario };
+}
+
+/** Fails if the servers agreed only because little happened. The limits are about half of what a typical seed gives. */
+function expectEnoughCompared(sequences: readonly SequenceComparison[]): void {
+  const requests = sequences.flatMap(({ peer }) => peer);
+  const resolved = requests.filter(({ body }) => body?.['status'] === 'resolved');
+  const faults = new Set(requests.flatMap(({ fault }) => fault ?? []));
+  console.log(`${requests.length} requests in ${sequences.length} sequences were equal`);
+  expect(sequences.length).toBeGreaterThan(100);
+  expect(requests.length).toBeGreaterThan(300);
+  expect(resolved.length).toBeGreaterThan(50);
+  expect(faults.size).toBeGreaterThan(BRIEF_FAULTS.length / 2);
+}
+
+function describeFailure({ id, routing, steps }: Scenario, differing: readonly SequenceComparison[]): string {
+  return [
+    `Scenario ${id} starts with ${JSON.stringify(routing)}`,
+    ...steps.map((step, index) => `  ${index}: ${describeStep(step)}`),
+    ...differing.map(({ sequence, difference }) => `${sequence}: ${difference}`),
+  ].join('\n');
+}
+
+function describeStep({ name, alerts = [], silence, fault }: Step): string {
+  const parts = [name, ...alerts.map(({ labels }) => summarizeLabels(labels))];
+  if (silence !== undefined) parts.push(JSON.stringify(silence.matchers.at(-1)));
+  if (fault !== undefined) parts.push(`(${fault})`);
+  return parts.join(' ');
 }
