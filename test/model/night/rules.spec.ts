@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { NO_FAULTS } from '../world';
-import { type Behaviour, HOUR_MS, MINUTE_MS, type Night, type NightEvent } from './night';
+import { type Behaviour, HOUR_MS, MINUTE_MS, type Night, type NightEvent, type NightRoute } from './night';
 import { playNight } from './play-night';
 import { brokenPromises } from './promises';
 import { clockTime } from './story';
@@ -59,6 +59,12 @@ describe('rule 1: an open alert starts the steps', () => {
     expect(await listPages(THREE_STEPS, [fires(0)])).toEqual(pages);
   });
 
+  it('is not delayed when an edited route merges its group with a later one', async () => {
+    const edit = (minute: number, route: NightRoute): NightEvent => ({ ...at(minute), kind: 'edit', route });
+    const events = [edit(0, 'another group_by'), fires(1), fires(6, 'db2'), edit(8, 'original')];
+    expect(await listPages({ 10: 'bob' }, events)).toEqual(['21:11 bob: db1, db2']);
+  });
+
   it('waits for a first step that is not immediate', async () => {
     expect(await listPages({ 10: 'bob' }, [fires(0)])).toEqual(['21:10 bob: db1']);
   });
@@ -102,6 +108,12 @@ describe('rule 3: news pages the current step', () => {
   it('for an alert that is back after "resolved" was sent, beside an acknowledged one', async () => {
     const events = [fires(0), fires(0, 'db2'), resolves(2, 'db2'), acknowledges(4, ['db1']), fires(6, 'db2')];
     expect(await listPages({ 0: 'alice' }, events)).toEqual(['21:00 alice: db1, db2', '21:06 alice: db1, db2']);
+  });
+
+  it('for an alert that has resolved and fired again under a silence, when the silence ends', async () => {
+    const silence: NightEvent = { ...at(2), kind: 'silence', alert: 'db1', forMs: 10 * MINUTE_MS };
+    const events = [fires(0), fires(0, 'db2'), silence, resolves(4), fires(8)];
+    expect(await listPages({ 0: 'alice' }, events)).toEqual(['21:00 alice: db1, db2', '21:12 alice: db1, db2']);
   });
 
   it.each(['ntfy', 'pagerduty'])('for an alert whose acknowledgement has ended, by %s', async (kind) => {
@@ -207,6 +219,13 @@ describe('rule 7: an acknowledgement covers the alerts that the person could hav
       '21:03 alice acknowledged: db1',
       '21:05 alice page: db1, db2',
     ]);
+  });
+
+  it('nor one whose page has not been delivered', async () => {
+    const events = [contactIs('bob/ntfy/0', 'refuses'), fires(0), fires(1, 'db2'), acknowledges(1.8)];
+    const alicePhoneFails: NightEvent = { ...at(1), kind: 'contact', contact: 'alice/ntfy/0', is: 'refuses' };
+    const night = [...events, alicePhoneFails].sort((a, b) => a.atMs - b.atMs);
+    expect((await listPages({ 0: 'alice bob', 10: 'carol' }, night)).at(-1)).toMatch(/carol: db1, db2$/);
   });
 
   it('nor one that has resolved and fired again under a silence', async () => {

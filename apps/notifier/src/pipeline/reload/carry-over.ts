@@ -141,13 +141,16 @@ function narrowNotification(
   };
 }
 
-/** Returns the record with the escalation that continues, or null if no source has one. Of several, the running one that started last
- *  continues, so that no step is skipped. */
+/**
+ * Returns the record with the escalation that continues, or null if no source has one.
+ *
+ * Of several, the running one that started first continues, as if the alerts had always been in one group. So no page is delayed.
+ */
 function continueEscalation(current: NotificationRecord, sources: readonly Source[]): NotificationRecord | null {
   const records = sources.flatMap((source) => source.records.get(ESCALATION) ?? []);
   const all = records.flatMap(({ escalation }) => escalation ?? []);
   const running = all.filter(({ pausedSinceMs }) => pausedSinceMs === undefined);
-  const [escalation] = (running.length > 0 ? running : all).toSorted((a, b) => b.startMs - a.startMs);
+  const [escalation] = (running.length > 0 ? running : all).toSorted((a, b) => a.startMs - b.startMs);
   if (escalation === undefined) return null;
   const sequence = Math.max(current.sequence + 1, ...records.map((record) => record.sequence));
   return { ...current, sequence, escalation };
