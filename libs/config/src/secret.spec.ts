@@ -1,3 +1,4 @@
+import { createLogger } from '@tocsin/common/log/logger';
 import { describe, expect, it } from 'vitest';
 import { hideUrlSecrets, Secret } from './secret';
 import { inspect } from 'node:util';
@@ -10,6 +11,15 @@ describe('Secret', () => {
     ['inspection', (secret: Secret) => inspect(secret)],
   ])('is hidden by %s unless it is empty', (_, print) => {
     expect([print(new Secret('hunter2')), print(new Secret(''))]).toEqual(['<secret>', '']);
+  });
+
+  it.each([
+    ['by itself', new Secret('hunter2'), '<secret>'],
+    ['inside an object', { url: new Secret('hunter2') }, '"{\\"url\\":\\"<secret>\\"}"'],
+  ])('is hidden in the log %s', (_, value, text) => {
+    const lines: string[] = [];
+    createLogger({ level: 'info', format: 'logfmt', write: (line) => lines.push(line) }).info('m', { value });
+    expect(lines).toEqual([expect.stringContaining(` msg=m value=${text}\n`)]);
   });
 
   it('is hidden inside other values', () => {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { schemaValidator } from '@tocsin/common/testing/schema-validator';
+import { schemaValidator } from '@tocsin/config/testing/schema-validator';
 import { jsonSchemaOf } from '@tocsin/config/json-schema';
 import { describe, expect, it } from 'vitest';
 import { prometheusConfig } from './prometheus-config.schema';

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { isOfShape, schemaValidator } from '@tocsin/common/testing/schema-validator';
+import { isOfShape, schemaValidator } from '@tocsin/config/testing/schema-validator';
 import { runAtOnce } from '@tocsin/common/time/slices';
 import { jsonSchemaOf } from '@tocsin/config/json-schema';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,3 @@
-import { Secret } from '@tocsin/config/secret';
 import { describe, expect, it, vi } from 'vitest';
 import { nullLog, onReasonChange, reasonOf } from './log';
 import { createLogger, type LoggerOptions } from './logger';
@@ -26,8 +25,6 @@ describe('createLogger', () => {
     ['nothing', '', '""'],
     ['a list', ['a', 1], '"[\\"a\\",1]"'],
     ['an error with its cause', new Error('outer', { cause: new Error('inner') }), '"outer: inner"'],
-    ['a secret', new Secret('hunter2'), '<secret>'],
-    ['a secret inside', { url: new Secret('hunter2') }, '"{\\"url\\":\\"<secret>\\"}"'],
   ])('writes %s', (_, value, text) => {
     expect(lines({}, (log) => log.info('m', { value }))[0]).toContain(` msg=m value=${text}\n`);
   });

@@ -1,7 +1,7 @@
-import type { JsonSchema } from '@tocsin/config/json-schema';
-import { isUnknownField } from '@tocsin/config/yaml-mistakes';
 import { Ajv } from 'ajv';
 import { parseAllDocuments } from 'yaml';
+import type { JsonSchema } from '../json-schema';
+import { isUnknownField } from '../yaml-mistakes';
 
 /** Returns a function that validates YAML with a schema, as editors do. */
 export function schemaValidator(schema: JsonSchema): (text: string) => readonly string[] {
