@@ -1,11 +1,12 @@
 // `npm test [-- FILTERS]`: sets everything up, runs the quick suites, or those files of any suite that match a filter, and ends
 // with one line: `N passed, N failed[, N skipped]`. `--rest` runs what is left out without it; `--all` every suite with new
-// seeds, then the quick ones on each later version of Node.js. System packages are installed only in CI or with `--install`.
+// seeds, then the quick ones on each later version of Node.js. In CI, a program that cannot be downloaded fails the run.
 import { chmodSync, mkdtempSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { root, run } from './lib/process.mjs';
-import { endProcessesWith, provideServers } from './lib/servers.mjs';
+import { providePrograms } from './lib/programs.mjs';
+import { endProcessesWith, startRedis } from './lib/servers.mjs';
 import { build } from './lib/setup.mjs';
 import { TestResults } from './lib/test-results.mjs';
 
@@ -27,13 +28,14 @@ const args = process.argv.slice(2);
 const filters = args.filter((arg) => !arg.startsWith('--'));
 const isAll = args.includes('--all');
 const isRest = args.includes('--rest');
-const mayInstall = isTrue(process.env.CI) || args.includes('--install');
+const hasLongTests = isAll || isRest || filters.length > 0;
 
-const [{ env: servers, missing, leftOut }] = await Promise.all([provideServers(mayInstall), build()]);
-if (missing) console.log(`\n${missing}\n`);
-if (missing && mayInstall) finish({ passed: 0, failed: 1, skipped: 0 });
+const [{ env: programs, advice, leftOut }] = await Promise.all([providePrograms({ filters, hasLongTests }), build()]);
+if (advice) console.log(`\n${advice}\n`);
+if (advice && isTrue(process.env.CI)) finish({ passed: 0, failed: 1, skipped: 0 });
 
-const env = { ...withoutSettings(process.env), ...servers, TOCSIN_TEST_IS_BUILT: '1' };
+const env = { ...withoutSettings(process.env), ...programs, TOCSIN_TEST_IS_BUILT: '1' };
+env.TOCSIN_TEST_REDIS_URL = process.env.REDIS_URL || (await startRedis());
 if (isAll || isRest) env.TOCSIN_TEST_ALL = '1';
 if (isAll) env.TOCSIN_TEST_THOROUGH = '1';
 if (isRest) env.TOCSIN_TEST_REST = '1';
@@ -48,7 +50,7 @@ process.on('exit', () => {
   rmSync(scratch, { recursive: true, force: true, maxRetries: 5 });
 });
 
-const projects = isRest ? LONG : isAll || filters.length > 0 ? [...QUICK, ...LONG] : QUICK;
+const projects = isRest ? LONG : hasLongTests ? [...QUICK, ...LONG] : QUICK;
 const chosen = projects.flatMap((name) => ['--project', name]);
 
 const results = await runTests(filters);
@@ -62,7 +64,7 @@ if (secondTries.length <= MOST_SECOND_TRIES) {
 for (const name of results.flaky) console.log(`Flaky: ${name} failed, then passed alone`);
 const failedVersions = isAll ? await testNodeVersions() : [];
 for (const version of failedVersions) console.log(`Failed: the quick tests on Node.js ${version}`);
-const notTested = missing ? await reportLeftOut() : 0;
+const notTested = advice ? await reportLeftOut() : 0;
 const { passed, failed, skipped } = results.counts;
 finish({ passed, failed: failed + failedVersions.length, skipped: skipped + notTested });
 
@@ -99,8 +101,8 @@ async function reportLeftOut() {
   const listFile = join(scratch, 'list.json');
   if (asked.length > 0) await vitest(['list', ...chosen, `--json=${listFile}`, ...asked]);
   const files = readJson(listFile)?.map(({ file }) => `  ${file.replace(root, '')}`) ?? asked;
-  const lines = [...new Set(files.sort()), '  single tests that were skipped above, if any'];
-  console.log(`\nNOT TESTED, because programs are missing:\n${lines.join('\n')}\n\n${missing}`);
+  const lines = [...new Set(files.sort())];
+  console.log(`\nNOT TESTED, because programs are missing:\n${lines.join('\n')}\n\n${advice}`);
   return files.length;
 }
 

@@ -15,7 +15,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-latest
-    # The tests compare with Debian's Prometheus and Alertmanager. As root they install them.
+    # The tests compare with Debian's Prometheus and Alertmanager, which they download.
     container:
       image: node:24-bookworm
       # The tests of the packages mount file systems.
@@ -32,6 +32,8 @@ jobs:
       # Clients that push metrics, and Alertmanager's mixin.
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache: false }
-      - run: apt-get update && apt-get install -y default-jdk-headless maven
+      # Java for its push clients, and the tools that make an empty Debian for the tests of the packages.
+      - run: apt-get update && apt-get install -y default-jdk-headless maven debootstrap iproute2
       - run: .ci/run
-      - run: npm test -- system/packages
+      # These need root and Helm, so `.ci/run` leaves them out.
+      - run: npm test -- system/packages system/helm-chart

@@ -65,7 +65,7 @@ jobs:
       - uses: actions/setup-node@v5
         with: { node-version-file: .nvmrc }
       - run: npm run package -- --arch=${{ matrix.arch }}
-      # Not `npm test`, which would install the servers of all other tests.
+      # Not `npm test`, which would download the servers of all other tests.
       - name: Install the packages on an empty Debian, and try them
         run: |
           sudo apt-get update

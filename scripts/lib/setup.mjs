@@ -1,6 +1,7 @@
 // Installs packages and builds the program, as far as that is needed.
 import { existsSync, readFileSync } from 'node:fs';
 import { fail, root, run } from './process.mjs';
+import { showProgress } from './progress.mjs';
 
 const CHECK_NETWORK = 'Check your connection, your proxy, and `npm config get registry`.';
 
@@ -28,20 +29,6 @@ async function isRegistryUnreachable(folder) {
   const { code, output } = await run('npm', ['view', 'reflect-metadata', 'name', ...options], { timeout: 30_000 });
   clearTimeout(timer);
   return code > 128 || /\bcode (?:ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ENETUNREACH|EHOSTUNREACH)\b/.test(output);
-}
-
-/** Shows the seconds that pass: in one line of a terminal, else in a line every five. Returns the function that ends it. */
-function showProgress(what) {
-  const { stdout } = process;
-  const startedMs = Date.now();
-  const show = (text) => stdout.write(stdout.isTTY ? `\r\x1b[K${text}` : `${text}\n`);
-  const seconds = () => `${Math.round((Date.now() - startedMs) / 1000)} s`;
-  const timer = setInterval(() => show(`${what} … ${seconds()}`), stdout.isTTY ? 1_000 : 5_000);
-  show(`${what} …`);
-  return (result) => {
-    clearInterval(timer);
-    show(`${result} (${seconds()}).${stdout.isTTY ? '\n' : ''}`);
-  };
 }
 
 /** Builds dist/. Nx does nothing if no source has changed. */

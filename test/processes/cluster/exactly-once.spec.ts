@@ -3,7 +3,7 @@ import { postAlerts } from '../../support/alertmanager-api';
 import { anAlert, asResolved } from '../../support/alerts';
 import { webhookConfig } from '../../support/configs';
 import { FakeQueryApi } from '../../support/fake-query-api';
-import { canFakeTime, clockOffBy } from '../../support/fake-time';
+import { clockOffBy } from '../../support/fake-time';
 import { waitedMs } from '../../support/process-usage';
 import { startRedis } from '../../support/redis';
 import { Started } from '../../support/started';
@@ -31,7 +31,6 @@ const CLOCKS = [
 ] as const;
 
 describe.each(CLOCKS)('two evaluators and two notifiers with one Redis, %s', (_, notifierOff, evaluatorOff) => {
-  const needsFakeTime = notifierOff !== 0 || evaluatorOff !== 0;
   const started = new Started();
   let sink: WebhookSink;
   let datasource: FakeQueryApi;
@@ -39,7 +38,6 @@ describe.each(CLOCKS)('two evaluators and two notifiers with one Redis, %s', (_,
   let pids: number[];
 
   beforeAll(async () => {
-    if (needsFakeTime && !canFakeTime) return;
     sink = await started.add(WebhookSink.start());
     datasource = await started.add(FakeQueryApi.start());
     datasource.answers(() => [{ labels: { instance: 'here' }, value: 1 }]);
@@ -59,66 +57,60 @@ describe.each(CLOCKS)('two evaluators and two notifiers with one Redis, %s', (_,
   });
   afterAll(() => started.stopAll());
 
-  it.skipIf(needsFakeTime && !canFakeTime)(
-    'send one firing and one resolved notification for each of 100 groups, in time',
-    async () => {
-      const alerts = GROUPS.flatMap((group) => ['a', 'b', 'c'].map((alertname) => anAlert({ alertname, group })));
-      const allWaitedMs = () => pids.reduce((sum, pid) => sum + waitedMs(pid), 0);
-      const [postedAtMs, waitedBeforeMs] = [Date.now(), allWaitedMs()];
-      await Promise.all(urls.map((url) => postAlerts(url, alerts)));
-      const postedForMs = Date.now() - postedAtMs;
-      await waitFor('the firing notifications of 100 groups', () => notificationsByGroup(sink).size === GROUPS.length, {
-        limitMs: 60_000,
-      });
-      const busyMs = allWaitedMs() - waitedBeforeMs;
-      const times = [...notificationsByGroup(sink).keys()].map((name) => sink.ofGroup(name)[0]?.atMs ?? 0);
-      expect(Math.min(...times) - postedAtMs, 'group_wait cut short').toBeGreaterThanOrEqual(GROUP_WAIT_MS - 100);
-      expect(Math.max(...times) - postedAtMs, 'group_wait exceeded').toBeLessThan(
-        GROUP_WAIT_MS + postedForMs + busyMs + LATE_MS,
-      );
+  it('send one firing and one resolved notification for each of 100 groups, in time', async () => {
+    const alerts = GROUPS.flatMap((group) => ['a', 'b', 'c'].map((alertname) => anAlert({ alertname, group })));
+    const allWaitedMs = () => pids.reduce((sum, pid) => sum + waitedMs(pid), 0);
+    const [postedAtMs, waitedBeforeMs] = [Date.now(), allWaitedMs()];
+    await Promise.all(urls.map((url) => postAlerts(url, alerts)));
+    const postedForMs = Date.now() - postedAtMs;
+    await waitFor('the firing notifications of 100 groups', () => notificationsByGroup(sink).size === GROUPS.length, {
+      limitMs: 60_000,
+    });
+    const busyMs = allWaitedMs() - waitedBeforeMs;
+    const times = [...notificationsByGroup(sink).keys()].map((name) => sink.ofGroup(name)[0]?.atMs ?? 0);
+    expect(Math.min(...times) - postedAtMs, 'group_wait cut short').toBeGreaterThanOrEqual(GROUP_WAIT_MS - 100);
+    expect(Math.max(...times) - postedAtMs, 'group_wait exceeded').toBeLessThan(
+      GROUP_WAIT_MS + postedForMs + busyMs + LATE_MS,
+    );
 
-      // As Prometheus does: the same alerts again while they fire, then as resolved.
-      await Promise.all(urls.map((url) => postAlerts(url, alerts)));
-      await sleep(GROUP_INTERVAL_MS + 500);
-      expect(notificationsByGroup(sink), 'after a re-send').toEqual(everyGroup(['firing a, b, c']));
-      await Promise.all(urls.map((url) => postAlerts(url, asResolved(alerts))));
-      await waitFor('the resolved notifications of 100 groups', () =>
-        [...notificationsByGroup(sink).values()].every((log) => log.length > 1),
-      );
-      await sleep(GROUP_INTERVAL_MS + 500);
-      expect(notificationsByGroup(sink), 'at the end').toEqual(everyGroup(['firing a, b, c', 'resolved a, b, c']));
-    },
-  );
+    // As Prometheus does: the same alerts again while they fire, then as resolved.
+    await Promise.all(urls.map((url) => postAlerts(url, alerts)));
+    await sleep(GROUP_INTERVAL_MS + 500);
+    expect(notificationsByGroup(sink), 'after a re-send').toEqual(everyGroup(['firing a, b, c']));
+    await Promise.all(urls.map((url) => postAlerts(url, asResolved(alerts))));
+    await waitFor('the resolved notifications of 100 groups', () =>
+      [...notificationsByGroup(sink).values()].every((log) => log.length > 1),
+    );
+    await sleep(GROUP_INTERVAL_MS + 500);
+    expect(notificationsByGroup(sink), 'at the end').toEqual(everyGroup(['firing a, b, c', 'resolved a, b, c']));
+  });
 
-  it.skipIf(needsFakeTime && !canFakeTime)(
-    'evaluate each rule group once per interval, and notify once about its alert',
-    async () => {
-      await waitFor('the rules to be evaluated for a while', () => evaluationTimesOf(datasource, 9).length >= 8);
-      for (const n of RULE_GROUPS) {
-        const times = evaluationTimesOf(datasource, n);
-        expect(new Set(times).size, `group g${n}: two evaluations at the same time`).toBe(times.length);
-        expect(times, `group g${n}: evaluation times out of order`).toEqual([...times].sort((a, b) => a - b));
-        expect(times.length, `group g${n}: evaluations`).toBeGreaterThanOrEqual(5);
-        // A busy machine may skip an evaluation, but the offset of the group never changes.
-        expect(new Set(times.map((evaluationTimeMs) => evaluationTimeMs % 1_000)).size, `group g${n}: offsets`).toBe(1);
-      }
-      const farthestMs = Math.max(
-        ...datasource.seen.map(({ evaluationTimeMs, atMs }) => Math.abs(atMs - evaluationTimeMs)),
-      );
-      expect(farthestMs, 'evaluation times far from real time').toBeLessThan(10_000);
+  it('evaluate each rule group once per interval, and notify once about its alert', async () => {
+    await waitFor('the rules to be evaluated for a while', () => evaluationTimesOf(datasource, 9).length >= 8);
+    for (const n of RULE_GROUPS) {
+      const times = evaluationTimesOf(datasource, n);
+      expect(new Set(times).size, `group g${n}: two evaluations at the same time`).toBe(times.length);
+      expect(times, `group g${n}: evaluation times out of order`).toEqual([...times].sort((a, b) => a - b));
+      expect(times.length, `group g${n}: evaluations`).toBeGreaterThanOrEqual(5);
+      // A busy machine may skip an evaluation, but the offset of the group never changes.
+      expect(new Set(times.map((evaluationTimeMs) => evaluationTimeMs % 1_000)).size, `group g${n}: offsets`).toBe(1);
+    }
+    const farthestMs = Math.max(
+      ...datasource.seen.map(({ evaluationTimeMs, atMs }) => Math.abs(atMs - evaluationTimeMs)),
+    );
+    expect(farthestMs, 'evaluation times far from real time').toBeLessThan(10_000);
 
-      const everyRule = RULE_GROUPS.map((n) => `rule-${n}`).join(', ');
-      await waitFor('a notification with every rule', () =>
-        sink.ofGroup('rules').some((arrival) => gist(arrival) === `firing ${everyRule}`),
-      );
-      const log = sink.ofGroup('rules').map((arrival) => gist(arrival));
-      expect(new Set(log).size, `repeated notification: ${log.join('; ')}`).toBe(log.length);
-      expect(
-        log.every((text) => !text.includes('resolved')),
-        `resolved notification: ${log.join('; ')}`,
-      ).toBe(true);
-    },
-  );
+    const everyRule = RULE_GROUPS.map((n) => `rule-${n}`).join(', ');
+    await waitFor('a notification with every rule', () =>
+      sink.ofGroup('rules').some((arrival) => gist(arrival) === `firing ${everyRule}`),
+    );
+    const log = sink.ofGroup('rules').map((arrival) => gist(arrival));
+    expect(new Set(log).size, `repeated notification: ${log.join('; ')}`).toBe(log.length);
+    expect(
+      log.every((text) => !text.includes('resolved')),
+      `resolved notification: ${log.join('; ')}`,
+    ).toBe(true);
+  });
 });
 
 function clockEnv(offSeconds: number): Record<string, string> {

@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { Counter, Gauge, Histogram, Pushgateway, Registry, Summary } from 'prom-client';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { PYTHON_ENV } from '../../support/package-files';
 import { PushServer } from '../../support/push-server';
 import { Started } from '../../support/started';
 import { TempFolder } from '../../support/temp-folder';
@@ -70,8 +70,6 @@ describe('the push API with the client for Node.js', () => {
   });
 });
 
-const PYTHON_CLIENT = '/usr/lib/python3/dist-packages/prometheus_client/__init__.py';
-
 const PYTHON_SCRIPT = `
 import sys
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram, delete_from_gateway, push_to_gateway, pushadd_to_gateway
@@ -89,13 +87,11 @@ push_to_gateway(gateway, job='removed', registry=gauge)
 delete_from_gateway(gateway, job='removed')
 `;
 
-const hasPython = existsSync(PYTHON_CLIENT) || process.env['CI'] === 'true';
-
-describe(`the push API with the client for Python${hasPython ? '' : ' (missing: apt-get install python3-prometheus-client)'}`, () => {
-  it.skipIf(!hasPython)('takes, adds to and deletes a group', async () => {
+describe('the push API with the client for Python', () => {
+  it('takes, adds to and deletes a group', async () => {
     const folder = await started.add(new TempFolder());
     const script = folder.write('push.py', PYTHON_SCRIPT);
-    await promisify(execFile)('/usr/bin/python3', [script, server.url]);
+    await promisify(execFile)('python3', [script, server.url], { env: { ...process.env, ...PYTHON_ENV } });
     const page = (await server.push.page()).filter((line) => !line.includes('_created{'));
     // This version of the client writes a blank as `+`, which a Pushgateway does not change either.
     const labels = 'empty="",instance="",job="back+up",path="/var/lib",place="café"';

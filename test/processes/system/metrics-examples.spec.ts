@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { freePort } from '@tocsin/common/testing/free-port';
 import { afterEach, describe, expect, it } from 'vitest';
 import { missingPrograms } from '../../support/missing-programs';
+import { PYTHON_ENV } from '../../support/package-files';
 import { portOf } from '../../support/port-of';
 import { RunningProcess } from '../../support/process';
 import { Started } from '../../support/started';
@@ -154,8 +155,7 @@ async function runCommands(commands: string, folder: string): Promise<void> {
 }
 
 async function output(commands: string, folder: string): Promise<{ code: number | null; text: string }> {
-  const env = { PYTHONPATH: '/usr/lib/python3/dist-packages' };
-  const shell = await RunningProcess.spawn({ command: 'bash', args: ['-ec', commands], cwd: folder, env });
+  const shell = await RunningProcess.spawn({ command: 'bash', args: ['-ec', commands], cwd: folder, env: PYTHON_ENV });
   const { code } = await shell.exited;
   return { code, text: shell.output };
 }

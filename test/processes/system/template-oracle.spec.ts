@@ -11,6 +11,7 @@ import {
   ORACLE_TEXTS,
   withoutGroupFilter,
 } from '../../support/oracle-templates';
+import { findPackageFiles } from '../../support/package-files';
 import { Started } from '../../support/started';
 import { TempFolder } from '../../support/temp-folder';
 
@@ -18,7 +19,7 @@ import { TempFolder } from '../../support/temp-folder';
  *  same data. amtool uses the default templates that Debian installs. Its data is a `template.Data`; in notifications,
  *  and in Tocsin, it is a pointer to one. */
 
-const DEFAULTS = '/usr/share/prometheus/alertmanager/*.tmpl';
+const DEFAULTS = findPackageFiles('usr/share/prometheus/alertmanager/*.tmpl');
 const OWN = '{{ define "own" }}({{ . }}){{ end }}';
 const AT_ONCE = 4;
 
@@ -66,7 +67,7 @@ function ours(source: string, form: Form): Outcome {
 }
 
 function amtool(folder: TempFolder, source: string, form: Form): Promise<Outcome> {
-  const globs = [DEFAULTS, folder.file('own.tmpl')].map((path) => `--template.glob=${path}`);
+  const globs = [...DEFAULTS, folder.file('own.tmpl')].map((path) => `--template.glob=${path}`);
   const args = ['template', 'render', ...globs, `--template.type=${form}`];
   const options = { env: { PATH: process.env['PATH'], HOME: folder.path, TZ: 'UTC' } };
   return new Promise((resolve) => {

@@ -1,0 +1,187 @@
+// Lists the programs that tests need, and downloads the missing ones into a cache inside the checkout (ADR 33).
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { delimiter } from 'node:path';
+import { downloadDebianPackages } from './debian-packages.mjs';
+import { root, run } from './process.mjs';
+import { BIN, CACHE, findProgram, hasPackageFile, UNPACKED, writeWrapper } from './program-cache.mjs';
+import { showProgress } from './progress.mjs';
+
+/** The first one opens a page with less than half the CPU time. */
+const CHROMIUM = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
+
+const usesPeer = (helper, command) => new RegExp(`support/${helper}'|^test/processes[^]*'${command}'`);
+
+/**
+ * @typedef {object} Program
+ * @property {string} name
+ * @property {string[]} packages Debian's packages. apt adds the dependencies that the system lacks.
+ * @property {string[]} commands What tests start from the PATH.
+ * @property {() => boolean} [isPresent] By default, a program is present if all its commands are.
+ * @property {RegExp} usedBy Matches the path, a line break and the text of each test file that cannot run without it.
+ * @property {boolean} [isForLongTests] True if no quick test uses it.
+ */
+
+/** @type {Program} */
+const REDIS = {
+  name: 'Redis',
+  packages: ['redis-server', 'redis-tools'],
+  commands: ['redis-server', 'redis-cli'],
+  usedBy: /\.redis\.spec\.ts|\b(start(Own)?Redis|RedisServer|SimulatedCluster|monitored-situations|surroundings')/,
+};
+
+/** @type {Program[]} */
+export const PROGRAMS = [
+  REDIS,
+  {
+    name: 'OpenSSL',
+    packages: ['openssl'],
+    commands: ['openssl'],
+    usedBy: /\/(certificates|echo-server|echoed-canaries|fake-services)'/,
+  },
+  {
+    name: 'Prometheus',
+    packages: ['prometheus'],
+    commands: ['prometheus', 'promtool'],
+    usedBy: usesPeer('(prometheus|documentation/surroundings)', 'promtool'),
+  },
+  {
+    name: 'Alertmanager',
+    packages: ['prometheus-alertmanager'],
+    commands: ['prometheus-alertmanager', 'amtool'],
+    usedBy: usesPeer('(alertmanager|amtool)', '(amtool|prometheus-alertmanager)'),
+  },
+  {
+    name: 'Pushgateway',
+    packages: ['prometheus-pushgateway'],
+    commands: ['prometheus-pushgateway'],
+    usedBy: /support\/pushgateway'/,
+  },
+  {
+    name: "Prometheus' client for Python",
+    packages: ['python3-prometheus-client'],
+    commands: ['python3'],
+    isPresent: () => hasCommand('python3') && hasPackageFile('usr/lib/python3/dist-packages/prometheus_client'),
+    usedBy: /\bPYTHON_ENV\b/,
+  },
+  {
+    name: 'Chromium',
+    packages: ['chromium-headless-shell', 'chromium-common', 'fonts-dejavu-core'],
+    commands: ['chromium-headless-shell'],
+    isPresent: () => CHROMIUM.some(hasCommand),
+    usedBy: /^test\/processes\/(browser\/|[^]*\/browser\/browser')/,
+  },
+  {
+    name: 'VictoriaMetrics',
+    packages: ['victoria-metrics'],
+    commands: ['victoria-metrics', 'vmagent', 'vmalert'],
+    usedBy: /^test\/processes[^]*(victoria-metrics'|'vmagent'|vmagent: )/,
+    isForLongTests: true,
+  },
+  {
+    name: 'libfaketime',
+    packages: ['libfaketime'],
+    commands: [],
+    isPresent: () => hasPackageFile('usr/{lib,lib64,lib/*}/faketime/libfaketime.so.1'),
+    usedBy: /support\/fake-time'/,
+    isForLongTests: true,
+  },
+  {
+    name: 'curl',
+    packages: ['curl'],
+    commands: ['curl'],
+    usedBy: /^test\/processes\/system\/(cli|documented-commands|metrics-examples)\.spec\.ts/,
+    isForLongTests: true,
+  },
+];
+
+/**
+ * Downloads the programs that a run needs and that are neither on the PATH nor in the cache.
+ *
+ * @param {{ filters: string[], hasLongTests: boolean }} testRun `filters` are parts of paths. Without any, all files run.
+ * @returns {Promise<{ env: Record<string, string | undefined>, advice: string, leftOut: string[] }>} `env` lets tests find the
+ *   programs. `advice` names those that are still missing and says how to install them; it is empty if none is. `leftOut` has the
+ *   test files that need those.
+ */
+export async function providePrograms(testRun) {
+  useValkeyAsRedis();
+  const wanted = selectPrograms(testRun).filter(isMissing);
+  if (wanted.length > 0 && hasCommand('apt-get')) await downloadDebianPackages(wanted);
+  if (isMissing(REDIS) && hasCommand('micromamba')) await downloadRedisFromCondaForge();
+
+  const env = {
+    // The cache comes last, so that the machine's own programs win.
+    PATH: `${process.env.PATH}${delimiter}${BIN}`,
+    TOCSIN_TEST_UNPACKED: UNPACKED,
+    TOCSIN_TEST_CHROMIUM: CHROMIUM.map(findProgram).find(Boolean),
+  };
+  const missing = wanted.filter(isMissing);
+  if (missing.length === 0) return { env, advice: '', leftOut: [] };
+  return { env, advice: describeMissing(missing), leftOut: listTestFiles(missing) };
+}
+
+/** Returns the programs of the quick tests, and those of the long tests that the run includes. */
+export function selectPrograms({ filters, hasLongTests }) {
+  const isInRun = (file) => filters.length === 0 || filters.some((filter) => file.includes(filter));
+  return PROGRAMS.filter((program) => {
+    if (!program.isForLongTests) return true;
+    return hasLongTests && listTestFiles([program]).some(isInRun);
+  });
+}
+
+/** Returns the test files that need any of the programs, as paths relative to the checkout. */
+export function listTestFiles(programs) {
+  return globSync('{apps/*/src,libs/*/src,test}/**/*.spec.ts', { cwd: root }).filter((file) => {
+    const pathAndText = `${file}\n${readFileSync(root + file, 'utf8')}`;
+    return programs.some(({ usedBy }) => usedBy.test(pathAndText));
+  });
+}
+
+function hasCommand(name) {
+  return findProgram(name) !== undefined;
+}
+
+function isMissing({ commands, isPresent = () => commands.every(hasCommand) }) {
+  return !isPresent();
+}
+
+/** Some distributions have Valkey instead of Redis. Tests start it under Redis' names. */
+function useValkeyAsRedis() {
+  for (const command of REDIS.commands) {
+    const valkey = findProgram(command.replace('redis', 'valkey'));
+    if (valkey !== undefined && !hasCommand(command)) writeWrapper(command, valkey);
+  }
+}
+
+async function downloadRedisFromCondaForge() {
+  const done = showProgress('Downloading Redis from conda-forge');
+  const prefix = `${CACHE}conda/redis`;
+  const args = ['create', '--yes', '--prefix', prefix, '--channel', 'conda-forge', 'redis-server'];
+  // micromamba writes to the home directory, so it gets its own, with the user's settings.
+  const env = {
+    CONDARC: [`${homedir()}/.mambarc`, `${homedir()}/.condarc`].find((path) => existsSync(path)),
+    ...process.env,
+    HOME: `${CACHE}conda`,
+    MAMBA_ROOT_PREFIX: `${CACHE}conda`,
+  };
+  const { code, output } = await run('micromamba', args, { env });
+  done(code === 0 ? 'Downloaded Redis' : 'Could not download Redis');
+  if (code !== 0) console.log(output.trimEnd());
+
+  for (const command of REDIS.commands) {
+    const program = `${prefix}/bin/${command}`;
+    if (code === 0 && existsSync(program)) writeWrapper(command, program);
+  }
+}
+
+function describeMissing(programs) {
+  const lines = programs.map(({ name, commands, packages }) => {
+    const onPath = commands.length === 0 ? '' : `${commands.join(', ')} on the PATH; `;
+    return `  ${name} (${onPath}Debian's package is ${packages[0]})`;
+  });
+  const advice = [
+    "Install them with your system's package manager, or run the tests on Debian, where they are downloaded.",
+  ];
+  if (programs.includes(REDIS)) advice.push('With micromamba on the PATH, Redis is downloaded on any system.');
+  return ['Tests need these programs, which could not be downloaded:', ...lines, ...advice].join('\n');
+}
