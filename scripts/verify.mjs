@@ -1,47 +1,26 @@
-// `npm run verify`: all checks that need no servers. `--static`: without the tests. `--lint`: what `npm run lint` runs.
+// `npm run verify`: runs all checks that need no servers through Nx, which skips those whose inputs have not changed.
+// `--static` leaves out the tests, and `--lint` is what `npm run lint` runs. Other arguments go to Nx, such as `--skip-nx-cache`.
 import { availableParallelism } from 'node:os';
 import { run } from './lib/process.mjs';
 
-const cache = 'node_modules/.cache';
+const LINT = ['lint', 'spelling', 'imports', 'packages'];
+const STATIC = [...LINT, 'typecheck', 'format'];
 
-/** Longest first, as they share the processors. `lint`: part of `npm run lint`, too. */
-const checks = [
-  { name: 'core tests', command: 'vitest run --project core --passWithNoTests', isTest: true },
-  { name: 'lint', command: `eslint . --cache --cache-location ${cache}/eslint/`, isLint: true },
-  {
-    name: 'spelling',
-    command: `cspell lint --no-progress --no-summary --cache --cache-location ${cache}/cspell .`,
-    isLint: true,
-  },
-  { name: 'types', command: 'tsc --noEmit -p tsconfig.json' },
-  { name: 'page types', command: 'tsc --noEmit -p apps/ui/tsconfig.json' },
-  { name: 'imports', command: 'depcruise apps libs test --config .dependency-cruiser.mjs', isLint: true },
-  { name: 'folder cycles', command: 'depcruise apps libs --config .dependency-cruiser-folders.mjs', isLint: true },
-  { name: 'format', command: `prettier --check . --cache --cache-location ${cache}/prettier/verify` },
-];
+const args = process.argv.slice(2);
+const isLint = args.includes('--lint');
+const isStatic = args.includes('--static');
+const nxArgs = args.filter((arg) => arg !== '--lint' && arg !== '--static');
 
-const only = { '--static': ({ isTest }) => !isTest, '--lint': ({ isLint }) => isLint }[process.argv[2]] ?? (() => true);
-const waiting = checks.filter(only);
-const failed = [];
-await Promise.all(
-  Array.from({ length: Math.min(availableParallelism(), checks.length) }, async () => {
-    for (let check = waiting.shift(); check !== undefined; check = waiting.shift()) await report(check);
-  }),
-);
+const codes = [await runTargets(isLint ? LINT : STATIC)];
+// The tests of the project `e2e` need servers.
+if (!isLint && !isStatic) codes.push(await runTargets(['test'], '--exclude=e2e'));
 
-if (failed.length > 0) {
-  console.log(`\nverify failed: ${failed.join(', ')}`);
-  process.exit(1);
-}
-console.log('\nverify passed');
+const hasPassed = codes.every((code) => code === 0);
+console.log(hasPassed ? 'verify passed' : 'verify failed: see above');
+process.exit(hasPassed ? 0 : 1);
 
-async function report({ name, command }) {
-  const startedMs = Date.now();
-  const [program, ...args] = command.split(' ');
-  const { code, output } = await run(`node_modules/.bin/${program}`, args);
-  const seconds = ((Date.now() - startedMs) / 1000).toFixed(1).padStart(6);
-  console.log(`${code === 0 ? 'ok  ' : 'FAIL'} ${name.padEnd(13)} ${seconds} s`);
-  if (code === 0) return;
-  failed.push(name);
-  console.log(output.trimEnd());
+async function runTargets(targets, ...options) {
+  const command = ['run-many', `--targets=${targets.join(',')}`, `--parallel=${availableParallelism()}`];
+  const { code } = await run('node_modules/.bin/nx', [...command, ...options, ...nxArgs], { show: true });
+  return code;
 }
