@@ -35,6 +35,17 @@ describe('EvaluateGroupService, after outages and crashes,', () => {
     },
   );
 
+  it.each([
+    ['a', [0, 1, 2, 3, 4]],
+    ['vector(1)', [0, 1, 4]],
+  ])('repeats the alert of %s while the datasource fails only if the rule reads series', async (expr, minutes) => {
+    const evaluator = anEvaluator({ resendDelayMs: 1 });
+    evaluator.datasource.answer = queryTrace('##!!#');
+    const group = aRuleGroup({ rules: [{ expr }] });
+    for (let minute = 0; minute < 5; minute++) await evaluator.service.evaluate(group, minute * MINUTE, never);
+    expect(evaluator.sender.sent).toEqual(minutes.map((minute) => `${minute * 60}s A firing`));
+  });
+
   it('continues with the state in memory while saving fails', async () => {
     const evaluator = anEvaluator({ resendDelayMs: 60 * MINUTE });
     evaluator.datasource.answer = queryTrace('#####.');
