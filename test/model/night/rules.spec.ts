@@ -183,7 +183,8 @@ describe('rule 5: a page is owed until a contact method has accepted it or all h
     ['a crash of all notifiers', 'blackout', '21:04'],
   ] as const)('through %s between its decision and its delivery', async (_, what, time) => {
     const trap: NightEvent = { atMs: 0, kind: 'trap', what, forMs: 3 * MINUTE_MS };
-    expect(await listPages({ 0: 'alice' }, [trap, fires(1)])).toEqual([`${time} alice: db1`]);
+    // The delay is not Alice's, so the next step doesn't run early.
+    expect(await listPages({ 0: 'alice', 50: 'bob' }, [trap, fires(1)])).toEqual([`${time} alice: db1`]);
   });
 });
 

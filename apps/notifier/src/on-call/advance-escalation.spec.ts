@@ -16,6 +16,7 @@ const at = (minute: number, more: Partial<Situation> = {}): Situation => ({
   steps,
   fallback: 'own',
   getOutcome: () => ({ kind: 'accepted' }),
+  getSendableMs: (_, pagedMs) => pagedMs,
   countKnown: () => ({ known: 1, unknown: 0 }),
   repeatIntervalMs: 240 * MINUTE,
   ...more,

@@ -22,6 +22,8 @@ export interface Situation {
   readonly fallback: string | null;
   /** Returns the outcome of the page that was decided at `pagedMs`, or null if it has neither been accepted nor failed yet. */
   readonly getOutcome: (name: string, pagedMs: number) => PageOutcome | null;
+  /** Returns since when a page that is still owed could be sent, epoch ms: `pagedMs`, or later if no notifier was running. */
+  readonly getSendableMs: (name: string, pagedMs: number) => number;
   /** Returns how many of the open alerts a person has been notified of, and how many they haven't. Waiting alerts don't count. */
   readonly countKnown: (name: string) => { readonly known: number; readonly unknown: number };
   readonly repeatIntervalMs: number;
@@ -265,10 +267,14 @@ class Progress {
   /** Returns when the first page that is being sent times out, epoch ms, or Infinity if there is none. */
   getNextTimeoutMs(): number {
     const inFlight = Object.keys(this.escalation.pages).filter((name) => this.isInFlight(name));
-    return Math.min(...inFlight.map((name) => this.getPagedMs(name) + PAGE_DELIVERY_TIMEOUT_MS));
+    return Math.min(...inFlight.map((name) => this.getTimeoutMs(name)));
+  }
+
+  private getTimeoutMs(name: string): number {
+    return this.now.getSendableMs(name, this.getPagedMs(name)) + PAGE_DELIVERY_TIMEOUT_MS;
   }
 
   private isInFlight(name: string): boolean {
-    return this.escalation.pages[name]?.outcome === null && this.wasJustPaged(name);
+    return this.escalation.pages[name]?.outcome === null && this.now.nowMs < this.getTimeoutMs(name);
   }
 }
