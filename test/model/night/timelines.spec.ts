@@ -341,7 +341,7 @@ describe('the timeline of a night on call', () => {
       '0s db: first notification',
       '0s pages alice: first notification',
       '6m db, alice: acknowledged by alice',
-      '7m db: new alerts added',
+      '7m db, alice: new alerts added',
     ]);
   });
 

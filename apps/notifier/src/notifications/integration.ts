@@ -63,7 +63,7 @@ export interface Notification extends Pick<
   readonly isForPerson?: true;
   readonly groupLabels: Labels;
   readonly routeLabels: Labels;
-  /** In flush order. Without resolved alerts if the integration has `send_resolved: false`. */
+  /** In flush order, except that an escalation puts news first. Without resolved alerts if the integration has `send_resolved: false`. */
   readonly alerts: readonly NotifiedAlert[];
   /** What the integration returned with the previous notification. Empty for a first notification. */
   readonly receiverData: ReceiverData;

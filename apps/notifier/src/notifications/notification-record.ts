@@ -88,7 +88,7 @@ export interface PendingNotification {
   readonly waits?: number;
   /** Of the last failed attempt or request to wait. */
   readonly lastError: string | null;
-  /** In flush order. */
+  /** In flush order, except that an escalation puts news first. */
   readonly alerts: readonly NotifiedAlert[];
   /** Absent if nothing in the group is suppressed. */
   readonly withheld?: WithheldAlerts;

@@ -16,12 +16,10 @@ export const notifyOfChanges = forEachDraft((draft, flush) =>
 
 function withChanges(draft: Draft, { context: { nowMs, group, describe } }: Flush): Draft {
   const { integration, record, firing, resolved, closedBy } = draft;
-  const { sendResolved, onMuted, isOwn } = integration;
+  const { sendResolved, onMuted } = integration;
   const { repeatIntervalMs } = group;
   const input = { firing, resolved, sendResolved, repeatIntervalMs, nowMs, onMuted };
   const verdict = decideChange(record.lastNotified, input);
-  // People are called for new alerts.
-  if (!isOwn && (verdict === 'first notification' || verdict === 'new alerts added')) return draft;
   if (verdict !== 'all alerts resolved' || closedBy === undefined) return { ...draft, verdict };
   return { ...draft, verdict: `muted by ${suppressorText(closedBy)}`, suppression: describe(closedBy) };
 }
