@@ -158,6 +158,22 @@ describe.each(['reload', 'restart'] as const)('an edited route that keeps its re
 });
 
 describe('a route that comes back', () => {
+  it('does not bring back the acknowledgement of an alert that has timed out and returns with its old start', async () => {
+    const { notifier, messages, acknowledge, edit } = await startEscalation('reload');
+    const labels = { alertname: 'a', ...DB };
+    const send = () =>
+      notifier.post([{ labels, startsAtMs: NOON_MS, endsAtMs: notifier.clock.nowMs() + 4 * MINUTE_MS }]);
+    await send();
+    await notifier.pass(MINUTE_MS);
+    await acknowledge();
+    await edit('another matcher');
+    await notifier.pass(50 * MINUTE_MS);
+    await edit('original');
+    await send();
+    await notifier.pass(MINUTE_MS);
+    expect(messages.slice(-2)).toEqual(['4m alice resolved', '54m alice firing']);
+  });
+
   it('starts its steps from the beginning', async () => {
     const { notifier, messages, fire, edit } = await startEscalation('reload');
     await fire();
