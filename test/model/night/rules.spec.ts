@@ -236,6 +236,13 @@ describe('rule 7: an acknowledgement covers the alerts that the person could hav
     expect(pages.at(-1)).toBe('21:21 alice: db1, db2, db3');
   });
 
+  it('and stays as it was last changed when edited routes split and merge its group', async () => {
+    const edit = (minute: number, route: NightRoute): NightEvent => ({ ...at(minute), kind: 'edit', route });
+    const split = [fires(0), fires(0, 'db2'), acknowledges(2, ['db1', 'db2'], 10), edit(4, 'another group_by')];
+    const events = [...split, acknowledges(6, ['db1', 'db2']), edit(8, 'original')];
+    expect(await listPages({ 0: 'alice' }, events)).toEqual(['21:00 alice: db1, db2']);
+  });
+
   it('and does not come back with an alert that returns with its old start', async () => {
     const events = [fires(0), acknowledges(2, ['db1']), isCutOff(3), fires(12)];
     expect(await listPages({ 0: 'alice' }, events)).toEqual(['21:00 alice: db1', '21:12 alice: db1']);
