@@ -1,4 +1,4 @@
-import { Controller, Get, Inject, Param, Req, Res } from '@nestjs/common';
+import { Controller, Get, Param, Req, Res } from '@nestjs/common';
 import type { LastPush } from '@tocsin/api/pushes';
 import { pathOf } from '@tocsin/http/server/error.filter';
 import { pathPart, ProblemError } from '@tocsin/http/server/http.errors';
@@ -19,8 +19,8 @@ function describeQuery(path: string, facts: Pick<Operation, 'id' | 'query' | 're
 @Controller('api/tocsin/v1')
 export class EvaluatorController {
   constructor(
-    @Inject(EvaluatorClient) private readonly evaluator: Pick<EvaluatorClient, 'get'>,
-    @Inject(DatasourceClient) private readonly datasource: Pick<DatasourceClient, 'lastPushes'>,
+    private readonly evaluator: EvaluatorClient,
+    private readonly datasource: DatasourceClient,
   ) {}
 
   /** Pushed groups whose last push is older than usual. */

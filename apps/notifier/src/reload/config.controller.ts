@@ -1,35 +1,39 @@
-import { Controller, Get, Inject } from '@nestjs/common';
-import type { ConfigLint, RunningConfig } from '@tocsin/api/status';
+import { Controller, Get } from '@nestjs/common';
 import type * as api from '@tocsin/api/routes';
+import type { ConfigLint, RunningConfig } from '@tocsin/api/status';
 import { pathText } from '@tocsin/common/errors/input-errors';
+import { Clock } from '@tocsin/common/time/clock';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { matcherText } from '@tocsin/labels/matchers/matcher';
 import type { NotifierConfig } from '../config/notifier-config';
+import { ActiveConfig } from '../pipeline/active-config';
 import type { GroupIndex } from '../pipeline/groups';
 import type { Route } from '../routing/route';
 import { spansOf } from '../time-intervals/interval-spans';
 import { intervalsContaining, type TimeIntervals, timeMute } from '../time-intervals/time-interval';
 import { intervalView } from '../time-intervals/time-interval.schema';
-import { API_PARTS, type ApiParts } from '../api/api-parts';
 
 /** The running configuration. */
 @Controller('api/tocsin/v1')
 export class ConfigController {
-  constructor(@Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'active' | 'clock'>) {}
+  constructor(
+    private readonly active: ActiveConfig,
+    private readonly clock: Clock,
+  ) {}
 
   @Get('config')
   @Operation({ id: 'getConfig', summary: 'The running configuration, without secrets', response: 'RunningConfig' })
   get(): RunningConfig {
-    const { printed, hash } = this.parts.active.config;
+    const { printed, hash } = this.active.config;
     return { config: printed(), hash: String(hash) };
   }
 
   @Get('config/lint')
   @Operation({ id: 'lintConfig', summary: 'Warnings about the configuration', response: 'ConfigLint' })
   lint(): ConfigLint {
-    const { lint } = this.parts.active.config;
+    const { lint } = this.active.config;
     const findings = lint.map(({ code, file, line, column, path, message }) => ({
       code,
       ...(file !== undefined && { file }),
@@ -44,7 +48,7 @@ export class ConfigController {
   @Get('routes')
   @Operation({ id: 'getRoutes', summary: 'The routing tree and the time intervals', response: 'Routes' })
   routes(): api.Routes {
-    const { active, clock } = this.parts;
+    const { active, clock } = this;
     return routesJson(active.config, active.groups, clock.nowMs());
   }
 }
