@@ -66,8 +66,13 @@ export class OnCallController {
   }
 }
 
-/** Clients may be in another time zone. */
-const LOCAL_NAME = new Intl.DateTimeFormat().resolvedOptions().timeZone;
+let localZoneName: string | undefined;
+
+/** Returns the IANA name of this process's time zone. Clients may be in another one. The lookup is lazy because it loads ICU's data. */
+function getLocalZoneName(): string {
+  localZoneName ??= new Intl.DateTimeFormat().resolvedOptions().timeZone;
+  return localZoneName;
+}
 
 function* schedulesJson(schedules: readonly Schedule[], nowMs: number, endMs: number): Sliced<api.Schedules> {
   const shown: api.Schedule[] = [];
@@ -75,7 +80,7 @@ function* schedulesJson(schedules: readonly Schedule[], nowMs: number, endMs: nu
     const shifts = yield* shiftsBetween(schedule, nowMs, endMs);
     shown.push({
       name: schedule.name,
-      location: schedule.zone.name === 'Local' ? LOCAL_NAME : schedule.zone.name,
+      location: schedule.zone.name === 'Local' ? getLocalZoneName() : schedule.zone.name,
       shifts: shifts.map((shift) => ({
         person: shift.person,
         from: formatRfc3339Millis(shift.startMs),
