@@ -1,0 +1,26 @@
+import { fields, parseStored, text, time } from '@tocsin/common/shape';
+import { type RowKind, RowStore } from '@tocsin/notifier/shared-rows/row-store';
+
+export interface Note {
+  readonly id: string;
+  readonly text: string;
+  /** Epoch ms. */
+  readonly changedAtMs: number;
+}
+
+/** The class by which services inject the table. */
+export abstract class NoteStore extends RowStore<Note> {}
+
+const storedNote = fields<Omit<Note, 'id'>>({ text, changedAtMs: time });
+
+export const NOTES: RowKind<Note> = {
+  table: 'notes',
+  idOf: (note) => note.id,
+  changedAtMs: (note) => note.changedAtMs,
+  corrected: (note, { byMs }) => ({ ...note, changedAtMs: note.changedAtMs - byMs }),
+  encode: (note) => JSON.stringify({ v: 1, text: note.text, changedAtMs: note.changedAtMs }),
+  decode: (id, json) => {
+    const stored = parseStored(json, storedNote);
+    return { id, text: stored.text, changedAtMs: stored.changedAtMs };
+  },
+};

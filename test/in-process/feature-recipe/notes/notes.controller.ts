@@ -1,0 +1,25 @@
+import { Body, Controller, Get, Param, Put } from '@nestjs/common';
+import { Operation } from '@tocsin/http/server/operation.decorator';
+import * as z from 'zod';
+import { BodyPipe } from '@tocsin/notifier/requests/request.pipe';
+import { NotesService } from './notes.service';
+
+const newNote = z.strictObject({ text: z.string().min(1).describe('What the note says.') });
+const noteList = z.object({ notes: z.array(z.object({ id: z.string(), text: z.string() })) });
+
+@Controller('api/tocsin/v1/notes')
+export class NotesController {
+  constructor(private readonly notes: NotesService) {}
+
+  @Get()
+  @Operation({ id: 'listNotes', summary: 'All notes', response: noteList })
+  list(): z.output<typeof noteList> {
+    return { notes: this.notes.list().map(({ id, text }) => ({ id, text })) };
+  }
+
+  @Put(':id')
+  @Operation({ id: 'saveNote', summary: 'Creates or replaces a note' })
+  save(@Param('id') id: string, @Body(new BodyPipe(newNote)) body: z.output<typeof newNote>): Promise<void> {
+    return this.notes.save(id, body.text);
+  }
+}
