@@ -138,7 +138,7 @@ describe.each<[string, () => RedisPlace | null]>([
     it('does not change alerts, groups, failed notifications and metrics', async () => {
       expect(await get(notifier.url, '/api/v2/alerts')).toBe('[]\n');
       expect(await get(notifier.url, '/api/v2/alerts/groups')).toBe('[]\n');
-      expect(await get(notifier.url, '/api/tocsin/v1/dead-letters')).toBe('{"deadLetters":[],"next":null}\n');
+      expect(await get(notifier.url, '/api/tocsin/v1/dead-letters')).toBe('{"deadLetters":[],"next":null}');
       expect(await get(notifier.url, '/metrics')).toMatch(
         /^alertmanager_notifications_total\{integration="webhook"\} 0$/m,
       );
