@@ -1,7 +1,7 @@
 import { type DynamicModule, RequestMethod, type Type } from '@nestjs/common';
 import { METHOD_METADATA, MODULE_METADATA, PATH_METADATA } from '@nestjs/common/constants';
 import { AppModule as EvaluatorModule } from '@tocsin/evaluator/app/app.module';
-import { NotifierModule } from '@tocsin/notifier/api/api.module';
+import { AppModule as NotifierModule } from '@tocsin/notifier/app/app.module';
 
 export interface Route {
   readonly method: string;
@@ -12,27 +12,9 @@ export interface Route {
   readonly handlerName: string;
 }
 
-const base = {
-  home: { name: '', version: '', links: [] },
-  readiness: { notReadyBecause: () => null },
-  reloader: { reload: async () => ({ ok: true as const }) },
-  registry: {} as never,
-};
-
 /** All endpoints of the notifier. */
 export function notifierRoutes(): Route[] {
-  const unused = {} as never;
-  return routesOf(
-    NotifierModule.of({
-      ...base,
-      base,
-      api: unused,
-      acknowledgements: unused,
-      records: unused,
-      links: unused,
-      services: [],
-    }),
-  );
+  return routesOf(NotifierModule);
 }
 
 /** All endpoints of the evaluator. */

@@ -1,5 +1,6 @@
-import { Body, Controller, Delete, Get, Inject, Param, Post, Query as QueryOf, Req, Res } from '@nestjs/common';
+import { Body, Controller, Delete, Get, Param, Post, Query as QueryOf, Req, Res } from '@nestjs/common';
 import type { AcknowledgedGroup, FiringGroup } from '@tocsin/api/acknowledgements';
+import { Clock } from '@tocsin/common/time/clock';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { quote } from '@tocsin/go/text/quote';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
@@ -9,17 +10,18 @@ import { Operation } from '@tocsin/http/server/operation.decorator';
 import { MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import * as z from 'zod';
-import { type Found, type GroupWithAlerts, queryGroups } from '../alert-queries/alert-queries';
-import { answerQuery, API_PARTS, type ApiParts } from '../api/api-parts';
+import type { Found, GroupWithAlerts } from '../alert-queries/alert-queries';
+import { AlertQueriesService } from '../alert-queries/alert-queries.service';
 import type { AcknowledgementSummary } from '../notifications/notification-record';
 import { noteText } from '../on-call/acknowledgement';
-import type { AcknowledgementsService, Refusal } from '../on-call/acknowledgements.service';
+import { AcknowledgementsService, type Refusal } from '../on-call/acknowledgements.service';
 import type { CurrentAcknowledgements } from '../on-call/current-acknowledgements';
 import { listJson } from '../requests/json-text';
 import type { Query } from '../requests/query.schema';
 import { BodyPipe } from '../requests/request.pipe';
 import { nameText, requesterOf } from '../requests/requester';
 import { acknowledgementJson } from './acknowledgement-json';
+import { CurrentAcknowledgementsService } from './current-acknowledgements.service';
 
 /** A body can name all alerts of the group. */
 const MAX_BODY_BYTES = 4 * MIB;
@@ -48,19 +50,14 @@ const newAcknowledgement = z.strictObject({
 /** Body of `DELETE /api/tocsin/v1/groups/{id}/acknowledgement`, if there is one. */
 const withdrawnAcknowledgement = newAcknowledgement.pick({ alerts: true });
 
-export interface AcknowledgingParts {
-  readonly service: Pick<AcknowledgementsService, 'acknowledge' | 'withdraw'>;
-  readonly at: (nowMs: number) => Pick<CurrentAcknowledgements, 'ofAlert'>;
-}
-
-export const GROUP_ACKNOWLEDGEMENTS = Symbol('Acknowledgements');
-
 /** `/api/tocsin/v1/groups`: groups with firing alerts, and their acknowledgements. */
 @Controller('api/tocsin/v1/groups')
 export class GroupsController {
   constructor(
-    @Inject(API_PARTS) private readonly parts: ApiParts,
-    @Inject(GROUP_ACKNOWLEDGEMENTS) private readonly acknowledgements: AcknowledgingParts,
+    private readonly queries: AlertQueriesService,
+    private readonly acknowledgements: AcknowledgementsService,
+    private readonly current: CurrentAcknowledgementsService,
+    private readonly clock: Clock,
   ) {}
 
   @Get()
@@ -78,8 +75,8 @@ export class GroupsController {
   })
   list(@QueryOf() query: Query, @Res() reply: FastifyReply): Promise<void> {
     // The response can be very large, so it is streamed.
-    const found = answerQuery(queryGroups, query, this.parts);
-    return sendJsonPieces(reply, groupsJson(found, this.acknowledgements.at(this.parts.clock.nowMs())));
+    const found = this.queries.findGroups(query);
+    return sendJsonPieces(reply, groupsJson(found, this.current.at(this.clock.nowMs())));
   }
 
   @Post(':id/acknowledgement')
@@ -97,12 +94,12 @@ export class GroupsController {
     @Req() request: FastifyRequest,
   ): Promise<AcknowledgedGroup> {
     const { by, note, until, alerts, replace: replaces } = body;
-    const nowMs = this.parts.clock.nowMs();
+    const nowMs = this.clock.nowMs();
     const untilMs = until && (until.kind === 'at' ? until.ms : nowMs + until.ms);
     if (untilMs !== null && untilMs <= nowMs) throw badRequest('until: expected a time in the future');
     const person = requesterOf(request, by) ?? by;
     const options = { alerts: alerts && new Set(alerts), replaces };
-    const result = await this.acknowledgements.service.acknowledge(id, { by: person, note, untilMs }, options);
+    const result = await this.acknowledgements.acknowledge(id, { by: person, note, untilMs }, options);
     if (typeof result === 'string') throw refused(id, result);
     return {
       ...acknowledgementJson(result),
@@ -132,7 +129,7 @@ export class GroupsController {
     if (!request.body && (Number(length) > 0 || encoding !== undefined)) {
       throw badRequest('the body needs the header Content-Type: application/json');
     }
-    const result = await this.acknowledgements.service.withdraw(id, requesterOf(request, by) ?? '', {
+    const result = await this.acknowledgements.withdraw(id, requesterOf(request, by) ?? '', {
       of: typeof of === 'string' ? of : null,
       alerts: alerts && new Set(alerts),
     });

@@ -1,38 +1,22 @@
-import { Controller, Get, Inject } from '@nestjs/common';
-import type { SilenceMatches } from '@tocsin/api/silences';
+import { Controller, Get } from '@nestjs/common';
 import type { Cluster } from '@tocsin/api/status';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import type { QueueStatus } from '@tocsin/state/queue/queue-status.client';
-import { LastMatchesService } from '../silences/last-matches.service';
-import type { StateStatus } from '../state/state-phase';
-import { API_PARTS, type ApiParts } from '../api/api-parts';
+import { StateConnection } from './state-connection';
+import type { StateStatus } from './state-status';
 
 /** What all notifiers of an installation share. */
 @Controller('api/tocsin/v1')
-export class StateController {
-  constructor(
-    @Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'instances' | 'state' | 'readQueueStatus'>,
-    @Inject(LastMatchesService) private readonly matches: Pick<LastMatchesService, 'all'>,
-  ) {}
+export class ClusterController {
+  constructor(private readonly connection: StateConnection) {}
 
   @Get('cluster')
   @Operation({ id: 'getCluster', summary: 'The notifiers, and whether they reach Redis', response: 'Cluster' })
   async cluster(): Promise<Cluster> {
-    const queue = await this.parts.readQueueStatus();
-    return clusterJson(this.parts.instances(), this.parts.state(), queue);
-  }
-
-  @Get('silence-matches')
-  @Operation({
-    id: 'listSilenceMatches',
-    summary: 'When each silence last matched an alert',
-    response: 'SilenceMatches',
-  })
-  async silenceMatches(): Promise<SilenceMatches> {
-    const times = [...(await this.matches.all())].map(([id, ms]) => [id, formatRfc3339Millis(ms)] as const);
-    return Object.fromEntries(times);
+    const queue = await this.connection.readQueueStatus();
+    return clusterJson(this.connection.instances(), this.connection.status(), queue);
   }
 }
 

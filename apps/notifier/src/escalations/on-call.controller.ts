@@ -1,15 +1,16 @@
-import { Controller, Get, Inject, Query } from '@nestjs/common';
+import { Controller, Get, Query } from '@nestjs/common';
 import type * as api from '@tocsin/api/receivers';
+import { Clock } from '@tocsin/common/time/clock';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { z } from 'zod';
-import { API_PARTS, type ApiParts } from '../api/api-parts';
-import type { NotificationLog } from '../notifications/notification-log';
+import { NotificationLog } from '../notifications/notification-log';
 import { ESCALATION } from '../notifications/notification-record';
 import { stepsAt } from '../on-call/escalation-policy';
 import { describeEscalation } from '../on-call/escalation-text';
 import { type Schedule, shiftsBetween } from '../on-call/schedule';
+import { ActiveConfig } from '../pipeline/active-config';
 import { QueryPipe } from '../requests/request.pipe';
 import { parameter } from '../requests/request.schema';
 
@@ -24,22 +25,20 @@ const schedulesQuery = z.object({
 /** Further incidents are only counted: nobody reads that many. */
 const MAX_INCIDENTS = 200;
 
-export type Records = Pick<NotificationLog, 'load'>;
-export const RECORDS = Symbol('Records');
-
 @Controller('api/tocsin/v1')
 export class OnCallController {
   constructor(
-    @Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'active' | 'clock'>,
-    @Inject(RECORDS) private readonly records: Records,
+    private readonly active: ActiveConfig,
+    private readonly records: NotificationLog,
+    private readonly clock: Clock,
   ) {}
 
   @Get('schedules')
   @Operation({ id: 'listSchedules', summary: 'Who is on call, now and in the next weeks', response: 'Schedules' })
   schedules(@Query(new QueryPipe(schedulesQuery)) { weeks }: z.output<typeof schedulesQuery>): Promise<api.Schedules> {
-    const nowMs = this.parts.clock.nowMs();
+    const nowMs = this.clock.nowMs();
     const endMs = nowMs + (weeks ?? DEFAULT_WEEKS) * WEEK_MS;
-    return runInSlices(schedulesJson(this.parts.active.config.schedules, nowMs, endMs));
+    return runInSlices(schedulesJson(this.active.config.schedules, nowMs, endMs));
   }
 
   @Get('incidents')
@@ -50,7 +49,7 @@ export class OnCallController {
     response: 'Incidents',
   })
   async incidents(): Promise<api.Incidents> {
-    const { active, clock } = this.parts;
+    const { active, clock } = this;
     const policies = active.config.escalationPolicies;
     const all = [...active.groups.groups()].filter(({ route }) => policies.has(route.receiver));
     const groups = all.slice(0, MAX_INCIDENTS);

@@ -1,4 +1,4 @@
-import { Body, Controller, Inject, Post } from '@nestjs/common';
+import { Body, Controller, Post } from '@nestjs/common';
 import type * as api from '@tocsin/api/explanation';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { Operation } from '@tocsin/http/server/operation.decorator';
@@ -10,6 +10,9 @@ import { matchersText } from '@tocsin/labels/matchers/matcher';
 import * as z from 'zod';
 import type { StoredAlert } from '../alerts/alert-store';
 import { resolvedText, whyResolved } from '../alerts/why-resolved';
+import { ENDED_HINTS } from '../ingest/ingest-alerts.service';
+import { BodyPipe } from '../requests/request.pipe';
+import type { Silence } from '../silences/silence';
 import { firingSentence } from './alert-sentences';
 import { answerFor, answerWithoutIntegrations } from './answer';
 import type { Answer } from './delivery-answer';
@@ -18,9 +21,6 @@ import { ExplainService } from './explain.service';
 import { labelSet, timestamp } from './request-fields.schema';
 import { type Sentence, sentenceText } from './sentence';
 import type { GroupTrace, IntegrationTrace } from './trace-group';
-import { ENDED_HINTS } from '../ingest/ingest-alerts.service';
-import type { Silence } from '../silences/silence';
-import { BodyPipe } from '../requests/request.pipe';
 
 const explainRequest = z.strictObject({
   labels: labelSet,
@@ -31,7 +31,7 @@ const explainRequest = z.strictObject({
 /** `POST /api/tocsin/v1/explain`: why an alert is or is not notified. */
 @Controller('api/tocsin/v1/explain')
 export class ExplainController {
-  constructor(@Inject(ExplainService) private readonly service: Pick<ExplainService, 'explain'>) {}
+  constructor(private readonly service: ExplainService) {}
 
   @Post()
   @RouteFlags({ isReadOnly: true, rejectsOtherOrigins: true })

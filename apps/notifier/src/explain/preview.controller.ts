@@ -1,23 +1,23 @@
-import { Body, Controller, Header, Inject, Post } from '@nestjs/common';
+import { Body, Controller, Header, Post } from '@nestjs/common';
 import type * as api from '@tocsin/api/receivers';
+import { Clock } from '@tocsin/common/time/clock';
 import { quote } from '@tocsin/go/text/quote';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { KIB, MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import * as z from 'zod';
-import { RenderTemplateService } from './templates/render-template.service';
-import { API_PARTS, type ApiParts } from '../api/api-parts';
 import { BodyPipe } from '../requests/request.pipe';
 import { PreviewClient } from './preview.client';
 import { scenarioFile } from './simulation/scenario.schema';
 import { renderRequest, toTemplateRequest } from './template-request.schema';
+import { RenderTemplateService } from './templates/render-template.service';
 
 /** `POST /api/tocsin/v1/simulate`: which notifications given alerts and silences would cause. */
 @Controller('api/tocsin/v1/simulate')
 export class SimulateController {
   constructor(
-    @Inject(PreviewClient) private readonly preview: Pick<PreviewClient, 'simulate'>,
-    @Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'clock'>,
+    private readonly preview: PreviewClient,
+    private readonly clock: Clock,
   ) {}
 
   /** A worker thread validates the scenario and returns the result as JSON text, because both can be large. */
@@ -31,7 +31,7 @@ export class SimulateController {
   })
   @Header('Content-Type', 'application/json; charset=utf-8')
   async post(@Body(new BodyPipe(z.unknown())) scenario: unknown): Promise<string> {
-    const answer = await this.preview.simulate(scenario ?? null, this.parts.clock.nowMs());
+    const answer = await this.preview.simulate(scenario ?? null, this.clock.nowMs());
     if (!answer.ok) throw badRequest(answer.error);
     return answer.json;
   }
@@ -40,7 +40,7 @@ export class SimulateController {
 /** `POST /api/tocsin/v1/templates/render`: renders a template for given alerts. */
 @Controller('api/tocsin/v1/templates/render')
 export class RenderTemplateController {
-  constructor(@Inject(RenderTemplateService) private readonly service: Pick<RenderTemplateService, 'render'>) {}
+  constructor(private readonly service: RenderTemplateService) {}
 
   @Post()
   @RouteFlags({ maxBodyBytes: 256 * KIB, isReadOnly: true, rejectsOtherOrigins: true })

@@ -1,4 +1,4 @@
-import { Body, Controller, Get, Inject, Param, Post } from '@nestjs/common';
+import { Body, Controller, Get, Param, Post } from '@nestjs/common';
 import type * as api from '@tocsin/api/receivers';
 import { quote } from '@tocsin/go/text/quote';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
@@ -9,8 +9,8 @@ import {
   type IntegrationTestResult,
   TestNotificationsService,
 } from '../explain/test-notifications/test-notifications.service';
-import { ReceiverHealthService } from './receiver-health.service';
 import { BodyPipe } from '../requests/request.pipe';
+import { ReceiverHealthService } from './receiver-health.service';
 
 /** Body of `POST /api/tocsin/v1/receivers/{name}/test`, which may be empty. */
 const testRequest = z.strictObject({
@@ -29,8 +29,8 @@ const testRequest = z.strictObject({
 @Controller('api/tocsin/v1/receivers')
 export class ReceiversController {
   constructor(
-    @Inject(ReceiverHealthService) private readonly health: Pick<ReceiverHealthService, 'list'>,
-    @Inject(TestNotificationsService) private readonly testNotifications: Pick<TestNotificationsService, 'send'>,
+    private readonly health: ReceiverHealthService,
+    private readonly testNotifications: TestNotificationsService,
   ) {}
 
   @Get()

@@ -1,12 +1,12 @@
-import { Controller, Get, Inject, Query } from '@nestjs/common';
+import { Controller, Get, Query } from '@nestjs/common';
 import type * as api from '@tocsin/api/timeline';
 import type { TimelineKind } from '@tocsin/api/timeline';
+import { Clock } from '@tocsin/common/time/clock';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { queryMatchers } from '@tocsin/labels/matchers/matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import * as z from 'zod';
-import { API_PARTS, type ApiParts } from '../api/api-parts';
 import { checkFilterLength } from '../requests/query.schema';
 import { QueryPipe } from '../requests/request.pipe';
 import { limitParameter, parameter, textParameter } from '../requests/request.schema';
@@ -75,9 +75,8 @@ const historyQuery = timelineQuery
 @Controller('api/tocsin/v1/timeline')
 export class TimelineController {
   constructor(
-    @Inject(TimelineQueriesService)
-    private readonly queries: Pick<TimelineQueriesService, 'query' | 'history' | 'countNotifications'>,
-    @Inject(API_PARTS) private readonly parts: Pick<ApiParts, 'clock'>,
+    private readonly queries: TimelineQueriesService,
+    private readonly clock: Clock,
   ) {}
 
   @Get()
@@ -99,7 +98,7 @@ export class TimelineController {
     const { from, to, kind, filter, people, ...rest } = query;
     const matchers = queryMatchers(filter ?? []);
     const question = { ...rest, kinds: kind, matchers, fromMs: from, toMs: to, isPeopleOnly: !!people };
-    return this.queries.history(question, this.parts.clock.nowMs());
+    return this.queries.history(question, this.clock.nowMs());
   }
 
   @Get('notifications')
@@ -109,7 +108,7 @@ export class TimelineController {
     response: 'NotificationHistory',
   })
   notifications(): Promise<api.NotificationHistory> {
-    return this.queries.countNotifications(this.parts.clock.nowMs());
+    return this.queries.countNotifications(this.clock.nowMs());
   }
 }
 
