@@ -86,7 +86,9 @@ export class GroupsController {
     summary: 'Acknowledges the alerts of a group',
     body: 'NewAcknowledgement',
     response: 'AcknowledgedGroup',
-    errors: { 404: 'There is no such group, or none of these alerts fires.' },
+    errors: {
+      404: 'There is no such group, none of these alerts is firing, or `alerts` is absent and the firing alerts are newer than the last notifications.',
+    },
   })
   async acknowledge(
     @Param('id') id: string,
