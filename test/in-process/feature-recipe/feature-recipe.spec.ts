@@ -1,9 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import type { Cluster } from '@tocsin/api/status';
 import { AppModule } from '@tocsin/notifier/app/app.module';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { stepsOf } from '../../support/documentation/steps';
-import { startOwnRedis } from '../../support/redis';
 import { Started } from '../../support/started';
 import { waitFor } from '../../support/wait-for';
 import { InProcessNotifier } from '../support/in-process-notifier';
@@ -46,10 +44,7 @@ async function save({ url }: InProcessNotifier, id: string, text = 'Ask Alice fi
   return response.status;
 }
 
-function waitForMode(notifier: InProcessNotifier, mode: Cluster['mode']): Promise<unknown> {
-  return waitFor(`the mode ${mode}`, async () => (await get<Cluster>(notifier, 'cluster')).mode === mode);
-}
-
+// `new-feature.redis.spec.ts` takes such a table through the move to Redis and a Redis outage.
 describe('the feature in CONTRIBUTING.md', () => {
   it('has the same files as this test, apart from the paths of imports', () => {
     const documented = stepsOf(read('../../../CONTRIBUTING.md')).flatMap((step) =>
@@ -73,27 +68,5 @@ describe('the feature in CONTRIBUTING.md', () => {
 
     clock.move(HOUR_MS);
     await waitFor('the deletion', async () => (await listIds(notifier)).length === 0);
-  });
-
-  it('keeps what was saved and deleted during a Redis outage', async () => {
-    const clock = new MovableClock();
-    const redis = await started.add(startOwnRedis());
-    const notifier = await started.add(InProcessNotifier.start(CONFIG, clock, redis, 500));
-    expect(await save(notifier, 'old')).toBe(200);
-
-    redis.process!.pause();
-    try {
-      await waitForMode(notifier, 'alone');
-      clock.move(HOUR_MS);
-      await waitFor('the deletion', async () => (await listIds(notifier)).length === 0);
-      expect(await save(notifier, 'new')).toBe(200);
-    } finally {
-      redis.process!.resume();
-    }
-    await waitForMode(notifier, 'shared');
-
-    await notifier.halt();
-    await notifier.resume();
-    expect(await listIds(notifier)).toEqual(['new']);
   });
 });
