@@ -18,7 +18,7 @@ import { AcknowledgementsService, type Refusal } from '../on-call/acknowledgemen
 import type { CurrentAcknowledgements } from '../on-call/current-acknowledgements';
 import { listJson } from '../requests/json-text';
 import type { Query } from '../requests/query.schema';
-import { BodyPipe } from '../requests/request.pipe';
+import { BodyPipe, type Parsed } from '../requests/request.pipe';
 import { nameText, requesterOf } from '../requests/requester';
 import { acknowledgementJson } from './acknowledgement-json';
 import { CurrentAcknowledgementsService } from './current-acknowledgements.service';
@@ -92,7 +92,7 @@ export class GroupsController {
   })
   async acknowledge(
     @Param('id') id: string,
-    @Body(new BodyPipe(newAcknowledgement)) body: z.output<typeof newAcknowledgement>,
+    @Body(new BodyPipe(newAcknowledgement)) body: Parsed<typeof newAcknowledgement>,
     @Req() request: FastifyRequest,
   ): Promise<AcknowledgedGroup> {
     const { by, note, until, alerts, replace: replaces } = body;
@@ -123,7 +123,7 @@ export class GroupsController {
     @Param('id') id: string,
     @QueryOf() { by, of }: Query,
     @Body(new BodyPipe(withdrawnAcknowledgement, { isOptional: true }))
-    { alerts }: z.output<typeof withdrawnAcknowledgement>,
+    { alerts }: Parsed<typeof withdrawnAcknowledgement>,
     @Req() request: FastifyRequest,
   ): Promise<void> {
     const { 'content-length': length = '0', 'transfer-encoding': encoding } = request.headers;

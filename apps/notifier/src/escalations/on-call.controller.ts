@@ -4,14 +4,14 @@ import { Clock } from '@tocsin/common/time/clock';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { Operation } from '@tocsin/http/server/operation.decorator';
-import { z } from 'zod';
+import * as z from 'zod';
 import { NotificationLog } from '../notifications/notification-log';
 import { ESCALATION } from '../notifications/notification-record';
 import { stepsAt } from '../on-call/escalation-policy';
 import { describeEscalation } from '../on-call/escalation-text';
 import { type Schedule, shiftsBetween } from '../on-call/schedule';
 import { ActiveConfig } from '../pipeline/active-config';
-import { QueryPipe } from '../requests/request.pipe';
+import { type Parsed, QueryPipe } from '../requests/request.pipe';
 import { parameter } from '../requests/request.schema';
 
 const WEEK_MS = 7 * 24 * 3_600_000;
@@ -35,7 +35,7 @@ export class OnCallController {
 
   @Get('schedules')
   @Operation({ id: 'listSchedules', summary: 'Who is on call, now and in the next weeks', response: 'Schedules' })
-  schedules(@Query(new QueryPipe(schedulesQuery)) { weeks }: z.output<typeof schedulesQuery>): Promise<api.Schedules> {
+  schedules(@Query(new QueryPipe(schedulesQuery)) { weeks }: Parsed<typeof schedulesQuery>): Promise<api.Schedules> {
     const nowMs = this.clock.nowMs();
     const endMs = nowMs + (weeks ?? DEFAULT_WEEKS) * WEEK_MS;
     return runInSlices(schedulesJson(this.active.config.schedules, nowMs, endMs));

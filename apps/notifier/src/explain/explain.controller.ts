@@ -11,7 +11,7 @@ import * as z from 'zod';
 import type { StoredAlert } from '../alerts/alert-store';
 import { resolvedText, whyResolved } from '../alerts/why-resolved';
 import { ENDED_HINTS } from '../ingest/ingest-alerts.service';
-import { BodyPipe } from '../requests/request.pipe';
+import { BodyPipe, type Parsed } from '../requests/request.pipe';
 import type { Silence } from '../silences/silence';
 import { firingSentence } from './alert-sentences';
 import { answerFor, answerWithoutIntegrations } from './answer';
@@ -37,7 +37,7 @@ export class ExplainController {
   @RouteFlags({ isReadOnly: true, rejectsOtherOrigins: true })
   @Operation({ id: 'explain', summary: 'Why an alert is or is not notified', response: 'Explanation' })
   async post(
-    @Body(new BodyPipe(explainRequest)) { labels, at, exact }: z.output<typeof explainRequest>,
+    @Body(new BodyPipe(explainRequest)) { labels, at, exact }: Parsed<typeof explainRequest>,
   ): Promise<api.Explanation> {
     return explanationJson(await this.service.explain(labels, at, exact));
   }

@@ -6,7 +6,7 @@ import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { KIB, MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import * as z from 'zod';
-import { BodyPipe } from '../requests/request.pipe';
+import { BodyPipe, type Parsed } from '../requests/request.pipe';
 import { PreviewClient } from './preview.client';
 import { scenarioFile } from './simulation/scenario.schema';
 import { renderRequest, toTemplateRequest } from './template-request.schema';
@@ -51,7 +51,7 @@ export class RenderTemplateController {
     errors: { 400: 'The request is invalid, or the template fails: then the JSON field `error` names the place.' },
     hasJsonErrors: true,
   })
-  async post(@Body(new BodyPipe(renderRequest)) body: z.output<typeof renderRequest>): Promise<api.RenderedTemplate> {
+  async post(@Body(new BodyPipe(renderRequest)) body: Parsed<typeof renderRequest>): Promise<api.RenderedTemplate> {
     const request = toTemplateRequest(body);
     if (request === null) throw badRequest('alerts: required with groupLabels or reason');
     const rendered = await this.service.render(request);

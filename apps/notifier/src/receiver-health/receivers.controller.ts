@@ -9,7 +9,7 @@ import {
   type IntegrationTestResult,
   TestNotificationsService,
 } from '../explain/test-notifications/test-notifications.service';
-import { BodyPipe } from '../requests/request.pipe';
+import { BodyPipe, type Parsed } from '../requests/request.pipe';
 import { ReceiverHealthService } from './receiver-health.service';
 
 /** Body of `POST /api/tocsin/v1/receivers/{name}/test`, which may be empty. */
@@ -48,7 +48,7 @@ export class ReceiversController {
   })
   async test(
     @Param('name') name: string,
-    @Body(new BodyPipe(testRequest, { isOptional: true })) request: z.output<typeof testRequest>,
+    @Body(new BodyPipe(testRequest, { isOptional: true })) request: Parsed<typeof testRequest>,
   ): Promise<api.ReceiverTest> {
     const result = await this.testNotifications.send(name, request);
     switch (result.kind) {

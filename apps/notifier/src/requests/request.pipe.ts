@@ -4,6 +4,9 @@ import { badRequest } from '@tocsin/http/server/http.errors';
 import type { JsonBody } from '@tocsin/http/server/json-body';
 import type * as z from 'zod';
 
+/** What a schema parses to. Use it in a handler's signature: with `z.output` there, decorator metadata pulls all of zod into the bundle. */
+export type Parsed<Schema extends z.ZodType> = z.output<Schema>;
+
 /** Validates a JSON body: `@Body(new BodyPipe(schema))`. An invalid body gets status 400, with one line for each error. */
 export class BodyPipe<Schema extends z.ZodType> implements PipeTransform {
   /** With `isOptional`, a request without a body is treated like `{}`. */

@@ -8,7 +8,7 @@ import { queryMatchers } from '@tocsin/labels/matchers/matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import * as z from 'zod';
 import { checkFilterLength } from '../requests/query.schema';
-import { QueryPipe } from '../requests/request.pipe';
+import { type Parsed, QueryPipe } from '../requests/request.pipe';
 import { limitParameter, parameter, textParameter } from '../requests/request.schema';
 import { eventJson } from './event-json';
 import { type TimelineAnswer, TimelineQueriesService } from './timeline-queries.service';
@@ -81,7 +81,7 @@ export class TimelineController {
 
   @Get()
   @Operation({ id: 'listEvents', summary: 'What happened, newest first', response: 'TimelinePage' })
-  async get(@Query(new QueryPipe(timelineQuery)) query: z.output<typeof timelineQuery>): Promise<api.TimelinePage> {
+  async get(@Query(new QueryPipe(timelineQuery)) query: Parsed<typeof timelineQuery>): Promise<api.TimelinePage> {
     const { from, to, kind, filter, ...rest } = query;
     const question = { ...rest, kinds: kind, matchers: queryMatchers(filter ?? []), fromMs: from, toMs: to };
     return timelineJson(await this.queries.query(question));
@@ -94,7 +94,7 @@ export class TimelineController {
     isInternal: true,
     response: 'History',
   })
-  history(@Query(new QueryPipe(historyQuery)) query: z.output<typeof historyQuery>): Promise<api.History> {
+  history(@Query(new QueryPipe(historyQuery)) query: Parsed<typeof historyQuery>): Promise<api.History> {
     const { from, to, kind, filter, people, ...rest } = query;
     const matchers = queryMatchers(filter ?? []);
     const question = { ...rest, kinds: kind, matchers, fromMs: from, toMs: to, isPeopleOnly: !!people };

@@ -1,7 +1,7 @@
 import { Body, Controller, Get, Param, Put } from '@nestjs/common';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import * as z from 'zod';
-import { BodyPipe } from '@tocsin/notifier/requests/request.pipe';
+import { BodyPipe, type Parsed } from '@tocsin/notifier/requests/request.pipe';
 import { NotesService } from './notes.service';
 
 const newNote = z.strictObject({ text: z.string().min(1).describe('What the note says.') });
@@ -13,13 +13,13 @@ export class NotesController {
 
   @Get()
   @Operation({ id: 'listNotes', summary: 'All notes', response: noteList })
-  list(): z.output<typeof noteList> {
+  list(): Parsed<typeof noteList> {
     return { notes: this.notes.list().map(({ id, text }) => ({ id, text })) };
   }
 
   @Put(':id')
   @Operation({ id: 'saveNote', summary: 'Creates or replaces a note' })
-  save(@Param('id') id: string, @Body(new BodyPipe(newNote)) body: z.output<typeof newNote>): Promise<void> {
+  save(@Param('id') id: string, @Body(new BodyPipe(newNote)) body: Parsed<typeof newNote>): Promise<void> {
     return this.notes.save(id, body.text);
   }
 }
