@@ -1,4 +1,4 @@
-import { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import { type InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import type { QueueStatus } from '@tocsin/state/queue/queue-status.client';
 import type { StateStatus } from './state-status';
 

@@ -1,6 +1,6 @@
 import type { Log } from '@tocsin/common/log/log';
 import { findingLines } from '@tocsin/config/yaml-document';
-import { IntegrationRegistry } from '../receivers/configured.integration';
+import { type IntegrationRegistry } from '../receivers/configured.integration';
 import type { OutgoingContext } from '../receivers/sending/sender';
 import { buildIntegrations } from './build-integrations.service';
 import { type ConfigOptions, loadConfig } from './config.loader';

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { reasonOf } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { hasState } from '@tocsin/state/disk/load-state.service';
 import type { Backend } from '@tocsin/state/instance/backend.client';
 import { Platform } from '@tocsin/state/instance/platform';

@@ -1,6 +1,6 @@
 import type { AlertStore } from '../alerts/alert-store';
-import { TraceCauses, type Tracing } from '../tracing/tracer';
-import { IngestAlertsService } from './ingest-alerts.service';
+import { type TraceCauses, type Tracing } from '../tracing/tracer';
+import { type IngestAlertsService } from './ingest-alerts.service';
 
 /** Stores incoming alerts. It is `IngestAlertsService`, wrapped in a span. */
 export abstract class AlertIntake {

@@ -5,7 +5,7 @@ import { type AddressInfo, connect } from 'node:net';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { afterEach, describe, expect, it } from 'vitest';
 import { EventsController } from './events.controller';
-import { LiveFeedService } from './live-feed.service';
+import { type LiveFeedService } from './live-feed.service';
 
 let server: Server;
 afterEach(() => server.close());

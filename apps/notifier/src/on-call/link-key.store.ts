@@ -1,7 +1,7 @@
 import { type Log, onReasonChange } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
-import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { type DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { DiskText, type StoredText } from '@tocsin/state/values/stored-text.store';
 
 /** How long a key is used before it is read again, ms. If Redis lost it, a notifier that still knows it stores it again. */

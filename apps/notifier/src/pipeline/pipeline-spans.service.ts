@@ -1,8 +1,8 @@
 import type { Clock } from '@tocsin/common/time/clock';
 import type { SuppressedBy } from '../notifications/suppression';
-import { type SpanAttributes, TraceCauses, type Tracing } from '../tracing/tracer';
+import { type SpanAttributes, type TraceCauses, type Tracing } from '../tracing/tracer';
 import type { AroundAttempt } from './delivery/deliver-due.service';
-import { FlushReportService, type GroupFlush } from './flush/flush-report.service';
+import { type FlushReportService, type GroupFlush } from './flush/flush-report.service';
 
 /** Reports flushes and creates a span for each, with its decisions and links to the requests that caused it. */
 export function tracedFlushReport(

@@ -1,6 +1,6 @@
 import { AppError } from '@tocsin/common/errors/app-error';
 import { type ListenAddress, parseExternalUrl } from '@tocsin/http/server/listen-address';
-import { Platform } from '@tocsin/state/instance/platform';
+import { type Platform } from '@tocsin/state/instance/platform';
 
 export abstract class AddressOptions {
   /** Source: `--web.listen-address`. */

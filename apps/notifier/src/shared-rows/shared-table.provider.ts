@@ -1,7 +1,7 @@
 import type { FactoryProvider } from '@nestjs/common';
 import type { DiscoveryService } from '@nestjs/core';
 import type { Token } from '@tocsin/common/lifecycle/factory.provider';
-import { type RowKind, RowStore } from './row-store';
+import { type RowKind, type RowStore } from './row-store';
 import { type AnyRowKind, RowTables } from './row-tables';
 
 /** The table that each provider declares, by the provider's factory function. */

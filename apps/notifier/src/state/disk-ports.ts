@@ -1,5 +1,5 @@
-import { Clock } from '@tocsin/common/time/clock';
-import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { type Clock } from '@tocsin/common/time/clock';
+import { type DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
 import { DiskText } from '@tocsin/state/values/stored-text.store';
 import { DiskAlertStore } from '../alerts/disk-alert.store';

@@ -1,6 +1,6 @@
 import { RedisDueQueue } from '@tocsin/state/due-queue/redis-due-queue';
-import { RedisBackend } from '@tocsin/state/instance/backend.client';
-import { Platform } from '@tocsin/state/instance/platform';
+import { type RedisBackend } from '@tocsin/state/instance/backend.client';
+import { type Platform } from '@tocsin/state/instance/platform';
 import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import { RedisLiveness } from '../alerts/liveness.store';
 import { RedisAlertStore } from '../alerts/redis-alert.store';
