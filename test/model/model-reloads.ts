@@ -70,6 +70,11 @@ export class ModelReloads {
     this.inFile = config;
     return (await this.reloader.reload()).ok;
   }
+
+  /** Changes to the stored route IDs, as `comparisonOfConfigs` does when notifiers with the same configuration use different ones. */
+  useStoredIds(): Promise<void> {
+    return this.reloader.inTurn(() => this.usedConfigs.update());
+  }
 }
 
 function toInstance({ hash, routes }: NotifierConfig) {
