@@ -175,7 +175,7 @@ describe('template rendering by the API', () => {
     });
     expect([status, text]).toEqual([
       200,
-      expect.stringMatching(/^\{"text":"\[FIRING:2\] .*at http:\/\/localhost:\d+"\}\n$/),
+      expect.stringMatching(/^\{"text":"\[FIRING:2\] .*at http:\/\/localhost:\d+"\}$/),
     ]);
   });
 });

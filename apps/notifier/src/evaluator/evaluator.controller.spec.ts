@@ -1,7 +1,7 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { describe, expect, it } from 'vitest';
-import { DatasourceClient } from './datasource.client';
-import { EvaluatorClient } from './evaluator.client';
+import type { DatasourceClient } from './datasource.client';
+import type { EvaluatorClient } from './evaluator.client';
 import { EvaluatorController } from './evaluator.controller';
 
 describe('EvaluatorController', () => {
