@@ -44,8 +44,8 @@ tests:
       - labels: { alertname: JobFailed, team: batch }
     expect:
       notifications:
-        # 08:00 in Berlin is 07:00 UTC.
-        - { at: 2026-01-06T07:00:00Z, receiver: team-chat, reason: first notification }
+        # 08:00 in Berlin is 07:00 UTC, and the group's next flush is 30 seconds later.
+        - { at: 2026-01-06T07:00:30Z, receiver: team-chat, reason: first notification }
 
   - name: silenced alerts are not notified
     alerts:
