@@ -37,11 +37,16 @@ const PROMISES: Readonly<Record<string, (sent: readonly Sent[], facts: Facts) =>
       return facts.isAlways(span, (ms) => facts.alerts.every((alert) => !facts.isOpen(alert, ms, false)));
     }),
 
-  'each contact is told of an acknowledgement once': (sent) => {
+  'each contact is told once of the acknowledgement of an alert': (sent) => {
     // An incident is acknowledged again if it was reopened for another alert, which has resolved since.
     const told = sent.filter(({ reason, contact }) => reason === 'acknowledged' && contact !== PAGERDUTY);
-    const toldByKey = Map.groupBy(told, ({ contact, acknowledgement }) => `${contact} ${acknowledgement?.atMs}`);
-    return [...toldByKey.values()].flatMap((same) => same.slice(1));
+    // One acknowledgement can take two notifications: that about a silenced alert waits until the silence ends.
+    return told.filter(({ contact, acknowledgement, firing }, index) =>
+      told.slice(0, index).some((earlier) => {
+        const isSame = earlier.contact === contact && earlier.acknowledgement?.atMs === acknowledgement?.atMs;
+        return isSame && earlier.firing.some((alert) => firing.includes(alert));
+      }),
+    );
   },
 
   'only contacts that were notified before are told of an acknowledgement': (sent) =>
