@@ -10,10 +10,9 @@ import {
 } from '../missing-data/alert-ends.service';
 import { NO_REMOVED_JOBS, type RemovedJobs } from '../missing-data/scrape-pools.service';
 import { endsOfSystemAlerts, SilentJobsService } from '../missing-data/silent-jobs.service';
-import type { RuleGroup } from '../rules/rule-group';
+import { type RuleGroup, SYSTEM_FILE } from '../rules/rule-group';
 import type { GroupEvaluator } from '../scheduling/group-scheduler.service';
 import { SystemDatasource } from '../system-alerts/system-datasource.client';
-import { SYSTEM_FILE } from '../system-alerts/system-rules';
 
 export interface EvaluationSettings extends Omit<RuleSettings, 'findsMissingSeries'>, MissingDataSettings {
   /** See `RuleConcurrencyLimit`. */

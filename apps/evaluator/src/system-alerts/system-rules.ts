@@ -1,6 +1,6 @@
 import { quote } from '@tocsin/go/text/quote';
 import { templatesOf } from '../rules/compile-rules';
-import { type AlertingRule, emptyGroup, groupIdOf, type RuleGroup, ruleIds } from '../rules/rule-group';
+import { type AlertingRule, emptyGroup, groupIdOf, type RuleGroup, ruleIds, SYSTEM_FILE } from '../rules/rule-group';
 import { RuleTemplates } from '../rules/rule-template';
 
 interface SystemAlert {
@@ -92,9 +92,6 @@ export function systemAlertsOf(text: string): ChosenAlerts {
   if (unknown !== undefined) return { ok: false, error: `unknown alert ${quote(unknown)}` };
   return { ok: true, names: SYSTEM_ALERT_NAMES.filter((name) => wanted.includes(name)) };
 }
-
-/** The file of system alerts in the API and in `rule_group`. */
-export const SYSTEM_FILE = 'built-in';
 
 const GROUP_NAME = 'tocsin';
 const INTERVAL_MS = 30_000;
