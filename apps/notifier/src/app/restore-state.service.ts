@@ -11,7 +11,7 @@ import { StateReadiness } from '../state/state-readiness.service';
 import { StartAnnouncementService } from './start-announcement.service';
 
 /**
- * Does everything that must happen before the API may be used and groups may be flushed.
+ * Does everything that must happen before the notifier serves `/api/v2` and flushes groups.
  *
  * These steps belong to several modules, but each needs the result of the one before, and the hooks of one phase run concurrently.
  */

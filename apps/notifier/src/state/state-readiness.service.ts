@@ -15,7 +15,7 @@ export class StateReadiness implements Readiness {
     private readonly outageGuard: OutageGuardService,
   ) {}
 
-  /** From now on the API can be used. */
+  /** Lets requests below `/api/v2` through from now on. */
   stateRestored(): void {
     this.isRestored = true;
   }
@@ -25,7 +25,8 @@ export class StateReadiness implements Readiness {
     return (state && notReadyBecause(state, this.options.redisOutageGraceMs)) ?? this.outageGuard.notReadyBecause();
   }
 
-  /** Why the API cannot answer. Unlike readiness, this ends when the state has been restored for the first time. */
+  /** Returns why the API is unavailable, or null once the state has been restored. Unlike readiness, it stays null in a later
+   *  Redis outage. The server checks it only for routes below `/api/v2`. */
   readonly apiUnavailableBecause = (): string | null =>
     this.isRestored ? null : (this.notReadyBecause() ?? 'the state is being restored');
 
@@ -38,7 +39,7 @@ export class StateReadiness implements Readiness {
   }
 }
 
-/** Why this notifier cannot work. Null: it can. */
+/** Returns why this notifier isn't ready, or null if it is. */
 export function notReadyBecause({ phase, isAvailable }: StateStatus, graceMs: number): string | null {
   switch (phase) {
     case 'starting':
@@ -52,7 +53,7 @@ export function notReadyBecause({ phase, isAvailable }: StateStatus, graceMs: nu
   }
 }
 
-/** A note for the answer of a notifier that is ready. Null: none. */
+/** Returns a note for the response of `/-/ready`, or null outside of outage mode. */
 export function readyNote({ phase, reachedAtMs }: StateStatus): string | null {
   if (phase !== 'alone') return null;
   const since = reachedAtMs === null ? 'since the start' : `since ${new Date(reachedAtMs).toISOString()}`;

@@ -1,7 +1,7 @@
 import type { Log } from '../log/log';
 import { type Clock, resultWithin } from '../time/clock';
 
-/** In this order. */
+/** The shutdown phases, in order. */
 export const SHUTDOWN_PHASES = ['intake', 'workers', 'queues', 'stores'] as const;
 export type ShutdownPhase = (typeof SHUTDOWN_PHASES)[number];
 
@@ -20,13 +20,13 @@ export class ShutdownService {
     private readonly log: Log,
   ) {}
 
-  /** Steps of the same phase run concurrently. They get the time at which the shutdown must be complete, epoch ms. */
+  /** Adds a step, which gets the shutdown's deadline in epoch ms. The steps of one phase run concurrently. */
   add(phase: ShutdownPhase, name: string, run: (untilMs: number) => Promise<unknown>): void {
     this.steps.get(phase)?.push({ name, run });
   }
 
-  /** Runs all steps. False if one failed, or if one exceeded the limit: later phases are skipped then. Repeated calls return the
-   *  result of the first one. */
+  /** Runs all steps, and resolves with false if one failed or timed out. Only a timeout skips the later phases. Repeated calls
+   *  return the result of the first call. */
   shutdown(limitMs: number): Promise<boolean> {
     this.ending ??= this.run(limitMs);
     return this.ending;

@@ -11,9 +11,9 @@ export interface RepeatedOptions {
   readonly report?: { readonly log: Log; readonly failed: string; readonly recovered: string };
 }
 
-/** Repeats work in the background until it is stopped, also if a round throws. */
+/** Repeats work in the background until it is stopped, even if a round throws. */
 export class Repeated {
-  /** For long rounds, which should end early then. */
+  /** A long round should check this and end early. */
   isStopped = false;
   private timer: Timer | null = null;
   private running: Promise<void> = Promise.resolve();
@@ -24,7 +24,7 @@ export class Repeated {
     this.attempt = loggedAttempts(log, failed, recovered);
   }
 
-  /** The first round is after the delay. */
+  /** Schedules the first round, which runs after one delay. */
   start(): void {
     if (this.isStopped) return;
     const { clock, delayMs, round } = this.options;
