@@ -38,7 +38,8 @@ alerting:
     - {action: drop, source_labels: [alertname], regex: Hidden}
 `,
   );
-  const period = ['--dry-run', '--from=2026-01-05T12:00:00Z', '--to=2026-01-05T12:00:59Z'];
+  // The time of the evaluation within the minute depends on the path of the rule file, which is random.
+  const period = ['--dry-run', '--from=2026-01-05T12:00:00Z', '--to=2026-01-05T12:00:59.999Z'];
   const notifierFile = write('alertmanager.yml', notifierConfig);
   const files = [`--config.file=${config}`, `--notifier.config.file=${notifierFile}`];
   return datasource.tocsin('rules', 'replay', ...period, ...files, ...flags);
