@@ -83,7 +83,7 @@ describe('rule 2: the clock of the steps runs only while an alert is open', () =
     expect(await listPages(steps, [fires(0), resolves(8), fires(25, 'db2')])).toEqual(pages);
   });
 
-  it('also if an acknowledged alert resolves during these minutes', async () => {
+  it('even if an acknowledged alert resolves during these minutes', async () => {
     const paused = [fires(0), acknowledges(1, ['db1']), fires(2, 'db2'), resolves(14, 'db2')];
     const pages = await listPages({ 0: 'alice', 10: 'bob', 60: 'carol' }, [...paused, resolves(26), fires(33, 'db3')]);
     expect(pages.slice(-2)).toEqual(['21:33 alice: db3', '21:43 bob: db3']);

@@ -15,7 +15,7 @@ function describeQuery(path: string, facts: Pick<Operation, 'id' | 'query' | 're
   return { ...facts, summary: `The evaluator's \`/api/v1/${path}\``, isInternal: true, isForwarded: true };
 }
 
-/** What the web page shows of an evaluator, because browsers may not reach it. Status 204: none is configured. */
+/** What the web UI shows of an evaluator, because browsers may not reach it. Status 204: none is configured. */
 @Controller('api/tocsin/v1')
 export class EvaluatorController {
   constructor(
