@@ -1,4 +1,4 @@
-import { type JsonBody, MAX_BYTES_AT_ONCE, parseJsonBody } from './json-body';
+import { type JsonBody, MAX_UNCHECKED_BYTES, parseJsonBody } from './json-body';
 
 /** A request that the server rejected with a status from 400 to 499. */
 export interface RejectedRequest {
@@ -28,7 +28,7 @@ export function getClientAddress({ socket }: { socket: { remoteAddress?: string 
 /** Returns the JSON value in a request body, which is a `JsonBody` or bytes. Undefined if there is none, or too many bytes. */
 export function readJsonValue(body: unknown): unknown {
   if (body instanceof Uint8Array) {
-    return body.length > MAX_BYTES_AT_ONCE ? undefined : readJsonValue(parseJsonBody(new TextDecoder().decode(body)));
+    return body.length > MAX_UNCHECKED_BYTES ? undefined : readJsonValue(parseJsonBody(new TextDecoder().decode(body)));
   }
   const parsed = body as JsonBody | null | undefined;
   return parsed?.kind === 'value' ? parsed.value : undefined;
