@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { PROGRAM } from '../support/tocsin';
-import { TempFolder } from '../support/temp-folder';
+import { TempDirectory } from '../support/temp-directory';
 import { type BenchRun } from './bench-case';
 import { percentile } from './measure';
 import { type CaseResult, type Values } from './report';
@@ -10,7 +10,7 @@ const RECEIVERS = 400;
 
 /** Commands that end at once, each in a new process. The peer of `check config` is `amtool`. */
 export const commands: BenchRun = async ({ options, progress }) => {
-  const folder = new TempFolder();
+  const folder = new TempDirectory();
   try {
     const small = folder.write('small.yml', configOf(1));
     const large = folder.write('large.yml', configOf(RECEIVERS));

@@ -2,7 +2,7 @@ import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { cpuSeconds, memoryUse } from '../support/process-usage';
 import { Prometheus } from '../support/prometheus';
-import { TempFolder } from '../support/temp-folder';
+import { TempDirectory } from '../support/temp-directory';
 import { startStandalone } from '../support/tocsin';
 import { waitFor } from '../support/wait-for';
 import { type BenchContext } from './bench-case';
@@ -53,7 +53,7 @@ export async function withMetricsServers<T>(
 }
 
 async function startTocsin({ scrapeConfigs = [], rules }: MetricsLoad): Promise<MetricsServer> {
-  const folder = new TempFolder();
+  const folder = new TempDirectory();
   const configFile = folder.write('prometheus.yml', JSON.stringify({ scrape_configs: scrapeConfigs }));
   const tocsin = await startStandalone({
     config: 'route: { receiver: none }\nreceivers: [{ name: none }]\n',

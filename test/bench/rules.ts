@@ -1,6 +1,6 @@
 import { freePort } from '@tocsin/common/testing/free-port';
 import { RunningProcess } from '../support/process';
-import { TempFolder } from '../support/temp-folder';
+import { TempDirectory } from '../support/temp-directory';
 import { startEvaluator } from '../support/tocsin';
 import { sleep, waitFor } from '../support/wait-for';
 import { type BenchContext, type BenchRun } from './bench-case';
@@ -128,7 +128,7 @@ async function startOurs(text: string, stubUrl: string): Promise<Evaluator> {
 }
 
 async function startPeer(text: string, stubUrl: string): Promise<Evaluator> {
-  const folder = new TempFolder();
+  const folder = new TempDirectory();
   const address = `127.0.0.1:${await freePort()}`;
   const process = await RunningProcess.spawn({
     command: 'vmalert',

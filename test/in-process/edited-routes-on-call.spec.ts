@@ -3,7 +3,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../support/started';
-import { TempFolder } from '../support/temp-folder';
+import { TempDirectory } from '../support/temp-directory';
 import { ClockedNotifier } from './support/clocked-notifier';
 import { NOON_MS } from './support/notifier-run';
 
@@ -46,7 +46,7 @@ interface Message {
 async function startEscalation(how: 'reload' | 'restart', first: RouteName = 'original') {
   const peer = await started.add(HttpPeer.start());
   const url = `${peer.origin()}/`;
-  const folder = await started.add(new TempFolder());
+  const folder = await started.add(new TempDirectory());
   folder.write('oncall.yml', toOnCall(url));
   const options = { onCallFile: folder.file('oncall.yml'), externalUrl: 'http://tocsin.test' };
   const notifier = await started.add(new ClockedNotifier(new FakeClock(NOON_MS), options));

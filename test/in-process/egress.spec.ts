@@ -8,7 +8,7 @@ import { openBackend } from '@tocsin/state/instance/backend.client';
 import { afterEach, describe, expect, it } from 'vitest';
 import { anAlert } from '../support/alerts';
 import { Started } from '../support/started';
-import { TempFolder } from '../support/temp-folder';
+import { TempDirectory } from '../support/temp-directory';
 import { waitFor } from '../support/wait-for';
 
 const started = new Started();
@@ -26,7 +26,7 @@ receivers:
 describe('--receiver.refuse-private-addresses', () => {
   it.each(['http', 'grpc'])('applies to receivers and tracing over %s', async (clientType) => {
     const peer = await started.add(HttpPeer.start());
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     const refusals = new Map<string, unknown>();
     const log: Log = {
       ...nullLog,

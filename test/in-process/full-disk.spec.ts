@@ -7,7 +7,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { getAlerts, metric, postAlerts, postBody } from '../support/alertmanager-api';
 import { anAlert } from '../support/alerts';
 import { Started } from '../support/started';
-import { TempFolder } from '../support/temp-folder';
+import { TempDirectory } from '../support/temp-directory';
 import { waitFor } from '../support/wait-for';
 import { gist, WebhookSink } from '../support/webhook-sink';
 import { MovableClock } from './support/movable-clock';
@@ -23,7 +23,7 @@ const FULL = 'the disk of --storage.path is full';
 describe('notifier with a disk that does not answer', () => {
   it('continues to notify', async () => {
     const sink = await started.add(WebhookSink.start());
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     const disk = new FaultyDisk();
     const store = await DiskStore.open(folder.file('data'), nullLog, disk);
     folder.write('alertmanager.yml', config(sink.url));
@@ -51,7 +51,7 @@ describe('notifier with a disk that does not answer', () => {
 describe('notifier with a full disk', () => {
   it('keeps new alerts in memory, answers 503, and reports the problem', async () => {
     const sink = await started.add(WebhookSink.start());
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     const disk = new FaultyDisk();
     const store = await DiskStore.open(folder.file('data'), nullLog, disk);
     const clock = new MovableClock();
@@ -91,7 +91,7 @@ describe('notifier with a full disk', () => {
 
   it('notifies groups with a silenced alert, whose next flush is at the end of the silence', async () => {
     const sink = await started.add(WebhookSink.start());
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     const store = await DiskStore.open(folder.file('data'), nullLog, new FaultyDisk({ isFull: true }));
     folder.write('alertmanager.yml', config(sink.url).replace('[alertname]', '[]'));
     const { url, stop } = await startNotifier({
@@ -116,7 +116,7 @@ describe('notifier with a full disk', () => {
   });
 
   it('creates a silence once, although its request is repeated until it succeeds', async () => {
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     const disk = new FaultyDisk({ isFull: true });
     const store = await DiskStore.open(folder.file('data'), nullLog, disk);
     folder.write('alertmanager.yml', config('http://127.0.0.1:9'));
@@ -164,7 +164,7 @@ describe('notifier with a full disk', () => {
 
   it('starts after an outage and sends notifications', async () => {
     const sink = await started.add(WebhookSink.start());
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     folder.write('alertmanager.yml', config(sink.url));
     const clock = new MovableClock();
     const start = async (isFull: boolean) => {

@@ -3,7 +3,7 @@ import type { ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { integrationKinds } from '@tocsin/notifier/receivers/integration-kinds';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../support/started';
-import { TempFolder } from '../support/temp-folder';
+import { TempDirectory } from '../support/temp-directory';
 import { ClockedNotifier } from './support/clocked-notifier';
 import { FakeServices } from './support/fake-services';
 import { NOON_MS } from './support/notifier-run';
@@ -17,7 +17,7 @@ const EXTERNAL_URL = 'http://tocsin.test';
 /** A group goes to the receiver `team`. `inStep`: the receiver that its escalation policy calls. Null: there is no on-call file. */
 async function start(receivers: (services: FakeServices) => object[], inStep: string | null = null) {
   const services = await started.add(FakeServices.start());
-  const folder = await started.add(new TempFolder());
+  const folder = await started.add(new TempDirectory());
   const policies = { escalation_policies: { team: { steps: [{ notify: [{ receiver: inStep }] }] } } };
   const onCallFile = inStep && folder.write('oncall.yml', JSON.stringify(policies));
   const notifier = new ClockedNotifier(new FakeClock(NOON_MS), { onCallFile, externalUrl: EXTERNAL_URL });

@@ -3,7 +3,7 @@ import { SlackPeer } from '@tocsin/notifier/receivers/slack/testing/slack-peer';
 import { TelegramPeer } from '@tocsin/notifier/receivers/telegram/testing/telegram-peer';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../support/started';
-import { TempFolder } from '../support/temp-folder';
+import { TempDirectory } from '../support/temp-directory';
 import { NOON_MS, NotifierRun } from './support/notifier-run';
 
 const MINUTE_MS = 60_000;
@@ -18,7 +18,7 @@ async function startOnCall(buttons: (secretFile: string) => string) {
   let nowMs = (): number => NOON_MS;
   const telegram = await started.add(TelegramPeer.start());
   const slack = await started.add(SlackPeer.start(() => nowMs()));
-  const folder = await started.add(new TempFolder());
+  const folder = await started.add(new TempDirectory());
   const onCallFile = folder.write(
     'oncall.yml',
     `

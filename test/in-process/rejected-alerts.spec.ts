@@ -7,7 +7,7 @@ import type { NotifierOptions } from '@tocsin/notifier/app/notifier-options';
 import { hashSync } from 'bcryptjs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../support/started';
-import { TempFolder } from '../support/temp-folder';
+import { TempDirectory } from '../support/temp-directory';
 import { ClockedNotifier } from './support/clocked-notifier';
 import { NOON_MS } from './support/notifier-run';
 
@@ -27,7 +27,7 @@ interface Post {
 }
 
 async function start(options: Partial<NotifierOptions> = {}) {
-  const folder = await started.add(new TempFolder());
+  const folder = await started.add(new TempDirectory());
   const webConfigFile = folder.write('web.yml', `basic_auth_users: { ops: '${hashSync('secret', 4)}' }`);
   const warnings: unknown[] = [];
   const log = { ...nullLog, warn: (_: string, fields?: object) => void warnings.push(fields), child: () => log };

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../support/started';
-import { TempFolder } from '../support/temp-folder';
+import { TempDirectory } from '../support/temp-directory';
 import { EvaluatorRun } from './explain/evaluator-run';
 import { InProcessNotifier } from './support/in-process-notifier';
 import { MovableClock } from './support/movable-clock';
@@ -111,7 +111,7 @@ describe('a rule group whose interval becomes longer', () => {
   it('keeps its alerts firing', async () => {
     const rules = (interval: string): string =>
       `groups: [{ name: disks, interval: ${interval}, rules: [{ alert: DiskFull, expr: disk_free < 0.1 }] }]`;
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     const run = await EvaluatorRun.start(started, config, folder.write('rules.yml', rules('1m')));
     const { notifier } = run.notifier;
     run.metrics = 'disk is full';

@@ -4,7 +4,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { hashSync } from 'bcryptjs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../support/started';
-import { TempFolder } from '../support/temp-folder';
+import { TempDirectory } from '../support/temp-directory';
 import { ClockedNotifier } from './support/clocked-notifier';
 import { NOON_MS } from './support/notifier-run';
 
@@ -21,7 +21,7 @@ const SILENCE = {
 
 async function start() {
   const hash = hashSync('secret', 4);
-  const folder = await started.add(new TempFolder());
+  const folder = await started.add(new TempDirectory());
   const webConfigFile = folder.write('web.yml', `basic_auth_users: { ops: '${hash}', eve: '${hash}' }`);
   const notifier = await started.add(new ClockedNotifier(new FakeClock(NOON_MS), { webConfigFile }));
   await notifier.start('route: { receiver: a }\nreceivers: [{ name: a }]');

@@ -3,7 +3,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../support/started';
-import { TempFolder } from '../support/temp-folder';
+import { TempDirectory } from '../support/temp-directory';
 import { ClockedNotifier } from './support/clocked-notifier';
 import { NOON_MS } from './support/notifier-run';
 
@@ -31,7 +31,7 @@ interface WebhookBody {
 async function startEscalation(names: readonly string[], target = 'person: alice') {
   const peer = await started.add(HttpPeer.start());
   const url = `${peer.origin()}/`;
-  const folder = await started.add(new TempFolder());
+  const folder = await started.add(new TempDirectory());
   folder.write('oncall.yml', toOnCall(url, target));
   const options = { onCallFile: folder.file('oncall.yml') };
   const notifier = await started.add(new ClockedNotifier(new FakeClock(NOON_MS), options));

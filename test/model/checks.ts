@@ -92,7 +92,7 @@ function checkDuplicates(
 function checkSequences(received: readonly Attempt[]): string[] {
   let highest: Attempt | null = null;
   const found: string[] = [];
-  for (const attempt of received.filter(({ isAlone }) => !isAlone)) {
+  for (const attempt of received.filter(({ isInOutageMode }) => !isInOutageMode)) {
     if (highest !== null && !attempt.isDisturbed) {
       const isRepeated = attempt.sequence === highest.sequence && highest.isDisturbed;
       if (attempt.sequence < highest.sequence || (attempt.sequence === highest.sequence && !isRepeated)) {
@@ -107,8 +107,8 @@ function checkSequences(received: readonly Attempt[]): string[] {
 /** The notifications that a receiver uses. It ignores late ones, according to their sequence number, which is the time of the decision. */
 function inSequence(received: readonly Attempt[]): Attempt[] {
   let highest = -Infinity;
-  return received.filter(({ sequence, isAlone, receivedAtMs }) => {
-    if (isAlone) return true;
+  return received.filter(({ sequence, isInOutageMode, receivedAtMs }) => {
+    if (isInOutageMode) return true;
     // The clock was ahead. A group that was empty meanwhile starts again with the right time.
     if (highest > (receivedAtMs ?? 0) + MAX_SKEW_MS) highest = -Infinity;
     const isLate = sequence < highest;
@@ -140,7 +140,7 @@ function checkState(
     if (!isOpen || !spec.sendResolved || active.includes(index)) continue;
     // With `on_muted: ignore`, Alertmanager's rules apply. They do not consider suppression, or notifiers that work
     // alone.
-    const mustKnow = closes || (!actual.canBeSuppressed(alert, route) && !world.wasAnyAlone);
+    const mustKnow = closes || (!actual.canBeSuppressed(alert, route) && !world.wasAnyInOutageMode);
     if (!fires.includes(index) && mustKnow) {
       found.push(`${key} believes that ${name} fires, but it has resolved`);
     } else if (closes && fires.includes(index) && active.length === 0) {
@@ -163,7 +163,7 @@ function checkBrackets({ receivers, world }: Trace, key: string): string[] {
     for (const name of isReceived ? attempt.resolved : []) {
       // Notifiers that work alone do not know a notification if the answer to its record was lost.
       const mayBeUnknown = (other: Attempt) =>
-        other.isDisturbed || other.isMissed || (world.wasAnyAlone && !other.isRecordConfirmed);
+        other.isDisturbed || other.isMissed || (world.wasAnyInOutageMode && !other.isRecordConfirmed);
       const isEarlier = (other: Attempt) =>
         other.beganMs < attempt.beganMs || (other.receivedAtMs ?? 0) <= (attempt.receivedAtMs ?? 0);
       const isAgain = received.some(

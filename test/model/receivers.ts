@@ -32,7 +32,7 @@ export interface Attempt {
   /** A process knows that it is recorded. */
   isRecordConfirmed: boolean;
   /** Its process worked alone. */
-  readonly isAlone: boolean;
+  readonly isInOutageMode: boolean;
   /** A process worked alone, which therefore may not know of it. */
   isMissed: boolean;
 }
@@ -149,7 +149,7 @@ export class Receivers {
       isDisturbed:
         this.world.isUnavailable ||
         !process.isAlive ||
-        process.isAlone ||
+        process.isInOutageMode ||
         process.isForbidden() ||
         // Its claim may be one of the lost state.
         this.world.nowMs - this.world.lostDataMs < LEASE_MS ||
@@ -157,7 +157,7 @@ export class Receivers {
       untilMs: Infinity,
       isRecorded: false,
       isRecordConfirmed: false,
-      isAlone: process.isAlone,
+      isInOutageMode: process.isInOutageMode,
       isMissed: this.world.alone.size > 0,
     };
     this.attempts.push(attempt);

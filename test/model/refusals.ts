@@ -32,7 +32,7 @@ export class Refusals {
     this.begin(NONE);
   }
 
-  isRefused(command: string, nowMs: number): boolean {
+  isRejected(command: string, nowMs: number): boolean {
     const { untilMs, kinds, share } = this.burst;
     if (nowMs >= untilMs) return false;
     if (!this.refused.has(command)) this.refused.set(command, this.happens(kinds));

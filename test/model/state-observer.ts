@@ -97,7 +97,7 @@ export class StateObserver {
     for (const { groupId, integration, record } of records) {
       const { sequence = 0 } = record.lastNotified ?? {};
       this.attemptsOf(groupId, integration, sequence, (attempt) => {
-        attempt.isMissed ||= this.world.lastAloneMs >= (attempt.receivedAtMs ?? 0);
+        attempt.isMissed ||= this.world.lastOutageModeMs >= (attempt.receivedAtMs ?? 0);
       });
     }
   }
@@ -115,7 +115,7 @@ export class StateObserver {
    *  own notification. */
   private delivered(process: SimulatedProcess, groupId: string, integration: string, sequence: number): void {
     this.attemptsOf(groupId, integration, sequence, (attempt) => {
-      attempt.isRecorded ||= !attempt.isAlone || attempt.process === process;
+      attempt.isRecorded ||= !attempt.isInOutageMode || attempt.process === process;
     });
   }
 
@@ -134,7 +134,7 @@ export class StateObserver {
     pending: NonNullable<RecordWrite['changes'][number]['record']['pending']>,
   ): void {
     // Notifiers that work alone do not know each other's silences, and times are unknown if the clock is wrong.
-    if (this.world.wasAnyAlone || this.scenario.jump !== null) return;
+    if (this.world.wasAnyInOutageMode || this.scenario.jump !== null) return;
     // An early flush and a regular one may run at the same time. The later load belongs to the other one. If both loaded in the same
     // millisecond, it may be the first one.
     const loads = this.loads.get(process)?.get(groupId) ?? [];

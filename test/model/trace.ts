@@ -156,11 +156,11 @@ export class Trace {
       clock: this.clock,
       onCall: this.observer.onCall,
       flushLoads: this.observer.flushLoads,
-      onAlone: (isAlone) => {
-        process.isAlone = isAlone;
-        if (isAlone || world.alone.has(process)) world.lastAloneMs = world.nowMs;
-        world.wasAnyAlone ||= isAlone;
-        if (isAlone) world.alone.add(process);
+      onOutageModeChange: (isInOutageMode) => {
+        process.isInOutageMode = isInOutageMode;
+        if (isInOutageMode || world.alone.has(process)) world.lastOutageModeMs = world.nowMs;
+        world.wasAnyInOutageMode ||= isInOutageMode;
+        if (isInOutageMode) world.alone.add(process);
         else world.alone.delete(process);
         this.receivers.disturb(process);
       },
@@ -222,10 +222,10 @@ export class Trace {
         return;
       case 'kill': {
         const notifier = this.notifiers[action.notifier];
-        return notifier && !notifier.process.isAlone ? world.crash(notifier.process) : undefined;
+        return notifier && !notifier.process.isInOutageMode ? world.crash(notifier.process) : undefined;
       }
       case 'roll':
-        return this.notifiers[action.notifier]?.process.isAlone ? undefined : this.roll(action.notifier);
+        return this.notifiers[action.notifier]?.process.isInOutageMode ? undefined : this.roll(action.notifier);
     }
   }
 
@@ -253,8 +253,8 @@ export class Trace {
     this.world.log(() => `the record of ${damaged.integration} ${damaged.groupId} is damaged`);
     // A notifier that does not know the last notification yet, or works alone, may replace the record by its own. Then the notification is
     // repeated, or nobody knows that its alerts are open.
-    const isAnyAlone = this.world.alone.size > 0;
-    if (isAnyAlone || this.isNewToSome(damaged)) this.observer.forgotten(damaged, true);
+    const isAnyInOutageMode = this.world.alone.size > 0;
+    if (isAnyInOutageMode || this.isNewToSome(damaged)) this.observer.forgotten(damaged, true);
   }
 
   /** Two outages in a row would count as a longer one. */

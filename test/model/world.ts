@@ -98,9 +98,9 @@ export class World {
   }
 
   /** A process has worked alone. */
-  wasAnyAlone = false;
+  wasAnyInOutageMode = false;
   /** When a process last began or ended to work alone. */
-  lastAloneMs = -Infinity;
+  lastOutageModeMs = -Infinity;
   /** Processes that work alone. */
   readonly alone = new Set<SimulatedProcess>();
 
@@ -116,7 +116,7 @@ export class World {
 
   /** The error of a command that is refused. Null: it is allowed. */
   refusalOf(process: SimulatedProcess, command: string): Forbidden | null {
-    if (!this.chance(this.faults.refusal) && !this.refusals.isRefused(command, this.nowMs)) return null;
+    if (!this.chance(this.faults.refusal) && !this.refusals.isRejected(command, this.nowMs)) return null;
     this.log(() => `${process.name} is not allowed ${command}`);
     this.onDisturbed(process);
     process.onForbidden();
@@ -204,7 +204,7 @@ export class World {
       const { process, poll } = timer;
       if (poll === null) continue;
       const { plannedMs, nextWorkMs } = poll;
-      const mustRun = isDisturbed || process.isAlone;
+      const mustRun = isDisturbed || process.isInOutageMode;
       timer.dueMs = mustRun ? plannedMs : Math.max(plannedMs, Math.min(nextWorkMs(), plannedMs + this.maxIdleMs));
     }
   }
@@ -231,7 +231,7 @@ export class World {
   private resumeWait(wait: Wait): void {
     const { process, label, kind } = wait;
     // Data known only to this process would be lost.
-    const mayCrash = kind !== 'quiet' && !process.isAlone;
+    const mayCrash = kind !== 'quiet' && !process.isInOutageMode;
     if (mayCrash && this.chance(this.faults.crash)) return this.crashAt(wait);
     if (kind !== 'quiet' && this.chance(this.faults.pause)) return this.pauseAt(wait);
     if (!wait.wasDelayed && this.chance(this.faults.delay)) {
@@ -274,7 +274,7 @@ const POLL_MS = 1_000;
 export class SimulatedProcess implements Clock {
   isAlive = true;
   /** It works alone, or did so until a moment ago. */
-  isAlone = false;
+  isInOutageMode = false;
   pausedUntilMs = -Infinity;
   /** Called when the shared state refuses a command. */
   onForbidden: () => void = () => {};

@@ -9,7 +9,7 @@ import { FakeQueryApi } from '../support/fake-query-api';
 import { RunningProcess } from '../support/process';
 import { startOwnRedis } from '../support/redis';
 import { Started } from '../support/started';
-import { TempFolder } from '../support/temp-folder';
+import { TempDirectory } from '../support/temp-directory';
 import { waitFor } from '../support/wait-for';
 import { type Answers, readAnswers } from './answers';
 import { FakeReceivers } from './fake-receivers';
@@ -56,14 +56,14 @@ class Recording {
     private readonly program: string,
     private readonly folder: string,
     private readonly started: Started,
-    private readonly temp: TempFolder,
+    private readonly temp: TempDirectory,
     private readonly receivers: FakeReceivers,
     private readonly notifierUrl: string,
     private readonly evaluatorUrl: string,
   ) {}
 
   static async begin(program: string, folder: string, started: Started): Promise<Recording> {
-    const temp = await started.add(new TempFolder());
+    const temp = await started.add(new TempDirectory());
     const receivers = await started.add(FakeReceivers.start());
     receivers.statusOf = statusWhileRecording;
     const [notifierUrl, evaluatorUrl] = [await localUrl(), await localUrl()];

@@ -12,7 +12,7 @@ import { Redis } from 'ioredis';
 import { MovableClock } from '../in-process/support/movable-clock';
 import { startRedis } from '../support/redis';
 import { Started } from '../support/started';
-import { TempFolder } from '../support/temp-folder';
+import { TempDirectory } from '../support/temp-directory';
 import type { Answers } from './answers';
 import { FakeReceivers } from './fake-receivers';
 import { loadKeys, saveKeys } from './redis-keys-file';
@@ -88,7 +88,7 @@ export class SavedState {
     const receivers = await started.add(FakeReceivers.start());
     const addressed = (text: string) => text.replaceAll(RECEIVERS_URL, receivers.url);
 
-    const temp = await started.add(new TempFolder());
+    const temp = await started.add(new TempDirectory());
     const place =
       mode === 'embedded'
         ? restoreFolder(temp.file('data'), version)

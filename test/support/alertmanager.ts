@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { type ExitStatus, RunningProcess } from './process';
-import { TempFolder } from './temp-folder';
+import { TempDirectory } from './temp-directory';
 import { waitFor } from './wait-for';
 
 const COMMAND = 'prometheus-alertmanager';
@@ -17,12 +17,12 @@ export class Alertmanager {
   process!: RunningProcess;
 
   private constructor(
-    private readonly folder: TempFolder,
+    private readonly folder: TempDirectory,
     private readonly flags: readonly string[],
   ) {}
 
   static async start(config: string, flags: readonly string[] = []): Promise<Alertmanager> {
-    const folder = new TempFolder();
+    const folder = new TempDirectory();
     folder.write('alertmanager.yml', config);
     const peer = new Alertmanager(folder, flags);
     await peer.startProcess();

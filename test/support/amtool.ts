@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { TempFolder } from './temp-folder';
+import { TempDirectory } from './temp-directory';
 
 /** Exit code and output of amtool. */
 export interface AmtoolResult {
@@ -17,7 +17,7 @@ const NEAR_MS = 24 * 3_600_000;
 export class Amtool {
   readonly ids: string[] = [];
   /** Its files. Also its home directory, so that it reads no settings of the user. */
-  private readonly folder = new TempFolder();
+  private readonly folder = new TempDirectory();
 
   constructor(
     private readonly url: string,

@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { RunningProcess } from './process';
-import { TempFolder } from './temp-folder';
+import { TempDirectory } from './temp-directory';
 
 /** What `npm run package` writes. */
 export const PACKAGES = fileURLToPath(new URL('../../packages', import.meta.url));
@@ -79,13 +79,13 @@ export function whyNoEmptySystem(): string {
  *  `/packages`. */
 export class EmptySystem {
   private constructor(
-    private readonly folder: TempFolder,
+    private readonly folder: TempDirectory,
     private readonly system: string,
   ) {}
 
   /** Downloads Debian's packages, unless TOCSIN_TEST_EMPTY_SYSTEM names a folder made by the same command. */
   static create(): EmptySystem {
-    const folder = new TempFolder();
+    const folder = new TempDirectory();
     const existing = process.env['TOCSIN_TEST_EMPTY_SYSTEM'];
     const system = existing ?? folder.file('system');
     if (existing === undefined) {
@@ -105,7 +105,7 @@ export class EmptySystem {
   }
 
   private async enter(how: string, script: string, folder: string): Promise<string> {
-    const scratch = new TempFolder();
+    const scratch = new TempDirectory();
     try {
       const env = { SCRATCH: scratch.path, SYSTEM: this.system, PACKAGES, FOLDER: folder, SCRIPT: script };
       const running = await RunningProcess.spawn({

@@ -6,7 +6,7 @@ import { getAlerts, postBody } from './alertmanager-api';
 import { anAlert } from './alerts';
 import { type ProcessOptions, RunningProcess } from './process';
 import { type Random } from './random';
-import { type TempFolder } from './temp-folder';
+import { type TempDirectory } from './temp-directory';
 import { PROGRAM } from './tocsin';
 import { sleep, waitFor } from './wait-for';
 
@@ -34,7 +34,7 @@ export interface KillsResult {
  * Every other kill comes in the first second after the process was started or began to listen. Before every third one, a limit for the
  * size of files makes the disk look full.
  */
-export async function killUnderLoad(folder: TempFolder, random: Random, kills: number): Promise<KillsResult> {
+export async function killUnderLoad(folder: TempDirectory, random: Random, kills: number): Promise<KillsResult> {
   const [notifier, evaluator] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
   const config = 'route: { receiver: a, group_by: [team], group_wait: 0s }\nreceivers: [{ name: a }]';
   const program: ProcessOptions = {
@@ -90,7 +90,7 @@ async function listening(running: RunningProcess, listeners: number): Promise<vo
 }
 
 /** Writes beyond the limit fail: soon those to the write-ahead log, and often those of a checkpoint. */
-function fillDisk({ pid }: RunningProcess, folder: TempFolder, random: Random): void {
+function fillDisk({ pid }: RunningProcess, folder: TempDirectory, random: Random): void {
   const bytes = statSync(folder.file('data/state.sqlite'), { throwIfNoEntry: false })?.size ?? 0;
   execFileSync('prlimit', [`--pid=${pid}`, `--fsize=${random.integer(0, bytes)}`]);
 }

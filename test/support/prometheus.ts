@@ -1,6 +1,6 @@
 import { freePort } from '@tocsin/common/testing/free-port';
 import { RunningProcess } from './process';
-import { TempFolder } from './temp-folder';
+import { TempDirectory } from './temp-directory';
 import { waitFor } from './wait-for';
 
 export interface PrometheusOptions {
@@ -27,7 +27,7 @@ export class Prometheus {
   private constructor(
     private readonly address: string,
     private readonly args: readonly string[],
-    private readonly folder: TempFolder,
+    private readonly folder: TempDirectory,
     private readonly config: object,
   ) {}
 
@@ -42,7 +42,7 @@ export class Prometheus {
       externalLabels = {},
       flags = [],
     } = options;
-    const folder = new TempFolder();
+    const folder = new TempDirectory();
     if (rules !== undefined) folder.write('rules.yml', rules);
     const config = {
       global: { scrape_interval: '1s', evaluation_interval: '1s', external_labels: externalLabels },

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { freePort } from '@tocsin/common/testing/free-port';
 import { RunningProcess } from './process';
-import { TempFolder } from './temp-folder';
+import { TempDirectory } from './temp-directory';
 import { waitFor } from './wait-for';
 import { Redis } from 'ioredis';
 
@@ -28,7 +28,7 @@ export async function startRedis(): Promise<TestRedis> {
 
 /** Starts a server for this test only, to measure or interrupt it. */
 export async function startOwnRedis(flags: readonly string[] = ['--appendonly', 'no']): Promise<TestRedis> {
-  const folder = new TempFolder();
+  const folder = new TempDirectory();
   const port = await freePort();
   const server = await RunningProcess.spawn({
     command: 'redis-server',

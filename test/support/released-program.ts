@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { type TempFolder } from './temp-folder';
+import { type TempDirectory } from './temp-directory';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -36,7 +36,7 @@ function git(...args: readonly string[]): string {
 }
 
 /** Builds a release with its own packages, in half a minute, and returns the path of its program. */
-export function buildRelease({ commit }: Release, folder: TempFolder): string {
+export function buildRelease({ commit }: Release, folder: TempDirectory): string {
   const run = (cwd: string, command: string, ...args: readonly string[]) =>
     execFileSync(command, args, { cwd, stdio: 'inherit' });
   run(root, 'git', 'archive', `--output=${folder.file('source.tar')}`, commit);

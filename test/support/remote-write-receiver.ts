@@ -12,7 +12,7 @@ import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { openSeriesStore, type SeriesStore } from '@tocsin/series-store/series-store.service';
 import { Registry } from 'prom-client';
 import { portOf } from './port-of';
-import { TempFolder } from './temp-folder';
+import { TempDirectory } from './temp-directory';
 
 const HOUR_MS = 3_600_000;
 
@@ -34,11 +34,11 @@ export class RemoteWriteReceiver {
   private constructor(
     private readonly server: Server,
     private readonly store: SeriesStore,
-    private readonly folder: TempFolder,
+    private readonly folder: TempDirectory,
   ) {}
 
   static async start({ lateMs = 0 }: ReceiverOptions = {}): Promise<RemoteWriteReceiver> {
-    const folder = new TempFolder();
+    const folder = new TempDirectory();
     const metrics = new MetricsRegistry(false);
     const options = { folder: folder.path, windowMs: 3 * HOUR_MS, limits: { lateMs }, clock, log: nullLog, metrics };
     const store = await openSeriesStore(options);

@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { freePort } from '@tocsin/common/testing/free-port';
 import { type ExitStatus, RunningProcess } from './process';
 import { type RedisPlace } from './redis';
-import { TempFolder } from './temp-folder';
+import { TempDirectory } from './temp-directory';
 import { waitFor } from './wait-for';
 
 /** TOCSIN_PROGRAM, or the program built in this checkout. */
@@ -25,7 +25,7 @@ export interface TocsinOptions {
   /** Default: PROGRAM. */
   program?: string;
   /** Its folder, with the state in `data/`, which `stop` removes. Default: a new one. */
-  folder?: TempFolder;
+  folder?: TempDirectory;
 }
 
 type App = 'standalone' | 'notifier' | 'evaluator';
@@ -55,13 +55,13 @@ export class Tocsin {
   private constructor(
     private readonly app: App,
     private readonly options: TocsinOptions,
-    readonly folder: TempFolder,
+    readonly folder: TempDirectory,
   ) {
     this.program = options.program ?? PROGRAM;
   }
 
   static async start(app: App, options: TocsinOptions): Promise<Tocsin> {
-    const folder = options.folder ?? new TempFolder();
+    const folder = options.folder ?? new TempDirectory();
     const tocsin = new Tocsin(app, options, folder);
     if (options.config !== undefined) tocsin.writeConfig(options.config);
     if (options.rules !== undefined) tocsin.writeRules(options.rules);

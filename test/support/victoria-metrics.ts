@@ -1,6 +1,6 @@
 import { freePort } from '@tocsin/common/testing/free-port';
 import { RunningProcess } from './process';
-import { TempFolder } from './temp-folder';
+import { TempDirectory } from './temp-directory';
 import { waitFor } from './wait-for';
 
 /** Debian's VictoriaMetrics: a store with Prometheus' query API and remote write. */
@@ -9,11 +9,11 @@ export class VictoriaMetrics {
 
   private constructor(
     readonly url: string,
-    private readonly folder: TempFolder,
+    private readonly folder: TempDirectory,
   ) {}
 
   static async start(): Promise<VictoriaMetrics> {
-    const store = new VictoriaMetrics(`http://127.0.0.1:${await freePort()}`, new TempFolder());
+    const store = new VictoriaMetrics(`http://127.0.0.1:${await freePort()}`, new TempDirectory());
     await store.startProcess();
     return store;
   }

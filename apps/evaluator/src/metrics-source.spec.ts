@@ -3,7 +3,7 @@ import { request } from 'node:http';
 import { join } from 'node:path';
 import { nullLog } from '@tocsin/common/log/log';
 import { freePort } from '@tocsin/common/testing/free-port';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { machineClock } from '@tocsin/common/time/clock';
 import type { ApiRequest } from '@tocsin/http/server/api-handler';
 import type { MetricsSource } from '@tocsin/promql-engine/metrics-source';
@@ -23,7 +23,7 @@ let seen: string[];
 let reloads: string[];
 
 beforeEach(async () => {
-  folder = testFolder();
+  folder = testDirectory();
   [evaluator, seen, reloads] = [null, [], []];
   const storagePath = join(folder, 'data');
   backend = await openBackend({ redisUrl: null, redisPrefix: '', storagePath, clock: machineClock, log: nullLog });
@@ -122,9 +122,9 @@ describe('--metrics.listen-address', () => {
 
   it('refuses pages at foreign names (DNS rebinding) without any flag, but no program', async () => {
     const url = await startWithPort();
-    const push = (host: string, isPage: boolean) =>
+    const push = (host: string, isHtml: boolean) =>
       new Promise((resolve) => {
-        const headers = { host, ...(isPage && { origin: `http://${host}` }) };
+        const headers = { host, ...(isHtml && { origin: `http://${host}` }) };
         request(`${url}/metrics/job/shop`, { method: 'POST', headers }, (answer) =>
           resolve(answer.resume().statusCode),
         ).end();

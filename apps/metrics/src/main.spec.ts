@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { type Clock, machineClock } from '@tocsin/common/time/clock';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { RemoteStore } from '@tocsin/remote-write/testing/remote-store';
@@ -50,7 +50,7 @@ describe('startMetrics', () => {
   });
 
   it('keeps series over a restart', async () => {
-    const folder = testFolder();
+    const folder = testDirectory();
     const first = await start({ folder });
     await first.write([{ labels: { __name__: 'a' }, value: 7, atMs: Date.now() }]);
     await first.stop();
@@ -60,7 +60,7 @@ describe('startMetrics', () => {
   });
 
   it('does not start if another process uses the folder', async () => {
-    const folder = testFolder();
+    const folder = testDirectory();
     const first = await start({ folder });
     await expect(start({ folder })).rejects.toMatchObject({
       code: METRICS_START_FAILED,
@@ -104,7 +104,7 @@ describe('startMetrics', () => {
       response.writeHead(200, { 'content-type': 'text/plain; version=0.0.4' }).end('temperature 21\n');
     });
     onTestFinished(() => target.stop());
-    const configFile = join(testFolder(), 'prometheus.yml');
+    const configFile = join(testDirectory(), 'prometheus.yml');
     const jobs = [
       { job_name: 'room', scrape_interval: '1s', static_configs: [{ targets: [new URL(target.origin()).host] }] },
     ];
@@ -121,7 +121,7 @@ describe('startMetrics', () => {
   });
 
   it('scrapes servers of this process without a request, also after a reload and a crash', async () => {
-    const configFile = join(testFolder(), 'prometheus.yml');
+    const configFile = join(testDirectory(), 'prometheus.yml');
     writeFileSync(configFile, 'global: {scrape_interval: 1s}');
     const posted = vi.spyOn(Worker.prototype, 'postMessage');
     const { handle, queryAll, reload, scrapeSelf } = await start({ configFile, scrapesSelf: true });
@@ -155,7 +155,7 @@ describe('startMetrics', () => {
   it('forwards samples, and types and descriptions of their metrics', async () => {
     const remote = await RemoteStore.start();
     onTestFinished(() => remote.stop());
-    const configFile = join(testFolder(), 'prometheus.yml');
+    const configFile = join(testDirectory(), 'prometheus.yml');
     const target = { url: remote.url, metadata_config: { send_interval: '1s' } };
     writeFileSync(configFile, JSON.stringify({ remote_write: [target] }));
     const { handle } = await start({ configFile });
@@ -169,7 +169,7 @@ describe('startMetrics', () => {
   });
 
   it('uses a new configuration, and keeps the old one if it is invalid', async () => {
-    const configFile = join(testFolder(), 'prometheus.yml');
+    const configFile = join(testDirectory(), 'prometheus.yml');
     writeFileSync(configFile, 'global: {external_labels: {dc: eu}}');
     const { handle, reload, write } = await start({ configFile });
     await write([{ labels: { __name__: 'a' }, value: 1, atMs: Date.now() }]);
@@ -184,7 +184,7 @@ describe('startMetrics', () => {
   });
 
   it('uses a configuration that came while its thread was starting again', async () => {
-    const configFile = join(testFolder(), 'prometheus.yml');
+    const configFile = join(testDirectory(), 'prometheus.yml');
     writeFileSync(configFile, 'global: {external_labels: {dc: eu}}');
     const clock = new FakeClock();
     const posted = vi.spyOn(Worker.prototype, 'postMessage');
@@ -201,7 +201,7 @@ describe('startMetrics', () => {
   });
 
   it('starts again with the configuration in use, not with a file that has become invalid', async () => {
-    const configFile = join(testFolder(), 'prometheus.yml');
+    const configFile = join(testDirectory(), 'prometheus.yml');
     writeFileSync(configFile, 'global: {external_labels: {dc: eu}}');
     const clock = new FakeClock();
     const posted = vi.spyOn(Worker.prototype, 'postMessage');

@@ -34,7 +34,7 @@ export interface NewAcknowledgement {
 }
 
 /** Body of `DELETE /api/tocsin/v1/groups/{id}/acknowledgement`, which ends acknowledgements. It may be absent. */
-export interface WithdrawnAcknowledgement {
+export interface Unacknowledgement {
   /** Fingerprints. Default: all alerts of the group. */
   readonly alerts?: readonly string[];
 }

@@ -2,7 +2,7 @@ import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { useProgram } from '@tocsin/common/testing/child-program';
 import { randomRuns } from '@tocsin/common/testing/random-runs';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { machineClock } from '@tocsin/common/time/clock';
 import { describe, expect, it } from 'vitest';
 import { openSeriesStore } from './series-store.service';
@@ -46,7 +46,7 @@ const acknowledged = (lines: readonly string[]): Record<number, number> =>
 
 describe('a store of series in a process', () => {
   it('has everything that it acknowledged before it was killed', async () => {
-    const folder = testFolder();
+    const folder = testDirectory();
     const expected: Record<number, number> = {};
     for (let kill = 0; kill < randomRuns(20); kill++) {
       const program = run([folder, '1e9']);
@@ -61,7 +61,7 @@ describe('a store of series in a process', () => {
   });
 
   it('refuses samples when a file cannot grow, keeps the others, and goes on with the next file', async () => {
-    const folder = testFolder();
+    const folder = testDirectory();
     // A block has 512 bytes. Writing more fails in the middle of a record.
     const program = run([folder, '400'], 'ulimit -f 16; exec "$@"');
     await program.ended();

@@ -4,7 +4,7 @@ import type { Clock } from '@tocsin/common/time/clock';
 import { Repeated } from '@tocsin/common/time/repeated';
 import { runInSlices } from '@tocsin/common/time/slices';
 import type { Labels } from '@tocsin/labels/label-set';
-import { isReadOnlyError, lockFolder, makeFolder } from '@tocsin/state/disk/folder-lock.client';
+import { isReadOnlyError, lockDirectory, makeDirectory } from '@tocsin/state/disk/directory-lock.client';
 import { KnownTables, loadChunks, loadLog } from './disk/load-part';
 import { LogFollower, type LogPosition } from './disk/log-follower.client';
 import { SampleLog } from './disk/sample-log.store';
@@ -32,14 +32,14 @@ export interface SeriesStoreOptions {
   readonly metrics: MetricsRegistry;
   /** Free space on the disk of the folder. */
   readonly freeBytes?: () => number;
-  readonly hold?: typeof lockFolder;
+  readonly hold?: typeof lockDirectory;
 }
 
 /** Opens a folder with series and reads all of them. Rejects if another process uses it. On a read-only disk, new samples
  *  stay in memory. */
 export async function openSeriesStore(options: SeriesStoreOptions): Promise<SeriesStore> {
-  const { folder, limits, metrics, freeBytes = () => freeBytesOf(folder), hold = lockFolder } = options;
-  makeFolder(folder);
+  const { folder, limits, metrics, freeBytes = () => freeBytesOf(folder), hold = lockDirectory } = options;
+  makeDirectory(folder);
   const lock = await hold(folder).catch((error: unknown) => {
     // Without writers it needs no lock.
     if (isReadOnlyError(error)) return null;

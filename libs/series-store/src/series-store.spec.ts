@@ -5,7 +5,7 @@ import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { AdjustableClock } from '@tocsin/common/testing/adjustable-clock';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { randomRuns } from '@tocsin/common/testing/random-runs';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { pause } from '@tocsin/common/time/slices';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -71,7 +71,7 @@ describe('a store of series', () => {
 
   it('has everything that it acknowledged, whenever it was restarted or killed', async () => {
     const property = fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 60 }), async (steps) => {
-      const root = testFolder();
+      const root = testDirectory();
       const clock = new FakeClock();
       let folder = join(root, '0');
       let store = await open(folder, clock);
@@ -107,7 +107,7 @@ describe('a store of series', () => {
   });
 
   it('compresses full logs and removes what is older than the window', async () => {
-    const folder = testFolder();
+    const folder = testDirectory();
     const clock = new FakeClock();
     const startMs = clock.nowMs();
     const store = await open(folder, clock, { windowMs: 2 * HOUR_MS });
@@ -125,7 +125,7 @@ describe('a store of series', () => {
   });
 
   it('starts with the newest samples and all series if the memory is too small for what is on disk', async () => {
-    const folder = testFolder();
+    const folder = testDirectory();
     const clock = new FakeClock();
     const names = Array.from({ length: 120 }, (_, number) => String(number));
     const before = await open(folder, clock);
@@ -166,7 +166,7 @@ describe('a store of series', () => {
   });
 
   it('refuses a folder that is in use', async () => {
-    const folder = testFolder();
+    const folder = testDirectory();
     await open(folder, new FakeClock());
     await expect(open(folder, new FakeClock())).rejects.toThrow('in use by this process already');
   });
@@ -175,7 +175,7 @@ describe('a store of series', () => {
 describe('a store of series that starts with more series than it may have', () => {
   /** A folder with the series `0` to `9`, which have ended, and then `a` and `b`. */
   async function fullFolder(clock: FakeClock): Promise<string> {
-    const folder = testFolder();
+    const folder = testDirectory();
     const store = await open(folder, clock);
     append(store, [...'0123456789'], clock.nowMs(), 1);
     await clock.advance(MINUTE_MS);
@@ -198,7 +198,7 @@ describe('a store of series that starts with more series than it may have', () =
 
   it('finds them by several values of a label', async () => {
     const clock = new FakeClock();
-    const folder = testFolder();
+    const folder = testDirectory();
     const before = await open(folder, clock);
     const hosts = Array.from({ length: 440 }, (_, host) => `h${host}`);
     append(before, hosts, clock.nowMs(), 1);
@@ -210,7 +210,7 @@ describe('a store of series that starts with more series than it may have', () =
 
   it('keeps those that ended last, with all their samples, and takes new ones', async () => {
     const clock = new FakeClock();
-    const folder = testFolder();
+    const folder = testDirectory();
     const before = await open(folder, clock);
     // Each lives for a moment, but `live` is always there.
     for (const series of '012345678') {
@@ -228,7 +228,7 @@ describe('a store of series that starts with more series than it may have', () =
 
   it('has those again that limits did not apply to', async () => {
     const clock = new FakeClock();
-    const folder = testFolder();
+    const folder = testDirectory();
     const limits = { maxSeries: 1 };
     const before = await open(folder, clock, { limits });
     for (const series of 'abc') before.seriesOf({ __name__: 'metric', series }, true);
@@ -242,7 +242,7 @@ describe('a store of series that starts with more series than it may have', () =
 describe('a store of series whose files are damaged', () => {
   /** A folder with one log of three samples. */
   async function smallFolder(clock: FakeClock): Promise<string> {
-    const folder = testFolder();
+    const folder = testDirectory();
     const store = await open(folder, clock);
     for (const value of [1, 2, 3]) {
       await clock.advance(1_000);
@@ -283,7 +283,7 @@ describe('a store of series whose files are damaged', () => {
 
   it('compresses later logs if the disk fails to read one', async () => {
     const clock = new FakeClock();
-    const folder = testFolder();
+    const folder = testDirectory();
     const store = await open(folder, clock);
     append(store, ['a'], clock.nowMs(), 1);
     const file = join(folder, '00000001.log');
@@ -312,7 +312,7 @@ describe('a store of series', () => {
     const written = vi.spyOn(AppendedFile.prototype, 'sync');
     onTestFinished(() => written.mockRestore());
     const clock = new FakeClock();
-    const store = await open(testFolder(), clock);
+    const store = await open(testDirectory(), clock);
     const idleTimers = clock.pendingTimers;
     for (const round of [1, 2]) {
       for (const value of [1, 2]) append(store, ['a'], clock.nowMs() + value, value);
@@ -324,7 +324,7 @@ describe('a store of series', () => {
 
 describe('a store of series on a full disk', () => {
   it('stores nothing and says why, and goes on when there is space', async () => {
-    const folder = testFolder();
+    const folder = testDirectory();
     const clock = new FakeClock();
     let freeBytes = 1e9;
     const store = await open(folder, clock, { freeBytes: () => freeBytes });
@@ -345,7 +345,7 @@ describe('a store of series on a full disk', () => {
 
 describe('a store of series on a read-only disk', () => {
   it('starts with what is stored, keeps new samples in memory, and logs that once', async () => {
-    const folder = testFolder();
+    const folder = testDirectory();
     const clock = new FakeClock();
     const before = await open(folder, clock);
     await appendFor(20 * MINUTE_MS, MINUTE_MS, clock, before);
@@ -378,7 +378,7 @@ describe('a store of series on a read-only disk', () => {
 describe('a store of series with a limit', () => {
   it('has room for new series although others ended within the window', async () => {
     const clock = new FakeClock();
-    const store = await open(testFolder(), clock, { limits: { maxSeries: 10 } });
+    const store = await open(testDirectory(), clock, { limits: { maxSeries: 10 } });
     append(store, [...'01234567'], clock.nowMs(), 1);
     await appendFor(HOUR_MS, MINUTE_MS, clock, store);
     const add = () => store.seriesOf({ __name__: 'metric', series: 'new' });
@@ -390,7 +390,7 @@ describe('a store of series with a limit', () => {
 
 describe('the completeness of a store', () => {
   it('lasts over short restarts, and ends with longer ones', async () => {
-    const folder = testFolder();
+    const folder = testDirectory();
     const clock = new FakeClock();
     const firstMs = clock.nowMs();
     const restart = async (pauseMs: number): Promise<number> => {
@@ -409,7 +409,7 @@ describe('the completeness of a store', () => {
 
 describe('samples that need not be on disk', () => {
   it('are kept in memory while the disk is full, so that rules go on', async () => {
-    const folder = testFolder();
+    const folder = testDirectory();
     const clock = new FakeClock();
     let freeBytes = 1e9;
     const store = await open(folder, clock, { freeBytes: () => freeBytes });
@@ -434,7 +434,7 @@ describe('a store of series whose clock jumps', () => {
   it.each([10 * 24, -10 * 24, 0.5, -0.5])(
     'by %d hours for ten minutes keeps its samples and takes new ones',
     async (hours) => {
-      const folder = testFolder();
+      const folder = testDirectory();
       const clock = new FakeClock();
       let aheadMs = 0;
       const wrong: FakeClock = Object.assign(Object.create(clock) as FakeClock, {
@@ -470,7 +470,7 @@ describe('a store of series with own samples', () => {
     ['from its log', '00000001.log'],
     ['from a chunk file', '00000001.chunks'],
   ])('has none of a clock that was ahead by two minutes, also after a restart %s', async (_, file) => {
-    const folder = testFolder();
+    const folder = testDirectory();
     const clock = new FakeClock();
     const wrong = new AdjustableClock(clock);
     const store = await open(folder, clock, { clock: wrong });
@@ -499,7 +499,7 @@ describe('a store of series that starts with a wrong clock', () => {
     ['behind', -10 * 24 * HOUR_MS],
     ['ahead', 10 * 24 * HOUR_MS],
   ])('%s has its samples when the clock is right again', async (_, aheadMs) => {
-    const folder = testFolder();
+    const folder = testDirectory();
     const clock = new FakeClock();
     const before = await open(folder, clock);
     append(before, ['a', 'b'], clock.nowMs(), 1);
@@ -531,7 +531,7 @@ describe('the log of a store, read for forwarding', () => {
   };
 
   it('has every sample once, also when it is continued after a restart', async () => {
-    const folder = testFolder();
+    const folder = testDirectory();
     const clock = new FakeClock();
     const first = await open(folder, clock);
     const follower = first.readFrom(first.end);
@@ -554,7 +554,7 @@ describe('the log of a store, read for forwarding', () => {
     ['of another folder', () => ({ part: 9, offset: 0 }), ['a 1', 'a 2']],
   ])('is read after a position %s', async (_, position, expected) => {
     const clock = new FakeClock();
-    const store = await open(testFolder(), clock);
+    const store = await open(testDirectory(), clock);
     append(store, ['a'], clock.nowMs(), 1);
     const follower = store.readFrom(position(store.end.offset));
     append(store, ['a'], clock.nowMs() + 1, 2);
@@ -562,7 +562,7 @@ describe('the log of a store, read for forwarding', () => {
   });
 
   it('continues with what is left if parts leave the window before they were read, and logs that', async () => {
-    const folder = testFolder();
+    const folder = testDirectory();
     const clock = new FakeClock();
     const errors: unknown[] = [];
     const log = { ...nullLog, error: (...line: unknown[]) => void errors.push(line) };
@@ -577,7 +577,7 @@ describe('the log of a store, read for forwarding', () => {
   });
 
   it('keeps full parts until they are released', async () => {
-    const folder = testFolder();
+    const folder = testDirectory();
     const clock = new FakeClock();
     const store = await open(folder, clock);
     const follower = store.readFrom(store.end);

@@ -4,7 +4,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { integrationKinds } from '@tocsin/notifier/receivers/integration-kinds';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { ClockedNotifier } from '../support/clocked-notifier';
 import { type EchoMode, EchoServers } from '../support/echo-server';
 import { apiLeaks, leaks, stateLines } from '../support/leaks';
@@ -26,7 +26,7 @@ async function testAllReceivers(notifier: ClockedNotifier): Promise<string> {
 describe('secrets sent to receivers that repeat them', () => {
   it.each(modes)('do not appear in API, log or state if the receiver %s', async (mode) => {
     const servers = await started.add(EchoServers.start(mode));
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     let files = 0;
     const config = echoedConfig(servers, (text) => folder.write(`secret-${files++}`, `${text}\n`));
     const lines: string[] = [];

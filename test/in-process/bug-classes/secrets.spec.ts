@@ -117,7 +117,7 @@ describe('secrets (AM#1479, AM#2247; VM header fixes)', () => {
 });
 
 async function runWithWebConfig(text: string, config: (url: string) => string, options: object): Promise<NotifierRun> {
-  const { TempFolder } = await import('../../support/temp-folder');
-  const folder = await started.add(new TempFolder());
+  const { TempDirectory } = await import('../../support/temp-directory');
+  const folder = await started.add(new TempDirectory());
   return NotifierRun.start(started, config, { ...options, webConfigFile: folder.write('web.yml', `${text}\n`) });
 }

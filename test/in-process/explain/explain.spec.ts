@@ -3,7 +3,7 @@ import type { Statement } from '@tocsin/api/explanation';
 import type { TimelinePage } from '@tocsin/api/timeline';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { NotifierRun } from '../support/notifier-run';
 import { EvaluatorRun } from './evaluator-run';
 import { NOTIFICATIONS } from './notifications';
@@ -122,7 +122,7 @@ describe('the answer to "Is it firing?" after a change of its rule', () => {
   const rules = readFileSync('test/in-process/explain/rules.yml', 'utf8');
 
   it.each(RULE_CHANGES)('$what', async ({ edit: [before, after], after: [returned, minutes], firing }) => {
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     const run = await EvaluatorRun.start(started, {}, folder.write('rules.yml', rules));
     await play(run, { metrics: [['disk is full', 10]] });
     folder.write('rules.yml', rules.replace(before, after));
@@ -249,7 +249,7 @@ describe('the alert that is meant', () => {
   });
 
   it('has the external labels of the evaluator while it is pending, also for silences', async () => {
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     const relabelling = 'alerting: { alert_relabel_configs: [{ action: labeldrop, regex: replica }] }';
     const config = folder.write(
       'prometheus.yml',

@@ -9,7 +9,7 @@ import { DiskLineLog } from '@tocsin/state/disk/disk-line-log';
 import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 
 /** Maximum number of checks whether a notifier is idle; one per ms while it waits for the network. */
 const MAX_CHECKS = 20_000;
@@ -30,7 +30,7 @@ export interface PostedAlert {
 /** A complete notifier with its state in memory. The test moves its time, and each method waits until the notifier is
  *  idle. It keeps its state when it is stopped and started again. */
 export class ClockedNotifier {
-  private readonly folder = new TempFolder();
+  private readonly folder = new TempDirectory();
   private running: RunningNotifier | null = null;
   /** Number of deliveries that the test leaves unanswered. The notifier counts as idle in spite of them. */
   unanswered = 0;

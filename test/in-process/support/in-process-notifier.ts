@@ -6,7 +6,7 @@ import { type RunningNotifier, startNotifier } from '@tocsin/notifier/main';
 import { DEFAULT_OPTIONS } from '@tocsin/notifier/testing/default-options';
 import { type Backend, openBackend } from '@tocsin/state/instance/backend.client';
 import type { RedisPlace } from '../../support/redis';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 
 /** A complete notifier in the test's process, so that its clock can be moved. It keeps its state over `halt` and
  *  `resume`. */
@@ -17,7 +17,7 @@ export class InProcessNotifier<C extends Clock = Clock> {
   readonly warnings: string[] = [];
 
   private constructor(
-    private readonly folder: TempFolder,
+    private readonly folder: TempDirectory,
     readonly clock: C,
     private redis: RedisPlace | null,
     private readonly redisOutageGraceMs: number,
@@ -29,7 +29,7 @@ export class InProcessNotifier<C extends Clock = Clock> {
     redis: RedisPlace | null = null,
     redisOutageGraceMs = 30_000,
   ): Promise<InProcessNotifier<C>> {
-    const folder = new TempFolder();
+    const folder = new TempDirectory();
     folder.write('alertmanager.yml', config);
     const notifier = new InProcessNotifier(folder, clock, redis, redisOutageGraceMs);
     await notifier.resume();

@@ -1,5 +1,5 @@
 import { tocsin } from '@tocsin/cli/testing/fake-server';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 
 /** What a Prometheus knows that scrapes every minute. */
 export class ScrapedMinutes {
@@ -30,7 +30,7 @@ export class ScrapedMinutes {
       input_series: Array.from(this.series, ([series, values]) => ({ series, values: this.filled(values).join(' ') })),
       promql_expr_test: [{ eval_time: `${this.minutes - 1}m`, expr, exp_samples: samples }],
     };
-    const folder = new TempFolder();
+    const folder = new TempDirectory();
     try {
       const file = folder.write('test.yml', JSON.stringify({ rule_files: [ruleFile], tests: [test] }));
       const { out, err } = await tocsin('test', 'rules', file);

@@ -9,7 +9,7 @@ import { getAlerts, metric } from '../../support/alertmanager-api';
 import { FakeQueryApi } from '../../support/fake-query-api';
 import { RunningProcess } from '../../support/process';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { PROGRAM, startEvaluator, startNotifier } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
 import { WebhookSink } from '../../support/webhook-sink';
@@ -75,7 +75,7 @@ async function prepareCompose(sink: WebhookSink, datasource: FakeQueryApi) {
   const { services } = parse(text, { merge: true }) as {
     services: Record<string, { command: string[]; environment?: Record<string, string> }>;
   };
-  const folder = await started.add(new TempFolder());
+  const folder = await started.add(new TempDirectory());
   folder.write('alertmanager.yml', toConfig(sink));
   folder.write('rules.yml', RULES);
   const store = await started.add(RemoteStore.start());

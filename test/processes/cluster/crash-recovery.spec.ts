@@ -6,7 +6,7 @@ import { expectForIsKept, expectResolvedIsSent, FOR_RULES } from '../../support/
 import { seededRandom } from '../../support/random';
 import { startRedis } from '../../support/redis';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { startEvaluator, startNotifier } from '../../support/tocsin';
 import { WebhookSink } from '../../support/webhook-sink';
 
@@ -43,7 +43,7 @@ describe('kill -9 in a cluster', () => {
       const datasource = await started.add(FakeQueryApi.start());
       const config = webhookConfig(sink.url, { groupWaitMs: 100, groupIntervalMs: 1_000 });
       await started.add(startNotifier({ config, redis }));
-      const ruleFile = (await started.add(new TempFolder())).write('rules.yml', FOR_RULES);
+      const ruleFile = (await started.add(new TempDirectory())).write('rules.yml', FOR_RULES);
       const evaluator = { ruleFile, datasourceUrl: datasource.url, redis };
       const evaluators = [await started.add(startEvaluator(evaluator)), await started.add(startEvaluator(evaluator))];
       const random = seededRandom('crashes of evaluators');

@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { metric } from '../../support/alertmanager-api';
 import { FakeQueryApi } from '../../support/fake-query-api';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { startEvaluator, startNotifier, startStandalone, type Tocsin } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
 import { WebhookSink } from '../../support/webhook-sink';
@@ -33,15 +33,15 @@ async function get<Data>({ evaluatorUrl }: Tocsin, path: string): Promise<Data> 
   return ((await (await fetch(evaluatorUrl + path)).json()) as { data: Data }).data;
 }
 
-async function untilAlone(isAlone: boolean, evaluators: readonly Tocsin[]): Promise<void> {
+async function waitForOutageMode(isInOutageMode: boolean, evaluators: readonly Tocsin[]): Promise<void> {
   for (const evaluator of evaluators) {
-    await waitFor(`an evaluator that ${isAlone ? 'works alone' : 'uses Redis'}`, async () => {
+    await waitFor(`an evaluator that ${isInOutageMode ? 'works alone' : 'uses Redis'}`, async () => {
       const response = await fetch(`${evaluator.evaluatorUrl}/-/ready`);
-      return (await response.text()).includes('evaluated all rules alone') === isAlone && response.ok;
+      return (await response.text()).includes('evaluated all rules alone') === isInOutageMode && response.ok;
     });
     const status = await get<EvaluationStatus>(evaluator, '/api/tocsin/v1/rules/status');
-    expect(status.aloneSince !== undefined).toBe(isAlone);
-    expect(await metric(evaluator.evaluatorUrl, 'tocsin_evaluator_outage_mode')).toBe(Number(isAlone));
+    expect(status.aloneSince !== undefined).toBe(isInOutageMode);
+    expect(await metric(evaluator.evaluatorUrl, 'tocsin_evaluator_outage_mode')).toBe(Number(isInOutageMode));
   }
 }
 
@@ -70,7 +70,10 @@ describe.concurrent('evaluators without Redis', () => {
   it('evaluate all rules alone, whatever is wrong with Redis, and share them again afterwards', async () => {
     const { server, redis, sink, datasource, problems, notified, untilNotified } = await startSurroundings();
     const store = await started.add(RemoteStore.start());
-    const ruleFile = (await started.add(new TempFolder())).write('rules.yml', `groups:${GROUPS.map(rulesOf).join('')}`);
+    const ruleFile = (await started.add(new TempDirectory())).write(
+      'rules.yml',
+      `groups:${GROUPS.map(rulesOf).join('')}`,
+    );
     const twice = (start: () => Promise<Tocsin>) => Promise.all([started.add(start()), started.add(start())]);
     const notifiers = await twice(() => startNotifier({ config: configOf(sink), redis, flags: [GRACE] }));
     const flags = [GRACE, `--remote-write.url=${store.url}`, ...notifiers.map(({ url }) => `--notifier.url=${url}`)];
@@ -95,11 +98,11 @@ describe.concurrent('evaluators without Redis', () => {
       // As if their machine failed. Redis comes back empty.
       ['killed', () => (server.signal('SIGKILL'), one.kill()), () => server.restart().then(() => one.restart())],
     ];
-    let aloneMs = 0;
+    let outageModeMs = 0;
     for (const [fault, begin, end] of faults) {
       await begin();
-      await untilAlone(true, fault === 'killed' ? [two] : [one, two]);
-      aloneMs = Date.now();
+      await waitForOutageMode(true, fault === 'killed' ? [two] : [one, two]);
+      outageModeMs = Date.now();
       problems.add(fault);
       await untilNotified('firing', fault);
       await waitFor(
@@ -109,14 +112,16 @@ describe.concurrent('evaluators without Redis', () => {
             .length,
       );
       await end();
-      await untilAlone(false, [one, two]);
+      await waitForOutageMode(false, [one, two]);
       problems.delete(fault);
       await untilNotified('resolved', fault);
     }
     // Time without evaluations makes the start later, but by less than the time that the alerts had been pending.
     for (const evaluator of [one, two]) {
       await waitFor('pending alerts that started before the last outage', async () => {
-        return (await pendingSince(evaluator)).filter((sinceMs) => sinceMs < aloneMs - 2_000).length === GROUPS.length;
+        return (
+          (await pendingSince(evaluator)).filter((sinceMs) => sinceMs < outageModeMs - 2_000).length === GROUPS.length
+        );
       });
     }
     await waitFor('one evaluation of each group for the same time', () => {
@@ -136,7 +141,7 @@ describe.concurrent('evaluators without Redis', () => {
     server.signal('SIGKILL');
     const options = { config: configOf(sink), datasourceUrl: datasource.url, redis, flags: [GRACE] };
     const tocsin = await started.add(startStandalone({ ...options, rules: `groups:${rulesOf('a')}` }));
-    await untilAlone(true, [tocsin]);
+    await waitForOutageMode(true, [tocsin]);
     problems.add('first');
     await untilNotified('firing', 'first', 1);
 
@@ -146,7 +151,7 @@ describe.concurrent('evaluators without Redis', () => {
     await untilNotified('resolved', 'first', 1);
 
     await server.restart();
-    await untilAlone(false, [tocsin]);
+    await waitForOutageMode(false, [tocsin]);
     problems.add('second');
     await untilNotified('firing', 'second', 1);
     expect(notified('resolved', 'first')).toEqual(new Set(['a']));

@@ -7,7 +7,7 @@ import { clockOffBy } from '../../support/fake-time';
 import { waitedMs } from '../../support/process-usage';
 import { startRedis } from '../../support/redis';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { startEvaluator, startNotifier } from '../../support/tocsin';
 import { sleep, waitFor } from '../../support/wait-for';
 import { gist, WebhookSink } from '../../support/webhook-sink';
@@ -42,7 +42,7 @@ describe.each(CLOCKS)('two evaluators and two notifiers with one Redis, %s', (_,
     datasource = await started.add(FakeQueryApi.start());
     datasource.answers(() => [{ labels: { instance: 'here' }, value: 1 }]);
     const redis = await started.add(startRedis());
-    const ruleFile = (await started.add(new TempFolder())).write('rules.yml', RULES);
+    const ruleFile = (await started.add(new TempDirectory())).write('rules.yml', RULES);
     const config = webhookConfig(sink.url, { groupWaitMs: GROUP_WAIT_MS, groupIntervalMs: GROUP_INTERVAL_MS });
     const notifier = { config, redis };
     const evaluator = { ruleFile, datasourceUrl: datasource.url, redis };

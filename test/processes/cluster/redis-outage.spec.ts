@@ -60,11 +60,11 @@ const notified = (...expected: string[]): Promise<void> =>
 const quiet = (): Promise<void> => cluster.pass(4 * GROUP_INTERVAL_MS);
 
 /** Waits until the notifiers work alone, or share their state again. */
-async function untilAlone(isAlone: boolean, ...notifiers: InProcessNotifier[]): Promise<void> {
+async function waitForOutageMode(isInOutageMode: boolean, ...notifiers: InProcessNotifier[]): Promise<void> {
   for (const notifier of notifiers) {
-    await cluster.until(isAlone ? 'a notifier that works alone' : 'a notifier with shared state', async () => {
+    await cluster.until(isInOutageMode ? 'a notifier that works alone' : 'a notifier with shared state', async () => {
       const { status, text } = await ready(notifier);
-      return status === 200 && text.includes('works alone') === isAlone;
+      return status === 200 && text.includes('works alone') === isInOutageMode;
     });
   }
 }
@@ -120,7 +120,7 @@ describe('Redis unavailable', () => {
     const interruptedAtMs = cluster.clock.nowMs();
     const alone = alert('alone');
     const early = postBody(one.url, JSON.stringify([alone]));
-    await untilAlone(true, one, two);
+    await waitForOutageMode(true, one, two);
     if (!(await early).ok) await post(one, [alone]);
     await notified('firing alone');
     const tookMs = cluster.clock.nowMs() - interruptedAtMs;
@@ -138,7 +138,7 @@ describe('Redis unavailable', () => {
     expect(gists()).toEqual(['firing alone', 'firing before']);
 
     await cluster.resumeRedis();
-    await untilAlone(false, one, two);
+    await waitForOutageMode(false, one, two);
     expect(await metricOf(one, 'tocsin_outage_mode')).toBe(0);
     const all = ['alone', 'before', 'silenced alone'];
     await cluster.until('both notifiers to have all alerts', async () => (await alertnames(two)).join() === all.join());
@@ -175,14 +175,14 @@ describe('Redis unavailable', () => {
     const alone = alert('alone');
     const answer = await cluster.during(postBody(one.url, JSON.stringify([alone])));
     expect(answer.status).toBe(503);
-    await untilAlone(true, one, two);
+    await waitForOutageMode(true, one, two);
     expect(await metricOf(one, 'tocsin_state_available')).toBe(0);
     expect((await ready(one)).text).toContain('works alone');
     await post(one, [alone]);
     await notified('firing alone');
 
     await operate(mend);
-    await untilAlone(false, one, two);
+    await waitForOutageMode(false, one, two);
     await cluster.until(
       'both notifiers to have all alerts',
       async () => (await alertnames(two)).join() === 'alone,before',
@@ -198,7 +198,7 @@ describe('Redis unavailable', () => {
     await post(one, [alert('short', 30_000)]);
     await notified('firing short');
     await cluster.interruptRedis('SIGKILL');
-    await untilAlone(true, one, two);
+    await waitForOutageMode(true, one, two);
     await cluster.pass(35_000);
     // It may be repeated: the notification may not have been recorded when Redis was killed.
     expect(gists()).not.toContain('resolved short');
@@ -214,11 +214,11 @@ describe('Redis unavailable', () => {
     await notified('firing short');
     await cluster.recorded(1);
     await cluster.interruptRedis('SIGKILL');
-    await untilAlone(true, one, two);
+    await waitForOutageMode(true, one, two);
     await cluster.pass(60_000);
     const three = await cluster.addNotifier();
     await cluster.resumeRedis();
-    await untilAlone(false, one, two, three);
+    await waitForOutageMode(false, one, two, three);
     await quiet();
     expect(gists()).toEqual(['firing short']);
     await cluster.pass(40_000);
@@ -276,13 +276,13 @@ describe('Redis unavailable', () => {
     expect((await cluster.during(postBody(notifier.url, JSON.stringify([alert('a')])))).status).toBe(503);
     await cluster.pass(30_000);
     expect((await ready(notifier)).status).toBe(503);
-    await untilAlone(true, notifier);
+    await waitForOutageMode(true, notifier);
     const timeline = await fetch(`${notifier.url}/api/tocsin/v1/timeline`);
     expect([timeline.status, await timeline.text()]).toEqual([503, 'Redis is unavailable\n']);
     await post(notifier, [alert('a')]);
     await notified('firing a');
     await cluster.resumeRedis();
-    await untilAlone(false, notifier);
+    await waitForOutageMode(false, notifier);
     await quiet();
     expect(gists()).toEqual(['firing a']);
     expect(await alertnames(notifier)).toEqual(['a']);

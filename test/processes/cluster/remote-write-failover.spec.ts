@@ -3,7 +3,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { FakeQueryApi } from '../../support/fake-query-api';
 import { startRedis } from '../../support/redis';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { startEvaluator } from '../../support/tocsin';
 import { sleep, waitFor } from '../../support/wait-for';
 
@@ -18,7 +18,7 @@ describe('queued samples of a killed evaluator', () => {
     const redis = await started.add(startRedis());
     const datasource = await started.add(FakeQueryApi.start());
     const store = await started.add(RemoteStore.start());
-    const ruleFile = (await started.add(new TempFolder())).write('rules.yml', `groups: [${RULES.join(', ')}]`);
+    const ruleFile = (await started.add(new TempDirectory())).write('rules.yml', `groups: [${RULES.join(', ')}]`);
     datasource.answers((expr, evaluationTimeMs) => [{ labels: { of: expr }, value: evaluationTimeMs }]);
     const flags = [`--remote-write.url=${store.url}`, '--rules.system-alerts=none'];
     const evaluator = { ruleFile, datasourceUrl: datasource.url, redis, flags };

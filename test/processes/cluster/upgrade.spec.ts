@@ -7,7 +7,7 @@ import { FakeQueryApi } from '../../support/fake-query-api';
 import { startRedis } from '../../support/redis';
 import { buildRelease, LAST_RELEASE } from '../../support/released-program';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { PROGRAM, startEvaluator, startNotifier, startStandalone, type Tocsin } from '../../support/tocsin';
 import { sleep, waitFor } from '../../support/wait-for';
 import { gist, WebhookSink } from '../../support/webhook-sink';
@@ -73,11 +73,11 @@ async function expectNotifiedOnce(firing: readonly string[], resolved: readonly 
 }
 
 describe.skipIf(LAST_RELEASE === null)(`with the last release, ${release}`, () => {
-  let folder: TempFolder;
+  let folder: TempDirectory;
   let released: string;
 
   beforeAll(() => {
-    folder = new TempFolder();
+    folder = new TempDirectory();
     released = buildRelease(LAST_RELEASE!, folder);
   }, BUILD_LIMIT_MS);
   afterAll(() => folder.stop());

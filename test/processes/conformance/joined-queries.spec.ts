@@ -16,7 +16,7 @@ import { Prometheus } from '../../support/prometheus';
 import { seededRandom } from '../../support/random';
 import { COUNTERS, GAUGES, RandomPromql } from '../../support/random-promql';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { waitFor } from '../../support/wait-for';
 import { writeSeries, type WrittenSeries } from '../../support/write-series';
 
@@ -116,7 +116,7 @@ function errorOf(health: RuleHealth | undefined): string {
 }
 
 async function startVictoriaMetrics(): Promise<{ url: string; stop(): Promise<void> }> {
-  const folder = new TempFolder();
+  const folder = new TempDirectory();
   const address = `127.0.0.1:${await freePort()}`;
   const args = [`-httpListenAddr=${address}`, `-storageDataPath=${folder.file('data')}`, '-retentionPeriod=100y'];
   const server = await RunningProcess.spawn({ command: 'victoria-metrics', args });

@@ -2,7 +2,7 @@ import { freePort } from '@tocsin/common/testing/free-port';
 import { afterEach, describe, expect, it } from 'vitest';
 import { RunningProcess } from '../../support/process';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { PROGRAM } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
 
@@ -59,7 +59,7 @@ describe('the built program, started like Alertmanager', () => {
     ['prometheus-operator for an old Alertmanager', OLD_OPERATOR],
     ['the Helm chart', CHART],
   ])('runs with the arguments of %s', async (_, flags) => {
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     folder.write('alertmanager.yml', CONFIG);
     folder.write('web-config.yaml', '{}\n');
     const port = await freePort();

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { FakeReceivers } from '../../saved-state/fake-receivers';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { startStandalone, type Tocsin } from '../../support/tocsin';
 
 /** `examples/monitoring/` on the metrics of a running Tocsin that scrapes itself, and in which some things fail. */
@@ -91,7 +91,7 @@ let tocsin: Tocsin;
 beforeAll(async () => {
   const receivers = await started.add(FakeReceivers.start());
   receivers.statusOf = (path) => (path === '/missing' ? 404 : 200);
-  const folder = await started.add(new TempFolder());
+  const folder = await started.add(new TempDirectory());
   const file = folder.write('prometheus.yml', '');
   const flags = [`--evaluator.config.file=${file}`];
   const config = alertmanagerConfig(receivers.url);

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { PYTHON_ENV } from '../../support/package-files';
 import { PushServer } from '../../support/push-server';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 
 /** Real clients push to Tocsin. Those for Go and Java are in `test/processes/system/push-clients.spec.ts`. */
 
@@ -89,7 +89,7 @@ delete_from_gateway(gateway, job='removed')
 
 describe('the push API with the client for Python', () => {
   it('takes, adds to and deletes a group', async () => {
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     const script = folder.write('push.py', PYTHON_SCRIPT);
     await promisify(execFile)('python3', [script, server.url], { env: { ...process.env, ...PYTHON_ENV } });
     const page = (await server.push.page()).filter((line) => !line.includes('_created{'));

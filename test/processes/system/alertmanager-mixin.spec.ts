@@ -5,7 +5,7 @@ import { type Situation, SITUATIONS } from '../../in-process/support/monitored-s
 import { ScrapedMinutes } from '../../in-process/support/scraped-minutes';
 import { missingPrograms } from '../../support/missing-programs';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { startNotifier } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
 
@@ -68,12 +68,12 @@ const ALERTS: Record<keyof typeof SITUATIONS, readonly string[]> = {
 
 describe.skipIf(noGo !== '')(`Alertmanager's mixin${noGo}`, () => {
   const started = new Started();
-  let folder: TempFolder;
+  let folder: TempDirectory;
   let mixin: string;
   let rules: string;
 
   beforeAll(() => {
-    folder = new TempFolder();
+    folder = new TempDirectory();
     mixin = downloadMixin();
     rules = folder.write('alertmanager.json', renderAlerts(mixin));
   }, 300_000);

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Amtool, AmtoolPair, type AmtoolResult } from '../../support/amtool';
 import { RunningProcess } from '../../support/process';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { PROGRAM } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
 
@@ -31,7 +31,7 @@ let pair: AmtoolPair;
 let httpFile: string;
 
 beforeAll(async () => {
-  const folder = await started.add(new TempFolder());
+  const folder = await started.add(new TempDirectory());
   folder.write('alertmanager.yml', CONFIG);
   httpFile = folder.write('http.yml', 'basic_auth: { username: me, password: secret }\n');
   const flags = [

@@ -9,7 +9,7 @@ import { parse } from 'yaml';
 import { Alertmanager } from '../../support/alertmanager';
 import { kindOfMistake } from '../../support/kind-of-mistake';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { PROGRAM } from '../../support/tocsin';
 
 /** Compares Tocsin's parser of `alertmanager.yml` with Alertmanager and amtool 0.25. */
@@ -166,7 +166,7 @@ describe('printed configuration', () => {
     ['old', oldConfig] as const,
     ...comparable('good').map((name) => [name, readFileSync(`${testdata}/good/${name}`, 'utf8')] as const),
   ])('is valid in amtool and has the same routes as the file: %s', async (_, text) => {
-    const folder = await started.add(Promise.resolve(new TempFolder()));
+    const folder = await started.add(Promise.resolve(new TempDirectory()));
     const file = folder.write('file.yml', text);
     const shown = folder.write('shown.yml', original(text));
     expect(amtool('check-config', shown)).toMatchObject({ status: 0, text: expect.stringContaining('SUCCESS') });
@@ -176,7 +176,7 @@ describe('printed configuration', () => {
   });
 
   it.each(['on-muted', 'ntfy'])("is valid in amtool without Tocsin's own settings: %s", async (name) => {
-    const folder = await started.add(Promise.resolve(new TempFolder()));
+    const folder = await started.add(Promise.resolve(new TempDirectory()));
     const shown = folder.write('shown.yml', original(readFileSync(`${testdata}/good/${name}.yml`, 'utf8')));
     expect(amtool('config', 'routes', `--config.file=${shown}`).status).toBe(0);
   });

@@ -7,7 +7,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { webhookConfig } from '../../support/configs';
 import { RunningProcess } from '../../support/process';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { waitFor } from '../../support/wait-for';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
@@ -31,15 +31,15 @@ afterEach(() => started.stopAll());
 const TIMERS = { groupWaitMs: 1_000, groupIntervalMs: 1_000 };
 
 /** A folder with an `alertmanager.yml`. */
-async function configured(text = webhookConfig('http://127.0.0.1:1/', TIMERS)): Promise<TempFolder> {
-  const folder = await started.add(new TempFolder());
+async function configured(text = webhookConfig('http://127.0.0.1:1/', TIMERS)): Promise<TempDirectory> {
+  const folder = await started.add(new TempDirectory());
   folder.write('alertmanager.yml', text);
   return folder;
 }
 
 describe('bin/tocsin', () => {
   it('prints its help after less than a second of CPU time', async () => {
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     // CPU time, because real time depends on other processes.
     const hook = folder.write(
       'hook.cjs',
@@ -69,7 +69,7 @@ describe('bin/tocsin', () => {
 
   describe('on a machine with Node.js 20', () => {
     async function oldMachine() {
-      const folder = await started.add(new TempFolder());
+      const folder = await started.add(new TempDirectory());
       chmodSync(folder.write('node', '#!/bin/sh\necho v20.19.0\n'), 0o755);
       return { folder, env: { PATH: `${folder.path}:${process.env['PATH']}` } };
     }
@@ -95,7 +95,7 @@ describe('bin/tocsin', () => {
   });
 
   it('has enough threads to look up names while DNS does not answer for others', async () => {
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     // Half of the threads look up names. All are created when the first one is needed.
     const hook = folder.write(
       'hook.cjs',
@@ -111,7 +111,7 @@ describe('bin/tocsin', () => {
   });
 
   it('runs from any folder and through symbolic links', async () => {
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     symlinkSync(PROGRAM, folder.file('first'));
     symlinkSync('first', folder.file('second'));
     expect(await run('./second', ['--version'], folder.path)).toMatchObject({
@@ -129,7 +129,7 @@ describe('bin/tocsin', () => {
   });
 
   it('explains how to build it if that was not done', async () => {
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     mkdirSync(folder.file('bin'));
     copyFileSync(PROGRAM, folder.file('bin/tocsin'));
     const { code, out, err } = await run(folder.file('bin/tocsin'), ['--help']);
@@ -148,7 +148,7 @@ describe('bin/tocsin', () => {
       /^tocsin: error: cannot reach http:\/\/127\.0\.0\.1:9/,
     ],
   ])('rejects %j with an error on stderr and exit code 1', async (args, error) => {
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     const { code, out, err } = await run(PROGRAM, args, folder.path);
     expect([code, out]).toEqual([1, '']);
     expect(err).toMatch(error);
@@ -219,7 +219,7 @@ describe('tocsin check rules', () => {
   });
 
   it('prints every error with its position', async () => {
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     const file = folder.write(
       'rules.yml',
       'groups:\n  - name: a\n    rules:\n      - alert: X\n        expr: up\n        fro: 5m\n      - alert: Y\n        expr: up\n        for: soon\n',
@@ -340,7 +340,7 @@ describe('quick start', () => {
     [', also if another program uses the port of its receiver', () => takePort(5001), false],
   ])('prints the notification of the example alert in its banner%s', async (_, prepare, restarts) => {
     await prepare();
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     const [port, evaluatorPort] = [await freePort(), await freePort()];
     const start = async () => {
       const server = await started.add(
@@ -378,7 +378,7 @@ describe('quick start', () => {
 
   it('takes other ports if another program uses the usual ones, and scrapes itself there', async () => {
     for (const port of [9093, 8880]) await takePort(port);
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     const env = { REDIS_URL: '' };
     const server = await started.add(RunningProcess.spawn({ command: PROGRAM, args: [], cwd: folder.path, env }));
     await waitFor('the banner', () => server.output.includes('/metrics/job/demo'), { limitMs: 60_000 });

@@ -6,7 +6,7 @@ import { expectForIsKept, expectResolvedIsSent, FOR_RULES } from '../../support/
 import { killUnderLoad } from '../../support/kills-under-load';
 import { seededRandom } from '../../support/random';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { startStandalone } from '../../support/tocsin';
 import { WebhookSink } from '../../support/webhook-sink';
 
@@ -55,7 +55,7 @@ describe('kill -9 of a standalone process', () => {
     'under load loses no accepted alert, silence or push, also just after the start and on a full disk',
     { timeout: 120_000 + KILLS * 20_000 },
     async () => {
-      const folder = await started.add(new TempFolder());
+      const folder = await started.add(new TempDirectory());
       const { accepted, refused, lost, problems } = await killUnderLoad(
         folder,
         seededRandom('kills under load'),

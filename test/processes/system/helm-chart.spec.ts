@@ -6,7 +6,7 @@ import { parseCommandLine } from '@tocsin/cli/testing/parse-command-line';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { type Manifest, provideHelm, typeErrorsIn, whyNoHelm } from '../../support/helm';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 
 const CHART = fileURLToPath(new URL('../../../deploy/helm/tocsin', import.meta.url));
 const missing = whyNoHelm();
@@ -81,7 +81,7 @@ networkPolicy: { enabled: true, from: [{ namespaceSelector: {} }] }
 
 describe.skipIf(missing !== '' && !process.env['CI'])(`the Helm chart${missing && ` (needs ${missing})`}`, () => {
   let program: string;
-  const folder = new TempFolder();
+  const folder = new TempDirectory();
 
   beforeAll(() => void (program = provideHelm()), 30 * MINUTES);
   afterAll(() => folder.stop());

@@ -9,7 +9,7 @@ import { PYTHON_ENV } from '../../support/package-files';
 import { portOf } from '../../support/port-of';
 import { RunningProcess } from '../../support/process';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { startStandalone } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
 
@@ -77,7 +77,7 @@ describe('examples of metrics', () => {
   for (const { name, missing } of all) if (missing !== '') it.skip(`${name}${missing}`);
 
   it.each(runnable)('$name', async ({ name, pages = {} }) => {
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     cpSync(join(EXAMPLES, name), folder.path, { recursive: true });
     symlinkSync(fileURLToPath(new URL('../../../node_modules', import.meta.url)), folder.file('node_modules'));
     const ports = new Map<number, number>();
@@ -131,7 +131,7 @@ function replacePorts(folder: string, ports: ReadonlyMap<number, number>): void 
   }
 }
 
-async function runServer(commands: string, listen: string, folder: TempFolder): Promise<void> {
+async function runServer(commands: string, listen: string, folder: TempDirectory): Promise<void> {
   const command = `exec ${commands.trim().replaceAll('/tmp/', `${folder.path}/`)} ${listen}`;
   await started.add(await RunningProcess.spawn({ command: 'bash', args: ['-c', command], cwd: folder.path }));
 }

@@ -3,7 +3,7 @@ import { SituationTargets } from '../../support/no-data/situation-targets';
 import { RECORDING_RULES, type Situation, SITUATIONS, TWIN_SITUATIONS } from '../../support/no-data/situations';
 import { Prometheus } from '../../support/prometheus';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { startStandalone } from '../../support/tocsin';
 import { sleep, waitFor } from '../../support/wait-for';
 import { WebhookSink } from '../../support/webhook-sink';
@@ -48,7 +48,7 @@ const resolvedByPrometheus = new Set<string>();
 /** Plays all situations at the same time, in about four minutes. */
 beforeAll(async () => {
   const targets = await started.add(SituationTargets.start(ALL));
-  const directory = await started.add(new TempFolder());
+  const directory = await started.add(new TempDirectory());
   const alertsFile = directory.write('alerts.yml', toRuleFile('situations', ALERTING_RULES));
   const ruleFiles = [alertsFile, directory.write('recorded.yml', toRuleFile('recorded', RECORDING_RULES))];
   const writeScraperConfig = () =>

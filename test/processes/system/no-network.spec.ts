@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { portOf } from '../../support/port-of';
 import { RunningProcess } from '../../support/process';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { waitFor } from '../../support/wait-for';
 
 const SETUP = new URL('../../../scripts/lib/setup.mjs', import.meta.url).href;
@@ -15,7 +15,7 @@ afterEach(() => started.stopAll());
 
 /** The first step of `npm start`, for a project with one package and an empty cache. */
 async function install(registryPort: number): Promise<RunningProcess> {
-  const folder = await started.add(new TempFolder());
+  const folder = await started.add(new TempDirectory());
   const manifest = { dependencies: { ms: '2.1.3' } };
   folder.write('package.json', JSON.stringify(manifest));
   const packages = { '': manifest, 'node_modules/ms': { version: '2.1.3' } };

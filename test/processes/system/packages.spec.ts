@@ -5,7 +5,7 @@ import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { asRoot, commandsOf } from '../../support/documentation/as-root';
 import { EmptySystem, PACKAGES, whyNoEmptySystem } from '../../support/empty-system';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 
 const missing = whyNoEmptySystem();
 const isLeftOut = missing !== '' && !process.env['CI'];
@@ -89,7 +89,7 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
   });
 
   it('the archive has the native code that remote write needs', async () => {
-    const folder = new TempFolder();
+    const folder = new TempDirectory();
     try {
       // A request without series, compressed with Snappy, is one zero.
       folder.write(
@@ -212,7 +212,7 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
   });
 
   it('the npm package runs the quick start', async () => {
-    const folder = new TempFolder();
+    const folder = new TempDirectory();
     try {
       const [install = ''] = commandsOf('docs/install.md', 'npm package');
       const env = { ...process.env, npm_config_prefix: folder.path, npm_config_ignore_scripts: 'true' };

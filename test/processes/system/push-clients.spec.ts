@@ -6,7 +6,7 @@ import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import { missingPrograms } from '../../support/missing-programs';
 import { PushServer } from '../../support/push-server';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 
 /** Clients for Go and Java, from their registries, push to Tocsin. Those for Node.js and Python are in
  *  `test/processes/quick/push-clients.spec.ts`. */
@@ -22,7 +22,7 @@ beforeEach(async () => {
 
 /** Runs commands in a copy of a client's folder. */
 async function run(client: string, ...commands: readonly (readonly string[])[]): Promise<void> {
-  const folder = await started.add(new TempFolder());
+  const folder = await started.add(new TempDirectory());
   cpSync(fileURLToPath(new URL(`push-clients/${client}`, import.meta.url)), folder.path, { recursive: true });
   for (const [program = '', ...args] of commands) await promisify(execFile)(program, args, { cwd: folder.path });
 }

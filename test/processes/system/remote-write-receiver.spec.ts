@@ -7,7 +7,7 @@ import { RunningProcess } from '../../support/process';
 import { Prometheus } from '../../support/prometheus';
 import { RemoteWriteReceiver } from '../../support/remote-write-receiver';
 import { Started, type Stoppable } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { waitFor } from '../../support/wait-for';
 
 const started = new Started();
@@ -25,7 +25,7 @@ const prometheus: StartSender = (address, url) => {
 };
 
 const vmagent: StartSender = async (address, url) => {
-  const folder = new TempFolder();
+  const folder = new TempDirectory();
   const config = {
     scrape_configs: [{ job_name: 'test', scrape_interval: '1s', static_configs: [{ targets: [address] }] }],
   };

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { afterAll, describe, expect, it } from 'vitest';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { PROGRAM } from '../../support/tocsin';
 
 const started = new Started();
@@ -40,7 +40,7 @@ describe('tocsin check rules', () => {
     const rules = INVALID_TEMPLATES.map((text, at) => {
       return { alert: `A${at}`, expr: 'up', [at % 2 === 0 ? 'labels' : 'annotations']: { x: text } };
     });
-    const folder = await started.add(new TempFolder());
+    const folder = await started.add(new TempDirectory());
     const file = folder.write('rules.yml', JSON.stringify({ groups: [{ name: 'g', rules }] }, null, 1));
     const errorsOf = (command: string): string[] => {
       const { status, stderr } = spawnSync(command, ['check', 'rules', file], { encoding: 'utf8' });

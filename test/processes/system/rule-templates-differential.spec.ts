@@ -2,7 +2,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { Exporter } from '../../support/exporter';
 import { Prometheus } from '../../support/prometheus';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { startEvaluator } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
 
@@ -148,7 +148,7 @@ async function startBoth(rules: string) {
   for (const [name, host, value] of SERIES) exporter.set(`probe{case="${name}",host="${host}"}`, value);
   const externalLabels = { cluster: 'eu', replica: 'a b' };
   const externalUrl = '--web.external-url=http://mon.example.com:9090/prom/';
-  const folder = await started.add(new TempFolder());
+  const folder = await started.add(new TempDirectory());
   const config = folder.write('prometheus.yml', JSON.stringify({ global: { external_labels: externalLabels } }));
   const flags = [externalUrl, '--web.route-prefix=/'];
   const theirs = await started.add(Prometheus.start({ scrape: exporter.address, rules, externalLabels, flags }));

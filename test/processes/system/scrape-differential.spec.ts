@@ -13,7 +13,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { portOf } from '../../support/port-of';
 import { Prometheus } from '../../support/prometheus';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 
 /** Debian's Prometheus and Tocsin scrape the same targets, which then change. Both must know the same series, with the
  *  same labels and values. */
@@ -109,7 +109,7 @@ function answerLikeTargets(): Server {
 let prometheus: Prometheus;
 let service: ScrapeService;
 const sink = new MemorySink();
-const folder = new TempFolder();
+const folder = new TempDirectory();
 
 beforeAll(async () => {
   const server = answerLikeTargets().listen(0, '127.0.0.1');

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { labelSetText } from '@tocsin/labels/label-set';
-import type { PageFormat } from '@tocsin/metrics/formats/page-reader';
-import { readPage } from '@tocsin/metrics/formats/read-page';
+import type { ExpositionFormat } from '@tocsin/metrics/formats/exposition-parser';
+import { parseExposition } from '@tocsin/metrics/formats/parse-exposition';
 import { afterAll, expect, it } from 'vitest';
 import { portOf } from '../../support/port-of';
 import { Prometheus } from '../../support/prometheus';
@@ -15,7 +15,7 @@ afterAll(() => started.stopAll());
 
 const PAGES = 400;
 
-const TYPES: Readonly<Record<PageFormat, string>> = {
+const TYPES: Readonly<Record<ExpositionFormat, string>> = {
   text: 'text/plain; version=0.0.4',
   openmetrics: 'application/openmetrics-text; version=1.0.0',
 };
@@ -43,12 +43,12 @@ const LINES = [
 const CHARACTERS = [...' \t\n\r"{},=#\\a1_:.-é'];
 
 interface Page {
-  readonly format: PageFormat;
+  readonly format: ExpositionFormat;
   readonly text: string;
 }
 
 function randomPage(random: Random): Page {
-  const format = random.pick<PageFormat>(['text', 'text', 'openmetrics']);
+  const format = random.pick<ExpositionFormat>(['text', 'text', 'openmetrics']);
   const lines = Array.from({ length: random.integer(1, 4) }, () => random.pick(LINES));
   const text = `${lines.join('\n')}\n${format === 'openmetrics' ? '# EOF\n' : ''}`;
   if (random.integer(1, 3) === 1) return { format, text };
@@ -61,7 +61,7 @@ function randomPage(random: Random): Page {
 
 /** The series of a page, sorted; null if it cannot be read. */
 function seriesOf({ format, text }: Page): string[] | null {
-  const reader = readPage(Buffer.from(text), format);
+  const reader = parseExposition(Buffer.from(text), format);
   const series = new Set<string>();
   while (reader.next()) {
     const labels = reader.labels();

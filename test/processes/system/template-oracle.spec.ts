@@ -13,7 +13,7 @@ import {
 } from '../../support/oracle-templates';
 import { findPackageFiles } from '../../support/package-files';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 
 /** Renders template texts with Debian's `amtool template render` (0.25, Go 1.19) and with Tocsin's engine, with the
  *  same data. amtool uses the default templates that Debian installs. Its data is a `template.Data`; in notifications,
@@ -66,7 +66,7 @@ function ours(source: string, form: Form): Outcome {
     : { ok: false, text: rendered.error.replaceAll('*template.Data', 'template.Data') };
 }
 
-function amtool(folder: TempFolder, source: string, form: Form): Promise<Outcome> {
+function amtool(folder: TempDirectory, source: string, form: Form): Promise<Outcome> {
   const globs = [...DEFAULTS, folder.file('own.tmpl')].map((path) => `--template.glob=${path}`);
   const args = ['template', 'render', ...globs, `--template.type=${form}`];
   const options = { env: { PATH: process.env['PATH'], HOME: folder.path, TZ: 'UTC' } };
@@ -97,7 +97,7 @@ const theirs = new Map<string, Outcome>();
 const key = (source: string, form: Form): string => `${form} ${source}`;
 
 beforeAll(async () => {
-  const folder = await started.add(new TempFolder());
+  const folder = await started.add(new TempDirectory());
   folder.write('own.tmpl', OWN);
   expect(templates.add('own.tmpl', OWN)).toBeNull();
   folder.write('data.json', ours('{{ toJson . }}', 'text').text);

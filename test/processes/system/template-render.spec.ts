@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { afterAll, describe, expect, it } from 'vitest';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { PROGRAM } from '../../support/tocsin';
 
 /** Compares `tocsin template render` with Debian's `amtool template render` 0.25: same flags, same output. amtool 0.25
@@ -9,7 +9,7 @@ import { PROGRAM } from '../../support/tocsin';
 
 const started = new Started();
 afterAll(() => started.stopAll());
-const folder = new TempFolder();
+const folder = new TempDirectory();
 afterAll(() => folder.stop());
 
 folder.write(

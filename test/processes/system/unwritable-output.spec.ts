@@ -9,7 +9,7 @@ import { postAlerts } from '../../support/alertmanager-api';
 import { anAlert } from '../../support/alerts';
 import { webhookConfig } from '../../support/configs';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { PROGRAM } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
 import { WebhookSink } from '../../support/webhook-sink';
@@ -29,7 +29,7 @@ function start(args: readonly string[], output: number | 'pipe', errors = output
 }
 
 async function startNotifier(sinkUrl: string, output: number | 'pipe') {
-  const folder = await started.add(new TempFolder());
+  const folder = await started.add(new TempDirectory());
   folder.write('alertmanager.yml', webhookConfig(sinkUrl, { groupWaitMs: 0, groupIntervalMs: 1_000 }));
   const address = `127.0.0.1:${await freePort()}`;
   const flags = {

@@ -9,7 +9,7 @@ import { hashSync } from 'bcryptjs';
 import { afterAll, describe, expect, it } from 'vitest';
 import { RunningProcess } from '../../support/process';
 import { Started } from '../../support/started';
-import { TempFolder } from '../../support/temp-folder';
+import { TempDirectory } from '../../support/temp-directory';
 import { waitFor } from '../../support/wait-for';
 
 /** Listening, TLS, authentication, log messages and shutdown of the built program. */
@@ -21,14 +21,14 @@ const run = promisify(execFile);
 const started = new Started();
 afterAll(() => started.stopAll());
 
-function start(folder: TempFolder, ...flags: string[]): Promise<RunningProcess> {
+function start(folder: TempDirectory, ...flags: string[]): Promise<RunningProcess> {
   return startApp('notifier', 1, folder, flags);
 }
 
 async function startApp(
   app: string,
   listeners: number,
-  folder: TempFolder,
+  folder: TempDirectory,
   flags: readonly string[],
 ): Promise<RunningProcess> {
   folder.write('alertmanager.yml', CONFIG);
@@ -39,8 +39,8 @@ async function startApp(
   );
 }
 
-async function folder(): Promise<TempFolder> {
-  return started.add(new TempFolder());
+async function folder(): Promise<TempDirectory> {
+  return started.add(new TempDirectory());
 }
 
 describe('start', () => {

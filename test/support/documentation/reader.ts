@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '@tocsin/common/testing/free-port';
 import { RunningProcess } from '../process';
-import { TempFolder } from '../temp-folder';
+import { TempDirectory } from '../temp-directory';
 import { waitFor } from '../wait-for';
 import { missingLines, type Step } from './steps';
 
@@ -20,7 +20,7 @@ export const startsServer = (command: string) =>
  * command that starts it stops the one before. The other terminal runs all other commands.
  */
 export class Reader {
-  readonly home = new TempFolder();
+  readonly home = new TempDirectory();
   /** What the first terminal runs. */
   serverCommand = '';
   private folder = this.home.file('tocsin');

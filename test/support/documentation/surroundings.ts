@@ -5,7 +5,7 @@ import { SMTPServer } from 'smtp-server';
 import { RunningProcess } from '../process';
 import { startOwnRedis } from '../redis';
 import type { Started } from '../started';
-import { TempFolder } from '../temp-folder';
+import { TempDirectory } from '../temp-directory';
 import { waitFor } from '../wait-for';
 import type { StandIn } from './reader';
 
@@ -37,7 +37,7 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
   await started.add({ stop: async () => [webServer.close(), mailServer.close()] });
 
   const redis = new URL((await started.add(startOwnRedis(['--requirepass', 'PASSWORD']))).url).port;
-  const folder = await started.add(new TempFolder());
+  const folder = await started.add(new TempDirectory());
   const spawn = async (ready: string, command: string, ...args: string[]) => {
     const server = await started.add(RunningProcess.spawn({ command, args, cwd: folder.path }));
     await waitFor(command, () => server.output.includes(ready));

@@ -4,7 +4,7 @@ import { anAlert } from '../alerts';
 import { FakeQueryApi } from '../fake-query-api';
 import type { Random } from '../random';
 import { Started } from '../started';
-import { TempFolder } from '../temp-folder';
+import { TempDirectory } from '../temp-directory';
 import { startStandalone } from '../tocsin';
 import { sleep, waitFor } from '../wait-for';
 import { WebhookSink } from '../webhook-sink';
@@ -53,7 +53,7 @@ async function attackWith(started: Started, random: Random, durationMs: number):
   const sink = await started.add(WebhookSink.start());
   const datasource = await started.add(FakeQueryApi.start());
   datasource.answers(() => [{ labels: { __name__: 'up', instance: 'a' }, value: 0 }]);
-  const files = await started.add(new TempFolder());
+  const files = await started.add(new TempDirectory());
   let count = 0;
   const config = withTracked(
     echoedConfig(receivers.places, (text) => files.write(`${count++}`, text)),

@@ -2,7 +2,7 @@ import { renameSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { freePort } from '@tocsin/common/testing/free-port';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
-import { TempFolder } from '../temp-folder';
+import { TempDirectory } from '../temp-directory';
 import { writeSeries, type WrittenSeries } from '../write-series';
 import { getValueAt, type Moment, type Situation } from './situations';
 
@@ -14,7 +14,7 @@ export class SituationTargets {
   private readonly startedAtMs = Date.now();
   private eventAtMs = Infinity;
   private readonly server = createServer((request, response) => this.serve(request, response));
-  private readonly directory = new TempFolder();
+  private readonly directory = new TempDirectory();
   private readonly discoveredByJob = new Map<string, string>();
   private readonly timers: NodeJS.Timeout[] = [];
 

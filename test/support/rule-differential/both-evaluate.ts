@@ -3,7 +3,7 @@ import { RemoteStore } from '@tocsin/remote-write/testing/remote-store';
 import { Prometheus } from '../prometheus';
 import { type Random } from '../random';
 import { type Started, type Stoppable } from '../started';
-import { TempFolder } from '../temp-folder';
+import { TempDirectory } from '../temp-directory';
 import { startEvaluator } from '../tocsin';
 import { sleep, waitFor } from '../wait-for';
 import { AlertSink } from './alert-sink';
@@ -47,7 +47,7 @@ export interface Outcome {
 export async function bothEvaluate(started: Started, { random, durationMs, store }: BothOptions): Promise<Outcome> {
   const [theirSeries, ourSeries] = [await started.add(RemoteStore.start()), await started.add(RemoteStore.start())];
   const [theirAlerts, ourAlerts] = [await started.add(AlertSink.start()), await started.add(AlertSink.start())];
-  const folder = await started.add(new TempFolder());
+  const folder = await started.add(new TempDirectory());
   mkdirSync(folder.file('theirs'));
   mkdirSync(folder.file('ours'));
   const files = GROUPS.map((group) => {

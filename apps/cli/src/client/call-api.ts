@@ -16,7 +16,7 @@ export const HTTP_OPTIONS: HttpClientOptions = {
   environment: process.env,
 };
 
-export interface ApiCall {
+export interface CliRequest {
   readonly method: 'GET' | 'POST' | 'DELETE';
   /** Appended to the path of the server's URL; may have a query. */
   readonly path: string;
@@ -40,14 +40,14 @@ const UNKNOWN_PATH = '404 page not found';
 const MAX_RESPONSE_BYTES = 1024 * 1024 * 1024;
 
 /** Calls the notifier at `--notifier.url`; returns its JSON response. */
-export async function callNotifier<Response>(flags: FlagValues, call: ApiCall): Promise<Response> {
+export async function callNotifier<Response>(flags: FlagValues, call: CliRequest): Promise<Response> {
   const response = parseJson(await callServer(flags, call));
   if (response === undefined) throw new UsageError(`${flags.text('notifier.url')} is not a Tocsin notifier`);
   return response as Response;
 }
 
 /** Calls the evaluator at `--evaluator.url`; returns `data` of its response. */
-export async function callEvaluator<Data>(flags: FlagValues, call: ApiCall): Promise<Data> {
+export async function callEvaluator<Data>(flags: FlagValues, call: CliRequest): Promise<Data> {
   const response = parseJson(await callServer(flags, call, 'evaluator.url')) as
     { status?: string; data?: Data } | null | undefined;
   if (response?.status !== 'success' || response.data === undefined) {
@@ -57,13 +57,13 @@ export async function callEvaluator<Data>(flags: FlagValues, call: ApiCall): Pro
 }
 
 /** Calls the server that `urlFlag` names; returns the text of its response. */
-export function callServer(flags: FlagValues, call: ApiCall, urlFlag = 'notifier.url'): Promise<string> {
+export function callServer(flags: FlagValues, call: CliRequest, urlFlag = 'notifier.url'): Promise<string> {
   const options = { timeoutMs: flags.durationMs('timeout'), httpConfigFile: flags.text('http.config.file') };
   return callApi(flags.text(urlFlag), call, options);
 }
 
 /** Throws a `UsageError` with the server's message if the status is not 2xx. */
-export async function callApi(baseUrl: string, call: ApiCall, options: CallOptions): Promise<string> {
+export async function callApi(baseUrl: string, call: CliRequest, options: CallOptions): Promise<string> {
   const { url, headers } = withoutCredentials(baseUrl);
   if (options.httpConfigFile !== '' && headers['authorization'] !== undefined) {
     throw new UsageError('a user in the URL and --http.config.file cannot be used together');
@@ -81,7 +81,7 @@ export async function callApi(baseUrl: string, call: ApiCall, options: CallOptio
   });
   await client.close();
   if (response.kind === 'error') throw new UsageError(`cannot reach ${url.origin}: ${response.message}`);
-  if (isSuccess(response.status) && !isPage(response)) return response.body;
+  if (isSuccess(response.status) && !isHtml(response)) return response.body;
   const waitMs = response.status === 429 ? retryAfter(response, machineClock.nowMs()) : null;
   const advice = waitMs === null ? '' : `; try again in ${Math.ceil(waitMs / 1000)} s`;
   throw new UsageError(`${url.origin}: ${statusText(response)}: ${problemOf(response, url)}${advice}`);
@@ -98,13 +98,13 @@ async function openClient(file: string) {
   }
 }
 
-function isPage(response: HttpResponse): boolean {
+function isHtml(response: HttpResponse): boolean {
   return headerOf(response, 'content-type')?.startsWith('text/html') ?? false;
 }
 
 function problemOf(response: HttpResponse, { pathname }: URL): string {
   const byStatus = STATUS_CODES[response.status] ?? 'unknown status';
-  if (isPage(response)) return isSuccess(response.status) ? 'got a web page, perhaps the login of a proxy' : byStatus;
+  if (isHtml(response)) return isSuccess(response.status) ? 'got a web page, perhaps the login of a proxy' : byStatus;
   if (response.body.trim() === UNKNOWN_PATH) return `this server does not have ${pathname}: check its address`;
   return errorMessage(response.body) || byStatus;
 }

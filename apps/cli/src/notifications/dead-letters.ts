@@ -1,6 +1,6 @@
 import type { FailedNotification, FailedNotifications, RetryResult } from '@tocsin/api/receivers';
 import { labelSetText } from '@tocsin/labels/label-set';
-import { type ApiCall, callNotifier } from '../client/call-api';
+import { type CliRequest, callNotifier } from '../client/call-api';
 import { forEachId } from '../command-line/arguments';
 import { type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
@@ -8,12 +8,12 @@ import { formatOutput, textTable } from '../command-line/text-output';
 
 const PAGE_SIZE = 1_000;
 
-export const listDeadLetters: RunCommand = async (flags, _args, console) => {
+export const listFailedNotifications: RunCommand = async (flags, _args, console) => {
   console.out(formatOutput(flags, await loadAll(flags), deadLetterTable));
   return 0;
 };
 
-export const replayDeadLetters: RunCommand = async (flags, ids, console) => {
+export const retryFailedNotifications: RunCommand = async (flags, ids, console) => {
   const receiver = flags.text('receiver');
   if (ids.length > 0 === (receiver !== '')) throw new UsageError('expected either ids or --receiver');
   if (receiver === '')
@@ -31,7 +31,7 @@ export const replayDeadLetters: RunCommand = async (flags, ids, console) => {
   return 0;
 };
 
-export const dropDeadLetters: RunCommand = (flags, ids, console) =>
+export const dismissFailedNotifications: RunCommand = (flags, ids, console) =>
   forEachId(ids, console, async (id) => {
     await call(flags, 'DELETE', `/${encodeURIComponent(id)}`);
     console.out(`${id} dropped\n`);
@@ -63,6 +63,6 @@ async function loadAll(flags: FlagValues): Promise<FailedNotification[]> {
 }
 
 /** `rest`: what follows the path of all dead letters. */
-function call<Response>(flags: FlagValues, method: ApiCall['method'], rest: string): Promise<Response> {
+function call<Response>(flags: FlagValues, method: CliRequest['method'], rest: string): Promise<Response> {
   return callNotifier<Response>(flags, { method, path: `/api/tocsin/v1/dead-letters${rest}` });
 }

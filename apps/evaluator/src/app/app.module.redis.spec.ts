@@ -1,5 +1,5 @@
 import { nullLog } from '@tocsin/common/log/log';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { machineClock } from '@tocsin/common/time/clock';
 import { openBackend } from '@tocsin/state/instance/backend.client';
 import { useRedis } from '@tocsin/state/testing/redis-fixture';
@@ -23,7 +23,7 @@ describe.each(['SQLite', 'Redis'])('the evaluator with its state in %s', (store)
     const backend = await openBackend({
       redisUrl: store === 'Redis' ? redis.url : null,
       redisPrefix: redis.prefix,
-      storagePath: testFolder(),
+      storagePath: testDirectory(),
       clock: machineClock,
       log: nullLog,
     });

@@ -27,7 +27,7 @@ function group(minute: number, state: State | null): GroupState {
 }
 
 const DOUBT = { seenMs: 0, sinceMs: 21 * MINUTE, backSinceMs: null, endingTargets: 0 };
-const CONTEXT = { aloneFromMs: 12 * MINUTE, forOutageToleranceMs: 60 * MINUTE };
+const CONTEXT = { outageModeFromMs: 12 * MINUTE, forOutageToleranceMs: 60 * MINUTE };
 const stateIn = ({ alerts }: GroupState) => alerts.get('rule')?.get('alert')?.state ?? null;
 
 describe('mergeStates', () => {

@@ -6,7 +6,7 @@ import type { GroupState } from '../state/group-states.service';
 
 export interface MergeContext {
   /** The time of the first evaluation without Redis. */
-  readonly aloneFromMs: number;
+  readonly outageModeFromMs: number;
   /** See `RuleSettings`. */
   readonly forOutageToleranceMs: number;
 }
@@ -32,13 +32,13 @@ const RETURN_MS = 10_000;
  */
 export function mergeStates(own: GroupState, stored: GroupState | null, context: MergeContext): GroupState {
   if (stored === null) return withAlerts(own, own.alerts);
-  const { aloneFromMs, forOutageToleranceMs } = context;
+  const { outageModeFromMs, forOutageToleranceMs } = context;
   const ownSide = { ...own, knownUntilMs: own.evaluationTimeMs + own.summary.intervalMs + RETURN_MS };
-  const unevaluatedMs = aloneFromMs - coveredUntil(stored, stored.summary);
+  const unevaluatedMs = outageModeFromMs - coveredUntil(stored, stored.summary);
   const storedSide = {
     ...stored,
     alerts: new Map(Array.from(stored.alerts, ([id, all]) => [id, afterGap(all, unevaluatedMs, forOutageToleranceMs)])),
-    knownUntilMs: Math.max(stored.evaluationTimeMs, aloneFromMs),
+    knownUntilMs: Math.max(stored.evaluationTimeMs, outageModeFromMs),
   };
   const isOwnLater = own.evaluationTimeMs >= stored.evaluationTimeMs;
   const [earlier, later] = isOwnLater ? [storedSide, ownSide] : [ownSide, storedSide];

@@ -58,7 +58,7 @@ export class RedisStores {
     this.subscribers = [samples, samplesDue];
 
     this.heartbeats = new RedisInstanceRegistry({ app: 'evaluator', self, redis, keys, clock, log });
-    this.instances = { self, live: () => (this.mode.isAlone ? [self] : this.heartbeats.live()) };
+    this.instances = { self, live: () => (this.mode.isInOutageMode ? [self] : this.heartbeats.live()) };
   }
 
   /** Announces this evaluator to the others, and starts receiving their messages. */

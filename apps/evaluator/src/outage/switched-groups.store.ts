@@ -27,7 +27,7 @@ export interface GroupStores {
 export interface SwitchedGroupsOptions {
   /** In Redis. */
   readonly shared: GroupStores;
-  readonly mode: Pick<OutageModeService, 'isAvailable' | 'isAlone'>;
+  readonly mode: Pick<OutageModeService, 'isAvailable' | 'isInOutageMode'>;
   /** A configured group by its id, as of the last reload. */
   readonly groupOf: (id: string) => RuleGroup | undefined;
   /** See `RuleSettings`. */
@@ -46,7 +46,7 @@ export class SwitchedGroups implements GroupStores {
   /** Its states are copies of those in Redis, until this evaluator works alone. */
   private readonly local: { readonly evaluations: DueQueue; readonly states: RuleStateStore };
   /** The groups that are evaluated in memory, with the time of their first evaluation there; null: none yet. */
-  private readonly aloneFromMs = new Map<string, number | null>();
+  private readonly outageModeFromMs = new Map<string, number | null>();
   private copied: readonly string[] = [];
   private readonly copies: Repeated;
   private readonly copyFailure;
@@ -81,7 +81,7 @@ export class SwitchedGroups implements GroupStores {
 
   readonly evaluations: EvaluationQueue = {
     arm: async (arms) => {
-      await this.takeIfAlone(arms.map(({ id }) => id));
+      await this.takeOverInOutageMode(arms.map(({ id }) => id));
       await this.ask(
         arms,
         ({ id }) => id,
@@ -89,14 +89,14 @@ export class SwitchedGroups implements GroupStores {
       );
     },
     claimMembers: async (partition, ids, leaseMs) => {
-      await this.takeIfAlone(ids);
+      await this.takeOverInOutageMode(ids);
       for (const id of ids)
-        if (this.options.mode.isAvailable && this.aloneFromMs.has(id))
+        if (this.options.mode.isAvailable && this.outageModeFromMs.has(id))
           await this.tryToReturn(() => this.returnToRedis(id));
       return this.ask(ids, String, ({ evaluations }, some) => evaluations.claimMembers(partition, some, leaseMs));
     },
     dueTimes: async (partition, ids) => {
-      await this.takeIfAlone(ids);
+      await this.takeOverInOutageMode(ids);
       return this.ask(ids, String, ({ evaluations }, some) => evaluations.dueTimes(partition, some));
     },
     extend: async (claims, leaseMs) => {
@@ -110,12 +110,13 @@ export class SwitchedGroups implements GroupStores {
     bringForward: (partitions, latest, ids) =>
       this.storesOf(ids?.[0] ?? '').evaluations.bringForward(partitions, latest, ids),
     members: (partition) =>
-      (this.options.mode.isAlone ? this.local : this.options.shared).evaluations.members(partition),
+      (this.options.mode.isInOutageMode ? this.local : this.options.shared).evaluations.members(partition),
   };
 
   readonly states: RuleStateStore = {
     load: async (groupId, knownTimeMs) => {
-      if (this.aloneFromMs.has(groupId) || this.options.mode.isAlone) return this.loadLocal(groupId, knownTimeMs);
+      if (this.outageModeFromMs.has(groupId) || this.options.mode.isInOutageMode)
+        return this.loadLocal(groupId, knownTimeMs);
       const loaded = await this.available().states.load(groupId, knownTimeMs);
       return loaded.kind === 'missing' ? this.restoreFromCopy(groupId, knownTimeMs) : loaded;
     },
@@ -126,14 +127,14 @@ export class SwitchedGroups implements GroupStores {
       return read ?? this.local.states.summaries(groupIds);
     },
     save: (groupId, change) => {
-      if (this.aloneFromMs.get(groupId) === null) this.aloneFromMs.set(groupId, change.evaluationTimeMs);
+      if (this.outageModeFromMs.get(groupId) === null) this.outageModeFromMs.set(groupId, change.evaluationTimeMs);
       return this.storesOf(groupId).states.save(groupId, change);
     },
     remove: (groupId) => this.storesOf(groupId).states.remove(groupId),
   };
 
   private storesOf(groupId: string): GroupStores {
-    return this.aloneFromMs.has(groupId) ? this.local : this.options.shared;
+    return this.outageModeFromMs.has(groupId) ? this.local : this.options.shared;
   }
 
   /** Throws instead of letting the caller wait for a Redis that hangs. */
@@ -148,7 +149,7 @@ export class SwitchedGroups implements GroupStores {
     groupIdOf: (item: Item) => string,
     call: (stores: GroupStores, items: readonly Item[]) => Promise<readonly Answer[]>,
   ): Promise<Answer[]> {
-    const isLocal = items.map((item) => this.aloneFromMs.has(groupIdOf(item)));
+    const isLocal = items.map((item) => this.outageModeFromMs.has(groupIdOf(item)));
     const [own, others] = [items.filter((_, at) => isLocal[at]), items.filter((_, at) => !isLocal[at])];
     const local = (own.length > 0 ? await call(this.local, own) : []).values();
     const shared = (others.length > 0 ? await call(this.available(), others) : []).values();
@@ -156,13 +157,13 @@ export class SwitchedGroups implements GroupStores {
   }
 
   /** Moves groups to memory. They are due at once, because their latest evaluation may be missing. */
-  private async takeIfAlone(ids: readonly string[]): Promise<void> {
+  private async takeOverInOutageMode(ids: readonly string[]): Promise<void> {
     const { mode, groupOf, clock } = this.options;
-    if (!mode.isAlone) return;
+    if (!mode.isInOutageMode) return;
     const arms = ids
-      .filter((id) => !this.aloneFromMs.has(id))
+      .filter((id) => !this.outageModeFromMs.has(id))
       .map((id) => {
-        this.aloneFromMs.set(id, null);
+        this.outageModeFromMs.set(id, null);
         const group = groupOf(id);
         const dueMs = group ? evaluationTimeAt(scheduleOf(group), clock.nowMs()) : clock.nowMs();
         return { partition: EVALUATION_PARTITION, id, dueMs, mode: 'set' } as const;
@@ -174,9 +175,9 @@ export class SwitchedGroups implements GroupStores {
     const { states } = this.local;
     const loaded = await states.load(groupId, knownTimeMs);
     if (loaded.kind === 'newer')
-      return { ...loaded, group: { ...loaded.group, isCopy: !this.aloneFromMs.get(groupId) } };
+      return { ...loaded, group: { ...loaded.group, isCopy: !this.outageModeFromMs.get(groupId) } };
     // The caller has a later state and will save all of it. Remove the copy, so that none of its rules are left over.
-    if (loaded.kind === 'missing' && this.aloneFromMs.get(groupId) === null) await states.remove(groupId);
+    if (loaded.kind === 'missing' && this.outageModeFromMs.get(groupId) === null) await states.remove(groupId);
     return loaded;
   }
 
@@ -200,14 +201,14 @@ export class SwitchedGroups implements GroupStores {
       if (result?.kind !== 'claimed') return;
       const states = new GroupStatesService(shared.states);
       const stored = await states.load(id);
-      const aloneFromMs = this.aloneFromMs.get(id) ?? own.evaluationTimeMs;
-      const merged = mergeStates(own, stored, { aloneFromMs, forOutageToleranceMs });
+      const outageModeFromMs = this.outageModeFromMs.get(id) ?? own.evaluationTimeMs;
+      const merged = mergeStates(own, stored, { outageModeFromMs, forOutageToleranceMs });
       const ruleIds = [merged.alerts, merged.series, stored?.series].flatMap((rules) => [...(rules?.keys() ?? [])]);
       const saved = await states.save({ id }, merged, new Map(ruleIds.map((ruleId) => [ruleId, 'all'])), []);
       if (saved === 'outdated') return;
       await shared.evaluations.complete([{ claim: result.claim, unchanged: nextMs, changed: nextMs }]);
     }
-    this.aloneFromMs.delete(id);
+    this.outageModeFromMs.delete(id);
   }
 
   /** Copies the states that have changed in Redis, one group after the other. */
@@ -218,13 +219,13 @@ export class SwitchedGroups implements GroupStores {
     try {
       const ids = await shared.evaluations.members(EVALUATION_PARTITION);
       const current = new Set(ids);
-      for (const id of this.copied) if (!current.has(id) && !this.aloneFromMs.has(id)) await states.remove(id);
+      for (const id of this.copied) if (!current.has(id) && !this.outageModeFromMs.has(id)) await states.remove(id);
       this.copied = ids;
       for (const id of ids) {
         if (this.copies.isStopped) return;
         const [known] = await states.summaries([id]);
         const loaded = await shared.states.load(id, known?.evaluationTimeMs ?? null);
-        if (loaded.kind !== 'newer' || this.aloneFromMs.has(id)) continue;
+        if (loaded.kind !== 'newer' || this.outageModeFromMs.has(id)) continue;
         await Promise.all([states.remove(id), states.save(id, asChange(loaded.group))]);
       }
       this.copyFailure.recovered('States of rule groups are copied from Redis again');

@@ -8,11 +8,11 @@ export class SwitchedSampleQueue implements SampleQueue {
   constructor(
     private readonly shared: SampleQueue,
     private readonly local: SampleQueue,
-    private readonly mode: Pick<OutageModeService, 'isAvailable' | 'isAlone'>,
+    private readonly mode: Pick<OutageModeService, 'isAvailable' | 'isInOutageMode'>,
   ) {}
 
   async add(additions: readonly Addition[]): Promise<readonly Added[]> {
-    if (!this.mode.isAlone) return this.shared.add(additions);
+    if (!this.mode.isInOutageMode) return this.shared.add(additions);
     for (const { remote, groupId } of additions) {
       if ((await this.local.oldest(remote, groupId, 1)).length > 0) continue;
       // Resets the position that listeners know. Positions in Redis are higher, so these samples would count as already sent.

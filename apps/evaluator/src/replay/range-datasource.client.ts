@@ -1,7 +1,7 @@
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import type { Steps } from '@tocsin/promql-engine/vectors/steps';
 import { type Datasource, type DatasourceResult, NO_EXTRAS, type QueryExtras } from '../datasource/datasource';
-import { type DatasourceServers, isRefused, type ServerResult } from '../datasource/datasource-servers.client';
+import { type DatasourceServers, isRejected, type ServerResult } from '../datasource/datasource-servers.client';
 import { parseRangeResponse } from '../datasource/prometheus-response.schema';
 import { instantResult } from '../datasource/prometheus.client';
 
@@ -72,7 +72,7 @@ export class RangeDatasource implements Datasource {
         continue;
       }
       this.lengths.set(expr, isGood ? length * GROWTH : 1);
-      if (response.kind === 'success' || isRefused(response)) return results;
+      if (response.kind === 'success' || isRejected(response)) return results;
       // Other steps would fail in the same way, each after these attempts.
       if (attempt++ === ATTEMPTS || signal.aborted) return [first, ...Array<DatasourceResult>(left - 1).fill(first)];
       await sleep(this.clock, RETRY_MS, signal);

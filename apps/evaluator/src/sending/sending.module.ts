@@ -96,7 +96,7 @@ async function openSender(
     alertmanagers,
     queue: isEnabled ? await openQueue(platform) : null,
     inProcess: isEnabled && notifier ? (message) => notifier.receive(message) : null,
-    isInOutageMode: () => outage.isAlone,
+    isInOutageMode: () => outage.isInOutageMode,
     relabelConfigs: () => active.config.alertRelabelConfigs,
     metrics,
     clock: platform.backend.clock,

@@ -14,7 +14,7 @@ import type { External } from '../rules/rule-template';
  *      │                    └─────────────────────────────────────────────────────────────────────────┘   │
  *      └──────────────────────────────────────────────────────────────── kept for 15 minutes ─────────────┘
  *
- * "Not seen" means that the problem is over. If only its data is missing, a pending or firing alert stays so, with a `Doubt`.
+ * "Not seen" means that the problem is over. If only its data is missing, a pending or firing alert stays so, with a `NoDataState`.
  */
 export type AlertState = Inactive | Pending | Firing | Resolved;
 
@@ -27,7 +27,7 @@ export interface Pending {
   /** When it was first seen, plus the time without evaluations or data since then. */
   readonly activeAtMs: number;
   /** Absent: its data is there. */
-  readonly doubt?: Doubt | undefined;
+  readonly doubt?: NoDataState | undefined;
 }
 
 export interface Firing {
@@ -40,11 +40,11 @@ export interface Firing {
   /** Why it will resolve, while `keep_firing_for` keeps it firing. */
   readonly resolution?: Resolution | undefined;
   /** Absent: its data is there. */
-  readonly doubt?: Doubt | undefined;
+  readonly doubt?: NoDataState | undefined;
 }
 
 /** An alert is in doubt if it is missing in the result, and it is not known that the problem is over. It stays pending or firing. */
-export interface Doubt {
+export interface NoDataState {
   /** The last evaluation with the alert in the result. */
   readonly seenMs: number;
   /** The first one without it, plus the time without evaluations since then. */
@@ -59,7 +59,12 @@ export interface Doubt {
 export type Verdict =
   | { readonly kind: 'over'; readonly resolution: Resolution }
   /** `text`: why, for people; null: it is too early to mention. `silentJob`: the job, if it delivers nothing at all. */
-  | { readonly kind: 'doubt'; readonly doubt: Doubt; readonly text: string | null; readonly silentJob?: SilentJob }
+  | {
+      readonly kind: 'doubt';
+      readonly doubt: NoDataState;
+      readonly text: string | null;
+      readonly silentJob?: SilentJob;
+    }
   /** Its data has been missing for too long. It ends, but nobody knows whether the problem is over. */
   | { readonly kind: 'expired'; readonly text: string };
 

@@ -3,9 +3,9 @@ export abstract class OutageMode {
   /** Whether Redis passed the last check. Always true without Redis. */
   abstract readonly isAvailable: boolean;
   /** Whether the evaluator is in outage mode. False during the grace period, although Redis is already unavailable then. */
-  abstract readonly isAlone: boolean;
+  abstract readonly isInOutageMode: boolean;
   /** When outage mode began, in epoch ms. Null if the evaluator is not in outage mode. */
-  abstract readonly aloneSinceMs: number | null;
+  abstract readonly outageModeSinceMs: number | null;
   /** Calls `listener` whenever the evaluator enters or leaves outage mode. */
   abstract onSwitch(listener: () => void): void;
   /** Returns the reason that `/-/ready` reports. Null if the evaluator is ready. */
@@ -15,8 +15,8 @@ export abstract class OutageMode {
 /** The outage mode of an evaluator without Redis, which is never entered. */
 export const NO_OUTAGE: OutageMode = {
   isAvailable: true,
-  isAlone: false,
-  aloneSinceMs: null,
+  isInOutageMode: false,
+  outageModeSinceMs: null,
   onSwitch: () => {},
   notReadyBecause: () => null,
 };

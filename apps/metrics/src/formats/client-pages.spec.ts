@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { Counter, Gauge, Histogram, Registry, type RegistryContentType, Summary } from 'prom-client';
 import { describe, expect, it } from 'vitest';
-import type { PageFormat } from './page-reader';
-import { readPage } from './read-page';
+import type { ExpositionFormat } from './exposition-parser';
+import { parseExposition } from './parse-exposition';
 
 /** Samples as `name{label=value} value`, and the types of the metrics. */
-function read(page: string | Uint8Array, format: PageFormat) {
+function read(page: string | Uint8Array, format: ExpositionFormat) {
   const types: Record<string, string> = {};
   const sink = { isKnown: () => false, add: (name: string, { type }: { type: string }) => void (types[name] = type) };
-  const reader = readPage(Buffer.from(page), format, sink);
+  const reader = parseExposition(Buffer.from(page), format, sink);
   const samples: string[] = [];
   while (reader.next()) {
     const { __name__: name, ...labels } = reader.labels() ?? {};

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type Log, nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import type { RemoteWriteLimits } from '@tocsin/prometheus-config/remote-write-config';
 import { remoteWriteTo } from '@tocsin/prometheus-config/remote-write.schema';
 import { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
@@ -27,7 +27,7 @@ beforeEach(async () => {
   clock = new FakeClock();
   remote = await RemoteStore.start();
   onTestFinished(() => remote.stop());
-  folder = testFolder();
+  folder = testDirectory();
   state = new MemoryStore();
   errors = [];
 });

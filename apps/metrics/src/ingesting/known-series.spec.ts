@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { readPage } from '../formats/read-page';
+import { parseExposition } from '../formats/parse-exposition';
 import { DROPPED, KnownSeries, UNKNOWN } from './known-series';
 
 const MINUTE = 60_000;
@@ -116,8 +116,8 @@ describe('KnownSeries', () => {
         const known = new KnownSeries({ has: () => true });
         for (const text of pages.map((lines) => Buffer.from(lines.join('\n')))) {
           known.readFrom(text, 0);
-          const reader = readPage(text, 'text', undefined, known);
-          const plain = readPage(text, 'text');
+          const reader = parseExposition(text, 'text', undefined, known);
+          const plain = parseExposition(text, 'text');
           while (plain.next()) {
             expect(reader.next()).toBe(true);
             expect([reader.value, reader.labels()]).toEqual([plain.value, plain.labels()]);

@@ -1,7 +1,7 @@
 import { hasPassed } from '@tocsin/common/time/set-back';
 import type { MetadataEntry, MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import type { SeriesSink } from '@tocsin/series-store/series-sink';
-import type { ExpectedKeys, MetadataSink } from '../formats/page-reader';
+import type { ExpectedKeys, MetadataSink } from '../formats/exposition-parser';
 import { hashOf, ROOT, SeriesKeyTable } from './series-key-table';
 
 /** What `find` returns if it does not know the bytes: make their labels, ask the store for the series, `remember` it. */

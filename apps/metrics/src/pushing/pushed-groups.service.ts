@@ -157,8 +157,8 @@ export class PushedGroupsService {
         const { group, metrics, outcome } = await decide(known);
         const series = await runInSlices(findOrCreateSeries(metrics, this.options.sink));
         // If new groups were stored without any of their series, nothing would limit their number.
-        const isRefused = known === undefined && !series.isComplete && series.values.size === 0;
-        if (isRefused) return outcome.kind === 'accepted' ? FULL : outcome;
+        const isRejected = known === undefined && !series.isComplete && series.values.size === 0;
+        if (isRejected) return outcome.kind === 'accepted' ? FULL : outcome;
         const result = await this.write(id, known?.revision ?? 0, group);
         if (result.kind === 'outdated') {
           this.adopt(id, result.stored);

@@ -3,12 +3,12 @@ import { byteLength } from '@tocsin/go/text/strings';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import type { RequestParameters } from '../requests/requests';
-import { type Answer, badData, type Job, success } from './answer';
+import { type QueryResponse, badData, type Job, success } from './query-response';
 import { MAX_TIME_MS, MIN_TIME_MS, readInteger, readSelector, readTime, refuse } from './parameter-values';
 import type { QueryContext } from './query-context';
 
 /** `metadata`: types and descriptions of metrics. */
-export function metadata(parameters: RequestParameters, context: QueryContext): Answer {
+export function metadata(parameters: RequestParameters, context: QueryContext): QueryResponse {
   const limit = readInteger(parameters, 'limit', -1);
   const limitPerMetric = readInteger(parameters, 'limit_per_metric', -1);
   const { entries } = context.metadata;
@@ -22,18 +22,18 @@ export function metadata(parameters: RequestParameters, context: QueryContext): 
 }
 
 /** `targets`: what is scraped, and how the last scrapes went. */
-export function targets(parameters: RequestParameters, { scraped, hostname }: QueryContext): Answer {
+export function targets(parameters: RequestParameters, { scraped, hostname }: QueryContext): QueryResponse {
   const [state, scrapePool] = [parameters.text('state'), parameters.text('scrapePool')];
   return success(scraped.targets({ state, scrapePool, hostname }));
 }
 
 /** `scrape_pools`: the names of jobs. */
-export function scrapePools(_: RequestParameters, { scraped }: QueryContext): Answer {
+export function scrapePools(_: RequestParameters, { scraped }: QueryContext): QueryResponse {
   return success(scraped.scrapePools());
 }
 
 /** `targets/metadata`: types and descriptions of the metrics of each target. */
-export function targetMetadata(parameters: RequestParameters, { scraped, source }: QueryContext): Answer {
+export function targetMetadata(parameters: RequestParameters, { scraped, source }: QueryContext): QueryResponse {
   const limit = readInteger(parameters, 'limit', -1);
   const [selector, metric] = [parameters.text('match_target'), parameters.text('metric')];
   const matchers = selector === '' ? [] : readSelector(selector, 'match_target');
@@ -41,7 +41,7 @@ export function targetMetadata(parameters: RequestParameters, { scraped, source 
 }
 
 /** `query_exemplars`: exemplars are not stored, so there are none for any valid request. */
-export function queryExemplars(parameters: RequestParameters, { features }: QueryContext): Answer {
+export function queryExemplars(parameters: RequestParameters, { features }: QueryContext): QueryResponse {
   if (readTime(parameters, 'start', MIN_TIME_MS) > readTime(parameters, 'end', MAX_TIME_MS))
     refuse('end timestamp must not be before start timestamp');
   const parsed = parseExpression(parameters.text('query'), features);
@@ -61,7 +61,7 @@ export function storeStatus(parameters: RequestParameters, context: QueryContext
   return { ok: true, kind: 'search', work: () => countAll(context, limit) };
 }
 
-function* countAll({ source }: QueryContext, limit: number): Sliced<Answer> {
+function* countAll({ source }: QueryContext, limit: number): Sliced<QueryResponse> {
   const byMetric = new Counts();
   const byPair = new Counts();
   const valuesByName = new Counts();

@@ -5,7 +5,7 @@ import { type Evaluation, startInstant, startRange } from '@tocsin/promql-engine
 import type { FailureReason, QueryResult, QueryValue } from '@tocsin/promql-engine/query-result';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import type { RequestParameters } from '../requests/requests';
-import { type Answer, badParameter, failure, type Failure, type Job } from './answer';
+import { type QueryResponse, badParameter, failure, type Failure, type Job } from './query-response';
 import { readDuration, readLimit, readTime, refuse } from './parameter-values';
 import type { QueryContext } from './query-context';
 import { resultJson } from './result-json';
@@ -64,7 +64,7 @@ export function failureOf({ reason, error }: Extract<QueryResult, { ok: false }>
   return reason === 'invalid' ? badParameter('query', error) : failure(ERROR_TYPES[reason], error);
 }
 
-function* answerOf(evaluation: Evaluation, limit: number): Sliced<Answer> {
+function* answerOf(evaluation: Evaluation, limit: number): Sliced<QueryResponse> {
   const result = yield* evaluation;
   if (!result.ok) return failureOf(result);
   const { warnings, infos } = result.annotations;

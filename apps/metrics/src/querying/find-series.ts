@@ -5,7 +5,7 @@ import type { Labels } from '@tocsin/labels/label-set';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { compileSeriesMatcher, type SeriesSource } from '@tocsin/promql-engine/series-source';
 import type { RequestParameters } from '../requests/requests';
-import type { Answer, Job } from './answer';
+import type { QueryResponse, Job } from './query-response';
 import { TRUNCATED } from './evaluate-request';
 import { MAX_TIME_MS, MIN_TIME_MS, readLimit, readSelector, readTime, refuse } from './parameter-values';
 import type { QueryContext } from './query-context';
@@ -77,7 +77,7 @@ function searchJob(
   const selectors = parameters.all('match[]').map((text) => readSelector(text, matchParameter));
   if (selectors.some((matchers) => matchers.every((matcher) => compileSeriesMatcher(matcher)(''))))
     refuse('match[] must contain at least one non-empty matcher', matchParameter);
-  const work = function* (): Sliced<Answer> {
+  const work = function* (): Sliced<QueryResponse> {
     const found = new Set<number>();
     const hasSamples = sampleSearch(source, startMs, endMs, nowMs);
     for (const matchers of selectors) {

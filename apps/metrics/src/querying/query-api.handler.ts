@@ -6,7 +6,7 @@ import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import { acceptsGzip } from '@tocsin/http/server/negotiation';
 import { oneStep, type QueryRunner } from '../requests/query-runner.service';
 import { plainAnswer, RequestParameters } from '../requests/requests';
-import { type Answer, badData, bodyOf, type Failure, type Job, statusOf } from './answer';
+import { type QueryResponse, badData, bodyOf, type Failure, type Job, statusOf } from './query-response';
 import { metadata, queryExemplars, scrapePools, storeStatus, targetMetadata, targets } from './describe-metrics';
 import { failureOf, instantQuery, rangeQuery } from './evaluate-request';
 import { federate } from './federate';
@@ -15,7 +15,7 @@ import { BadData } from './parameter-values';
 import type { QueryContext } from './query-context';
 import { formatQuery, parseQuery } from './syntax-tree';
 
-type Endpoint = (parameters: RequestParameters, context: QueryContext) => Answer | Job;
+type Endpoint = (parameters: RequestParameters, context: QueryContext) => QueryResponse | Job;
 
 /** Below `/api/v1/`. */
 const ENDPOINTS: Readonly<Record<string, Endpoint>> = {
@@ -64,7 +64,7 @@ export class QueryApiHandler {
     });
   }
 
-  private async run(prepare: () => Answer | Job, signal: AbortSignal): Promise<Answer> {
+  private async run(prepare: () => QueryResponse | Job, signal: AbortSignal): Promise<QueryResponse> {
     const prepared = await this.parse(prepare, signal);
     if ('reason' in prepared) return failureOf(prepared);
     if (!('work' in prepared)) return prepared;

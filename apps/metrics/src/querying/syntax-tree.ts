@@ -12,17 +12,17 @@ import { FUNCTIONS } from '@tocsin/promql/functions';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { formatExpression } from '@tocsin/promql/print-expression';
 import type { RequestParameters } from '../requests/requests';
-import { type Answer, badParameter, success } from './answer';
+import { type QueryResponse, badParameter, success } from './query-response';
 import type { QueryContext } from './query-context';
 
 /** `format_query`: the expression with line breaks. */
-export function formatQuery(parameters: RequestParameters, { features }: QueryContext): Answer {
+export function formatQuery(parameters: RequestParameters, { features }: QueryContext): QueryResponse {
   const parsed = parseExpression(parameters.text('query'), features);
   return parsed.ok ? success(formatExpression(parsed.expression)) : badParameter('query', parsed.error);
 }
 
 /** `parse_query`: the syntax tree of an expression. */
-export function parseQuery(parameters: RequestParameters, { features }: QueryContext): Answer {
+export function parseQuery(parameters: RequestParameters, { features }: QueryContext): QueryResponse {
   const parsed = parseExpression(parameters.text('query'), features);
   return parsed.ok ? success(syntaxTree(parsed.expression)) : badParameter('query', parsed.error);
 }

@@ -28,7 +28,7 @@ beforeEach(() => {
   metadata = new MetricMetadata();
 });
 
-interface Answer {
+interface QueryResponse {
   readonly status: number;
   readonly text: string;
   readonly headers: Readonly<Record<string, string>>;
@@ -38,7 +38,7 @@ interface Answer {
 function receiver(into: SeriesSink = sink) {
   const metrics = new RemoteWriteReceiverMetrics(new MetricsRegistry(false));
   const { handle } = new RemoteWriteHandler(into, new NewMetadata(metadata), metrics, new FakeClock(0));
-  return async (body: Uint8Array, headers: Record<string, string> = {}, method = 'POST'): Promise<Answer> => {
+  return async (body: Uint8Array, headers: Record<string, string> = {}, method = 'POST'): Promise<QueryResponse> => {
     const answer = await handle({ method, path: '/api/v1/write', search: '', headers, body });
     return { status: answer.status, text: `${answer.body}`.trimEnd(), headers: answer.headers };
   };

@@ -4,7 +4,7 @@ import type { Clock } from '@tocsin/common/time/clock';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import type { ApiHandler } from '@tocsin/http/server/api-handler';
 import type { SeriesSink } from '@tocsin/series-store/series-sink';
-import type { MetadataSink } from '../formats/page-reader';
+import type { MetadataSink } from '../formats/exposition-parser';
 import { MAX_BODY_BYTES, plainAnswer, REPEAT_LATER } from '../requests/requests';
 import type { RemoteWriteReceiverMetrics } from './receiving.metrics';
 import { SampleWriter, type Written } from './sample-writer';

@@ -4,7 +4,7 @@ import { quote } from '@tocsin/go/text/quote';
 import { type Labels, labelsOf } from '@tocsin/labels/label-set';
 import { STALE_HIGH, STALE_LOW } from '@tocsin/promql-engine/sample-columns';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
-import type { ExpectedKeys } from '../formats/page-reader';
+import type { ExpectedKeys } from '../formats/exposition-parser';
 import { textOf } from '../formats/tokens';
 
 /** The field with labels in a series. */

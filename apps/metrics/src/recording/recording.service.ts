@@ -5,7 +5,7 @@ import { runAtOnce } from '@tocsin/common/time/slices';
 import type { RuleSample } from '@tocsin/promql-engine/metrics-source';
 import { encodeLabels, writeRequest } from '@tocsin/remote-write/write-request';
 import { type Outcome, SampleBatch, type SeriesSink } from '@tocsin/series-store/series-sink';
-import type { MetadataSink } from '../formats/page-reader';
+import type { MetadataSink } from '../formats/exposition-parser';
 import { refusalOf, REFUSED_SAMPLES, STORE_IS_FULL } from '../ingesting/refused-samples';
 import { SampleWriter } from '../receiving/sample-writer';
 import { WriteRequestV1 } from '../receiving/write-request-v1';

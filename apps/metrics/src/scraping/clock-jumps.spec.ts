@@ -2,7 +2,7 @@ import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { AdjustableClock } from '@tocsin/common/testing/adjustable-clock';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { evaluateInstant } from '@tocsin/promql-engine/evaluate-query';
 import { queryOf } from '@tocsin/promql-engine/testing/evaluate-text';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
@@ -24,7 +24,7 @@ async function start() {
   const log = { ...nullLog, warn, error: warn, child: () => log };
   const registry = new MetricsRegistry(false);
   const store = await openSeriesStore({
-    folder: testFolder(),
+    folder: testDirectory(),
     windowMs: 86_400_000,
     limits: {},
     clock,

@@ -5,7 +5,7 @@ import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import type { TargetGroup } from '@tocsin/prometheus-config/discovery/target-group';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import type { ScrapeStore } from './scrape-store';
-import type { PageSource, ScrapedPage } from './scrape.client';
+import type { PageSource, ScrapeResponse } from './scrape.client';
 import { type JobTargets, type ScrapeTarget, targetsOf } from './target-labels';
 import { type JobScraping, type LoopContext, TargetLoop } from './target-loop.service';
 import { TargetSeries } from './target-series';
@@ -42,7 +42,7 @@ export class ScrapeJob implements JobScraping {
     return this.loopsById.values();
   }
 
-  scrape(target: ScrapeTarget, signal: AbortSignal): Promise<ScrapedPage> {
+  scrape(target: ScrapeTarget, signal: AbortSignal): Promise<ScrapeResponse> {
     return this.pages.scrape(target, signal);
   }
 

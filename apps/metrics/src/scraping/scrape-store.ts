@@ -1,6 +1,6 @@
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import type { SampleBatch, SeriesSink } from '@tocsin/series-store/series-sink';
-import type { MetadataSink } from '../formats/page-reader';
+import type { MetadataSink } from '../formats/exposition-parser';
 import type { ScrapeTarget } from './target-labels';
 
 /** Where scrapes are stored. All targets share it. */

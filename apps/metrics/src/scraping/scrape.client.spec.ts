@@ -10,7 +10,7 @@ import type * as Zlib from 'node:zlib';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { side } from '../formats/testing/native-histograms';
-import { ScrapeClient, type ScrapedPage } from './scrape.client';
+import { ScrapeClient, type ScrapeResponse } from './scrape.client';
 import { targetsOf } from './target-labels';
 import { scrapeConfig } from './testing/scrape-configs';
 
@@ -29,7 +29,7 @@ beforeEach(async () => {
 });
 afterEach(() => peer.stop());
 
-async function scrape(settings = '', clock = machineClock): Promise<ScrapedPage> {
+async function scrape(settings = '', clock = machineClock): Promise<ScrapeResponse> {
   const config = scrapeConfig(`static_configs: [{targets: ['127.0.0.1:${peer.port}']}], ${settings}`);
   const [discovery] = config.discoveries;
   const [target] = targetsOf(discovery?.kind === 'static' ? discovery.groups : [], config).active;
@@ -47,7 +47,8 @@ function answer(body: string | Buffer, headers: Record<string, string> = { 'cont
 
 const OPENMETRICS_2 = 'application/openmetrics-text; version=2.0.0; charset=utf-8';
 
-const textOf = (page: ScrapedPage) => (page.ok ? [page.format, Buffer.from(page.bytes).toString()] : page.error.reason);
+const textOf = (page: ScrapeResponse) =>
+  page.ok ? [page.format, Buffer.from(page.bytes).toString()] : page.error.reason;
 
 describe('ScrapeClient', () => {
   it('sends the credentials, and what Prometheus says about formats and timeout', async () => {

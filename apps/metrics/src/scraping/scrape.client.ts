@@ -8,7 +8,7 @@ import { quote } from '@tocsin/go/text/quote';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { headerOf, type HttpResponse, statusText } from '@tocsin/http/client/http-result';
 import { SCRAPE_PROTOCOLS, type ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
-import type { PageFormat } from '../formats/page-reader';
+import type { ExpositionFormat } from '../formats/exposition-parser';
 import { protobufAsText } from '../formats/pushed-protobuf';
 import type { ScrapeTarget } from './target-labels';
 
@@ -24,14 +24,14 @@ export function scrapeError(reason: string, limit: ScrapeError['limit'] = null):
 }
 
 /** What a target answered. */
-export type ScrapedPage =
-  | { readonly ok: true; readonly bytes: Uint8Array; readonly format: PageFormat }
+export type ScrapeResponse =
+  | { readonly ok: true; readonly bytes: Uint8Array; readonly format: ExpositionFormat }
   | { readonly ok: false; readonly error: ScrapeError };
 
 /** Fetches the pages of the targets of a job. */
 export interface PageSource {
   /** Does not reject for errors of target or network. */
-  scrape(target: ScrapeTarget, signal: AbortSignal): Promise<ScrapedPage>;
+  scrape(target: ScrapeTarget, signal: AbortSignal): Promise<ScrapeResponse>;
   close(): Promise<void>;
 }
 
@@ -59,7 +59,7 @@ export class ScrapeClient implements PageSource {
     };
   }
 
-  async scrape({ url, socketPath, timeoutMs }: ScrapeTarget, signal: AbortSignal): Promise<ScrapedPage> {
+  async scrape({ url, socketPath, timeoutMs }: ScrapeTarget, signal: AbortSignal): Promise<ScrapeResponse> {
     try {
       this.client ??= new HttpClient(this.config.http, this.options);
     } catch (error) {
@@ -86,7 +86,7 @@ export class ScrapeClient implements PageSource {
     await this.client?.close();
   }
 
-  private async pageOf(response: HttpResponse, maxBytes: number): Promise<ScrapedPage> {
+  private async pageOf(response: HttpResponse, maxBytes: number): Promise<ScrapeResponse> {
     const { bytes = new Uint8Array(), truncated } = response;
     const page = headerOf(response, 'content-encoding') === 'gzip' ? await unpacked(bytes, maxBytes) : bytes;
     if (truncated || page === 'too long') return failed('body size limit exceeded', 'body size');
@@ -106,7 +106,7 @@ export class ScrapeClient implements PageSource {
   }
 }
 
-function failed(reason: string, limit: ScrapeError['limit'] = null): ScrapedPage {
+function failed(reason: string, limit: ScrapeError['limit'] = null): ScrapeResponse {
   return { ok: false, error: scrapeError(reason, limit) };
 }
 
@@ -125,14 +125,14 @@ function chunkSizeFor(packedBytes: number): number {
   return Math.min(Math.max(16 * 1024, 16 * packedBytes), 4 * 1024 * 1024);
 }
 
-const FORMATS: ReadonlyMap<string, PageFormat | 'protobuf'> = new Map([
+const FORMATS: ReadonlyMap<string, ExpositionFormat | 'protobuf'> = new Map([
   ['application/vnd.google.protobuf', 'protobuf'],
   ['text/plain', 'text'],
   ['application/openmetrics-text', 'openmetrics'],
 ]);
 
 /** The format of an answer. Source: Prometheus `textparse.New`. */
-function formatOf(contentType: string): PageFormat | 'protobuf' | undefined {
+function formatOf(contentType: string): ExpositionFormat | 'protobuf' | undefined {
   const format = FORMATS.get(contentType.split(';')[0]!.trim().toLowerCase());
   // Version 2.0 writes a histogram as one sample, which the reader of 1.0 does not know.
   return format === 'openmetrics' && /;\s*version="?2\./i.test(contentType) ? undefined : format;

@@ -35,7 +35,7 @@ export const scrapeMetrics = {
     'prometheus_target_scrape_pool_exceeded_label_limits_total',
     'Scrapes that failed because of a limit for labels.',
   ),
-  refusedSeries: counter(
+  rejectedSeries: counter(
     'tocsin_scraped_series_refused_total',
     'Series that a scrape found and that were not stored, because the store is full.',
   ),
@@ -66,11 +66,11 @@ export class ScrapeMetrics {
     counters[limit].inc();
   }
 
-  scraped({ error, refused, refusedSeries }: ScrapeOutcome): void {
+  scraped({ error, refused, rejectedSeries }: ScrapeOutcome): void {
     const { duplicates, outOfOrder, outOfBounds } = this.metrics;
     const counters = { duplicate: duplicates, out_of_order: outOfOrder, too_old: outOfBounds, too_new: outOfBounds };
     for (const [refusal, count] of refused) counters[refusal].inc(count);
-    if (refusedSeries > 0) this.metrics.refusedSeries.inc(refusedSeries);
+    if (rejectedSeries > 0) this.metrics.rejectedSeries.inc(rejectedSeries);
     if (error?.limit) this.exceeded(error.limit);
   }
 

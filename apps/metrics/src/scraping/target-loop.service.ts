@@ -4,7 +4,7 @@ import { runInSlices } from '@tocsin/common/time/slices';
 import { hideUrlSecrets } from '@tocsin/config/secret';
 import { REFUSED_SAMPLES, STORE_IS_FULL } from '../ingesting/refused-samples';
 import { firstScrapeMs, nextScrapeMs, phaseOf, sampleTimeMs } from './scrape-phase';
-import { type ScrapedPage, scrapeError } from './scrape.client';
+import { type ScrapeResponse, scrapeError } from './scrape.client';
 import type { ScrapeMetrics } from './scrape.metrics';
 import type { ScrapeTarget } from './target-labels';
 import type { ScrapeOutcome, TargetSeries } from './target-series';
@@ -23,7 +23,7 @@ export interface LastScrape {
 
 /** What a loop needs from its job. */
 export interface JobScraping {
-  scrape(target: ScrapeTarget, signal: AbortSignal): Promise<ScrapedPage>;
+  scrape(target: ScrapeTarget, signal: AbortSignal): Promise<ScrapeResponse>;
   /** Why no target of the job may be scraped; null if they may. */
   readonly refusal: string | null;
 }
@@ -47,7 +47,7 @@ export class TargetLoop {
   private timer: Timer | null = null;
   private readonly stopping = new AbortController();
   private readonly failure: RepeatedFailure;
-  private readonly refusedSeries: RepeatedFailure;
+  private readonly rejectedSeries: RepeatedFailure;
   private readonly refusedSamples: RepeatedFailure;
 
   constructor(
@@ -62,7 +62,7 @@ export class TargetLoop {
     this.plannedMs = firstScrapeMs(phaseOf(id, intervalMs, seed), intervalMs, clock.nowMs());
     const ownLog = log.child({ target: hideUrlSecrets(url) });
     this.failure = onReasonChange(ownLog);
-    this.refusedSeries = onReasonChange(ownLog);
+    this.rejectedSeries = onReasonChange(ownLog);
     this.refusedSamples = onReasonChange(ownLog);
     this.wait();
   }
@@ -97,15 +97,19 @@ export class TargetLoop {
     const elapsedMs = (): number => Math.max(0, clock.nowMs() - startMs);
     const outcome = await this.storePage(page, timeMs, elapsedMs);
     if (outcome === null) return;
-    const { error, refusedSeries } = outcome;
+    const { error, rejectedSeries } = outcome;
     const problem =
-      refusedSeries > 0 ? `${refusedSeries} new series of this target are not stored: ${STORE_IS_FULL}` : null;
+      rejectedSeries > 0 ? `${rejectedSeries} new series of this target are not stored: ${STORE_IS_FULL}` : null;
     this.last = { atMs: startMs, durationMs: elapsedMs(), isUp: error === null, error: error?.reason ?? problem };
     this.account(outcome);
   }
 
   /** Null: the loop was stopped meanwhile. */
-  private async storePage(page: ScrapedPage, timeMs: number, elapsedMs: () => number): Promise<ScrapeOutcome | null> {
+  private async storePage(
+    page: ScrapeResponse,
+    timeMs: number,
+    elapsedMs: () => number,
+  ): Promise<ScrapeOutcome | null> {
     const outcome = this.series.storePage(page, timeMs, elapsedMs, MAX_NEW);
     if (outcome !== null || !page.ok) return outcome;
     const { signal } = this.stopping;
@@ -113,7 +117,7 @@ export class TargetLoop {
     return signal.aborted ? null : this.series.storePage(page, timeMs, elapsedMs, Infinity);
   }
 
-  private async page(): Promise<ScrapedPage> {
+  private async page(): Promise<ScrapeResponse> {
     const { refusal } = this.job;
     if (refusal !== null) return { ok: false, error: scrapeError(refusal) };
     return this.job.scrape(this.target, this.stopping.signal);
@@ -128,9 +132,10 @@ export class TargetLoop {
     if (error === null && storeError === null) this.reportRefused(outcome);
   }
 
-  private reportRefused({ refusedSeries, refused }: ScrapeOutcome): void {
-    if (refusedSeries === 0) this.refusedSeries.recovered('All series of the target are stored again');
-    else this.refusedSeries.failed('New series of the target are not stored', STORE_IS_FULL, { series: refusedSeries });
+  private reportRefused({ rejectedSeries, refused }: ScrapeOutcome): void {
+    if (rejectedSeries === 0) this.rejectedSeries.recovered('All series of the target are stored again');
+    else
+      this.rejectedSeries.failed('New series of the target are not stored', STORE_IS_FULL, { series: rejectedSeries });
     const reason = Array.from(refused.keys(), (refusal) => REFUSED_SAMPLES[refusal]).join('; ');
     if (reason === '') this.refusedSamples.recovered('All samples of the target are accepted again');
     else this.refusedSamples.failed('Samples of the target were dropped', reason, Object.fromEntries(refused));

@@ -95,7 +95,7 @@ describe('TargetSeries', () => {
           runAtOnce(restarted.createSeries(page, timeMs, new AbortController().signal));
           outcome = restarted.storePage(page, timeMs, () => 0, Infinity);
         }
-        expect(outcome).toMatchObject({ error: null, refusedSeries: 2 });
+        expect(outcome).toMatchObject({ error: null, rejectedSeries: 2 });
       }
       const samples = '0s 1, 1s 2, 2s 2';
       expect(sampleTexts(sink, '{__name__=~"a|b|c|new|other"}', 0, ['job'])).toEqual({

@@ -2,32 +2,32 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import type { Outcome } from '@tocsin/series-store/series-sink';
-import type { PageReader } from '../formats/page-reader';
-import { readPage } from '../formats/read-page';
+import type { ExpositionParser } from '../formats/exposition-parser';
+import { parseExposition } from '../formats/parse-exposition';
 import { DROPPED, KnownSeries, UNKNOWN } from '../ingesting/known-series';
 import { refusalOf, type SampleRefusal } from '../ingesting/refused-samples';
 import { storedLabels } from './sample-labels';
 import { ReportSeries, type ScrapeStore } from './scrape-store';
-import { type ScrapedPage, type ScrapeError, scrapeError } from './scrape.client';
+import { type ScrapeResponse, type ScrapeError, scrapeError } from './scrape.client';
 import type { ScrapeTarget } from './target-labels';
 
 export interface ScrapeOutcome {
   /** Null: the scrape succeeded. */
   readonly error: ScrapeError | null;
   /** New series that were refused because the store is full. That is no fault of the target, so the scrape succeeds. */
-  readonly refusedSeries: number;
+  readonly rejectedSeries: number;
   /** Why nothing was stored, not even that the scrape failed; null if it was. */
   readonly storeError: string | null;
   /** Single samples that the store did not accept. Stale markers do not count. */
   readonly refused: ReadonlyMap<SampleRefusal, number>;
 }
 
-type ReadablePage = ScrapedPage & { readonly ok: true };
+type ReadablePage = ScrapeResponse & { readonly ok: true };
 
 /** What was read of a scraped page. */
 interface PageResult {
   readonly error: ScrapeError | null;
-  readonly refusedSeries: number;
+  readonly rejectedSeries: number;
   /** Number of samples in the batch. */
   readonly stored: number;
   readonly scraped: number;
@@ -45,7 +45,7 @@ const LOOK_UP_ALL_MS = 10 * 60_000;
 const MAX_REPEATS = 100_000;
 const REPEATS = `the page repeats series more than ${MAX_REPEATS} times: write each of them once`;
 const NO_BYTES = new Uint8Array();
-const NO_PAGE = { refusedSeries: 0, stored: 0, scraped: 0, kept: 0, added: 0 };
+const NO_PAGE = { rejectedSeries: 0, stored: 0, scraped: 0, kept: 0, added: 0 };
 
 /** The series of a target: which there are, and which have ended. */
 export class TargetSeries {
@@ -85,7 +85,7 @@ export class TargetSeries {
 
   /** Stores what a scrape brought, stale markers for what it did not, and the series about it. Null: nothing is stored,
    *  because more than `maxNew` series are new. Then call `createSeries` first. */
-  storePage(page: ScrapedPage, timeMs: number, elapsedMs: () => number, maxNew: number): ScrapeOutcome | null {
+  storePage(page: ScrapeResponse, timeMs: number, elapsedMs: () => number, maxNew: number): ScrapeOutcome | null {
     const { batch } = this.store;
     batch.clear();
     const before = { present: this.present, page: this.page };
@@ -101,13 +101,13 @@ export class TargetSeries {
     const report = { ...result, isUp: result.error === null, durationMs: elapsedMs(), bytes };
     this.reports.add(report, this.target, this.settings, timeMs);
     const stored = this.store.sink.append(batch, 'own');
-    const { error, refusedSeries } = result;
+    const { error, rejectedSeries } = result;
     if (stored.ok)
-      return { error, refusedSeries, storeError: null, refused: refusedOf(stored.outcomes, result.stored) };
+      return { error, rejectedSeries, storeError: null, refused: refusedOf(stored.outcomes, result.stored) };
     // The series are as they were.
     this.present = before.present;
     this.page = before.page;
-    return { error, refusedSeries, storeError: stored.reason, refused: refusedOf([], 0) };
+    return { error, rejectedSeries, storeError: stored.reason, refused: refusedOf([], 0) };
   }
 
   /** Creates the new series of a page: each takes as long as dozens of known ones. Ends early when the target is gone or
@@ -116,7 +116,7 @@ export class TargetSeries {
     const known = this.known;
     const limit = this.settings.sampleLimit || Infinity;
     known.readFrom(page.bytes, timeMs);
-    const reader = readPage(page.bytes, page.format, undefined, known);
+    const reader = parseExposition(page.bytes, page.format, undefined, known);
     let isFull = false;
     for (let [kept, created, found] = [0, 0, 0]; kept < limit && reader.next();) {
       let series: number | ScrapeError = known.find(reader.keyStart, reader.keyEnd);
@@ -149,8 +149,8 @@ export class TargetSeries {
     const mayDrop = metricRelabelConfigs.length > 0;
     const known = this.known;
     known.readFrom(page.bytes, timeMs);
-    const reader = readPage(page.bytes, page.format, metadata, known);
-    let [scraped, kept, created, found, refusedSeries] = [0, 0, 0, 0, 0];
+    const reader = parseExposition(page.bytes, page.format, metadata, known);
+    let [scraped, kept, created, found, rejectedSeries] = [0, 0, 0, 0, 0];
     /** Positions of samples whose series do not get stale markers. */
     const untracked: number[] = [];
     while (reader.next()) {
@@ -159,12 +159,12 @@ export class TargetSeries {
       if (series === UNKNOWN) {
         created += reader.keyEnd - reader.keyStart > LONG_KEY ? maxNew + 1 : 1;
         if (created > maxNew) return null;
-        const isLookedUp = refusedSeries === 0 || timeMs >= this.lookUpAllMs;
+        const isLookedUp = rejectedSeries === 0 || timeMs >= this.lookUpAllMs;
         // Labels of series beyond the limit only matter to relabelling, which may drop them.
         if (isLookedUp && (kept < limit || mayDrop)) series = this.findOrCreate(reader, kept < limit);
         // There is no room for the series. It does not count, because relabelling might have dropped it.
         if (series === UNKNOWN && (!isLookedUp || kept < limit)) {
-          refusedSeries++;
+          rejectedSeries++;
           continue;
         }
       } else if (++found > known.size + MAX_REPEATS) return { ...NO_PAGE, error: scrapeError(REPEATS), scraped, kept };
@@ -178,15 +178,15 @@ export class TargetSeries {
     }
     if (reader.error !== null) return { ...NO_PAGE, error: scrapeError(reader.error), scraped, kept };
     if (kept > limit) return { ...NO_PAGE, error: scrapeError('sample limit exceeded', 'samples'), scraped, kept };
-    if (refusedSeries > 0 && timeMs >= this.lookUpAllMs) this.lookUpAllMs = timeMs + LOOK_UP_ALL_MS;
+    if (rejectedSeries > 0 && timeMs >= this.lookUpAllMs) this.lookUpAllMs = timeMs + LOOK_UP_ALL_MS;
     const stored = batch.length;
     const added = this.compare(untracked, timeMs);
-    return { error: null, refusedSeries, stored, scraped, kept, added };
+    return { error: null, rejectedSeries, stored, scraped, kept, added };
   }
 
   /** The number of the series of a line that is not known, `DROPPED`, or why the scrape fails. `UNKNOWN`: it does not
    *  exist, and there is no room for it. */
-  private findOrCreate(reader: PageReader, mayCreate: boolean): number | ScrapeError {
+  private findOrCreate(reader: ExpositionParser, mayCreate: boolean): number | ScrapeError {
     const labels = reader.labels();
     if (labels === null) return scrapeError(reader.error ?? 'invalid labels');
     const stored = storedLabels(labels, this.target.labels, this.settings);

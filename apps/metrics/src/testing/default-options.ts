@@ -1,5 +1,5 @@
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { NO_FEATURES } from '@tocsin/promql/features';
 import { join } from 'node:path';
 import type { MetricsOptions } from '../thread/metrics-options';
@@ -7,7 +7,7 @@ import type { MetricsOptions } from '../thread/metrics-options';
 /** Options for tests. Each test gets its own data folder. */
 export function defaultOptions(): MetricsOptions {
   return {
-    folder: join(testFolder(), 'metrics'),
+    folder: join(testDirectory(), 'metrics'),
     redis: null,
     configFile: null,
     scrapesSelf: false,

@@ -14,7 +14,7 @@ import type { Found, GroupWithAlerts } from '../alert-queries/alert-queries';
 import { AlertQueriesService } from '../alert-queries/alert-queries.service';
 import type { AcknowledgementSummary } from '../notifications/notification-record';
 import { noteText } from '../on-call/acknowledgement';
-import { AcknowledgementsService, type Refusal } from '../on-call/acknowledgements.service';
+import { AcknowledgementsService, type RejectionReason } from '../on-call/acknowledgements.service';
 import type { CurrentAcknowledgements } from '../on-call/current-acknowledgements';
 import { listJson } from '../requests/json-text';
 import type { Query } from '../requests/query.schema';
@@ -116,7 +116,7 @@ export class GroupsController {
     id: 'withdrawAcknowledgement',
     summary: 'Withdraws acknowledgements',
     query: { by: 'Who withdraws them.', of: 'Only what this person has acknowledged.' },
-    body: 'WithdrawnAcknowledgement',
+    body: 'Unacknowledgement',
     errors: { 404: 'There is no such acknowledgement.' },
   })
   async withdraw(
@@ -139,7 +139,7 @@ export class GroupsController {
   }
 }
 
-function refused(id: string, reason: Refusal): ProblemError {
+function refused(id: string, reason: RejectionReason): ProblemError {
   const messages = {
     'unknown group': `no group with alerts has the ID ${quote(id)}`,
     'not acknowledged': `group ${quote(id)} is not acknowledged`,

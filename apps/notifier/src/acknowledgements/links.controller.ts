@@ -7,7 +7,7 @@ import { DatasourceClient } from '../evaluator/datasource.client';
 import type { ButtonChat } from '../on-call/chat-buttons.schema';
 import { ButtonPressesService, LinkedActionsService, type LinkState } from '../on-call/linked-actions.service';
 import { ServerUrls } from '../server-urls/server-urls';
-import { answerText, linkPage } from './link-page';
+import { answerText, linkPage } from './confirmation-screen';
 
 /** `/a/TOKEN`: the links in notifications. Scanners of mail servers open them, so only `POST` changes something. `/a/slack` and
  *  `/a/telegram` are for the buttons in these chats. */

@@ -11,7 +11,7 @@ import { RowTables } from '../shared-rows/row-tables';
 import { AlertStore } from './alert-store';
 import { ForgetAlertsService } from './forget-alerts.service';
 import { Liveness } from './liveness.store';
-import { OutageGuardService } from './outage-guard.service';
+import { DowntimeRecoveryService } from './downtime-recovery.service';
 
 export abstract class AlertsOptions {
   /** The interval between removals of resolved alerts, ms. Default 1 800 000. Source: `--alerts.gc-interval`. */
@@ -27,11 +27,11 @@ export abstract class ActiveGroups {
 @Module({
   providers: [
     factory({
-      provide: OutageGuardService,
+      provide: DowntimeRecoveryService,
       inject: [AlertStore, Liveness, RowTables, StateConnection, Platform, Clock, Log],
       useFactory: (alertStore, liveness, tables, connection, { instance }, clock, log) => {
         const onSetBack = (ahead: TimeAhead) => correctRows(tables, ahead, clock.nowMs());
-        const guard = new OutageGuardService(alertStore, liveness, clock, log, instance, onSetBack);
+        const guard = new DowntimeRecoveryService(alertStore, liveness, clock, log, instance, onSetBack);
         connection.onSwitch((isShared) => isShared && guard.waitForHeartbeat());
         return guard;
       },
@@ -45,7 +45,7 @@ export abstract class ActiveGroups {
       },
     }),
   ],
-  exports: [OutageGuardService],
+  exports: [DowntimeRecoveryService],
 })
 export class AlertsModule {
   constructor(private readonly forgetAlerts: ForgetAlertsService) {}

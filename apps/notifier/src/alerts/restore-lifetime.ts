@@ -3,7 +3,7 @@ import { isResolved } from '@tocsin/labels/alert';
 import type { AlertWrite, StoredAlert } from './alert-store';
 
 /** A time in which no notifier received alerts. */
-export interface Outage {
+export interface Downtime {
   /** The last heartbeat, epoch ms. Alerts may have been received for up to one heartbeat interval after it. */
   readonly sinceMs: number;
   /** The first heartbeat afterwards, epoch ms. From then on alerts are received again. */
@@ -16,7 +16,7 @@ export interface Outage {
  *
  * `updatedAtMs` does not change, so that a message that was sent during the outage still counts as newer.
  */
-export function restoreLifetime(alert: StoredAlert, outage: Outage, nowMs: number): AlertWrite | null {
+export function restoreLifetime(alert: StoredAlert, outage: Downtime, nowMs: number): AlertWrite | null {
   const leftMs = leftLifetimeMs(alert, outage);
   if (leftMs === null) return null;
   const { fingerprint, updatedAtMs } = alert;
@@ -25,7 +25,7 @@ export function restoreLifetime(alert: StoredAlert, outage: Outage, nowMs: numbe
 
 /** The lifetime that an alert had left when the outage began, ms. Null if it had resolved before, was settled, or has been refreshed
  *  since. */
-export function leftLifetimeMs(alert: StoredAlert, { sinceMs, noticedMs }: Outage): number | null {
+export function leftLifetimeMs(alert: StoredAlert, { sinceMs, noticedMs }: Downtime): number | null {
   const { endsAtMs, updatedAtMs, settledIn } = alert;
   if (endsAtMs <= sinceMs || updatedAtMs >= noticedMs || settledIn.length > 0) return null;
   const leftMs = endsAtMs - Math.max(sinceMs, updatedAtMs);

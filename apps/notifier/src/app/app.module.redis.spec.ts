@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nullLog } from '@tocsin/common/log/log';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { machineClock } from '@tocsin/common/time/clock';
 import { openBackend } from '@tocsin/state/instance/backend.client';
 import { useRedis } from '@tocsin/state/testing/redis-fixture';
@@ -14,7 +14,7 @@ const redis = useRedis();
 // The compiler does not notice a missing import of a module, or a class that was imported with `import type`.
 describe('AppModule of the notifier', () => {
   it.each(['disk', 'Redis'])('starts and stops with its state in %s', async (place) => {
-    const folder = testFolder();
+    const folder = testDirectory();
     const configFile = join(folder, 'alertmanager.yml');
     writeFileSync(configFile, 'route: { receiver: team }\nreceivers: [{ name: team }]\n');
     const backend = await openBackend({

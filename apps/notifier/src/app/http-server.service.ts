@@ -2,7 +2,7 @@ import { type INestApplication, Injectable } from '@nestjs/common';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { HttpServer, type HttpServerOptions } from '@tocsin/http/server/http-server.service';
 import { localUrl } from '@tocsin/http/server/listen-address';
-import { readOwnHosts } from '@tocsin/http/server/web-guard.service';
+import { readOwnHosts } from '@tocsin/http/server/web-access-control.service';
 import { Platform } from '@tocsin/state/instance/platform';
 import { RejectedAlertsService } from '../ingest/rejected-alerts.service';
 import { watchAlertRequests } from '../ingest/rejected-requests';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { Body, Controller, Delete, Get, Module, NotFoundException, Param, Post } from '@nestjs/common';
 import { LifecycleService } from '@tocsin/common/lifecycle/lifecycle.service';
 import { nullLog } from '@tocsin/common/log/log';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { Clock, machineClock } from '@tocsin/common/time/clock';
 import { createApp } from '@tocsin/http/server/http-server.service';
 import { Operation } from '@tocsin/http/server/operation.decorator';
@@ -82,7 +82,7 @@ const EVENTUALLY = { timeout: 60_000 };
 
 describe('a feature that only its own module declares', () => {
   it('keeps its rows across a restart, the move to Redis, and an outage in which Redis loses its data', async () => {
-    const folder = testFolder();
+    const folder = testDirectory();
     const first = await start('a', folder, null);
     expect([await first.create('kept'), await first.create('to delete')]).toEqual([200, 200]);
     expect([await first.create(1), await first.delete('unknown')]).toEqual([400, 404]);

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
-import { OutageGuardService } from '../alerts/outage-guard.service';
+import { DowntimeRecoveryService } from '../alerts/downtime-recovery.service';
 import { StateConnection } from '../cluster/state-connection';
 import { ImportStateService } from '../import/import-state.service';
 import { LinkKeyService } from '../on-call/link-key.store';
@@ -23,7 +23,7 @@ export class RestoreStateService {
     private readonly configSync: ConfigSyncService,
     private readonly timers: GroupTimersService,
     private readonly earlyFlushes: EarlyFlushesService,
-    private readonly outageGuard: OutageGuardService,
+    private readonly outageGuard: DowntimeRecoveryService,
     private readonly readiness: StateReadiness,
     private readonly connection: StateConnection,
     private readonly announcement: StartAnnouncementService,

@@ -41,7 +41,7 @@ export class EvaluatorClient {
     if (result.truncated) return { kind: 'failed', reason: `response of the evaluator exceeds ${MAX_BYTES} bytes` };
     // The evaluator refused the notifier's credentials. With the same status, the browser would ask the user for a password.
     if (result.status === 401 || result.status === 403) {
-      return { kind: 'failed', reason: `the evaluator refused the notifier: ${result.status}`, isRefused: true };
+      return { kind: 'failed', reason: `the evaluator refused the notifier: ${result.status}`, isRejected: true };
     }
     return { kind: 'response', status: result.status, body: result.body };
   }

@@ -7,8 +7,8 @@ export type EvaluatorResponse =
   /** `body`: JSON. */
   | { readonly kind: 'response'; readonly status: number; readonly body: string }
   | { readonly kind: 'no evaluator' }
-  /** `isRefused`: it runs, but does not accept the notifier's credentials. */
-  | { readonly kind: 'failed'; readonly reason: string; readonly isRefused?: true };
+  /** `isRejected`: it runs, but does not accept the notifier's credentials. */
+  | { readonly kind: 'failed'; readonly reason: string; readonly isRejected?: true };
 
 export interface Evaluator {
   get(path: string, timeoutMs: number): Promise<EvaluatorResponse>;

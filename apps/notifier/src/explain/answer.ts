@@ -13,7 +13,7 @@ import { describeFlapping } from '../on-call/escalation-text';
 import { suppressionIn } from '../timeline/alert-events';
 import { suppressionSentence } from './alert-sentences';
 import {
-  type Answer,
+  type DeliveryExplanation,
   callsText,
   failedAnswer,
   isListed,
@@ -26,14 +26,22 @@ import { type Sentence, sentence, settingText, spanText } from './sentence';
 import type { GroupTrace, IntegrationTrace, StepTrace } from './trace-group';
 
 /** Answers "Why was I (not) notified?" for one integration. Command line and web page show this sentence first. */
-export function answerFor(explanation: Explanation, group: GroupTrace, integration: IntegrationTrace): Answer {
+export function answerFor(
+  explanation: Explanation,
+  group: GroupTrace,
+  integration: IntegrationTrace,
+): DeliveryExplanation {
   const { alert, nowMs } = explanation;
   const answer = describeDelivery(explanation, group, integration);
   const hint = alert === null ? '' : describeFlapping('The alert', countRecentFirings(alert, nowMs));
   return hint === '' ? answer : { ...answer, sentence: sentence`${answer.sentence} ${hint}` };
 }
 
-function describeDelivery(explanation: Explanation, group: GroupTrace, integration: IntegrationTrace): Answer {
+function describeDelivery(
+  explanation: Explanation,
+  group: GroupTrace,
+  integration: IntegrationTrace,
+): DeliveryExplanation {
   const { nowMs, alert, isFiring, ended, past } = explanation;
   const suppression = suppressionSentence(explanation, group);
   const { rejection } = explanation;
@@ -58,7 +66,7 @@ function describeDelivery(explanation: Explanation, group: GroupTrace, integrati
 }
 
 /** For a receiver without integrations. */
-export function answerWithoutIntegrations({ group: { route }, uncovered }: GroupTrace): Answer {
+export function answerWithoutIntegrations({ group: { route }, uncovered }: GroupTrace): DeliveryExplanation {
   if (uncovered.length > 0)
     return {
       state: 'failing',
@@ -72,7 +80,7 @@ function answerIfItFired(
   group: GroupTrace,
   { firstCall }: IntegrationTrace,
   suppression: Sentence | null,
-): Answer {
+): DeliveryExplanation {
   const state = 'not firing';
   const isLater = firstCall !== null && firstCall.afterMs > 0;
   const found = findRuleAlert(rules, labels);
@@ -99,7 +107,7 @@ function answerForLater(
   { group }: GroupTrace,
   integration: IntegrationTrace,
   suppression: Sentence | null,
-): Answer {
+): DeliveryExplanation {
   const { lastNotified: last } = integration.record;
   const isNotified = last !== null && current.alert !== null && isOpen(last, current.alert);
   const atMs = unsuppressedMs.get(group.id) ?? null;
@@ -119,7 +127,7 @@ function answerForLater(
   return { state: 'scheduled', sentence: text };
 }
 
-function answerForFiring(subject: Subject): Answer {
+function answerForFiring(subject: Subject): DeliveryExplanation {
   const { alert, group, integration, suppression, nowMs } = subject;
   const { lastNotified: last } = integration.record;
   const isNotified = last !== null && isListed(last, last.firing, alert);
@@ -179,7 +187,7 @@ function whatIsNext({ group, integration, nowMs }: Subject): Sentence {
   return sentence`Nothing changed since; next repeat at ${{ atMs: nextRepeatMs }} (${setting}).`;
 }
 
-function answerForResolved(subject: Subject): Answer {
+function answerForResolved(subject: Subject): DeliveryExplanation {
   const { alert, group, integration, suppression, nowMs } = subject;
   const { record, sendResolved, onMuted } = integration;
   const { lastNotified: last } = record;
@@ -215,7 +223,7 @@ function firingTime(last: DeliveredNotification, alert: StoredAlert): Sentence {
     : sentence`at ${{ atMs: last.sentAtMs }}`;
 }
 
-function answerForNeverNotified(subject: Subject, resolved: Sentence): Answer {
+function answerForNeverNotified(subject: Subject, resolved: Sentence): DeliveryExplanation {
   const { alert, ended, group, integration, suppression } = subject;
   if (ended !== null) {
     const arrival = sentence`it had already ended when it arrived at ${{ atMs: ended.receivedAtMs }}`;
@@ -250,7 +258,10 @@ function answerForNeverNotified(subject: Subject, resolved: Sentence): Answer {
   return { state: 'not sent', sentence: sentence`Not notified: ${reason}.` };
 }
 
-function beyondMaxAlerts({ maxAlerts }: IntegrationTrace, { atMs, firing, resolved }: DeliveredNotification): Answer {
+function beyondMaxAlerts(
+  { maxAlerts }: IntegrationTrace,
+  { atMs, firing, resolved }: DeliveredNotification,
+): DeliveryExplanation {
   const total = firing.length + resolved.length;
   const text = sentence`Not sent: the notification at ${{ atMs }} lists only ${maxAlerts} of ${total} alerts (max_alerts: ${maxAlerts}).`;
   return { state: 'not sent', sentence: text };
@@ -281,7 +292,7 @@ function timerText({ timer, group: { route } }: GroupTrace): string {
 }
 
 /** The answer if the integration gets a notification only at a step of the escalation policy. Null: it gets others, too. */
-function waitingAnswer({ group, integration, nowMs }: Subject): Answer | null {
+function waitingAnswer({ group, integration, nowMs }: Subject): DeliveryExplanation | null {
   const { isOwn, firstCall, record } = integration;
   if (isOwn || openFingerprints(record.lastNotified).length > 0) return null;
   if (group.acknowledgement !== null) {
@@ -293,7 +304,7 @@ function waitingAnswer({ group, integration, nowMs }: Subject): Answer | null {
 }
 
 /** The answer if the integration was notified of the alert, and of its acknowledgement. */
-function knowingAnswer(acknowledgement: AcknowledgementSummary): Answer {
+function knowingAnswer(acknowledgement: AcknowledgementSummary): DeliveryExplanation {
   const text = sentence`Notified. No repeats, as it was ${acknowledgedText(acknowledgement)}.`;
   return { state: 'notified', sentence: text };
 }

@@ -27,7 +27,7 @@ type AnswerState =
   | 'unknown';
 
 /** Whether an integration was notified of an alert, and why or why not. */
-export interface Answer {
+export interface DeliveryExplanation {
   readonly state: AnswerState;
   readonly sentence: Sentence;
 }
@@ -56,7 +56,7 @@ export function isListed(last: DeliveredNotification, fingerprints: readonly str
 }
 
 /** The answer while the receiver has not accepted a notification of the alert. Null: there is none. */
-export function undeliveredAnswer(subject: Subject): Answer | null {
+export function undeliveredAnswer(subject: Subject): DeliveryExplanation | null {
   const { alert, integration, nowMs } = subject;
   const { pending, lastFailed } = integration.record;
   const notified = pending?.alerts.find(({ fingerprint }) => fingerprint === alert.fingerprint);
@@ -101,7 +101,7 @@ function waitReason({ gate, limits }: IntegrationTrace, { lastError }: PendingNo
 }
 
 /** The answer if the last notification failed and no later one was delivered. Null: this is not so. */
-export function failedAnswer(subject: Subject): Answer | null {
+export function failedAnswer(subject: Subject): DeliveryExplanation | null {
   const { alert, integration, nowMs } = subject;
   const { lastFailed: failed, lastNotified } = integration.record;
   if (failed === null || failed.atMs < alert.startsAtMs || failed.sequence < (lastNotified?.sequence ?? 0)) return null;

@@ -15,7 +15,7 @@ import { BodyPipe, type Parsed } from '../requests/request.pipe';
 import type { Silence } from '../silences/silence';
 import { firingSentence } from './alert-sentences';
 import { answerFor, answerWithoutIntegrations } from './answer';
-import type { Answer } from './delivery-answer';
+import type { DeliveryExplanation } from './delivery-answer';
 import type { Explanation } from './explain-alert';
 import { ExplainService } from './explain.service';
 import { labelSet, timestamp } from './request-fields.schema';
@@ -73,7 +73,7 @@ function explanationJson(explanation: Explanation): api.Explanation {
 
 function answersOf(explanation: Explanation, trace: GroupTrace): api.ExplainedAnswer[] {
   const { group, integrations } = trace;
-  const view = (integration: string | null, { state, sentence }: Answer): api.ExplainedAnswer => ({
+  const view = (integration: string | null, { state, sentence }: DeliveryExplanation): api.ExplainedAnswer => ({
     receiver: group.route.receiver,
     integration,
     group: group.id,

@@ -8,7 +8,7 @@ import type { Backend } from '@tocsin/state/instance/backend.client';
 import { Platform } from '@tocsin/state/instance/platform';
 import { DiskText, redisText, type StoredText } from '@tocsin/state/values/stored-text.store';
 import type { AlertWrite } from '../alerts/alert-store';
-import { OutageGuardService } from '../alerts/outage-guard.service';
+import { DowntimeRecoveryService } from '../alerts/downtime-recovery.service';
 import { LinkKeyService, openDiskLinkKey } from '../on-call/link-key.store';
 import { ActiveConfig } from '../pipeline/active-config';
 import { GroupIndex } from '../pipeline/groups';
@@ -107,7 +107,7 @@ export class ImportNotifierService {
     const { active, clock } = this;
     const { instance, log } = this.platform;
     // Alerts get back the lifetime that they had left when the notifier stopped.
-    const guard = new OutageGuardService(ports.alertStore, ports.liveness, clock, log, instance);
+    const guard = new DowntimeRecoveryService(ports.alertStore, ports.liveness, clock, log, instance);
     await guard.start();
     await guard.stop();
     const replica = new NotificationReplica();

@@ -85,7 +85,7 @@ export class EvaluatorStatusService {
       lastHeartbeatMs(),
     ]);
     // A proxy answers with 502 or more for a dead evaluator.
-    const answers = health.kind === 'response' ? health.status < 500 : health.kind === 'failed' && health.isRefused;
+    const answers = health.kind === 'response' ? health.status < 500 : health.kind === 'failed' && health.isRejected;
     const isRunning = answers || (heartbeatMs !== null && !hasPassed(INSTANCE_TTL_MS, heartbeatMs, nowMs));
     if (isRunning) this.seenAtMs = nowMs;
     const isExpected = health.kind !== 'no evaluator' || heartbeatMs !== null;

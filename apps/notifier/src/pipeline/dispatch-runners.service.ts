@@ -5,7 +5,7 @@ import { Clock } from '@tocsin/common/time/clock';
 import { wasSetAhead } from '@tocsin/common/time/set-back';
 import { type Claim, LEASE_MS, POISON_INTERVAL_MS } from '@tocsin/state/due-queue/due-queue';
 import { DueRunner } from '@tocsin/state/due-queue/due-runner.service';
-import { OutageGuardService } from '../alerts/outage-guard.service';
+import { DowntimeRecoveryService } from '../alerts/downtime-recovery.service';
 import { MAX_REQUESTED_WAIT_MS } from '../notifications/delivery';
 import { DeliveryQueue, FlushQueue } from '../notifications/due-queues';
 import { longestGroupDelayMs } from '../routing/route';
@@ -36,7 +36,7 @@ export class RunnerSupervisor {
 
   constructor(
     options: DispatchOptions,
-    private readonly outageGuard: OutageGuardService,
+    private readonly outageGuard: DowntimeRecoveryService,
     private readonly metrics: NotifierMetrics,
     private readonly timeline: Timeline,
     private readonly clock: Clock,

@@ -4,7 +4,7 @@ import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import type { EgressPolicy } from '@tocsin/http/client/egress.client';
 import { HttpClientOptions } from '@tocsin/http/client/http-client.client';
-import { openWebGuard, WebGuard } from '@tocsin/http/server/web-guard.service';
+import { openWebGuard, WebAccessControl } from '@tocsin/http/server/web-access-control.service';
 import { Platform } from '@tocsin/state/instance/platform';
 import { OutgoingContext } from '../receivers/sending/sender';
 import { AddressOptions, ServerUrls } from './server-urls';
@@ -20,7 +20,7 @@ export abstract class AccessOptions {
 @Injectable()
 export class WebAccess {
   /** Null without `--web.config.file`. */
-  readonly guard: WebGuard | null;
+  readonly guard: WebAccessControl | null;
 
   constructor({ webConfigFile }: AccessOptions, clock: Clock, log: Log) {
     this.guard = openWebGuard(webConfigFile, clock, log);

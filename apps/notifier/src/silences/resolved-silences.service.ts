@@ -4,7 +4,7 @@ import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { Repeated } from '@tocsin/common/time/repeated';
 import { AlertStore } from '../alerts/alert-store';
-import { OutageGuardService } from '../alerts/outage-guard.service';
+import { DowntimeRecoveryService } from '../alerts/downtime-recovery.service';
 import { silenceState } from './silence';
 import { UntilResolved } from './silence-lookup';
 import { SilenceStore } from './silence-store';
@@ -26,7 +26,7 @@ export class ResolvedSilencesService {
   constructor(
     private readonly silences: SilencesService,
     private readonly store: SilenceStore,
-    private readonly outageGuard: OutageGuardService,
+    private readonly outageGuard: DowntimeRecoveryService,
     private readonly clock: Clock,
     alertStore: AlertStore,
     log: Log,

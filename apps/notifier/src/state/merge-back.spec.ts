@@ -91,7 +91,7 @@ describe('MergeBackService', () => {
     await acknowledge(local.ports, 'g', { atMs: nowMs + 1, alerts: {} });
     await acknowledge(local.ports, 'h', { atMs: nowMs + 1 });
     await notify(local.ports, 'g', nowMs + 1, 'firing', 'new');
-    expect(notifier.sentAlone).toBe(1);
+    expect(notifier.sentInOutageMode).toBe(1);
     expect(await notifier.mergeBack(local, false)).toEqual({
       alerts: 1,
       silences: 1,

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import type { Readiness } from '@tocsin/http/server/http-base.module';
-import { OutageGuardService } from '../alerts/outage-guard.service';
+import { DowntimeRecoveryService } from '../alerts/downtime-recovery.service';
 import { StateConnection } from '../cluster/state-connection';
 import type { StateStatus } from '../cluster/state-status';
 import { RedisStateOptions } from './redis-connection.service';
@@ -12,7 +12,7 @@ export class StateReadiness implements Readiness {
   constructor(
     private readonly options: RedisStateOptions,
     private readonly connection: StateConnection,
-    private readonly outageGuard: OutageGuardService,
+    private readonly outageGuard: DowntimeRecoveryService,
   ) {}
 
   /** Lets requests below `/api/v2` through from now on. */

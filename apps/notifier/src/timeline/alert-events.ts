@@ -110,9 +110,9 @@ export function receivedEvents(
     changed: [],
     ended: [],
   };
-  const isRefused = refused.length === 0 ? () => false : (fingerprint: string) => refused.includes(fingerprint);
+  const isRejected = refused.length === 0 ? () => false : (fingerprint: string) => refused.includes(fingerprint);
   for (const write of writes) {
-    if (write.kind !== 'store' || isRefused(write.alert.fingerprint)) continue;
+    if (write.kind !== 'store' || isRejected(write.alert.fingerprint)) continue;
     if (!isRepeatedEnd(write, nowMs)) changed[changeOf(write, nowMs)].push(write.alert);
   }
   const { started, resolved, changed: updated, ended } = changed;

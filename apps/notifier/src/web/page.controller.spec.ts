@@ -6,7 +6,7 @@ import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
 import { HttpServer } from '@tocsin/http/server/http-server.service';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { PageController, PageFiles, PageHome } from './page.controller';
+import { PageController, WebUiFiles, PageHome } from './web-ui.controller';
 
 let folder: string;
 let server: HttpServer;
@@ -17,7 +17,7 @@ async function start(routePrefix = ''): Promise<void> {
     controllers: [PageController],
     providers: [
       { provide: PageHome, useValue: { name: 'Things', version: '1', links: ['metrics'] } },
-      { provide: PageFiles, useValue: new PageFiles(`${folder}/`) },
+      { provide: WebUiFiles, useValue: new WebUiFiles(`${folder}/`) },
     ],
   })
   class TestModule {}

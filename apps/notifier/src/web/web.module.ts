@@ -8,7 +8,7 @@ import { hostPort } from '@tocsin/http/server/listen-address';
 import { AddressOptions, ServerUrls } from '../server-urls/server-urls';
 import { ServerUrlsModule } from '../server-urls/server-urls.module';
 import { HttpMetrics } from './http.metrics';
-import { PageController, PageFiles, PageHome } from './page.controller';
+import { PageController, WebUiFiles, PageHome } from './web-ui.controller';
 
 const HOME_LINKS = ['-/ready', 'metrics', 'api/v2/status', 'api/v2/openapi.json'];
 
@@ -31,7 +31,7 @@ export abstract class OpenPorts {
       inject: [AddressOptions, ServerUrls, InitialConfig],
       useFactory: ({ listen }, urls, _config) => openPorts(listen, urls),
     }),
-    factory({ provide: PageFiles, inject: [], useFactory: () => new PageFiles() }),
+    factory({ provide: WebUiFiles, inject: [], useFactory: () => new WebUiFiles() }),
     factory({
       provide: PageHome,
       inject: [Platform],

@@ -1,4 +1,4 @@
-import type { AcknowledgedGroup, NewAcknowledgement, WithdrawnAcknowledgement } from '@tocsin/api/acknowledgements';
+import type { AcknowledgedGroup, NewAcknowledgement, Unacknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert } from '@tocsin/api/live-events';
 import { matcherText } from '@tocsin/labels/matchers/matcher';
 import { inTurn, requestChange, RequestError } from '../api/request.client';
@@ -41,7 +41,7 @@ export async function acknowledgeAlerts(
 export async function withdraw(target: AcknowledgeTarget, by: string, of: string): Promise<void> {
   const query = new URLSearchParams({ by, of }).toString();
   await inTurn(byGroup(target), ({ id, alerts }) => {
-    const body: WithdrawnAcknowledgement = { alerts };
+    const body: Unacknowledgement = { alerts };
     return unlessGone(requestChange(`${pathOf(id)}?${query}`, 'DELETE', body));
   });
 }

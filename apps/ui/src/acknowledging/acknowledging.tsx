@@ -2,7 +2,7 @@ import { Button, TextInput } from '@mantine/core';
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert } from '@tocsin/api/live-events';
 import { useState } from 'react';
-import { errorText, NoAnswerError } from '../api/request.client';
+import { errorText, NoResponseError } from '../api/request.client';
 import { userName } from '../browser/local-storage.client';
 import { SharedValue } from '../browser/shared-value';
 import { Dialog, NAME_MISSING, UserNameField, useSending } from '../components/dialog';
@@ -92,7 +92,7 @@ async function acknowledgeNow(target: AcknowledgeTarget): Promise<void> {
   } catch (error) {
     const text = `${name === '' ? 'Not' : `${name} not`} acknowledged: ${errorText(error)}`;
     const closeFailure = showFailure(key, text, () => openDialog(target));
-    if (error instanceof NoAnswerError) onceTaken(target, closeFailure);
+    if (error instanceof NoResponseError) onceTaken(target, closeFailure);
   } finally {
     for (const one of fingerprints) sending.delete(one);
   }
@@ -179,7 +179,7 @@ function AcknowledgeDialog({ opened }: { opened: OpenDialog }) {
     sendChange(
       () =>
         change().catch((error: unknown) => {
-          setUnanswered(error instanceof NoAnswerError ? { before: current } : null);
+          setUnanswered(error instanceof NoResponseError ? { before: current } : null);
           throw error;
         }),
       (reason, isNote) => `${isNote && alertsName !== '' ? `${alertsName}: ` : ''}${failed}: ${reason}`,

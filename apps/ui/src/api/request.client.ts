@@ -24,7 +24,7 @@ export class RequestError extends Error {
 }
 
 /** There is no answer: the request may have worked. */
-export class NoAnswerError extends Error {}
+export class NoResponseError extends Error {}
 
 /** Sends a request to the notifier. `path` is below `api/`, such as `v2/status`. Errors have a message that can be shown. */
 export async function request<Answer>(
@@ -49,7 +49,7 @@ export async function request<Answer>(
     text = await response.text();
   } catch (error) {
     if (signal?.aborted) throw error;
-    throw new NoAnswerError('Notifier unreachable.');
+    throw new NoResponseError('Notifier unreachable.');
   }
   if (!response.ok) throw new RequestError(failureOf(response, text), response.status);
   return (text === '' ? null : JSON.parse(text)) as Answer;
@@ -73,7 +73,7 @@ export function onUnanswered(listener: typeof handleUnanswered): void {
 /** A request that changes something and is answered soon. */
 export async function requestChange<Answer>(path: string, method: 'POST' | 'DELETE', body?: unknown): Promise<Answer> {
   const abort = new AbortController();
-  const reason = new NoAnswerError('No answer within 20 s. It may have worked: check before you try again.');
+  const reason = new NoResponseError('No answer within 20 s. It may have worked: check before you try again.');
   const sentAtMs = Date.now();
   const timeout = setTimeout(() => {
     abort.abort(reason);

@@ -5,7 +5,7 @@ import { createMatcher, type Matcher, matcherText } from '@tocsin/labels/matcher
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import {
   acknowledgementOf,
-  doubtOf,
+  getNoDataReason,
   hasFailure,
   isMuted,
   labelOf,
@@ -30,7 +30,7 @@ type Groups = ReadonlyMap<string, Group>;
 export const alertFields: Readonly<Record<string, (alert: Alert, groups: Groups) => readonly string[]>> = {
   '@state': (alert, groups) => {
     const states = statesOf(alert, groups);
-    return doubtOf(alert) === undefined ? states : [...states, 'no-data'];
+    return getNoDataReason(alert) === undefined ? states : [...states, 'no-data'];
   },
   '@acknowledged': whoAcknowledged,
   '@notification': notificationsOf,

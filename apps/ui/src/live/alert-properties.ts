@@ -20,7 +20,7 @@ export function hasFailure(group: Group | undefined): group is Group {
 }
 
 /** Why the data of the alert is missing. A firing alert with such a reason is in doubt. Undefined: its data is there. */
-export function doubtOf({ annotations }: Pick<Alert, 'annotations'>): string | undefined {
+export function getNoDataReason({ annotations }: Pick<Alert, 'annotations'>): string | undefined {
   return labelValue(annotations, NO_DATA);
 }
 

@@ -20,7 +20,7 @@ export interface ErrorStyle {
 }
 
 /** `failed`: an unexpected error. Clients do not see its reason, which may contain secrets. */
-type Refusal = Problem | { kind: 'failed' };
+type RejectionReason = Problem | { kind: 'failed' };
 
 /** Turns all errors into responses. Source: Alertmanager's API, and Go's `net/http` for other paths. */
 @Catch()
@@ -55,7 +55,7 @@ export class ErrorFilter implements ExceptionFilter {
     else sendJson(reply, message, status);
   }
 
-  private reportRejection(refusal: Refusal, request: FastifyRequest): void {
+  private reportRejection(refusal: RejectionReason, request: FastifyRequest): void {
     const path = pathOf(request);
     if (!this.rejections?.watches(request.method, path)) return;
     const [status, reason] = refusal.kind === 'no-route' ? describeMissingRoute(request) : answerOf(refusal);
@@ -64,7 +64,7 @@ export class ErrorFilter implements ExceptionFilter {
     this.rejections.report({ path, address, status, reason, body: readJsonValue(request.body) });
   }
 
-  private refusalOf(error: unknown, request: FastifyRequest): Refusal {
+  private refusalOf(error: unknown, request: FastifyRequest): RejectionReason {
     if (error instanceof ProblemError) return error.problem;
     if (error instanceof RefusedQuery) return { kind: 'bad-request', message: error.message };
     // The state is temporarily unavailable, which its store has already logged.
@@ -105,7 +105,9 @@ export class ErrorFilter implements ExceptionFilter {
 }
 
 /** `code`: of errors of go-openapi itself, which are sent as `{"code","message"}`. Other errors are JSON strings. */
-function answerOf(refusal: Exclude<Refusal, { kind: 'no-route' }>): [status: number, message: string, code?: number] {
+function answerOf(
+  refusal: Exclude<RejectionReason, { kind: 'no-route' }>,
+): [status: number, message: string, code?: number] {
   switch (refusal.kind) {
     case 'bad-request':
       return [400, refusal.message];

@@ -14,7 +14,7 @@ import { TestAuthority } from '../testing/certificates';
 import { sendJson, sendText } from './error.filter';
 import { HttpServer } from './http-server.service';
 import { WebConfigFile } from './web-config.loader';
-import { WebGuard } from './web-guard.service';
+import { WebAccessControl } from './web-access-control.service';
 
 @Controller()
 class ThingsController {
@@ -60,7 +60,7 @@ function write(yaml: string): void {
 async function start(yaml: string): Promise<void> {
   write(yaml);
   lines.length = 0;
-  const guard = new WebGuard(new WebConfigFile(file, nullLog), machineClock);
+  const guard = new WebAccessControl(new WebConfigFile(file, nullLog), machineClock);
   server = await HttpServer.create({ module: ThingsModule, log, guard, isOpen: (path) => path === '/open' });
   port = (await server.listen({ host: '127.0.0.1', port: 0 })).port;
 }

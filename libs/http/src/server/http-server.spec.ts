@@ -18,7 +18,7 @@ import {
 import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_FULL, STORAGE_WRITE_FAILED } from '@tocsin/common/errors/disk.errors';
 import { type Log, type LogFields, nullLog } from '@tocsin/common/log/log';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { machineClock } from '@tocsin/common/time/clock';
 import type { FastifyReply } from 'fastify';
 import { Registry } from 'prom-client';
@@ -28,7 +28,7 @@ import { HttpBaseModule } from './http-base.module';
 import { HttpServer, type HttpServerOptions } from './http-server.service';
 import { type Problem, ProblemError } from './http.errors';
 import { RouteFlags } from './route-flags.controller';
-import { openWebGuard } from './web-guard.service';
+import { openWebGuard } from './web-access-control.service';
 
 const seen: { problem: Problem | Error; body?: unknown; release?: () => void } = { problem: new Error() };
 
@@ -490,7 +490,7 @@ describe('HttpServer.listen', () => {
   ])('on %s with %s warns %d times that there is no password', async (host, config, warnings) => {
     const lines: string[] = [];
     const log: Log = { ...nullLog, warn: (message) => void lines.push(message) };
-    const file = join(testFolder(), 'web.yml');
+    const file = join(testDirectory(), 'web.yml');
     writeFileSync(file, `${config}\n`);
     await start({ log, guard: config === null ? null : openWebGuard(file, machineClock, nullLog) });
     await server.listen({ host, port: 0 });

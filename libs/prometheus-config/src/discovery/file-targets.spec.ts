@@ -1,5 +1,5 @@
 import { type Log, nullLog } from '@tocsin/common/log/log';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
@@ -12,7 +12,7 @@ let errors: string[];
 const log: Log = { ...nullLog, error: (_, fields) => void errors.push(String(fields?.['err'])), child: () => log };
 
 beforeEach(() => {
-  folder = testFolder();
+  folder = testDirectory();
   errors = [];
 });
 

@@ -4,18 +4,18 @@ import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_FULL, STORAGE_UNUSABLE, STORAGE_WRITE_FAILED } from '@tocsin/common/errors/disk.errors';
 import { type Log, type LogFields, nullLog, onReasonChange, reasonOf } from '@tocsin/common/log/log';
 import { committedIfPossible, DEFERRED_MS, type LargeTable, MemoryStore, rowId, type Write } from './disk-table';
-import { type FolderLock, isReadOnlyError, lockFolder, makeFolder } from './folder-lock.client';
+import { type DirectoryLock, isReadOnlyError, lockDirectory, makeDirectory } from './directory-lock.client';
 import { type LoadedState, loadState } from './load-state.service';
 import { stateFileIn } from './state-file.store';
 import { DiskWriter } from './writer.client';
 
 /** What tests replace to play faults of the disk. */
 export interface Disk {
-  readonly lock: (path: string) => Promise<FolderLock>;
+  readonly lock: (path: string) => Promise<DirectoryLock>;
   readonly writer: (file: string, isNew: boolean) => Pick<DiskWriter, keyof DiskWriter>;
 }
 
-export const REAL_DISK: Disk = { lock: lockFolder, writer: (file, isNew) => new DiskWriter(file, isNew) };
+export const REAL_DISK: Disk = { lock: lockDirectory, writer: (file, isNew) => new DiskWriter(file, isNew) };
 
 type Phase =
   | { readonly kind: 'working' }
@@ -68,7 +68,7 @@ export class DiskStore extends MemoryStore {
     { tables, lost }: LoadedState,
     private readonly writer: ReturnType<Disk['writer']>,
     /** Null: the disk is read-only. */
-    private readonly lock: FolderLock | null,
+    private readonly lock: DirectoryLock | null,
     private readonly log: Log,
   ) {
     super(tables, log);
@@ -82,9 +82,9 @@ export class DiskStore extends MemoryStore {
   /** Opens a storage path, or creates it. Rejects if it is in use. On a read-only disk, state is read and changes stay
    *  in memory. A damaged file is replaced by a new one with all rows that are readable. */
   static async open(path: string, log: Log = nullLog, disk = REAL_DISK): Promise<DiskStore> {
-    let lock: FolderLock | null = null;
+    let lock: DirectoryLock | null = null;
     try {
-      makeFolder(path);
+      makeDirectory(path);
       lock = await disk.lock(path).catch((error: unknown) => {
         // Without writers it needs no lock.
         if (!isReadOnlyError(error)) throw error;

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { describe, expect, it } from 'vitest';
 import { DiskStore } from './disk-store.client';
 
@@ -11,7 +11,7 @@ function writeLmdbFile(directory: string): void {
 
 describe('a storage path with an LMDB file of version 0.2', () => {
   it.each(['state', 'state.unrestored'])('is rejected if the file is in %s, and stays convertible', async (name) => {
-    const path = testFolder();
+    const path = testDirectory();
     writeLmdbFile(join(path, name));
     await expect(DiskStore.open(path)).rejects.toThrow(`${join(path, name)} contains the state of Tocsin 0.2`);
     // Version 0.3 converts the file only if there is no SQLite file.
@@ -19,7 +19,7 @@ describe('a storage path with an LMDB file of version 0.2', () => {
   });
 
   it('is opened if version 0.3 has converted the file', async () => {
-    const path = testFolder();
+    const path = testDirectory();
     const converted = await DiskStore.open(path);
     converted.textTable('silences').put('a', 'A');
     await converted.close();

@@ -55,11 +55,11 @@ export function readPages(read: ReadPage, count: number): { tables: Tables; lost
   return { tables, lost };
 }
 
-/** The committed pages of a write-ahead log by number, up to the first wrong checksum. They replace those of the file. `isDamaged`:
+/** The committed pages of a write-ahead log by number, up to the first wrong checksum. They replace those of the file. `isCorrupt`:
  *  that checksum is not where a crash has ended the log. */
-export function readLog(log: Buffer): { pages: Map<number, Buffer>; isDamaged: boolean } {
+export function readLog(log: Buffer): { pages: Map<number, Buffer>; isCorrupt: boolean } {
   const pages = new Map<number, Buffer>();
-  if (log.length < LOG_HEADER) return { pages, isDamaged: false };
+  if (log.length < LOG_HEADER) return { pages, isCorrupt: false };
   const word = (at: number): number => (log[3]! % 2 === 0 ? log.readUInt32LE(at) : log.readUInt32BE(at));
   let [first, second] = [0, 0];
   const addToChecksum = (start: number, bytes: number): void => {
@@ -70,20 +70,20 @@ export function readLog(log: Buffer): { pages: Map<number, Buffer>; isDamaged: b
   };
   addToChecksum(0, LOG_HEADER - 8);
   const hasChecksum = (at: number): boolean => first === log.readUInt32BE(at) && second === log.readUInt32BE(at + 4);
-  let [isDamaged, hasEnded] = [!hasChecksum(LOG_HEADER - 8), false];
+  let [isCorrupt, hasEnded] = [!hasChecksum(LOG_HEADER - 8), false];
   const transaction: [number, Buffer][] = [];
   for (let at = LOG_HEADER; at + FRAME_HEADER + PAGE_BYTES <= log.length; at += FRAME_HEADER + PAGE_BYTES) {
     addToChecksum(at, 8);
     addToChecksum(at + FRAME_HEADER, PAGE_BYTES);
     const isCommit = log.readUInt32BE(at + 4) !== 0;
     // Frames with another salt than the header are left over from an earlier use of the file.
-    isDamaged ||= hasEnded && isCommit && log.readBigUInt64BE(at + 8) === log.readBigUInt64BE(16);
+    isCorrupt ||= hasEnded && isCommit && log.readBigUInt64BE(at + 8) === log.readBigUInt64BE(16);
     hasEnded ||= !hasChecksum(at + 16);
     if (hasEnded) continue;
     transaction.push([log.readUInt32BE(at), log.subarray(at + FRAME_HEADER, at + FRAME_HEADER + PAGE_BYTES)]);
     if (isCommit) for (const [number, page] of transaction.splice(0)) pages.set(number, page);
   }
-  return { pages, isDamaged };
+  return { pages, isCorrupt };
 }
 
 /** The record of a cell. Null if a part of it is missing. */

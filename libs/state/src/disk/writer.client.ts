@@ -14,7 +14,7 @@ export type Request =
   | { readonly kind: 'write' | 'close'; readonly writes: readonly Write[] }
   | { readonly kind: 'read'; readonly table: string; readonly keys: readonly string[] };
 
-export type Answer = { readonly values: readonly (string | undefined)[] } | { readonly problem: string };
+export type WriterReply = { readonly values: readonly (string | undefined)[] } | { readonly problem: string };
 
 export const WRITER_ENDED = 'state is not persisted until a restart, because the thread for --storage.path has ended';
 
@@ -41,7 +41,7 @@ export function startWriterThread(): Worker {
  *  served in their order. They reject with a sentence for the user. */
 export class DiskWriter {
   private port: MessagePort | null = null;
-  private readonly asked: ((answer: Answer) => void)[] = [];
+  private readonly asked: ((answer: WriterReply) => void)[] = [];
   private hasEnded = false;
 
   constructor(
@@ -70,7 +70,7 @@ export class DiskWriter {
     // Keeps the process alive until the answer.
     port.ref();
     port.postMessage(request);
-    const answer = await new Promise<Answer>((resolve) => this.asked.push(resolve));
+    const answer = await new Promise<WriterReply>((resolve) => this.asked.push(resolve));
     if (this.asked.length === 0) port.unref();
     if ('problem' in answer) throw new Error(answer.problem);
     return answer.values;
@@ -80,7 +80,7 @@ export class DiskWriter {
     const { port1, port2 } = new MessageChannel();
     const opening: Opening = { file: this.file, isNew: this.isNew, port: port2 };
     startWriterThread().postMessage(opening, [port2]);
-    port1.on('message', (answer: Answer) => this.asked.shift()?.(answer));
+    port1.on('message', (answer: WriterReply) => this.asked.shift()?.(answer));
     port1.on('close', () => {
       this.hasEnded = true;
       for (const answer of this.asked.splice(0)) answer({ problem: WRITER_ENDED + endedBecause });

@@ -30,7 +30,7 @@ export function luaCommand(file: string, text: string, snippets: Readonly<Record
 }
 
 /** A condition that Redis checks in the same step as a command, which is refused if it is false. */
-export interface LuaGuard {
+export interface LuaPrecondition {
   readonly epochKey: string;
   readonly positionKey: string;
   /** Required epoch. */
@@ -41,10 +41,10 @@ export interface LuaGuard {
   readonly onRefused: () => void;
 }
 
-const guards = new WeakMap<RedisClient, () => LuaGuard>();
+const guards = new WeakMap<RedisClient, () => LuaPrecondition>();
 
 /** Adds a condition to all Lua commands of a client. `guard` is called for each command. */
-export function guardLua(redis: RedisClient, guard: () => LuaGuard): void {
+export function guardLua(redis: RedisClient, guard: () => LuaPrecondition): void {
   guards.set(redis, guard);
 }
 

@@ -1,6 +1,6 @@
 import type { Clock } from '@tocsin/common/time/clock';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
-import { type PageSource, type ScrapedPage, scrapeError } from '../scrape.client';
+import { type PageSource, type ScrapeResponse, scrapeError } from '../scrape.client';
 
 /** Targets of a test, by URL. */
 export class FakeTargets {
@@ -25,7 +25,7 @@ export class FakeTargets {
     close: async () => undefined,
   });
 
-  private pageOf(url: string, limit: number): ScrapedPage {
+  private pageOf(url: string, limit: number): ScrapeResponse {
     const page = this.pages.get(url) ?? new Error('connection refused');
     if (page instanceof Error) return { ok: false, error: scrapeError(page.message) };
     const bytes = Buffer.from(page);

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
 import {
@@ -51,7 +51,7 @@ describe('sending to incidentio', () => {
   });
 
   it('reads the token file for each notification, and retries if it is missing', async () => {
-    const file = join(testFolder(), 'token');
+    const file = join(testDirectory(), 'token');
     const integration = builtIntegration('incidentio', { url: peer.origin(), alert_source_token_file: file });
     expect(await integration.notify(aNotification(), signal)).toEqual({
       kind: 'retryable',
@@ -66,7 +66,7 @@ describe('sending to incidentio', () => {
   });
 
   it('reads the URL file for each notification', async () => {
-    const file = join(testFolder(), 'url');
+    const file = join(testDirectory(), 'url');
     const integration = builtIntegration('incidentio', { url_file: file, alert_source_token: 't' });
     for (const path of ['/old', '/new']) {
       writeFileSync(file, `${peer.origin()}${path}\n`);

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { encodeJson } from '@tocsin/go/encoding/json';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Notification } from '../../notifications/integration';
@@ -76,7 +76,7 @@ describe('sending to ntfy', () => {
 
   it('reads the file of the token for each notification', async () => {
     const ntfy = await startNtfy(alice);
-    const token_file = join(testFolder(), 'token');
+    const token_file = join(testDirectory(), 'token');
     const integration = builtIntegration('ntfy', { api_url: ntfy.url, topic: 'ops', token_file });
     writeFileSync(token_file, 'tk_old\n');
     expect(await integration.notify(aNotification(), signal)).toMatchObject({ kind: 'rejected', reason: 'authError' });

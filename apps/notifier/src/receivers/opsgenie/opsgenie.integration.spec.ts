@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { encodeJson } from '@tocsin/go/encoding/json';
 import type { Answer } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
@@ -38,7 +38,7 @@ describe('sending to opsgenie', () => {
   const signal = new AbortController().signal;
 
   it('reads the key file for each notification, and renders it', async () => {
-    const file = join(testFolder(), 'key');
+    const file = join(testDirectory(), 'key');
     const templates = fakeTemplates({ key: ' second ' });
     const integration = builtIntegration('opsgenie', { api_url: peer.origin(), api_key_file: file }, { templates });
     for (const key of ['first\n', '{{ key }}']) {

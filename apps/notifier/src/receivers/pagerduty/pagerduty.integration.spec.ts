@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import type { Answer, ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
@@ -82,7 +82,7 @@ describe('sending to pagerduty', () => {
     ['routing_key', 'routing_key'],
     ['service_key', 'service_key'],
   ])('reads the file of %s for each notification, and renders it', async (name, member) => {
-    const file = join(testFolder(), 'key');
+    const file = join(testDirectory(), 'key');
     const entry = { [`${name}_file`]: file, url: peer.origin() };
     const integration = withV1(entry, peer.origin(), fakeTemplates({ team: 'ops' }));
     for (const key of ['first\n', ' {{ team }} ']) {

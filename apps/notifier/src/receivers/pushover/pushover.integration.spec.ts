@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
 import type { Integration, Notification } from '../../notifications/integration';
@@ -54,7 +54,7 @@ describe('sending to pushover', () => {
   });
 
   it('reads the key files for each notification and renders them', async () => {
-    const [token_file, user_key_file] = [join(testFolder(), 'token'), join(testFolder(), 'user')];
+    const [token_file, user_key_file] = [join(testDirectory(), 'token'), join(testDirectory(), 'user')];
     const integration = built(peer.origin(), { token_file, user_key_file }, fakeTemplates({ who: 'me' }));
     for (const [token, user] of [
       ['t1', 'u1\n'],
@@ -72,7 +72,7 @@ describe('sending to pushover', () => {
   });
 
   it('does not send an empty key file', async () => {
-    const user_key_file = join(testFolder(), 'user');
+    const user_key_file = join(testDirectory(), 'user');
     writeFileSync(user_key_file, '\n');
     const integration = built(peer.origin(), { token: 't', user_key_file });
     expect(await integration.notify(aNotification(), signal)).toEqual({
@@ -84,7 +84,7 @@ describe('sending to pushover', () => {
   });
 
   it('reports a missing key file', async () => {
-    const file = join(testFolder(), 'none');
+    const file = join(testDirectory(), 'none');
     const integration = built(peer.origin(), { token: 't', user_key_file: file });
     expect(await integration.notify(aNotification(), signal)).toMatchObject({
       message: `read user_key_file ${file}: no such file`,

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { encodeJson } from '@tocsin/go/encoding/json';
 import type { Answer } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
@@ -43,7 +43,7 @@ describe('sending to rocketchat', () => {
   const { signal } = new AbortController();
 
   it.each(['', '/', '/chat', '/chat/'])('calls the API at %j with token and token ID from files', async (path) => {
-    const [token_file, token_id_file] = [join(testFolder(), 'token'), join(testFolder(), 'id')];
+    const [token_file, token_id_file] = [join(testDirectory(), 'token'), join(testDirectory(), 'id')];
     writeFileSync(token_file, 'tok\n');
     writeFileSync(token_id_file, 'me\n');
     const integration = builtIntegration('rocketchat', { api_url: peer.origin() + path, token_file, token_id_file });

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { Secret } from '@tocsin/config/secret';
 import { encodeJson } from '@tocsin/go/encoding/json';
 import type { Answer } from '@tocsin/http/testing/http-peer';
@@ -62,7 +62,7 @@ describe('sending to slack', () => {
 
   it('posts as an app with a token, also from a file', async () => {
     peer.answer = json('{"ok":true,"ts":"1","channel":"C"}');
-    const file = join(testFolder(), 'token');
+    const file = join(testDirectory(), 'token');
     writeFileSync(file, 'from-file\n');
     for (const token of [{ app_token: 'xoxb-1' }, { app_token_file: file }]) {
       const integration = builtIntegration('slack', { ...token, app_url: `${peer.origin()}/app`, channel: 'c' });
@@ -76,7 +76,7 @@ describe('sending to slack', () => {
   });
 
   it('reads the URL file for each notification', async () => {
-    const file = join(testFolder(), 'url');
+    const file = join(testDirectory(), 'url');
     const integration = builtIntegration('slack', { api_url_file: file });
     for (const path of ['/old', '/new']) {
       writeFileSync(file, `${peer.origin()}${path}\n`);

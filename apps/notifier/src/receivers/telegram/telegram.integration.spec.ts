@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { encodeJson } from '@tocsin/go/encoding/json';
 import type { Answer } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
@@ -59,7 +59,7 @@ describe('sending to telegram', () => {
   });
 
   it('reads the files of token and chat ID for each notification', async () => {
-    const [token, chat] = [join(testFolder(), 'token'), join(testFolder(), 'chat')];
+    const [token, chat] = [join(testDirectory(), 'token'), join(testDirectory(), 'chat')];
     const integration = builtIntegration('telegram', {
       api_url: peer.origin(),
       bot_token_file: token,

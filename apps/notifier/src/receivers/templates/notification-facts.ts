@@ -13,7 +13,7 @@ import { namesOf } from './alert-texts';
 export type AlertStatus = 'firing' | 'resolved' | 'unknown';
 
 /** What a notification has to say. `unacknowledged`: nobody works on the alerts any more. `unknown`: they have ended without data. */
-export type News = 'call' | 'update' | 'acknowledged' | 'unacknowledged' | 'resolved' | 'unknown';
+export type NotificationType = 'call' | 'update' | 'acknowledged' | 'unacknowledged' | 'resolved' | 'unknown';
 
 /** A notification with the values that messages and templates derive from it. Each is computed at its first use. */
 export class NotificationFacts {
@@ -49,7 +49,7 @@ export class NotificationFacts {
     return suppression?.kind ?? (this.status === 'resolved' && reason === 'no data' ? 'unknown' : this.status);
   }
 
-  get news(): News {
+  get news(): NotificationType {
     if (this.whole !== undefined) return this.whole.news;
     const { reason, loudness, previous } = this.notification;
     if (this.isAcknowledgement) return 'acknowledged';

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { encodeJson } from '@tocsin/go/encoding/json';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
@@ -45,7 +45,7 @@ describe('sending to victorops', () => {
   });
 
   it('reads the key file for each notification', async () => {
-    const file = join(testFolder(), 'key');
+    const file = join(testDirectory(), 'key');
     const integration = builtIntegration('victorops', { api_url: peer.origin(), api_key_file: file, routing_key: 'r' });
     for (const key of ['first\n', ' second ']) {
       writeFileSync(file, key);

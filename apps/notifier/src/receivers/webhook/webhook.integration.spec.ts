@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
@@ -90,7 +90,7 @@ describe('sending to webhook', () => {
   });
 
   it('reads the URL file for each notification', async () => {
-    const file = join(testFolder(), 'url');
+    const file = join(testDirectory(), 'url');
     const templates = fakeTemplates({ team: 'a' });
     const integration = builtIntegration('webhook', { url_file: file }, { templates });
     for (const path of ['/old', '/new/{{ team }}']) {
@@ -107,7 +107,7 @@ describe('sending to webhook', () => {
     ['an invalid URL', 'nonsense', 'retryable', 'not a valid address'],
     ['no file', null, 'retryable', 'read url_file FILE: no such file'],
   ])('reports %s instead of a URL', async (_, text, kind, message) => {
-    const file = join(testFolder(), 'url');
+    const file = join(testDirectory(), 'url');
     if (text !== null) writeFileSync(file, text);
     const integration = builtIntegration('webhook', { url_file: file }, { templates: fakeTemplates({ nothing: '' }) });
     const outcome = await integration.notify(aNotification(), signal);

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { encodeJson } from '@tocsin/go/encoding/json';
 import type { Answer } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
@@ -53,7 +53,7 @@ describe('sending to wechat', () => {
   const peer = peerForTests(wechat(ok));
 
   it('requests a token, and sends the message with it', async () => {
-    const api_secret_file = join(testFolder(), 'secret');
+    const api_secret_file = join(testDirectory(), 'secret');
     writeFileSync(api_secret_file, 'a b\n');
     const integration = builtIntegration('wechat', {
       api_url: `${peer.origin()}/cgi-bin`,

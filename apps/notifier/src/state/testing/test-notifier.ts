@@ -23,7 +23,7 @@ export class TestNotifier {
     recordsKeptMs: 1_000_000,
   };
   /** Notifications sent while it worked alone. */
-  sentAlone = 0;
+  sentInOutageMode = 0;
 
   constructor(
     readonly shared: StatePorts,
@@ -37,7 +37,7 @@ export class TestNotifier {
 
   openLocalState(reachedAtMs = this.clock.nowMs()): Promise<LocalState> {
     const { shared, replica, dueTimes, groups, clock } = this;
-    const onNotified = (count: number) => (this.sentAlone += count);
+    const onNotified = (count: number) => (this.sentInOutageMode += count);
     return openLocalState({ shared, replica, dueTimes, groups, reachedAtMs, clock, onNotified });
   }
 

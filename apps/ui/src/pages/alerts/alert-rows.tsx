@@ -3,10 +3,10 @@ import { isUntilResolved } from '@tocsin/api/silences';
 import { integrationName } from '@tocsin/api/timeline';
 import { type ComponentProps, memo, useMemo } from 'react';
 import { acknowledge } from '../../acknowledging/acknowledging';
-import { AcknowledgeIcon, ChevronIcon, DoubtIcon, SuppressedIcon, WarningIcon } from '../../components/icons';
+import { AcknowledgeIcon, ChevronIcon, NoDataIcon, SuppressedIcon, WarningIcon } from '../../components/icons';
 import { breakName, type RowText, type RowTexts, withinGroup, withName } from '../../components/row-text';
 import { useLastPushed } from '../../graph/metrics.client';
-import { classOf, doubtOf, hasFailure } from '../../live/alert-properties';
+import { classOf, getNoDataReason, hasFailure } from '../../live/alert-properties';
 import { useShown } from '../../live/use-live';
 import { ClockTime, TimeFromNow } from '../../time/times';
 import classes from './alert-rows.module.css';
@@ -155,7 +155,7 @@ function States({ section, alerts, inactivity }: StatesProps) {
   const unreached = new Set(failed.map((key) => integrationName(key).receiver));
   const failure = failed.length > 0 ? `${[...unreached].join(', ')} not reached` : 'not delivered yet';
   const isInGap = groups.some((group) => group.unreached === NOBODY_ON_CALL);
-  const doubts = alerts.flatMap((alert) => doubtOf(alert) ?? []);
+  const doubts = alerts.flatMap((alert) => getNoDataReason(alert) ?? []);
   const lastPushed = useLastPushed(first.labels);
   const taken = alerts.filter(({ fingerprint }) => section.inactive.has(fingerprint)).length;
   return (
@@ -187,7 +187,7 @@ function States({ section, alerts, inactivity }: StatesProps) {
   );
 }
 
-const icons = { failed: WarningIcon, doubt: DoubtIcon, suppressed: SuppressedIcon, acknowledged: AcknowledgeIcon };
+const icons = { failed: WarningIcon, doubt: NoDataIcon, suppressed: SuppressedIcon, acknowledged: AcknowledgeIcon };
 
 function State({ kind, ...props }: ComponentProps<'span'> & { kind: keyof typeof icons }) {
   const Icon = icons[kind];

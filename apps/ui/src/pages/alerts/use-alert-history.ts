@@ -5,7 +5,7 @@ import type { EndedAlert, ReceivedDetail, TimelinePage } from '@tocsin/api/timel
 import { request } from '../../api/request.client';
 import { expressionIn } from '../../components/links';
 import { useExplanation } from '../../explain/explain-alert';
-import { doubtOf, labelOf } from '../../live/alert-properties';
+import { getNoDataReason, labelOf } from '../../live/alert-properties';
 import { useNewestEvents } from '../../timeline/use-timeline';
 import { firingPeriods, type ReceivedEvent, type SilenceEvent } from './firing-periods';
 
@@ -46,7 +46,7 @@ export function useEndReason(
   if (!isResolved || known?.because === 'sender') return null;
   if (known !== undefined) return { kind: known.because === 'no-data' ? 'no data' : 'resolved', text: known.text };
   // Until one of them has the end, an alert that was in doubt must not look resolved.
-  const noData = doubtOf(ended ?? alert);
+  const noData = getNoDataReason(ended ?? alert);
   if (noData !== undefined) return { kind: 'no data', text: noData };
   return ended?.reason === undefined ? null : { kind: 'resolved', text: ended.reason };
 }

@@ -12,7 +12,7 @@ import { Calendar, type CalendarRow } from '../../time/calendar';
 import { dayText, dayTimeText, midnights } from '../../time/days';
 import type { Zone } from '../../time/format-time';
 import { ClockTime, useNow } from '../../time/times';
-import { type OpenIncident, openIncidents, periodText, type Shift, shiftsOf, tomorrowOf } from './on-call';
+import { type ActiveEscalation, listActiveEscalations, periodText, type Shift, shiftsOf, tomorrowOf } from './on-call';
 import classes from './on-call.module.css';
 
 const WEEKS = 5;
@@ -149,7 +149,7 @@ function OpenIncidents() {
   const query = useIncidents();
   const { alerts, groups, isLoaded } = useLive();
   const { data } = query;
-  const open = useMemo(() => data && openIncidents(data, { alerts, groups }), [data, alerts, groups]);
+  const open = useMemo(() => data && listActiveEscalations(data, { alerts, groups }), [data, alerts, groups]);
   if (open === undefined || !isLoaded) return <NotLoaded query={query} title="Could not load incidents" />;
   return (
     <PageSection title="Open incidents" note={data?.more ? `${data.more} more groups are not shown` : undefined}>
@@ -163,7 +163,7 @@ function OpenIncidents() {
   );
 }
 
-function IncidentRow({ group: { labels, receiver }, called, alerts, people }: OpenIncident) {
+function IncidentRow({ group: { labels, receiver }, called, alerts, people }: ActiveEscalation) {
   const names = new Set(alerts.map((alert) => labelOf(alert.labels, 'alertname')));
   const places = Object.values(labels).filter((value) => !names.has(value));
   const all = addressWith('alerts', { ...labels, '@receiver': receiver });

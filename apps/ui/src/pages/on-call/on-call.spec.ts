@@ -1,6 +1,6 @@
 import type { Alert } from '@tocsin/api/live-events';
 import { describe, expect, it } from 'vitest';
-import { openIncidents, periodText, shiftsOf, tomorrowOf } from './on-call';
+import { listActiveEscalations, periodText, shiftsOf, tomorrowOf } from './on-call';
 
 /** A Tuesday. */
 const NOW_MS = Date.parse('2026-12-22T03:12:00Z');
@@ -35,14 +35,14 @@ describe('periodText', () => {
   });
 });
 
-describe('openIncidents', () => {
+describe('listActiveEscalations', () => {
   it('puts those first on which nobody works, and leaves out silenced and resolved ones', () => {
     const ids = ['taken', 'partly', 'silenced', 'resolved'];
     const alert = (group: string, more: Partial<Alert> = {}): Alert => {
       return { fingerprint: '', labels: {}, annotations: {}, startsAt: 0, groups: [group], ...more };
     };
     const taken = (group: string) => alert(group, { acknowledgements: { [group]: { by: 'bob', at: 1 } } });
-    const open = openIncidents(
+    const open = listActiveEscalations(
       { incidents: ids.map((group) => ({ group, called: [] })), more: 0 },
       {
         groups: new Map(ids.map((id) => [id, { id, route: '', receiver: 'db', labels: {} }])),

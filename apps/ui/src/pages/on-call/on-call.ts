@@ -44,7 +44,7 @@ export function tomorrowOf(shifts: readonly Shift[], nowMs: number, zone: Zone):
     });
 }
 
-export interface OpenIncident {
+export interface ActiveEscalation {
   readonly group: Group;
   readonly called: Incidents['incidents'][number]['called'];
   /** Those that are not suppressed; at least one. */
@@ -54,7 +54,10 @@ export interface OpenIncident {
 }
 
 /** Those on which nobody works come first. */
-export function openIncidents({ incidents }: Incidents, live: Pick<Snapshot, 'alerts' | 'groups'>): OpenIncident[] {
+export function listActiveEscalations(
+  { incidents }: Incidents,
+  live: Pick<Snapshot, 'alerts' | 'groups'>,
+): ActiveEscalation[] {
   const open = incidents.flatMap(({ group: id, called }) => {
     const group = live.groups.get(id);
     const inactivity = (alert: Alert) => inactivityOf(alert, live.groups, [id]);

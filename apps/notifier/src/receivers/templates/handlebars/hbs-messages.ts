@@ -69,10 +69,10 @@ function alertLine(markup: Markup): string {
 
 /** Without a heading if all alerts belong to it, and the title of the message says the same. */
 function section(markup: Markup, heading: string, list: string): string {
-  const isAlone = list === 'new' || list === 'resolved' ? `(lt (count ${list}) (count alerts))` : list;
+  const needsHeading = list === 'new' || list === 'resolved' ? `(lt (count ${list}) (count alerts))` : list;
   const more = `(gt (count ${list}) ${MAX_LISTED})`;
   return (
-    `{{#if ${list}}}{{#if ${isAlone}}}${markup.bold(`${heading} ({{count ${list}}})`)}\n\n{{/if}}` +
+    `{{#if ${list}}}{{#if ${needsHeading}}}${markup.bold(`${heading} ({{count ${list}}})`)}\n\n{{/if}}` +
     `{{#each (take ${list} ${MAX_LISTED})}}{{#if (gt (count @root.alerts) ${MAX_DETAILED})}}${alertLine(markup)}` +
     `{{else}}${detailedAlert(markup)}{{/if}}{{/each}}` +
     `{{#if ${more}}}and {{minus (count ${list}) ${MAX_LISTED}}} more\n{{/if}}\n{{/if}}`

@@ -6,7 +6,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { anAlert } from '../testing/an-alert';
 import { FakeAlertStore } from './fake-alert-store';
 import { DiskLiveness, type Liveness, OUTAGE_AFTER_MS } from './liveness.store';
-import { OutageGuardService } from './outage-guard.service';
+import { DowntimeRecoveryService } from './downtime-recovery.service';
 
 const MINUTE_MS = 60_000;
 
@@ -16,8 +16,8 @@ class Setup {
   readonly alertStore = new FakeAlertStore();
   liveness: Omit<Liveness, 'lastBeatMs'> = new DiskLiveness(this.store);
 
-  guard(log: Log = nullLog): OutageGuardService {
-    return new OutageGuardService(this.alertStore, this.liveness, this.clock, log, 'self');
+  guard(log: Log = nullLog): DowntimeRecoveryService {
+    return new DowntimeRecoveryService(this.alertStore, this.liveness, this.clock, log, 'self');
   }
 
   /** Stores an alert that was refreshed now. */
@@ -42,7 +42,7 @@ class Setup {
   }
 }
 
-describe('OutageGuardService', () => {
+describe('DowntimeRecoveryService', () => {
   it('is clear after the first start', async () => {
     const setup = new Setup();
     const guard = setup.guard();
@@ -231,7 +231,7 @@ describe('OutageGuardService', () => {
     let monotonicMs = 0;
     const log = { ...nullLog, warn };
     const { alertStore, liveness, clock } = setup;
-    const guard = new OutageGuardService(alertStore, liveness, clock, log, 'self', undefined, () => monotonicMs);
+    const guard = new DowntimeRecoveryService(alertStore, liveness, clock, log, 'self', undefined, () => monotonicMs);
     await guard.start();
     setup.put('x');
     setup.clock.set(setup.clock.nowMs() + 2 * MINUTE_MS);
@@ -244,7 +244,7 @@ describe('OutageGuardService', () => {
   it('does not extend alerts if the clock was ahead for a moment', async () => {
     const setup = new Setup();
     const wall = new AdjustableClock(setup.clock);
-    const guard = new OutageGuardService(setup.alertStore, setup.liveness, wall, nullLog, 'self');
+    const guard = new DowntimeRecoveryService(setup.alertStore, setup.liveness, wall, nullLog, 'self');
     await guard.start();
     setup.put('x');
     await setup.clock.advance(1_000);
@@ -267,7 +267,7 @@ describe('OutageGuardService', () => {
     const setup = new Setup();
     const wall = new AdjustableClock(setup.clock);
     const onSetBack = vi.fn(async () => {});
-    const guard = new OutageGuardService(setup.alertStore, setup.liveness, wall, nullLog, 'self', onSetBack);
+    const guard = new DowntimeRecoveryService(setup.alertStore, setup.liveness, wall, nullLog, 'self', onSetBack);
     await guard.start();
     for (const ms of jumps) {
       await setup.clock.advance(3_000);

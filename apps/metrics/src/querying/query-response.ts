@@ -4,7 +4,7 @@ import { PROMETHEUS_STATUSES } from '@tocsin/http/server/api-handler';
 import { jsonText } from './result-json';
 
 /** The answer of the query API. */
-export type Answer = Success | Failure;
+export type QueryResponse = Success | Failure;
 
 export interface Success {
   readonly ok: true;
@@ -26,7 +26,7 @@ export interface Job {
   readonly kind: 'query' | 'search';
   /** Limit of the client for a query, ms; null or absent: none. */
   readonly timeoutMs?: number | null;
-  readonly work: () => Sliced<Answer>;
+  readonly work: () => Sliced<QueryResponse>;
 }
 
 export function failure(errorType: PrometheusErrorType, error: string): Failure {
@@ -46,7 +46,7 @@ export function success(data: unknown, warnings: readonly string[] = []): Succes
   return { ok: true, data: [Buffer.from(jsonText(data))], warnings, infos: [] };
 }
 
-export function statusOf(answer: Answer): number {
+export function statusOf(answer: QueryResponse): number {
   return answer.ok ? 200 : PROMETHEUS_STATUSES[answer.errorType];
 }
 
@@ -54,7 +54,7 @@ export function statusOf(answer: Answer): number {
 const MAX_REMARKS = 10;
 
 /** The body of the response. */
-export function bodyOf(answer: Answer): Uint8Array {
+export function bodyOf(answer: QueryResponse): Uint8Array {
   if (!answer.ok) {
     const { errorType, error } = answer;
     return Buffer.from(jsonText({ status: 'error', errorType, error }));

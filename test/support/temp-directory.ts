@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /** A temporary folder for one test. `stop` deletes it. */
-export class TempFolder {
+export class TempDirectory {
   readonly path = mkdtempSync(join(tmpdir(), 'tocsin-test-'));
 
   file(name: string): string {

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { STORAGE_IN_USE } from '@tocsin/common/errors/disk.errors';
 import { type ChildProgram, useProgram } from '@tocsin/common/testing/child-program';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { lockFolder, makeFolder } from './folder-lock.client';
+import { lockDirectory, makeDirectory } from './directory-lock.client';
 
 const start = useProgram(`
-  import { lockFolder } from '@tocsin/state/disk/folder-lock.client';
-  lockFolder(process.argv[2]).then(
+  import { lockDirectory } from '@tocsin/state/disk/directory-lock.client';
+  lockDirectory(process.argv[2]).then(
     () => { console.log('held'); setInterval(() => {}, 1000); },
     (error) => console.log(error.message),
   );
@@ -26,18 +26,18 @@ async function startHolder(path = folder): Promise<ChildProgram> {
   return program;
 }
 
-describe('lockFolder', () => {
+describe('lockDirectory', () => {
   it('refuses a path that another process holds, naming path and pid', async () => {
     const holder = await startHolder();
-    await expect(lockFolder(folder)).rejects.toMatchObject({
+    await expect(lockDirectory(folder)).rejects.toMatchObject({
       code: STORAGE_IN_USE,
       message: `storage path ${folder} is in use by another Tocsin process (pid ${holder.pid}): stop it, or give this one another folder with --storage.path`,
     });
   });
 
   it('refuses a path that this process holds', async () => {
-    const lock = await lockFolder(folder);
-    await expect(lockFolder(folder)).rejects.toThrow('in use by this process already');
+    const lock = await lockDirectory(folder);
+    await expect(lockDirectory(folder)).rejects.toThrow('in use by this process already');
     await lock.release();
   });
 
@@ -45,7 +45,7 @@ describe('lockFolder', () => {
     const holder = await startHolder();
     await holder.kill();
     const startedMs = Date.now();
-    const lock = await lockFolder(folder);
+    const lock = await lockDirectory(folder);
     expect(Date.now() - startedMs).toBeLessThan(5_000);
     await lock.release();
     expect(readdirSync(join(folder, 'lock')).filter((name) => name.endsWith('.sock'))).toEqual([]);
@@ -55,18 +55,18 @@ describe('lockFolder', () => {
     const holder = await startHolder();
     holder.child.kill('SIGSTOP');
     for (let attempt = 0; attempt < 20; attempt++)
-      await expect(lockFolder(folder)).rejects.toThrow(`pid ${holder.pid}`);
+      await expect(lockDirectory(folder)).rejects.toThrow(`pid ${holder.pid}`);
   });
 
   it('works on a full disk', async () => {
-    for (let time = 0; time < 2; time++) await (await lockFolder(folder)).release();
+    for (let time = 0; time < 2; time++) await (await lockDirectory(folder)).release();
     const entries = readdirSync(join(folder, 'lock')).map((name) => lstatSync(join(folder, 'lock', name)));
     expect(entries.filter((entry) => !entry.isSymbolicLink())).toEqual([]);
     expect(entries).toHaveLength(1);
   });
 
   it('gives a released path to the next', async () => {
-    await (await lockFolder(folder)).release();
+    await (await lockDirectory(folder)).release();
     await startHolder();
   });
 
@@ -81,7 +81,7 @@ describe('lockFolder', () => {
     'gives %s to exactly one of several callers at once',
     async (path) => {
       if (path !== 'a free path') await (await startHolder()).kill();
-      const results = await Promise.allSettled(Array.from({ length: 5 }, () => lockFolder(folder)));
+      const results = await Promise.allSettled(Array.from({ length: 5 }, () => lockDirectory(folder)));
       const held = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
       expect(held).toHaveLength(1);
       await held[0]?.release();
@@ -91,28 +91,28 @@ describe('lockFolder', () => {
   it('locks a path that is too long for a socket', async () => {
     const long = join(folder, 'x'.repeat(120));
     const holder = await startHolder(long);
-    await expect(lockFolder(long)).rejects.toThrow(`pid ${holder.pid}`);
+    await expect(lockDirectory(long)).rejects.toThrow(`pid ${holder.pid}`);
     await holder.kill();
-    await (await lockFolder(long)).release();
+    await (await lockDirectory(long)).release();
   });
 });
 
-describe('makeFolder', () => {
+describe('makeDirectory', () => {
   it('creates a folder and its parents, and accepts an existing one', () => {
     const path = join(folder, 'a/b/c');
-    makeFolder(path);
-    makeFolder(path);
+    makeDirectory(path);
+    makeDirectory(path);
     expect(statSync(path).isDirectory()).toBe(true);
   });
 
   it.runIf(process.platform === 'linux').each(['/proc/x', '/proc/x/y'])('refuses %s immediately', (path) => {
-    expect(() => makeFolder(path)).toThrow('cannot create a folder in /proc');
+    expect(() => makeDirectory(path)).toThrow('cannot create a folder in /proc');
   });
 
   it('refuses a file, and a path below one', () => {
     const file = join(folder, 'file');
     writeFileSync(file, '');
-    expect(() => makeFolder(file)).toThrow(`${file} is not a folder`);
-    expect(() => makeFolder(join(file, 'x'))).toThrow(`${file} is not a folder`);
+    expect(() => makeDirectory(file)).toThrow(`${file} is not a folder`);
+    expect(() => makeDirectory(join(file, 'x'))).toThrow(`${file} is not a folder`);
   });
 });

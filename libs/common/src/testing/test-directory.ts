@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 
 /** A new folder for the current test, removed after it. */
-export function testFolder(): string {
+export function testDirectory(): string {
   const path = mkdtempSync(join(tmpdir(), 'tocsin-test-'));
   onTestFinished(() => rmSync(path, { recursive: true, force: true }));
   return path;

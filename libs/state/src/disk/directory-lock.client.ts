@@ -8,7 +8,7 @@ import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_IN_USE } from '@tocsin/common/errors/disk.errors';
 
 /** A lock that ends with `release`, or with the process. */
-export interface FolderLock {
+export interface DirectoryLock {
   release(): Promise<void>;
 }
 
@@ -33,9 +33,9 @@ const BACKLOG = 8;
  * that exactly one of several processes takes over from a dead holder. Dangling links are used because they can be created on a
  * full disk.
  */
-export async function lockFolder(path: string): Promise<FolderLock> {
+export async function lockDirectory(path: string): Promise<DirectoryLock> {
   const folder = join(path, 'lock');
-  makeFolder(folder);
+  makeDirectory(folder);
   const { server, socket } = await listen(folder);
   try {
     for (;;) {
@@ -62,7 +62,7 @@ export async function lockFolder(path: string): Promise<FolderLock> {
   }
 }
 
-/** Whether `lockFolder` failed because no file can be created. Only that shows it: a disk can look writable after the kernel has made
+/** Whether `lockDirectory` failed because no file can be created. Only that shows it: a disk can look writable after the kernel has made
  *  it read-only. The lock needs an inode, but no space. */
 export function isReadOnlyError(error: unknown): boolean {
   return ['EROFS', 'ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '');
@@ -145,13 +145,13 @@ function takeNumber(folder: string, number: number, socket: string): boolean {
 
 /** Creates a folder that only its owner can read, and its parents. Node's recursive `mkdir` never returns where that is impossible, such
  *  as in `/proc`. */
-export function makeFolder(path: string, mode = 0o700): void {
+export function makeDirectory(path: string, mode = 0o700): void {
   if (existsSync(path)) {
     if (!statSync(path).isDirectory()) throw new Error(`${path} is not a folder`);
     return;
   }
   const above = dirname(resolve(path));
-  makeFolder(above, 0o777);
+  makeDirectory(above, 0o777);
   try {
     mkdirSync(path, { mode });
   } catch (error) {

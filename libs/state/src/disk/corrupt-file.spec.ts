@@ -2,7 +2,7 @@ import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, writ
 import { DatabaseSync } from 'node:sqlite';
 import { type LogFields, nullLog } from '@tocsin/common/log/log';
 import { randomRuns } from '@tocsin/common/testing/random-runs';
-import { testFolder } from '@tocsin/common/testing/test-folder';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FaultyDisk } from '../testing/faulty-disk';
@@ -20,7 +20,7 @@ const rowsOf = (store: DiskStore) =>
 
 /** The same state after an orderly stop and after a kill, which leaves its newest rows only in the write-ahead log. */
 async function writeState() {
-  const [closed, killed] = [testFolder(), testFolder()];
+  const [closed, killed] = [testDirectory(), testDirectory()];
   let store = await DiskStore.open(closed);
   for (let n = 0; n < 1_500; n++) store.textTable('a').put(`${n}`, `old ${n} ${'.'.repeat(100)}`);
   await store.close();
@@ -139,7 +139,7 @@ describe('a damaged state file', () => {
     const offset = fc.oneof(fc.nat(110), fc.nat(PAGE - 1), fc.constant(null));
     const page = fc.nat(clean.length / PAGE - 1);
     const property = fc.asyncProperty(page, offset, fc.nat(255), async (page, offset, byte) => {
-      const path = testFolder();
+      const path = testDirectory();
       const from = page * PAGE + (offset ?? 0);
       writeFileSync(stateFileIn(path), Buffer.from(clean).fill(byte, from, from + (offset === null ? PAGE : 1)));
       const after = await start(path);

@@ -18,7 +18,7 @@ export function getLogin(request: IncomingMessage): string | undefined {
 }
 
 /** Applies a `--web.config.file` to connections and requests: TLS, passwords, headers, rate limit. */
-export class WebGuard {
+export class WebAccessControl {
   private readonly auth = new BasicAuth();
   private limit: RateLimit | null = null;
   private bucket: TokenBucket | null = null;
@@ -93,8 +93,8 @@ export class WebGuard {
 }
 
 /** The guard for a `--web.config.file`; null if there is none. Throws with all errors and their positions if the file is invalid. */
-export function openWebGuard(path: string | null, clock: Pick<Clock, 'nowMs'>, log: Log): WebGuard | null {
-  return path === null ? null : new WebGuard(new WebConfigFile(path, log), clock);
+export function openWebGuard(path: string | null, clock: Pick<Clock, 'nowMs'>, log: Log): WebAccessControl | null {
+  return path === null ? null : new WebAccessControl(new WebConfigFile(path, log), clock);
 }
 
 /** Responds like Go's `http.Error`. */

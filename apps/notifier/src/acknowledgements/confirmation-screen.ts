@@ -31,7 +31,7 @@ const BUTTONS: Readonly<Record<LinkedAction, string>> = { acknowledge: 'Acknowle
 
 /** A page for a phone at night: one button or what happened, what fires, and where to go on. */
 export function linkPage(state: LinkState, { externalUrl, nonce, nowMs, graph }: LinkPageContext): LinkPage {
-  const { status, title, text, alerts = [], button, canWithdraw = false } = contentOf(state, nowMs);
+  const { status, title, text, alerts = [], button, canUnacknowledge = false } = contentOf(state, nowMs);
   const [first] = alerts;
   const more = alerts.length - MAX_ALERTS;
   const items = alerts.slice(0, MAX_ALERTS).map((alert) => {
@@ -48,7 +48,7 @@ export function linkPage(state: LinkState, { externalUrl, nonce, nowMs, graph }:
     button === undefined ? '' : form('act', button),
     link(externalUrl + pathOf(alerts), ['All alerts', 'Open alert'][alerts.length] ?? 'Open alerts'),
     runbook ? link(runbook, 'Runbook') : '',
-    canWithdraw ? form('withdraw', 'Withdraw') : '',
+    canUnacknowledge ? form('withdraw', 'Withdraw') : '',
   ];
   const html = [
     '<!DOCTYPE html><html lang="en"><head><meta charset="utf-8">',
@@ -89,7 +89,7 @@ interface Content {
   readonly alerts?: readonly StoredAlert[];
   /** Absent: nothing can be done. */
   readonly button?: string;
-  readonly canWithdraw?: boolean;
+  readonly canUnacknowledge?: boolean;
 }
 
 function contentOf(state: LinkState, nowMs: number): Content {
@@ -117,8 +117,8 @@ function contentOf(state: LinkState, nowMs: number): Content {
       const minutes = Math.floor((nowMs - atMs) / 60_000);
       const ago = minutes < 1 ? 'just now' : `${formatPrometheusDuration(minutes * 60_000)} ago`;
       const text = note === '' ? ago : `${ago}: ${note}`;
-      const canWithdraw = by === state.by;
-      return { status: 200, title: `Already acknowledged by ${by}`, text, alerts: state.alerts, canWithdraw };
+      const canUnacknowledge = by === state.by;
+      return { status: 200, title: `Already acknowledged by ${by}`, text, alerts: state.alerts, canUnacknowledge };
     }
     case 'withdrawn': {
       const text = 'People are notified of these alerts again.';
@@ -147,7 +147,7 @@ function contentOf(state: LinkState, nowMs: number): Content {
       const lasts = state.untilMs && formatPrometheusDuration(Math.round((state.untilMs - nowMs) / 60_000) * 60_000);
       const end =
         lasts && !state.areSuppressed ? ` If the alerts still fire in ${lasts}, people are called again.` : '';
-      return { status: 200, title: `Acknowledged by ${by}`, text: text + end, alerts, canWithdraw: true };
+      return { status: 200, title: `Acknowledged by ${by}`, text: text + end, alerts, canUnacknowledge: true };
     }
   }
 }

@@ -20,7 +20,7 @@ import {
 } from './tokens';
 
 /** `text`: versions 0.0.4 and 1.0.0. `openmetrics`: 0.0.1 and 1.0.0. */
-export type PageFormat = 'text' | 'openmetrics';
+export type ExpositionFormat = 'text' | 'openmetrics';
 
 /** Takes what a page says about its metrics. */
 export interface MetadataSink {
@@ -59,7 +59,7 @@ const MAX_BYTES = 1024 * 1024;
  *
  * The protected methods are what both formats have in common. They return false after an error.
  */
-export abstract class PageReader {
+export abstract class ExpositionParser {
   /** Why the page cannot be read, with the line; null if it can. Then none of its samples count. */
   error: string | null = null;
   keyStart = 0;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { machineNames, readOwnHosts } from './web-guard.service';
+import { machineNames, readOwnHosts } from './web-access-control.service';
 
 describe('machineNames', () => {
   it.each([

@@ -29,7 +29,7 @@ const COMPRESSED = [
 ] as const;
 
 /** The files of the web page, which the build puts next to the program. */
-export class PageFiles {
+export class WebUiFiles {
   private names: Promise<ReadonlySet<string>> | null = null;
   private readonly read = new Map<string, Promise<Buffer>>();
 
@@ -82,7 +82,7 @@ const NONCE_PLACEHOLDER = '__NONCE__';
 @Controller()
 export class PageController {
   constructor(
-    private readonly files: PageFiles,
+    private readonly files: WebUiFiles,
     private readonly home: PageHome,
   ) {}
 

@@ -2,8 +2,8 @@ import type { Labels } from '@tocsin/labels/label-set';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { PageFormat, PageReader } from './page-reader';
-import { readPage } from './read-page';
+import type { ExpositionFormat, ExpositionParser } from './exposition-parser';
+import { parseExposition } from './parse-exposition';
 
 interface Sample {
   readonly labels: Labels;
@@ -11,7 +11,7 @@ interface Sample {
   readonly timeMs: number | null;
 }
 
-function samplesOf(reader: PageReader): Sample[] {
+function samplesOf(reader: ExpositionParser): Sample[] {
   const samples: Sample[] = [];
   while (reader.next()) {
     const labels = reader.labels();
@@ -21,8 +21,8 @@ function samplesOf(reader: PageReader): Sample[] {
 }
 
 /** The samples as `name{label=value} value time`, or the error. */
-function read(page: string | Uint8Array, format: PageFormat = 'text'): string[] | string {
-  const reader = readPage(Buffer.from(page), format);
+function read(page: string | Uint8Array, format: ExpositionFormat = 'text'): string[] | string {
+  const reader = parseExposition(Buffer.from(page), format);
   const samples = samplesOf(reader).map(({ labels: { __name__: name, ...labels }, value, timeMs }) => {
     const pairs = Object.entries(labels).map(([label, text]) => `${label}=${text}`);
     return `${name}{${pairs.join()}} ${Object.is(value, -0) ? '-0' : value}${timeMs === null ? '' : ` ${timeMs}`}`;
@@ -30,13 +30,13 @@ function read(page: string | Uint8Array, format: PageFormat = 'text'): string[] 
   return reader.error ?? samples;
 }
 
-describe('readPage › text', () => {
+describe('parseExposition › text', () => {
   it('refuses labels of more than 1 MiB, and only skips such a help text', () => {
     const long = 'x'.repeat(1024 * 1024);
     expect(read(`a 1\nb{l="${long}"} 1`)).toBe('line 2: the name and labels have more than 1 MiB: shorten them');
     const names: string[] = [];
     const sink = { isKnown: () => false, add: (name: string) => void names.push(name) };
-    const reader = readPage(Buffer.from(`# HELP a ${long}\na 1\n# HELP b short\nb 1`), 'text', sink);
+    const reader = parseExposition(Buffer.from(`# HELP a ${long}\na 1\n# HELP b short\nb 1`), 'text', sink);
     expect([samplesOf(reader).length, names]).toEqual([2, ['b']]);
   });
 
@@ -95,7 +95,7 @@ describe('readPage › text', () => {
   ])('refuses %s', (_, page, error) => expect(read(page)).toBe(error));
 });
 
-describe('readPage › openmetrics', () => {
+describe('parseExposition › openmetrics', () => {
   const readOpen = (page: string) => read(`${page}# EOF\n`, 'openmetrics');
 
   it.each([
@@ -136,11 +136,11 @@ describe('readPage › openmetrics', () => {
   ])('refuses %s', (_, page, error) => expect(readOpen(page)).toBe(error));
 });
 
-describe('readPage › metadata', () => {
-  function metadataOf(page: string, format: PageFormat): Record<string, MetadataEntry> {
+describe('parseExposition › metadata', () => {
+  function metadataOf(page: string, format: ExpositionFormat): Record<string, MetadataEntry> {
     const found = new Map<string, MetadataEntry>();
     const sink = { isKnown: () => false, add: (name: string, entry: MetadataEntry) => void found.set(name, entry) };
-    samplesOf(readPage(Buffer.from(page), format, sink));
+    samplesOf(parseExposition(Buffer.from(page), format, sink));
     return Object.fromEntries(found);
   }
 
@@ -160,7 +160,7 @@ describe('readPage › metadata', () => {
   });
 });
 
-describe('readPage › any bytes', () => {
+describe('parseExposition › any bytes', () => {
   const piece = fc.constantFrom(
     ...'a 1|{|}|"|\\|,|=|\n|#| |# TYPE a histogram\n|# HELP |le="1"|{a="b"} 1 2\n|\xff|é|# EOF'.split('|'),
   );
@@ -169,10 +169,10 @@ describe('readPage › any bytes', () => {
     fc.array(piece, { maxLength: 20 }).map((parts) => Buffer.from(parts.join(''), 'latin1')),
   );
 
-  it.each<PageFormat>(['text', 'openmetrics'])('ends with samples or an error: %s', (format) => {
+  it.each<ExpositionFormat>(['text', 'openmetrics'])('ends with samples or an error: %s', (format) => {
     fc.assert(
       fc.property(page, (bytes) => {
-        const reader = readPage(bytes, format);
+        const reader = parseExposition(bytes, format);
         samplesOf(reader);
         expect(reader.next()).toBe(false);
       }),

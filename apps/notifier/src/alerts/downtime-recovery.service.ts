@@ -7,7 +7,7 @@ import type { AlertStore, AlertWrite, StoredAlert } from './alert-store';
 import { type Liveness, OUTAGE_AFTER_MS } from './liveness.store';
 import { MAX_BATCH_WRITES } from './plan-writes';
 import { rewriteAlerts } from './reopen-alerts';
-import { correctLifetime, type Extension, type Outage, restoreLifetime } from './restore-lifetime';
+import { correctLifetime, type Extension, type Downtime, restoreLifetime } from './restore-lifetime';
 
 /** Lifetime of the lock if its owner stops. */
 const LOCK_TTL_MS = 10_000;
@@ -16,7 +16,7 @@ const LOCK_TTL_MS = 10_000;
  * Prevents alerts from resolving because no notifier was running to receive their refreshes: after an outage each alert
  * gets back the lifetime it had left. Groups must not be flushed until that is done, see `isClear`.
  */
-export class OutageGuardService {
+export class DowntimeRecoveryService {
   private clearAtMs: number | null = null;
   /** The last heartbeat of any notifier before the last outage, epoch ms. Null: there was none since the start. */
   outageSinceMs: number | null = null;
@@ -102,7 +102,7 @@ export class OutageGuardService {
   }
 
   /** Returns false if another notifier restores the alerts. */
-  private async restoreAlerts(outage: Outage): Promise<boolean> {
+  private async restoreAlerts(outage: Downtime): Promise<boolean> {
     const progress = await this.lock('');
     if (progress === null) return false;
     const fingerprints = [...this.alertStore.alerts.values()]
@@ -132,7 +132,7 @@ export class OutageGuardService {
     return true;
   }
 
-  private extend(alert: StoredAlert, outage: Outage, nowMs: number): AlertWrite | null {
+  private extend(alert: StoredAlert, outage: Downtime, nowMs: number): AlertWrite | null {
     const write = restoreLifetime(alert, outage, nowMs);
     if (write?.kind !== 'touch') return write;
     const { endsAtMs } = write;

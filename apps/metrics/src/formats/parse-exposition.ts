@@ -1,5 +1,11 @@
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
-import { type ExpectedKeys, type FormatRules, type MetadataSink, type PageFormat, PageReader } from './page-reader';
+import {
+  type ExpectedKeys,
+  type FormatRules,
+  type MetadataSink,
+  type ExpositionFormat,
+  ExpositionParser,
+} from './exposition-parser';
 import { readValue } from './sample-value';
 import {
   BLANK,
@@ -16,12 +22,12 @@ import {
 
 /** Reads a scraped page. `keys`: the series that are known of the target, which read from the same page. They only make it
  *  faster. */
-export function readPage(
+export function parseExposition(
   bytes: Uint8Array,
-  format: PageFormat,
+  format: ExpositionFormat,
   metadata?: MetadataSink,
   keys?: ExpectedKeys,
-): PageReader {
+): ExpositionParser {
   if (format === 'text') return new TextReader(bytes, TEXT_RULES, metadata, keys);
   return new OpenMetricsReader(bytes, OPENMETRICS_RULES, metadata, keys);
 }
@@ -33,7 +39,7 @@ const TEXT_RULES: FormatRules = {
 };
 
 /** Reads Prometheus' text format 0.0.4 and 1.0.0, as Prometheus reads what it scrapes: more leniently than what is pushed. */
-class TextReader extends PageReader {
+class TextReader extends ExpositionParser {
   next(): boolean {
     const { bytes } = this;
     while (this.error === null) {
@@ -96,7 +102,7 @@ const FIELDS: readonly (readonly [string, keyof MetadataEntry])[] = [
 ];
 
 /** Reads OpenMetrics 0.0.1 and 1.0.0 as Prometheus does. Exemplars are skipped: the store has none. */
-class OpenMetricsReader extends PageReader {
+class OpenMetricsReader extends ExpositionParser {
   private hasEnded = false;
 
   next(): boolean {

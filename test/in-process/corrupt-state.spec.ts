@@ -10,19 +10,19 @@ import { getAlerts, metric, postAlerts } from '../support/alertmanager-api';
 import { anAlert } from '../support/alerts';
 import { type Random, seededRandom } from '../support/random';
 import { Started } from '../support/started';
-import { TempFolder } from '../support/temp-folder';
+import { TempDirectory } from '../support/temp-directory';
 import { waitFor } from '../support/wait-for';
 import { gist, WebhookSink } from '../support/webhook-sink';
 import { MovableClock } from './support/movable-clock';
 
 const started = new Started();
-let folder: TempFolder;
+let folder: TempDirectory;
 let sink: WebhookSink;
 let logged: LogFields[];
 const log: Log = { ...nullLog, error: (_, fields = {}) => void logged.push(fields) };
 
 beforeEach(async () => {
-  folder = await started.add(new TempFolder());
+  folder = await started.add(new TempDirectory());
   sink = await started.add(WebhookSink.start());
   logged = [];
   folder.write(
