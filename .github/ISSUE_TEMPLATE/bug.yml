@@ -6,7 +6,7 @@ body:
     attributes:
       value: >-
         Report vulnerabilities privately: see the Security tab. Deliberate differences from Alertmanager and Prometheus are
-        in `docs/differences.md`.
+        in `docs/reference/compatibility.md`.
   - type: textarea
     id: happened
     attributes:

@@ -6,7 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitepress';
 import { deadLinks, slugify, targetOf, urlOf } from './links';
 import { menu } from './menu.mjs';
-import { missedSearches, searchOptions } from './search.mjs';
+import { writeRedirects } from './redirects';
+import { missedSearches, renderForSearch, searchOptions } from './search.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -51,22 +52,23 @@ export default defineConfig({
   themeConfig: {
     nav: [
       { text: 'Documentation', link: '/docs/', activeMatch: '^/docs/$' },
-      { text: 'Receivers', link: '/docs/receivers.html' },
-      { text: 'API', link: '/docs/api.html' },
+      { text: 'Receivers', link: '/docs/reference/receivers/common.html' },
+      { text: 'API', link: '/docs/reference/api.html' },
       { text: `Version ${version}`, link: '/CHANGELOG.html' },
       ...(repository === null ? [] : [{ text: 'Repository', link: repository }]),
     ],
     sidebar: menu(),
     outline: [2, 3],
-    search: { provider: 'local', options: { miniSearch: { searchOptions } } },
+    search: { provider: 'local', options: { miniSearch: { searchOptions }, _render: renderForSearch } },
   },
   transformPageData({ filePath, frontmatter }) {
     if (filePath === 'README.md') Object.assign(frontmatter, { layout: 'home', hero: hero() });
     // Their tables need the room.
-    if (filePath.startsWith('docs/receivers/')) frontmatter.aside = false;
+    if (filePath.startsWith('docs/reference/receivers/')) frontmatter.aside = false;
     dead.push(...deadLinks(filePath).map((link) => `${filePath}: no such file or heading: ${link}`));
   },
   async buildEnd({ outDir }) {
+    writeRedirects(outDir);
     for (const path of linkedFiles) cpSync(root + path, join(outDir, path));
     const problems = [...dead, ...(await missedSearches(outDir))];
     if (problems.length > 0) throw new Error(problems.join('\n'));

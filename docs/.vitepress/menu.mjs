@@ -1,38 +1,28 @@
-// The menu of the website is docs/README.md: a part for each heading, and in it an entry for each row or item of a list.
+// The sidebars of the website: one for users and one for contributors.
 import { readFileSync } from 'node:fs';
-import { targetOf, urlOf } from './links';
+import { urlOf } from './links';
+import { SECTIONS } from './sections';
 
-const read = (name) => readFileSync(new URL(`../${name}`, import.meta.url), 'utf8');
+const RECEIVERS = 'reference/receivers/common';
 
+/** Returns VitePress's `sidebar` setting, which maps the start of a path to its sidebar. */
 export function menu() {
-  const [, ...parts] = read('README.md').split(/^## /m);
-  return parts.map((part) => {
-    const [text, ...lines] = part.split('\n');
-    return { text, items: lines.filter((line) => /^[-|] .*\]\(/.test(line)).map(entryOf) };
-  });
+  const sections = SECTIONS.map(({ title, pages }) => ({ text: title, items: Object.entries(pages).map(toItem) }));
+  const forContributors = sections.pop();
+  forContributors.items.unshift({ text: 'Contributing', link: '/CONTRIBUTING.html' });
+  return { '/docs/contributing/': [forContributors], '/CONTRIBUTING': [forContributors], '/': sections };
 }
 
-function entryOf(line) {
-  const items = linksIn(line).map(withKinds);
-  const subject = /^\| ([^|]*) \|/.exec(line)?.[1];
-  if (subject === undefined) return items[0];
-  return items.length === 1 ? { ...items[0], text: subject } : { text: subject, collapsed: true, items };
+function toItem([page, text]) {
+  const item = { text, link: urlOf(`docs/${page}.md`) };
+  return page === RECEIVERS ? { ...item, collapsed: true, items: listIntegrations() } : item;
 }
 
-function withKinds(item) {
-  if (item.link !== '/docs/receivers.html') return item;
-  const items = linksIn(read('receivers.md')).filter(({ link }) => link.startsWith('/docs/receivers/'));
-  return { ...item, collapsed: true, items };
-}
-
-function linksIn(text) {
-  return Array.from(text.matchAll(/\[([^[\]]*)\]\(([^():]*)\)/g), ([, name, link]) => {
-    const { path, anchor } = targetOf('docs/README.md', link);
-    // Names of files and products stay as they are.
-    const isName = name.includes('.') || path.startsWith('docs/receivers/');
-    return {
-      text: isName ? name : name[0].toUpperCase() + name.slice(1),
-      link: urlOf(path) + (anchor && `#${anchor}`),
-    };
-  });
+/** Returns an item for each integration in the overview table of the receivers' reference. */
+function listIntegrations() {
+  const overview = readFileSync(new URL(`../${RECEIVERS}.md`, import.meta.url), 'utf8');
+  return Array.from(overview.matchAll(/\[([^[\]]*)\]\((\w+\.md)\) \| `\w+_configs`/g), ([, text, file]) => ({
+    text,
+    link: urlOf(`docs/reference/receivers/${file}`),
+  }));
 }

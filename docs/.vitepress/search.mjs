@@ -10,23 +10,46 @@ export const searchOptions = {
   prefix: true,
   fuzzy: 0.2,
   boost: { title: 4, text: 2, titles: 1 },
-  // The top of a page comes before its sections, and what users look for before how it is built.
-  boostDocument: (id, term, { titles }) =>
-    (/adr|architecture|mechanisms|CHANGELOG|CONTRIBUTING/.test(id) ? 0.2 : 1) * (titles.length === 0 ? 2 : 1),
+  // Guides come before the reference, and the top of a page before its sections.
+  boostDocument: (id, term, { titles }) => (id.includes('/reference/') ? 0.5 : 1) * (titles.length === 0 ? 2 : 1),
 };
 
-/** The page of the first result. */
+/** Returns the HTML that the search indexes for a page. Only the documentation for users is indexed. */
+export function renderForSearch(source, env, markdown) {
+  const isForUsers = env.relativePath.startsWith('docs/') && !env.relativePath.startsWith('docs/contributing/');
+  return isForUsers ? markdown.render(source, env) : '';
+}
+
+/** Search terms, each with the page that must be its first result. */
 const EXPECTED = {
+  group_by: 'routing',
+  'business hours': 'routing',
+  'escalation policy': 'on-call',
+  'push notification': 'paging',
+  'swap shift': 'shifts',
+  'maintenance window': 'silences',
+  flapping: 'reducing-noise',
+  'no data': 'missing-data',
+  backoff: 'receivers',
+  'uptime check': 'alerting-rules',
+  deduplication: 'high-availability',
+  'split brain': 'high-availability',
+  'readiness probe': 'kubernetes',
+  systemd: 'running',
+  backup: 'backup',
+  'resource requirements': 'sizing',
+  cardinality: 'metrics-storage',
+  "dead man's switch": 'monitoring',
+  SSO: 'security',
+  'dry run': 'testing',
   'high availability': 'high-availability',
   troubleshooting: 'troubleshooting',
   faq: 'troubleshooting',
-  terraform: 'api',
-  ansible: 'api',
-  api: 'api',
-  smtp: 'receivers/email',
-  'send email': 'receivers/email',
-  heartbeat: 'rules-to-copy',
-  'dead man': 'rules-to-copy',
+  terraform: 'reference/api',
+  ansible: 'reference/api',
+  api: 'reference/api',
+  smtp: 'reference/receivers/email',
+  heartbeat: 'monitoring',
   'first alert': 'first-alert',
   ingress: 'kubernetes',
   'getting started': 'quick-start',

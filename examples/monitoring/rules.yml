@@ -101,7 +101,7 @@ groups:
         annotations:
           summary: Nobody on call can be reached for an alert
           description: The list of failed notifications names the group. "tocsin receivers test" shows which contacts work.
-          documentation: docs/oncall.md#who-is-paged
+          documentation: docs/reference/oncall-yml.md#who-is-paged
 
       - alert: TocsinNobodyOnCall
         expr: max by (job, schedule) (tocsin_oncall_uncovered{job=~".*tocsin.*"}) == 1
@@ -109,7 +109,7 @@ groups:
         annotations:
           summary: Nobody is on call in schedule {{ $labels.schedule }}
           description: Add somebody to its overrides or rotations, and reload. "tocsin oncall {{ $labels.schedule }}" lists the shifts.
-          documentation: docs/oncall.md#schedules
+          documentation: docs/reference/oncall-yml.md#schedules
 
       - alert: TocsinTimelineIncomplete
         expr: increase(tocsin_timeline_dropped_total{job=~".*tocsin.*"}[15m]) > 0
@@ -117,7 +117,7 @@ groups:
         annotations:
           summary: The timeline of {{ $labels.instance }} is incomplete
           description: Events could not be written for too long. Notifications are not affected.
-          documentation: docs/explaining.md#the-timeline
+          documentation: docs/explain.md#the-timeline
 
   - name: tocsin-cluster
     rules:
@@ -201,7 +201,7 @@ groups:
         annotations:
           summary: The evaluator {{ $labels.instance }} cannot send alerts to {{ $labels.alertmanager }}
           description: The log has the reason. Check that the notifier runs, and --notifier.url.
-          documentation: docs/flags.md#evaluator
+          documentation: docs/reference/cli.md#evaluator
 
       - alert: TocsinDiscoveryFailing
         expr: increase(prometheus_sd_refresh_failures_total{job=~".*tocsin.*"}[10m]) > 0
@@ -219,7 +219,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has not reached {{ $labels.url }} for 15 minutes'
           description: Samples wait for the remote write target. The log has the reason.
-          documentation: docs/prometheus-yml.md#remote_write
+          documentation: docs/reference/prometheus-yml.md#remote_write
 
       - alert: TocsinSamplesLost
         expr: >-
@@ -229,7 +229,7 @@ groups:
         annotations:
           summary: Samples from {{ $labels.instance }} to {{ $labels.url }} were lost
           description: The target refused them, or was unavailable for too long. The log has the reason.
-          documentation: docs/prometheus-yml.md#remote_write
+          documentation: docs/reference/prometheus-yml.md#remote_write
 
       - alert: TocsinKubernetesUnavailable
         expr: tocsin_kubernetes_api_unavailable{job=~".*tocsin.*"} == 1
@@ -260,7 +260,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} refuses new series'
           description: Rules do not see them. Scrape less, or increase --metrics.max-series and --metrics.max-memory-bytes.
-          documentation: docs/storage.md#limits
+          documentation: docs/metrics-storage.md#limits
 
       - alert: TocsinMetricsNotOnDisk
         expr: increase(tocsin_store_unwritten_samples_total{job=~".*tocsin.*"}[15m]) > 0
@@ -268,7 +268,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot write metrics to its disk'
           description: They are lost with the next restart. Free at least 128 MiB below --storage.path.
-          documentation: docs/storage.md#when-something-fails
+          documentation: docs/metrics-storage.md#when-something-fails
 
       - alert: TocsinMetricsDamaged
         expr: >-
@@ -278,7 +278,7 @@ groups:
         annotations:
           summary: Stored metrics of {{ $labels.instance }} were damaged
           description: Samples or pushed groups are missing. The log names the files. Check the disk. The alert resolves at the next start.
-          documentation: docs/storage.md#when-something-fails
+          documentation: docs/metrics-storage.md#when-something-fails
 
       - alert: TocsinMetricsThreadCrashed
         expr: increase(tocsin_metrics_thread_crashes_total{job=~".*tocsin.*"}[15m]) > 0
@@ -286,4 +286,4 @@ groups:
         annotations:
           summary: The metrics source of {{ $labels.instance }} crashed and was started again
           description: Scrapes and rules of some seconds are missing. The log has the error. Please report it.
-          documentation: docs/architecture.md
+          documentation: docs/contributing/architecture.md

@@ -1,4 +1,4 @@
-# Who is on call, for `npm start -- --oncall.file=examples/oncall/oncall.yml`. See docs/oncall.md.
+# Who is on call, for `npm start -- --oncall.file=examples/oncall/oncall.yml`. See docs/reference/oncall-yml.md.
 people:
   # The quick start prints what these contacts get. For your phone, use `{ ntfy: TOPIC }`.
   alice: { contacts: [{ webhook: 'http://127.0.0.1:5001/' }] }

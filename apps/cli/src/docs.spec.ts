@@ -4,6 +4,8 @@ import { NO_DATA } from '@tocsin/labels/alert';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { deadLinks, leadsNowhere, linksOf, targetOf } from '../../../docs/.vitepress/links';
+import { SECTIONS } from '../../../docs/.vitepress/sections';
+import { MOVED } from '../../../docs/.vitepress/redirects';
 import { flagsOf } from './command-line/command';
 import { environmentVariables } from './command-line/flag';
 import { COMMANDS } from './run';
@@ -15,6 +17,9 @@ const pages = (folder: string) =>
     .filter((name) => name.endsWith('.md'))
     .map((name) => folder + name);
 
+const USER_PAGES = ['docs/', 'docs/reference/', 'docs/reference/receivers/'].flatMap(pages);
+const CONTRIBUTOR_PAGES = ['docs/contributing/', 'docs/contributing/adr/'].flatMap(pages);
+
 const flags = COMMANDS.flatMap(flagsOf);
 
 const tableRows = (page: string) =>
@@ -22,8 +27,8 @@ const tableRows = (page: string) =>
     .split('\n')
     .filter((line) => line.startsWith('|'));
 
-describe('docs/flags.md', () => {
-  const rows = tableRows('docs/flags.md');
+describe('docs/reference/cli.md', () => {
+  const rows = tableRows('docs/reference/cli.md');
 
   it.each(flags.filter(({ hasNoEffect }) => !hasNoEffect))(
     'has a row for --$name with its default',
@@ -37,11 +42,11 @@ describe('docs/flags.md', () => {
 });
 
 describe('tables about configuration', () => {
-  it.each(['flags', 'alertmanager-yml', 'receivers', 'templates', 'prometheus-yml', 'rules', 'configuration'])(
-    'name only existing flags in docs/%s.md',
+  it.each(['cli', 'alertmanager-yml', 'receivers/common', 'templates', 'prometheus-yml', 'rules'])(
+    'name only existing flags in docs/reference/%s.md',
     (page) => {
       const known = new Set(flags.map(({ name }) => name));
-      for (const [, name = ''] of tableRows(`docs/${page}.md`)
+      for (const [, name = ''] of tableRows(`docs/reference/${page}.md`)
         .join('\n')
         .matchAll(/--([a-z][a-z0-9.-]*[a-z])/g))
         expect([...known], name).toContain(name);
@@ -50,7 +55,7 @@ describe('tables about configuration', () => {
 });
 
 describe('the pages for users', () => {
-  const text = [...pages('docs/'), ...pages('docs/receivers/')].map(read).join('\n');
+  const text = USER_PAGES.map(read).join('\n');
   const named = (pattern: RegExp) => [...new Set(Array.from(text.matchAll(pattern), ([, name = '']) => name))];
 
   it('use only existing flags and variables', () => {
@@ -87,7 +92,7 @@ describe('the pages for users', () => {
   });
 
   it('name only documented metrics', () => {
-    const documented = read('docs/metrics.md');
+    const documented = read('docs/reference/metrics.md');
     // Names of two words are labels, keys and packages.
     const names = named(/`(?:rate\()?((?:alertmanager|prometheus|tocsin)_[a-z]+_[a-z_]+)/g);
     const metrics = names.filter((name) => name !== NO_DATA);
@@ -123,17 +128,30 @@ describe('examples/monitoring/rules.yml', () => {
   });
 });
 
-describe('every page', () => {
-  it.each([
-    ['docs/README.md', 'docs/'],
-    ['docs/adr/README.md', 'docs/adr/'],
-  ])('is linked from %s', (index, folder) => {
-    const linked = linksOf(index).map((link) => targetOf(index, link)?.path);
-    expect(pages(folder).filter((page) => page !== index && !linked.includes(page))).toEqual([]);
+describe('the sidebar', () => {
+  it('has every page, and no others', () => {
+    const listed = SECTIONS.flatMap((section) => Object.keys(section.pages).map((name) => `docs/${name}.md`));
+    const existing = ['docs/', 'docs/reference/', 'docs/contributing/'].flatMap(pages);
+    const indexes = ['docs/reference/receivers/common.md', 'docs/contributing/adr/README.md'];
+    expect(listed.toSorted()).toEqual([...existing, ...indexes].toSorted());
   });
 });
 
-describe.each([...pages(''), ...pages('docs/'), ...pages('docs/receivers/'), ...pages('docs/adr/')])('%s', (page) => {
+describe('the list of decisions', () => {
+  it('links to every ADR', () => {
+    const index = 'docs/contributing/adr/README.md';
+    const linked = linksOf(index).map((link) => targetOf(index, link)?.path);
+    expect(pages('docs/contributing/adr/').filter((page) => page !== index && !linked.includes(page))).toEqual([]);
+  });
+});
+
+describe('redirects', () => {
+  it('lead to existing pages and headings', () => {
+    expect(Object.values(MOVED).filter((link) => leadsNowhere('docs/README.md', link))).toEqual([]);
+  });
+});
+
+describe.each([...pages(''), ...USER_PAGES, ...CONTRIBUTOR_PAGES])('%s', (page) => {
   it('links only to existing files and headings', () => {
     expect(deadLinks(page)).toEqual([]);
   });

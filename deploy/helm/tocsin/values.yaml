@@ -41,9 +41,9 @@ notifier:
     receivers:
       # Without integrations, it notifies nobody. Add yours, such as slack_configs.
       - name: default
-  # People, schedules and escalation policies: docs/oncall.md.
+  # People, schedules and escalation policies: docs/reference/oncall-yml.md.
   onCall: {}
-  # Settings that only Tocsin has: docs/alertmanager-yml.md#a-separate-file-for-tocsins-own-settings. `config` can have them, too.
+  # Settings that only Tocsin has: docs/reference/alertmanager-yml.md#a-separate-file-for-tocsins-own-settings. `config` can have them, too.
   extensions: {}
   # A Secret with the key alertmanager.yml instead. Restart the notifier, or call /-/reload, after changing it.
   existingConfigSecret: ''

@@ -86,7 +86,7 @@ export interface ConfigLint {
 }
 
 export interface LintFinding {
-  /** Such as `route-unreachable`; docs/alertmanager-yml.md lists all. */
+  /** Such as `route-unreachable`; docs/reference/alertmanager-yml.md lists all. */
   readonly code: string;
   /** If it is not in the main configuration file. */
   readonly file?: string;

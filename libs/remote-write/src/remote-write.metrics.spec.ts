@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { RemoteWriteMetrics, remoteWriteMetrics } from './remote-write.metrics';
 
 describe('remote write metrics', () => {
-  it('are documented in docs/metrics.md', () => {
+  it('are documented in docs/reference/metrics.md', () => {
     expect(documentedMetrics('Evaluator, remote write')).toEqual(Object.values(remoteWriteMetrics).map(documentedAs));
   });
 

@@ -309,8 +309,8 @@ describe('the alert that is meant', () => {
   });
 });
 
-describe('docs/explaining.md', () => {
-  const page = readFileSync('docs/explaining.md', 'utf8');
+describe('docs/explain.md', () => {
+  const page = readFileSync('docs/explain.md', 'utf8');
 
   // If it fails, copy the expected table to the page.
   it('shows these answers', () => {

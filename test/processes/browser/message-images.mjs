@@ -1,4 +1,4 @@
-// The pictures of docs/messages.md, for doc-images.mjs: the built-in messages about alerts of the demo.
+// The pictures of docs/templates.md, for doc-images.mjs: the built-in messages about alerts of the demo.
 
 const escapeHtml = (text) => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 

@@ -22,7 +22,7 @@ import { waitFor } from '../../support/wait-for';
  * a webhook), and Pushover and SNS, whose URL cannot be set. Their texts are those of Webex. Differences of later versions:
  * - PagerDuty's `details` that are valid YAML are sent as objects: here they are set to texts that are not valid YAML;
  * - texts for WeChat (2 048 bytes) and Discord (4 096 characters) are truncated: only their beginnings are compared.
- * Differences of Tocsin (`docs/differences.md`): links lead to the group, not to all alerts of the receiver, and Telegram messages
+ * Differences of Tocsin (`docs/reference/compatibility.md`): links lead to the group, not to all alerts of the receiver, and Telegram messages
  * with too much markup become fallback messages.
  */
 

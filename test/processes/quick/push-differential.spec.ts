@@ -249,7 +249,7 @@ function randomRequest(random: Random): RawRequest {
   return { method, path, body: [...parts].join('') };
 }
 
-/** `docs/differences.md` describes them. */
+/** `docs/reference/compatibility.md` describes them. */
 describe('push API, unlike Pushgateway 1.5.1,', () => {
   const statuses = async (...requests: RawRequest[]): Promise<[theirs: number[], ours: number[]]> => {
     const answers: [RawAnswer, RawAnswer][] = [];

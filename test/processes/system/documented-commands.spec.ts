@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Reader, ROOT, startsServer } from '../../support/documentation/reader';
 import { stepsOf, type Step } from '../../support/documentation/steps';
 import { startSurroundings, type Surroundings } from '../../support/documentation/surroundings';
@@ -24,23 +24,21 @@ const notInstalled = ['ansible-playbook', 'terraform'].filter((name) => spawnSyn
 const NEEDS_PACKAGES = 'docs/install.md';
 
 /** Its output is about an alert that `explain.spec.ts` sets up. */
-const OTHER_OUTPUT = 'docs/explaining.md';
+const OTHER_OUTPUT = 'docs/explain.md';
 
-/** One reader follows these in this order, and never deletes a file or a state folder. */
-const TUTORIALS = [
-  'README.md',
-  'docs/quick-start.md',
-  'docs/first-escalation.md',
-  'docs/phones.md',
-  'docs/first-alert.md',
-];
+/** One reader follows these in this order, and never deletes a file or a state directory. */
+const TUTORIALS = ['README.md', 'docs/quick-start.md', 'docs/first-alert.md'];
 
-/** All other pages expect the files of the last tutorial, its server, and `examples/`. */
+/**
+ * Every other page gets a new reader, so `-t PAGE` tests it alone. A page with these words gets nothing else. The
+ * others get the files of the first alert, `examples/`, and a server if they don't start their own.
+ */
+const STARTS_EMPTY = /in an empty directory/i;
 const START = 'tocsin standalone --config.file=alertmanager.yml --evaluator.config.file=prometheus.yml';
 
 /** What pages expect besides. */
 const BEFORE: Readonly<Record<string, string>> = {
-  'docs/phones.md': 'mkdir -p /etc/tocsin',
+  'docs/paging.md': 'mkdir -p /etc/tocsin',
   'docs/kubernetes.md': `
     mkdir manifests
     printf 'apiVersion: monitoring.coreos.com/v1\\nkind: PrometheusRule\\nmetadata: { name: a }\\nspec:\\n' > manifests/a.yaml
@@ -50,7 +48,7 @@ const BEFORE: Readonly<Record<string, string>> = {
     echo '  - { name: db-team, webhook_configs: [{ url: "http://localhost:9100" }] }' >> /etc/alertmanager/alertmanager.yml`,
 };
 
-const otherPages = ['docs/', 'docs/receivers/']
+const otherPages = ['docs/', 'docs/reference/', 'docs/reference/receivers/']
   .flatMap((folder) => readdirSync(ROOT + folder).map((name) => folder + name))
   .filter((page) => page.endsWith('.md') && page !== NEEDS_PACKAGES && !TUTORIALS.includes(page));
 
@@ -91,15 +89,20 @@ describe('the commands of the documentation', () => {
   });
 
   it.each(otherPages.filter((page) => stepsToRun(page).length > 0))('work in %s', async (page) => {
-    await reader.run(`[ -e examples ] || ln -s ${ROOT}examples .\n${BEFORE[page] ?? ''}`);
-    let hasOwnNotifier = false;
+    const newReader = await Reader.create(surroundings.standIns);
+    onTestFinished(() => newReader.stop());
+    const startsEmpty = STARTS_EMPTY.test(readFileSync(ROOT + page, 'utf8'));
+    const files = startsEmpty ? [] : stepsToRun('docs/first-alert.md').filter((step) => 'name' in step);
+    for (const step of files) await newReader.follow(step);
+    await newReader.run(BEFORE[page] ?? 'true');
+    let needsServer = !startsEmpty;
     for (const step of stepsToRun(page)) {
       if (step.kind === 'command' && startsServer(step.text)) {
-        hasOwnNotifier = !step.text.includes('tocsin evaluator');
-      } else if (!hasOwnNotifier && reader.serverCommand !== START) {
-        await reader.follow({ kind: 'command', text: START, output: [] });
+        needsServer = !startsEmpty && step.text.includes('tocsin evaluator');
+      } else if (step.kind === 'command' && needsServer && newReader.serverCommand !== START) {
+        await newReader.follow({ kind: 'command', text: START, output: [] });
       }
-      await reader.follow(step);
+      await newReader.follow(step);
     }
   });
 });

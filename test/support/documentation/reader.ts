@@ -44,6 +44,15 @@ export class Reader {
       const path = join(this.folder, step.name);
       mkdirSync(dirname(path), { recursive: true });
       (step.isAppended ? appendFileSync : writeFileSync)(path, this.adapt(step.text));
+    } else if (step.kind === 'edit') {
+      const path = join(this.folder, step.name);
+      const text = readFileSync(path, 'utf8');
+      const before = this.adapt(step.before);
+      if (!text.includes(before)) throw new Error(`${step.name} doesn't contain:\n${before}\nIt contains:\n${text}`);
+      writeFileSync(
+        path,
+        text.replace(before, () => this.adapt(step.after)),
+      );
     } else if (step.kind === 'log') {
       await this.see(step.output, async () => this.server?.output ?? '');
     } else if (startsServer(step.text)) {

@@ -6,11 +6,13 @@
  * | `sh` | runs the commands. They must succeed |
  * | `console` | runs each line with `$`, and sees the lines below it |
  * | `log` | sees these lines in the terminal of the server |
- * | any, after a paragraph with **`NAME`** | writes that file, or adds to it if the paragraph begins with "Append" |
+ * | `diff`, after a paragraph with **`NAME`** | makes that change to the file |
+ * | any other, after a paragraph with **`NAME`** | writes that file, or adds to it if the paragraph begins with "Append" |
  */
 export type Step =
   | { readonly kind: 'command'; readonly text: string; readonly output: readonly string[] }
   | { readonly kind: 'log'; readonly output: readonly string[] }
+  | { readonly kind: 'edit'; readonly name: string; readonly before: string; readonly after: string }
   | { readonly kind: 'file'; readonly name: string; readonly text: string; readonly isAppended: boolean };
 
 export function stepsOf(page: string): Step[] {
@@ -25,8 +27,16 @@ export function stepsOf(page: string): Step[] {
     }
     const paragraph = page.slice(0, index).trimEnd().split('\n\n').at(-1) ?? '';
     const [, name] = /\*\*`([\w/.-]+\.\w+)`\*\*/.exec(paragraph) ?? [];
-    return name === undefined ? [] : [{ kind: 'file', name, text, isAppended: paragraph.startsWith('Append') }];
+    if (name === undefined) return [];
+    if (language === 'diff') return [{ kind: 'edit', name, before: omitLines(text, '+'), after: omitLines(text, '-') }];
+    return [{ kind: 'file', name, text, isAppended: paragraph.startsWith('Append') }];
   });
+}
+
+/** Returns one side of a diff: the lines that don't have this marker, without their first column. */
+function omitLines(diff: string, marker: '+' | '-'): string {
+  const lines = diff.split('\n').filter((line) => !line.startsWith(marker));
+  return lines.map((line) => line.slice(1)).join('\n');
 }
 
 /** Indented lines continue a command. A block that sets variables or has a here-document is one command. */

@@ -90,7 +90,7 @@ export async function bothEvaluate(started: Started, { random, durationMs, store
         '--rules.alert.resend-delay=1s',
         // Prometheus has no system alerts.
         '--rules.system-alerts=none',
-        // Its alerts resolve when their series end. This is the way back that docs/differences.md names.
+        // Its alerts resolve when their series end. This is the way back that docs/reference/compatibility.md names.
         '--rules.on-no-data=resolve',
       ],
     }),

@@ -14,7 +14,7 @@ import { type Console, type RunCommand, UsageError } from '../command-line/comma
 import type { FlagValues } from '../command-line/parse-flags';
 import { type NotificationTester, openNotificationTester } from './test-rule-notifications';
 
-/** Output and exit codes of `promtool test rules`. Format of the files: `docs/testing-rules.md`. */
+/** Output and exit codes of `promtool test rules`. Format of the files: `docs/testing.md`. */
 export const testRules: RunCommand = async (flags, files, console) => {
   for (const pattern of flags.texts('run')) {
     const compiled = matchString(pattern, '');

@@ -24,7 +24,7 @@ async function scrape(): Promise<Record<string, number>> {
 }
 
 describe('evaluator metrics', () => {
-  it('are documented in docs/metrics.md', () => {
+  it('are documented in docs/reference/metrics.md', () => {
     expect(documentedMetrics('Evaluator')).toEqual(Object.values(evaluatorMetrics).map(documentedAs));
   });
 });

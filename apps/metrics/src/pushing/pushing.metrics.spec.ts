@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { pushingMetrics } from './pushing.metrics';
 
 describe('metrics of pushes', () => {
-  it('are documented in docs/metrics.md', () => {
+  it('are documented in docs/reference/metrics.md', () => {
     expect(documentedMetrics('Metrics source, pushed metrics')).toEqual(
       Object.values(pushingMetrics).map(documentedAs),
     );

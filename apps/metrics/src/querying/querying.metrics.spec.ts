@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { queryingMetrics, QueryRunner, registerQueryingMetrics } from '../requests/query-runner.service';
 
 describe('metrics of queries', () => {
-  it('are documented in docs/metrics.md', () => {
+  it('are documented in docs/reference/metrics.md', () => {
     expect(documentedMetrics('Metrics source, queries')).toEqual(Object.values(queryingMetrics).map(documentedAs));
   });
 

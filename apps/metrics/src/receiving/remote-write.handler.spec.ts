@@ -438,7 +438,7 @@ describe('limits of remote write', () => {
 });
 
 describe('remote write receiver metrics', () => {
-  it('are documented in docs/metrics.md', () => {
+  it('are documented in docs/reference/metrics.md', () => {
     const rows = Object.values(remoteWriteReceiverMetrics).map(documentedAs);
     expect(documentedMetrics('Metrics source, remote write receiver')).toEqual(rows);
   });

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { ScrapeMetrics, scrapeMetrics } from './scrape.metrics';
 
 describe('scrape metrics', () => {
-  it('are documented in docs/metrics.md', () => {
+  it('are documented in docs/reference/metrics.md', () => {
     expect(documentedMetrics('Metrics source, scraping')).toEqual(Object.values(scrapeMetrics).map(documentedAs));
   });
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { THREAD_METRICS } from '../main';
 
 describe('THREAD_METRICS', () => {
-  it('are documented in docs/metrics.md', () => {
+  it('are documented in docs/reference/metrics.md', () => {
     expect(documentedMetrics('Metrics source')).toEqual(Object.values(THREAD_METRICS).map(documentedAs));
   });
 });

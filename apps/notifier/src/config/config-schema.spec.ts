@@ -60,7 +60,7 @@ describe('the JSON Schema of the file with extensions', () => {
   });
 
   it('accepts the example of the documentation', () => {
-    const manual = readFileSync(path('../../../../docs/alertmanager-yml.md'), 'utf8');
+    const manual = readFileSync(path('../../../../docs/reference/alertmanager-yml.md'), 'utf8');
     const [, example = ''] = /```yaml\n(global:\n  acknowledgement_prefix[^`]*)```/.exec(manual) ?? [];
     expect(example).toContain('on_muted');
     expect(errorsOf(example)).toEqual([]);
@@ -90,7 +90,7 @@ describe('the JSON Schema of the on-call file', () => {
   });
 
   it('accepts the example of the documentation', () => {
-    const manual = readFileSync(path('../../../../docs/oncall.md'), 'utf8');
+    const manual = readFileSync(path('../../../../docs/reference/oncall-yml.md'), 'utf8');
     const [, example = ''] = /```yaml\n(people:[^`]*)```/.exec(manual) ?? [];
     expect(example).toContain('escalation_policies:');
     expect(errorsOf(example)).toEqual([]);

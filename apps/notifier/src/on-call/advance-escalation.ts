@@ -53,7 +53,7 @@ const RESTART_WAIT_MS = 10 * MINUTE_MS;
 /** An escalation ends when no alert has been open for this long. */
 const MAX_PAUSE_MS = 15 * MINUTE_MS;
 
-/** Decides who is paged now. The comments in this file cite the rules in `docs/oncall.md` by number. */
+/** Decides who is paged now. The comments in this file cite the rules in `docs/reference/oncall-yml.md` by number. */
 export function advanceEscalation(stored: Escalation | null, now: Situation): AdvancedEscalation {
   const { nowMs, open } = now;
   const updated = stored && withOutcomes(withShortFiring(stored, now), now);

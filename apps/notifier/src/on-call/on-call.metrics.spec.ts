@@ -7,7 +7,7 @@ import { AcknowledgementsMetrics, acknowledgementsMetrics, observeOnCall, onCall
 import { aSchedule } from './testing/a-schedule';
 
 describe('onCallMetrics', () => {
-  it('match docs/metrics.md', () => {
+  it('match docs/reference/metrics.md', () => {
     expect(documentedMetrics('Notifier, on call')).toEqual(Object.values(onCallMetrics).map(documentedAs));
   });
 
@@ -29,7 +29,7 @@ describe('onCallMetrics', () => {
 });
 
 describe('acknowledgementsMetrics', () => {
-  it('match docs/metrics.md', () => {
+  it('match docs/reference/metrics.md', () => {
     const documented = documentedMetrics('Notifier, acknowledgements');
     expect(documented).toEqual(Object.values(acknowledgementsMetrics).map(documentedAs));
   });

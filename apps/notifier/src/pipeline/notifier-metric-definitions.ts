@@ -1,7 +1,7 @@
 import { BUILD_INFO_LABELS } from '@tocsin/common/metrics/build-info';
 import { counter, gauge, histogram } from '@tocsin/common/metrics/metric-definition';
 
-/** Metrics `alertmanager_*` have the names, types and labels of Alertmanager. `docs/metrics.md` has the same texts. */
+/** Metrics `alertmanager_*` have the names, types and labels of Alertmanager. `docs/reference/metrics.md` has the same texts. */
 export const notifierMetrics = {
   alerts: gauge('alertmanager_alerts', 'Firing alerts by state.', ['state', 'group_key']),
   received: counter(

@@ -28,9 +28,9 @@ describe.each(pages)('the page about receivers of $kind', ({ file, text, rows })
   });
 });
 
-describe('docs/receivers.md', () => {
+describe('docs/reference/receivers/common.md', () => {
   it.each(kindPages)('links to the page of $kind, which has an example of it', ({ kind, text }) => {
-    expect(overviewPage.text).toContain(`(receivers/${kind}.md) | \`${kind}_configs\``);
+    expect(overviewPage.text).toContain(`(${kind}.md) | \`${kind}_configs\``);
     expect(text).toContain(`    ${kind}_configs:\n`);
   });
 });

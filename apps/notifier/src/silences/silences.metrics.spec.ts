@@ -11,7 +11,7 @@ async function scrape(registry: MetricsRegistry): Promise<Record<string, number>
 }
 
 describe('silencesMetrics', () => {
-  it('match docs/metrics.md', () => {
+  it('match docs/reference/metrics.md', () => {
     expect(documentedMetrics('Notifier, silences')).toEqual(Object.values(silencesMetrics).map(documentedAs));
   });
 });

@@ -1,4 +1,4 @@
-/** The definition of a metric. Tests compare it with `docs/metrics.md`. */
+/** The definition of a metric. Tests compare it with `docs/reference/metrics.md`. */
 export interface MetricDefinition {
   readonly type: 'counter' | 'gauge' | 'histogram' | 'summary';
   readonly name: string;

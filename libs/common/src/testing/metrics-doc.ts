@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs';
 import type { MetricDefinition } from '../metrics/metric-definition';
 
-/** The table rows of a section of `docs/metrics.md`, without padding. */
+/** The table rows of a section of `docs/reference/metrics.md`, without padding. */
 export function documentedMetrics(section: string): string[] {
-  const text = readFileSync(new URL('../../../../docs/metrics.md', import.meta.url), 'utf8');
+  const text = readFileSync(new URL('../../../../docs/reference/metrics.md', import.meta.url), 'utf8');
   const [, body = ''] = text.split(new RegExp(`^## ${section}$`, 'm'));
   const lines = body.split(/^## /m)[0]?.split('\n') ?? [];
   return lines.filter((line) => line.startsWith('| `')).map((line) => line.replace(/ +/g, ' '));
 }
 
-/** The row of a metric in `docs/metrics.md`. */
+/** The row of a metric in `docs/reference/metrics.md`. */
 export function documentedAs({ name, type, labels, help, quantiles = [] }: MetricDefinition): string {
   const names = labels.map((label) => `\`${label}\``);
   if (quantiles.length > 0) names.unshift(`\`quantile\` (${quantiles.join(', ')})`);

@@ -6,7 +6,7 @@ export type PayloadType = string | object;
 /**
  * The description of a route of Tocsin's own API.
  *
- * The OpenAPI description and the table in docs/api.md are generated from it, and from the route's method, path, flags, and pipes.
+ * The OpenAPI description and the table in docs/reference/api.md are generated from it, and from the route's method, path, flags, and pipes.
  */
 export interface Operation {
   /** OpenAPI's `operationId`, unique in the API. Generated clients use it as a function name. */

@@ -108,7 +108,7 @@ describe('FollowTargetsService', () => {
 });
 
 describe('metrics of discovery', () => {
-  it('are documented in docs/metrics.md', () => {
+  it('are documented in docs/reference/metrics.md', () => {
     expect(documentedMetrics('Evaluator, service discovery')).toEqual(
       Object.values(discoveryMetrics).map(documentedAs),
     );

@@ -28,7 +28,7 @@ function setUp() {
 }
 
 describe('the metrics of the alerts queue', () => {
-  it('are documented in docs/metrics.md', () => {
+  it('are documented in docs/reference/metrics.md', () => {
     expect(documentedMetrics('Alerts queue')).toEqual(Object.values(queueMetrics).map(documentedAs));
   });
 

@@ -1,4 +1,4 @@
-// The tables of settings in docs/receivers.md and docs/receivers/. People write the column "Meaning" there; settings, types and
+// The tables of settings in docs/reference/receivers/. People write the column "Meaning" there; settings, types and
 // defaults come from the decoders. The JSON Schemas get their descriptions from the same tables.
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -43,25 +43,25 @@ interface Table {
 const HEADER = '| Setting | Type | Default | Meaning |\n|---|---|---|---|\n';
 const TABLE = /^\| Setting \| Type \| Default \| Meaning \|\n\|.*\n((?:\|.*\n)*)/gm;
 
-/** Most kinds have these, so only docs/receivers.md describes them. */
+/** Most kinds have these, so only docs/reference/receivers/common.md describes them. */
 const COMMON = ['http_config', 'on_muted', 'delivery', 'signing'];
 
 const globalSection = sectionIn(globalConfig)!;
 const entryOf = (kind: Kind): Section => sectionIn(settings[kind].entries)!;
 
-/** Sections with a table of their own in docs/receivers.md, in its order. */
+/** Sections with a table of their own in docs/reference/receivers/common.md, in its order. */
 const SHARED = [deliveryLimits, entryOf('webhook').fields['signing']!, httpConfig, onlyOAuth2, tlsConfig].map(
   (setting) => sectionIn(setting)!,
 );
 
-export const overviewPage = pageOf('receivers.md', [
+export const overviewPage = pageOf('common.md', [
   { section: entryOf('webhook'), includes: (key) => COMMON.includes(key) },
   ...SHARED.map((section) => ({ section })),
 ]);
 
 export const kindPages = integrationKinds.map((kind) => ({
   kind,
-  ...pageOf(`receivers/${kind}.md`, [{ section: entryOf(kind), kind, includes: (key) => !COMMON.includes(key) }]),
+  ...pageOf(`${kind}.md`, [{ section: entryOf(kind), kind, includes: (key) => !COMMON.includes(key) }]),
 }));
 
 /** What editors show for a setting of a receiver, or for its default in `global`. */
@@ -86,7 +86,7 @@ function withoutLinks(text: string): string {
 }
 
 function pageOf(name: string, tables: readonly Table[]): ReferencePage {
-  const file = fileURLToPath(new URL(`../../../../../docs/${name}`, import.meta.url));
+  const file = fileURLToPath(new URL(`../../../../../docs/reference/receivers/${name}`, import.meta.url));
   const rows: Row[] = [];
   const remaining = [...tables];
   const text = readFileSync(file, 'utf8').replace(TABLE, (_, written: string) => {
@@ -96,7 +96,8 @@ function pageOf(name: string, tables: readonly Table[]): ReferencePage {
       HEADER + table.map((row) => `| \`${row.path}\` | ${row.type} | ${row.byDefault} | ${row.meaning} |\n`).join('')
     );
   });
-  if (remaining.length > 0) throw new Error(`docs/${name} lacks a table that begins with\n${HEADER}`);
+  if (remaining.length > 0)
+    throw new Error(`docs/reference/receivers/${name} lacks a table that begins with\n${HEADER}`);
   return { file, text, rows };
 }
 

@@ -1,0 +1,93 @@
+/** A heading of the website's sidebar, with the pages below it. */
+export interface Section {
+  readonly title: string;
+  /** Titles by path, which is relative to `docs/` and has no `.md`. */
+  readonly pages: Readonly<Record<string, string>>;
+}
+
+/** All pages of the documentation, in the order of the sidebar. The last section is a separate sidebar. */
+export const SECTIONS: readonly Section[] = [
+  {
+    title: 'Get started',
+    pages: {
+      README: 'Overview',
+      'quick-start': 'Quick start',
+      'first-alert': 'Your first alert',
+      'how-it-works': 'How it works',
+      comparison: 'Comparison',
+      performance: 'Performance',
+    },
+  },
+  {
+    title: 'Migrate',
+    pages: { migrating: 'From Alertmanager', 'migrating-rules': 'Rules and metrics' },
+  },
+  {
+    title: 'Alerts and notifications',
+    pages: {
+      'alerting-rules': 'Alerting rules',
+      'missing-data': 'Missing data',
+      routing: 'Routing',
+      receivers: 'Receivers',
+      templates: 'Templates',
+      silences: 'Silences',
+      'reducing-noise': 'Reducing noise',
+      testing: 'Testing',
+      'web-ui': 'Web UI',
+    },
+  },
+  {
+    title: 'On call',
+    pages: { 'on-call': 'Escalation policies', paging: 'Paging', shifts: 'Shifts' },
+  },
+  {
+    title: 'Metrics',
+    pages: { scraping: 'Scraping', pushing: 'Pushing', 'remote-write': 'Remote write', 'metrics-storage': 'Storage' },
+  },
+  {
+    title: 'Run in production',
+    pages: {
+      install: 'Install',
+      running: 'Run on one server',
+      kubernetes: 'Kubernetes',
+      'high-availability': 'High availability',
+      security: 'Security',
+      monitoring: 'Monitor Tocsin',
+      sizing: 'Sizing',
+      backup: 'Back up and restore',
+      upgrading: 'Upgrade',
+    },
+  },
+  {
+    title: 'Troubleshoot',
+    pages: { explain: 'Explain an alert', troubleshooting: 'Troubleshooting' },
+  },
+  {
+    title: 'Reference',
+    pages: {
+      'reference/cli': 'Commands and flags',
+      'reference/alertmanager-yml': 'alertmanager.yml',
+      'reference/receivers/common': 'Receivers',
+      'reference/templates': 'Templates',
+      'reference/oncall-yml': 'oncall.yml',
+      'reference/prometheus-yml': 'prometheus.yml',
+      'reference/rules': 'Rule files',
+      'reference/test-files': 'Test files',
+      'reference/api': 'HTTP API',
+      'reference/promql': 'PromQL',
+      'reference/metrics': "Tocsin's own metrics",
+      'reference/compatibility': 'Compatibility',
+    },
+  },
+  {
+    title: 'For contributors',
+    pages: {
+      'contributing/architecture': 'Architecture',
+      'contributing/internals': 'Internals',
+      'contributing/writing': 'Writing guide',
+      'contributing/benchmarks': 'Benchmarks',
+      'contributing/threat-model': 'Threat model',
+      'contributing/adr/README': 'Decisions',
+    },
+  },
+];
