@@ -1,14 +1,12 @@
 import { type Explanation } from '@tocsin/api/explanation';
-import { describe, expect, it } from 'vitest';
-import { onOneLine } from '../command-line/text-output';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeServer } from '../testing/fake-server';
-import { explanationText } from './explain';
 
 const view: Explanation = {
   at: '2026-01-05T12:00:00.000Z',
   fingerprint: 'c32b3e097b96a615',
   labels: { alertname: 'a', b: 'c "d"' },
-  firing: { sentence: 'Firing since 11:00.', parts: [] },
+  firing: { sentence: 'Firing since 11:00.', parts: ['Firing since ', { time: '2026-01-05T11:00:00.000Z' }, '.'] },
   matching: [],
   answers: [
     {
@@ -17,9 +15,23 @@ const view: Explanation = {
       group: 'g',
       state: 'suppressed',
       sentence: 'Not notified: silenced until 13:00 (1h) by jane: "known".',
-      parts: [],
+      parts: [
+        'Not notified: ',
+        { text: 'silenced', silence: 's' },
+        ' until ',
+        { time: '2026-01-05T13:00:00.000Z' },
+        ' (1h) by jane: "known\nissue".',
+      ],
     },
-    { receiver: 'mail', integration: null, group: 'h', state: 'not sent', sentence: 'Not sent: a\nb.', parts: [] },
+    {
+      receiver: 'mail',
+      integration: null,
+      group: 'h',
+      state: 'not sent',
+      sentence: 'Not sent: a\nb.',
+      parts: ['Not sent: a\nb.'],
+      errors: ['status 500'],
+    },
   ],
   alert: { status: 'firing', startsAt: '2026-01-05T11:00:00.000Z', endsAt: '2026-01-05T12:05:00.000Z' },
   route: {
@@ -112,14 +124,40 @@ const view: Explanation = {
   ],
 };
 
-describe('explanationText', () => {
-  it('begins with the answers, and then shows routes, suppression and groups', () => {
-    expect(explanationText(onOneLine(view)).split('\n')).toEqual([
-      '{alertname="a", b="c \\"d\\""}  c32b3e097b96a615',
-      'As of 2026-01-05 12:00:00 UTC: Firing since 11:00.',
+async function explain(explanation: Explanation, ...flags: string[]): Promise<string> {
+  const notifier = await FakeServer.start();
+  notifier.responses = { 'POST /api/tocsin/v1/explain': explanation };
+  const { out } = await notifier.tocsin('explain', 'a', ...flags);
+  notifier.stop();
+  return out;
+}
+
+const ANSWER = [
+  'a{b="c \\"d\\""}: Firing since 12:00.',
+  'pager by webhook: Not notified: silenced until 14:00 (1h) by jane: "known issue".',
+  'mail: Not sent: a b.',
+  '  Error: status 500',
+];
+
+describe('tocsin explain', () => {
+  beforeEach(() => void vi.stubEnv('TZ', 'Europe/Berlin'));
+  afterEach(() => void vi.unstubAllEnvs());
+
+  it("prints only the answer, in the user's time zone", async () => {
+    expect((await explain(view)).split('\n')).toEqual([...ANSWER, '']);
+  });
+
+  it("adds the date to a time that is on another day in the user's time zone", async () => {
+    vi.stubEnv('TZ', 'Pacific/Auckland');
+    const parts = ['Firing since ', { time: '2026-01-05T10:59:30.000Z' }, '.'];
+    expect(await explain({ ...view, firing: { sentence: '', parts } })).toContain('Firing since 2026-01-05 23:59:30.');
+  });
+
+  it('adds routes, suppression, and groups with --verbose', async () => {
+    expect((await explain(view, '--verbose')).split('\n')).toEqual([
+      ...ANSWER,
       '',
-      'pager by webhook: Not notified: silenced until 13:00 (1h) by jane: "known".',
-      'mail: Not sent: a b.',
+      'As of Mon 2026-01-05 13:00:00 (UTC+01:00), fingerprint c32b3e097b96a615',
       '',
       'Route',
       '  + everybody: default route',
@@ -128,38 +166,38 @@ describe('explanationText', () => {
       '      mail: not evaluated, an earlier route matched (severity="info")',
       '',
       'Suppressed',
-      '  silence s {b="c"} by jane until 2026-01-05T13:00:00.000Z: "known"',
+      '  silence s {b="c"} by jane until 14:00: "known"',
       '  inhibited by {alertname="z"}  f (rule x)',
       '',
       'Group of pager: {}:{}  g',
-      '  2 alerts, next flush at 2026-01-05T12:01:00.000Z',
-      '  pager by webhook 2: last notification at 2026-01-05T11:00:30.000Z: 2 firing, 0 resolved',
-      '  pager by webhook 2: pending since 2026-01-05T11:59:00.000Z: new alerts added',
-      '  pager by webhook 2: failed at 2026-01-05T10:00:00.000Z: first notification (timeout)',
+      '  2 alerts, next checked for changes at 13:01',
+      '  pager by webhook 2: last notification at 12:00:30: 2 firing, 0 resolved',
+      '  pager by webhook 2: pending since 12:59: new alerts added',
+      '  pager by webhook 2: failed at 11:00: first notification (timeout)',
       '',
     ]);
   });
 
-  const [group] = view.groups;
-
-  it('describes a group that does not exist', () => {
-    expect(explanationText({ ...view, groups: [{ ...group!, exists: false }] }).split('\n')).toContain(
-      '  no such group yet; first flush would be at 2026-01-05T12:01:00.000Z',
+  it('describes a group that does not exist', async () => {
+    const groups = view.groups.map((group) => ({ ...group, exists: false }));
+    expect(await explain({ ...view, groups }, '-v')).toContain(
+      '  no such group yet; it would first be checked at 13:01',
     );
   });
-});
 
-describe('tocsin explain', () => {
+  it('prints the unchanged response as JSON', async () => {
+    expect(JSON.parse(await explain(view, '--output=json'))).toEqual(view);
+  });
+
   it('sends the labels and --at', async () => {
     const notifier = await FakeServer.start();
     notifier.responses = { 'POST /api/tocsin/v1/explain': view };
-    const { out } = await notifier.tocsin('explain', 'Full', 'severity=critical', '--at=2026-01-05T12:00:00Z');
+    await notifier.tocsin('explain', 'Full', 'severity=critical', '--at=2026-01-05T12:00:00Z');
     notifier.stop();
     expect(JSON.parse(notifier.requests[0]?.body ?? '')).toEqual({
       labels: { alertname: 'Full', severity: 'critical' },
       at: '2026-01-05T12:00:00Z',
     });
-    expect(out).toBe(explanationText(onOneLine(view)));
   });
 
   it('lists the alerts if several are meant', async () => {

@@ -1,12 +1,14 @@
 import type * as api from '@tocsin/api/explanation';
 import { integrationText } from '@tocsin/api/timeline';
 import { quote } from '@tocsin/go/text/quote';
-import { labelSetText, pickLabels } from '@tocsin/labels/label-set';
+import { type Labels, labelSetText, pickLabels } from '@tocsin/labels/label-set';
 import { callNotifier } from '../client/call-api';
 import { labelsFromArguments } from '../command-line/arguments';
 import type { RunCommand } from '../command-line/command';
-import { formatOutput } from '../command-line/text-output';
+import { formatLocalDateTime, formatLocalOffset, formatLocalTime } from '../command-line/local-time';
+import { formatOutput, onOneLine } from '../command-line/text-output';
 
+/** Runs `tocsin explain`. Text has its times in the user's time zone, and JSON is the response of the API. */
 export const explain: RunCommand = async (flags, args, console) => {
   const at = flags.text('at');
   const explanation = await callNotifier<api.Explanation>(flags, {
@@ -14,7 +16,10 @@ export const explain: RunCommand = async (flags, args, console) => {
     path: '/api/tocsin/v1/explain',
     body: { labels: labelsFromArguments(args), ...(at !== '' && { at }) },
   });
-  console.out(formatOutput(flags, explanation, explanation.matching.length === 0 ? explanationText : matchingText));
+  const formatAnswer = flags.isOn('verbose') ? formatVerboseExplanation : formatExplanation;
+  const format = explanation.matching.length === 0 ? formatAnswer : matchingText;
+  // The sentences are joined first, because `onOneLine` would trim the spaces between their parts.
+  console.out(formatOutput(flags, explanation, () => format(onOneLine(localizeSentences(explanation)))));
   return 0;
 };
 
@@ -28,22 +33,57 @@ function matchingText({ matching }: api.Explanation): string {
   return `Several alerts have ${labelSetText(pickLabels(first, shared))}. Add labels to choose one:\n${alerts.join('')}`;
 }
 
-export function explanationText(view: api.Explanation): string {
-  const { answers, at } = view;
+/** Formats an RFC 3339 time for a sentence. */
+type FormatTime = (time: string) => string;
+
+function createTimeFormatter({ at }: api.Explanation): FormatTime {
+  return (time) => formatLocalTime(Date.parse(time), Date.parse(at));
+}
+
+/** Rebuilds each sentence from its parts, because the times in the notifier's sentence are in UTC. */
+function localizeSentences(explanation: api.Explanation): api.Explanation {
+  const formatTime = createTimeFormatter(explanation);
+  const formatPart = (part: api.SentencePart): string => {
+    if (typeof part === 'string') return part;
+    return 'time' in part ? formatTime(part.time) : part.text;
+  };
+  const localize = <Statement extends api.Statement>(statement: Statement): Statement => ({
+    ...statement,
+    sentence: statement.parts.map(formatPart).join(''),
+  });
+  return { ...explanation, firing: localize(explanation.firing), answers: explanation.answers.map(localize) };
+}
+
+/** Returns one line that says whether the alert is firing, and one for each integration. */
+function formatExplanation({ labels, firing, answers }: api.Explanation): string {
+  const lines = [`${describeAlert(labels)}: ${statementText(firing)}`, ...answers.map(describeDelivery)];
+  return `${lines.join('\n')}\n`;
+}
+
+/** Returns the alert's name followed by its other labels, such as `DiskFull{instance="db1"}`. */
+function describeAlert(labels: Labels): string {
+  const { alertname, ...others } = labels;
+  if (alertname === undefined) return labelSetText(labels);
+  return Object.keys(others).length === 0 ? alertname : `${alertname}${labelSetText(others)}`;
+}
+
+function describeDelivery(answer: api.ExplainedAnswer): string {
+  const recipient = answer.integration === null ? answer.receiver : integrationText(answer.integration);
+  return `${recipient}: ${statementText(answer)}`;
+}
+
+function formatVerboseExplanation(explanation: api.Explanation): string {
+  const atMs = Date.parse(explanation.at);
+  const formatTime = createTimeFormatter(explanation);
   const lines = [
-    `${labelSetText(view.labels)}  ${view.fingerprint}`,
-    `As of ${at.slice(0, 19).replace('T', ' ')} UTC: ${statementText(view.firing)}`,
-    '',
-    ...answers.map(
-      (one) => `${one.integration === null ? one.receiver : integrationText(one.integration)}: ${statementText(one)}`,
-    ),
+    `As of ${formatLocalDateTime(atMs)} (${formatLocalOffset(atMs)}), fingerprint ${explanation.fingerprint}`,
     '',
     'Route',
-    ...routeLines(view.route, 1),
-    ...suppressionLines(view),
-    ...view.groups.flatMap((group) => ['', ...groupLines(group)]),
+    ...routeLines(explanation.route, 1),
+    ...suppressionLines(explanation, formatTime),
+    ...explanation.groups.flatMap((group) => ['', ...groupLines(group, formatTime)]),
   ];
-  return `${lines.join('\n')}\n`;
+  return `${formatExplanation(explanation)}\n${lines.join('\n')}\n`;
 }
 
 function statementText({ sentence, errors = [] }: api.Statement): string {
@@ -75,10 +115,10 @@ function routeText(
   ].join(', ');
 }
 
-function suppressionLines({ inhibitedBy, silencedBy }: api.Explanation): string[] {
+function suppressionLines({ inhibitedBy, silencedBy }: api.Explanation, formatTime: FormatTime): string[] {
   const lines = silencedBy.map(
     ({ id, matchers, createdBy, comment, endsAt }) =>
-      `  silence ${id} ${matchers.join(' or ')} by ${createdBy || '(no author)'} until ${endsAt}: ${quote(comment)}`,
+      `  silence ${id} ${matchers.join(' or ')} by ${createdBy || '(no author)'} until ${formatTime(endsAt)}: ${quote(comment)}`,
   );
   if (inhibitedBy !== null) {
     const { rule, labels, fingerprint } = inhibitedBy;
@@ -87,25 +127,28 @@ function suppressionLines({ inhibitedBy, silencedBy }: api.Explanation): string[
   return lines.length === 0 ? [] : ['', 'Suppressed', ...lines];
 }
 
-function groupLines({ receiver, key, id, alerts, exists, nextFlush, integrations }: api.ExplainedGroup): string[] {
+function groupLines(group: api.ExplainedGroup, formatTime: FormatTime): string[] {
+  const { receiver, key, id, alerts, exists, integrations } = group;
+  const nextCheck = formatTime(group.nextFlush);
   return [
     `Group of ${receiver}: ${key}  ${id}`,
     exists
-      ? `  ${alerts} ${alerts === 1 ? 'alert' : 'alerts'}, next flush at ${nextFlush}`
-      : `  no such group yet; first flush would be at ${nextFlush}`,
-    ...integrations.flatMap(integrationLines),
+      ? `  ${alerts} ${alerts === 1 ? 'alert' : 'alerts'}, next checked for changes at ${nextCheck}`
+      : `  no such group yet; it would first be checked at ${nextCheck}`,
+    ...integrations.flatMap((integration) => integrationLines(integration, formatTime)),
   ];
 }
 
-/** What is recorded for the whole group. */
-function integrationLines(integration: api.ExplainedIntegration): string[] {
+/** Returns what is recorded for the whole group, not just for this alert. */
+function integrationLines(integration: api.ExplainedIntegration, formatTime: FormatTime): string[] {
   const { told: lastNotified, pending, deadLetter: lastFailed } = integration;
   const lines: string[] = [];
   if (lastNotified !== null) {
     const { at, firing, resolved } = lastNotified;
-    lines.push(`last notification at ${at}: ${firing.length} firing, ${resolved.length} resolved`);
+    lines.push(`last notification at ${formatTime(at)}: ${firing.length} firing, ${resolved.length} resolved`);
   }
-  if (pending !== null) lines.push(`pending since ${pending.since}: ${pending.reason}`);
-  if (lastFailed !== null) lines.push(`failed at ${lastFailed.at}: ${lastFailed.reason} (${lastFailed.error})`);
+  if (pending !== null) lines.push(`pending since ${formatTime(pending.since)}: ${pending.reason}`);
+  if (lastFailed !== null)
+    lines.push(`failed at ${formatTime(lastFailed.at)}: ${lastFailed.reason} (${lastFailed.error})`);
   return lines.map((line) => `  ${integrationText(integration.integration)}: ${line}`);
 }

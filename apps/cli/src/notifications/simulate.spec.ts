@@ -29,19 +29,76 @@ receivers:
 const scenario = 'start: 2026-01-05T12:00:00Z\nduration: 1m\nalerts:\n  - labels: {alertname: a, severity: critical}\n';
 
 describe('tocsin simulate', () => {
-  it('uses the configuration that the file names, without a server', async () => {
+  beforeEach(() => void vi.stubEnv('TZ', 'America/New_York'));
+  afterEach(() => void vi.unstubAllEnvs());
+
+  async function simulate(text: string, ...flags: string[]): Promise<string[]> {
     write('alertmanager.yml', config);
-    const { code, out } = await tocsin('simulate', write('scenario.yml', `config: alertmanager.yml\n${scenario}`));
-    expect(code).toBe(0);
-    const [notifications = '', timeline = ''] = out.split('\n\nTimeline\n');
-    expect(notifications.split('\n')).toEqual([
-      'From 2026-01-05T12:00:00.000Z to 2026-01-05T12:01:00.000Z',
+    const file = write('scenario.yml', `config: alertmanager.yml\n${text}`);
+    const { code, out, err } = await tocsin('simulate', file, ...flags);
+    expect([code, err]).toEqual([0, '']);
+    return out.trimEnd().split('\n');
+  }
+
+  it("prints one line for each notification, in the user's time zone, without a server", async () => {
+    expect(await simulate(scenario)).toEqual(['Mon 2026-01-05 07:00:10  +10s  pager by webhook  firing: a']);
+  });
+
+  it('leaves out the clock without `start`, and names alerts by the labels in which they differ', async () => {
+    const alerts = `
+alerts:
+  - { labels: { alertname: Slow, cluster: eu, host: db1 }, endsAt: 20m }
+  - { labels: { alertname: Slow, cluster: eu, host: db2 }, at: 2m, endsAt: 12m }`;
+    expect(await simulate(alerts)).toEqual([
+      '+30s     everybody by webhook  firing: Slow (db1)',
+      '+5m30s   everybody by webhook  firing, with new alerts: Slow (db1, db2)',
+      '+15m30s  everybody by webhook  still firing: Slow (db1); resolved: Slow (db2)',
+      '+20m30s  everybody by webhook  resolved: Slow (db1)',
+    ]);
+  });
+
+  it('shows which of two alerts was sent if the other one is silenced', async () => {
+    const alerts = `
+alerts: [{ labels: { alertname: Slow, cluster: eu } }, { labels: { alertname: Slow, cluster: us } }]
+silences: [{ matchers: [cluster="eu"] }]`;
+    expect(await simulate(alerts)).toEqual(['+30s  everybody by webhook  firing: Slow (us)']);
+  });
+
+  it('shortens a long list of alerts', async () => {
+    const alerts = Array.from({ length: 12 }, (_, index) => ({ labels: { alertname: 'Slow', host: `db${index}` } }));
+    expect(await simulate(`alerts: ${JSON.stringify(alerts)}`)).toEqual([
+      '+30s  everybody by webhook  firing: Slow (db0, db1, db2, db3, db4, and 7 more)',
+    ]);
+  });
+
+  it('says page and update, and keeps the released values in JSON', async () => {
+    const onCall = `
+people: { alice: { contacts: [{ ntfy: alice }] } }
+escalation_policies: { pager: { steps: [{ notify: [person: alice] }] } }`;
+    const flag = `--oncall.file=${write('oncall.yml', onCall)}`;
+    const night = 'alerts: [labels: { alertname: a, severity: critical }]\nacknowledgements: [{ by: alice, at: 2m }]';
+    expect(await simulate(night, flag)).toEqual([
+      '+10s  pager by webhook          firing: a',
+      '+10s  alice by ntfy     page    firing: a',
+      '+2m   pager by webhook          acknowledged: a',
+      '+2m   alice by ntfy     update  acknowledged: a',
+    ]);
+    const json = (await simulate(night, flag, '--output=json')).join('');
+    expect(json).toMatch(/"loudness": "call".*"loudness": "quiet"/);
+  });
+
+  it('adds labels, group keys, fingerprints, and the timeline with --verbose', async () => {
+    expect((await simulate(scenario, '--verbose')).slice(0, 9)).toEqual([
+      'From Mon 2026-01-05 07:00:00 to Mon 2026-01-05 07:01:00 (UTC-05:00)',
       '',
       'Notifications',
-      '  2026-01-05T12:00:10.000Z  +10s  pager/webhook/0  firing: first notification',
-      '    firing    {alertname="a", severity="critical"}',
+      '  Mon 2026-01-05 07:00:10  +10s  pager/webhook/0  firing: first notification',
+      '    group     {}/{severity="critical"}:{alertname="a"}',
+      expect.stringMatching(/^ {4}firing {4}\{alertname="a", severity="critical"\} {2}[0-9a-f]{16}$/),
+      '',
+      'Timeline',
+      expect.stringMatching(/^ {2}2026-01-05T12:00:00\.000Z {2}received {9}\S/),
     ]);
-    expect(timeline).toMatch(/^ {2}2026-01-05T12:00:00\.000Z {2}received {9}\S/);
   });
 
   it('adds the settings of --extensions.file, and replaces variables', async () => {
@@ -51,9 +108,8 @@ describe('tocsin simulate', () => {
     vi.stubEnv('TOCSIN_TEST_PAGER', 'pager');
     const flags = [`--config.file=${file}`, `--extensions.file=${extensions}`, '--config.expand-env'];
     const { out, err } = await tocsin('simulate', ...flags, write('scenario.yml', resolved));
-    vi.unstubAllEnvs();
     expect(err).toBe('');
-    expect(out).toMatch(/\+1m5s {2}pager\/webhook\/0 {2}resolved/);
+    expect(out).toMatch(/\+1m5s {2}pager by webhook {2}resolved/);
   });
 
   it('refuses --extensions.file without a configuration', async () => {

@@ -50,13 +50,18 @@ describe('tocsin rules replay', () => {
     'route: {receiver: chat, group_wait: 0s}\nreceivers: [{name: chat, webhook_configs: [{url: "http://127.0.0.1:1/"}]}]';
 
   it('shows the alerts, and the notifications after alert_relabel_configs', async () => {
-    const { code, out, err } = await replay(notifierConfig);
+    const { code, out, err } = await replay(notifierConfig, '--verbose');
     expect({ code, err }).toEqual({ code: 0, err: '' });
     const [alerts = '', notifications = ''] = out.split('\n\nFrom ');
     expect(alerts).toContain('firing  {alertname="Hidden", job="a", replica="r1"}');
     expect(alerts).toContain('firing  {alertname="Shown", job="a", replica="r1"}');
-    expect(notifications.match(/\{.*\}/g)?.slice(0, 1)).toEqual(['{alertname="Shown", cluster="eu", job="a"}']);
+    expect(notifications).toContain('firing    {alertname="Shown", cluster="eu", job="a"}');
     expect(notifications).not.toContain('Hidden');
+  });
+
+  it('prints one line for each notification by default', async () => {
+    const { out } = await replay(notifierConfig);
+    expect(out).toMatch(/\n\nNotifications\n\w{3} 2026-01-0\d [\d:]{8} {2}\+\w+ {2}chat by webhook {2}firing: Shown\n/);
   });
 
   it('returns alerts and notifications as one JSON value', async () => {
