@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { deadLetterTable } from './dead-letters';
+import { formatFailedNotifications } from './failed-notifications';
 import { onOneLine } from '../command-line/text-output';
 import { FakeServer } from '../testing/fake-server';
 
@@ -88,10 +88,10 @@ describe('tocsin dead-letters', () => {
   });
 });
 
-describe('deadLetterTable', () => {
+describe('formatFailedNotifications', () => {
   it('has one line for each failed notification', () => {
-    expect(deadLetterTable([])).toBe('No failed notifications.\n');
-    expect(deadLetterTable(onOneLine([deadLetter('0123-4567', '2026-01-01T00:00:00.123Z')]))).toBe(
+    expect(formatFailedNotifications([])).toBe('No failed notifications.\n');
+    expect(formatFailedNotifications(onOneLine([deadLetter('0123-4567', '2026-01-01T00:00:00.123Z')]))).toBe(
       [
         'ID         INTEGRATION     GROUP                                   FAILED AT             ATTEMPTS  ERROR',
         '0123-4567  team/webhook/0  {alertname="DiskFull", job="db \\"1\\""}  2026-01-01T00:00:00Z  4         unexpected status code 503: busy',

@@ -9,7 +9,7 @@ import { formatOutput, textTable } from '../command-line/text-output';
 const PAGE_SIZE = 1_000;
 
 export const listFailedNotifications: RunCommand = async (flags, _args, console) => {
-  console.out(formatOutput(flags, await loadAll(flags), deadLetterTable));
+  console.out(formatOutput(flags, await loadAll(flags), formatFailedNotifications));
   return 0;
 };
 
@@ -37,7 +37,7 @@ export const dismissFailedNotifications: RunCommand = (flags, ids, console) =>
     console.out(`${id} dropped\n`);
   });
 
-export function deadLetterTable(deadLetters: readonly FailedNotification[]): string {
+export function formatFailedNotifications(deadLetters: readonly FailedNotification[]): string {
   if (deadLetters.length === 0) return 'No failed notifications.\n';
   const rows = deadLetters.map(({ id, integration, groupLabels, attempts, error, givenUpAt }) => [
     id,
