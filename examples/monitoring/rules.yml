@@ -58,7 +58,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: Notifications to {{ $labels.integration }} fail ({{ $labels.reason }})
-          description: '"tocsin dead-letters" lists them with their errors. Once the receiver works, "tocsin dead-letters replay ID" retries them.'
+          description: '"tocsin failed-notifications" lists them with their errors. Once the receiver works, "tocsin failed-notifications retry ID" retries them.'
           documentation: docs/operations.md#failed-notifications
 
       - alert: TocsinReceiverUnavailable

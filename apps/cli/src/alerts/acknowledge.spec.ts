@@ -86,7 +86,7 @@ describe('tocsin ack', () => {
     server.responses[QUERY] = { groups: [db1] };
     expect(await server.tocsin('ack', 'DiskFull', '--by=')).toMatchObject({
       code: 1,
-      err: 'tocsin: error: cannot find out your name: add --by=NAME\n',
+      err: 'tocsin: error: cannot determine your user name; add --by=NAME\n',
     });
     expect(server.requests).toEqual([]);
   });
@@ -118,19 +118,22 @@ describe('tocsin ack', () => {
     expect(changes()).toHaveLength(2);
   });
 
-  it('withdraws the acknowledgement of these alerts in the only group that has one', async () => {
-    server.responses[QUERY] = { groups: [db1, db2] };
-    const { out } = await server.tocsin('ack', 'DiskFull', '--withdraw', '--by=bob');
-    expect(out).toBe('withdrew the acknowledgement of carol: {instance="db2"} (receiver db)\n');
-    expect(changes()).toEqual(['DELETE /api/tocsin/v1/groups/g2/acknowledgement?by=bob&of=carol {"alerts":["c"]}']);
-  });
+  it.each(['unack', 'ack --withdraw'])(
+    '`%s` unacknowledges the alerts in the only group that is acknowledged',
+    async (command) => {
+      server.responses[QUERY] = { groups: [db1, db2] };
+      const { out } = await server.tocsin(...command.split(' '), 'DiskFull', '--by=bob');
+      expect(out).toBe('unacknowledged (was acknowledged by carol): {instance="db2"} (receiver db)\n');
+      expect(changes()).toEqual(['DELETE /api/tocsin/v1/groups/g2/acknowledgement?by=bob&of=carol {"alerts":["c"]}']);
+    },
+  );
 
   it.each([
-    ['no firing alert has these labels', [], []],
-    ['nobody has acknowledged these alerts', [db1], ['--withdraw']],
-  ])('says that %s', async (error, groups, flags) => {
+    ['no firing alert has these labels; `tocsin alert query` lists the alerts', [], 'ack'],
+    ['no one has acknowledged these alerts', [db1], 'unack'],
+  ])('says that %s', async (error, groups, command) => {
     server.responses[QUERY] = { groups };
-    expect(await server.tocsin('ack', 'DiskFull', ...flags)).toMatchObject({
+    expect(await server.tocsin(command, 'DiskFull')).toMatchObject({
       code: 1,
       err: `tocsin: error: ${error}\n`,
     });

@@ -50,7 +50,9 @@ function wordsAfter(commands: readonly Command[]): Candidates {
 function flagsAfter(commands: readonly Command[]): Candidates {
   return new Map(
     commands.flatMap((command) => {
-      const flags = flagsOf(command).map(({ name }) => `--${name}`);
+      const flags = flagsOf(command)
+        .filter(({ isHidden }) => !isHidden)
+        .map(({ name }) => `--${name}`);
       const ofCommand = [`${command.name} `, flags] as const;
       return command.name === 'notifier' ? [ofCommand, ['', flags] as const] : [ofCommand];
     }),

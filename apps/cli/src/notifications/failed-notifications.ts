@@ -8,38 +8,43 @@ import { formatOutput, textTable } from '../command-line/text-output';
 
 const PAGE_SIZE = 1_000;
 
+/** Runs `tocsin failed-notifications list`. */
 export const listFailedNotifications: RunCommand = async (flags, _args, console) => {
   console.out(formatOutput(flags, await loadAll(flags), formatFailedNotifications));
   return 0;
 };
 
+/** Runs `tocsin failed-notifications retry`. The exit code is 1 if an ID is unknown; the others are still retried. */
 export const retryFailedNotifications: RunCommand = async (flags, ids, console) => {
   const receiver = flags.text('receiver');
-  if (ids.length > 0 === (receiver !== '')) throw new UsageError('expected either ids or --receiver');
+  if (ids.length > 0 === (receiver !== ''))
+    throw new UsageError('expected either IDs or --receiver; `tocsin failed-notifications` lists the IDs');
   if (receiver === '')
     return forEachId(ids, console, async (id) => {
-      await call(flags, 'POST', `/${encodeURIComponent(id)}/replay`);
-      console.out(`${id} replayed\n`);
+      await request(flags, 'POST', `/${encodeURIComponent(id)}/replay`);
+      console.out(`${id} queued for retry\n`);
     });
-  const { replayed, ended } = await call<RetryResult>(
+  const { replayed, ended } = await request<RetryResult>(
     flags,
     'POST',
     `/replay?receiver=${encodeURIComponent(receiver)}`,
   );
-  console.out(`${replayed} replayed\n`);
+  console.out(`${replayed} queued for retry\n`);
   if (ended > 0) console.out(`${ended} not retried: all alerts resolved\n`);
   return 0;
 };
 
+/** Runs `tocsin failed-notifications dismiss`. The exit code is 1 if an ID is unknown; the others are still dismissed. */
 export const dismissFailedNotifications: RunCommand = (flags, ids, console) =>
   forEachId(ids, console, async (id) => {
-    await call(flags, 'DELETE', `/${encodeURIComponent(id)}`);
-    console.out(`${id} dropped\n`);
+    await request(flags, 'DELETE', `/${encodeURIComponent(id)}`);
+    console.out(`${id} dismissed\n`);
   });
 
-export function formatFailedNotifications(deadLetters: readonly FailedNotification[]): string {
-  if (deadLetters.length === 0) return 'No failed notifications.\n';
-  const rows = deadLetters.map(({ id, integration, groupLabels, attempts, error, givenUpAt }) => [
+/** Returns a table with one row for each failed notification, in the given order. */
+export function formatFailedNotifications(failed: readonly FailedNotification[]): string {
+  if (failed.length === 0) return 'No failed notifications.\n';
+  const rows = failed.map(({ id, integration, groupLabels, attempts, error, givenUpAt }) => [
     id,
     integration,
     labelSetText(groupLabels),
@@ -50,19 +55,19 @@ export function formatFailedNotifications(deadLetters: readonly FailedNotificati
   return textTable([['ID', 'INTEGRATION', 'GROUP', 'FAILED AT', 'ATTEMPTS', 'ERROR'], ...rows]);
 }
 
-/** Newest first. */
+/** Returns all failed notifications, newest first. */
 async function loadAll(flags: FlagValues): Promise<FailedNotification[]> {
   const all: FailedNotification[] = [];
   for (let cursor: string | null = ''; cursor !== null;) {
     const query: string = `?limit=${PAGE_SIZE}&cursor=${encodeURIComponent(cursor)}`;
-    const page: FailedNotifications = await call(flags, 'GET', query);
+    const page: FailedNotifications = await request(flags, 'GET', query);
     all.push(...page.deadLetters);
     cursor = page.next;
   }
   return all.sort((a, b) => (a.givenUpAt < b.givenUpAt ? 1 : -1));
 }
 
-/** `rest`: what follows the path of all dead letters. */
-function call<Response>(flags: FlagValues, method: CliRequest['method'], rest: string): Promise<Response> {
+/** Sends a request to the API for failed notifications, which keeps its released path. `rest` is appended to that path. */
+function request<Response>(flags: FlagValues, method: CliRequest['method'], rest: string): Promise<Response> {
   return callNotifier<Response>(flags, { method, path: `/api/tocsin/v1/dead-letters${rest}` });
 }
