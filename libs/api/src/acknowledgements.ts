@@ -1,13 +1,14 @@
 import type { Labels } from './labels';
 
-/** Somebody works on firing alerts of a group. Alerts that fire later are not acknowledged. */
+/**
+ * A record that someone has taken responsibility for a group's firing alerts. It doesn't cover alerts that fire later.
+ */
 export interface Acknowledgement {
   readonly by: string;
-  /** Epoch ms. */
+  /** When the alerts were acknowledged, in epoch ms. */
   readonly at: number;
-  /** Absent: none. */
   readonly note?: string;
-  /** Epoch ms. Absent: it ends when its alerts resolve. */
+  /** When the acknowledgement times out, in epoch ms. Absent if it lasts until its alerts resolve. */
   readonly until?: number;
 }
 
@@ -15,7 +16,7 @@ export interface Acknowledgement {
 export interface AcknowledgedGroup extends Acknowledgement {
   /** Number of acknowledged alerts. */
   readonly alerts: number;
-  /** Somebody else has acknowledged all of them, and `replace` was false. */
+  /** Present if nothing changed, because someone else had acknowledged all the alerts and `replace` was false. */
   readonly kept?: true;
 }
 
@@ -23,19 +24,21 @@ export interface AcknowledgedGroup extends Acknowledgement {
 export interface NewAcknowledgement {
   readonly by: string;
   readonly note?: string;
-  /** RFC 3339, or a duration such as `2h`. Default: `acknowledge_timeout` of the escalation policy, otherwise until its alerts
-   *  resolve. */
+  /**
+   * When the acknowledgement times out: an RFC 3339 time or a duration such as `2h`. Defaults to the escalation
+   * policy's `acknowledge_timeout`; without one, it lasts until its alerts resolve.
+   */
   readonly until?: string;
   /** The fingerprints of the alerts to acknowledge. Defaults to the firing alerts in the last notifications to `by`, or in those to anyone
    *  if `by` got none. If nothing has been sent about the group's alerts yet, defaults to all that are firing. */
   readonly alerts?: readonly string[];
-  /** Default true. False: alerts that somebody has acknowledged stay as they are. */
+  /** Whether to replace existing acknowledgements of these alerts. Defaults to true. */
   readonly replace?: boolean;
 }
 
 /** Body of `DELETE /api/tocsin/v1/groups/{id}/acknowledgement`, which ends acknowledgements. It may be absent. */
 export interface Unacknowledgement {
-  /** Fingerprints. Default: all alerts of the group. */
+  /** The fingerprints of the alerts to unacknowledge. Defaults to all alerts in the group. */
   readonly alerts?: readonly string[];
 }
 
@@ -45,18 +48,19 @@ export interface FiringGroups {
   readonly groups: readonly FiringGroup[];
 }
 
-/** Of some alerts of a group. */
+/** An acknowledgement that covers some of a group's alerts. */
 export interface GroupAcknowledgement extends Acknowledgement {
-  /** Number of these alerts. */
+  /** The number of alerts that it covers. */
   readonly alerts: number;
 }
 
+/** An alert group that has firing alerts. */
 export interface FiringGroup {
   readonly id: string;
   readonly receiver: string;
   readonly labels: Labels;
   /** Fingerprints of the firing alerts that match. */
   readonly alerts: readonly string[];
-  /** Absent: nobody has acknowledged any of these alerts. */
+  /** Absent if none of these alerts is acknowledged. */
   readonly acknowledgements?: readonly GroupAcknowledgement[];
 }

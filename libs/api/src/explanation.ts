@@ -5,20 +5,25 @@ import type { ResolvedBecause, TimelineEvent } from './timeline';
 
 /** Answer of `POST /api/tocsin/v1/explain`: why an alert is or is not notified. Times are RFC 3339. */
 export interface Explanation {
-  /** The time for which the question was answered. */
+  /** The point in time that the explanation describes. */
   readonly at: string;
   readonly fingerprint: string;
-  /** Of the alert that is meant: the one with the labels of the request, otherwise the only one that has at least these, otherwise
-   *  the one that its rule would create. With `exact` in the request: always those of the request. */
+  /**
+   * The labels of the explained alert. Tocsin picks the alert with exactly the requested labels, then the only alert
+   * that includes them, then the alert that its rule would create. If the request sets `exact`, these are always the
+   * requested labels.
+   */
   readonly labels: Labels;
   /** Whether the alert is firing, and why or why not. */
   readonly firing: Statement;
-  /** If several alerts have at least the labels of the request, and none exactly these: the first 100. Firing and pending
-   *  ones, otherwise resolved ones. */
+  /**
+   * The first 100 candidates, if several alerts include the requested labels and none has exactly those. Lists firing
+   * and pending alerts, or resolved ones if there are no others.
+   */
   readonly matching: readonly { readonly labels: Labels; readonly state: 'firing' | 'pending' | 'resolved' }[];
-  /** Why each integration was or was not notified: the short answer. The other fields are the details. */
+  /** A short summary of why each integration was or was not notified. The other fields hold the details. */
   readonly answers: readonly ExplainedAnswer[];
-  /** Null: no such alert is known. The other fields describe what would happen if it started firing at `at`. */
+  /** Null if no such alert is known. The other fields then describe what would happen if it started firing at `at`. */
   readonly alert: ExplainedAlert | null;
   /** The root of the routing tree. */
   readonly route: ExplainedRoute;
@@ -35,48 +40,61 @@ export interface Explanation {
   readonly groups: readonly ExplainedGroup[];
 }
 
+/** Why one integration was or was not notified about an alert. */
 export interface ExplainedAnswer extends Statement {
   readonly receiver: string;
   /** `receiver/kind/index`. Null: the receiver has no integrations. */
   readonly integration: string | null;
   /** ID of the group. */
   readonly group: string;
-  /** `scheduled`: a notification is due, or is being sent. `failing`: the receiver did not accept it. `not sent`: a setting, or
-   *  the early end of the alert, prevented it. `not firing`: the sentence says what would happen. `unknown`: a later
-   *  notification replaced what is known. */
+  /**
+   * The state of the notification:
+   *
+   * - `scheduled`: it is due or being sent.
+   * - `failing`: the receiver did not accept it.
+   * - `not sent`: a setting prevented it, or the alert resolved too early.
+   * - `not firing`: the sentence says what would happen if the alert fired.
+   * - `unknown`: a later notification has replaced the record.
+   */
   readonly state: 'notified' | 'scheduled' | 'suppressed' | 'failing' | 'not sent' | 'not firing' | 'unknown';
 }
 
+/** One sentence of an explanation, both as plain text and in parts. */
 export interface Statement {
-  /** With times in UTC. */
+  /** The sentence as plain text, with times in UTC. */
   readonly sentence: string;
-  /** The sentence in pieces, to show times in another time zone, and links. */
+  /** The sentence in parts, so that clients can show times in another time zone and add links. */
   readonly parts: readonly SentencePart[];
   /** The raw errors behind the sentence. Absent: none. */
   readonly errors?: readonly string[];
 }
 
+/** A piece of a sentence: plain text, an RFC 3339 time, or a link. */
 export type SentencePart =
   | string
   | { readonly time: string }
-  /** `silence`: its ID. */
+  /** A link to the silence with this ID. */
   | { readonly text: string; readonly silence: string }
-  /** `alert`: its fingerprint. */
+  /** A link to the alert with this fingerprint. */
   | { readonly text: string; readonly alert: string };
 
+/** The current state of the explained alert. */
 export interface ExplainedAlert {
   readonly status: 'firing' | 'resolved';
   readonly startsAt: string;
   readonly endsAt: string;
-  /** Why its data is missing, while it is firing. Absent: it is not in doubt. */
+  /** Why the firing alert has no data. Absent if it has data. */
   readonly inDoubt?: string;
-  /** Why it resolved. `text` is for people, `continuedBy` the fingerprint of the alert that continues it with the new labels of
-   *  its rule. Absent: it is firing. */
+  /**
+   * Why the alert resolved. `text` is human-readable, and `continuedBy` is the fingerprint of the alert that replaced
+   * it after its rule's labels changed. Absent while the alert is firing.
+   */
   readonly resolved?: { readonly because: ResolvedBecause; readonly text: string; readonly continuedBy?: string };
-  /** The alert was not firing before, and had already ended when it arrived `at` this time. `hint`: how that can be. */
+  /** Present if the alert was already resolved when it first arrived, at the time `at`. `hint` suggests a cause. */
   readonly endedOnArrival?: { readonly at: string; readonly hint: string };
 }
 
+/** A node of the routing tree, with the result of matching the alert against it. */
 export interface ExplainedRoute {
   readonly id: string;
   readonly receiver: string;
@@ -85,7 +103,7 @@ export interface ExplainedRoute {
   /** Whether its receiver is notified: it matched, and none of its child routes did. */
   readonly notifies: boolean;
   readonly continue: boolean;
-  /** Such as `severity="critical"`. `matches` is null if the route was not evaluated. */
+  /** The route's matchers, such as `severity="critical"`. `matches` is null if the route was not evaluated. */
   readonly matchers: readonly { readonly matcher: string; readonly matches: boolean | null }[];
   /** Child routes. Empty unless this route matched. */
   readonly routes: readonly ExplainedRoute[];
@@ -111,19 +129,22 @@ export interface ExplainedGroup {
   readonly receiver: string;
   /** Number of alerts. */
   readonly alerts: number;
-  /** False: the alert would create the group. */
+  /** False if the group doesn't exist yet, and the alert would create it. */
   readonly exists: boolean;
   readonly nextFlush: string;
-  /** `active_time_interval`: the time is outside of all `intervals`. Null: not muted. */
+  /**
+   * The time intervals that mute the group, or null if none does. With `active_time_interval`, the group is muted
+   * because the time is outside all `intervals`.
+   */
   readonly mutedByTime: {
     readonly kind: 'mute_time_interval' | 'active_time_interval';
     readonly intervals: readonly string[];
     readonly timeZones: readonly string[];
-    /** Null: for more than a week. */
+    /** When the muting ends. Null if that is more than a week away. */
     readonly until: string | null;
   } | null;
   readonly integrations: readonly ExplainedIntegration[];
-  /** Whom its escalation policy has called, oldest first, and who is next. Absent: nobody. */
+  /** The people whom the escalation policy has paged, oldest first, and who is next. Absent if there are none. */
   readonly calls?: readonly {
     readonly name: string;
     readonly at: string;
@@ -131,13 +152,17 @@ export interface ExplainedGroup {
   }[];
 }
 
+/** The notification state of one integration for one group. */
 export interface ExplainedIntegration {
   /** `receiver/kind/index`. */
   readonly integration: string;
   /** What a flush would decide: the reason for a notification, `none` without changes, or `muted` if all alerts are
    *  suppressed. */
   readonly verdict: string;
-  /** The last notification that the receiver accepted; `firing` and `resolved` are fingerprints. Null: none yet. */
+  /**
+   * The last notification that the receiver accepted, or null if there is none. `firing` and `resolved` hold
+   * fingerprints.
+   */
   readonly told: {
     readonly at: string;
     readonly firing: readonly string[];
@@ -147,16 +172,16 @@ export interface ExplainedIntegration {
   readonly pending: {
     readonly reason: string;
     readonly since: string;
-    /** When it fails unless an attempt succeeds before. */
+    /** The deadline: the notification fails unless an attempt succeeds by then. */
     readonly until: string;
     /** Number of failed attempts. */
     readonly attempts: number;
-    /** Error of the last attempt; null: none has failed. */
+    /** The error of the last attempt. Null if no attempt has failed. */
     readonly error: string | null;
-    /** Null: unknown. */
+    /** Null if the time of the next attempt is unknown. */
     readonly nextAttempt: string | null;
   } | null;
-  /** The last notification that failed. Null: none, or it was retried or dismissed. */
+  /** The last notification that failed. Null if there is none, or if it was retried or dismissed. */
   readonly deadLetter: { readonly reason: string; readonly at: string; readonly error: string } | null;
   /** When the last notification is repeated if nothing changes. Null: there is nothing to repeat. */
   readonly nextRepeat: string | null;
@@ -178,11 +203,11 @@ export interface SimulatedNotification {
   readonly receiver: string;
   /** `receiver/kind/index`. */
   readonly integration: string;
-  /** `firing` if any of its alerts is. */
+  /** `firing` if any of the notification's alerts is firing. */
   readonly status: 'firing' | 'resolved';
   /** Why it is sent, such as `new alerts added`. */
   readonly reason: string;
-  /** Whether people on call are woken. Absent: it is no notification of an escalation policy. */
+  /** `call` for a page and `quiet` for an update. Absent unless an escalation policy sends the notification. */
   readonly loudness?: 'call' | 'quiet';
   /** Alertmanager's group key. */
   readonly groupKey: string;
@@ -196,6 +221,6 @@ export interface SimulatedAlert {
   readonly labels: Labels;
   readonly annotations: Labels;
   readonly startsAt: string;
-  /** Only if it is resolved. */
+  /** Present only if the alert is resolved. */
   readonly endsAt?: string;
 }

@@ -1,22 +1,30 @@
 import type { Labels } from './labels';
 
-/** A pushed group in the answer of `GET /api/tocsin/v1/pushes`, which lists all groups of the jobs that have a late one. */
+/**
+ * A Pushgateway-style group in the response to `GET /api/tocsin/v1/pushes`. The response lists all groups of each job
+ * that has an overdue push.
+ */
 export interface LastPush {
-  /** Of the pushed group. */
+  /** The group's grouping labels. */
   readonly labels: Labels;
-  /** The time of its last push, epoch ms. Null: that is not older than usual. */
+  /** The time of the last push in epoch ms, if the next push is overdue. Null otherwise. */
   readonly lateAtMs: number | null;
 }
 
+/** A pushed group whose next push is overdue. */
 export interface LatePush extends LastPush {
   readonly lateAtMs: number;
 }
 
+/** Returns whether the group's next push is overdue. */
 export function isLate(push: LastPush): push is LatePush {
   return push.lateAtMs !== null;
 }
 
-/** The group of a series or an alert, if its last push is older than usual. If several groups match, the one with more labels counts. */
+/**
+ * Returns the pushed group that a series or alert belongs to if its next push is overdue, and null otherwise. If
+ * several groups match, the one with the most labels wins.
+ */
 export function latePushOf(labels: Labels, pushes: readonly LastPush[]): LatePush | null {
   let found: LastPush | null = null;
   for (const push of pushes) {
@@ -28,7 +36,7 @@ export function latePushOf(labels: Labels, pushes: readonly LastPush[]): LatePus
   return found !== null && isLate(found) ? found : null;
 }
 
-/** "last pushed 3 days ago". */
+/** Returns a text such as "last pushed 3 days ago". */
 export function lastPushedText({ lateAtMs }: LatePush, nowMs: number): string {
   const minutes = Math.floor((nowMs - lateAtMs) / 60_000);
   const hours = Math.floor(minutes / 60);

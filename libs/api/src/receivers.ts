@@ -5,36 +5,37 @@ export interface Receivers {
   readonly receivers: readonly Receiver[];
 }
 
+/** A configured receiver with the delivery status of its integrations. */
 export interface Receiver {
   readonly name: string;
   readonly integrations: readonly Integration[];
-  /** The steps of its escalation policy. Absent: it has none. */
+  /** The steps of the receiver's escalation policy. Absent if it has no policy. */
   readonly escalation?: readonly EscalationStep[];
 }
 
-/** Who is notified if nobody acknowledges. */
+/** A step of an escalation policy: who is notified if no one has acknowledged by then. */
 export interface EscalationStep {
-  /** Since the start of the escalation, such as `10m`. */
+  /** The time from the start of the escalation, such as `10m`. */
   readonly after: string;
   /** Names of people and receivers, and schedules such as `schedule db`. */
   readonly notify: readonly string[];
 }
 
-/** Delivery status of an integration. The instance that answers only knows of its own attempts. Times are RFC 3339. */
+/** The delivery status of an integration. An instance reports only its own attempts. Times are RFC 3339. */
 export interface Integration {
   /** `receiver/kind/index`. */
   readonly integration: string;
-  /** Such as `slack`. */
+  /** The integration type, such as `slack`. */
   readonly kind: string;
   readonly sendResolved: boolean;
-  /** Number of pending notifications of all instances, with those in flight. */
+  /** The number of pending notifications across all instances, including those in flight. */
   readonly waiting: number;
   readonly inFlight: number;
   /** Always `closed`. Only Tocsin 0.3 and earlier, which had a circuit breaker, return `open`. */
   readonly circuit: 'closed' | 'open';
   /** The receiver asked Tocsin to make no attempt before this time. Null if attempts are not paused. */
   readonly pausedUntil: string | null;
-  /** Null: none since the start of this instance. */
+  /** Null if this instance has made no attempt since it started. */
   readonly lastAttempt: {
     readonly at: string;
     readonly outcome: 'delivered' | 'failed';
@@ -56,7 +57,7 @@ export interface IntegrationTest {
   readonly outcome: 'delivered' | 'failed';
   /** Present if a resolved notification was sent, too. */
   readonly ended?: true;
-  /** The template error because of which the fallback message was sent. Absent: the configured message was sent. */
+  /** The template error that caused the fallback message to be sent. Absent if the configured message was sent. */
   readonly degraded?: string;
   /** Only if it failed. */
   readonly error?: string;
@@ -118,7 +119,7 @@ export interface FailedNotification {
 export interface RetryResult {
   /** Number of failed notifications whose groups are flushed now. */
   readonly replayed: number;
-  /** Number of those that are not retried, because all alerts of their groups are resolved. */
+  /** The number of failed notifications that are not retried, because all alerts in their groups are resolved. */
   readonly ended: number;
 }
 
@@ -132,20 +133,25 @@ export interface Schedules {
   readonly schedules: readonly Schedule[];
 }
 
+/** An on-call schedule with its upcoming shifts. */
 export interface Schedule {
   readonly name: string;
   /** The time zone in which shifts begin, such as `Europe/Berlin`. */
   readonly location: string;
-  /** For as many weeks as the parameter `weeks` says, by default four. Without gaps. The first one is the current one. */
+  /**
+   * Consecutive shifts, starting with the current one. They cover the number of weeks in the `weeks` parameter, which
+   * defaults to four.
+   */
   readonly shifts: readonly Shift[];
 }
 
+/** A period during which the same person, or no one, is on call. */
 export interface Shift {
   /** Null: nobody is on call. */
   readonly person: string | null;
-  /** Of the current shift: now. */
+  /** When the shift starts. For the current shift, this is the current time. */
   readonly from: string;
-  /** Null: it does not end within these weeks. */
+  /** Null if the shift doesn't end within the requested weeks. */
   readonly until: string | null;
 }
 
@@ -153,7 +159,7 @@ export interface Shift {
 export interface Incidents {
   /** `group`: its ID. `called`: who was called and who is next, as a text with times. Empty while no step runs. */
   readonly incidents: readonly { readonly group: string; readonly called: readonly (string | { time: string })[] }[];
-  /** Number of further groups that are left out. */
+  /** The number of groups that were left out of the list. */
   readonly more: number;
 }
 

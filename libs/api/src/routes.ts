@@ -5,14 +5,14 @@ export interface Routes {
   readonly timeIntervals: readonly TimeInterval[];
 }
 
-/** A route with all settings, also those that it inherits. */
+/** A route with all its settings, including inherited ones. */
 export interface Route {
   readonly id: string;
   readonly receiver: string;
-  /** Such as `severity="critical"`. */
+  /** The route's matchers, such as `severity="critical"`. */
   readonly matchers: readonly string[];
   readonly continue: boolean;
-  /** Names of labels; `['...']`: all labels. */
+  /** Label names, or `['...']` to group by all labels. */
   readonly groupBy: readonly string[];
   readonly groupWait: string;
   readonly groupInterval: string;
@@ -23,12 +23,13 @@ export interface Route {
   readonly isMutedByTime: boolean;
   /** Number of groups, without those of child routes. */
   readonly groups: number;
-  /** Number of alerts in these groups, also of those that have resolved since the last notification. */
+  /** The number of alerts in these groups, including those that have resolved since the last notification. */
   readonly alerts: number;
   /** Child routes. */
   readonly routes: readonly Route[];
 }
 
+/** A named entry of `time_intervals` in the configuration. */
 export interface TimeInterval {
   readonly name: string;
   /** Whether the current time is in it. */

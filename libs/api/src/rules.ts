@@ -1,6 +1,6 @@
 import type { Labels } from './labels';
 
-/** Every answer of Prometheus' HTTP API, and so of the evaluator's. */
+/** The envelope of every response of Prometheus's HTTP API, which the evaluator also uses. */
 export type PrometheusResponse<Data> =
   | { readonly status: 'success'; readonly data: Data }
   | { readonly status: 'error'; readonly errorType: PrometheusErrorType; readonly error: string };
@@ -24,9 +24,9 @@ export interface RuleGroup {
   readonly interval: number;
   /** Maximum number of alerts or series of a rule. 0: no limit. */
   readonly limit: number;
-  /** Duration of the last evaluation. */
+  /** How long the last evaluation took, in seconds. */
   readonly evaluationTime: number;
-  /** `0001-01-01T00:00:00Z`: never evaluated. */
+  /** `0001-01-01T00:00:00Z` if the group has never been evaluated. */
   readonly lastEvaluation: string;
 }
 
@@ -38,13 +38,13 @@ interface EvaluatedRule {
   readonly name: string;
   readonly query: string;
   readonly labels: Labels;
-  /** `unknown`: never evaluated. */
+  /** `unknown` if the rule has never been evaluated. */
   readonly health: 'ok' | 'err' | 'unknown';
   /** Absent: the last evaluation succeeded. */
   readonly lastError?: string;
-  /** Duration of the last evaluation. */
+  /** How long the last evaluation took, in seconds. */
   readonly evaluationTime: number;
-  /** `0001-01-01T00:00:00Z`: never evaluated. */
+  /** `0001-01-01T00:00:00Z` if the rule has never been evaluated. */
   readonly lastEvaluation: string;
 }
 
@@ -52,15 +52,18 @@ export interface AlertingRule extends EvaluatedRule {
   readonly type: 'alerting';
   /** See `RuleAlert`. */
   readonly sentLabels?: Labels;
-  /** `unknown`: never evaluated. */
+  /** `unknown` if the rule has never been evaluated. */
   readonly state: 'firing' | 'pending' | 'inactive' | 'unknown';
-  /** `for`. */
+  /** The rule's `for` duration, in seconds. */
   readonly duration: number;
   readonly keepFiringFor: number;
   readonly annotations: Labels;
-  /** Null with the parameter `exclude_alerts`. */
+  /** Null if the request sets `exclude_alerts`. */
   readonly alerts: readonly RuleAlert[] | null;
-  /** How many of its pending and firing alerts are in doubt, and why the first one is. Absent: none. Not in Prometheus' API. */
+  /**
+   * How many of the rule's pending and firing alerts have no data, and the reason for the first. Absent if all have
+   * data. Not in Prometheus's API.
+   */
   readonly inDoubt?: { readonly alerts: number; readonly reason: string };
 }
 
@@ -73,16 +76,20 @@ export interface RuleAlerts {
   readonly alerts: readonly RuleAlert[];
 }
 
+/** A pending or firing alert, as Prometheus's API returns it. */
 export interface RuleAlert {
   readonly labels: Labels;
-  /** With external labels and after `alert_relabel_configs`. Absent: the same as `labels`. Not in Prometheus' API. */
+  /**
+   * The labels after adding external labels and applying `alert_relabel_configs`. Absent if they equal `labels`. Not in
+   * Prometheus's API.
+   */
   readonly sentLabels?: Labels;
   readonly annotations: Labels;
   readonly state: 'pending' | 'firing';
   readonly activeAt: string;
   /** Since when it is only firing because of `keep_firing_for`. Absent: the expression still returns it. */
   readonly keepFiringSince?: string;
-  /** Such as `1e+00`. */
+  /** The sample value in Prometheus's format, such as `1e+00`. */
   readonly value: string;
 }
 
@@ -93,7 +100,7 @@ export interface RuleEvaluations {
   readonly group: string;
   /** Name of the rule. */
   readonly rule: string;
-  /** Newest first; only those of the instance that answers. */
+  /** The evaluations that the responding instance ran, newest first. */
   readonly evaluations: readonly RuleEvaluation[];
 }
 
@@ -101,7 +108,7 @@ export interface RuleEvaluation {
   /** The evaluation time, for which the expression was evaluated. */
   readonly time: string;
   readonly startedAt: string;
-  /** Seconds. */
+  /** How long the evaluation took, in seconds. */
   readonly duration: number;
   /** Number of series in the result. */
   readonly samples: number;
@@ -132,7 +139,7 @@ interface TriedRuleQuery {
   readonly warnings: readonly string[];
   /** Absent: the evaluation succeeded. */
   readonly error?: string;
-  /** Seconds. */
+  /** How long the evaluation took, in seconds. */
   readonly evaluationTime: number;
 }
 
@@ -142,21 +149,24 @@ export interface RuleSample {
   readonly value: string;
 }
 
-/** Data of `GET /api/tocsin/v1/rules/status`: what people must know to trust the list of alerts. */
+/** The data of `GET /api/tocsin/v1/rules/status`: problems that may make the list of alerts incomplete or stale. */
 export interface EvaluationStatus {
-  /** Only jobs with firing alerts in doubt, the oldest first. */
+  /** The jobs that have firing alerts with no data, oldest first. */
   readonly jobsWithoutData: readonly JobWithoutData[];
-  /** Since when the evaluator has evaluated all rules alone, RFC 3339. Absent while Redis is usable. */
+  /**
+   * When the evaluator entered outage mode and began to evaluate all rules itself, in RFC 3339. Absent while Redis is
+   * usable.
+   */
   readonly aloneSince?: string;
   /** Number of targets whose last scrape failed. Absent: none. */
   readonly targetsDown?: number;
 }
 
-/** A job of which no target delivers metrics, because its targets are down or its sender is silent. */
+/** A job that delivers no metrics, because all its targets are down or its sender has stopped pushing. */
 export interface JobWithoutData {
-  /** '' for series without this label. */
+  /** The `job` label, or `''` for series that don't have one. */
   readonly job: string;
   readonly since: string;
-  /** The number of firing alerts that are in doubt because of it. */
+  /** The number of alerts that keep firing with no data because of this job. */
   readonly keptAlerts: number;
 }

@@ -13,10 +13,9 @@ export interface Silence {
   readonly createdBy: string;
   /** The authenticated user who sent `createdBy`. Absent if Tocsin checked no password. Tocsin only. */
   readonly login?: string;
-  /** Who changed or expired it last. Tocsin only; absent: nobody, or the client did not say. */
+  /** Who last changed or expired the silence. Absent if no one has, or if the client gave no name. Tocsin only. */
   readonly changedBy?: string;
   readonly comment: string;
-  /** Absent: none. */
   readonly annotations?: Labels;
 }
 
@@ -26,12 +25,16 @@ export function describeAuthor({ createdBy, login }: { createdBy: string; login?
   return createdBy === '' ? login : `${createdBy} (user ${login})`;
 }
 
-/** The annotation of a silence *until resolved*: it expires as soon as no firing alert matches it, at `endsAt` at the latest. */
+/**
+ * The annotation that marks a silence as "until resolved": it expires as soon as no firing alert matches it, or at
+ * `endsAt` at the latest.
+ */
 export const UNTIL_RESOLVED: Labels = { tocsin_until: 'resolved' };
 
-/** Such a silence ends after this time in any case, so that no alert is forgotten. */
+/** The longest that an "until resolved" silence lasts, so that no alert stays silenced forever. */
 export const MAX_UNTIL_RESOLVED_MS = 7 * 86_400_000;
 
+/** Returns whether a silence has the `UNTIL_RESOLVED` annotation. */
 export function isUntilResolved({ annotations = {} }: { readonly annotations?: Labels }): boolean {
   return annotations['tocsin_until'] === 'resolved';
 }
@@ -51,9 +54,9 @@ export type PostableSilence = Omit<Silence, 'id' | 'status' | 'updatedAt' | 'log
 
 /** Answer of `POST /api/v2/silences`. */
 export interface SavedSilence {
-  /** Another ID than in the request if the silence was replaced by a new one. */
+  /** Differs from the ID in the request if the silence was replaced by a new one. */
   readonly silenceID: string;
-  /** Why it has no effect. Tocsin only; absent: none. */
+  /** Reasons why the silence has no effect. Absent if there are none. Tocsin only. */
   readonly warnings?: readonly string[];
 }
 

@@ -27,35 +27,40 @@ export interface Status {
 export type Cluster = ClusterMembers & ({ readonly mode: 'standalone' } | SharedState);
 
 interface ClusterMembers {
-  /** Name of the instance that answers. Null: it is still starting. */
+  /** The name of the responding instance. Null while it is starting. */
   readonly self: string | null;
   readonly instances: readonly ClusterInstance[];
 }
 
+/** One notifier in the cluster. */
 export interface ClusterInstance {
   readonly name: string;
   /** `host:port`. */
   readonly address: string;
   /** Hash of its configuration. */
   readonly config?: string;
-  /** Differs between instances that would give the same group different IDs. */
+  /** Differs between two instances if their routes would give the same group different IDs. */
   readonly routes?: string;
 }
 
-/** Absent in `standalone` mode, which has no Redis. */
+/** The state of the connection to Redis. These fields are absent in `standalone` mode, which doesn't use Redis. */
 export interface SharedState {
   /**
-   * `starting`: Redis was not reached yet. `shared`: normal operation. `restoring`: this instance restores state that Redis
-   * lost. `alone`: Redis is unavailable, and each instance sends notifications on its own.
+   * The instance's mode:
+   *
+   * - `starting`: it has not connected to Redis yet.
+   * - `shared`: normal operation.
+   * - `restoring`: it is restoring state that Redis lost.
+   * - `alone`: outage mode. Redis is unavailable, so each instance sends notifications independently.
    */
   readonly mode: 'starting' | 'shared' | 'restoring' | 'alone';
   /** When this mode began. */
   readonly since: string;
-  /** Whether Redis answered the last command. */
+  /** Whether Redis responded to the last command. */
   readonly stateAvailable: boolean;
-  /** When Redis last answered. Null: never. */
+  /** When Redis last responded. Null if it never has. */
   readonly stateReachedAt: string | null;
-  /** Changes when Redis loses its data. Empty: not known yet. */
+  /** An ID that changes when Redis loses its data. Empty until it is known. */
   readonly epoch: string;
   /** Number of changes in Redis that this instance has not applied yet. */
   readonly replicaLag: number;
@@ -85,10 +90,11 @@ export interface ConfigLint {
   readonly findings: readonly LintFinding[];
 }
 
+/** A lint warning about the configuration, with its position. */
 export interface LintFinding {
   /** Such as `route-unreachable`; docs/reference/alertmanager-yml.md lists all. */
   readonly code: string;
-  /** If it is not in the main configuration file. */
+  /** The file that the finding is in. Absent for the main configuration file. */
   readonly file?: string;
   readonly line: number;
   readonly column: number;

@@ -8,7 +8,7 @@ export interface Targets {
 }
 
 export interface ActiveTarget {
-  /** Labels before relabelling, including those that say how to scrape. */
+  /** The labels before relabeling, including scrape settings such as `__address__`. */
   readonly discoveredLabels: Readonly<Record<string, string>>;
   /** Labels that all series of the target have. */
   readonly labels: Readonly<Record<string, string>>;
@@ -17,15 +17,15 @@ export interface ActiveTarget {
   readonly scrapeUrl: string;
   /** `scrapeUrl`, reachable from other machines. */
   readonly globalUrl: string;
-  /** Of the last scrape; '' if it succeeded. */
+  /** The error of the last scrape, or `''` if it succeeded. */
   readonly lastError: string;
-  /** RFC 3339; in the year 1 if there was no scrape yet. */
+  /** The time of the last scrape in RFC 3339, or a time in the year 1 if there has been none. */
   readonly lastScrape: string;
-  /** Seconds. */
+  /** How long the last scrape took, in seconds. */
   readonly lastScrapeDuration: number;
   /** `unknown`: not scraped yet. */
   readonly health: 'up' | 'down' | 'unknown';
-  /** Such as `15s`. */
+  /** A duration such as `15s`. */
   readonly scrapeInterval: string;
   readonly scrapeTimeout: string;
 }

@@ -1,4 +1,7 @@
-/** The value of a key. If there is none, `make` makes it and it is added. As `Map.getOrInsertComputed`, which Node.js 24 lacks. */
+/**
+ * Returns the value for `key`, adding the result of `make` first if there is none. Stands in for
+ * `Map.getOrInsertComputed`, which Node.js 24 lacks.
+ */
 export function getOrAdd<Key, Value>(
   map: { get(key: Key): Value | undefined; set(key: Key, value: Value): unknown },
   key: Key,
@@ -9,7 +12,7 @@ export function getOrAdd<Key, Value>(
   return value;
 }
 
-/** Remembers the results of `make`. Forgets all of them when there are `max`. */
+/** Returns a memoized version of `make`. The whole cache is cleared when it reaches `max` entries. */
 export function cached<Input, Result>(max: number, make: (input: Input) => Result): (input: Input) => Result {
   const results = new Map<Input, Result>();
   return (input) => {
@@ -21,7 +24,7 @@ export function cached<Input, Result>(max: number, make: (input: Input) => Resul
   };
 }
 
-/** Sets an entry, and removes the one that was set longest ago if there are more than `max`. */
+/** Sets an entry, and evicts the least recently set one if the map then has more than `max` entries. */
 export function setNewest<Value>(entries: Map<string, Value>, max: number, key: string, value: Value): void {
   entries.delete(key);
   entries.set(key, value);

@@ -3,10 +3,10 @@ import { isMap, isSeq } from 'yaml';
 import type { DecodeContext, Decoder } from './decode';
 import type { YamlPlace } from './yaml-document';
 
-/** Shorter parts of a document are decoded at once, characters. */
+/** Parts of a document with fewer characters than this are decoded without yielding. */
 const SHORT = 4_000;
 
-/** Decodes the root of a document in slices: the lists in it first, the innermost before the others. */
+/** Decodes a document, yielding after each item of a long list. Lists are decoded in advance, innermost first. */
 export function* decodeInSlices<T>(decoder: Decoder<T>, context: DecodeContext): Sliced<T | undefined> {
   yield* decodeLists(decoder, context.document.root, context);
   return decoder.decode(context.document.root, context);
@@ -15,7 +15,7 @@ export function* decodeInSlices<T>(decoder: Decoder<T>, context: DecodeContext):
 function* decodeLists(decoder: Decoder<unknown>, place: YamlPlace, context: DecodeContext): Sliced<void> {
   const { node, offset, path } = place;
   const [start = 0, end = 0] = node?.range ?? [];
-  // A value behind an alias is decoded in advance for its anchor only.
+  // An aliased value is decoded in advance only where its anchor is defined.
   if (end - start < SHORT || start !== offset) return;
   const shape = decoder.shape?.kind === 'later' ? decoder.shape.of().shape : decoder.shape;
   if (shape?.kind === 'object' && isMap(node)) {

@@ -17,19 +17,19 @@ import { unknownField, wrongValue } from './yaml-mistakes';
 
 /** Reads a value from YAML. Returns undefined after reporting an error to the context. */
 export interface Decoder<T> {
-  /** The value is secret: messages do not contain it. */
+  /** Marks the value as secret, so that error messages leave it out. */
   readonly hides?: true;
-  /** Alertmanager refuses a file with this setting. */
+  /** Marks a Tocsin extension, which Alertmanager would reject. */
   readonly isTocsinOnly?: true;
-  /** For JSON schemas. Default: any value. */
+  /** The value's structure, used for JSON Schemas. Without it, the schema accepts any value. */
   readonly shape?: Shape;
-  /** Null is read as the zero value (0, '', an empty list), as in Go, and not as the default. */
+  /** Decodes a value. As in Go, YAML null becomes the zero value (0, `''`, an empty list) rather than the default. */
   decode(place: YamlPlace, context: DecodeContext): T | undefined;
-  /** The value of a missing field. Without this function the field is required. */
+  /** Returns the value of a missing field. Without this method, the field is required. */
   absent?(place: YamlPlace, context: DecodeContext): T | undefined;
 }
 
-/** The form of a value, for JSON schemas. */
+/** The structure that a decoder accepts, used to generate JSON Schemas and to walk documents. */
 export type Shape =
   | { readonly kind: 'text' | 'yes or no' | 'number' | 'whole number' | 'duration' }
   | { readonly kind: 'list' | 'map'; readonly of: Decoder<unknown> }
@@ -38,11 +38,12 @@ export type Shape =
   /** For recursive types. */
   | { readonly kind: 'later'; readonly of: () => Decoder<unknown> };
 
-/** The shape of another decoder, to be spread into a new one. */
+/** Returns a decoder's `shape` property, for spreading into a decoder that wraps it. */
 export function shapeOf(of: Decoder<unknown>): { readonly shape?: Shape } {
   return of.shape ? { shape: of.shape } : {};
 }
 
+/** The type of the value that a decoder returns. */
 export type Decoded<D> = D extends Decoder<infer T> ? T : never;
 
 export type DecodeResult<T> = { ok: true; value: T } | { ok: false; findings: readonly YamlFinding[] };
@@ -51,7 +52,7 @@ interface DecodedList {
   readonly of: Decoder<unknown>;
   readonly path: YamlPath;
   readonly values: readonly unknown[];
-  /** See `DecodeContext.count`. */
+  /** How many errors decoding the list added to `DecodeContext.count`. */
   readonly errors: number;
 }
 
@@ -66,7 +67,7 @@ export class DecodeContext {
     private readonly lists = new Map<YamlNode, DecodedList>(),
   ) {}
 
-  /** A context without errors that knows the same lists. */
+  /** Returns a context with no errors that shares this one's decoded lists. */
   again(): DecodeContext {
     return new DecodeContext(this.document, this.lists);
   }
@@ -75,7 +76,7 @@ export class DecodeContext {
     this.lists.set(list, decoded);
   }
 
-  /** The values of a list if it was decoded in advance. */
+  /** Returns the values of a list that was decoded in advance, or undefined if it was not. */
   listAt({ node, path }: YamlPlace, of: Decoder<unknown>): readonly unknown[] | undefined {
     const decoded = node === null ? undefined : this.lists.get(node);
     // With aliases, a list can be at several paths.
@@ -95,12 +96,15 @@ export class DecodeContext {
     this.found.push({ offset, path, message });
   }
 
-  /** Reports an unknown or repeated key. The value that contains it can be read nevertheless. */
+  /** Reports an unknown or duplicate key. The map that contains the key can still be decoded. */
   reportKey(offset: number, path: YamlPath, message: string): undefined {
     this.found.push({ offset, path, message });
   }
 
-  /** In the order of the file. An error in an anchor is reported once, however often the anchor is used. */
+  /**
+   * Returns the errors in file order. An error inside an anchor is reported once, no matter how often the anchor is
+   * used.
+   */
   findings(): YamlFinding[] {
     const once = new Map(this.found.map((one) => [`${one.offset} ${one.message}`, one]));
     const findings = [...once.values()].map(({ offset, path, message }) => ({
@@ -112,7 +116,7 @@ export class DecodeContext {
   }
 }
 
-/** The typed value of a document, or all its errors. */
+/** Decodes a document, and returns either the typed value or all of its errors. */
 export function decodeDocument<T>(document: YamlDocument, decoder: Decoder<T>): DecodeResult<T> {
   const context = new DecodeContext(document);
   const value = decoder.decode(document.root, context);
@@ -120,7 +124,7 @@ export function decodeDocument<T>(document: YamlDocument, decoder: Decoder<T>): 
   return findings.length > 0 ? { ok: false, findings } : { ok: true, value: value as T };
 }
 
-/** Any scalar as its source text. */
+/** Decodes any scalar as its source text, so `1.50` stays `"1.50"`. */
 export const string: Decoder<string> = {
   shape: { kind: 'text' },
   decode: (place, context) => {
@@ -129,7 +133,9 @@ export const string: Decoder<string> = {
   },
 };
 
-/** A decoder of scalars. `zero`: what null is read as. `read` returns undefined for a value of another type. */
+/**
+ * Creates a decoder for scalars. Null decodes to `zero`, and `read` returns undefined for a value of the wrong type.
+ */
 function scalar<T>(expected: string, shape: Shape, zero: T, read: (value: unknown) => T | undefined): Decoder<T> {
   return {
     shape,
@@ -142,13 +148,13 @@ export const bool = scalar('true or false', { kind: 'yes or no' }, false, (value
   typeof value === 'boolean' ? value : undefined,
 );
 
-/** An integer. Fractions are removed, as in Go. */
+/** Decodes an integer. As in Go, a fraction is truncated. */
 export const int: Decoder<number> = wholeNumber('a whole number', Number.MIN_SAFE_INTEGER);
 
-/** An integer from 0. */
+/** Decodes a non-negative integer. As in Go, a fraction is truncated. */
 export const uint: Decoder<number> = wholeNumber('a whole number from 0', 0);
 
-/** The same for our own settings: a fraction is an error. */
+/** Decodes a non-negative integer and rejects fractions. Use it for Tocsin's own settings. */
 export const count: Decoder<number> = {
   shape: { kind: 'whole number' },
   decode: (place, context) => {
@@ -165,12 +171,12 @@ function wholeNumber(expected: string, least: number): Decoder<number> {
   });
 }
 
-/** A number, infinity or NaN. */
+/** Decodes a number, including infinity and NaN. */
 export const float = scalar('a number', { kind: 'number' }, 0, (value) =>
   typeof value === 'number' ? value : undefined,
 );
 
-/** A Prometheus duration (`1h30m`), ms. */
+/** Decodes a Prometheus duration, such as `1h30m`, into ms. */
 export const duration: Decoder<number> = {
   shape: { kind: 'duration' },
   decode: (place, context) => {
@@ -184,13 +190,13 @@ export const duration: Decoder<number> = {
   },
 };
 
-/** A Go duration (`1.5s`, or a number of ns), ms. Fractions of a ms are rounded up. */
+/** Decodes a Go duration, such as `1.5s` or a number of nanoseconds, into ms, rounding up. */
 export const goDuration = scalar('a duration such as 1m30s', { kind: 'text' }, 0, (value) => {
   const parsed = parseDurationMs(typeof value === 'number' ? `${Math.trunc(value)}ns` : String(value));
   return parsed.ok ? parsed.ms : undefined;
 });
 
-/** Any value, as plain JavaScript values. */
+/** Decodes any YAML value into plain JavaScript values. */
 export const any: Decoder<unknown> = {
   decode: (place, context) => {
     const { node } = place;
@@ -201,7 +207,7 @@ export const any: Decoder<unknown> = {
   },
 };
 
-/** A list. */
+/** Returns a decoder for a list of `of`. */
 export function list<T>(of: Decoder<T>): Decoder<T[]> {
   const { hides } = of;
   return {
@@ -217,7 +223,7 @@ export function list<T>(of: Decoder<T>): Decoder<T[]> {
   };
 }
 
-/** A map with any keys. */
+/** Returns a decoder for a map with arbitrary keys. */
 export function map<T>(of: Decoder<T>): Decoder<Record<string, T>> {
   const { hides } = of;
   return {
@@ -236,10 +242,12 @@ const mapOfAny = map(any);
 
 type Fields = Readonly<Record<string, Decoder<unknown>>>;
 
-/** A map with these keys. */
+/**
+ * Returns a decoder for a map with these fields. It reports unknown keys, duplicate keys, and missing required fields.
+ */
 export function object<F extends Fields>(fields: F): Decoder<{ [K in keyof F]: Decoded<F[K]> }> {
   const known = new Map(Object.entries(fields));
-  // A text in place of the map may be its secret, as in `authorization: Bearer …`.
+  // A string written in place of the map may be the secret itself, as in `authorization: Bearer …`.
   const hides = Object.values(fields).find((field) => field.hides)?.hides;
   return {
     shape: { kind: 'object', fields },
@@ -263,7 +271,7 @@ export function object<F extends Fields>(fields: F): Decoder<{ [K in keyof F]: D
   };
 }
 
-/** Fields whose value, or a list of such values, has a field with this name. */
+/** Returns the fields that contain a nested field called `name`, directly or in a list. */
 function fieldsWith(name: string, fields: Fields): string[] {
   return Object.keys(fields).filter((key) => {
     const shape = fields[key]?.shape;
@@ -272,7 +280,7 @@ function fieldsWith(name: string, fields: Fields): string[] {
   });
 }
 
-/** Reads null as this value. */
+/** Returns a decoder that reads YAML null as `value`. */
 export function nullAs<T, U>(value: U, of: Decoder<T>): Decoder<T | U> {
   return {
     ...shapeOf(of),
@@ -280,29 +288,30 @@ export function nullAs<T, U>(value: U, of: Decoder<T>): Decoder<T | U> {
   };
 }
 
-/** A field that can be missing or null; its value is undefined then. */
+/** Makes a field optional: a missing or null value decodes to undefined. */
 export function optional<T>(of: Decoder<T>): Decoder<T | undefined> {
   return withDefault(nullAs(undefined, of), undefined);
 }
 
-/** A field with a default value. */
+/** Gives a field a default, which applies when the key is missing but not when it is null. */
 export function withDefault<T, U>(of: Decoder<T>, value: U): Decoder<T | U> {
   return { ...of, absent: () => value };
 }
 
+/** Marks a field as a Tocsin extension that Alertmanager would reject. */
 export function tocsinOnly<T>(of: Decoder<T>): Decoder<T> {
   return { ...of, isTocsinOnly: true };
 }
 
-/** A field that can be missing and is then read as an empty object, with the defaults of its fields. */
+/** Makes a missing field decode as an empty object, so that the defaults of its own fields apply. */
 export function orEmpty<T>(of: Decoder<T>): Decoder<T> {
   return { ...of, absent: (place, context) => of.decode(place, context) };
 }
 
-/** Reports an error in the value, or in a part of it. */
+/** A function that reports an error in the value being decoded, or in the part of it at `subPath`. */
 export type Report = (message: string, subPath?: YamlPath) => undefined;
 
-/** Converts and checks a value that was parsed without errors. */
+/** Returns a decoder that validates and converts the result of `of`. `convert` runs only if `of` reported no errors. */
 export function custom<T, U>(of: Decoder<T>, convert: (value: T, report: Report) => U | undefined): Decoder<U> {
   const read = (from: Decoder<T>['decode']): Decoder<U>['decode'] => {
     return (place, context) => {
@@ -324,7 +333,7 @@ export function custom<T, U>(of: Decoder<T>, convert: (value: T, report: Report)
   };
 }
 
-/** Entries by key. Reports repeated keys, of which the first one is used, and keys that are not strings. */
+/** Returns a map's entries by key. Reports non-string keys and duplicates; the first of several duplicates is used. */
 function uniqueEntries(place: YamlPlace, context: DecodeContext, hides?: true): Map<string, YamlEntry> | undefined {
   if (place.node === null) return new Map();
   if (!isMap(place.node)) return wrongType(place, context, 'a map', hides);
@@ -349,7 +358,7 @@ function wrongType(place: YamlPlace, context: DecodeContext, expected: string, h
   return context.report(place.offset, place.path, wrongValue(place, expected, context.document, hides === true));
 }
 
-/** A string that is never shown. Default: empty. */
+/** Decodes a string into a `Secret`. Defaults to an empty secret. */
 export const secret: Decoder<Secret> = {
   ...withDefault(
     custom(string, (value) => new Secret(value)),
@@ -358,12 +367,12 @@ export const secret: Decoder<Secret> = {
   hides: true,
 };
 
-/** The error for a valid setting of Alertmanager or Prometheus that Tocsin does not support. */
+/** Returns the error message for a valid Alertmanager or Prometheus setting that Tocsin does not support. */
 export function notSupportedYet(what: string): string {
   return `${what} is not supported yet by this version of Tocsin`;
 }
 
-/** The fields of an object, or of the objects in a list. */
+/** Returns the field decoders of an object or a list of objects. Empty for any other decoder. */
 export function fieldsOf(decoder: Decoder<unknown> | undefined): Fields {
   const shape = decoder?.shape;
   if (shape?.kind === 'object') return shape.fields;

@@ -3,12 +3,12 @@ import { dirname, join, parse, relative } from 'node:path';
 import { quote } from '@tocsin/go/text/quote';
 import { alternatives, fileNamePattern, hasWildcard } from './file-pattern';
 
-/** The existing paths that match a pattern, sorted. Unreadable folders are treated as empty. Source: Go `filepath.Glob`. */
+/** Returns the sorted paths that match a glob. Unreadable directories count as empty. Source: Go's `filepath.Glob`. */
 export function filesMatching(pattern: string): Promise<string[]> {
   return matching(pattern, below);
 }
 
-/** The same with `**` for any number of folders, and `{one,another}`. Source: vmalert. */
+/** Returns the paths that match a glob, which may also use `**` and `{one,another}`. Source: vmalert. */
 export async function filesMatchingDeep(pattern: string): Promise<string[]> {
   const found = await Promise.all(
     alternatives(pattern).map((path) =>
@@ -31,7 +31,7 @@ async function matching(pattern: string, step: (folder: string, element: string)
   return found;
 }
 
-/** A folder and all below it. `seen`: real paths, so that links do not lead to the same folder twice. */
+/** Lists a directory and all its subdirectories. `seen` holds real paths, so that symlinks don't cause repeats. */
 async function foldersBelow(folder: string, seen: Set<string>): Promise<string[]> {
   const path = folder === '' ? '.' : folder;
   const [real, names] = await Promise.all([realpath(path), readdir(path)]).catch(() => [null, []] as const);
@@ -39,7 +39,7 @@ async function foldersBelow(folder: string, seen: Set<string>): Promise<string[]
   seen.add(real);
   const found = [folder];
   for (const name of [...names].sort()) {
-    // Kubernetes creates links to the content of these folders.
+    // Kubernetes volumes have symlinks into these directories, so their files would be listed twice.
     if (!name.startsWith('..')) found.push(...(await foldersBelow(join(folder, name), seen)));
   }
   return found;
@@ -62,21 +62,24 @@ async function below(folder: string, element: string): Promise<string[]> {
 }
 
 interface PatternUse {
-  /** Names of files that could have been meant. */
+  /** Matches the names of files that the user may have meant. */
   readonly similar: RegExp;
-  /** The folder of the configuration with the pattern. */
+  /** The directory of the configuration file that contains the pattern. */
   readonly folder: string;
-  /** Paths of files that are not meant: the configuration itself, and those that other patterns match. */
+  /** Paths never to suggest: the configuration file itself, and the files that other patterns match. */
   readonly except: ReadonlySet<string>;
-  /** The configuration is checked for another machine, on which folders outside of `folder` may exist. */
+  /** Whether the configuration is meant for another machine, where outside directories may exist. */
   readonly isForOtherMachine: boolean;
 }
 
-/** Why a pattern matches no file. `may be intended`: for example, charts have patterns for templates that few users add, in a folder
- *  with other files. */
+/**
+ * Why a pattern matches no file. An example of `may be intended` is a Helm chart's pattern for optional templates, in a
+ * directory that holds other files.
+ */
 type Unmatched =
   { readonly kind: 'mistake'; readonly message: string } | { readonly kind: 'may be intended' | 'unknown' };
 
+/** Decides whether a pattern that matches no file is a mistake, and if so, returns a message that explains it. */
 export async function whyUnmatched(pattern: string, use: PatternUse): Promise<Unmatched> {
   const folder = fixedFolderOf(pattern);
   const names = await readdir(folder).catch(() => null);
@@ -94,7 +97,7 @@ export async function whyUnmatched(pattern: string, use: PatternUse): Promise<Un
   return { kind: 'may be intended' };
 }
 
-/** The folder up to the first wildcard. */
+/** Returns the directory part of a pattern, up to the first wildcard. */
 function fixedFolderOf(pattern: string): string {
   let folder = dirname(pattern);
   while (hasWildcard(folder)) folder = dirname(folder);

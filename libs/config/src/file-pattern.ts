@@ -10,14 +10,14 @@ export function hasWildcard(path: string): boolean {
   return /[*?[]/.test(path);
 }
 
-/** Expands `{one,another}`. */
+/** Expands braces: `a{b,c}` becomes `ab` and `ac`. */
 export function alternatives(path: string): string[] {
   const [whole, before = '', choices = '', after = ''] = /^([^]*?)\{([^{},]*,[^{}]*)\}([^]*)$/.exec(path) ?? [];
   if (whole === undefined) return [path];
   return choices.split(',').flatMap((choice) => alternatives(before + choice + after));
 }
 
-/** A regex for file names that match a pattern with `*`, `?`, `[a-z]`, `[^a-z]` and `\` as escape. */
+/** Compiles a file name glob into a regex. Supports `*`, `?`, `[a-z]`, `[^a-z]`, and `\` for escaping. */
 export function fileNamePattern(pattern: string): RegExp {
   const source = pattern.replace(/\\(.)|\[(\^?)((?:\\.|[^\]\\])+)\]|[^]/g, (part, escaped, negated, set) => {
     if (typeof escaped === 'string') return quoteMeta(escaped);

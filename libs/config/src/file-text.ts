@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 
-/** A file that is not text in UTF-8 or UTF-16. Line and column start at 1. */
+/** The error for a file that is neither UTF-8 nor UTF-16. Line and column start at 1. */
 export class EncodingError extends Error {
   constructor(
     readonly line: number,
@@ -10,7 +10,7 @@ export class EncodingError extends Error {
   }
 }
 
-/** The text of a file: UTF-8, or UTF-16 with a byte order mark, which is removed. Throws an `EncodingError`. */
+/** Decodes a file as UTF-8, or as UTF-16 if it has that byte order mark. Strips the mark. Throws an `EncodingError`. */
 export function fileText(bytes: Uint8Array): string {
   const utf16 = utf16Of(bytes);
   try {
@@ -26,7 +26,7 @@ function utf16Of([first, second]: Uint8Array): 'utf-16le' | 'utf-16be' | null {
 }
 
 function firstError(bytes: Uint8Array): EncodingError {
-  // The decoder writes this character for invalid bytes, and for the three bytes that are its own encoding.
+  // The decoder substitutes U+FFFD for invalid bytes, but the file may also contain that character legitimately.
   const lines = new TextDecoder().decode(bytes).split('\n');
   // Latin-1 has one character for each byte.
   const written = Buffer.from(bytes).toString('latin1').split('\n');

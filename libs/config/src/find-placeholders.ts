@@ -5,11 +5,15 @@ import type { Decoder } from './decode';
 import { VARIABLE_NOT_REPLACED } from './variables';
 import { sourceText, type YamlDocument, type YamlFinding, type YamlNode, type YamlPlace } from './yaml-document';
 
-/** Where references such as `${NAME}` are mistakes, because nothing replaces them. Those without braces are never replaced. */
+/**
+ * Where a leftover `${NAME}` is reported as a mistake. `$NAME` is never expanded, so it is always reported in secrets.
+ */
 type Unreplaced = 'everywhere' | 'nowhere';
 
-/** Finds secret settings that still have the placeholder of an example, such as `<your-token>` or `changeme`, and texts that are
- *  read as comments. The messages do not contain values of secrets. */
+/**
+ * Finds secrets that still hold a placeholder such as `<your-token>` or `changeme`, unexpanded variables, and values
+ * that YAML reads as comments. The messages never contain secrets.
+ */
 export function* findPlaceholders(
   decoder: Decoder<unknown>,
   document: YamlDocument,
@@ -33,7 +37,9 @@ export function* findPlaceholders(
   return [...found.values()];
 }
 
-/** As in `channel: #alerts`. A comment usually has a space after `#`. */
+/**
+ * Matches a value that became a comment by accident, as in `channel: #alerts`. Real comments have a space after `#`.
+ */
 const IS_COMMENT = /^[^\s:#]+:[ \t]+#[^\s#]/;
 
 function mistakeIn(text: string, isSecret: boolean, variables: Unreplaced): string | null {
@@ -50,7 +56,7 @@ interface KnownScalar {
   readonly isSecret: boolean;
 }
 
-/** The scalars that a decoder would read, without those of settings that can have any value. */
+/** Yields the scalars that a decoder would read, skipping settings that accept any value. */
 export function* scalarsIn(
   { shape, hides }: Decoder<unknown>,
   place: YamlPlace,
@@ -84,7 +90,7 @@ export function* scalarsIn(
   }
 }
 
-/** What examples have instead of a secret. */
+/** Matches the placeholders that examples use in place of a secret. */
 const PLACEHOLDER =
   /^(?:<[^<>]+>|x{3,}|\*{3,}|\.{3}|(?:change|replace)[-_ ]?(?:me|this|it)|(?:replace|insert|enter)[-_ ].+|todo|fixme|.+[-_ ]to[-_ ]replace|your?|your[-_ ].+|your(?:password|pass|token|key|secret))$/i;
 

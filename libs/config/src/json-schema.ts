@@ -6,8 +6,10 @@ export type JsonSchema = Readonly<Record<string, unknown>>;
 const YES_OR_NO = '^(?:[Yy](?:es)?|YES|[Nn]o?|NO|[Tt]rue|TRUE|[Ff]alse|FALSE|[Oo]n|ON|[Oo]ff|OFF)$';
 const DURATION = '^(?:0|(?=.)(?:\\d+y)?(?:\\d+w)?(?:\\d+d)?(?:\\d+h)?(?:\\d+m)?(?:\\d+s)?(?:\\d+ms)?)$';
 
-/** A schema for editors with the keys and types of a file. The decoder also checks values, so it can refuse a file that matches the
- *  schema. */
+/**
+ * Builds a draft-07 JSON Schema with the keys and types that a decoder accepts, for use in editors. The decoder also
+ * checks values, so it can reject a file that matches the schema.
+ */
 export function jsonSchemaOf(
   decoder: Decoder<unknown>,
   title: string,

@@ -6,7 +6,7 @@ import { parseYamlDocuments } from './parse-yaml';
 import { placedIn, printPlaced } from './placed-value';
 import { type Position, sourceText, type YamlDocument, type YamlFinding, type YamlPlace } from './yaml-document';
 
-/** A resource of Kubernetes, as written in a file. */
+/** A Kubernetes resource in a YAML file. */
 export interface Manifest {
   readonly kind: string;
   readonly name: string;
@@ -16,26 +16,27 @@ export interface Manifest {
   readonly place: YamlPlace;
 }
 
-/** A text that is part of a file. */
+/** A configuration or rule text found in a file, or the errors that made it unreadable. */
 export type TextInFile = {
   /** Resource and key, such as `Secret monitoring/main, alertmanager.yaml`. Empty for the whole file. */
   readonly name: string;
 } & (ReadableText | { readonly ok: false; readonly findings: readonly YamlFinding[] });
 
+/** A text that was successfully extracted from a file. */
 export interface ReadableText {
   readonly ok: true;
   readonly text: string;
-  /** Turns positions in the text into those in the file. Default: they are the same. */
+  /** Maps a position in the text to its position in the file. Absent if the two are the same. */
   readonly inFile?: (at: Position) => Position;
-  /** What the text cannot show, such as values in other resources. */
+  /** Notes about what could not be checked, such as values that come from other resources. */
   readonly notes?: readonly YamlFinding[];
   /** Whether other resources add to the text, such as templates. Default false. */
   readonly isPart?: boolean;
 }
 
 /**
- * The texts in a file: those that `take` finds if it consists of manifests for Kubernetes, otherwise the whole file. So rules and
- * configurations are read in the same way, whatever contains them.
+ * Extracts the configuration or rule texts from a file. If the file consists of Kubernetes manifests, these are the
+ * texts that `take` finds in them; otherwise, the result is the whole file.
  */
 export function* textsInFile(text: string, take: (manifest: Manifest) => TextInFile[]): Sliced<readonly TextInFile[]> {
   const manifests = yield* manifestsIn(text);
@@ -48,10 +49,10 @@ export function* textsInFile(text: string, take: (manifest: Manifest) => TextInF
   return texts;
 }
 
-/** Almost every manifest has it, and no configuration or rule file. */
+/** Almost every manifest has an `apiVersion` key, and no configuration or rule file does. */
 const API_VERSION = /(?:^|[{,])[ \t-]*["']?apiVersion["']?[ \t]*:/m;
 
-/** Null if anything in the text is no manifest, or if it is no valid YAML. */
+/** Parses the manifests in a text. Returns null if the YAML is invalid or any document is not a manifest. */
 function* manifestsIn(text: string): Sliced<Manifest[] | null> {
   if (!API_VERSION.test(text)) return null;
   const manifests: Manifest[] = [];
@@ -65,7 +66,10 @@ function* manifestsIn(text: string): Sliced<Manifest[] | null> {
   return manifests;
 }
 
-/** The resource at a place, or those of a list. `ofList`: kind of the items of a typed list, which need none. */
+/**
+ * Returns the resource at `place`, or its items if it is a list. `ofList` is the default kind for items of a typed
+ * list.
+ */
 function resourcesIn(document: YamlDocument, place: YamlPlace, ofList: string): Manifest[] {
   const kind = document.textAt(place, 'kind') || ofList;
   const items = document.at(place, 'items');
@@ -77,12 +81,12 @@ function resourcesIn(document: YamlDocument, place: YamlPlace, ofList: string): 
   return [{ kind, name, namespace: document.textAt(place, 'metadata', 'namespace'), document, place }];
 }
 
-/** `NAMESPACE/NAME`. */
+/** Returns `NAMESPACE/NAME`, or only the name if the manifest has no namespace. */
 export function resourceName({ namespace, name }: Manifest): string {
   return namespace === '' ? name : `${namespace}/${name}`;
 }
 
-/** The files in a ConfigMap or Secret. Those compressed with gzip are unpacked. */
+/** Returns the wanted files in a ConfigMap or Secret, decoding base64 and gzip where needed. */
 export function filesInManifest(manifest: Manifest, isWanted: (key: string, text: string) => boolean): TextInFile[] {
   const { document, place } = manifest;
   return ['data', 'stringData', 'binaryData'].flatMap((section) => {
@@ -103,12 +107,12 @@ export function filesInManifest(manifest: Manifest, isWanted: (key: string, text
   });
 }
 
-/** Longer texts are not unpacked. Kubernetes limits what it stores to 1.5 MB. */
+/** The largest size to decompress. Kubernetes itself stores at most 1.5 MB per resource. */
 const MAX_BYTES = 64 * 1024 * 1024;
 
 const BASE64 = /^[A-Za-z0-9+/=\s]*$/;
 
-/** Null if it is no text. */
+/** Decodes base64, and gzip if present. Returns null if the result is not text. */
 function decoded(base64: string): string | null {
   if (!BASE64.test(base64)) return null;
   const bytes = Buffer.from(base64, 'base64');
@@ -122,11 +126,11 @@ function decoded(base64: string): string | null {
 
 function notEncoded(key: string, written: string): string {
   return BASE64.test(written)
-    ? `${key} is not a text, also not one compressed with gzip`
+    ? `${key} is neither text nor gzip-compressed text`
     : `${key} is not encoded with base64: write plain text below "stringData"`;
 }
 
-/** What is below `spec`, as a text. */
+/** Returns a manifest's `spec` as a YAML text of its own, with positions that map back to the file. */
 export function specOfManifest(manifest: Manifest): TextInFile {
   const { document, place } = manifest;
   const name = `${manifest.kind} ${resourceName(manifest)}`;
@@ -153,7 +157,7 @@ export function specOfManifest(manifest: Manifest): TextInFile {
 
 type InFile = (at: Position) => Position;
 
-/** An encoded text has no positions in the file: the text that is named helps to find the line. */
+/** Maps all positions to the start of the encoded value, and describes the line within the decoded text. */
 function inEncodedText(document: YamlDocument, { offset }: YamlPlace, key: string): InFile {
   return ({ line }) => ({ ...document.position(offset), inText: `line ${line} of ${key}` });
 }
@@ -171,7 +175,7 @@ function inPlainText(document: YamlDocument, value: YamlPlace, key: string, text
   };
 }
 
-/** Positions in a text behind `|`, which begins in the line after it. */
+/** Maps the positions in a `|` block scalar, whose text starts on the line after the `|`. */
 function inBlock(startLine: number, written: string, text: string): InFile {
   const lines = text.split('\n');
   const first = lines.findIndex((line) => line !== '');
@@ -184,7 +188,7 @@ function inBlock(startLine: number, written: string, text: string): InFile {
 const ESCAPE_LENGTHS: Readonly<Record<string, number>> = { x: 4, u: 6, U: 10 };
 const BLANKS = /[ \t\r\n]*/y;
 
-/** Where each character of a text in double quotes is written. */
+/** Returns the source offset of each character of a double-quoted string. */
 function quotedOffsets(written: string): number[] {
   const offsets: number[] = [];
   const blanksAt = (at: number): string => {
@@ -200,8 +204,8 @@ function quotedOffsets(written: string): number[] {
       continue;
     }
     const blanks = blanksAt(at + Number(isEscape));
-    // An escaped line break continues the line. Others are a space, or as many line breaks as there are empty lines; blanks around
-    // them do not count.
+    // An escaped line break continues the line. Any other becomes a space, or one newline per empty line, and the
+    // whitespace around it is dropped.
     if (!isEscape) {
       while (/[ \t]/.test(written[offsets.at(-1) ?? 0] ?? '')) offsets.pop();
       const breaks = blanks.split('\n').length - 1;

@@ -5,18 +5,19 @@ import { isMergeKey, type Position, startOf, YamlDocument, type YamlFinding, typ
 import { documentsIn } from './yaml-documents';
 import { syntaxErrors } from './yaml-mistakes';
 
+/** A parsed YAML document, or its syntax errors. */
 export type ParsedYaml = { ok: true; document: YamlDocument } | { ok: false; findings: readonly YamlFinding[] };
 
 export interface ParseOptions {
-  /** `exact`: integers are `bigint`, without loss of digits. Default `numbers`. */
+  /** With `exact`, integers are parsed as `bigint` and lose no digits. Defaults to `numbers`. */
   readonly integers?: 'numbers' | 'exact';
-  /** Whether the text can be a manifest for Kubernetes. Default false: that is an error. */
+  /** Whether the text may be a Kubernetes manifest. By default, a manifest is an error. */
   readonly allowsManifest?: boolean;
-  /** For a text that is part of a file: turns its positions into those in the file. */
+  /** Maps positions in the text to positions in the file that the text is embedded in. */
   readonly inFile?: (at: Position) => Position;
 }
 
-/** Like Go's yaml.v2. */
+/** The options that make the `yaml` package behave like Go's yaml.v2. */
 export const YAML_OPTIONS: YamlOptions = {
   version: '1.1',
   merge: true,
@@ -34,7 +35,7 @@ export function parseYaml(text: string, options: ParseOptions = {}): ParsedYaml 
   return runAtOnce(parseYamlDocuments(text, options))[0];
 }
 
-/** The same for all documents, at least one, in slices. */
+/** Parses every document as `parseYaml` does, yielding regularly. Always returns at least one result. */
 export function* parseYamlDocuments(text: string, options: ParseOptions = {}): Sliced<[ParsedYaml, ...ParsedYaml[]]> {
   const lines = new LineCounter();
   const control = CONTROL_CHARACTER.exec(text);
@@ -58,7 +59,7 @@ export function* parseYamlDocuments(text: string, options: ParseOptions = {}): S
   return [checked(first, text, lines, options), ...others.map((document) => checked(document, text, lines, options))];
 }
 
-/** Source: go-yaml, which refuses them, also in quotes. */
+/** The characters that go-yaml rejects, even inside quotes. */
 const CONTROL_CHARACTER = /[\0-\x08\v\f\x0e-\x1f\x7f-\x84\x86-\x9f\ufffe\uffff]/;
 
 function controlFinding({ 0: character, index }: RegExpExecArray, document: YamlDocument): YamlFinding {
@@ -95,7 +96,7 @@ function withoutManifest(document: YamlDocument, { allowsManifest = false }: Par
   return manifest === null ? { ok: true, document } : { ok: false, findings: [manifest] };
 }
 
-/** Rules and configurations for Kubernetes are often given as the manifest that contains them. */
+/** Returns an error if the document is a Kubernetes manifest. Users often pass one instead of the file inside it. */
 function manifestError(document: YamlDocument): YamlFinding | null {
   const { node } = document.root;
   if (!isMap(node) || !node.has('apiVersion') || !node.has('kind')) return null;

@@ -1,7 +1,7 @@
 import { isMap, isScalar, isSeq } from 'yaml';
 import { type Position, sourceText, type YamlDocument, type YamlPlace } from './yaml-document';
 
-/** A value with the offset at which it is written. */
+/** A YAML value in which every part remembers its offset in the source file. */
 export type PlacedValue =
   | { readonly offset: number; readonly scalar: string | number | boolean | null }
   | { readonly offset: number; readonly items: readonly PlacedValue[] }
@@ -13,7 +13,7 @@ export interface PlacedEntry {
   readonly value: PlacedValue;
 }
 
-/** A plain value, all of it at one offset. */
+/** Converts a plain value into a `PlacedValue` whose parts all have the same offset. */
 export function placed(value: unknown, offset: number): PlacedValue {
   if (Array.isArray(value)) return { offset, items: value.map((item) => placed(item, offset)) };
   if (typeof value !== 'object' || value === null) return { offset, scalar: value as string | number | boolean | null };
@@ -21,7 +21,7 @@ export function placed(value: unknown, offset: number): PlacedValue {
   return { offset, entries };
 }
 
-/** A value of a document, without aliases and merge keys. */
+/** Converts a value of a document into a `PlacedValue`, resolving aliases and merge keys. */
 export function placedIn(document: YamlDocument, { node, offset, path }: YamlPlace): PlacedValue {
   if (isSeq(node)) return { offset, items: document.items(node, path).map((item) => placedIn(document, item)) };
   if (isMap(node)) {
@@ -34,17 +34,17 @@ export function placedIn(document: YamlDocument, { node, offset, path }: YamlPla
   return { offset, scalar: typeof node.value === 'string' ? sourceText(node) : (node.value as number | boolean) };
 }
 
-/** Empty if the value is no map. */
+/** Returns the entries of a map. Empty if the value is not a map. */
 export function entriesOf(value: PlacedValue): readonly PlacedEntry[] {
   return 'entries' in value ? value.entries : [];
 }
 
-/** Empty if the value is no list. */
+/** Returns the items of a list. Empty if the value is not a list. */
 export function itemsOf(value: PlacedValue | undefined): readonly PlacedValue[] {
   return value !== undefined && 'items' in value ? value.items : [];
 }
 
-/** A map with these entries instead of those with the same keys. */
+/** Returns a copy of a map with these entries added, replacing any that have the same key. */
 export function withEntries(map: PlacedValue, values: Readonly<Record<string, PlacedValue>>): PlacedValue {
   const others = entriesOf(map).filter(({ key }) => !Object.hasOwn(values, key));
   const added = Object.entries(values).map(([key, value]) => ({ key, keyOffset: value.offset, value }));
@@ -53,7 +53,7 @@ export function withEntries(map: PlacedValue, values: Readonly<Record<string, Pl
 
 export interface PrintedValue {
   readonly text: string;
-  /** The offset at which the key or value at a position in the text is written. */
+  /** Maps a position in the printed text to the source offset of the key or value there. */
   readonly offsetAt: (at: Position) => number;
 }
 

@@ -25,7 +25,9 @@ import {
 
 export type YamlOptions = ParseOptions & DocumentOptions & SchemaOptions;
 
-/** What the two libraries read differently: tabs, other line breaks, directives, ends of documents and keys behind `?`. */
+/**
+ * Syntax that `js-yaml` and `yaml` read differently: tabs, unusual line breaks, directives, document markers, `?` keys.
+ */
 const UNUSUAL = /[\t\r\u0085\u2028\u2029\ufeff]|^(?:%|---|\.\.\.|[ -]*\?)/m;
 
 /** Number of events between two pauses. */
@@ -34,7 +36,7 @@ const SLICE_EVENTS = 1_000;
 const MAX_DEPTH = 50;
 
 // cspell:ignore yntfo
-/** A plain text that the schema may take for a number, a boolean or null. All others are strings. */
+/** Matches unquoted scalars that may be a number, a boolean, or null. All others are strings. */
 const MAYBE_TYPED = /^(?:$|[-+.\d~=<]|[yntfo].{0,4}$|e[-+\d])/i;
 
 const SCALAR_TYPES = {
@@ -63,7 +65,7 @@ export function* readPlainYaml(text: string, options: YamlOptions): Sliced<Node 
   return builder.root;
 }
 
-/** None if the text has an error. */
+/** Returns the parser events, or an empty list if the text has a syntax error. */
 function eventsOf(text: string): Event[] {
   try {
     return parseEvents(text, { maxDepth: MAX_DEPTH });
@@ -80,7 +82,7 @@ class NodeBuilder {
   private readonly open: (YAMLMap | YAMLSeq)[] = [];
   /** The key whose value comes next. */
   private key: Scalar | null = null;
-  /** The offset behind what was read last. */
+  /** The offset just past the last token that was read. */
   private end = 0;
 
   constructor(
@@ -90,7 +92,7 @@ class NodeBuilder {
     this.schema = new Document(undefined, options).schema;
   }
 
-  /** False: the text is left to `yaml`. */
+  /** Adds an event to the tree. Returns false if the text needs the `yaml` package after all. */
   take(event: Event): boolean {
     if (event.type === EVENT_ID.DOCUMENT) return this.root === null;
     if (event.type === EVENT_ID.POP) {
@@ -117,7 +119,7 @@ class NodeBuilder {
       this.key = null;
     } else {
       if (!(node instanceof Scalar) || node.source === '<<') return false;
-      // `js-yaml` takes a key behind an item of a list, as in `- "a" b: c`.
+      // `js-yaml` wrongly accepts a key that follows a list item, as in `- "a" b: c`.
       if (!parent.flow && parent.items.length > 0 && !this.beginsLine(node.range![0])) return false;
       this.key = node;
     }
@@ -134,7 +136,7 @@ class NodeBuilder {
     return node;
   }
 
-  /** Events do not say where a list or map ends: behind its bracket, or with its last line. */
+  /** Ends the innermost collection. Events don't give its end, which is its closing bracket or its last line. */
   private close(): void {
     const node = this.open.pop();
     if (node === undefined) return;

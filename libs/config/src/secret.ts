@@ -1,8 +1,9 @@
+/** The text that is shown in place of a secret, as in Alertmanager. */
 export const HIDDEN = '<secret>';
 
 /* eslint-disable no-restricted-syntax -- Unlike `private value`, `#value` is not copied, compared or serialised. */
 
-/** A value that is never shown in logs, messages and responses, unless it is empty. */
+/** A string that prints as `<secret>` in logs, messages, and responses. An empty secret prints as an empty string. */
 export class Secret {
   readonly #value: string;
 
@@ -10,7 +11,7 @@ export class Secret {
     this.#value = value;
   }
 
-  /** For the code that sends the value. */
+  /** Returns the actual value. Call it only where the value is sent. */
   reveal(): string {
     return this.#value;
   }
@@ -30,7 +31,7 @@ export class Secret {
 
 /* eslint-enable no-restricted-syntax */
 
-/** No schema knows the parameters and labels that users add, so only their names can tell. */
+/** No schema describes user-defined parameters and labels, so we can only guess from their names which are secret. */
 const SECRET_NAME = /(?:password|passphrase|secrets?|token|credentials|key|auth|authorization|cookie|sig|signature)$/i;
 const PASSWORD = /(:\/\/[^\s/@:"']*):[^\s/"']*@/g;
 const PARAMETER = /([?&][\w.-]*)=[^\s&#"',?]+/g;
@@ -41,11 +42,12 @@ export function hideUrlSecrets(text: string): string {
   return text.replace(PASSWORD, '$1:xxxxx@').replace(PARAMETER, hide);
 }
 
+/** Returns whether a parameter or label name suggests a secret, such as `api_key` or `password`. */
 export function isSecretName(name: string): boolean {
   return SECRET_NAME.test(name);
 }
 
-/** Parameters or labels that users have added, as they may be shown. */
+/** Returns user-defined parameters or labels with secret-looking values and URL credentials redacted. */
 export function hideSecretValues(values: Readonly<Record<string, string>>): Record<string, string> {
   const shown = Object.entries(values).map(([name, text]) => [
     name,

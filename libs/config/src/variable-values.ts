@@ -1,9 +1,12 @@
-/** Docker's `--env-file` and the list form of `environment` in Compose take quotes for a part of the value. */
+/**
+ * Returns whether a value is wrapped in quotes. Docker's `--env-file` and the list form of `environment` in Compose
+ * keep quotes as part of the value.
+ */
 export function isInQuotes(value: string): boolean {
   return /^(?:"[^"]*"|'[^']*')$/.test(value);
 }
 
-/** Does not contain the value, which may be secret. */
+/** Returns the message for a variable whose value is quoted. It leaves out the value, which may be secret. */
 export function quotesMessage(name: string): string {
   return `the value of ${name} is in quotes, which Docker does not remove: write ${name}=VALUE without them`;
 }

@@ -8,14 +8,16 @@ import { sourceText, type YamlDocument, type YamlFinding } from './yaml-document
 /** Values of environment variables by name. */
 export type Variables = Readonly<Record<string, string | undefined>>;
 
-/** Ends messages about a variable in a file without them. */
+/** The end of the message about a `${NAME}` in a file where variables are not expanded. */
 export const VARIABLE_NOT_REPLACED = 'variables are not replaced in this file';
 
-/** `${NAME}` and `%{NAME}`. After a second `$` or `%` they are text. */
+/** Matches `${NAME}` and `%{NAME}`. Doubling the `$` or `%` escapes the reference. */
 const REFERENCE = /([$%])(\1?)\{([^{}\n]*)\}/g;
 
-/** What stands for the special characters of a reference while YAML is parsed. So `${NAME}` needs no quotes, and values
- *  can contain anything. These characters are for private use. */
+/**
+ * Private-use characters that stand in for a reference's special characters while the YAML is parsed. That way,
+ * `${NAME}` needs no quotes and values can contain anything.
+ */
 const MASKS: Readonly<Record<string, string>> = { $: '\ue000', '%': '\ue001', '{': '\ue002', '}': '\ue003' };
 
 const EMPTY_ADVICE = 'give it a value. Docker Compose passes on variables that are not set as empty ones';
@@ -25,13 +27,14 @@ export function maskReferences(text: string): string {
   return text.replace(REFERENCE, (reference) => reference.replace(/[$%{}]/g, (character) => MASKS[character]!));
 }
 
-/** Restores a text, such as a message about the document. */
+/** Undoes `maskReferences`, for example in an error message that quotes the document. */
 export function unmaskReferences(text: string): string {
   return text.replace(/[\ue000-\ue003]/g, (mask) => '$%{}'[mask.charCodeAt(0) - 0xe000]!);
 }
 
+/** A problem with a variable reference. */
 export interface VariableFinding extends YamlFinding {
-  /** If not, the variable has a value that is probably a mistake. */
+  /** True if the variable is not set, and false if it has a value that is probably a mistake. */
   readonly isMissing: boolean;
 }
 
@@ -52,7 +55,7 @@ export function replaceVariables(document: YamlDocument, variables: Variables): 
         });
       if (value === undefined) report(missingMessage(name, reference, variables));
       else if (isInQuotes(value)) report(quotesMessage(name));
-      // An empty part of a text can be meant.
+      // An empty variable inside a longer string may be intentional.
       else if (value === '' && written === reference) report(`environment variable ${name} is empty: ${EMPTY_ADVICE}`);
     });
     scalar.source = text;
@@ -71,7 +74,7 @@ function missingMessage(name: string, reference: string, variables: Variables): 
   return `environment variable ${name} is not set${suggestion || `: set it, or write ${asText}`}`;
 }
 
-/** A text with the values of all variables that are set. */
+/** Replaces references with the values of variables. A reference to an unset variable is left as it is. */
 export function withValues(
   text: string,
   variables: Variables,

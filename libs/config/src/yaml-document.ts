@@ -19,9 +19,9 @@ export type YamlPath = readonly (string | number)[];
 export interface Position {
   readonly line: number;
   readonly column: number;
-  /** If it is not in the file that was read, but in another one. */
+  /** The file that the position is in. Absent if it is the file that was read. */
   readonly file?: string;
-  /** Where it is in an encoded text that begins there, such as `line 5 of alertmanager.yaml`. */
+  /** The position within an encoded text that starts here, such as `line 5 of alertmanager.yaml`. */
   readonly inText?: string;
 }
 
@@ -73,19 +73,19 @@ export class YamlDocument {
     for (const [alias, target] of targets) this.targets.set(alias, target);
   }
 
-  /** A value as it is written in the file. */
+  /** Returns the source text of a value, exactly as it is written in the file. */
   writtenAt({ node }: YamlPlace): string {
     return node?.range ? this.text.slice(node.range[0], node.range[1]) : '';
   }
 
-  /** Whether a value has an alias for something outside of it. */
+  /** Returns whether a value contains an alias whose anchor is outside the value. */
   hasOuterAlias({ node }: YamlPlace): boolean {
     const [start = 0, end = 0] = node?.range ?? [];
     const isInside = (other: Alias | YamlNode): boolean => startOf(other) >= start && startOf(other) < end;
     return [...this.targets].some(([alias, target]) => isInside(alias) && !isInside(target));
   }
 
-  /** The rest of the line that begins at an offset. */
+  /** Returns the text from `offset` to the end of its line. */
   lineFrom(offset: number): string {
     const end = this.text.indexOf('\n', offset);
     return this.text.slice(offset, end < 0 ? undefined : end);
@@ -95,12 +95,12 @@ export class YamlDocument {
     return this.position(this.offsetOf(path));
   }
 
-  /** Offset of the value at a path. If it does not exist, that of the closest parent. */
+  /** Returns the offset of the value at `path`, or of its closest existing ancestor. */
   offsetOf(path: YamlPath): number {
     return this.placeOf(path).offset;
   }
 
-  /** The value at a path. If it does not exist, the closest parent. */
+  /** Returns the value at `path`, or its closest existing ancestor. */
   placeOf(path: YamlPath): YamlPlace {
     let place = this.root;
     for (const step of path) {
@@ -111,7 +111,9 @@ export class YamlDocument {
     return place;
   }
 
-  /** The value below these keys. Undefined: there is none. Sees changes of the maps, unlike `placeOf`. */
+  /**
+   * Returns the value under these nested keys, or undefined. Unlike `findClosest`, it sees later changes to the maps.
+   */
   at(place: YamlPlace | undefined, ...keys: readonly string[]): YamlPlace | undefined {
     let found = place;
     for (const key of keys) {
@@ -121,19 +123,19 @@ export class YamlDocument {
     return found;
   }
 
-  /** '': there is none, or it is no text. */
+  /** Returns the scalar under these nested keys, or `''` if it is missing or not a scalar. */
   textAt(place: YamlPlace | undefined, ...keys: readonly string[]): string {
     const node = this.at(place, ...keys)?.node;
     return isScalar(node) ? sourceText(node) : '';
   }
 
-  /** Empty: there is none, or it is no list. */
+  /** Returns the items of the list under these nested keys. Empty if it is missing or not a list. */
   itemsAt(place: YamlPlace | undefined, ...keys: readonly string[]): YamlPlace[] {
     const list = this.at(place, ...keys);
     return isSeq(list?.node) ? this.items(list.node, list.path) : [];
   }
 
-  /** Empty: there is none, or it is no map. */
+  /** Returns the entries of the map under these nested keys. Empty if it is missing or not a map. */
   entriesAt(place: YamlPlace | undefined, ...keys: readonly string[]): YamlEntry[] {
     const map = this.at(place, ...keys);
     return isMap(map?.node) ? this.entries(map.node, map.path) : [];
@@ -143,7 +145,7 @@ export class YamlDocument {
     return { ...this.positionOf(path), path, message };
   }
 
-  /** The entries in the file, including repeated keys, then those added by merge keys (`<<`). */
+  /** Returns a map's own entries, including duplicates, followed by those that merge keys (`<<`) add. */
   entries(map: YAMLMap, path: YamlPath): YamlEntry[] {
     const own: YamlEntry[] = [];
     const merged: YamlEntry[] = [];
@@ -174,7 +176,7 @@ export class YamlDocument {
     if (!isMap(node)) return undefined;
     let values = this.lookedUp.get(node);
     if (values === undefined) {
-      // The first one of repeated keys counts.
+      // The first of several duplicate keys wins.
       values = new Map(
         this.entries(node, path)
           .map(({ key, value }) => [key, value] as const)
@@ -214,27 +216,27 @@ export class YamlDocument {
   }
 }
 
-/** The text of a scalar without quotes. For string fields, which also accept `1.50` or `yes`. */
+/** Returns a scalar's text without quotes. String fields use it so that they also accept `1.50` or `yes`. */
 export function sourceText(scalar: Scalar): string {
   return scalar.source ?? String(scalar.value);
 }
 
-/** `FILE:LINE:COL: message`. */
+/** Formats a finding as `FILE:LINE:COL: message`. */
 export function findingText(file: string, finding: YamlFinding): string {
   return `${finding.file ?? file}:${finding.line}:${finding.column}: ${messageOf(finding)}`;
 }
 
-/** The message, with the place in an encoded text. */
+/** Returns a finding's message, prefixed with its position in an encoded text if it has one. */
 export function messageOf({ inText, message }: Pick<YamlFinding, 'inText' | 'message'>): string {
   return inText === undefined ? message : `${inText}: ${message}`;
 }
 
-/** One line for each finding: `FILE:LINE:COL: message`. */
+/** Formats findings as `FILE:LINE:COL: message`, one per line. */
 export function findingLines(file: string, findings: readonly YamlFinding[]): string {
   return findings.map((finding) => findingText(file, finding)).join('\n');
 }
 
-/** Sorts findings in the order of the file. Those in other files follow. */
+/** Compares positions in file order. Positions in other files sort last. */
 export function byPosition(a: Position, b: Position): number {
   return Number(a.file !== undefined) - Number(b.file !== undefined) || a.line - b.line || a.column - b.column;
 }
@@ -244,7 +246,7 @@ export function isMergeKey(key: unknown): boolean {
   return isScalar(key) && key.type === 'PLAIN' && key.source === '<<';
 }
 
-/** Offset of a node; `aroundOffset` if there is none. */
+/** Returns the offset where a node starts, or `aroundOffset` if `raw` is not a node. */
 export function startOf(raw: unknown, aroundOffset = 0): number {
   return isAlias(raw) || isScalar(raw) || isMap(raw) || isSeq(raw) ? (raw.range?.[0] ?? aroundOffset) : aroundOffset;
 }

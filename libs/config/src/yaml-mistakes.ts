@@ -8,7 +8,7 @@ export interface YamlSyntaxError {
   readonly message: string;
 }
 
-/** The first syntax error of each line, in words for users. Most others are consequences of it. */
+/** Returns the first syntax error of each line, reworded for users. Further errors on a line usually follow from it. */
 export function syntaxErrors(
   errors: readonly Pick<YAMLError, 'pos' | 'message'>[],
   text: string,
@@ -28,10 +28,13 @@ export function syntaxErrors(
   });
 }
 
-/** Where in a line a mistake begins: `line`, `entry` behind the indentation and "- ", `value` behind the key. */
+/**
+ * Where a pattern is matched: at the start of the `line`, after the indentation and "- " (`entry`), or after the key
+ * (`value`).
+ */
 type Part = 'line' | 'entry' | 'value';
 
-/** Mistakes that the text of a line shows better than the error of the library does. */
+/** Common mistakes that are easier to recognize from the line's text than from the parser's error. */
 const MISTAKES: readonly (readonly [Part, RegExp, (found: string) => string])[] = [
   ['line', /^(?:<{7}|={7}|>{7})(?![<=>])/, () => 'left over from a merge with git: resolve the conflict'],
   ['line', /^\s*\{\{/, () => UNRENDERED_HELM],
@@ -60,7 +63,10 @@ function mistakeInLine(text: string, offset: number): YamlSyntaxError | null {
   return null;
 }
 
-/** The library reports a missing quote at the end of the file. */
+/**
+ * Moves the error for a missing closing quote from the end of the file, where the parser reports it, to the opening
+ * quote.
+ */
 function unclosedQuote(text: string, message: string): YamlSyntaxError | null {
   const [, mark] = /^Missing closing (.)quote$/.exec(message) ?? [];
   if (mark === undefined) return null;
@@ -70,7 +76,7 @@ function unclosedQuote(text: string, message: string): YamlSyntaxError | null {
   return { offset: Math.max(offset, 0), message: `missing closing ${mark} of the text that begins here` };
 }
 
-/** The library reports a key that is indented like the continuation of a text where the text begins. */
+/** Moves the error for an over-indented key to that key. The parser reports it at the start of the previous value. */
 function indentedTooFar(text: string, offset: number, message: string): YamlSyntaxError | null {
   if (!message.startsWith('Nested mappings')) return null;
   const colon = /:(?=\s)/g;
@@ -82,7 +88,7 @@ function indentedTooFar(text: string, offset: number, message: string): YamlSynt
   return { offset: line + indent, message: 'indented too far: all keys of a map begin in the same column' };
 }
 
-/** Errors of the library, and what to tell users. */
+/** The errors of the `yaml` package, each with the message that users see instead. */
 const MEANINGS: readonly (readonly [RegExp, string])[] = [
   [
     /^Unexpected block-seq-ind on same line with key$/,
@@ -126,7 +132,7 @@ function meaningOf(message: string): string {
 /** Names that only templates of Helm contain. */
 const HELM = /\.(?:Values|Release|Chart|Capabilities|Files)\b|\b(?:toYaml|n?indent|include|tpl|required)\b/;
 
-/** What to write instead of `{{ … }}` outside of quotes, which YAML reads as a map. */
+/** Returns the advice for an unquoted `{{ … }}`, which YAML reads as a map. */
 function quoteTemplate(text: string): string {
   if (HELM.test(text)) return UNRENDERED_HELM;
   const quoteMark = text.includes("'") ? '"' : "'";
@@ -137,10 +143,10 @@ function quoteTemplate(text: string): string {
 const UNRENDERED_HELM = 'this is a template for Helm: render it first, with "helm template"';
 const UNRENDERED_JINJA = 'this is a template for Jinja: render it first, for example with Ansible';
 
-/** Longer lists of names help nobody. */
+/** An error lists the valid field names only if there are at most this many. */
 const MAX_NAMES = 6;
 
-/** `below`: names of other fields that have such a field. */
+/** Returns the message for an unknown field. `below` names the sibling fields under which the field would be valid. */
 export function unknownField(written: string, known: readonly string[], below: readonly string[]): string {
   const [parent] = below;
   if (parent !== undefined) return `${quote(written)} belongs below ${quote(parent)}: check the indentation`;
@@ -149,12 +155,15 @@ export function unknownField(written: string, known: readonly string[], below: r
   return `unknown field ${quote(written)}${suggestion || all}`;
 }
 
-/** Whether a message is that of `unknownField`. */
+/** Returns whether a message was produced by `describeUnknownField`. */
 export function isUnknownField(message: string): boolean {
   return /^unknown field |: check the indentation$/.test(message) && !message.startsWith('expected ');
 }
 
-/** A value of another type than its field. `expected`: such as `a list`. `isSecret`: the message must not contain it. */
+/**
+ * Returns the message for a value of the wrong type. `expected` is a phrase such as `a list`. If `isSecret` is true,
+ * the message leaves out the value.
+ */
 export function wrongValue(place: YamlPlace, expected: string, document: YamlDocument, isSecret: boolean): string {
   const { node } = place;
   if (isMap(node)) {
@@ -174,7 +183,7 @@ function adviceFor(node: YamlNode | null, expected: string): string {
   return isText && WITHOUT_QUOTES[expected]?.test(sourceText(node)) ? ': remove the quotes' : '';
 }
 
-/** Texts that have the expected type without quotes. */
+/** Matches strings that would have the expected type if they weren't quoted. */
 const WITHOUT_QUOTES: Readonly<Record<string, RegExp>> = {
   'true or false': /^(?:true|false)$/,
   'a number': /^-?\d+(?:\.\d+)?$/,
@@ -182,7 +191,9 @@ const WITHOUT_QUOTES: Readonly<Record<string, RegExp>> = {
   'a whole number from 0': /^\d+$/,
 };
 
-/** The first ten characters. Texts have quotes, as in `"5"` for a number. */
+/**
+ * Formats a value for an error message, truncated to ten characters. Strings are quoted to set `"5"` apart from `5`.
+ */
 function shown(scalar: Scalar): string {
   const text = sourceText(scalar);
   const short = text.length > 10 ? `${text.slice(0, 7)}...` : text;

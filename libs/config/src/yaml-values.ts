@@ -4,15 +4,15 @@ import { sourceText, type YamlDocument, type YamlFinding, type YamlPath, type Ya
 
 /** A document as plain values. */
 export interface YamlValues {
-  /** Maps, lists, null and strings: all other values are their source text, such as `1.50`. */
+  /** The document as objects, arrays, null, and strings. Every other scalar becomes its source text, such as `1.50`. */
   readonly value: unknown;
   /** Errors about repeated keys, and keys that are not strings. */
   readonly findings: readonly YamlFinding[];
-  /** An error at the key or list element with this path. If it does not exist, at the closest parent. */
+  /** Creates a finding at the key or list item with this path, or at its closest existing ancestor. */
   finding(path: YamlPath, message: string): YamlFinding;
 }
 
-/** Reads a document in which all scalars are strings. */
+/** Converts a document into plain values, reading every scalar as a string. */
 export function yamlValues(document: YamlDocument): YamlValues {
   const findings: YamlFinding[] = [];
   const at = (offset: number, path: YamlPath, message: string): YamlFinding => ({

@@ -1,7 +1,9 @@
 import { type Labels, sortedNames } from './label-set';
 
-/** The identity of a label set: FNV-1a 64 over `name 0xFF value 0xFF` of all labels by name, as 16 hex digits. The API shows it. Source:
- *  Prometheus `model.LabelSet.Fingerprint`. */
+/**
+ * Returns the fingerprint that identifies a label set in the API, as 16 hex digits. It is the 64-bit FNV-1a hash of
+ * `name 0xFF value 0xFF` for all labels, sorted by name. Source: Prometheus's `model.LabelSet.Fingerprint`.
+ */
 export function fingerprint(labels: Labels): string {
   const names = sortedNames(labels);
   const texts = new Array<string>(2 * names.length);
@@ -9,7 +11,7 @@ export function fingerprint(labels: Labels): string {
   return fnv1a64(texts, true);
 }
 
-/** FNV-1a 64 of the UTF-8 bytes of a text, as 16 hex digits. */
+/** Returns the 64-bit FNV-1a hash of a string's UTF-8 bytes, as 16 hex digits. */
 export function fnv1a64Hex(text: string): string {
   return fnv1a64([text], false);
 }
@@ -17,7 +19,10 @@ export function fnv1a64Hex(text: string): string {
 const DIGITS = Array.from('0123456789abcdef', (digit) => digit.charCodeAt(0));
 const digest = Array.from({ length: 16 }, () => 0);
 
-/** `isSeparated`: 0xFF follows each text. `areBytes`: each character is a byte of UTF-8, which is true of ASCII anyway. */
+/**
+ * Hashes the texts, each followed by 0xFF if `isSeparated`. `areBytes` means that they are already UTF-8, one byte per
+ * character.
+ */
 function fnv1a64(texts: readonly string[], isSeparated: boolean, areBytes = false): string {
   let upper = 0xcbf29ce4 | 0;
   let lower = 0x84222325 | 0;
@@ -34,7 +39,8 @@ function fnv1a64(texts: readonly string[], isSeparated: boolean, areBytes = fals
       lower = (second << 16) | (first & 0xffff);
     }
   }
-  // In one call: V8 stores concatenated strings as a tree, which needs 50% more memory, and twice the time as a key of a map.
+  // Build the string in one call. V8 stores a concatenated string as a tree, which takes 50% more memory and is twice
+  // as slow as a map key.
   for (let at = 0; at < 16; at++) digest[at] = DIGITS[((at < 8 ? upper : lower) >>> (28 - 4 * (at & 7))) & 15]!;
   return String.fromCharCode(...digest);
 }

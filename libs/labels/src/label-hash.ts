@@ -1,7 +1,9 @@
 import { type Labels, sortedNames } from './label-set';
 
-/** xxHash64 over `name 0xFF value 0xFF` of all labels by name, as 16 hex digits. Identifies alerts in Alertmanager's notification log.
- *  Source: Alertmanager `notify.hashAlert`. */
+/**
+ * Returns the hash that identifies an alert in Alertmanager's notification log, as 16 hex digits. It is the xxHash64 of
+ * `name 0xFF value 0xFF` for all labels, sorted by name. Source: Alertmanager's `notify.hashAlert`.
+ */
 export function labelHash(labels: Labels): string {
   const parts: Buffer[] = [];
   for (const name of sortedNames(labels)) {

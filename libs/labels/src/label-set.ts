@@ -8,7 +8,7 @@ import { quote } from '@tocsin/go/text/quote';
  */
 export type Labels = Readonly<Record<string, string>>;
 
-/** Valid label names. `classic`: ASCII letters, digits and `_`. `utf8`: any non-empty text. */
+/** Which label names are valid: ASCII letters, digits, and `_` for `classic`, or any non-empty string for `utf8`. */
 export type LabelNameMode = 'utf8' | 'classic';
 
 export const NO_LABELS: Labels = Object.freeze({});
@@ -18,13 +18,14 @@ export function labelsOf(pairs: Iterable<readonly [name: string, value: string]>
   return Object.fromEntries(pairs);
 }
 
+/** Returns a label's value, or undefined if it is missing. Safe for names such as `constructor` and `__proto__`. */
 export function labelValue(labels: Labels, name: string): string | undefined {
   // Inherited properties are never strings. This check is three times as fast as `Object.hasOwn`.
   const value: unknown = labels[name];
   return typeof value === 'string' ? value : undefined;
 }
 
-/** Removes labels without a value, which are the same as missing ones. */
+/** Returns the labels without those that have an empty value, which Prometheus treats as missing. */
 export function withoutEmpty(labels: Labels): Labels {
   for (const name in labels) {
     if (labels[name] === '') return labelsOf(Object.entries(labels).filter(([, value]) => value !== ''));
@@ -32,7 +33,7 @@ export function withoutEmpty(labels: Labels): Labels {
   return labels;
 }
 
-/** The names of a label set, ordered by bytes. */
+/** Returns the label names in UTF-8 byte order, as Go sorts them. */
 export function sortedNames(labels: Labels): string[] {
   const names = Object.keys(labels);
   // Most label sets are small and already sorted, so insertion sort is faster.
@@ -49,8 +50,10 @@ export function sortedNames(labels: Labels): string[] {
   return names;
 }
 
-/** Orders alerts and groups: first by number of labels. At the first difference by name, the side without that label comes first, or
- *  the smaller value. Source: Prometheus `model.LabelSet.Before`. */
+/**
+ * Compares the labels of alerts or groups. The set with fewer labels sorts first. Otherwise, at the first difference in
+ * name order, the set that lacks the label or has the smaller value does. Source: Prometheus's `model.LabelSet.Before`.
+ */
 export function compareLabelSets(a: Labels, b: Labels): number {
   const namesA = sortedNames(a);
   const namesB = sortedNames(b);
@@ -69,12 +72,12 @@ export function compareSeriesLabels(a: Labels, b: Labels): number {
   return compareLabelTexts(labelTexts(a), labelTexts(b));
 }
 
-/** Names and values by name, for those who compare the same label sets many times. */
+/** Returns `[name, value, name, value, …]` sorted by name, for callers that compare the same label sets many times. */
 export function labelTexts(labels: Labels): readonly string[] {
   return sortedNames(labels).flatMap((name) => [name, labels[name]!]);
 }
 
-/** The same as `compareSeriesLabels`, for results of `labelTexts`. */
+/** Compares two results of `flattenLabels`, in the same order as `compareSeriesLabels`. */
 export function compareLabelTexts(a: readonly string[], b: readonly string[]): number {
   const common = Math.min(a.length, b.length);
   for (let at = 0; at < common; at++) {
@@ -84,20 +87,21 @@ export function compareLabelTexts(a: readonly string[], b: readonly string[]): n
   return a.length - b.length;
 }
 
+/** Returns whether two label sets have the same names and values, in any order. */
 export function labelSetsEqual(a: Labels, b: Labels): boolean {
   if (a === b) return true;
   const names = Object.keys(a);
   return names.length === Object.keys(b).length && names.every((name) => labelValue(b, name) === a[name]);
 }
 
-/** `{name="value", …}` by name. Source: Prometheus `LabelSet.String`. */
+/** Formats labels as `{name="value", …}`, sorted by name. Source: Prometheus's `LabelSet.String`. */
 export function labelSetText(labels: Labels): string {
   return `{${sortedNames(labels)
     .map((name) => `${name}=${quote(labels[name]!)}`)
     .join(', ')}}`;
 }
 
-/** The labels with these names. */
+/** Returns the labels with these names, skipping any that are missing. */
 export function pickLabels(labels: Labels, names: Iterable<string>): Labels {
   const picked: [string, string][] = [];
   for (const name of names) {
@@ -109,12 +113,14 @@ export function pickLabels(labels: Labels, names: Iterable<string>): Labels {
 
 const classicName = /^[a-zA-Z_][a-zA-Z0-9_]*$/;
 
+/** Returns whether a label name is valid under Prometheus's classic or UTF-8 naming rules. */
 export function isValidLabelName(name: string, mode: LabelNameMode): boolean {
   return mode === 'classic' ? classicName.test(name) : name !== '' && name.isWellFormed();
 }
 
 const classicMetricName = /^[a-zA-Z_:][a-zA-Z0-9_:]*$/;
 
+/** Returns whether a metric name is valid. Unlike label names, classic metric names may contain colons. */
 export function isValidMetricName(name: string, mode: LabelNameMode): boolean {
   return mode === 'classic' ? classicMetricName.test(name) : name.isWellFormed();
 }

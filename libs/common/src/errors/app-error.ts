@@ -11,5 +11,5 @@ export class AppError extends Error {
   }
 }
 
-/** The matchers of a request are invalid or need too much work. The client gets the message, with status 400. */
+/** The error for a request whose matchers are invalid or too expensive. The client gets the message with status 400. */
 export class RefusedQuery extends Error {}

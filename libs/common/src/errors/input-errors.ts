@@ -4,12 +4,12 @@ import { reasonOf } from '../log/log';
 
 /** An error in a JSON or YAML value. */
 export interface InputError {
-  /** Empty: the value as a whole. */
+  /** The keys and list indexes that lead to the invalid part. Empty if the error concerns the whole value. */
   readonly path: readonly (string | number)[];
   readonly message: string;
 }
 
-/** The errors reported by zod, with the messages that Tocsin uses. */
+/** Converts a zod error into one `InputError` per problem, with Tocsin's wording for wrong types and unknown fields. */
 export function inputErrors(error: z.ZodError): InputError[] {
   return error.issues.flatMap((issue): InputError[] => {
     const path = issue.path.map((step) => (typeof step === 'symbol' ? String(step) : step));
@@ -34,24 +34,25 @@ const TYPES: Readonly<Record<string, string>> = {
   undefined: 'nothing',
 };
 
-/** `alerts[0].labels: expected an object, got a list`. */
+/** Formats an error with its path, such as `alerts[0].labels: expected an object, got a list`. */
 export function inputErrorText({ path, message }: InputError): string {
   return path.length === 0 ? message : `${pathText(path)}: ${message}`;
 }
 
-/** One line for each error, see `firstLines`. */
+/** Formats one error per line, up to the limit of `joinErrorLines`. */
 export function inputErrorLines(errors: readonly InputError[]): string {
   return firstLines(errors.map(inputErrorText));
 }
 
 const MAX_LINES = 100;
 
-/** The first 100 errors, and how many more there are. */
+/** Joins the first 100 errors with newlines, and adds a line that counts the rest. */
 export function firstLines(errors: readonly string[]): string {
   const more = errors.length - MAX_LINES;
   return more > 0 ? [...errors.slice(0, MAX_LINES), `and ${more} more errors`].join('\n') : errors.join('\n');
 }
 
+/** Formats a path such as `alerts[0].labels`. */
 export function pathText(path: InputError['path']): string {
   return path.reduce<string>((text, step) => {
     if (typeof step === 'number') return `${text}[${step}]`;
@@ -61,24 +62,24 @@ export function pathText(path: InputError['path']): string {
 
 const REASONS: Readonly<Record<string, string>> = {
   ENOENT: 'no such file',
-  EISDIR: 'it is a folder',
-  ENOTDIR: 'part of the path is not a folder',
+  EISDIR: 'it is a directory',
+  ENOTDIR: 'part of the path is not a directory',
   EACCES: 'permission denied',
 };
 
-/** Why a file could not be read, without its path. */
+/** Returns why a file could not be read, such as `no such file`. Common reasons leave out the path. */
 export function fileReason(error: unknown): string {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   return REASONS[code] ?? reasonOf(error);
 }
 
-/** `, did you mean "receiver"?`, or nothing if no known name is similar. */
+/** Returns a suffix for an error message, such as `, did you mean "receiver"?`. Empty if no known name is similar. */
 export function didYouMean(written: string, known: Iterable<string>): string {
   const name = similarName(written, known);
   return name === null ? '' : `, did you mean ${quote(name)}?`;
 }
 
-/** The name that was probably meant, for `did you mean …`; null: none is similar enough. */
+/** Returns the name that the user probably meant, or null if none is close. Ignores case, `_`, `-`, and spaces. */
 export function similarName(written: string, names: Iterable<string>): string | null {
   const wanted = plain(written);
   let best: { readonly name: string; readonly distance: number } | null = null;
@@ -89,7 +90,7 @@ export function similarName(written: string, names: Iterable<string>): string | 
   return best !== null && best.distance <= Math.max(1, Math.floor(wanted.length / 4)) ? best.name : null;
 }
 
-/** Longer names are cut: comparing takes quadratic time. */
+/** Longer names are truncated, because comparing them takes quadratic time. */
 const MAX_LENGTH = 50;
 
 function plain(name: string): string {
@@ -99,7 +100,10 @@ function plain(name: string): string {
     .slice(0, MAX_LENGTH);
 }
 
-/** Number of letters to insert, remove, replace or swap. A name that contains the other one counts as similar. */
+/**
+ * Returns the number of insertions, deletions, substitutions, and swaps that turn `a` into `b`. The distance is at most
+ * 1 if one name contains the other.
+ */
 function distanceOf(a: string, b: string): number {
   if (a.length > 3 && b.length > 3 && (a.includes(b) || b.includes(a)))
     return Math.min(1, Math.abs(a.length - b.length));

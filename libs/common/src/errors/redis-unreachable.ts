@@ -1,6 +1,6 @@
 import { reasonOf } from '../log/log';
 
-/** Errors of the client if there is no connection or no response. */
+/** The messages that ioredis uses when there is no connection or no response. */
 const UNREACHABLE = [
   /^Command timed out/,
   /^Connection is closed/,
@@ -10,47 +10,50 @@ const UNREACHABLE = [
   /\bE(CONN|HOST|NET|PIPE|TIMEDOUT)/,
 ];
 
-/** Errors of a Redis that cannot do its work at the moment: after a failover, without memory, disk space or replicas, while loading or
- *  busy, or because a cluster has moved the data. Older versions put them into a longer message if they occur in a Lua command. */
+/**
+ * The error codes of a Redis server that temporarily can't run commands: after a failover, when it lacks memory, disk
+ * space, or replicas, while it is loading or busy, or because a cluster has moved the slot. Older Redis versions embed
+ * the code in a longer message if the error occurs in a Lua script.
+ */
 const REFUSING =
   /(^|: -)(READONLY|OOM|MISCONF|NOREPLICAS|MASTERDOWN|CLUSTERDOWN|LOADING|BUSY|MOVED|ASK|TRYAGAIN|CROSSSLOT) /;
 
-/** Errors if the user may not run a command, here or in a Lua command, or if the server or a proxy does not offer it. */
+/** The messages for a command that an ACL denies, directly or in a Lua script, or that the server or a proxy lacks. */
 const FORBIDDING =
   /^NOPERM |^ERR The user executing the script can't |ACL failure in script|(unknown|unsupported) (redis )?command|command (is )?not (allowed|available|supported|permitted)/i;
 
-/** Whether a command failed because Redis cannot execute it at the moment. */
+/** Returns whether Redis rejected a command for a temporary reason, such as `READONLY`, `OOM`, or `LOADING`. */
 export function isRedisRefusing(error: unknown): boolean {
   return error instanceof Error && REFUSING.test(error.message);
 }
 
-/** Whether a command failed because it is not allowed. */
+/** Returns whether a command failed because an ACL denies it or the server doesn't support it. */
 export function isRedisForbidding(error: unknown): boolean {
   return error instanceof Error && !isRedisRefusing(error) && FORBIDDING.test(error.message);
 }
 
-/** Why Redis cannot be used; null if the error has another cause. */
+/** Returns a short explanation of why Redis cannot be used, or null if the error has another cause. */
 export function redisProblem(error: unknown): string | null {
   if (isRedisUnreachable(error)) return 'Redis is unavailable';
   if (isRedisRefusing(error)) return 'Redis does not accept writes';
   return isRedisForbidding(error) ? 'Redis does not allow a command that is needed' : null;
 }
 
-/** Whether a command failed because Redis is unavailable. */
+/** Returns whether a command failed because there was no connection to Redis or no response. */
 export function isRedisUnreachable(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   return error.name === 'MaxRetriesPerRequestError' || UNREACHABLE.some((text) => text.test(error.message));
 }
 
-/** The client's error after trying all sentinels. They may have responded nevertheless. */
+/** The error that ioredis reports after it has tried every sentinel, even if some of them responded. */
 const SENTINELS_TRIED = /^All sentinels are unreachable\.[^.]*\.(?: Last error: (.*))?$/;
 
-/** The client's error after trying all nodes of a cluster. Its cause says more. */
+/** The error that ioredis reports after it has tried every node of a cluster. The details are in its `cause`. */
 const NODES_TRIED = 'Failed to refresh slots cache.';
 
 const NO_RESPONSE = /^(Socket timeout|Command timed out|timeout$)/;
 
-/** Why there is no connection; null if the error of the client contains no reason. */
+/** Returns why connecting to Redis failed, or null if the ioredis error gives no reason. */
 export function whyUnreachable(error: unknown): string | null {
   if (error instanceof Error && error.message === NODES_TRIED && error.cause) return whyUnreachable(error.cause);
   const reason = reasonOf(error);

@@ -1,14 +1,14 @@
 import { reasonOf } from '../log/log';
 import type { Clock, Timer } from '../time/clock';
 
-/** `error`: for the operator. */
+/** The result of a failed configuration reload. `error` is a message for the operator. */
 export type ReloadFailure = { readonly ok: false; readonly error: string };
 
-/** First pause before a failed reload is repeated, ms. It doubles with each further failure. */
+/** The delay before the first retry of a failed reload. It doubles after each further failure. */
 const FIRST_PAUSE_MS = 5_000;
 const MAX_PAUSE_MS = 5 * 60_000;
 
-/** Runs one reload at a time, because each replaces what is in use. */
+/** Runs configuration reloads one at a time, and retries failed ones with exponential backoff on request. */
 export class Reloads<Result extends { readonly ok: boolean }> {
   private running: Promise<Result> | null = null;
   private next: Promise<Result | ReloadFailure> | null = null;
@@ -20,8 +20,10 @@ export class Reloads<Result extends { readonly ok: boolean }> {
     private readonly clock: Clock,
   ) {}
 
-  /** Calls during a reload share the next one, because the current one may have read the files before they were
-   *  changed. */
+  /**
+   * Starts a reload. Calls that arrive during a reload share one follow-up reload, because the running one may have
+   * read the files before they changed.
+   */
   reload(): Promise<Result | ReloadFailure> {
     if (this.isStopped) return Promise.resolve({ ok: false, error: 'not reloaded: shutting down' });
     if (this.running === null) return this.start();
@@ -33,12 +35,15 @@ export class Reloads<Result extends { readonly ok: boolean }> {
     return this.next;
   }
 
-  /** For a change that Tocsin has noticed itself: nobody would repeat a failed reload. Returns the first result. */
+  /**
+   * Reloads, and keeps retrying in the background until a reload succeeds. Returns the result of the first attempt. Use
+   * it for changes that Tocsin detects by itself, where no operator would retry.
+   */
   reloadUntilDone(): Promise<Result | ReloadFailure> {
     return this.reloadOrRepeat(FIRST_PAUSE_MS);
   }
 
-  /** Reloads after a pause, and until a reload succeeds. */
+  /** Schedules a reload after `pauseMs`, and retries with backoff until one succeeds. */
   repeatLater(pauseMs = FIRST_PAUSE_MS): void {
     this.repetition?.cancel();
     if (this.isStopped) return;
@@ -47,7 +52,7 @@ export class Reloads<Result extends { readonly ok: boolean }> {
     });
   }
 
-  /** Resolves when the current reload has finished. No other one starts. */
+  /** Prevents further reloads, and resolves when the current one has finished. */
   async stop(): Promise<void> {
     this.isStopped = true;
     this.repetition?.cancel();

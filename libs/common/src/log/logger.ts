@@ -5,13 +5,13 @@ import { type Log, type LogLevel, logTo, withReasons } from './log';
 export interface LoggerOptions {
   readonly level: LogLevel;
   readonly format: 'logfmt' | 'json';
-  /** Translates a position in the compiled program. Default: `FILE:LINE`. */
+  /** Maps a position in the bundle to one in the source. By default, the position in the bundle is logged. */
   readonly sourceOf?: (file: string, line: string) => string | undefined;
-  /** Default: standard error. */
+  /** Receives each formatted line. Defaults to writing to standard error. */
   readonly write?: (line: string) => void;
 }
 
-/** A log in Alertmanager's format: `time=… level=INFO source=FILE:LINE msg="…" KEY=VALUE`. */
+/** Creates a logger that writes Alertmanager's format: `time=… level=INFO source=FILE:LINE msg="…" KEY=VALUE`. */
 export function createLogger({
   level,
   format,
@@ -34,7 +34,7 @@ export function createLogger({
 
 type SourceOf = NonNullable<LoggerOptions['sourceOf']>;
 
-/** Position of the call of the log: the third one above this function, after its caller and `logTo`. */
+/** Returns the `FILE:LINE` of the log statement, which is three stack frames above this function. */
 function callerOf(sourceOf: SourceOf): string {
   const traced = { stack: '' };
   const { stackTraceLimit } = Error;

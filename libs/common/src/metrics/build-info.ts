@@ -5,18 +5,19 @@ export interface BuildInfo {
   readonly branch: string;
   readonly buildUser: string;
   readonly buildDate: string;
-  /** Such as `node24.23.0`. */
+  /** The Node.js version, such as `node24.23.0`. */
   readonly runtime: string;
   readonly platform: string;
   readonly arch: string;
 }
 
-/** Dashboards expect these names. */
+/** The labels of `*_build_info`. They keep their Go names because existing dashboards expect them. */
 export const BUILD_INFO_LABELS = ['version', 'revision', 'branch', 'goversion', 'goos', 'goarch'] as const;
 
-/** Go's names of platforms. */
+/** Go's names for platforms and architectures, keyed by the Node.js names. */
 const goNames: Readonly<Record<string, string>> = { x64: 'amd64', ia32: '386', win32: 'windows' };
 
+/** Returns the label values for `*_build_info`. `goversion` holds the Node.js version. */
 export function buildInfoLabels(build: BuildInfo): Record<(typeof BUILD_INFO_LABELS)[number], string> {
   const { version, revision, branch, runtime, platform, arch } = build;
   return {

@@ -6,7 +6,7 @@ export interface MetricDefinition {
   readonly labels: readonly string[];
   /** Upper bounds of a histogram. */
   readonly buckets?: readonly number[];
-  /** Of a summary, over the last five to ten minutes. */
+  /** The quantiles that a summary reports, calculated over the last five to ten minutes. */
   readonly quantiles?: readonly number[];
 }
 
@@ -15,6 +15,7 @@ type Definition<Type extends MetricDefinition['type'], Label extends string> = M
   readonly labels: readonly Label[];
 };
 
+/** Defines a counter for `registerMetrics`. */
 export function counter<const Label extends string = never>(
   name: string,
   help: string,
@@ -23,6 +24,7 @@ export function counter<const Label extends string = never>(
   return { type: 'counter', name, help, labels };
 }
 
+/** Defines a gauge for `registerMetrics`. */
 export function gauge<const Label extends string = never>(
   name: string,
   help: string,
@@ -31,7 +33,7 @@ export function gauge<const Label extends string = never>(
   return { type: 'gauge', name, help, labels };
 }
 
-/** Without quantiles, it has only sum and count. */
+/** Defines a summary for `registerMetrics`. Without quantiles, it exposes only `_sum` and `_count`. */
 export function summary<const Label extends string = never>(
   name: string,
   help: string,
@@ -41,9 +43,10 @@ export function summary<const Label extends string = never>(
   return { type: 'summary', name, help, labels, quantiles };
 }
 
-/** The default buckets of Go's client library, seconds. */
+/** The default buckets of Prometheus's Go client, in seconds. */
 export const DEFAULT_BUCKETS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10] as const;
 
+/** Defines a histogram for `registerMetrics`. `buckets` are the upper bounds, without `+Inf`. */
 export function histogram<const Label extends string = never>(
   name: string,
   help: string,

@@ -1,9 +1,9 @@
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry, Summary } from 'prom-client';
 import { counter, gauge, type MetricDefinition } from './metric-definition';
 
-/** Interval of event loop measurements, ms. They would cause most of the CPU usage of an idle notifier if they were frequent. */
+/** How often the event loop lag is sampled. Frequent sampling would dominate the CPU usage of an idle notifier. */
 const LAG_INTERVAL_MS = 1_000;
-/** Without measurements, the library reports a huge minimum. It is ignored. */
+/** Until it has a sample, prom-client reports a huge minimum lag. Values above this limit are ignored. */
 const MAX_LAG_SECONDS = 1e6;
 
 /** The metrics of an application, including those of the process (`process_*`, `nodejs_*`). */
@@ -12,7 +12,6 @@ export class MetricsRegistry extends Registry {
   private readonly others: { metrics(): Promise<string> }[] = [];
   private readonly scrapes: ReturnType<typeof registerMetrics<typeof scrapeMetrics>> | null = null;
 
-  /** `ofProcess`: whether to include the metrics of the process. */
   constructor(ofProcess = true) {
     super();
     if (!ofProcess) return;
@@ -34,7 +33,7 @@ export class MetricsRegistry extends Registry {
     this.others.push(other);
   }
 
-  /** If a reader fails, its gauges keep their values: the other metrics are still needed. */
+  /** Renders all metrics. If a `beforeScrape` callback fails, its gauges keep their values and the scrape succeeds. */
   override async metrics(): Promise<string> {
     await Promise.allSettled(this.readers.map(async (read) => read()));
     this.scrapes?.inFlight.inc();
@@ -50,8 +49,10 @@ export class MetricsRegistry extends Registry {
   }
 }
 
-/** The library sets the time between two measurements instead of the delay. Between two quick scrapes there is no measurement, and the
- *  gauge keeps its value. */
+/**
+ * Makes an event loop lag gauge report the delay itself: prom-client sets it to the whole time between two samples. If
+ * there was no sample between two scrapes, the gauge keeps its value.
+ */
 function subtractInterval(gauge: Gauge): void {
   const set = gauge.set.bind(gauge);
   gauge.set = ((labels: object, seconds: number) => {
@@ -70,7 +71,7 @@ type MetricOf<Definition> = Definition extends { type: infer Type; labels: reado
         : Histogram<Label>
   : never;
 
-/** Registers metrics. Those without labels start at 0. */
+/** Registers the defined metrics and returns them under the same keys. Metrics without labels start at 0. */
 export function registerMetrics<const Definitions extends Readonly<Record<string, MetricDefinition>>>(
   registry: Registry,
   definitions: Definitions,
@@ -79,7 +80,7 @@ export function registerMetrics<const Definitions extends Readonly<Record<string
   return Object.fromEntries(metrics) as { readonly [Key in keyof Definitions]: MetricOf<Definitions[Key]> };
 }
 
-/** Each value is added to all buckets, so more of them cost more with each value. */
+/** The sliding window of summaries. It has few age buckets because every observation is added to each of them. */
 const AGED = { maxAgeSeconds: 600, ageBuckets: 2, compressCount: 10_000 };
 
 function register(registry: Registry, definition: MetricDefinition): Counter | Gauge | Histogram | Summary {
@@ -97,15 +98,15 @@ function register(registry: Registry, definition: MetricDefinition): Counter | G
   }
 }
 
-/** The metrics of Go's handler for `/metrics`. */
+/** The metrics that Go's `promhttp` handler exposes about scrapes of `/metrics`. */
 export const scrapeMetrics = {
-  requests: counter('promhttp_metric_handler_requests_total', 'Scrapes by the status they were answered with.', [
+  requests: counter('promhttp_metric_handler_requests_total', 'Scrapes by HTTP status code.', [
     'code',
   ]),
-  inFlight: gauge('promhttp_metric_handler_requests_in_flight', 'Scrapes being answered, this one included.'),
+  inFlight: gauge('promhttp_metric_handler_requests_in_flight', 'Scrapes in progress, including this one.'),
 } as const;
 
-/** Joins texts with metrics. If several have a metric, its description appears once. */
+/** Merges several texts in the exposition format, keeping one `HELP` and `TYPE` line per metric family. */
 export function joinMetrics(texts: readonly string[]): string {
   const families = new Map<string, string>();
   for (const family of texts.flatMap((text) => text.split(/^(?=# HELP )/m))) {

@@ -9,15 +9,17 @@ interface Lookup {
   readonly callbacks: LookupCallback[];
 }
 
-/** Lookups at a time in a thread. All threads of the process together can do 32 (see `UV_THREADPOOL_SIZE` in `bin/tocsin`), so dead
- *  scrape targets leave some to the notifier. */
+/**
+ * The most concurrent DNS lookups in one thread. The whole process can run 32 (see `UV_THREADPOOL_SIZE` in
+ * `bin/tocsin`), so dead scrape targets can't starve the notifier.
+ */
 const MAX_LOOKUPS = 12;
-/** Names that DNS did not answer last time are looked up only while fewer lookups than this are running. */
+/** A name whose last lookup timed out is looked up only while fewer than this many lookups are running. */
 const MAX_FOR_UNANSWERED = 4;
 
 /**
- * Limits concurrent lookups, and combines those of the same name. A lookup that DNS does not answer takes many seconds, and must not
- * delay those of other names.
+ * Wraps a DNS lookup function to limit concurrency and share lookups of the same name. A lookup that gets no response
+ * takes many seconds, and must not delay the lookups of other names.
  */
 export function limitLookups(lookup: LookupFunction): LookupFunction {
   const open = new Map<string, Lookup>();
@@ -54,12 +56,12 @@ export function limitLookups(lookup: LookupFunction): LookupFunction {
   };
 }
 
-/** Used for all connections of this thread. */
+/** The DNS lookup function for all connections of this thread. */
 export const lookupName: LookupFunction = limitLookups(dnsLookup);
 
 /**
- * How long to wait for an address of a host before trying the next one, ms. With the default of Node.js, 250 ms, the only address that
- * works is abandoned if a packet is lost, the server is on another continent, or this thread is busy. A lost packet is repeated after a
- * second. Connecting to Redis takes at most three seconds, for all addresses together.
+ * Sets how long Node.js waits for one address of a host before it tries the next. With the default of 250 ms, it
+ * abandons the only working address if a packet is lost, the server is far away, or this thread is busy. TCP
+ * retransmits after one second, and connecting to Redis may take three seconds for all addresses together.
  */
 setDefaultAutoSelectFamilyAttemptTimeout(2_000);

@@ -1,13 +1,15 @@
-/** How a value is written. A tag is `field * 8 + wire type`. */
+/** The protobuf wire types. A tag is `field number * 8 + wire type`. */
 export const WIRE_TYPE = { varint: 0, fixed64: 1, bytes: 2, fixed32: 5 } as const;
 
-/** The tag of a field whose value is a message, a text or bytes. */
+/** Returns the tag of a length-delimited field: a message, a string, or bytes. */
 export function bytesTag(field: number): number {
   return field * 8 + WIRE_TYPE.bytes;
 }
 
-/** Reads protobuf in place, without an object for each message. For few and small messages, `WireMessage` is simpler.
- *  Throws a `WireError` where the bytes are not protobuf. */
+/**
+ * A cursor that reads protobuf in place, without allocating an object per message. Its methods throw a `WireError` on
+ * malformed input. `WireMessage` is simpler to use for a few small messages.
+ */
 export class WireCursor {
   at = 0;
   private readonly view: DataView;
@@ -16,7 +18,7 @@ export class WireCursor {
     this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   }
 
-  /** An unsigned number. Above 2^53 it is not exact. */
+  /** Reads an unsigned varint. Loses precision above 2^53. */
   varint(): number {
     const { bytes } = this;
     let value = 0;
@@ -29,14 +31,14 @@ export class WireCursor {
     throw new WireError(this.at === bytes.length ? 'the message ends too early' : 'a number is longer than ten bytes');
   }
 
-  /** An `int64`. Beyond 2^53 it is not exact. */
+  /** Reads a signed `int64`. Loses precision beyond ±2^53. */
   int64(): number {
     const start = this.at;
     const value = this.varint();
     return this.at - start < 10 ? value : Number(BigInt.asIntN(64, this.uint64(start)));
   }
 
-  /** An exact unsigned number. `start`: where it begins. */
+  /** Reads an unsigned varint at offset `start` without losing precision. */
   uint64(start = this.at): bigint {
     this.at = start;
     this.varint();
@@ -45,7 +47,9 @@ export class WireCursor {
     return BigInt.asUintN(64, bits);
   }
 
-  /** Reads a length. Returns the end of what has this length, and checks that it is within `limit`. */
+  /**
+   * Reads the length prefix of a field, and returns the offset where its value ends. Throws if that is past `limit`.
+   */
   block(limit: number): number {
     const length = this.varint();
     const end = this.at + length;
@@ -53,7 +57,7 @@ export class WireCursor {
     return end;
   }
 
-  /** The place of the next eight bytes, which are skipped. */
+  /** Skips eight bytes, and returns the offset where they start. */
   fixed64(): number {
     const start = this.at;
     this.at += 8;
@@ -91,4 +95,5 @@ export class WireCursor {
   }
 }
 
+/** The error for bytes that are not valid protobuf. */
 export class WireError extends Error {}

@@ -1,10 +1,10 @@
 import { getOrAdd } from '../collections';
 import { WIRE_TYPE, WireCursor, WireError } from './wire-cursor';
 
-/** A message is read without a pause. */
+/** Bounds the time that parsing one message can block the event loop. */
 const MAX_FIELDS = 2_000_000;
 
-/** Reads the fields of a protobuf message without its definition. */
+/** A parsed protobuf message whose fields are read by number, without a schema. */
 export class WireMessage {
   private constructor(private readonly fields: ReadonlyMap<number, readonly WireValue[]>) {}
 
@@ -21,7 +21,7 @@ export class WireMessage {
     return new WireMessage(fields);
   }
 
-  /** '' if the field is missing. If it is repeated, the last value, as for all single fields. */
+  /** Returns a string field, or `''` if it is missing. As with all singular fields, the last occurrence wins. */
   text(field: number): string {
     const bytes = this.bytes(field);
     if (bytes === undefined) return '';
@@ -32,20 +32,20 @@ export class WireMessage {
     }
   }
 
-  /** 0 if the field is missing. */
+  /** Returns a varint field, or 0 if it is missing. */
   integer(field: number): bigint {
     const value = this.fields.get(field)?.at(-1) ?? 0n;
     if (typeof value === 'bigint') return value;
     throw new WireError(`field ${field} is not a number`);
   }
 
-  /** 0 if the field is missing. */
+  /** Returns a double field, or 0 if it is missing. */
   double(field: number): number {
     const bytes = this.fixed(field);
     return new DataView(bytes.buffer, bytes.byteOffset, 8).getFloat64(0, true);
   }
 
-  /** The bytes of a double, little-endian. Converting it to a number could change the bits of a NaN. */
+  /** Returns the little-endian bytes of a double field. Converting them to a number could change the bits of a NaN. */
   fixed(field: number): Uint8Array {
     const bytes = this.bytes(field) ?? new Uint8Array(8);
     if (bytes.length !== 8) throw new WireError(`field ${field} is not a double`);
@@ -61,12 +61,12 @@ export class WireMessage {
     return (this.fields.get(field) ?? []).map((value) => WireMessage.parse(bytesOf(value, field)));
   }
 
-  /** A repeated integer, packed or unpacked. */
+  /** Returns a repeated integer field, whether it is packed or not. */
   integers(field: number): bigint[] {
     return (this.fields.get(field) ?? []).flatMap((value) => (typeof value === 'bigint' ? value : unpack(value)));
   }
 
-  /** A repeated double, packed or unpacked. */
+  /** Returns a repeated double field, whether it is packed or not. */
   doubles(field: number): number[] {
     const bytes = Buffer.concat((this.fields.get(field) ?? []).map((value) => bytesOf(value, field)));
     if (bytes.length % 8 !== 0) throw new WireError(`field ${field} is not a list of doubles`);
@@ -83,7 +83,7 @@ export class WireMessage {
   }
 }
 
-/** Reads a file of messages, each preceded by its length. `isCut`: whether the file ends within a message. */
+/** Splits a file of length-prefixed messages. `isCut` is true if the file ends in the middle of a message. */
 export function splitMessages(file: Uint8Array): { messages: Uint8Array[]; isCut: boolean } {
   const messages: Uint8Array[] = [];
   const reader = new WireCursor(file);
@@ -96,7 +96,7 @@ export function splitMessages(file: Uint8Array): { messages: Uint8Array[]; isCut
   return { messages, isCut: false };
 }
 
-/** Varints are numbers, other values are bytes. */
+/** The value of a field: a `bigint` for a varint, and the raw bytes for all other wire types. */
 type WireValue = bigint | Uint8Array;
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });

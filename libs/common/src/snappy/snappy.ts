@@ -3,7 +3,7 @@ import type * as Snappy from 'snappy';
 
 let loaded: typeof Snappy | undefined;
 
-/** Loaded at its first use: it has native code, and only remote write and some pushes need it. */
+/** Loads the native module on first use, because only remote write and some pushes need it. */
 function snappy(): typeof Snappy {
   return (loaded ??= createRequire(import.meta.url)('snappy') as typeof Snappy);
 }
@@ -13,8 +13,10 @@ export function compress(bytes: Uint8Array): Uint8Array {
   return snappy().compressSync(bytes);
 }
 
-/** Reads Snappy's block format; null if the bytes are something else. It reserves as much memory as the block says: check
- *  `uncompressedLength` first. */
+/**
+ * Decompresses Snappy's block format, or returns null if the block is invalid. Allocates as much memory as the block
+ * declares, so check `readUncompressedLength` first.
+ */
 export function uncompress(block: Uint8Array): Uint8Array | null {
   const { uncompressSync } = snappy();
   try {
@@ -24,7 +26,7 @@ export function uncompress(block: Uint8Array): Uint8Array | null {
   }
 }
 
-/** How many bytes the block says that it contains; null if it does not begin with a length: a varint of at most 32 bits. */
+/** Returns the uncompressed size that a block declares, or null if it doesn't start with a varint of up to 32 bits. */
 export function uncompressedLength(block: Uint8Array): number | null {
   let length = 0;
   for (const [at, byte] of block.subarray(0, 5).entries()) {

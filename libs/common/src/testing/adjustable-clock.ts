@@ -1,7 +1,7 @@
 import { type Clock, MachineClock, type Timer } from '../time/clock';
 import type { SimulatedClock } from '../time/simulated-clock';
 
-/** A clock like that of a machine: the test can set the wall clock, and its monotonic clock is the simulated one. */
+/** A `MachineClock` for tests. Its monotonic time is simulated, and the test can step its wall clock with `setBy`. */
 export class AdjustableClock implements Clock {
   private readonly machine: MachineClock;
 

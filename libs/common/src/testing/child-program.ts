@@ -9,10 +9,10 @@ import { workerFile } from '../worker/worker-file';
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
 
-/** What programs can import. */
+/** The libraries that test programs can import. */
 const LIBRARIES = ['common', 'go', 'promql', 'promql-engine', 'series-store', 'state'];
 
-/** A process of a test that prints lines. */
+/** A child process that a test started, with the lines that it has printed. */
 export class ChildProgram {
   private output = '';
 

@@ -27,7 +27,7 @@ export class FakeClock extends SimulatedClock {
     return this.timers.length;
   }
 
-  /** Fires the next timer that is due until `untilMs`, and sets the time to its due time. False if there is none. */
+  /** Advances to the next timer that is due by `untilMs` and fires it. Returns false if there is none. */
   fireNext(untilMs: number): boolean {
     const timer = this.nextDue(untilMs);
     if (timer === undefined) return false;
@@ -63,7 +63,7 @@ export class FakeClock extends SimulatedClock {
 /** Number of event loop turns that `settle` waits. */
 const ROUNDS = 4;
 
-/** Waits for promises and immediates, which need no time. */
+/** Lets pending promises and `setImmediate` callbacks run, without advancing simulated time. */
 export async function settle(): Promise<void> {
   for (let round = 0; round < ROUNDS; round++) await new Promise((resolve) => setImmediate(resolve));
 }

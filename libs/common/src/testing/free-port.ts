@@ -1,8 +1,10 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
-/** `fetch` refuses some lower ports. Higher ones, also for the bus of a Redis Cluster (10 000 higher), are in the range that systems
- *  assign automatically. */
+/**
+ * The lowest port to use. `fetch` blocks some lower ports. Ports above our ranges would put the Redis Cluster bus,
+ * which is 10,000 higher, in the ephemeral range.
+ */
 const FIRST = 12_000;
 const RANGES = 20;
 const COUNT = 500;
@@ -10,10 +12,10 @@ const COUNT = 500;
 /** Each worker of a run has its own range. Otherwise one could take the port of a server that another one starts or restarts. */
 const range = (process.ppid + Number(process.env['VITEST_POOL_ID'] ?? process.pid)) % RANGES;
 
-/** Workers of two runs may share a range: those with successive ids start far apart. */
+/** Workers of two concurrent runs may share a range, so consecutive process IDs start far apart in it. */
 let next = process.pid * 309;
 
-/** A free port of 127.0.0.1, which is not returned again while its server is restarted. */
+/** Returns a free port on 127.0.0.1. Ports are handed out in turn, so a restarting server doesn't lose its port. */
 export async function freePort(): Promise<number> {
   for (;;) {
     const port = FIRST + range * COUNT + (next++ % COUNT);

@@ -1,4 +1,4 @@
-/** Processor time that a function needs, ms. Unlike a clock, it does not depend on how busy the machine is. */
+/** Returns the CPU time that a function uses, in ms. Unlike elapsed time, it doesn't depend on the machine's load. */
 export function processorMs(run: () => void): number {
   const before = process.cpuUsage();
   run();

@@ -7,7 +7,10 @@ const MINUTE_MS = 60 * SECOND_MS;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
 
-/** Largest first: the only order in which they can be written. `isWhole`: printed only if nothing remains. */
+/**
+ * The units from largest to smallest, which is the only valid order. A unit with `isWhole` is printed only if it
+ * divides the duration evenly.
+ */
 const units = [
   { name: 'y', ms: 365 * DAY_MS, isWhole: true },
   { name: 'w', ms: 7 * DAY_MS, isWhole: true },
@@ -18,10 +21,13 @@ const units = [
   { name: 'ms', ms: 1, isWhole: false },
 ] as const;
 
-/** Go keeps durations as ns in 64 bits. */
+/** The longest duration that Go can represent as int64 nanoseconds. */
 const MAX_MS = 9_223_372_036_854;
 
-/** Reads a duration of a configuration or an expression, such as `1h30m`. Source: Prometheus `model.ParseDuration`. */
+/**
+ * Parses a Prometheus duration such as `1h30m` into ms. Never throws; errors have Prometheus's text. Source:
+ * Prometheus's `model.ParseDuration`.
+ */
 export function parsePrometheusDuration(text: string): PrometheusDurationRead {
   if (text === '') return { ok: false, error: 'empty duration string' };
   if (text === '0') return { ok: true, ms: 0 };
@@ -47,14 +53,14 @@ function isUint64(digits: string): boolean {
   return digits.length < 20 || BigInt(digits) < 2n ** 64n;
 }
 
-/** The same with an optional minus sign. Source: Prometheus `model.ParseDurationAllowNegative`. */
+/** Parses a Prometheus duration that may be negative. Source: Prometheus's `model.ParseDurationAllowNegative`. */
 export function parseSignedPrometheusDuration(text: string): PrometheusDurationRead {
   if (!text.startsWith('-')) return parsePrometheusDuration(text);
   const read = parsePrometheusDuration(text.slice(1));
   return read.ok ? { ok: true, ms: 0 - read.ms } : read;
 }
 
-/** `1m30s`, `1w`, `0s`. Source: Prometheus `model.Duration.String`. */
+/** Formats a duration such as `1m30s`, `1w`, or `0s`. Source: Prometheus's `model.Duration.String`. */
 export function formatPrometheusDuration(ms: number): string {
   let text = '';
   let rest = ms;

@@ -3,11 +3,10 @@ import type { Clock, Timer } from './clock';
 
 export interface RepeatedOptions {
   readonly clock: Clock;
-  /** Time from the end of a round to the next one, ms. */
+  /** Returns the time from the end of one round to the start of the next. */
   readonly delayMs: () => number;
   readonly round: () => void | Promise<void>;
-  /** What the log says when a round throws, and when one succeeds again. Default: nothing, for rounds that report errors
-   *  themselves. */
+  /** The messages to log when a round throws and when one succeeds again. Omit it if rounds log their own errors. */
   readonly report?: { readonly log: Log; readonly failed: string; readonly recovered: string };
 }
 

@@ -1,22 +1,28 @@
-/** A stored time that is further in the future was written before the clock was set back, ms. Less is normal: clocks of instances
- *  differ slightly. */
+/**
+ * How far in the future a stored time may be because of clock skew between instances. A time beyond that must have been
+ * written before the clock was set back.
+ */
 export const MAX_AHEAD_MS = 5_000;
 
-/** Whether a time at which something happened, or until which something waits at most for `longestMs`, was set while the clock was
- *  ahead. */
+/**
+ * Returns whether a timestamp is so far in the future that the clock must have been set back since it was recorded. For
+ * a deadline, pass the longest legitimate wait as `longestMs`.
+ */
 export function wasSetAhead(atMs: number, nowMs: number, longestMs = 0): boolean {
   return atMs > nowMs + longestMs + MAX_AHEAD_MS;
 }
 
-/** Whether this time has passed since something happened in this process. If the clock was set back to before that, it has: otherwise a
- *  pause of seconds could last for days. */
+/**
+ * Returns whether `durationMs` has elapsed since `sinceMs`. Also returns true if the clock was set back to before
+ * `sinceMs`, because a wait of seconds could otherwise last for days.
+ */
 export function hasPassed(durationMs: number, sinceMs: number, nowMs: number): boolean {
   return nowMs >= sinceMs + durationMs || wasSetAhead(sinceMs, nowMs);
 }
 
-/** A time in which the clock was ahead. It had jumped forwards, and was set back later. */
+/** A period during which the clock was wrong: it had jumped forward and was later set back. */
 export interface TimeAhead {
-  /** When it began, by that clock, epoch ms. */
+  /** When the period began according to the wrong clock, in epoch ms. */
   readonly fromMs: number;
   readonly byMs: number;
 }

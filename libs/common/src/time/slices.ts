@@ -1,24 +1,29 @@
-/** Long work that others can interrupt: each `yield` is a place where it may pause. Core functions return it instead of
- *  being `async`. */
+/**
+ * A long computation that can be interrupted: each `yield` is a point where it may give way to the event loop. Pure
+ * functions return this instead of being `async`. Run it with `runInSlices` or `runToCompletion`.
+ */
 export type Sliced<T> = Generator<void, T, void>;
 
-/** Runs the work without pauses, where nothing else has to run meanwhile, as in tests and commands. */
+/** Runs the work synchronously. Use it where blocking the event loop is harmless, such as in tests and CLI commands. */
 export function runAtOnce<T>(work: Sliced<T>): T {
   let step = work.next();
   while (step.done !== true) step = work.next();
   return step.value;
 }
 
-/** Length of a slice, ms. Answering a request takes a few turns of the event loop, and each may wait for a slice. */
+/**
+ * How long sliced work runs before it yields. A request needs a few event loop turns, and each may wait for a slice.
+ */
 export const SLICE_MS = 10;
 
-/** Lets other work run that is due. */
+/** Yields to the event loop, so that pending I/O and timers can run. */
 export function pause(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
 
+/** The clock and the pause that `runInSlices` uses. Tests replace them. */
 export interface Pacing {
-  /** Monotonic. */
+  /** Returns monotonic time. */
   nowMs(): number;
   pause(): Promise<void>;
 }
@@ -38,7 +43,10 @@ export async function runInSlices<T>(work: Sliced<T>, pacing: Partial<Pacing> = 
   }
 }
 
-/** Limits work that cannot pause to about a tenth of the time, and to 15 ms at once. A step takes some 25 ns. */
+/**
+ * A budget of steps for work that cannot yield, such as regex matching. It limits the work to about 10% of the time and
+ * to 15 ms in one burst, assuming 25 ns per step.
+ */
 export class StepReserve {
   steps = 0;
   private refilledMs = -Infinity;
@@ -51,12 +59,12 @@ export class StepReserve {
   }
 }
 
-/** Items sorted at once. */
+/** The number of items to sort between yields. */
 const PART = 512;
-/** Items merged without a pause. */
+/** The number of items to merge between yields. */
 const STEPS = 256;
 
-/** Sorts a long list: parts of it first, which are then merged. Equal items keep their order. */
+/** Returns a sorted copy of a long list, using a stable merge sort that yields regularly. */
 export function* sortedInSlices<T>(items: readonly T[], compare: (a: T, b: T) => number): Sliced<T[]> {
   let parts: T[][] = [];
   for (let start = 0; start < items.length; start += PART) {

@@ -1,10 +1,10 @@
-/** A rate limit: so many requests a second on average, `burst` at once. */
+/** A rate limit of `perSecond` requests on average, with bursts of up to `burst`. */
 export interface RateLimit {
   readonly perSecond: number;
   readonly burst: number;
 }
 
-/** The tokens left at a time; each request takes one. */
+/** The state of a token bucket at the time `atMs`. Each request takes one token. */
 export interface TokenBucket {
   readonly tokens: number;
   readonly atMs: number;
@@ -13,7 +13,7 @@ export interface TokenBucket {
 /** Tolerance for rounding errors. */
 const EPSILON = 1e-6;
 
-/** The bucket at `nowMs`. Null stands for a new one, which is full. */
+/** Returns the bucket as of `nowMs`. Pass null to get a new, full bucket. */
 export function refill(bucket: TokenBucket | null, { perSecond, burst }: RateLimit, nowMs: number): TokenBucket {
   if (bucket === null) return { tokens: burst, atMs: nowMs };
   // The clock may have been set back.
@@ -21,11 +21,12 @@ export function refill(bucket: TokenBucket | null, { perSecond, burst }: RateLim
   return { tokens: Math.min(burst, bucket.tokens + gained), atMs: nowMs };
 }
 
+/** Returns how many requests the bucket allows right now. */
 export function wholeTokens({ tokens }: TokenBucket): number {
   return Math.max(0, Math.floor(tokens + EPSILON));
 }
 
-/** When there is a whole token, epoch ms. */
+/** Returns when the bucket will next have a whole token, in epoch ms. */
 export function nextTokenMs({ tokens, atMs }: TokenBucket, { perSecond }: RateLimit): number {
   return atMs + Math.max(0, Math.ceil(((1 - EPSILON - tokens) / perSecond) * 1_000));
 }

@@ -1,22 +1,24 @@
 import type { MessagePort, Worker } from 'node:worker_threads';
 import { reasonOf } from '../log/log';
 
-/** What a thread answers. Arguments and results are plain data. `signal`: the caller has stopped waiting. */
+/**
+ * The methods that a thread serves, by name. Inputs and results are plain data. `signal` aborts if the caller cancels.
+ */
 export type Methods = Readonly<Record<string, (input: never, signal: AbortSignal) => unknown>>;
 
-/** Asks the main thread for something that the worker does not have. The main thread decides which names exist. Rejects if the call
- *  does. */
+/** A function with which a worker calls one of the main thread's `Calls` by name. Rejects if that call does. */
 export type CallMain = (name: string, ...args: readonly unknown[]) => Promise<unknown>;
 
 /** Functions of a worker. Arguments and results are copied between threads, so they are plain data. */
 export type Tasks = Readonly<Record<string, (input: never, call: CallMain) => unknown>>;
 
-/** What a worker can ask the main thread for. */
+/** The functions that the main thread offers to a worker, by name. */
 export type Calls = Readonly<Record<string, (...args: never[]) => Promise<unknown>>>;
 
+/** The result of a call to another thread. */
 export type CallResult<Value> =
   | { readonly kind: 'done'; readonly value: Value }
-  /** The thread has ended, or starts again. */
+  /** The thread has exited or is restarting. */
   | { readonly kind: 'unavailable'; readonly reason: string };
 
 type Message = { readonly call: number } & (
@@ -26,7 +28,7 @@ type Message = { readonly call: number } & (
   | { readonly kind: 'failed'; readonly reason: string }
 );
 
-/** Creating one for each call would take longer than many calls. */
+/** Shared by all calls that can't be canceled, because creating an `AbortController` costs more than many calls do. */
 const NEVER_CANCELED = new AbortController();
 
 /** One end of the connection between two threads. Each can call the methods of the other, many at the same time. */
@@ -34,7 +36,7 @@ export class Channel {
   private readonly asked = new Map<number, PromiseWithResolvers<CallResult<unknown>>>();
   private readonly cancelable = new Map<number, AbortController>();
   private lastCall = 0;
-  /** The messages of one turn of the event loop go together: waking the thread costs more than most messages. */
+  /** Messages are batched per event loop turn, because waking the other thread costs more than most messages. */
   private waiting: Message[] = [];
 
   constructor(
@@ -44,7 +46,10 @@ export class Channel {
     port.on('message', (messages: readonly Message[]) => messages.forEach((message) => this.receive(message)));
   }
 
-  /** Rejects if the method throws an error. Buffers of the input are handed over: do not use them any more. */
+  /**
+   * Calls a method of the other thread, and rejects if it throws. Buffers in `input` are transferred, so don't use them
+   * afterward.
+   */
   call(method: string, input?: unknown, signal?: AbortSignal): Promise<CallResult<unknown>> {
     const [call, result] = [++this.lastCall, Promise.withResolvers<CallResult<unknown>>()];
     this.asked.set(call, result);
@@ -56,13 +61,13 @@ export class Channel {
     return result.promise.finally(() => signal.removeEventListener('abort', cancel));
   }
 
-  /** Call it when the other thread has ended. */
+  /** Resolves all pending calls as `unavailable`. Call it when the other thread has exited. */
   end(reason: string): void {
     for (const { resolve } of this.asked.values()) resolve({ kind: 'unavailable', reason });
     this.asked.clear();
   }
 
-  /** Sends at once what is waiting. */
+  /** Sends the batched messages immediately. */
   flush(): void {
     const messages = this.waiting;
     this.waiting = [];
@@ -77,7 +82,7 @@ export class Channel {
     try {
       this.port.postMessage(messages, messages.flatMap(buffersOf));
     } catch (error) {
-      // One of them cannot be copied. Only its call fails.
+      // A message cannot be cloned. Send the messages one by one, so that only its call fails.
       if (messages.length > 1) return messages.forEach((message) => this.send([message]));
       const { kind, call } = messages[0]!;
       this[kind === 'call' ? 'receive' : 'post']({ kind: 'failed', call, reason: reasonOf(error) });
@@ -108,8 +113,10 @@ export class Channel {
   }
 }
 
-/** The buffers that are handed over instead of copied: those in the properties of an input or result. Small ones share their memory
- *  with others, and are copied. */
+/**
+ * Returns the buffers to transfer instead of copying: those in the properties of an input or result. Small buffers
+ * share pooled memory with others, so they are copied.
+ */
 function buffersOf(message: Message): ArrayBuffer[] {
   if (!('value' in message) || typeof message.value !== 'object' || message.value === null) return [];
   return Object.values(message.value).flatMap((value) => {

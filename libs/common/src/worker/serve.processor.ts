@@ -2,15 +2,17 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { type Log, type LogFields, logTo, withReasons } from '../log/log';
 import { type CallMain, Channel, type Methods, type Tasks } from './channel.client';
 
-/** Serves the calls of the `ServiceThread` of the main thread, many at the same time. `start` gets the data of the
- *  thread; if it fails, the thread ends. */
+/**
+ * Serves concurrent calls from a `ServiceThread` in the main thread. `start` receives the worker's data and returns the
+ * methods; if it throws, the thread exits.
+ */
 export async function serveMethods<Data>(
   start: (data: Data, log: Log, callMain: CallMain) => Promise<Methods>,
 ): Promise<void> {
   if (parentPort === null) throw new Error('not in a worker thread');
   const channel = new Channel(parentPort);
   const log = logTo((level, message, fields) => {
-    // As JSON, they can be copied to another thread, and secrets are hidden.
+    // The JSON round trip makes the fields cloneable and redacts secrets.
     void channel.call('log', { level, message, fields: JSON.parse(JSON.stringify(withReasons(fields))) as LogFields });
     // The thread may be about to end.
     channel.flush();

@@ -4,31 +4,31 @@ import type { CallResult, Calls, Methods } from './channel.client';
 import { Thread } from './worker-thread.client';
 
 export interface ServiceThreadOptions {
-  /** See `workerFile`. */
+  /** The name of the worker's file, as passed to `getWorkerUrl`. */
   readonly name: string;
-  /** Plain data for the start of the thread; called for each start. */
+  /** Returns the plain data to start the thread with. Called again for each restart. */
   readonly data: () => unknown;
-  /** What the thread can ask the main thread for, by name: the opposite direction of `call`. Default: nothing. */
+  /** The functions that the thread can call in the main thread. Defaults to none. */
   readonly calls?: Calls;
-  /** Also gets the lines of the thread. */
+  /** The logger for restarts and for the thread's own log lines. */
   readonly log: Log;
   readonly clock: Clock;
-  /** Called when the thread has ended although nobody stopped it. */
+  /** Called when the thread exits unexpectedly. */
   readonly onCrash: () => void;
-  /** Called when it serves calls again after that. */
+  /** Called when the thread serves calls again after a crash. */
   readonly onRestart: () => void;
 }
 
-/** Time before another start, ms. It doubles with each start that fails soon. */
+/** The shortest delay before a restart. It doubles each time the thread crashes soon after starting. */
 const MIN_PAUSE_MS = 1_000;
 const MAX_PAUSE_MS = 60_000;
 
-/** A thread that ran for this long, ms, is started again at once. */
+/** A thread that ran at least this long is restarted immediately. */
 const STABLE_MS = 60_000;
 
 const STOP_LIMIT_MS = 15_000;
 
-/** A thread that serves calls for as long as the process runs. If it ends, it is started again. */
+/** A worker thread that serves calls for as long as the process runs, and is restarted with backoff if it crashes. */
 export class ServiceThread<Served extends Methods> {
   private thread: Thread | null = null;
   private isServing = false;
@@ -51,7 +51,7 @@ export class ServiceThread<Served extends Methods> {
     void ended.then((error) => this.crashed(error, clock.nowMs() - startedAtMs));
   }
 
-  /** See `Channel.call`. */
+  /** Calls a method as `Channel.call` does. Resolves with `unavailable` while the thread isn't running. */
   call<Name extends keyof Served & string>(
     method: Name,
     input: Parameters<Served[Name]>[0],
@@ -63,7 +63,7 @@ export class ServiceThread<Served extends Methods> {
     return thread.channel.call(method, input, signal) as Promise<CallResult<Awaited<ReturnType<Served[Name]>>>>;
   }
 
-  /** Ends the thread after `last`, its last call. */
+  /** Terminates the thread. If `last` is given, first calls that method and waits up to 15 seconds for it. */
   async stop(last?: keyof Served & string): Promise<void> {
     this.isStopping = true;
     this.restart?.cancel();

@@ -1,5 +1,7 @@
-/** The file of a worker. The build puts it next to the program (`scripts/lib/workers.mjs`), the tests elsewhere
- *  (`vitest.config.ts`). */
+/**
+ * Returns the URL of a worker's bundle. The build puts bundles next to the program (`scripts/lib/workers.mjs`); tests
+ * put them elsewhere (`vitest.config.ts`).
+ */
 export function workerFile(name: string): URL {
   return new URL(`${name}.cjs`, import.meta.url);
 }

@@ -4,6 +4,7 @@ import { type Log, type LogFields, type LogLevel, nullLog } from '../log/log';
 import { type Calls, Channel, type Tasks } from './channel.client';
 import { workerFile } from './worker-file';
 
+/** The result of `WorkerThread.run`. */
 export type TaskResult<Value> =
   | { readonly kind: 'done'; readonly value: Value }
   /** Too many tasks are waiting. */
@@ -12,11 +13,11 @@ export type TaskResult<Value> =
   | { readonly kind: 'stopped'; readonly reason: string };
 
 export interface WorkerLimits {
-  /** Time for a task without its calls to the main thread, ms. */
+  /** How long a task may run. Time spent in calls to the main thread doesn't count. */
   readonly deadlineMs: number;
-  /** Default 16. */
+  /** The most tasks that may be queued. Defaults to 16. */
   readonly maxWaiting?: number;
-  /** Default 512. */
+  /** The thread's heap limit. Defaults to 512. */
   readonly maxMemoryMib?: number;
 }
 
@@ -31,7 +32,7 @@ export class WorkerThread<Served extends Tasks> {
   private readonly oneAtATime = new ConcurrencyLimit(1);
   private isClosed = false;
 
-  /** `name`: see `workerFile`. */
+  /** `name` identifies the worker's bundle; see `getWorkerUrl`. */
   constructor(
     private readonly name: string,
     private readonly limits: WorkerLimits,
@@ -48,7 +49,7 @@ export class WorkerThread<Served extends Tasks> {
     return result as TaskResult<Awaited<ReturnType<Served[Name]>>>;
   }
 
-  /** Stops the running task and refuses the waiting ones. */
+  /** Terminates the running task. Queued tasks resolve with `busy`. */
   async close(): Promise<void> {
     this.isClosed = true;
     await this.thread?.worker.terminate();
@@ -90,19 +91,19 @@ export class WorkerThread<Served extends Tasks> {
   }
 }
 
-/** A worker that runs `serveMethods`, from its start to its end. */
+/** One run of a worker that calls `serveMethods`, from its start until it exits. */
 export class Thread {
   readonly worker: Worker;
   readonly channel: Channel;
-  /** Resolves with true when it serves calls, with false if it ends before. */
+  /** Resolves with true once the worker serves calls, or with false if it exits first. */
   readonly started: Promise<boolean>;
-  /** Resolves with the error that has ended it, if there was one. */
+  /** Resolves when the worker exits, with the error that caused the exit or with null. */
   readonly ended: Promise<NodeJS.ErrnoException | null>;
   hasEnded = false;
-  /** Answers `CallMain`. */
+  /** Handles the worker's calls to the main thread. */
   answer: (name: string, args: never[]) => unknown = () => undefined;
 
-  /** `log` gets the lines of the thread. `whyUnavailable`: for calls that have no answer when it ends. */
+  /** `log` receives the worker's log lines. `whyUnavailable` supplies the reason for calls that are pending on exit. */
   constructor(name: string, options: WorkerOptions, log: Log = nullLog, whyUnavailable = () => '') {
     const started = Promise.withResolvers<boolean>();
     this.started = started.promise;
@@ -126,7 +127,7 @@ export class Thread {
   }
 }
 
-/** `name`: see `workerFile`. */
+/** Starts the worker with this name; see `getWorkerUrl`. */
 export function startWorker(name: string, options: WorkerOptions = {}): Worker {
   return new Worker(workerFile(name), { name, execArgv: [], ...options });
 }

@@ -4,19 +4,22 @@ import { StepReserve } from '@tocsin/common/time/slices';
 import { compileLimited } from '@tocsin/go/text/limited-regex';
 import { compileRegex } from '@tocsin/go/text/regex';
 
-/** Properties of all values that a regex matches, for indexes. */
+/** What is known about every value that a regex matches. Indexes use it to narrow down candidates. */
 export interface RegexShape {
-  /** All values, if the pattern consists of literal alternatives; otherwise null. */
+  /** Every matching value if the pattern is a list of literal alternatives, and null otherwise. */
   readonly literals: ReadonlySet<string> | null;
-  /** All values start with it. */
+  /** A prefix of every matching value. May be empty. */
   readonly prefix: string;
-  /** All values end with it. */
+  /** A suffix of every matching value. May be empty. */
   readonly suffix: string;
 }
 
 /** An anchored regex with RE2 semantics. */
 export interface LabelRegex extends RegexShape {
-  /** `otherwise`: the result if the pattern of a silence takes too long. Default false. That of a query throws `RefusedQuery`. */
+  /**
+   * Returns whether the whole value matches. If matching takes too long, a silence's regex returns `otherwise` (false
+   * by default), and a query's regex throws a `RefusedQuery`.
+   */
   test(value: string, otherwise?: boolean): boolean;
 }
 
@@ -27,7 +30,9 @@ interface CompileError {
 
 export type CompiledLabelRegex = { ok: true; regex: LabelRegex } | CompileError;
 
-/** Where a pattern comes from. Those of silences and queries must not block everything else: ask `whyTooLarge` first. */
+/**
+ * Where a pattern comes from. Patterns from silences and queries are untrusted: call `checkMatcherSize` on them first.
+ */
 export type PatternSource = 'file' | 'silence' | 'query';
 
 /** Compiles `^(?:pattern)$`. In silences, `.` also matches a line break. Errors read as in Go: `error parsing regexp: …`. */
@@ -54,7 +59,7 @@ export function compileLabelRegex(pattern: string, source: PatternSource = 'file
   return { ok: true, regex: { ...shape, test } };
 }
 
-/** Whether a value consists of these texts, at least two, with anything between them. Fast for long values, too. */
+/** Returns whether a value consists of these texts (at least two) in order, with anything in between. */
 function hasTexts(value: string, [first = '', ...others]: readonly string[]): boolean {
   const last = others.pop() ?? '';
   let end = first.length;
@@ -62,7 +67,7 @@ function hasTexts(value: string, [first = '', ...others]: readonly string[]): bo
   return value.startsWith(first) && value.endsWith(last) && others.every(isNext) && end + last.length <= value.length;
 }
 
-/** The steps that all expensive comparisons share. Queries have their own, so that they cannot use up those of silences. */
+/** The step budgets for expensive matches. Queries have their own, so that they can't use up the budget of silences. */
 const RESERVES = { silence: new StepReserve(), query: new StepReserve() };
 
 function compileWithRe2(
@@ -78,7 +83,7 @@ function compileWithRe2(
   };
 }
 
-/** RE2 gets longer patterns and values: the time of JavaScript's engine can grow with the cube of their length. */
+/** Longer patterns and values go to RE2, because the time that JavaScript's engine needs can grow cubically. */
 const MAX_NATIVE = 256;
 /** For silences and queries, RE2 also takes over if the product of both lengths is above this. */
 const MAX_NATIVE_STEPS = 4_096;
@@ -103,7 +108,7 @@ const MAX_SIZE = 16 * 1_024;
 const TOO_LARGE =
   'the matchers are too many or their regular expressions too large: use fewer, or lists of plain texts such as a|b\\.c, which may be much longer';
 
-/** The error for the matchers of a silence or query that take too long to compile or to compare; null for others. */
+/** Returns an error message if the matchers of a silence or query are too expensive to compile or run, or else null. */
 export function whyTooLarge(matchers: readonly { readonly op: string; readonly value: string }[]): string | null {
   let size = 0;
   for (const { op, value } of matchers) {
@@ -125,11 +130,13 @@ function sizeOf(pattern: string): number {
     if (group === '') size += times;
     else ofGroups *= times;
   }
-  // Even a small one may read all of a long label.
+  // Even a small regex may have to scan all of a long label value.
   return Math.max(512, size * ofGroups + largeClasses * 1_000);
 }
 
-/** The shape of a valid regex without compiling it, which is slow. A new silence asks for it four times. */
+/**
+ * Returns the `RegexShape` of a valid pattern without compiling it. Cached, because a new silence needs it four times.
+ */
 export const regexShape = cached(8, findShape);
 
 function findShape(pattern: string): RegexShape {

@@ -5,7 +5,7 @@ import { MatcherLookup } from './matcher-lookup';
 
 interface LabelFacts {
   readonly own: Matcher[];
-  /** Possible values of the label. Null: too many to list. */
+  /** The values that the label can have. Null if there are too many to list. */
   possible: readonly string[] | null;
 }
 
@@ -41,14 +41,16 @@ export class MatcherFacts {
     });
   }
 
-  /** One possible value of each label whose values can be listed. */
+  /** Returns sample labels, with one possible value for each label whose values can be listed. */
   example(): Labels {
     return labelsOf(Array.from(this.labels, ([name, { possible }]) => [name, possible?.[0] ?? '']));
   }
 }
 
-/** Returns a function that finds the position of the first list that facts imply and that `isWanted`. The facts must not contradict each
- *  other. */
+/**
+ * Returns a function that finds the index of the first matcher list that the given facts imply and that `isWanted`
+ * accepts. The facts must not contradict each other.
+ */
 export function impliedFinder(lists: readonly (readonly Matcher[])[]) {
   const lookup = new MatcherLookup(lists);
   return (facts: MatcherFacts, isWanted: (at: number) => boolean): number | undefined =>
@@ -57,7 +59,7 @@ export function impliedFinder(lists: readonly (readonly Matcher[])[]) {
 
 const NO_FACTS: LabelFacts = { own: [], possible: null };
 
-/** Anybody can send a silence with a long list and slow patterns for the same label. */
+/** Limits the work, because anyone can post a silence that combines a long list of values with slow patterns. */
 const MAX_COMPARISONS = 256;
 
 function possibleValues(own: readonly Matcher[]): readonly string[] | null {

@@ -13,15 +13,19 @@ export interface Matcher {
   readonly value: string;
   /** Null for `=` and `!=`. */
   readonly regex: LabelRegex | null;
-  /** `value`: '' for a missing label. */
+  /** Returns whether a label value satisfies the matcher. Pass `''` for a missing label. */
   matches(value: string): boolean;
 }
 
 export type CreatedMatcher = { ok: true; matcher: Matcher } | { ok: false; error: string };
 
-/** `unchecked`: the matcher is only read, and matches nothing. `queryMatchers` makes it usable. */
+/**
+ * Where a matcher comes from. An `unchecked` matcher is parsed but not compiled, and matches nothing until it is passed
+ * to `compileQueryMatchers`.
+ */
 export type MatcherSource = PatternSource | 'unchecked';
 
+/** Creates a matcher. Regexes are anchored and use RE2 syntax; an invalid one returns Go's error text. */
 export function createMatcher(name: string, op: MatchOp, value: string, source?: MatcherSource): CreatedMatcher {
   if (source === 'unchecked') return { ok: true, matcher: { name, op, value, regex: null, matches: () => false } };
   switch (op) {
@@ -43,7 +47,10 @@ export function createMatcher(name: string, op: MatchOp, value: string, source?:
   }
 }
 
-/** Compiles the matchers of a client's query. Throws a `RefusedQuery` if they are invalid or too large. `prefix`: for its message. */
+/**
+ * Compiles the matchers of a client's query. Throws a `RefusedQuery`, whose message starts with `prefix`, if they are
+ * invalid or too large.
+ */
 export function queryMatchers(written: readonly Pick<Matcher, 'name' | 'op' | 'value'>[], prefix = ''): Matcher[] {
   const tooLarge = whyTooLarge(written);
   if (tooLarge !== null) throw new RefusedQuery(prefix + tooLarge);
@@ -62,19 +69,21 @@ export function matchesLabels(matchers: readonly Matcher[], labels: Labels): boo
   return true;
 }
 
-/** `name="value"`. If the name needs quotes, both sides are quoted as in Go. */
+/** Formats a matcher as `name="value"`. If the name needs quotes, both sides are quoted as in Go. */
 export function matcherText(matcher: Pick<Matcher, 'name' | 'op' | 'value'>): string {
   const { name, op, value } = matcher;
   if (reservedChar.test(name)) return `${quote(name)}${op}${quote(value)}`;
   return `${name}${op}"${value.replace(/[\\\n"]/g, (char) => (char === '\n' ? '\\n' : `\\${char}`))}"`;
 }
 
-/** `{matcher,matcher}` in this order. */
+/** Formats matchers as `{a="1",b="2"}`, keeping their order. */
 export function matchersText(matchers: readonly Pick<Matcher, 'name' | 'op' | 'value'>[]): string {
   return `{${matchers.map(matcherText).join(',')}}`;
 }
 
-/** Matchers for alerts with these labels: `{alertname="DiskFull",team="storage"}`. Empty without labels. */
+/**
+ * Formats labels as equality matchers, such as `{alertname="DiskFull",team="storage"}`. Empty if there are no labels.
+ */
 export function labelMatchersText(labels: Labels): string {
   const matchers = sortedNames(labels).map((name) => ({ name, op: '=' as const, value: labels[name] ?? '' }));
   return matchers.length === 0 ? '' : matchersText(matchers);

@@ -2,12 +2,16 @@ import { parseClassicMatcher, parseClassicMatchers, type ParsedList } from './cl
 import { compareMatchers, type Matcher, type MatcherSource, matcherText } from './matcher';
 import { parseUtf8Matchers } from './utf8-parser';
 
-/** The grammar. `fallback`: UTF-8, or classic if that has another result. Source: Alertmanager, feature flags `classic-mode` and
- *  `utf8-strict-mode`. */
+/**
+ * Which matcher grammar to use. `fallback` prefers UTF-8, but uses the classic grammar where the two disagree. Source:
+ * Alertmanager's feature flags `classic-mode` and `utf8-strict-mode`.
+ */
 export type MatcherMode = 'fallback' | 'classic' | 'utf8';
 
-/** The classic grammar was used, because the UTF-8 grammar refuses the text (`reason`) or reads it differently. Both read `suggestion`
- *  in the same way. */
+/**
+ * A warning that the classic grammar was used, because the UTF-8 grammar rejects the text or reads it differently.
+ * `suggestion` is a spelling that both grammars read the same way.
+ */
 export type MatcherWarning =
   { kind: 'classic-only'; suggestion: string; reason: string } | { kind: 'disagreement'; suggestion: string };
 

@@ -3,26 +3,28 @@ import { quote } from '@tocsin/go/text/quote';
 import { type Matcher, matchersText } from './matcher';
 import { MatcherFacts } from './matcher-facts';
 
-/** The labels of alerts and routes. */
+/** The label names that current alerts and routes use. */
 export interface LabelsInUse {
   has(name: string): boolean;
-  /** For suggestions. */
+  /** Lists the names, for "did you mean" suggestions. */
   names(): Iterable<string>;
 }
 
-/** Reasons why a silence with these matchers has no effect. Without any, it can match alerts. `contradiction`: no alert can ever match.
- *  `unknown label`: none has the label so far. */
+/**
+ * A reason why a silence has no effect: its matchers contradict each other, or they require a label that no alert has.
+ */
 export interface Ineffective {
   readonly kind: 'contradiction' | 'unknown label';
   readonly message: string;
 }
 
+/** Returns the reasons why these matchers can't match any alert. Empty if they can. */
 export function whyNoneMatches(matchers: readonly Matcher[], labels: LabelsInUse): Ineffective[] {
   if (new MatcherFacts(matchers).contradict()) {
     return [{ kind: 'contradiction', message: `no alert can match: ${matchersText(matchers)} contradict each other` }];
   }
   const required = matchers.filter((matcher) => !matcher.matches('')).map(({ name }) => name);
-  // An unknown label is looked for in all alerts, so a silence with hundreds of them would take long.
+  // Checking an unknown label scans all alerts, so only the first ten labels are checked.
   const unknown = [...new Set(required)].slice(0, 10).filter((name) => !labels.has(name));
   return unknown.map((name) => ({
     kind: 'unknown label',

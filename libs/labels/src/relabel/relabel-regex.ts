@@ -23,14 +23,14 @@ export type CompiledRelabelRegex = { ok: true; regex: RelabelRegex } | { ok: fal
 
 type CompiledPattern = (CompiledRegex & { ok: true })['regex'];
 
-/** Source: Prometheus `relabel.NewRegexp`. */
+/** Compiles the regex of a relabeling rule. Errors have Go's text. Source: Prometheus's `relabel.NewRegexp`. */
 export function compileRelabelRegex(pattern: string): CompiledRelabelRegex {
   const label = compileLabelRegex(pattern);
   if (!label.ok) {
     const compiled = compileExact(pattern);
     return compiled.ok ? label : compiled;
   }
-  // Only groups and values with line breaks need it. For long lists of names, compiling it takes seconds.
+  // Compile lazily: only capture groups and multiline values need this regex, and a long list of names takes seconds.
   let exactRegex: CompiledPattern | null = null;
   const exact = (): CompiledPattern => (exactRegex ??= compileValid(pattern));
   const test = (value: string): boolean => (value.includes('\n') ? exact().testExact(value) : label.regex.test(value));

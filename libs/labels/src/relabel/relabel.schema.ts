@@ -40,7 +40,10 @@ const fields = object({
 
 type Fields = Decoded<typeof fields>;
 
-/** A `…relabel_configs` list. `mode`: which label names it can create. Source: Prometheus `relabel.Config`. */
+/**
+ * Returns the decoder for a `…relabel_configs` list. `mode` decides which label names its rules may create. Source:
+ * Prometheus's `relabel.Config`.
+ */
 export function relabelConfigs(mode: LabelNameMode): Decoder<RelabelConfig[]> {
   const config = custom(fields, (raw, report): RelabelConfig | undefined => {
     const problem = problemOf(raw, mode);

@@ -12,16 +12,16 @@ export type Action = (typeof ACTIONS)[number];
 /** One checked rule of a `…relabel_configs` list. Each action uses some of the fields. */
 export interface RelabelConfig {
   readonly action: Action;
-  /** Their joined values are the input of the rule. */
+  /** The labels whose joined values are the rule's input. */
   readonly sourceLabels: readonly string[];
   readonly separator: string;
   readonly regex: RelabelRegex;
   readonly modulus: number;
   readonly targetLabel: string;
-  /** `targetLabel` with groups. */
+  /** `targetLabel`, parsed for references to capture groups. */
   readonly target: RelabelTemplate;
   readonly replacement: RelabelTemplate;
-  /** Other target names are ignored. */
+  /** The rule is skipped if it produces a label name that is invalid in this mode. */
   readonly nameMode: LabelNameMode;
 }
 
@@ -86,7 +86,7 @@ function set(values: Map<string, string>, name: string, value: string): void {
   else values.set(name, value);
 }
 
-/** Source: Prometheus. Uses the last eight bytes of the MD5 sum. */
+/** Returns the last eight bytes of the text's MD5 hash modulo `modulus`, as Prometheus does. */
 function hashMod(text: string, modulus: number): string {
   return String(createHash('md5').update(text).digest().readBigUInt64BE(8) % BigInt(modulus));
 }
