@@ -13,36 +13,39 @@ import type { MetricsOptions } from './thread/metrics-options';
 import type { MetricsMethods } from './thread/metrics.processor';
 import type { ThreadData } from './thread/start-thread.service';
 
-/** Counted by the main thread. */
+/** The metrics that the main thread keeps about the metrics thread. */
 export const THREAD_METRICS = {
   crashes: counter(
     'tocsin_metrics_thread_crashes_total',
-    'How often the thread of the metrics source ended unexpectedly and was started again.',
+    'Times that the thread of the built-in metrics store crashed and was restarted.',
   ),
 } as const;
 
-/** A server of this process. */
+/** An HTTP server of this process that Tocsin can scrape itself. */
 export interface OwnServer {
-  /** Below it, other machines get the metrics at `/metrics`. */
+  /** The server's base URL. Other machines get its metrics at `/metrics` below it. */
   readonly url: string;
   /** Its metrics in the text format. */
   metrics(): Promise<string>;
 }
 
+/** A handle to the running built-in metrics store. */
 export interface RunningMetrics extends MetricsSource {
   /** Scrapes these servers as the job `tocsin`, if `scrapesSelf` is set. Until then, results of queries are partial. */
   scrapeSelf(servers: readonly OwnServer[]): Promise<void>;
   stop(): Promise<void>;
 }
 
-/** The configuration is invalid, or the data cannot be opened. */
+/** The error code for an invalid configuration or data that cannot be opened. */
 export const METRICS_START_FAILED = 'metrics.start-failed';
 
-/** Longest wait for the metrics of the thread, ms. Those of the process are still needed if it hangs. */
+/** How long to wait for the thread's metrics. The process's own metrics must be served even if the thread hangs. */
 const METRICS_WAIT_MS = 2_000;
 
-/** Starts the metrics source in its own thread. Throws if it cannot open its data, or if `stopping` is aborted first: reading them can
- *  take minutes. */
+/**
+ * Starts the built-in metrics store in its own thread. Throws if the data cannot be opened, or if `stopping` is aborted
+ * first, because loading the data can take minutes.
+ */
 export async function startMetrics(
   options: MetricsOptions,
   clock: Clock,
@@ -51,9 +54,9 @@ export async function startMetrics(
 ): Promise<RunningMetrics> {
   const registry = new MetricsRegistry(false);
   const { crashes } = registerMetrics(registry, THREAD_METRICS);
-  /** What is in use. If the thread starts again, it gets this text, because the file may have changed and be invalid. */
+  /** The configuration in use. A restarted thread gets this text, because the file may have become invalid since. */
   let configText = await readConfig(options.configFile);
-  /** What the thread got when it was started. */
+  /** The configuration that the current thread was started with. */
   let startText = configText;
   let ownServers: readonly OwnServer[] = [];
   const ownUrls = (): readonly string[] => ownServers.map(({ url }) => `${url}/metrics`);
@@ -79,7 +82,7 @@ export async function startMetrics(
   };
   const reloadLater = async (text: string): Promise<void> => {
     const error = await reload(text).catch(reasonOf);
-    if (error !== null) log.error('The metrics source cannot use the last reload of the configuration', { err: error });
+    if (error !== null) log.error('The built-in metrics store cannot apply the reloaded configuration', { err: error });
   };
   const cancel = (): void => void thread.stop();
   stopping?.addEventListener('abort', cancel);
@@ -135,7 +138,7 @@ async function readConfig(file: string | null): Promise<string> {
   }
 }
 
-/** Senders repeat their requests. */
+/** Returns a 503 response that tells senders to retry. */
 function unavailable(reason: string): ApiResponse {
   return {
     status: 503,

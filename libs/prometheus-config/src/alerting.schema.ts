@@ -13,11 +13,14 @@ import type { AlertmanagerConfig } from './prometheus-config';
 export interface AlertingConfig {
   readonly alertRelabelConfigs: readonly RelabelConfig[];
   readonly alertmanagers: readonly AlertmanagerConfig[];
-  /** Settings without effect. */
+  /** Warnings about settings that have no effect. */
   readonly warnings: readonly YamlFinding[];
 }
 
-/** Source: Prometheus `config.AlertingConfig`. `mode`: valid label names for relabelling. */
+/**
+ * Returns the decoder for `alerting`. `mode` decides which label names relabeling may create. Source: Prometheus's
+ * `config.AlertingConfig`.
+ */
 export function alertingSection(mode: LabelNameMode): Decoder<AlertingConfig> {
   const section = object({
     alert_relabel_configs: relabelConfigs(mode),

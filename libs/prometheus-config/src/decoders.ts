@@ -25,7 +25,7 @@ export function withInlineHttp<T extends object>(own: Decoder<T>): Decoder<T & {
   };
 }
 
-/** The map with only some of its entries, including merged ones. */
+/** Returns a copy of a map node with only the wanted entries, including those from merge keys. */
 function part(place: YamlPlace, context: DecodeContext, isWanted: (key: string | null) => boolean): YamlPlace {
   const map = new YAMLMap();
   if (!isMap(place.node)) return place;
@@ -36,8 +36,10 @@ function part(place: YamlPlace, context: DecodeContext, isWanted: (key: string |
   return { ...place, node: map };
 }
 
-/** Adds a hash of a section, with which a reload finds out whether it has changed. Comparing decoded values would miss
- *  changes of secrets. `inherited`: settings from elsewhere that it depends on. */
+/**
+ * Adds `revision`, a hash of the section that tells a reload whether it has changed. Comparing decoded values would
+ * miss changed secrets. `inherited` holds outside settings that the section depends on.
+ */
 export function withRevision<T extends object>(
   of: Decoder<T>,
   inherited: unknown = null,

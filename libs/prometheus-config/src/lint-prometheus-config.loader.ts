@@ -17,14 +17,15 @@ import { resolveFile } from '@tocsin/http/client/http-config';
 import { isMap, isScalar, isSeq } from 'yaml';
 import { invalidAddress, isTargetAddress } from './discovery/discovered-endpoints';
 
+/** The settings from flags that a `prometheus.yml` is checked against. Checks for omitted settings are skipped. */
 export interface LintOptions {
-  /** See `PatternUse`. Default false. */
+  /** Whether the configuration is meant for another machine, where other directories may exist. Defaults to false. */
   readonly isForOtherMachine?: boolean;
-  /** How old the latest sample of a series may be in a query, ms. Default: unknown. */
+  /** The lookback delta of queries. */
   readonly lookbackMs?: number;
-  /** How late samples may come, ms. Default: unknown. */
+  /** The out-of-order window of the built-in metrics store. */
   readonly lateMs?: number;
-  /** How long the metrics that rules read are kept, ms. Default: unknown. */
+  /** The retention of the metrics that rules read. */
   readonly retentionMs?: number;
 }
 
@@ -73,7 +74,7 @@ export async function lintValues(document: YamlDocument, decoder: Decoder<unknow
   const plain = jobs.filter((job) => placesAt(document, ['relabel_configs', '*'], [job]).length === 0);
   const check = (from: readonly YamlPlace[], path: readonly string[], problemOf: (text: string) => string | null) =>
     placesAt(document, path, from).flatMap((place) => {
-      // With a variable, that is the mistake.
+      // Skip values that contain a variable, which are reported as unexpanded instead.
       const message = /\$\{/.test(textOf(place)) ? null : problemOf(textOf(place));
       return message === null ? [] : [{ ...document.position(place.offset), path: place.path, message }];
     });
@@ -85,13 +86,13 @@ export async function lintValues(document: YamlDocument, decoder: Decoder<unknow
   ].map(withVariableAdvice);
 }
 
-/** Variables in `external_labels` are replaced, and relabelling writes the named groups of its `regex` in the same way. */
+/** Returns whether a `${NAME}` is legitimate here: in `external_labels`, or as a named group of a relabeling regex. */
 function isReplaced({ path }: YamlFinding, document: YamlDocument): boolean {
   const [regex] = placesAt(document, [...path.slice(0, -1), 'regex']);
   return path[1] === 'external_labels' || (regex !== undefined && /\(\?P?</.test(textOf(regex)));
 }
 
-/** Adds what to do if a finding quotes a variable. */
+/** Appends advice to a finding whose message quotes an unexpanded variable. */
 export function withVariableAdvice(finding: YamlFinding): YamlFinding {
   const { message } = finding;
   const isSaid = message.endsWith(VARIABLE_NOT_REPLACED);
@@ -102,7 +103,7 @@ export function withVariableAdvice(finding: YamlFinding): YamlFinding {
 
 function targetProblem(address: string): string | null {
   if (/[${]/.test(address)) return `the target contains a variable: ${VARIABLE_NOT_REPLACED}`;
-  // Addresses of IPv6 may have a zone, which URLs have not.
+  // IPv6 addresses may have a zone, which URLs don't allow.
   return isTargetAddress(address.replace(/%\w+\]/, ']')) ? null : invalidAddress(address, 'metrics_path');
 }
 
@@ -114,7 +115,10 @@ function pathProblem(text: string): string | null {
   return `the ? is sent as a part of the path: write metrics_path: ${text.split('?')[0]}, and what follows into params, as in ${example}`;
 }
 
-/** Source: `promtool check config --lint=too-long-scrape-interval`. */
+/**
+ * Finds scrape intervals that reach the lookback delta. Source: `promtool check config
+ * --lint=too-long-scrape-interval`.
+ */
 function rareScrapes(document: YamlDocument, lookbackMs: number): YamlFinding[] {
   const intervalOf = (job: YamlPlace) => placesAt(document, ['scrape_interval'], [job]);
   const intervals = placesAt(document, ['scrape_configs', '*']).map(intervalOf);
@@ -139,7 +143,7 @@ function setByFlag(document: YamlDocument, path: readonly string[], flag: string
   });
 }
 
-/** `*` stands for all entries of a list. */
+/** Returns the values at a path, in which `*` stands for all items of a list. */
 function placesAt(
   document: YamlDocument,
   path: YamlPath,

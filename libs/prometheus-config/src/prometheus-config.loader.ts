@@ -19,8 +19,10 @@ import { type Environment, prometheusConfig, type Scraping } from './prometheus-
 import type { ScrapingConfig } from './scrape-config';
 import { scrapeConfigFile } from './scrape.schema';
 
+/** A loaded `prometheus.yml`, or its errors as lines for the user. */
 export type LoadedConfig = { ok: true; config: PrometheusConfig } | { ok: false; errors: readonly string[] };
 
+/** How this process uses the configuration, which decides what is decoded and linted. */
 export interface ConfigUse extends LintOptions {
   /** Default `does not scrape`. */
   readonly scraping?: Scraping;
@@ -38,7 +40,7 @@ export async function loadPrometheusConfig(
   );
 }
 
-/** The same for a text that was read from this file before. */
+/** Parses a configuration like `loadPrometheusConfig`, from text that has already been read from `file`. */
 export async function readPrometheusConfig(
   text: string,
   file: string,
@@ -120,7 +122,7 @@ async function withConfigFiles(
     : { ok: true, value: { ...scraping, configs, configFiles }, warnings };
 }
 
-/** With paths that are resolved from this folder. */
+/** Returns the entry with its relative paths resolved against this directory. */
 function resolveFiles<T extends { readonly discoveries: readonly Discovery[]; readonly http: HttpConfig }>(
   config: T,
   folder: string,

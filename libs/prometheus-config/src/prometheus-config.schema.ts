@@ -31,7 +31,7 @@ function ignoredFields(...names: string[]): object {
   return Object.fromEntries(names.map((name) => [name, withDefault(any, null)]));
 }
 
-/** Whether this process scrapes. If not, everything that only concerns scraping is ignored, and nothing is said. */
+/** Whether this process scrapes. If it doesn't, scrape settings are ignored without a warning. */
 export type Scraping = 'scrapes' | 'does not scrape';
 
 /** Source: Prometheus `config.GlobalConfig`. */

@@ -6,8 +6,10 @@ import { documentsIn } from '@tocsin/config/yaml-documents';
 import { visit } from 'yaml';
 import { prometheusConfig } from './prometheus-config.schema';
 
-/** The configuration file without secrets, for the status API. Source: Prometheus, which also writes `<secret>` and no
- *  comments. */
+/**
+ * Returns the configuration for the status API, with secrets replaced by `<secret>` and comments removed, as in
+ * Prometheus.
+ */
 export function redactedConfig(text: string): string {
   // The same options as `parseYaml`.
   const [document] = runAtOnce(documentsIn(text, { uniqueKeys: false }));
@@ -26,7 +28,10 @@ export function redactedConfig(text: string): string {
   return document.toString({ lineWidth: 0, flowCollectionPadding: false });
 }
 
-/** Where the values begin that the schema knows not to be secret. Sections that Tocsin does not read can contain any secret. */
+/**
+ * Returns the offsets of the values that the schema knows are not secret. Anything in an unknown section may be a
+ * secret.
+ */
 function publicOffsets(text: string): ReadonlySet<number | undefined> {
   const parsed = parseYaml(text);
   const isPublic = new Map<number | undefined, boolean>();

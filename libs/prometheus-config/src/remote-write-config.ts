@@ -15,12 +15,12 @@ export interface RemoteWriteConfig {
   /** Relabels a series; null if it is dropped. Source: `write_relabel_configs`. */
   readonly relabel: (labels: Labels) => Labels | null;
   readonly queue: RemoteWriteLimits;
-  /** How types and descriptions of metrics are sent; null: they are not. Rules have none. Source: `metadata_config`. */
+  /** How metric metadata is sent, or null if it isn't. Rule series have none. Source: `metadata_config`. */
   readonly metadata: MetadataLimits | null;
   readonly http: HttpConfig;
 }
 
-/** Source: `queue_config`. */
+/** The settings of `queue_config` that Tocsin uses. */
 export interface RemoteWriteLimits {
   /** Maximum number of concurrent requests. Default 50. */
   readonly maxShards: number;

@@ -28,9 +28,9 @@ export interface ScrapeConfig extends ScrapeDefaults {
   readonly honorTimestamps: boolean;
   /** Whether series with such times get stale markers. Default false. */
   readonly trackTimestampsStaleness: boolean;
-  /** Whether to ask for compressed answers. Default true. */
+  /** Whether to ask for compressed responses. Defaults to true. */
   readonly enableCompression: boolean;
-  /** For answers without a known `Content-Type`; null: they are errors. */
+  /** The protocol to assume for a response without a known `Content-Type`. If null, such a scrape fails. */
   readonly fallbackProtocol: ScrapeProtocol | null;
   readonly discoveries: readonly Discovery[];
   readonly relabelConfigs: readonly RelabelConfig[];
@@ -40,22 +40,22 @@ export interface ScrapeConfig extends ScrapeDefaults {
   readonly isSelf?: boolean;
 }
 
-/** 0: no limit, which is the default. A scrape that exceeds a limit fails. */
+/** The limits for a job's scrapes. A scrape that exceeds one fails. All default to 0, which means no limit. */
 export interface ScrapeLimits {
-  /** Bytes of an answer after decompression. */
+  /** The most bytes in a response after decompression. */
   readonly bodySizeLimit: number;
-  /** Samples of a scrape after relabelling. */
+  /** The most samples in a scrape after relabeling. */
   readonly sampleLimit: number;
-  /** Targets of the job. If there are more, all scrapes of the job fail. */
+  /** The most targets in the job. If there are more, all of its scrapes fail. */
   readonly targetLimit: number;
   readonly labelLimit: number;
   readonly labelNameLengthLimit: number;
   readonly labelValueLengthLimit: number;
-  /** Number of targets without scrapes that are shown. */
+  /** The most dropped targets that the API lists. */
   readonly keepDroppedTargets: number;
 }
 
-/** Formats of pages. Their names are those of `scrape_protocols`. */
+/** An exposition format, named as in `scrape_protocols`. */
 export type ScrapeProtocol = keyof typeof SCRAPE_PROTOCOLS;
 
 /** Media types by protocol. Source: Prometheus `config.ScrapeProtocolsHeaders`. */
@@ -73,13 +73,13 @@ export interface ScrapeDefaults extends ScrapeLimits {
   readonly intervalMs: number;
   /** Not longer than the interval. Default 10 000. */
   readonly timeoutMs: number;
-  /** The most wanted first. Null: the default, which depends on `wantsNativeHistograms`. */
+  /** The protocols in order of preference. Null for the default, which depends on `wantsNativeHistograms`. */
   readonly protocols: readonly ScrapeProtocol[] | null;
   /** Source: `scrape_native_histograms`. Default false. */
   readonly wantsNativeHistograms: boolean;
   /** Valid names of metrics and labels. */
   readonly nameMode: LabelNameMode;
-  /** How targets should write other names: `allow-utf-8`, `underscores`, `dots` or `values`. */
+  /** How targets should escape UTF-8 names: `allow-utf-8`, `underscores`, `dots`, or `values`. */
   readonly escaping: string;
   /** Whether to store further series about each scrape, such as its limits. Default false. */
   readonly extraMetrics: boolean;

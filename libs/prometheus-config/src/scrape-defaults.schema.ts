@@ -57,7 +57,7 @@ export const limitFields = {
 
 type RawLimits = { readonly [Name in keyof typeof limitFields]: number | undefined };
 
-/** `defaults`: for those that are 0. */
+/** Converts the decoded limits, taking those that are 0 from `defaults`. */
 export function limitsOf(raw: RawLimits, defaults?: ScrapeLimits): ScrapeLimits {
   return {
     bodySizeLimit: raw.body_size_limit || (defaults?.bodySizeLimit ?? 0),
@@ -72,7 +72,9 @@ export function limitsOf(raw: RawLimits, defaults?: ScrapeLimits): ScrapeLimits 
 
 const ALL_PROTOCOLS = Object.keys(SCRAPE_PROTOCOLS) as ScrapeProtocol[];
 
-/** Only protobuf has native histograms, but it is slower to read. */
+/**
+ * Returns the default `scrape_protocols`. Protobuf is slower to parse, so it is included only for native histograms.
+ */
 export function defaultProtocols(wantsNativeHistograms: boolean): readonly ScrapeProtocol[] {
   return ALL_PROTOCOLS.filter((protocol) => wantsNativeHistograms || protocol !== 'PrometheusProto');
 }
@@ -89,7 +91,7 @@ export function isUsedProtocol(name: string): name is ScrapeProtocol {
   return name in SCRAPE_PROTOCOLS;
 }
 
-/** Null: the default. Protocols without effect are left out. */
+/** Decodes `scrape_protocols`, leaving out those that Tocsin never requests. Null selects the default. */
 export const scrapeProtocols: Decoder<readonly ScrapeProtocol[] | null> = withDefault(
   nullAs(
     null,
@@ -117,7 +119,7 @@ export const histogramFields = {
   ),
 };
 
-/** Empty: as the names of metrics require. */
+/** Decodes `metric_name_escaping_scheme`. If it is empty, the name validation scheme decides. */
 export const escapingScheme = withDefault(
   custom(string, (name, report) => {
     if (['', 'allow-utf-8', 'underscores', 'dots', 'values'].includes(name)) return name;
@@ -145,12 +147,14 @@ export const scrapeDefaultFields = {
 
 type DefaultFields = typeof scrapeDefaultFields;
 
-/** Undefined: not valid. */
+/** The decoded scrape settings of `global`. An invalid setting is undefined. */
 type RawDefaults = {
   readonly [Name in keyof DefaultFields]?: Decoded<DefaultFields[Name]>;
 };
 
-/** Source: Prometheus `config.GlobalConfig`. */
+/**
+ * Returns the scrape defaults from `global`, filling in Prometheus's own. Source: Prometheus's `config.GlobalConfig`.
+ */
 export function scrapeDefaultsOf(raw: RawDefaults, nameMode: LabelNameMode): ScrapeDefaults {
   const intervalMs = raw.scrape_interval || 60_000;
   return {
@@ -165,7 +169,7 @@ export function scrapeDefaultsOf(raw: RawDefaults, nameMode: LabelNameMode): Scr
   };
 }
 
-/** The same fields where nothing is scraped: they take any value, and have their defaults. */
+/** Returns the same fields for a process that doesn't scrape: they accept any value and decode to their defaults. */
 export function ignoring<Fields extends Readonly<Record<string, Decoder<unknown>>>>(fields: Fields): Fields {
   const ignored = Object.entries(fields).map(([name, { absent }]) => {
     if (absent === undefined) throw new Error(`${name} has no default`);

@@ -38,7 +38,7 @@ const POWERS_OF_2 = 'and has no effect: native histograms get classic buckets at
 
 export interface ScrapeSection {
   readonly configs: readonly ScrapeConfig[];
-  /** Settings without effect. */
+  /** Warnings about settings that have no effect. */
   readonly warnings: readonly YamlFinding[];
 }
 

@@ -13,8 +13,7 @@ const TIMESTAMP = 0x78;
 const OFFSET = 0x08;
 const LENGTH = 0x10;
 
-/** Encodes a `prometheus.Histogram`. Throws if `exponentialBuckets` returns null: remote write 1.0 has no other
- *  buckets. */
+/** Encodes a `prometheus.Histogram`. Throws unless its buckets are exponential, the only kind in remote write 1.0. */
 export function histogramMessage(histogram: NativeHistogram, atMs: number): Uint8Array {
   const buckets = exponentialBuckets(histogram);
   if (buckets === null) throw new Error('native histogram without exponential buckets');
@@ -60,7 +59,7 @@ function zigzag(value: number): number {
 
 const FINEST_SCHEMA = 8;
 const COARSEST_SCHEMA = -4;
-/** Numbers are below 2^1024. The last bucket of numbers ends there, and the one of infinity begins. */
+/** All finite doubles are below 2^1024. The last finite bucket ends there, and the bucket for infinity begins. */
 const LAST_EXPONENT = 1024;
 
 /** A histogram with exponential buckets. They are numbered; schema `s` has 2^s buckets for each power of two. */
@@ -69,15 +68,17 @@ export interface ExponentialBuckets {
   /** Values with an absolute value up to this are in the zero bucket. */
   readonly zeroThreshold: number;
   readonly zeroCount: number;
-  /** In ascending order of numbers, that is of absolute values. */
+  /** The buckets in ascending order of index, and so of absolute value. */
   readonly negative: readonly NumberedCount[];
   readonly positive: readonly NumberedCount[];
 }
 
 export type NumberedCount = readonly [number: number, count: number];
 
-/** Finds the schema of buckets, because the query API returns only their bounds. Null if there is none, as for custom
- *  buckets. */
+/**
+ * Infers a histogram's schema and bucket indexes from its bounds, which are all that the query API returns. Null if no
+ * schema fits, as with custom buckets.
+ */
 export function exponentialBuckets({ buckets }: NativeHistogram): ExponentialBuckets | null {
   const zero = buckets.find(({ lower, upper }) => lower === -upper);
   const zeroThreshold = zero?.upper ?? 0;

@@ -1,16 +1,16 @@
-/** A tag is `field * 8 + wire type`. */
+/** Encodes a double field. `tag` is `field number * 8 + wire type`, and must fit in one byte. */
 export function doubleField(tag: number, value: number): Uint8Array {
   const bytes = Buffer.alloc(9, tag);
   bytes.writeDoubleLE(value, 1);
   return bytes;
 }
 
-/** Bytes, a text or a message. */
+/** Encodes a length-delimited field: bytes, a string, or a message. */
 export function bytesField(tag: number, content: Uint8Array): Uint8Array {
   return Buffer.concat([integerField(tag, content.length), content]);
 }
 
-/** A whole number from 0. */
+/** Encodes a varint field with a non-negative integer. */
 export function integerField(tag: number, value: number): Uint8Array {
   const bytes = [tag];
   let rest = value;

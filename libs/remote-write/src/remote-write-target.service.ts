@@ -18,8 +18,9 @@ export interface EncodedSeries {
   readonly atMs: number;
 }
 
+/** The conditions under which a write keeps sending and retrying. */
 export interface WriteLimits {
-  /** Whether this instance still has the claim of the samples. */
+  /** Returns whether this instance is still responsible for sending these samples. */
   readonly maySend: () => boolean;
   /** Prevents new requests. */
   readonly stopping: AbortSignal;
@@ -64,7 +65,7 @@ export class RemoteWriteTarget {
     return this.current.queue.maxSamplesPerSend;
   }
 
-  /** Takes over configuration and client of another target, which must not be used any more. */
+  /** Adopts the configuration and client of another target, which must not be used afterward. */
   replaceWith({ current, client, externalLabels }: RemoteWriteTarget): void {
     void this.client.close();
     this.current = current;
@@ -73,6 +74,7 @@ export class RemoteWriteTarget {
     this.cached = new WeakMap();
   }
 
+  /** Returns a series' encoded labels, after adding external labels and relabeling. Null if relabeling drops it. */
   encoded(labels: Labels): Uint8Array | null {
     let cached = this.cached.get(labels);
     if (cached === undefined) {
@@ -93,7 +95,7 @@ export class RemoteWriteTarget {
     return this.current.queue.maxSamplesPerSend * REQUESTS_PER_GROUP;
   }
 
-  /** The same for the metrics source, which sends all its samples in one order. */
+  /** The most samples that the built-in metrics store sends at the same time. */
   get maxForwardedSamples(): number {
     return this.current.queue.maxSamplesPerSend * this.current.queue.maxShards;
   }
@@ -164,8 +166,10 @@ export class RemoteWriteTarget {
   }
 }
 
-/** After this many rejected requests in a row, further ones are not split any more: then many series are invalid, and
- *  finding each would take a request. To find a single one among 2 000 takes 11. */
+/**
+ * After this many consecutive rejections, requests are no longer split: many series must be invalid, and finding each
+ * would take a request of its own. Isolating a single one among 2,000 takes 11.
+ */
 const MAX_REJECTED_IN_ROW = 16;
 
 interface Rejected<Sample> {

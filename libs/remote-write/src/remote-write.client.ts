@@ -5,7 +5,7 @@ import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-cli
 import { displayUrl, excerpt, type HttpResult, retryAfter, statusText } from '@tocsin/http/client/http-result';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 
-/** Client errors that may disappear without a change of the request. */
+/** The 4xx statuses for which the same request may succeed later. */
 const RETRYABLE: ReadonlySet<number> = new Set([401, 403, 404, 408, 425, 429]);
 
 /** Prometheus rejects native histograms with status 500 if they are disabled. */
@@ -68,7 +68,9 @@ export class RemoteWriteClient {
   }
 }
 
-/** The result of a request. `rejected`: the target will never accept it. */
+/**
+ * The result of a request. `failed` is worth retrying, whereas `rejected` means that the target will never accept it.
+ */
 export type WriteOutcome =
   | { readonly kind: 'written' }
   | { readonly kind: 'failed'; readonly reason: string; readonly retryAfterMs: number | null }

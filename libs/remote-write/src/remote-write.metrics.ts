@@ -52,6 +52,7 @@ type Remote = Pick<RemoteWriteConfig, 'name' | 'url'>;
 type DropReason = 'dropped_series' | 'queue_full' | 'too_old';
 const DROP_REASONS: readonly DropReason[] = ['dropped_series', 'queue_full', 'too_old'];
 
+/** Maintains the `prometheus_remote_storage_*` metrics for all remote write targets. */
 export class RemoteWriteMetrics {
   private readonly metrics;
   private highestMs = 0;
@@ -69,7 +70,7 @@ export class RemoteWriteMetrics {
     const { samples, bytes, failed, retried, dropped } = this.metrics;
     for (const each of [samples, bytes, failed, retried]) each.inc(labels, 0);
     for (const reason of DROP_REASONS) dropped.inc({ ...labels, reason }, 0);
-    // So that alerts also notice a target that was never available.
+    // Start the timestamps at 0, so that alerts also notice a target that has never been available.
     this.toWrite(remote, 0);
     this.raise('highestSent', remote, 0);
   }
@@ -93,7 +94,7 @@ export class RemoteWriteMetrics {
     this.metrics.pending.set(labelsOf(remote), samples);
   }
 
-  /** `atMs`: the time of the newest sample that the target shall get. */
+  /** Records the timestamp of the newest sample that is queued for the target. */
   toWrite(remote: Remote, atMs: number): void {
     this.raise('highestToSend', remote, atMs);
     if (atMs <= this.highestMs) return;

@@ -16,7 +16,7 @@ const TEXT = 0x12;
 const VALUE = 0x09;
 const TIMESTAMP = 0x10;
 
-/** `stale`: the series ends. Histograms must have `exponentialBuckets`. */
+/** A value to send. `stale` is a stale marker, and histograms must have exponential buckets. */
 export type SampleValue = number | NativeHistogram | 'stale';
 
 /** A sample with encoded labels: see `encodeLabels`. */
@@ -43,8 +43,10 @@ export function encodeLabels(labels: Labels): Uint8Array {
   return bytes;
 }
 
-/** An uncompressed request of remote write 1.0. All samples have the same timestamp. Concatenated requests are a valid
- *  request. */
+/**
+ * Encodes an uncompressed remote write 1.0 request whose samples all have the timestamp `atMs`. Concatenating requests
+ * yields a valid request.
+ */
 export function writeRequest(samples: readonly EncodedSample[], atMs: number): Uint8Array {
   const time = new Uint8Array(varintSize(atMs));
   writeVarint(time, 0, atMs);
@@ -99,10 +101,12 @@ function writeValue(view: DataView, at: number, value: number | 'stale'): void {
   view.setUint32(at + 4, high, true);
 }
 
+/** Returns the encoded size of a length-delimited field with a one-byte tag and `length` bytes of content. */
 export function fieldSize(length: number): number {
   return 1 + varintSize(length) + length;
 }
 
+/** Writes the one-byte tag and the length of a length-delimited field, and returns the offset after them. */
 export function writeTag(bytes: Uint8Array, at: number, tag: number, length: number): number {
   bytes[at] = tag;
   return writeVarint(bytes, at + 1, length);

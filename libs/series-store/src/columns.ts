@@ -1,6 +1,6 @@
 type Column = Float64Array | Uint32Array | Uint8Array;
 
-/** A column with at least this length. If it has to grow, the new places contain `empty`. */
+/** Returns the column if it is long enough, or else a larger copy whose new slots hold `empty`. */
 export function withLength<T extends Column>(column: T, length: number, empty = 0): T {
   if (length <= column.length) return column;
   const create = column.constructor as new (length: number) => T;

@@ -11,18 +11,18 @@ import { BatchWriter } from './samples/batch-writer';
 import { SeriesSamples } from './samples/series-samples';
 import type { Origin, SampleBatch, SeriesSink } from './series-sink';
 
-/** How long series are kept that have left the window, because a running query may still read them. */
+/** How long series are kept after leaving the retention window, because a running query may still read them. */
 const KEPT_MS = 15 * 60_000;
 
 /** If the store is nearly full, series without samples for this long make room for new ones. Few rules look back further. */
 const ENDED_MS = 60 * 60_000;
 
-/** Share of the series there is room for. With more, ended ones are removed. */
+/** The share of the series capacity above which ended series are evicted. */
 const NEARLY_FULL = 0.9;
 
 const MINUTE_MS = 60_000;
 
-/** Series that are looked at between two pauses. */
+/** The number of series to check between yields. */
 const SERIES_A_SLICE = 10_000;
 
 /** Share of the memory that heads and index may take when a series is new. The rest is for compressed samples. */
@@ -32,15 +32,19 @@ const SERIES_SHARE = 0.9;
 const MAX_SERIES_NUMBER = 2 ** 32 - 2;
 
 export interface StoreOptions {
-  /** How much older than the newest sample of the store late samples may be, ms. Default 0: the samples of a series must
-   *  come in order. Source: Prometheus configuration, `out_of_order_time_window`. */
+  /**
+   * The out-of-order window: how far behind the store's newest sample a sample may be. Defaults to 0, so that each
+   * series' samples must arrive in order. Source: Prometheus's `out_of_order_time_window`.
+   */
   readonly lateMs?: number;
-  /** New series are refused if there are this many. Default unlimited. */
+  /** New series are rejected once there are this many. Unlimited by default. */
   readonly maxSeries?: number;
-  /** If the store takes more memory, the oldest samples are removed. New series are refused if the known ones take nearly
-   *  all of it without their compressed samples. Default unlimited. */
+  /**
+   * The memory limit. Above it, the oldest samples are dropped. New series are rejected if the existing ones use nearly
+   * all of it even without their compressed samples. Unlimited by default.
+   */
   readonly maxBytes?: number;
-  /** New series are refused if the texts of labels take this much of it. Default unlimited. */
+  /** New series are rejected once label strings use this much memory. Unlimited by default. */
   readonly maxTextBytes?: number;
 }
 
@@ -54,8 +58,10 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'series
   private readonly maxTextBytes: number;
   /** `nextSeries` when old series were last removed. */
   private checkedSeries = 0;
-  /** Queries do not find series without samples since then. The next `removeBefore` removes them: until then, running queries may
-   *  still read them. */
+  /**
+   * Series with no samples since this time are hidden from new queries. The next `removeBefore` deletes them; until
+   * then, running queries may still read them.
+   */
   private endedMs = -Infinity;
 
   constructor({ lateMs = 0, maxSeries = Infinity, maxBytes = Infinity, maxTextBytes = Infinity }: StoreOptions = {}) {
@@ -82,7 +88,7 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'series
   seriesOf(labels: Labels, isEssential = false): number | null {
     const row = this.index.find(labels);
     if (row !== NO_ROW) return this.index.seriesIn(row);
-    // Selectors rely on it that each pair has had a series, so a refused one must not create any.
+    // Selectors rely on every pair having had a series, so a rejected series must not create any pairs.
     return this.mayAdd(isEssential) ? this.add(this.index.pairsFor(labels)) : null;
   }
 
@@ -97,14 +103,18 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'series
     return this.index.numbers.rowOf(series) !== NO_ROW;
   }
 
-  /** What `store` will do with each sample of a batch. Changes nothing but `replacesNewer` of the batch. The result is valid
-   *  until the next call. */
+  /**
+   * Returns the outcome that `store` will have for each sample, and changes nothing but the batch's `replacesNewer`.
+   * The result is valid until the next call.
+   */
   judge(batch: SampleBatch, nowMs: number, origin: Origin = 'sender'): Uint8Array {
     return this.writer.judge(batch, nowMs, origin);
   }
 
-  /** Keeps the samples that were judged `stored`. Between `judge` and `store` nothing else may change the store.
-   *  Outcomes can still change to `same` or `duplicate` if the batch itself has late samples twice. */
+  /**
+   * Stores the samples whose outcome is `stored`. Nothing else may change the store between `validate` and `store`. An
+   * outcome can still change to `same` or `duplicate` if the batch contains the same out-of-order sample twice.
+   */
   store(batch: SampleBatch, outcomes: Uint8Array): void {
     this.writer.store(batch, outcomes);
   }
@@ -115,20 +125,22 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'series
     this.writer.add(batch);
   }
 
-  /** Calls `add` before one of these series is used: it calls `addSamples` for them. `newestMs`: the time of the newest
-   *  sample. */
+  /**
+   * Defers loading: `add`, which must call `addSamples`, runs when one of these series is first used. `newestMs` is the
+   * time of the newest deferred sample.
+   */
   addSamplesWhenUsed(series: Uint32Array, newestMs: number, add: () => void): void {
     const rows = Array.from(series, (one) => this.index.numbers.rowOf(one)).filter((row) => row !== NO_ROW);
     if (rows.length > 0) this.samples.addWhenUsed(rows, add);
     this.writer.newestMs = Math.max(this.writer.newestMs, newestMs);
   }
 
-  /** Whether no samples are waiting. Then queries change nothing. */
+  /** Whether all deferred samples have been loaded. From then on, queries don't modify the store. */
   get isComplete(): boolean {
     return this.samples.isComplete();
   }
 
-  /** Adds all samples that are still waiting. */
+  /** Loads all deferred samples. */
   completeSamples(): Sliced<void> {
     return this.samples.complete();
   }
@@ -163,8 +175,10 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'series
     return row === NO_ROW ? NO_LABELS : this.index.labelsOf(row);
   }
 
-  /** Each pair of a label's name and value has a number. It can get another meaning during a `removeBefore`, if no series
-   *  had the pair when the one before began. A new pair must get a series before the next query. */
+  /**
+   * Returns the ID of a label pair, creating it if needed. A new pair must get a series before the next query.
+   * `removeBefore` may reuse the ID of a pair that was already unused when the previous `removeBefore` began.
+   */
   pairNumber(name: string, value: string): number {
     return this.index.pairs.findOrAdd(name, value);
   }
@@ -182,7 +196,7 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'series
     return this.index.pairsOf(this.index.numbers.rowOf(series));
   }
 
-  /** The labels and values of all series, in no order. */
+  /** Returns the label names of all series, in no particular order. */
   labelNames(): Iterable<string> {
     return this.index.pairs.names();
   }
@@ -191,8 +205,10 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'series
     return this.index.pairs.withName(name)?.pairs.keys() ?? [];
   }
 
-  /** All newer samples are still in memory, except those of ended series that made room for new ones. -Infinity if none were
-   *  removed. */
+  /**
+   * The time of the newest sample that has been dropped, or -Infinity. All later samples are still in memory, except
+   * those of ended series that were evicted to make room.
+   */
   get removedMs(): number {
     return this.samples.removedMs;
   }
@@ -207,8 +223,10 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'series
     return this.excessSeries > 0;
   }
 
-  /** Removes what is older, including series without newer samples. If the store is nearly full, the series that ended first are
-   *  removed, too, but none with samples in the hour before `nowMs`. Call it every few minutes. */
+  /**
+   * Removes samples older than `startMs`, and series that have no newer ones. If the store is nearly full, it also
+   * evicts the series that ended first, but none with samples in the hour before `nowMs`. Call it every few minutes.
+   */
   *removeBefore(startMs: number, nowMs = -Infinity): Sliced<void> {
     const endedMs = nowMs - ENDED_MS;
     // If the clock was set back since the last call, current samples can be older than `this.endedMs`.
@@ -219,7 +237,7 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'series
     const checked = this.checkedSeries;
     this.checkedSeries = this.nextSeries;
     for (let row = 0; row < this.index.rows; row++) {
-      // Samples that still wait for their use are the newest ones.
+      // Skip series with deferred samples: those are the newest samples, so the series can't be old.
       if (this.index.isUsed(row) && this.samples.isComplete(row)) this.checkSeries(row, oldestMs, checked);
       if (row % SERIES_A_SLICE === SERIES_A_SLICE - 1) yield;
     }

@@ -1,4 +1,4 @@
-/** Source: the TYPE, HELP and UNIT of a metric in a text, or the metadata of remote write. */
+/** A metric's `TYPE`, `HELP`, and `UNIT`, from a scrape, a push, or remote write. */
 export interface MetadataEntry {
   /** In lower case: `counter`, `gauge`, `histogram`, `summary`, `unknown` and those of OpenMetrics. */
   readonly type: string;
@@ -7,21 +7,20 @@ export interface MetadataEntry {
   readonly unit: string;
 }
 
-/** Different sources may describe a metric differently. */
+/** The most entries per metric. Different sources may describe the same metric differently. */
 const MAX_ENTRIES = 10;
 
-/** Longer descriptions are not kept: they do not count for the memory limit. */
+/** Longer entries are ignored, because metadata doesn't count toward the memory limit. */
 const MAX_LENGTH = 4_096;
 
-/** What is known about metrics, for completion and help in queries. Nothing else depends on it, so it is in memory
- *  only. */
+/** The metadata of all metrics, used for autocompletion and help. Nothing else depends on it, so it isn't persisted. */
 export class MetricMetadata {
   private readonly byName = new Map<string, MetadataEntry[]>();
 
-  /** `maxNames`: further names displace those that were added first. */
+  /** Beyond `maxNames` metrics, the ones that were added first are evicted. */
   constructor(private readonly maxNames = 100_000) {}
 
-  /** Each entry once, the latest last. */
+  /** The distinct entries of each metric, oldest first. */
   get entries(): ReadonlyMap<string, readonly MetadataEntry[]> {
     return this.byName;
   }

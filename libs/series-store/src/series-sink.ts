@@ -4,34 +4,43 @@ import { withLength } from './columns';
 
 /** Where samples are stored. All methods are synchronous. */
 export interface SeriesSink {
-  /** The number of the series with these labels, including `__name__`. It is created if necessary; null if a limit
-   *  does not allow another series. Labels without value do not count. `isEssential`: limits do not apply, because
-   *  alerts such as "target down" need the series. */
+  /**
+   * Returns the ID of the series with these labels, including `__name__`, and creates the series if needed. Returns
+   * null if a limit prevents that. Empty labels are ignored. `isEssential` bypasses the limits, for series such as `up`
+   * that alerts depend on.
+   */
   seriesOf(labels: Labels, isEssential?: boolean): number | null;
 
   /** Whether the series still exists. Series without recent samples are removed, and their numbers never used again. */
   has(series: number): boolean;
 
-  /** Stores samples. They survive the end of the process when this returns; with `own`, only if the disk takes them. */
+  /**
+   * Stores samples, which survive a process crash once this returns. `own` samples may be kept in memory only if the
+   * disk fails.
+   */
   append(batch: SampleBatch, origin?: Origin): AppendResult;
 }
 
 /**
- * Who made the samples.
- * - `sender`, the default: their times are from its clock, which may be a bit ahead of ours. If they cannot be written to
- *   disk, they are refused, because the sender keeps them until they are stored.
- * - `own`: Tocsin itself, for example when it scrapes a target. Their times are from our clock. If the series has samples with a
- *   future time, our clock was ahead when they came, so they are removed. Samples that cannot be written to disk stay in memory,
- *   so that rules still see them.
+ * Where samples come from:
+ *
+ * - `sender` (the default): an external sender, whose clock may be slightly ahead of ours. If the samples can't be
+ * written to disk they are rejected, because the sender will retry.
+ * - `own`: Tocsin itself, for example a scrape. Any samples with a future time in the series were stored while our
+ * clock was ahead, and are removed. If the samples can't be written to disk they stay in memory, so that rules still
+ * see them.
  */
 export type Origin = 'sender' | 'own';
 
-/** `ok: false`: nothing was stored, for example because the disk is full. The sender should try again. */
+/**
+ * The result of an append. If it isn't `ok`, nothing was stored, for example because the disk is full; the sender
+ * should retry.
+ */
 export type AppendResult =
   | { readonly ok: true; /** For each sample. Valid until the next call. */ readonly outcomes: ArrayLike<Outcome> }
   | { readonly ok: false; readonly reason: string };
 
-/** What became of a sample. Only `stored` and `same` are successes. */
+/** The result of appending one sample. Only `stored` and `same` are successes. */
 export type Outcome = (typeof OUTCOME)[keyof typeof OUTCOME];
 
 export const OUTCOME = {
@@ -41,7 +50,7 @@ export const OUTCOME = {
   same: 1,
   /** The series has another value at this time. */
   duplicate: 2,
-  /** Older than the last sample of the series, by more than late samples may be. */
+  /** The sample is older than the series' last one, and outside the out-of-order window. */
   outOfOrder: 3,
   /** Older than the store accepts. */
   tooOld: 4,

@@ -27,7 +27,7 @@ export const seriesStoreMetrics = {
   memory: gauge('tocsin_store_memory_bytes', 'Memory used by series and samples.'),
   logBytes: gauge('prometheus_tsdb_wal_storage_size_bytes', 'Size of the logs on disk.'),
   chunkBytes: gauge('prometheus_tsdb_storage_blocks_bytes', 'Size of the compressed samples on disk.'),
-  damaged: counter('prometheus_tsdb_wal_corruptions_total', 'Damaged places in data files, found at the start.'),
+  corruptions: counter('prometheus_tsdb_wal_corruptions_total', 'Corrupt sections of data files found at startup.'),
 } as const;
 
 /** What the gauges show. */
@@ -70,7 +70,7 @@ export class SeriesStoreMetrics {
     this.metrics.unwritten.inc(samples);
   }
 
-  damaged(): void {
-    this.metrics.damaged.inc();
+  countCorruption(): void {
+    this.metrics.corruptions.inc();
   }
 }

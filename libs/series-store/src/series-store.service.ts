@@ -22,7 +22,7 @@ import { SeriesStoreMetrics } from './series-store.metrics';
 import { Window } from './window';
 
 export interface SeriesStoreOptions {
-  /** Created if necessary. Only one process can use it. */
+  /** The data directory, which is created if necessary. Only one process can use it at a time. */
   readonly folder: string;
   /** Samples are kept at least this long, ms. */
   readonly windowMs: number;
@@ -30,18 +30,20 @@ export interface SeriesStoreOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: MetricsRegistry;
-  /** Free space on the disk of the folder. */
+  /** Returns the free disk space. Tests replace it. */
   readonly freeBytes?: () => number;
   readonly hold?: typeof lockDirectory;
 }
 
-/** Opens a folder with series and reads all of them. Rejects if another process uses it. On a read-only disk, new samples
- *  stay in memory. */
+/**
+ * Opens a data directory and loads its series. Rejects if another process has locked it. On a read-only disk, new
+ * samples stay in memory.
+ */
 export async function openSeriesStore(options: SeriesStoreOptions): Promise<SeriesStore> {
   const { folder, limits, metrics, freeBytes = () => freeBytesOf(folder), hold = lockDirectory } = options;
   makeDirectory(folder);
   const lock = await hold(folder).catch((error: unknown) => {
-    // Without writers it needs no lock.
+    // A read-only directory can't have writers, so it needs no lock.
     if (isReadOnlyError(error)) return null;
     throw error;
   });
@@ -68,7 +70,7 @@ export async function openSeriesStore(options: SeriesStoreOptions): Promise<Seri
 /** Interval of removing old samples and compressing full logs, ms. */
 const MAINTENANCE_MS = 120_000;
 
-/** Length of a part, ms, unless that is more than this share of the window. */
+/** The time span of a part, which is capped at `PART_SHARE` of the retention window. */
 const PART_MS = 900_000;
 const PART_SHARE = 1 / 4;
 
@@ -86,13 +88,13 @@ export interface StoreSettings {
   readonly isReadOnly: boolean;
 }
 
-/** Series in memory and on disk. Samples are written to disk before a sender gets its answer. */
+/** The time series database, in memory and on disk. Samples are written to disk before the sender gets a response. */
 export class SeriesStore implements SeriesSink {
   private readonly log: SampleLog;
   private readonly failure;
   private readonly followers = new Set<LogFollower>();
   private readonly maintenance: Repeated;
-  /** Since when there are samples on disk without a gap, epoch ms; up to a quarter of an hour too late. */
+  /** Since when the samples on disk have had no gap, in epoch ms. May be up to 15 minutes later than the true time. */
   private storedSinceMs: number;
   private window: Window;
   private release: (() => Promise<void>) | null = null;
@@ -117,7 +119,7 @@ export class SeriesStore implements SeriesSink {
     this.maintenance = new Repeated({ clock, delayMs: () => MAINTENANCE_MS, round: () => this.maintain(), report });
   }
 
-  /** Since when queries find samples without a gap, epoch ms; up to a quarter of an hour too late. */
+  /** Since when the stored samples have had no gap, in epoch ms. May be up to 15 minutes later than the true time. */
   get completeSinceMs(): number {
     // Samples can have a future time, because the clock was ahead.
     const removedMs = Math.min(this.source.removedMs, this.settings.clock.nowMs());
@@ -151,8 +153,10 @@ export class SeriesStore implements SeriesSink {
     return this.log.end;
   }
 
-  /** Reads stored samples from this position on, for forwarding. Call it right after the opening: full logs that nobody
-   *  reads are removed after two minutes. If the log is gone, because the folder is new, it starts at the beginning. */
+  /**
+   * Returns a reader of the log from this position, for forwarding. Call it right after opening the store, because full
+   * logs without a reader are deleted after two minutes. If the directory is new, reading starts at the beginning.
+   */
   readFrom(position: LogPosition): LogFollower {
     const follower = new LogFollower(this.parts, this.existing(position), {
       missed: (parts) => this.settings.log.error('Samples were not forwarded: removed or unreadable', { parts }),
@@ -180,7 +184,7 @@ export class SeriesStore implements SeriesSink {
     }
   }
 
-  /** `release`: called at the end. */
+  /** Starts background maintenance. `close` calls `release` to unlock the directory. */
   start(release: () => Promise<void>): void {
     this.release = release;
     this.maintenance.start();
@@ -203,8 +207,10 @@ export class SeriesStore implements SeriesSink {
     return position.part === end.part && position.offset > end.offset ? end : position;
   }
 
-  /** When samples were last stored. Those with a future time came while the clock was ahead, unless all are: then it is
-   *  behind now, as it can be after a boot. */
+  /**
+   * Returns when samples were last stored. Future timestamps are ignored, as they were written while the clock was
+   * ahead. If all are in the future, though, the clock must be behind now, as can happen after a boot.
+   */
   private lastWrittenMs(): number {
     const nowMs = this.settings.clock.nowMs();
     const written = this.parts.all.filter(({ startMs }) => startMs !== -Infinity);
@@ -220,7 +226,7 @@ export class SeriesStore implements SeriesSink {
     part.lastMs = this.parts.files.changedMs(part.number, kind);
     const content = await this.parts.files.read(part.number, kind).catch((error: unknown) => {
       log.error('A data file cannot be read, its samples are missing', { file, err: error });
-      metrics.damaged();
+      metrics.countCorruption();
       return null;
     });
     part.isReadable = content !== null;
@@ -229,8 +235,8 @@ export class SeriesStore implements SeriesSink {
       kind === 'chunks' ? loadChunks(content, this.source, tables) : loadLog(content, this.source),
     );
     for (const { start, end } of loaded.damage) {
-      log.error('Part of a data file is damaged, its samples are lost', { file, at: start, bytes: end - start });
-      metrics.damaged();
+      log.error('Part of a data file is corrupt; its samples are lost', { file, at: start, bytes: end - start });
+      metrics.countCorruption();
     }
     if (loaded.lastMs === -Infinity) return;
     part.startMs = loaded.startMs;

@@ -1,16 +1,18 @@
-/** A difference that is no jump of the clock, ms: timers are late when the process is busy. */
+/** A deviation up to this size doesn't count as a clock jump, because timers run late when the process is busy. */
 const MAX_LATE_MS = 600_000;
 
 /** The clock is trusted when it has not jumped for this long, ms. */
 const STEADY_MS = 900_000;
 
-/** The time from which on samples are kept. It moves with the clock, but not for some time after a jump: a clock that is
- *  wrong for a few minutes must not empty the store. */
+/**
+ * The retention window. It moves with the clock, but holds still for a while after the clock jumps, so that a clock
+ * that is wrong for a few minutes can't empty the store.
+ */
 export class Window {
   private steadyMs = 0;
   private currentStartMs: number;
 
-  /** `nowMs`: when the newest sample came. */
+  /** `nowMs` is when the newest sample arrived. */
   constructor(
     private readonly lengthMs: number,
     private nowMs: number,
@@ -18,17 +20,17 @@ export class Window {
     this.currentStartMs = nowMs - lengthMs;
   }
 
-  /** Epoch ms. */
+  /** The oldest time to keep, in epoch ms. */
   get startMs(): number {
     return this.currentStartMs;
   }
 
-  /** Epoch ms. Now; after a jump of the clock, the earlier one of the times before and after it. */
+  /** The current time in epoch ms. After a clock jump, the earlier of the times before and after the jump. */
   get endMs(): number {
     return Math.min(this.nowMs, this.currentStartMs + this.lengthMs);
   }
 
-  /** `elapsedMs`: time since the last call, by a clock that does not jump. */
+  /** Advances the window. `elapsedMs` is the monotonic time since the last call. */
   move(nowMs: number, elapsedMs: number): void {
     const hasJumped = Math.abs(nowMs - this.nowMs - elapsedMs) > MAX_LATE_MS;
     this.nowMs = nowMs;

@@ -2,32 +2,39 @@ import { WireError } from '@tocsin/common/protobuf/wire-cursor';
 import type { WireMessage } from '@tocsin/common/protobuf/wire-message';
 import type { Point } from './metric-family';
 
-/** Where a message has the parts of a native histogram. The zero bucket has three fields: its width, and its count as a whole number or a
- *  float. So has each side: its spans, and its counts as differences or floats. */
+/**
+ * The protobuf field numbers of a native histogram's parts. Each of `zero`, `negative`, and `positive` is the first of
+ * three consecutive fields: width, integer count, and float count for the zero bucket; spans, delta counts, and float
+ * counts for the two sides.
+ */
 export type NativeFields = Readonly<Record<'schema' | 'zero' | 'negative' | 'positive', number>> & {
   readonly customBounds?: number;
 };
 
 const CUSTOM_SCHEMA = -53;
 
-/** Exponents of the bounds that every histogram gets, also where it has no observations yet. Otherwise `sum by (le)` would lack
- *  instances, and `rate` the first observations of each bucket. */
+/**
+ * The exponent range of the bounds that every histogram gets, even where it has no observations yet. Without them, `sum
+ * by (le)` would miss instances, and `rate` would miss the first observations of each bucket.
+ */
 const USUAL = { seconds: [-10, 16], others: [-4, 32] } as const;
 
-/** Bounds go beyond the usual ones as far as there are observations, but their exponents not beyond this. */
+/** Bounds extend past the usual range to cover all observations, up to this exponent. */
 const MAX_EXPONENT = 64;
 
 /** A histogram of a few bytes becomes dozens of samples, so the size of a body does not limit the work. */
 const MAX_BUCKETS = 1_000_000;
 
-/** Converts the native histograms of one request or page to classic ones. */
+/** Converts the native histograms of one request or scrape to classic histograms. */
 export class ClassicBuckets {
   private made = 0;
 
   constructor(private readonly fields: NativeFields) {}
 
-  /** Upper bounds with the number of observations up to them: the custom bounds, or powers of 2. The last one is infinite. Throws a
-   *  `WireError` if the histogram is not valid. */
+  /**
+   * Returns `[upper bound, cumulative count]` pairs, ending with `+Inf`. The bounds are the histogram's custom bounds
+   * or powers of 2. Throws a `WireError` if the histogram is invalid.
+   */
   of(histogram: WireMessage, name: string): Point[] {
     if (this.made > MAX_BUCKETS) throw new WireError(`more than ${MAX_BUCKETS} buckets at once: send fewer histograms`);
     const schema = signed(histogram.integer(this.fields.schema));
@@ -79,7 +86,7 @@ export class ClassicBuckets {
   }
 }
 
-/** The indexes and counts of the buckets on one side of zero. */
+/** Returns `[index, count]` for the buckets on one side of zero. */
 function bucketsOf(histogram: WireMessage, field: number): Point[] {
   let sum = 0;
   const whole = histogram.integers(field + 1).map((difference) => (sum += signed(difference)));
@@ -98,7 +105,7 @@ function bucketsOf(histogram: WireMessage, field: number): Point[] {
   return buckets;
 }
 
-/** `buckets`: upper bounds with counts. Both lists ascend. */
+/** Returns the cumulative count for each bound. `buckets` holds `[upper bound, count]`; both lists are ascending. */
 function cumulative(bounds: readonly number[], buckets: readonly Point[]): Point[] {
   let [at, total] = [0, 0];
   return bounds.map((bound) => {
@@ -107,12 +114,12 @@ function cumulative(bounds: readonly number[], buckets: readonly Point[]): Point
   });
 }
 
-/** Counts are whole numbers, or floats in another field. */
+/** Reads a count that is stored either as an integer in field `whole` or as a double in field `float`. */
 export function countOf(message: WireMessage, whole: number, float: number): number {
   return message.has(float) ? message.double(float) : Number(message.integer(whole));
 }
 
-/** Protobuf has the sign of a `sint` in its lowest bit. */
+/** Decodes a zigzag-encoded `sint`, which has its sign in the lowest bit. */
 function signed(value: bigint): number {
   return Number((value >> 1n) ^ -(value & 1n));
 }

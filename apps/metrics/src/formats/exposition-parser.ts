@@ -19,60 +19,59 @@ import {
   wordEnd,
 } from './tokens';
 
-/** `text`: versions 0.0.4 and 1.0.0. `openmetrics`: 0.0.1 and 1.0.0. */
+/** A text-based scrape format: Prometheus text (0.0.4 and 1.0.0) or OpenMetrics (0.0.1 and 1.0.0). */
 export type ExpositionFormat = 'text' | 'openmetrics';
 
-/** Takes what a page says about its metrics. */
+/** A consumer of the `TYPE`, `HELP`, and `UNIT` metadata of scraped or received metrics. */
 export interface MetadataSink {
-  /** Whether these bytes were asked for before. Then what they say is not read again. */
+  /** Returns whether these raw bytes have been seen before, in which case the parser skips decoding them. */
   isKnown(bytes: Uint8Array, start: number, end: number): boolean;
   add(name: string, entry: MetadataEntry): void;
 }
 
-/** Knows which key probably comes next, so that a reader need not look for its end. */
+/** A predictor of the next series key, which saves the parser from scanning for the key's end. */
 export interface ExpectedKeys {
-  /** The end of the expected key if it starts here; -1 if it does not. More of another key may follow. */
+  /** Returns the end of the predicted key if it starts at `start`, or -1. The actual key may still be longer. */
   endOfExpected(start: number): number;
 }
 
 /** How the formats differ. */
 export interface FormatRules {
-  /** What TYPE may say. */
+  /** The values that a `TYPE` line may have. */
   readonly types: readonly string[];
-  /** The text of a line about a metric, without what the format needs. */
+  /** Decodes the text of a metadata line, removing the format's escapes. */
   readonly metadataText: (field: keyof MetadataEntry, text: string) => string;
   /** See `SeriesNameOptions`. */
   readonly isStrict: boolean;
 }
 
-/** Longest part of a page in an error. */
+/** The most bytes of the response to quote in an error. */
 const MAX_EXCERPT = 80;
-/** For the name and labels of a sample, and for a help text: they are read without a pause. */
+/** The size limit for a series key or a help text, each of which is parsed without yielding. */
 const MAX_BYTES = 1024 * 1024;
 
 /**
- * Reads a page of metrics from sample to sample. The bytes from `keyStart` to `keyEnd` (exclusive) are the key
- * of a sample's series: they name it in this page, as `up{job="x"}` does. Ask for its `labels` only if they are not known.
+ * A cursor over the samples of a scrape response. Call `next` until it returns false, then check `error`.
  *
- *     while (reader.next()) { … }
- *     if (reader.error !== null) { … }
+ * The bytes from `keyStart` to `keyEnd` (exclusive) are the current sample's series key, such as `up{job="x"}`. Call
+ * `labels` only for a key that you haven't seen before.
  *
- * The protected methods are what both formats have in common. They return false after an error.
+ * The protected methods are shared by both formats, and return false after an error.
  */
 export abstract class ExpositionParser {
-  /** Why the page cannot be read, with the line; null if it can. Then none of its samples count. */
+  /** The parse error with its line number, or null. After an error, all samples of the response must be discarded. */
   error: string | null = null;
   keyStart = 0;
   keyEnd = 0;
   value = 0;
-  /** Whether the page contains the time of the sample: `timeMs`. */
+  /** Whether the sample has its own timestamp, which is then in `timeMs`. */
   hasTime = false;
   timeMs = 0;
-  /** What is not read yet starts here. */
+  /** The offset of the first unread byte. */
   protected at = 0;
   /** The last `TYPE`. As in Prometheus, it applies to all samples until the next one, also to other metrics. */
   private type = 'unknown';
-  /** Those since the last sample. */
+  /** The metadata lines since the last sample. */
   private readonly metadataLines: MetadataLine[] = [];
 
   constructor(
@@ -82,10 +81,13 @@ export abstract class ExpositionParser {
     private readonly keys: ExpectedKeys | undefined,
   ) {}
 
-  /** Goes to the next sample. False at the end, and at a line that cannot be read. */
+  /** Advances to the next sample. Returns false at the end of the input or at a malformed line. */
   abstract next(): boolean;
 
-  /** With `__name__`, and with `le` and `quantile` as floats. Null if they are not valid: see `error`. */
+  /**
+   * Returns the sample's labels with `__name__`, and with `le` and `quantile` normalized. Null if they are invalid;
+   * `error` then says why.
+   */
   labels(): Labels | null {
     const { isStrict } = this.rules;
     const read = readSeriesName(this.bytes, this.keyStart, this.keyEnd, { isStrict, type: this.type });
@@ -107,12 +109,12 @@ export abstract class ExpositionParser {
     return this.fail(at, `expected ${what}, got ${found}`);
   }
 
-  /** Finds the key that starts here. Its labels are checked when they are asked for. */
+  /** Finds the end of the key that starts at `start`. Its labels are validated later, by `labels`. */
   protected readKey(start: number, skip: (bytes: Uint8Array, at: number) => number): boolean {
     const { bytes } = this;
     this.keyStart = start;
     this.keyEnd = this.keys?.endOfExpected(start) ?? -1;
-    // Without a value behind it, the key may go on.
+    // Unless a value follows, the predicted key may only be a prefix of the actual one.
     if (this.keyEnd > 0 && bytes[this.keyEnd] === BLANK && isValueStart(bytes[this.keyEnd + 1])) return true;
     const metricEnd = metricNameEnd(bytes, start);
     const braces = skip(bytes, metricEnd);
@@ -131,7 +133,7 @@ export abstract class ExpositionParser {
     return true;
   }
 
-  /** Reads a line about a metric from its name on. */
+  /** Reads a metadata line, starting at the metric name. */
   protected readMetadata(field: keyof MetadataEntry, start: number, nameStart: number): boolean {
     const { bytes } = this;
     const nameEnd = bytes[nameStart] === QUOTE ? quotedEnd(bytes, nameStart) : metricNameEnd(bytes, nameStart);
@@ -149,7 +151,7 @@ export abstract class ExpositionParser {
     return true;
   }
 
-  /** Passes on what was read about metrics. */
+  /** Hands the collected metadata lines to the sink. */
   protected passOnMetadata(): void {
     const lines = this.metadataLines;
     if (lines.length === 0) return;
@@ -173,12 +175,12 @@ export abstract class ExpositionParser {
   }
 }
 
-/** Whether a value starts with this byte, rather than braces or further blanks. */
+/** Returns whether this byte can start a value, as opposed to a label set or more whitespace. */
 function isValueStart(byte: number | undefined): boolean {
   return byte !== undefined && byte > BLANK && byte !== BRACE_OPEN;
 }
 
-/** The place behind the closing brace; -1 if there is none. */
+/** Returns the offset just past the closing brace, or -1 if there is none. */
 function bracesEnd(bytes: Uint8Array, open: number): number {
   for (let at = open + 1; at < bytes.length; at++) {
     if (bytes[at] === BRACE_CLOSE) return at + 1;
@@ -189,7 +191,7 @@ function bracesEnd(bytes: Uint8Array, open: number): number {
   return -1;
 }
 
-/** A TYPE, HELP or UNIT line: places in the page. */
+/** The offsets of the parts of a `TYPE`, `HELP`, or `UNIT` line. */
 interface MetadataLine {
   readonly field: keyof MetadataEntry;
   readonly start: number;
@@ -199,7 +201,7 @@ interface MetadataLine {
   readonly end: number;
 }
 
-/** Passes on what some lines say about metrics, unless they were passed on before. */
+/** Decodes metadata lines and adds them to the sink, unless the sink has seen them before. */
 function passOn(
   lines: readonly MetadataLine[],
   bytes: Uint8Array,

@@ -3,7 +3,7 @@ import { isValidLabelName, isValidMetricName, type Labels, sortedNames } from '@
 import { floatLabel } from './sample-value';
 import { quotedLabel } from './tokens';
 
-/** The names of the protobuf message, in the order of its numbers. */
+/** The metric types, indexed by their number in Prometheus's protobuf format. */
 export const METRIC_TYPES = ['COUNTER', 'GAUGE', 'SUMMARY', 'UNTYPED', 'HISTOGRAM', 'GAUGE_HISTOGRAM'] as const;
 export type MetricType = (typeof METRIC_TYPES)[number];
 
@@ -12,7 +12,7 @@ export interface MetricFamily {
   readonly name: string;
   readonly type: MetricType;
   readonly help: string;
-  /** `Distribution` in summaries and histograms. */
+  /** For summaries and histograms, each item is a `Distribution`. */
   readonly metrics: readonly Metric[];
 }
 
@@ -34,9 +34,10 @@ export interface Distribution {
   readonly hasTime?: boolean;
 }
 
+/** A quantile with its value, or a bucket's upper bound with its cumulative count. */
 export type Point = readonly [at: number, value: number];
 
-/** Why a body cannot be read, in the words of a Pushgateway. */
+/** The metric families of a push, or a parse error with the Pushgateway's wording. */
 export type FamiliesRead =
   | { readonly ok: true; /** By name. */ readonly families: ReadonlyMap<string, MetricFamily> }
   | { readonly ok: false; readonly error: string };
@@ -50,16 +51,16 @@ export function isHistogram(type: MetricType): boolean {
   return type === 'HISTOGRAM' || type === 'GAUGE_HISTOGRAM';
 }
 
-/** A line of the text format. */
+/** One sample of a metric, which corresponds to one line of the text format. */
 export interface MetricSample {
-  /** Follows the name of the family. */
+  /** The suffix for the family name, such as `_bucket`. Empty for plain metrics and quantiles. */
   readonly suffix: string;
-  /** The label `le` or `quantile` with its value; absent: it has none. */
+  /** The sample's `le` or `quantile` label and its value, if it has one. */
   readonly point?: readonly [label: string, at: number];
   readonly value: number;
 }
 
-/** The samples that a metric consists of. A histogram always has a bucket for all values. */
+/** Expands a metric into its samples. A histogram always gets a `+Inf` bucket. */
 export function samplesOf(metric: Metric, type: MetricType): MetricSample[] {
   if (!('points' in metric)) return [{ suffix: '', value: metric.value }];
   const { points, sum, count } = metric;
@@ -73,19 +74,21 @@ export function samplesOf(metric: Metric, type: MetricType): MetricSample[] {
   ];
 }
 
-/** With `__name__`. */
+/** Returns a sample's full label set, including `__name__`. */
 export function labelsOfSample(name: string, labels: Labels, { suffix, point }: MetricSample): Labels {
   return { ...labels, __name__: name + suffix, ...(point && { [point[0]]: floatLabel(String(point[1])) }) };
 }
 
-/** The lines HELP and TYPE of the text format. It has no gauge histograms. */
+/**
+ * Formats the `HELP` and `TYPE` lines. A gauge histogram becomes a histogram, because the text format has no such type.
+ */
 export function familyHeader({ name, type, help }: Omit<MetricFamily, 'metrics'>): string {
   const written = isValidMetricName(name, 'classic') ? name : quotedLabel(name);
   const helpLine = help === '' ? '' : `# HELP ${written} ${help.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n`;
   return `${helpLine}# TYPE ${written} ${isHistogram(type) ? 'histogram' : type.toLowerCase()}\n`;
 }
 
-/** A metric in the text format. `time`: what follows each value. */
+/** Formats a metric's samples in the text format. `time` is appended to each line. */
 export function metricLines({ name, type }: Omit<MetricFamily, 'metrics'>, metric: Metric, time = ''): string {
   const labels = sortedNames(metric.labels).map((label) => labelText(label, metric.labels[label]!));
   const lines = samplesOf(metric, type).map(({ suffix, point, value }) => {
@@ -95,11 +98,12 @@ export function metricLines({ name, type }: Omit<MetricFamily, 'metrics'>, metri
   return lines.join('');
 }
 
-/** Names with other characters than the classic ones stand in quotes. */
+/** Formats `name{labels}`, or `{"name",labels}` if the name has characters outside the classic set. */
 export function seriesText(name: string, labelTexts: readonly string[]): string {
   return isValidMetricName(name, 'classic') ? `${name}{${labelTexts}}` : `{${[quotedLabel(name), ...labelTexts]}}`;
 }
 
+/** Formats `label="value"`, quoting the name if it has characters outside the classic set. */
 export function labelText(label: string, value: string): string {
   return `${isValidLabelName(label, 'classic') ? label : quotedLabel(label)}=${quotedLabel(value)}`;
 }

@@ -20,8 +20,10 @@ import {
   wordEnd,
 } from './tokens';
 
-/** Reads a scraped page. `keys`: the series that are known of the target, which read from the same page. They only make it
- *  faster. */
+/**
+ * Returns a parser for a scrape response. `keys` is an optional speedup: the target's known series, which must be
+ * reading from the same bytes.
+ */
 export function parseExposition(
   bytes: Uint8Array,
   format: ExpositionFormat,
@@ -44,7 +46,7 @@ class TextReader extends ExpositionParser {
     const { bytes } = this;
     while (this.error === null) {
       const start = skipBlanks(bytes, this.at);
-      // Some exporters in C send the NUL behind their text, too. For Prometheus, the page ends there.
+      // Some exporters written in C also send their string's terminating NUL. Prometheus stops parsing there.
       if (start >= bytes.length || bytes[start] === 0) break;
       if (bytes[start] === LINE_FEED) this.at = start + 1;
       else if (bytes[start] === HASH) this.readComment(start);
@@ -79,7 +81,7 @@ class TextReader extends ExpositionParser {
     return true;
   }
 
-  /** Returns the place behind the time and the blanks that follow. */
+  /** Reads a timestamp, and returns the offset just past it and any trailing whitespace. */
   private readTime(start: number): number {
     let at = start;
     let timeMs = 0;
@@ -109,7 +111,7 @@ class OpenMetricsReader extends ExpositionParser {
     const { bytes } = this;
     while (this.error === null && !this.hasEnded) {
       const start = this.at;
-      // Without it, the rest of the page may be missing.
+      // Without `# EOF`, the response may have been truncated.
       if (start >= bytes.length) return this.fail(bytes.length, 'the page does not end with # EOF');
       if (bytes[start] !== HASH) return this.readSample(start);
       this.readComment(start);

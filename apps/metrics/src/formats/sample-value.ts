@@ -10,11 +10,13 @@ const SMALL_E = 101;
 /** The powers of ten that are exact as floats. */
 const POWERS_OF_TEN = Float64Array.from({ length: 23 }, (_, power) => Number(`1e${power}`));
 
-/** Reads the value of a sample; null if it is none. Source: Go `strconv.ParseFloat`, without hexadecimal digits and
- *  underscores, as Prometheus' `textparse`. */
+/**
+ * Parses a sample value, or returns null if the bytes are not a number. Source: Go's `strconv.ParseFloat`, but without
+ * hex floats and underscores, as in Prometheus's `textparse`.
+ */
 export function readValue(bytes: Uint8Array, start: number, end: number): number | null {
-  // A number with up to 15 digits and a small exponent is the quotient or the product of two exact floats, so it is
-  // rounded only once, as it should be. Nearly all are such.
+  // Fast path for nearly all values: a number with up to 15 digits and a small exponent is the product or quotient of
+  // two exact floats, so it is rounded only once, which is correct.
   let at = start;
   const isNegative = bytes[at] === MINUS;
   if (isNegative || bytes[at] === PLUS) at++;
@@ -52,8 +54,10 @@ function readAnyValue(bytes: Uint8Array, start: number, end: number): number | n
   return read.ok ? read.value : null;
 }
 
-/** Writes a value of `le` or `quantile` as OpenMetrics does: `1` as `1.0`, `0.50` as `0.5`. Otherwise one target has
- *  other series than the next. Other texts stay. */
+/**
+ * Normalizes an `le` or `quantile` value as OpenMetrics does (`1` to `1.0`, `0.50` to `0.5`), so that all targets
+ * produce the same series. Non-numeric values are returned unchanged.
+ */
 export function floatLabel(text: string): string {
   const read = parseFloat64(text);
   if (!read.ok) return text;

@@ -21,9 +21,11 @@ export type SeriesNameRead =
   | { readonly ok: false; readonly reason: string };
 
 export interface SeriesNameOptions {
-  /** Commas separate labels, and there are no blanks between them and no line feeds, as in OpenMetrics. */
+  /**
+   * Whether to apply OpenMetrics's rules: labels need commas between them, and allow no whitespace or raw line feeds.
+   */
   readonly isStrict: boolean;
-  /** The type that the page declares. In a histogram, `le` is written as a float, in a summary `quantile`. */
+  /** The declared metric type. It decides whether `le` (histograms) or `quantile` (summaries) is normalized. */
   readonly type: string;
 }
 
@@ -42,7 +44,7 @@ export function readSeriesName(
   return reason === null ? { ok: true, labels: labelsOf(reader.labels) } : { ok: false, reason };
 }
 
-/** Its methods return why the name is not valid, or null. */
+/** A parser for one series key. Its `read…` methods return an error message, or null on success. */
 class SeriesNameReader {
   readonly labels = new Map<string, string>();
   private at = 0;
@@ -74,7 +76,7 @@ class SeriesNameReader {
     this.at = this.options.isStrict ? at : skipBlanks(this.bytes, at);
   }
 
-  /** Reads a label or the name of the metric, and the comma behind it. */
+  /** Reads a label or a quoted metric name, and the comma after it. */
   private readPart(): string | null {
     const start = this.at;
     const isQuoted = this.next() === QUOTE;

@@ -22,7 +22,7 @@ export function readSnappyFrames(stream: Uint8Array, maxBytes: number): FramesRe
     const type = stream[at]!;
     const start = at + 4;
     const end = start + stream[at + 1]! + stream[at + 2]! * 256 + stream[at + 3]! * 65_536;
-    // Also refuses a stream that ends within a header, where the sum is NaN.
+    // This also rejects a stream that ends inside a header, where `end` is NaN.
     if (!(end <= stream.length)) return INVALID;
     const chunk = stream.subarray(start, end);
     if (at === 0 || type === STREAM_IDENTIFIER) {

@@ -14,7 +14,7 @@ export const BRACE_CLOSE = 125;
 const TAB = 9;
 const COLON = 58;
 
-/** For each byte, whether a name may contain it without quotes: 1 anywhere, 2 only behind the first byte. */
+/** For each byte, where an unquoted name may contain it: 1 for anywhere, 2 for anywhere but first, 0 for nowhere. */
 const LABEL_NAME = new Uint8Array(256);
 for (let byte = 0; byte < 128; byte++) {
   if (/[a-zA-Z_]/.test(String.fromCharCode(byte))) LABEL_NAME[byte] = 1;
@@ -30,12 +30,12 @@ export function skipBlanks(bytes: Uint8Array, from: number): number {
   return at;
 }
 
-/** The end of the metric name that starts here; `from` if there is none. */
+/** Returns the end of the metric name that starts at `from`, or `from` itself if there is none. */
 export function metricNameEnd(bytes: Uint8Array, from: number): number {
   return nameEnd(METRIC_NAME, bytes, from);
 }
 
-/** The end of the label name that starts here; `from` if there is none. */
+/** Returns the end of the label name that starts at `from`, or `from` itself if there is none. */
 export function labelNameEnd(bytes: Uint8Array, from: number): number {
   return nameEnd(LABEL_NAME, bytes, from);
 }
@@ -47,8 +47,10 @@ function nameEnd(allowed: Uint8Array, bytes: Uint8Array, from: number): number {
   return at;
 }
 
-/** The place behind the closing quote of the text whose opening quote is here; -1 if it is not closed, or has a line feed after a
- *  backslash. Source: Prometheus' lexers. */
+/**
+ * Returns the offset just past the closing quote of the string that opens at `from`. Returns -1 if the string is
+ * unterminated or has a line feed after a backslash. Source: Prometheus's lexers.
+ */
 export function quotedEnd(bytes: Uint8Array, from: number): number {
   for (let at = from + 1; at < bytes.length; at++) {
     const byte = bytes[at];
@@ -58,14 +60,14 @@ export function quotedEnd(bytes: Uint8Array, from: number): number {
   return -1;
 }
 
-/** The end of what is up to the next blank, tab or line feed. */
+/** Returns the offset of the next space, tab, or line feed. */
 export function wordEnd(bytes: Uint8Array, from: number): number {
   let at = from;
   while (at < bytes.length && bytes[at] !== BLANK && bytes[at] !== LINE_FEED && bytes[at] !== TAB) at++;
   return at;
 }
 
-/** The place of the line feed, or the end of the bytes. */
+/** Returns the offset of the next line feed, or the end of the input. */
 export function lineEnd(bytes: Uint8Array, from: number): number {
   const at = bytes.indexOf(LINE_FEED, from);
   return at < 0 ? bytes.length : at;
@@ -78,7 +80,7 @@ export function isText(bytes: Uint8Array, start: number, end: number): boolean {
   return all < 128 || isUtf8(bytes.subarray(start, end));
 }
 
-/** Null if the bytes are not UTF-8. */
+/** Decodes a range of bytes as UTF-8. Returns null if they are invalid. */
 export function textOf(bytes: Uint8Array, start: number, end: number): string | null {
   if (!isText(bytes, start, end)) return null;
   return Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start).toString();
@@ -95,7 +97,7 @@ export function unescapeLabel(text: string): string {
   return text.replace(/\\([\\"n])/g, unescaped);
 }
 
-/** A name or a value of a label in quotes: what `unescapeLabel` reads. */
+/** Quotes and escapes a label name or value; the inverse of `unescapeLabel`. */
 export function quotedLabel(text: string): string {
   return `"${text.replace(/[\\\n"]/g, (char) => ESCAPES[char]!)}"`;
 }

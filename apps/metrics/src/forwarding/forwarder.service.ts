@@ -7,16 +7,16 @@ import type { RemoteWriteTarget, WriteLimits } from '@tocsin/remote-write/remote
 import { writeRequest } from '@tocsin/remote-write/write-request';
 import type { LogBatch, LogFollower, LogPosition } from '@tocsin/series-store/disk/log-follower.client';
 
-/** Pause before looking for new samples, ms. Samples that arrive meanwhile are sent together. */
+/** How long to wait before polling the log again. Samples that arrive in the meantime are sent together. */
 const PAUSE_MS = 1_000;
 
-/** Pause after a log could not be read, ms. It is then read again from its beginning, which says the labels. */
+/** How long to wait after a failed read. The log is then reread from its start, where the series labels are. */
 const RETRY_MS = 30_000;
 
 export interface ForwarderParts {
   readonly target: RemoteWriteTarget;
   readonly follower: Pick<LogFollower, 'next' | 'close'>;
-  /** Stores up to where the target has all samples. Forwarding continues there after a restart. */
+  /** Saves the position up to which the target has all samples. Forwarding resumes there after a restart. */
   readonly save: (position: LogPosition) => void;
   readonly metrics: RemoteWriteMetrics;
   readonly clock: Clock;
@@ -37,7 +37,7 @@ export class Forwarder {
   /** The labels of series in the current part of the log, encoded; null if relabelling drops the series. */
   private readonly labels = new Map<number, Uint8Array | null>();
   private part = -1;
-  /** After the last batch of which all samples are sent or in the round. */
+  /** The position after the last batch whose samples have all been sent or added to the round. */
   private end: LogPosition | null = null;
   private readonly rejections;
   private readonly readFailure;
@@ -60,7 +60,7 @@ export class Forwarder {
     return this.round.size > 0;
   }
 
-  /** Takes over the configuration of another target, which must not be used any more. */
+  /** Adopts the configuration and client of `next`, which must not be used afterward. */
   replaceTarget(next: RemoteWriteTarget): void {
     this.parts.target.replaceWith(next);
     this.labels.clear();
@@ -97,7 +97,7 @@ export class Forwarder {
     }
   }
 
-  /** Returns false if it was stopped before all were sent or in the round. */
+  /** Adds a batch to the round, sending the round whenever it fills up. Returns false if the forwarder was stopped. */
   private async add({ samples: { series, samples }, end, labels }: LogBatch): Promise<boolean> {
     if (end.part !== this.part && !(await this.send())) return false;
     if (end.part !== this.part) this.labels.clear();
@@ -127,7 +127,7 @@ export class Forwarder {
     return getOrAdd(this.labels, series, () => this.parts.target.encoded(labels(series)));
   }
 
-  /** Sends the round. Returns false if it was stopped before. */
+  /** Sends the round and saves the position. Returns false if the forwarder was stopped first. */
   private async send(): Promise<boolean> {
     const { target, metrics, save } = this.parts;
     if (this.round.size > 0) {

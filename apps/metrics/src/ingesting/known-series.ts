@@ -4,20 +4,22 @@ import type { SeriesSink } from '@tocsin/series-store/series-sink';
 import type { ExpectedKeys, MetadataSink } from '../formats/exposition-parser';
 import { hashOf, ROOT, SeriesKeyTable } from './series-key-table';
 
-/** What `find` returns if it does not know the bytes: make their labels, ask the store for the series, `remember` it. */
+/**
+ * The result of `find` for an unknown key. The caller then parses the labels, gets the series, and calls `remember`.
+ */
 export const UNKNOWN = -1;
 
-/** Relabelling drops the series that the key names. */
+/** The result of `find` for a key whose series is dropped by relabeling. */
 export const DROPPED = -2;
 
-/** Keys that nobody used for this long are forgotten when room is needed. */
+/** Keys that have been unused for this long are evicted when the table is full. */
 const UNUSED_MS = 10 * 60_000;
 
 /**
- * Finds series by their keys, the bytes that name them, without making strings. Senders and targets keep their order,
- * so it first compares with the series that followed the last time. It only speeds things up: it may forget any key.
+ * A cache from series keys (the raw bytes of name and labels) to series IDs, which avoids creating strings. Senders and
+ * targets keep their order, so it first tries the key that came next last time. It may evict any key.
  *
- * Use one object for each scraped target, and a new one when its labels or its relabelling change: the same bytes must
+ * Use one instance per scrape target, and replace it when the target's labels or relabeling change: the same bytes must
  * always mean the same series.
  */
 export class KnownSeries implements ExpectedKeys {
@@ -29,16 +31,16 @@ export class KnownSeries implements ExpectedKeys {
   // The key that `find` was last asked for.
   private start = 0;
   private end = 0;
-  /** The place of that key if it is known, but its series left the store; otherwise `ROOT`. */
+  /** That key's index if it is cached but its series has left the store, and `ROOT` otherwise. */
   private outdated = ROOT;
   /** The key that `endOfExpected` found, and where; otherwise `ROOT`. */
   private expected = ROOT;
   private expectedAt = 0;
 
-  /** When the memory was found to be full. Unused keys are looked for again after a while. */
+  /** When the cache last hit `maxBytes`. It waits a while before it looks for unused keys again. */
   private fullAtMs = -Infinity;
 
-  /** `maxBytes`: of keys. If those in use need more, further ones stay unknown. */
+  /** `maxBytes` limits the total size of the keys. Beyond it, new keys are not cached. */
   constructor(
     private readonly store: Pick<SeriesSink, 'has'>,
     private readonly maxBytes = 512 * 1024 * 1024,
@@ -48,7 +50,7 @@ export class KnownSeries implements ExpectedKeys {
     return this.keys.length - 1;
   }
 
-  /** Says where the next keys are: in a request, in a page, or in a buffer whose content changes. */
+  /** Sets the buffer that the offsets of the following calls refer to. */
   readFrom(bytes: Uint8Array, nowMs: number): void {
     this.bytes = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     this.nowMs = nowMs;
@@ -65,7 +67,7 @@ export class KnownSeries implements ExpectedKeys {
     return end;
   }
 
-  /** The number of the series that the bytes from `start` to `end` (exclusive) name, `DROPPED` or `UNKNOWN`. */
+  /** Returns the series ID for the key from `start` to `end` (exclusive), or `DROPPED` or `UNKNOWN`. */
   find(start: number, end: number): number {
     const keys = this.keys;
     const key = this.place(start, end);
@@ -89,7 +91,7 @@ export class KnownSeries implements ExpectedKeys {
     return keys.isAt(expected, this.bytes, start, end) ? expected : keys.find(this.bytes, start, end);
   }
 
-  /** Remembers what the bytes mean for which `find` has just returned `UNKNOWN`: a series' number or `DROPPED`. */
+  /** Caches a series ID, or `DROPPED`, for the key for which `find` has just returned `UNKNOWN`. */
   remember(series: number): void {
     if (this.outdated !== ROOT) {
       this.keys.series[this.outdated] = series;
@@ -127,11 +129,13 @@ export class KnownSeries implements ExpectedKeys {
   }
 }
 
-/** Hashes that are remembered: some bytes each. */
+/** The most metadata hashes to remember. */
 const MAX_KNOWN = 100_000;
 
-/** Collects what pages say about metrics. Most of it comes again with every scrape, so it remembers what it has seen.
- *  One object is enough for all targets. */
+/**
+ * Collects metric metadata, skipping lines that it has already seen, because most of them repeat in every scrape. All
+ * targets can share one instance.
+ */
 export class NewMetadata implements MetadataSink {
   private readonly known = new Set<number>();
 

@@ -2,8 +2,10 @@ import { quote } from '@tocsin/go/text/quote';
 import type { Labels } from '@tocsin/labels/label-set';
 import { OUTCOME, type Outcome } from '@tocsin/series-store/series-sink';
 
-/** Why the store refuses a sample, for senders and logs. The first words are Prometheus', because senders look for them: Grafana ignores
- *  duplicates. */
+/**
+ * The messages for rejected samples, for senders and logs. Each starts with Prometheus's wording, because senders match
+ * on it: Grafana, for example, ignores duplicates.
+ */
 export const REFUSED_SAMPLES = {
   duplicate: 'duplicate sample for timestamp, with another value',
   out_of_order: 'out of order sample, older than the last one',
@@ -11,6 +13,7 @@ export const REFUSED_SAMPLES = {
   too_new: 'out of bounds, too far in the future',
 } as const;
 
+/** A reason why the store rejects a sample. */
 export type SampleRefusal = keyof typeof REFUSED_SAMPLES;
 
 const BY_OUTCOME: Readonly<Partial<Record<Outcome, SampleRefusal>>> = {
@@ -20,18 +23,20 @@ const BY_OUTCOME: Readonly<Partial<Record<Outcome, SampleRefusal>>> = {
   [OUTCOME.tooNew]: 'too_new',
 };
 
-/** Null if the sample is stored. */
+/** Returns why the store rejected a sample, or null if it accepted it. */
 export function refusalOf(outcome: Outcome): SampleRefusal | null {
   return outcome === OUTCOME.stored ? null : (BY_OUTCOME[outcome] ?? null);
 }
 
-/** Why a new series is refused. Known series still get new samples. */
+/** The message for a new series that the store has no room for. Existing series still accept samples. */
 export const STORE_IS_FULL = 'the store is full: increase --metrics.max-series or --metrics.max-memory-bytes';
 
 const MAX_LABELS = 1_000;
 
-/** Why the labels of a series that is pushed or written are refused; null if they are not. `configured`: the global
- *  `label_value_length_limit`, bytes; 0: none. */
+/**
+ * Returns an error if a pushed or remotely written series has too many or too long labels, or else null. `configured`
+ * is the global `label_value_length_limit` in bytes, or 0 for the default of 16,384.
+ */
 export function whyTooLong(metric: string, labels: Labels, configured: number): string | null {
   const limit = configured || 16_384;
   const names = Object.keys(labels);

@@ -1,19 +1,21 @@
 import { hasPassed } from '@tocsin/common/time/set-back';
 
-/** The place of no key. Its follower is the first key. */
+/** The index that stands for "no key". Its follower is the first key. */
 export const ROOT = 0;
 
-/** A key is at most this many slots behind the one that its hash gives. So keys with equal hashes, which somebody may
- *  send on purpose, do not make the search slow: they push each other out. */
+/**
+ * The longest probe sequence. Colliding keys, which an attacker could send on purpose, evict each other instead of
+ * slowing down lookups.
+ */
 const MAX_DISTANCE = 32;
 
-/** Keys as bytes with what belongs to them, in columns: a key is its place in them. It has a fixed size. */
+/** A fixed-size hash table of series keys, stored in columns. A key is identified by its index in the columns. */
 export class SeriesKeyTable {
   readonly text: DataView;
   readonly starts: Uint32Array;
   readonly lengths: Int32Array;
   readonly series: Int32Array;
-  /** The key that followed the last time, or `ROOT`. */
+  /** For each key, the key that came right after it last time, or `ROOT`. */
   readonly followers: Uint32Array;
   readonly usedAtMs: Float64Array;
   private readonly hashes: Int32Array;
@@ -21,7 +23,7 @@ export class SeriesKeyTable {
   private readonly slots: Uint32Array;
   private readonly bytes: Uint8Array;
   private bytesUsed = 0;
-  /** With `ROOT`. */
+  /** The number of keys, including `ROOT`. */
   length = 1;
 
   constructor(keys: number, bytes: number) {
@@ -95,7 +97,7 @@ export class SeriesKeyTable {
     return { keys, bytes };
   }
 
-  /** The first free slot, or the last one that a search looks at. */
+  /** Returns the first free slot for a hash, or else the last slot that a lookup would probe. */
   private slotFor(hash: number): number {
     const mask = this.slots.length - 1;
     let slot = hash & mask;
@@ -104,7 +106,7 @@ export class SeriesKeyTable {
   }
 }
 
-/** Of the bytes from `start` to `end` (exclusive). */
+/** Returns a fast 32-bit hash of the bytes from `start` to `end` (exclusive). */
 export function hashOf(bytes: DataView, start: number, end: number): number {
   let hash = end - start;
   let at = start;

@@ -8,7 +8,7 @@ import {
   storedGroup,
 } from './pushed-group.store';
 
-/** The pushed groups of a single process. */
+/** Stores pushed groups on the local disk, for installations without Redis. */
 export class DiskPushedGroupStore implements PushedGroupStore {
   readonly isShared = false;
   private readonly table: TextTable;

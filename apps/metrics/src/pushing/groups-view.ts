@@ -5,7 +5,7 @@ import { compareBytes } from '@tocsin/go/text/strings';
 import { familyHeader, isHistogram, type Metric, metricLines, type MetricType } from '../formats/metric-family';
 import { familiesOf, labelsIn, type PushedFamily, type PushedGroup } from './pushed-group';
 
-/** All groups as the Pushgateway's API returns them. */
+/** Serializes all groups as the Pushgateway's `/api/v1/metrics` does. */
 export function groupsJson(groups: readonly PushedGroup[]): string {
   const data = groups.map((group) => {
     const families = familiesOf(group).map((family) => [family.name, familyView(group, family)] as const);

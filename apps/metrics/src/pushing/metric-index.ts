@@ -5,14 +5,14 @@ import { isHistogram, type MetricType } from '../formats/metric-family';
 import { pathOfGroup } from './push-path';
 import { groupId, type GroupMetric, type KnownPushedGroup, type PushedGroup } from './pushed-group';
 
-/** Finds out whether the metrics of a group fit to those of all others, without reading these. */
+/** An index of all pushed metrics, used to check a push for conflicts with other groups without scanning them. */
 export class MetricIndex {
   /** The labels of groups, by name and type. There is more than one type if two instances accepted pushes at the same time. */
   private readonly types = new Map<string, Map<MetricType, Set<Labels>>>();
-  /** The labels of the group that has a metric, by its id. */
+  /** The grouping labels of the group that owns each metric, keyed by the metric's ID. */
   private readonly owners = new Map<string, Labels>();
 
-  /** Undefined: the group did not exist, or is removed. */
+  /** Updates the index for a changed group. `before` is undefined for a new group, and `after` for a deleted one. */
   replace(before: KnownPushedGroup | undefined, after: KnownPushedGroup | undefined): void {
     if (before?.group) this.index(before.group, 'delete');
     if (after?.group) this.index(after.group, 'add');
@@ -23,8 +23,10 @@ export class MetricIndex {
     if (owner) for (const { id } of after.metrics) this.owners.set(id, owner);
   }
 
-  /** Why a group cannot have these metrics instead of those it had before; null if it can. A Pushgateway refuses the
-   *  same. */
+  /**
+   * Returns why these metrics conflict with each other or with other groups, or null if they don't. The checks are the
+   * same as the Pushgateway's.
+   */
   *conflictOf(
     before: PushedGroup | undefined,
     after: PushedGroup,
@@ -98,7 +100,7 @@ export class MetricIndex {
   }
 }
 
-/** The readers have checked the characters of the names. */
+/** Returns a reserved label that the metric uses, or null. The parsers have already validated the characters. */
 function invalidLabel({ type, labels }: GroupMetric): string | null {
   for (const name in labels) if (name.startsWith('__')) return name;
   return type === 'SUMMARY' && Object.hasOwn(labels, 'quantile') ? 'quantile' : null;

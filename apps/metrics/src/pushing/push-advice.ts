@@ -2,7 +2,7 @@ const NAMES = 'Names consist of letters, digits and _, and do not begin with a d
 const LINE = 'Write a line as: name{label="value",other="value"} 1.5';
 const SLASH = 'A value that has a slash, also as %2F, or is empty must be in base64: /branch@base64/YS9i for "a/b"';
 
-/** The first that matches counts. */
+/** Advice for each kind of error. The first matching pattern wins. */
 const ADVICE: readonly (readonly [refusal: RegExp, advice: string])[] = [
   [/^odd number of components/, `Write /LABEL/VALUE for each label, and no slash at the end. ${SLASH}`],
   [/^improper label name/, `${NAMES}. ${SLASH}`],
@@ -34,7 +34,10 @@ const ADVICE: readonly (readonly [refusal: RegExp, advice: string])[] = [
   [/must not have the label|is reserved$|duplicate label names|a label twice$/, 'Rename or remove the label'],
 ];
 
-/** Refusals have the words of a Pushgateway, so that people find what others wrote about them. A second line says what to do. */
+/**
+ * Appends a line that says how to fix the error. The error itself keeps the Pushgateway's wording, so that users can
+ * search for it.
+ */
 export function withAdvice(refusal: string): string {
   const [, advice] = ADVICE.find(([pattern]) => pattern.test(refusal.slice(0, 1_000))) ?? [];
   return advice === undefined || refusal.includes('\n') ? refusal : `${refusal}\n${advice}`;

@@ -25,12 +25,15 @@ const FIXED = {
   '/-/ready': 'health',
 } as const;
 
-/** Where managed services have their Pushgateway. The shortest one counts: the value of a label may look like another. */
+/**
+ * Matches the path prefixes that managed services put before their Pushgateway API. The shortest match wins, because a
+ * label value may look like a prefix.
+ */
 const PREFIX = /^(?:\/prometheus\/.+?)??\/api\/(?:v2|v1\/pushgateway)(?=\/)/;
 
 const GROUP = /^\/metrics\/job(@base64)?\/([^/]*)(\/.*)?$/s;
 
-/** Null for a path that is not part of the push API. */
+/** Parses a request path. Returns null if it is not part of the push API. */
 export function readPushPath(path: string): PushPath | null {
   const plain = path.replace(PREFIX, '');
   if (Object.hasOwn(FIXED, plain)) return { kind: FIXED[plain as keyof typeof FIXED] };

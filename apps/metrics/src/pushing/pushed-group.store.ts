@@ -6,40 +6,48 @@ export interface PushedGroupStore {
   /** Whether other instances write to it, too. */
   readonly isShared: boolean;
 
-  /** What changed after `position`, the result of an earlier call. Null: all groups. */
+  /** Returns the groups that changed after `position`, which an earlier call returned. Pass null to get all groups. */
   read(position: number | null): Promise<PushedGroupRows>;
 
-  /** Stores a group, or removes it (`text` is null). Resolves when that is durable. Writes nothing if the stored group has
-   *  another revision than `revision` (0: there is none). Rejects if the store cannot be reached. */
+  /**
+   * Stores a group, or deletes it if `text` is null, and resolves once that is durable. Writes nothing unless the
+   * stored revision equals `revision` (0 for a new group). Rejects if the store is unreachable.
+   */
   write(id: string, revision: number, text: string | null): Promise<GroupWriteResult>;
 }
 
 export interface PushedGroupRows {
-  /** `all`: groups that are not in the list do not exist. `changed`: others are as they were. `lost`: the store has lost
-   *  data since `position`. */
+  /**
+   * `all` if `groups` is the complete list, `changed` if it has only the changes, and `lost` if the store has lost data
+   * since `position`.
+   */
   readonly kind: 'all' | 'changed' | 'lost';
   readonly groups: readonly PushedGroupRow[];
   readonly position: number;
-  /** Number of groups that were left out because they cannot be read. Absent: none. */
+  /** The number of groups that were skipped because they are unreadable. Absent if there are none. */
   readonly unreadable?: number;
 }
 
 export interface PushedGroupRow {
   readonly id: string;
-  /** Grows with each change of any group. */
+  /** A counter that increases with every change to any group. */
   readonly revision: number;
   /** Null: the group was removed. */
   readonly text: string | null;
 }
 
-/** `problem`: why the group is in memory only, and not durable yet. `outdated`: what is stored instead; null if the group
- *  does not exist. */
+/**
+ * The result of a write. `problem` says why a written group is only in memory so far. `outdated` means that the
+ * revision didn't match; `stored` is then the current row, or null if the group doesn't exist.
+ */
 export type GroupWriteResult =
   | { readonly kind: 'written'; readonly revision: number; readonly problem: string | null }
   | { readonly kind: 'outdated'; readonly stored: PushedGroupRow | null };
 
-/** Reads `REVISION TEXT`, as both stores keep groups. If the revision is damaged, the text is the whole row, which is not a group.
- *  Then the digits at the start are the revision, as in writePushedGroup-2, so that the next push can replace the row. */
+/**
+ * Parses a row of the form `REVISION TEXT`, which both stores use. If the row is corrupt, its leading digits still
+ * serve as the revision, as in writePushedGroup-2, so that the next push can replace it.
+ */
 export function storedGroup(id: string, value: string): PushedGroupRow {
   const [digits = ''] = /^\d*/.exec(value) ?? [];
   const isWhole = digits !== '' && value[digits.length] === ' ';

@@ -9,33 +9,35 @@ import { MAX_BODY_BYTES } from '../requests/requests';
 
 /** The metrics that were pushed to one path. */
 export interface PushedGroup {
-  /** From the path, with `job`. */
+  /** The grouping labels from the path, including `job`. */
   readonly labels: Labels;
-  /** Last accepted push, epoch ms; 0: none. */
+  /** The time of the last accepted push in epoch ms, or 0 if there has been none. */
   readonly pushedAtMs: number;
-  /** Last push that was refused because of its metrics, epoch ms; 0: none. */
+  /** The time of the last push that was rejected because of its metrics, in epoch ms, or 0 if there has been none. */
   readonly refusedAtMs: number;
-  /** By name, without those about the group itself. */
+  /** The pushed families by name, without the two `push_…_time_seconds` metrics. */
   readonly families: ReadonlyMap<string, PushedFamily>;
 }
 
 export interface PushedFamily extends MetricFamily {
-  /** Epoch ms. */
+  /** When this family was last pushed, in epoch ms. */
   readonly pushedAtMs: number;
 }
 
-/** What a client asks for. */
+/** A parsed push request. */
 export interface Push {
   readonly labels: Labels;
   readonly families: ReadonlyMap<string, MetricFamily>;
-  /** Whether the group loses its other families. */
+  /**
+   * True for PUT, which replaces the whole group, and false for POST, which keeps the families that it doesn't name.
+   */
   readonly replace: boolean;
 }
 
 const PUSH_TIME = 'push_time_seconds';
 const REFUSED_TIME = 'push_failure_time_seconds';
 
-/** The group after an accepted push. */
+/** Returns the group with an accepted push applied. */
 export function withPush(
   group: PushedGroup | undefined,
   { labels, families, replace }: Push,
@@ -52,7 +54,9 @@ export function withPush(
 export const MAX_SERIES = 200_000;
 export const TOO_LARGE = `a group can have at most ${MAX_SERIES} series, with ${MAX_BODY_BYTES} bytes of names, labels and help: push to several groups`;
 
-/** Null if the group is within the limits. `valueLimit`: see `whyTooLong`. */
+/**
+ * Returns an error if the group exceeds the size limits, or else null. `valueLimit` is passed to `checkLabelLimits`.
+ */
 export function* whyTooLarge(group: PushedGroup, valueLimit: number): Sliced<string | null> {
   let [series, length] = [0, 0];
   for (const { name, help, metrics } of familiesOf(group)) {
@@ -72,22 +76,22 @@ export function* whyTooLarge(group: PushedGroup, valueLimit: number): Sliced<str
   return null;
 }
 
-/** The group after a refused push. */
+/** Returns the group with the time of a rejected push recorded. */
 export function withRefusal(group: PushedGroup | undefined, { labels }: Push, nowMs: number): PushedGroup {
   return { labels, pushedAtMs: 0, families: new Map(), ...group, refusedAtMs: nowMs };
 }
 
-/** With this label in its path, a group has its own retention. Every client can set a label, but not all can send a header. */
+/** The grouping label that sets a group's own retention. It is a label because not every client can send a header. */
 export const RETENTION_LABEL = 'tocsin_retention';
 
-/** When a group is removed unless it is pushed again, epoch ms. A retention of 0 is forever. */
+/** Returns when a group expires unless it is pushed again, in epoch ms. A retention of 0 means never. */
 export function endOfGroupMs({ labels, pushedAtMs, refusedAtMs }: PushedGroup, defaultRetentionMs: number): number {
   const own = labels[RETENTION_LABEL] ? parsePrometheusDuration(labels[RETENTION_LABEL]) : null;
-  // Refused pushes must not keep old values alive.
+  // Rejected pushes must not keep old values alive.
   return (pushedAtMs || refusedAtMs) + ((own?.ok ? own.ms : defaultRetentionMs) || Infinity);
 }
 
-/** The version with the later push. */
+/** Returns whichever of two versions of a group was pushed more recently. */
 export function laterGroup(a: PushedGroup | undefined, b: PushedGroup | undefined): PushedGroup | undefined {
   return a && b ? (changedAtMs(b) > changedAtMs(a) ? b : a) : (a ?? b);
 }
@@ -96,7 +100,7 @@ function changedAtMs({ pushedAtMs, refusedAtMs }: PushedGroup): number {
   return Math.max(pushedAtMs, refusedAtMs);
 }
 
-/** All families of a group, with the two about the group itself. */
+/** Returns a group's families, plus `push_time_seconds` and `push_failure_time_seconds`. */
 export function familiesOf(group: PushedGroup): PushedFamily[] {
   const timeOf = (name: string, result: string, timeMs: number): PushedFamily => ({
     name,
@@ -112,15 +116,15 @@ export function familiesOf(group: PushedGroup): PushedFamily[] {
   ];
 }
 
-/** What TYPE and HELP say about a family. */
+/** Returns a family's type and help text in the form that the metadata API uses. */
 export function metadataOf({ type, help }: MetricFamily): MetadataEntry {
   const name = type === 'UNTYPED' ? 'unknown' : type.toLowerCase().replace('_', '');
   return { type: name, help, unit: '' };
 }
 
-/** A metric as part of its group. */
+/** A pushed metric with its group's labels applied. */
 export interface GroupMetric {
-  /** Of its name and labels. */
+  /** A key that is unique to the metric's name and labels. */
   readonly id: string;
   readonly name: string;
   readonly type: MetricType;
@@ -129,7 +133,7 @@ export interface GroupMetric {
 }
 
 export interface KnownPushedGroup {
-  /** Undefined: it cannot be read. */
+  /** Undefined if the stored group is unreadable. */
   readonly group: PushedGroup | undefined;
   readonly metrics: readonly GroupMetric[];
 }
@@ -147,19 +151,18 @@ export function* metricsOf(group: PushedGroup | undefined): Sliced<GroupMetric[]
   return all;
 }
 
-/** The labels of a group replace those of its metrics. Without `instance`, a metric gets an empty one. */
+/** Merges a metric's labels with its group's, which take precedence. `instance` defaults to an empty value. */
 export function labelsIn(group: PushedGroup, metric: Metric): Labels {
   return { instance: '', ...metric.labels, ...group.labels };
 }
 
-/** Labels without value do not count, as everywhere in Prometheus. */
+/** Returns the hash that identifies a group. As everywhere in Prometheus, labels with an empty value are ignored. */
 export function groupId(labels: Labels): string {
   return createHash('sha256')
     .update(textOf(withoutEmpty(labels)))
     .digest('base64url');
 }
 
-/** A text that only these labels have. */
 function textOf(labels: Labels): string {
   let text = '';
   for (const name of sortedNames(labels)) text += `,${name}=${labels[name]!.length}:${labels[name]}`;

@@ -28,33 +28,38 @@ import { findOrCreateSeries, GroupWriter, hasAll, type PushedSeries } from './pu
 export interface PushedGroupsOptions {
   readonly store: PushedGroupStore;
   readonly sink: SeriesSink;
-  /** Learns TYPE and HELP of what is pushed. */
+  /** Receives the `TYPE` and `HELP` of pushed metrics. */
   readonly metadata: Pick<MetricMetadata, 'add'>;
   readonly clock: Clock;
   readonly log: Log;
   /** Time between two samples of a pushed value, ms. */
   readonly intervalMs: number;
-  /** How long groups stay after their last push, ms. Default 0: forever. */
+  /** How long groups are kept after their last push. Defaults to 0, which means forever. */
   readonly retentionMs?: number;
-  /** See `whyTooLong`. */
+  /** Returns the label value length limit; see `checkLabelLimits`. */
   readonly valueLimit?: () => number;
 }
 
-/** `inconsistent`: the metrics contradict each other or those of other groups. `series_limit`: the series store has no room for new
- *  series; the others have their new values. `not_stored`: the change may be lost after a restart, or had no effect at all. */
+/**
+ * The result of a push or deletion:
+ *
+ * - `inconsistent`: the metrics conflict with each other or with other groups.
+ * - `series_limit`: the store has no room for the new series; existing series got their new values.
+ * - `not_stored`: the change may be lost on a restart, or had no effect at all.
+ */
 export type PushOutcome =
   | { readonly kind: 'accepted' | 'series_limit' }
   | { readonly kind: 'inconsistent' | 'not_stored'; readonly reason: string };
 
-/** What a group becomes. */
+/** The next state of a group, and the outcome to report for it. */
 interface Change {
-  /** Undefined: it is removed. */
+  /** Undefined if the group is to be deleted. */
   readonly group: PushedGroup | undefined;
   readonly metrics: readonly GroupMetric[];
   readonly outcome: PushOutcome;
 }
 
-/** What is stored with an id. */
+/** The in-memory state of one stored group. */
 interface Known extends KnownPushedGroup {
   readonly revision: number;
   readonly series: PushedSeries;
@@ -63,7 +68,7 @@ interface Known extends KnownPushedGroup {
 /** Interval at which changes of other instances are read, ms. */
 const FOLLOW_MS = 1_000;
 
-/** How often a change is tried while other instances change the same group. */
+/** How many times to try a change that conflicts with other instances' changes to the same group. */
 const MAX_ATTEMPTS = 100;
 
 const ACCEPTED: PushOutcome = { kind: 'accepted' };
@@ -75,7 +80,7 @@ export class PushedGroupsService {
   private readonly known = new Map<string, Known>();
   private readonly index = new MetricIndex();
   private readonly writer: GroupWriter;
-  /** The last change of each group that is under way. */
+  /** The last queued change of each group that has changes in progress. */
   private readonly turns = new Map<string, Promise<unknown>>();
   /** Groups whose last push is in memory only, because the shared store was unavailable. */
   private readonly inMemoryOnly = new Set<string>();
@@ -114,7 +119,7 @@ export class PushedGroupsService {
     if (this.options.store.isShared || this.position === null) this.reads.start();
   }
 
-  /** Waits for the changes under way. */
+  /** Stops the timers, and waits for changes in progress. */
   async stop(): Promise<void> {
     void this.writes.stop();
     // Not awaited: the store may be unavailable.
@@ -133,7 +138,7 @@ export class PushedGroupsService {
     const metrics = tooLarge === null ? yield* metricsOf(group) : [];
     const reason = tooLarge ?? (yield* this.index.conflictOf(before, group, metrics));
     if (reason === null) return { group, metrics, outcome: ACCEPTED };
-    // Labels of the path that are too long must not be stored with the time of the refusal.
+    // Don't create a group just to record the rejection: its grouping labels may be what is too long.
     if (tooLarge !== null && before === undefined) return { ...REMOVED, outcome: { kind: 'inconsistent', reason } };
     const refused = withRefusal(before, push, nowMs);
     return { group: refused, metrics: yield* metricsOf(refused), outcome: { kind: 'inconsistent', reason } };
@@ -191,6 +196,7 @@ export class PushedGroupsService {
     }
   }
 
+  /** Runs `work` after all earlier work on the same group. */
   private inTurn<T>(id: string, work: () => Promise<T>): Promise<T> {
     const turn = (this.turns.get(id) ?? Promise.resolve()).then(work);
     const ended = turn
@@ -202,7 +208,7 @@ export class PushedGroupsService {
     return turn;
   }
 
-  /** Takes over what is stored. Null: the group was removed. */
+  /** Replaces the in-memory group with its stored version. Null means that the group was deleted. */
   private adopt(id: string, stored: Omit<PushedGroupRow, 'id'> | null): void {
     const { text = null, revision = 0 } = stored ?? {};
     if (text === null) return this.replace(id, undefined);
@@ -224,7 +230,7 @@ export class PushedGroupsService {
     }
   }
 
-  /** Sets a timer if the group ends before the next interval. */
+  /** Schedules the group's deletion if it expires before the next interval. */
   private watchEnd(id: string): void {
     const { clock, intervalMs, retentionMs = 0 } = this.options;
     const leftMs = (known?: Known) =>
@@ -233,7 +239,7 @@ export class PushedGroupsService {
     if (delayMs > intervalMs) return;
     clock.setTimer(Math.max(0, delayMs), () => {
       if (this.writes.isStopped || leftMs(this.known.get(id)) > 0) return;
-      // Another instance may have got a push meanwhile.
+      // Another instance may have received a push in the meantime, so check again.
       void this.change(id, (known) => (known && leftMs(known) > 0 ? { ...known, outcome: ACCEPTED } : REMOVED));
     });
   }
@@ -250,7 +256,7 @@ export class PushedGroupsService {
     this.writer.writeAll(series, clock.nowMs());
   }
 
-  /** Takes over what other instances have changed. */
+  /** Applies the changes that other instances have made. */
   private async follow(): Promise<void> {
     try {
       const { kind, groups, position, unreadable = 0 } = await this.options.store.read(this.position);
@@ -259,7 +265,7 @@ export class PushedGroupsService {
       if (kind === 'lost') return await this.restore();
       if (this.inMemoryOnly.size > 0) return void (await this.storeAgain([...this.inMemoryOnly]));
       for (const group of groups) {
-        // The revision of a damaged row can be 0.
+        // The revision of a corrupt row can be 0.
         if (group.revision > (this.known.get(group.id)?.revision ?? -1)) this.adopt(group.id, group);
       }
       this.unreadable.addLost(unreadable);
@@ -285,7 +291,7 @@ export class PushedGroupsService {
     if (await this.storeAgain([...this.known.keys()])) this.position = null;
   }
 
-  /** Of two versions of a group, the one with the later push counts. Returns whether all were stored. */
+  /** Writes these groups again, keeping the more recently pushed version of each. Returns whether all were stored. */
   private async storeAgain(ids: readonly string[]): Promise<boolean> {
     const changes = ids.map((id) => {
       const own = this.known.get(id)?.group;

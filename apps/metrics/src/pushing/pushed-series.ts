@@ -6,13 +6,13 @@ import type { GroupMetric } from './pushed-group';
 
 /** The series of a group in the store, with their current values. */
 export interface PushedSeries {
-  /** By series. */
+  /** The current value of each series, keyed by series ID. */
   readonly values: ReadonlyMap<number, number>;
   /** Whether the store had room for all series. Otherwise the new ones are missing. */
   readonly isComplete: boolean;
 }
 
-/** The series of a group. */
+/** Looks up or creates the series of a group's metrics, and pairs each with its value. */
 export function* findOrCreateSeries(metrics: readonly GroupMetric[], sink: SeriesSink): Sliced<PushedSeries> {
   const values = new Map<number, number>();
   let isComplete = true;
@@ -21,7 +21,7 @@ export function* findOrCreateSeries(metrics: readonly GroupMetric[], sink: Serie
       yield;
       const series = sink.seriesOf(labelsOfSample(name, labels, sample));
       if (series === null) isComplete = false;
-      // Metrics that differ only in labels without value are one series. The first counts.
+      // Metrics that differ only in empty labels are the same series. The first one wins.
       else if (!values.has(series)) values.set(series, sample.value);
     }
   }
@@ -78,7 +78,9 @@ export class GroupWriter {
   }
 }
 
-/** The samples of series that changed before in the same millisecond, one millisecond later; null if there are none. */
+/**
+ * Returns the samples that collided with an earlier change in the same millisecond, shifted by 1 ms. Null if none did.
+ */
 function laterDuplicates({ series, samples, length }: SampleBatch, outcomes: ArrayLike<Outcome>): SampleBatch | null {
   let late: SampleBatch | null = null;
   for (let at = 0; at < length; at++) {

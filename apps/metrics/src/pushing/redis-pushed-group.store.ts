@@ -31,7 +31,7 @@ export class RedisPushedGroupStore implements PushedGroupStore {
   async read(position: number | null): Promise<PushedGroupRows> {
     const stream = this.keys.pushedGroupChanges();
     const { commands } = this.redis;
-    // ioredis sends both in one batch. The last change that is known comes again, to notice that changes are missing.
+    // ioredis sends both in one batch. Rereading the last known change reveals whether the stream was trimmed past it.
     const [[last], changes] = await Promise.all([
       commands.xrevrange(stream, '+', '-', 'COUNT', 1),
       position === null ? [] : commands.xrange(stream, `${position}-0`, '+'),

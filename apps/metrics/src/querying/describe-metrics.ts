@@ -7,7 +7,7 @@ import { type QueryResponse, badData, type Job, success } from './query-response
 import { MAX_TIME_MS, MIN_TIME_MS, readInteger, readSelector, readTime, refuse } from './parameter-values';
 import type { QueryContext } from './query-context';
 
-/** `metadata`: types and descriptions of metrics. */
+/** Handles `/api/v1/metadata`, which returns the types and descriptions of metrics. */
 export function metadata(parameters: RequestParameters, context: QueryContext): QueryResponse {
   const limit = readInteger(parameters, 'limit', -1);
   const limitPerMetric = readInteger(parameters, 'limit_per_metric', -1);
@@ -21,18 +21,18 @@ export function metadata(parameters: RequestParameters, context: QueryContext): 
   return success(Object.fromEntries(found));
 }
 
-/** `targets`: what is scraped, and how the last scrapes went. */
+/** Handles `/api/v1/targets`, which lists the scrape targets and their health. */
 export function targets(parameters: RequestParameters, { scraped, hostname }: QueryContext): QueryResponse {
   const [state, scrapePool] = [parameters.text('state'), parameters.text('scrapePool')];
   return success(scraped.targets({ state, scrapePool, hostname }));
 }
 
-/** `scrape_pools`: the names of jobs. */
+/** Handles `/api/v1/scrape_pools`, which lists the job names. */
 export function scrapePools(_: RequestParameters, { scraped }: QueryContext): QueryResponse {
   return success(scraped.scrapePools());
 }
 
-/** `targets/metadata`: types and descriptions of the metrics of each target. */
+/** Handles `/api/v1/targets/metadata`, which returns the metric metadata of each target. */
 export function targetMetadata(parameters: RequestParameters, { scraped, source }: QueryContext): QueryResponse {
   const limit = readInteger(parameters, 'limit', -1);
   const [selector, metric] = [parameters.text('match_target'), parameters.text('metric')];
@@ -40,7 +40,7 @@ export function targetMetadata(parameters: RequestParameters, { scraped, source 
   return success(scraped.targetMetadata(source, { matchers, metric, limit: limit < 0 ? Infinity : limit }));
 }
 
-/** `query_exemplars`: exemplars are not stored, so there are none for any valid request. */
+/** Handles `/api/v1/query_exemplars`. Tocsin stores no exemplars, so every valid request gets an empty list. */
 export function queryExemplars(parameters: RequestParameters, { features }: QueryContext): QueryResponse {
   if (readTime(parameters, 'start', MIN_TIME_MS) > readTime(parameters, 'end', MAX_TIME_MS))
     refuse('end timestamp must not be before start timestamp');
@@ -50,10 +50,10 @@ export function queryExemplars(parameters: RequestParameters, { features }: Quer
 
 const MAX_LIMIT = 10_000;
 
-/** Series between two pauses. */
+/** The number of series to process between yields. */
 const SERIES = 200;
 
-/** `status/tsdb`: the metrics, labels and values with the most series. */
+/** Handles `/api/v1/status/tsdb`, which returns cardinality statistics. */
 export function storeStatus(parameters: RequestParameters, context: QueryContext): Job {
   const limit = readInteger(parameters, 'limit', 10, 'a positive number');
   if (limit < 1) refuse('limit must be a positive number');

@@ -14,14 +14,14 @@ export const TRUNCATED = 'results truncated due to limit';
 
 const MAX_POINTS = 11_000;
 
-/** `query`: a query for one time. */
+/** Handles `/api/v1/query`. */
 export function instantQuery(parameters: RequestParameters, context: QueryContext): Job {
   const limit = readLimit(parameters);
   const timeMs = readTime(parameters, 'time', context.nowMs);
   return queryJob(parameters, context, limit, (query, options) => startInstant(query, context.source, timeMs, options));
 }
 
-/** `query_range`: a query for each step of a time range. */
+/** Handles `/api/v1/query_range`. */
 export function rangeQuery(parameters: RequestParameters, context: QueryContext): Job {
   const limit = readLimit(parameters);
   const [startMs, endMs] = [readTime(parameters, 'start'), readTime(parameters, 'end')];
@@ -60,6 +60,7 @@ const ERROR_TYPES: Readonly<Record<FailureReason, PrometheusErrorType>> = {
   canceled: 'canceled',
 };
 
+/** Converts a failed evaluation into an API error with Prometheus's error type. */
 export function failureOf({ reason, error }: Extract<QueryResult, { ok: false }>): Failure {
   return reason === 'invalid' ? badParameter('query', error) : failure(ERROR_TYPES[reason], error);
 }
@@ -73,7 +74,7 @@ function* answerOf(evaluation: Evaluation, limit: number): Sliced<QueryResponse>
   return { ok: true, data, warnings: value === result.value ? warnings : [...warnings, TRUNCATED], infos };
 }
 
-/** The same value if it has no more series. */
+/** Truncates a result to `limit` series. Returns the same object if it is within the limit. */
 function firstSeries(value: QueryValue, limit: number): QueryValue {
   if (value.type === 'vector' && value.labels.length > limit) {
     return { ...value, labels: value.labels.slice(0, limit), values: value.values.slice(0, limit) };

@@ -17,10 +17,13 @@ interface Sample {
   readonly value: number;
 }
 
-/** Series between two pauses. */
+/** The number of series to process between yields. */
 const SERIES = 500;
 
-/** `/federate`: the latest samples of series that match, in the text format. `accept`: the header of the request. */
+/**
+ * Handles `/federate`, which returns the latest samples of matching series in the text format. `accept` is the
+ * request's `Accept` header.
+ */
 export function federate(
   parameters: RequestParameters,
   accept: string | undefined,
@@ -50,8 +53,10 @@ export function federate(
   return { ok: true, value: find };
 }
 
-/** `added`: labels of samples that do not have them. Without an `instance`, the server that reads the page would set its
- *  own. */
+/**
+ * Renders the samples, adding the `added` labels where a sample lacks them. These include an empty `instance`, because
+ * the scraping server would otherwise set its own.
+ */
 function* page(samples: readonly Sample[], added: Labels): Sliced<readonly Uint8Array[]> {
   const text = new TextWriter();
   let lastName = '';
@@ -69,7 +74,7 @@ function* page(samples: readonly Sample[], added: Labels): Sliced<readonly Uint8
   return text.end();
 }
 
-/** Some label names come before `__name__`, but the series of a metric must follow each other. */
+/** Sorts samples by metric name. Sorting by labels isn't enough, because some label names sort before `__name__`. */
 function* byName(samples: readonly Sample[]): Sliced<readonly Sample[]> {
   const sorted = yield* sortByLabels(samples);
   return yield* sortedInSlices(sorted, (a, b) => compareBytes(a.labels['__name__']!, b.labels['__name__']!));
@@ -80,8 +85,10 @@ function acceptsUtf8Names(accept = ''): boolean {
   return /;\s*escaping=allow-utf-8\b/i.test(accept);
 }
 
-/** Replaces characters in names that older readers do not understand: they would refuse the whole page. Source: Prometheus
- *  `model.EscapeName`. */
+/**
+ * Replaces the characters in names that would make older scrapers reject the whole response. Source: Prometheus's
+ * `model.EscapeName`.
+ */
 function withClassicNames(labels: Labels): Labels {
   return labelsOf(
     Object.entries(labels).map(([name, value]) =>

@@ -11,13 +11,13 @@ import { MAX_TIME_MS, MIN_TIME_MS, readLimit, readSelector, readTime, refuse } f
 import type { QueryContext } from './query-context';
 import { listJson } from './result-json';
 
-/** Series between two pauses. */
+/** The number of series to process between yields. */
 const SERIES = 500;
 
-/** Most series have samples in this time before the end of the range, ms. */
+/** How much of the end of the time range to check first, because most series have samples there. */
 const RECENT_MS = 5 * 60_000;
 
-/** `series`: the labels of series that match. */
+/** Handles `/api/v1/series`, which returns the label sets of matching series. */
 export function findSeries(parameters: RequestParameters, context: QueryContext): Job {
   if (parameters.all('match[]').length === 0) refuse('no match[] parameter provided');
   return searchJob(parameters, context, 'match[]', function* (found, limit) {
@@ -30,7 +30,7 @@ export function findSeries(parameters: RequestParameters, context: QueryContext)
   });
 }
 
-/** `labels`: the names of labels. */
+/** Handles `/api/v1/labels`, which returns label names. */
 export function findLabelNames(parameters: RequestParameters, context: QueryContext): Job {
   const { source } = context;
   return searchJob(parameters, context, undefined, function* (found) {
@@ -44,7 +44,7 @@ export function findLabelNames(parameters: RequestParameters, context: QueryCont
   });
 }
 
-/** `label/NAME/values`: the values of a label. */
+/** Handles `/api/v1/label/NAME/values`. */
 export function findLabelValues(written: string, parameters: RequestParameters, context: QueryContext): Job {
   const name = unescapeName(written);
   if (name === '' || !name.isWellFormed()) refuse(`invalid label name: ${quote(name)}`);
@@ -61,11 +61,15 @@ export function findLabelValues(written: string, parameters: RequestParameters, 
   });
 }
 
-/** Returns what belongs into the answer; more than `limit` items are cut off. `found`: the series that match. `all`:
- *  there are no selectors, and the time range has no effect. */
+/**
+ * A function that builds the response items from the matching series; the caller truncates them to `limit`. `found` is
+ * `all` if the request has no selectors, in which case the time range is ignored.
+ */
 type Search = (found: ReadonlySet<number> | 'all', limit: number) => Sliced<readonly unknown[]>;
 
-/** `matchParameter`: the parameter that errors of selectors name, if any. */
+/**
+ * Validates a series search and returns its job. `matchParameter` is the parameter to name in selector errors, if any.
+ */
 function searchJob(
   parameters: RequestParameters,
   { source, nowMs }: QueryContext,

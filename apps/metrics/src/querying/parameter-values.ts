@@ -7,15 +7,17 @@ import type { LabelMatcher } from '@tocsin/promql/ast';
 import { parseMetricSelector } from '@tocsin/promql/parse-expression';
 import type { RequestParameters } from '../requests/requests';
 
-/** Ends the reading of a request, which is answered with `bad_data`. All errors read as in Prometheus' `web/api/v1/api.go`. */
+/**
+ * The error for an invalid request, reported as `bad_data`. Messages match those of Prometheus's `web/api/v1/api.go`.
+ */
 export class BadData extends Error {}
 
-/** `parameter`: the one that is wrong, if the error names it. */
+/** Throws a `BadData` error. If `parameter` is given, the message names it. */
 export function refuse(error: string, parameter?: string): never {
   throw new BadData(parameter === undefined ? error : `invalid parameter "${parameter}": ${error}`);
 }
 
-/** Beyond these no series has samples. */
+/** The range of times that samples can have, in epoch ms. */
 export const MIN_TIME_MS = -8.64e15;
 export const MAX_TIME_MS = 8.64e15;
 
@@ -25,7 +27,10 @@ const TIME_LIMITS: ReadonlyMap<string, number> = new Map([
   ['292277025-08-18T07:12:54.999999999Z', MAX_TIME_MS],
 ]);
 
-/** Unix seconds or RFC 3339, as epoch ms. `missing`: the default; without it, the parameter is required. */
+/**
+ * Parses a parameter in Unix seconds or RFC 3339 into epoch ms. `missing` is the default; without it, the parameter is
+ * required.
+ */
 export function readTime(parameters: RequestParameters, name: string, missing?: number): number {
   const text = parameters.text(name);
   if (text === '' && missing !== undefined) return missing;
@@ -44,7 +49,7 @@ function clamp(ms: number): number {
 /** Go keeps durations as ns in 64 bits. */
 const MAX_SECONDS = 9_223_372_036;
 
-/** Seconds or a duration such as `5m`, as ms with decimals. */
+/** Parses a number of seconds, or a duration such as `5m`, into fractional ms. */
 export function readDuration(text: string, invalid: (error: string) => never): number {
   const error = `cannot parse ${quote(text)} to a valid duration`;
   const seconds = parseFloat64(text);
@@ -54,20 +59,20 @@ export function readDuration(text: string, invalid: (error: string) => never): n
   return duration.ok ? duration.ms : invalid(error);
 }
 
-/** 0: no limit. */
+/** Parses the `limit` parameter. 0 means no limit. */
 export function readLimit(parameters: RequestParameters): number {
   const read = parseInteger(parameters.text('limit') || '0');
   if (!read.ok) refuse(read.error, 'limit');
   return read.value < 0 ? refuse('limit must be non-negative', 'limit') : read.value;
 }
 
-/** An integer, or `missing`. */
+/** Parses an integer parameter that defaults to `missing`. */
 export function readInteger(parameters: RequestParameters, name: string, missing: number, what = 'a number'): number {
   const read = parseInteger(parameters.text(name) || `${missing}`);
   return read.ok ? read.value : refuse(`${name} must be ${what}`);
 }
 
-/** The matchers of a selector, which may match all series. */
+/** Parses a series selector into its matchers. Unlike in a query, the selector may match every series. */
 export function readSelector(text: string, parameter?: string): readonly LabelMatcher[] {
   const parsed = parseMetricSelector(text);
   return parsed.ok ? parsed.matchers : refuse(parsed.error, parameter);

@@ -48,11 +48,11 @@ export class QueryApiHandler {
     private readonly clock: Clock,
   ) {}
 
-  /** Null for a path that is not part of it. */
+  /** Handles a request. Resolves with null if the path is not part of the query API. */
   async handle(request: ApiRequest, signal: AbortSignal): Promise<ApiResponse | null> {
     if (request.path === '/federate') return this.federate(request, signal);
     const endpoint = endpointOf(request.path);
-    // Parameters are not read before: a push can be large, and `curl` calls its body a form.
+    // Don't parse the parameters yet: this may be a large push, whose body `curl` labels as a form by default.
     if (endpoint === null) return null;
     const answer = isMultipart(request)
       ? badData(NO_MULTIPART)
@@ -75,7 +75,7 @@ export class QueryApiHandler {
     return 'reason' in answer ? failureOf(answer) : answer;
   }
 
-  /** Parsing can take long, too, so it has the limits of all work. */
+  /** Runs a parser under the same limits as other client work, because parsing can be slow, too. */
   private parse<Parsed>(parse: () => Parsed, signal: AbortSignal) {
     const work = oneStep(() => orBadData(parse));
     return this.runner.runSearch(work, signal);

@@ -5,27 +5,27 @@ import type { Features } from '@tocsin/promql/features';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import type { ScrapeService } from '../scraping/scrape.service';
 
-/** The series of the store, and the labels of all of them together, in no order. */
+/** The stored series, plus unordered lists of all their label names and values. */
 export interface QueriedSeries extends SeriesSource {
   labelNames(): Iterable<string>;
   labelValues(name: string): Iterable<string>;
 }
 
-/** What is scraped. */
+/** The scrape state that the targets API reads. */
 export type ScrapedTargets = Pick<ScrapeService, 'targets' | 'scrapePools' | 'targetMetadata'>;
 
-/** What requests are answered from. */
+/** Everything that the query API needs to serve a request. */
 export interface QueryContext {
   readonly source: QueriedSeries;
   readonly scraped: ScrapedTargets;
-  /** Name of this machine for others. */
+  /** The host name under which other machines reach this one. */
   readonly hostname: string;
   readonly metadata: { readonly entries: ReadonlyMap<string, readonly MetadataEntry[]> };
-  /** What queries may use, as the expressions of rules. */
+  /** The experimental PromQL features that queries may use, which are the same as for rules. */
   readonly features: Features;
-  /** As of the last reload. `subqueryStepMs` is the global evaluation interval. */
+  /** The engine options from the last reload. `subqueryStepMs` is the global evaluation interval. */
   readonly options: Partial<QueryOptions>;
-  /** As of the last reload. */
+  /** The external labels from the last reload. */
   readonly externalLabels: Labels;
   readonly nowMs: number;
 }

@@ -3,12 +3,12 @@ import type { Sliced } from '@tocsin/common/time/slices';
 import { PROMETHEUS_STATUSES } from '@tocsin/http/server/api-handler';
 import { jsonText } from './result-json';
 
-/** The answer of the query API. */
+/** A response of the query API, before it is serialized. */
 export type QueryResponse = Success | Failure;
 
 export interface Success {
   readonly ok: true;
-  /** JSON. */
+  /** The JSON of the `data` field, in chunks. */
   readonly data: readonly Uint8Array[];
   readonly warnings: readonly string[];
   readonly infos: readonly string[];
@@ -24,7 +24,7 @@ export interface Failure {
 export interface Job {
   readonly ok: true;
   readonly kind: 'query' | 'search';
-  /** Limit of the client for a query, ms; null or absent: none. */
+  /** The timeout that the client asked for, if any. */
   readonly timeoutMs?: number | null;
   readonly work: () => Sliced<QueryResponse>;
 }
@@ -41,7 +41,7 @@ export function badParameter(name: string, error: string): Failure {
   return badData(`invalid parameter "${name}": ${error}`);
 }
 
-/** For answers that are never long. */
+/** Creates a successful response. It serializes `data` without yielding, so use it only for small results. */
 export function success(data: unknown, warnings: readonly string[] = []): Success {
   return { ok: true, data: [Buffer.from(jsonText(data))], warnings, infos: [] };
 }
@@ -53,7 +53,7 @@ export function statusOf(answer: QueryResponse): number {
 /** Source: Prometheus, `annotations.AsStrings`. */
 const MAX_REMARKS = 10;
 
-/** The body of the response. */
+/** Serializes a response in Prometheus's JSON envelope. */
 export function bodyOf(answer: QueryResponse): Uint8Array {
   if (!answer.ok) {
     const { errorType, error } = answer;

@@ -2,10 +2,10 @@ import type { Sliced } from '@tocsin/common/time/slices';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import type { MatrixResult, QueryValue, VectorResult } from '@tocsin/promql-engine/query-result';
 
-/** Samples between two pauses: less than a millisecond. */
+/** The number of samples to serialize between yields, which takes less than a millisecond. */
 const SAMPLES = 1000;
 
-/** The `data` of a query's answer. Source: Prometheus, `web/api/v1/json_codec.go`. */
+/** Serializes the `data` of a query response. Source: Prometheus's `web/api/v1/json_codec.go`. */
 export function* resultJson(value: QueryValue): Sliced<readonly Uint8Array[]> {
   const json = new TextWriter();
   json.write(`{"resultType":"${value.type}","result":`);
@@ -26,7 +26,7 @@ export function* resultJson(value: QueryValue): Sliced<readonly Uint8Array[]> {
   return json.end();
 }
 
-/** A list of anything. */
+/** Serializes a list as JSON, yielding regularly. */
 export function* listJson(items: readonly unknown[]): Sliced<readonly Uint8Array[]> {
   const json = new TextWriter();
   json.write('[');
@@ -77,13 +77,15 @@ function floatText(value: number): string {
   return Number.isNaN(value) ? 'NaN' : value > 0 ? '+Inf' : '-Inf';
 }
 
-/** Go writes at least two digits. */
+/** Pads the exponent to two digits, as Go does. */
 function withLongExponent(text: string): string {
   return text.replace(/(?<=e[-+])(?=\d$)/, '0');
 }
 
-/** JSON in UTF-8. Bytes of strings that are not UTF-8 are lone surrogates here, and become U+FFFD as in Go: strict parsers refuse
- *  the whole answer otherwise. */
+/**
+ * Serializes a value as JSON. Invalid UTF-8, which we hold as lone surrogates, becomes U+FFFD as in Go; strict parsers
+ * would otherwise reject the whole response.
+ */
 export function jsonText(value: unknown): string {
   const json = JSON.stringify(value);
   return json.includes('\\ud') ? JSON.stringify(value, wellFormed) : json;

@@ -12,7 +12,7 @@ export class RuleExpressions {
   /** Rule files were checked when they were read, with the features that the operator allows. */
   private readonly parse = cached(MAX_PARSED, (text: string) => parseExpression(text, ALL_FEATURES));
 
-  /** Does nothing before its first step, not even parsing. */
+  /** Evaluates an expression at `atMs`. Nothing runs, not even parsing, until the generator is first advanced. */
   *evaluate(
     text: string,
     isCached: boolean,

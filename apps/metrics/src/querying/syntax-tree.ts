@@ -15,13 +15,13 @@ import type { RequestParameters } from '../requests/requests';
 import { type QueryResponse, badParameter, success } from './query-response';
 import type { QueryContext } from './query-context';
 
-/** `format_query`: the expression with line breaks. */
+/** Handles `/api/v1/format_query`, which pretty-prints an expression. */
 export function formatQuery(parameters: RequestParameters, { features }: QueryContext): QueryResponse {
   const parsed = parseExpression(parameters.text('query'), features);
   return parsed.ok ? success(formatExpression(parsed.expression)) : badParameter('query', parsed.error);
 }
 
-/** `parse_query`: the syntax tree of an expression. */
+/** Handles `/api/v1/parse_query`, which returns an expression's syntax tree. */
 export function parseQuery(parameters: RequestParameters, { features }: QueryContext): QueryResponse {
   const parsed = parseExpression(parameters.text('query'), features);
   return parsed.ok ? success(syntaxTree(parsed.expression)) : badParameter('query', parsed.error);

@@ -22,9 +22,12 @@ export function classicSamples(histogram: WireMessage, labels: Labels, buckets: 
   return samplesOf({ labels, count, sum, points }, 'HISTOGRAM');
 }
 
-/** Knows which classic series stand for each native histogram, because its sender cannot end them. */
+/**
+ * Tracks the classic series that each native histogram was converted to, so that Tocsin can mark them stale. The sender
+ * doesn't know about them.
+ */
 export class HistogramSeries {
-  /** By the labels of the histogram, then by the bound of a bucket or the end of the name. */
+  /** Series IDs, keyed by the histogram's labels and then by bucket bound or name suffix. */
   private readonly known = new Map<string, ReadonlyMap<number | string, number>>();
   private sweepAtSize = 1_000;
 

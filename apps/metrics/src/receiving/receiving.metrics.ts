@@ -11,7 +11,7 @@ export const remoteWriteReceiverMetrics = {
   ),
 } as const;
 
-/** Counts what remote write brings. */
+/** Counts the samples that arrive by remote write. */
 export class RemoteWriteReceiverMetrics {
   private readonly metrics;
 

@@ -12,17 +12,17 @@ import type { WriteRequest } from './write-request';
 import { WriteRequestV1 } from './write-request-v1';
 import { WriteRequestV2 } from './write-request-v2';
 
-/** Of Prometheus, old versions of Cortex, and Mimir. */
+/** The remote write paths of Prometheus, old versions of Cortex, and Mimir. */
 export const REMOTE_WRITE_PATHS = ['/api/v1/write', '/api/v1/prom/write', '/api/v1/push'] as const;
 
-/** What became of a request. */
+/** The result of handling a remote write request. */
 interface Outcome {
   readonly status: 204 | 400 | 413 | 503;
   readonly reason: string;
   readonly written: Written;
 }
 
-/** Receives remote write 1.0 and 2.0. Senders repeat a request after a 5xx, and drop it after a 4xx. */
+/** Receives remote write 1.0 and 2.0. Senders retry a request after a 5xx, and drop it after a 4xx. */
 export class RemoteWriteHandler {
   private readonly writer: SampleWriter;
   /** Each request waits for the one before it, because the writer takes one at a time. */
@@ -87,7 +87,7 @@ function writtenHeaders(written: Written): Record<string, string> {
   return Object.fromEntries(entries.map(([kind, count]) => [`x-prometheus-remote-write-${kind}-written`, `${count}`]));
 }
 
-/** What the headers of a request say. `refused`: another message or encoding, which senders may replace. */
+/** The protocol version that the headers announce, or why the message type or encoding is unsupported. */
 type MessageType = { readonly version: 1 | 2 } | { readonly refused: string };
 
 const MEDIA_TYPE = 'application/x-protobuf';
@@ -97,7 +97,7 @@ const VERSIONS: ReadonlyMap<string, 1 | 2> = new Map([
   ['io.prometheus.write.v2.Request', 2],
 ]);
 
-/** Finds the message by the headers. What is missing counts as version 1.0, compressed. */
+/** Determines the protocol version from the headers. Missing headers mean version 1.0 with Snappy. */
 function messageType(headers: Readonly<Record<string, string>>): MessageType {
   const encoding = headers['content-encoding'] || 'snappy';
   if (encoding.toLowerCase() !== 'snappy') {

@@ -14,8 +14,8 @@ const VALUE = 1 * 8 + 1;
 const TIME = 2 * 8;
 
 /**
- * Reads a request of remote write from series to series, and each series from sample to sample. Nothing is created for a
- * series or a sample. Throws a `WireError` where the request is not protobuf.
+ * A cursor over the series of a remote write request and over each series' samples. It allocates nothing per series or
+ * sample. Its methods throw a `WireError` on malformed protobuf.
  */
 export abstract class WriteRequest {
   /** The bytes from `keyStart` to `keyEnd` (exclusive) of `keys` are the labels of the series, as version 1.0 writes
@@ -26,14 +26,14 @@ export abstract class WriteRequest {
   /** Why the labels cannot be read; null if they can. */
   keyError: string | null = null;
 
-  /** Where the series is in the request. */
+  /** The offsets of the current series in the request. */
   seriesStart = 0;
   seriesEnd = 0;
   sampleCount = 0;
   histogramCount = 0;
   exemplarCount = 0;
 
-  /** Of the sample. If `isStale`, it has no value and says that the series ends. */
+  /** The current sample. If `isStale`, it is a stale marker and `value` is meaningless. */
   value = 0;
   isStale = false;
   timeMs = 0;
@@ -51,7 +51,10 @@ export abstract class WriteRequest {
     this.keys = bytes;
   }
 
-  /** Goes to the next series; false at the end. `expected` makes it faster: the known series, which read from `keys`. */
+  /**
+   * Advances to the next series, or returns false at the end. `expected` predicts the key, and must be reading from
+   * `keys`.
+   */
   nextSeries(expected: ExpectedKeys): boolean {
     const { cursor } = this;
     const end = cursor.bytes.length;
@@ -70,7 +73,7 @@ export abstract class WriteRequest {
     return false;
   }
 
-  /** Goes to the series that starts there. */
+  /** Moves to the series that starts at this offset. */
   goTo(seriesStart: number, expected?: ExpectedKeys): void {
     const { cursor } = this;
     cursor.at = seriesStart;
@@ -107,7 +110,7 @@ export abstract class WriteRequest {
     this.readKey(labelsStart, labelsEnd);
   }
 
-  /** Goes to the next sample of the series; false at the end. */
+  /** Advances to the series' next sample, or returns false at the end. */
   nextSample(): boolean {
     const { cursor, seriesEnd } = this;
     for (cursor.at = this.nextSampleAt; cursor.at < seriesEnd;) {
@@ -127,7 +130,7 @@ export abstract class WriteRequest {
     return this.series().messages(this.histogramTag >> 3);
   }
 
-  /** What the series says about its metric; null if it says nothing. */
+  /** Returns the current series' metadata, or null if it has none. */
   abstract metadata(): MetadataEntry | null;
 
   /** Whether the series may have neither samples nor histograms. */
@@ -184,7 +187,7 @@ export const LABEL = bytesTag(1);
 export const LABEL_NAME = bytesTag(1);
 export const LABEL_VALUE = bytesTag(2);
 
-/** Stands for a text that is not UTF-8: half of a character, which no valid text contains. */
+/** Replaces a string that is not UTF-8. It is a lone surrogate, which no valid string contains. */
 const INVALID = '\ud800';
 
 export interface SeriesLabels {

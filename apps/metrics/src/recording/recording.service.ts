@@ -13,7 +13,7 @@ import type { RuleSeriesStream } from './redis-rule-series.store';
 
 export interface RecordingOptions {
   readonly sink: SeriesSink;
-  /** Null: there are no other evaluators. */
+  /** The stream that shares rule series between evaluators. Null if there are no other evaluators. */
   readonly stream: RuleSeriesStream | null;
   readonly clock: Clock;
   readonly log: Log;
@@ -50,7 +50,9 @@ export class RecordingService {
     void this.reads.stop();
   }
 
-  /** Stores samples. Returns why some were not stored, by index. */
+  /**
+   * Stores samples and shares them with other evaluators. Returns the reason for each rejected sample, keyed by index.
+   */
   write(samples: readonly RuleSample[]): ReadonlyMap<number, string> {
     const { sink, stream } = this.options;
     if (stream !== null && samples.length > 0) void this.share(samples, stream);
@@ -87,8 +89,10 @@ export class RecordingService {
   }
 }
 
-/** Stores samples. Returns why some were not stored, by index. Refused stale markers are no loss: their series has
- *  newer samples, or ended long ago. */
+/**
+ * Stores samples, and returns the reason for each rejected one, keyed by index. Rejected stale markers are not
+ * reported, because their series has newer samples or ended long ago.
+ */
 export function storeRuleSamples(samples: readonly RuleSample[], sink: SeriesSink): ReadonlyMap<number, string> {
   const refused = new Map<number, string>();
   const batch = new SampleBatch();
@@ -112,7 +116,10 @@ export function storeRuleSamples(samples: readonly RuleSample[], sink: SeriesSin
   return refused;
 }
 
-/** Null if there is nothing to report. After a crash, an evaluation may be repeated with another result: the first stays. */
+/**
+ * Returns the error to report for a sample, or null. Duplicates are not errors: an evaluation that is repeated after a
+ * crash may have a different result, and the first one stays.
+ */
 function reasonOf(outcome: Outcome): string | null {
   const refusal = refusalOf(outcome);
   return refusal === null || refusal === 'duplicate' ? null : REFUSED_SAMPLES[refusal];

@@ -6,14 +6,14 @@ import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 /** Shares the series of rules between evaluators, as remote write requests of version 1.0 without compression. */
 export interface RuleSeriesStream {
   add(request: Uint8Array): Promise<void>;
-  /** The next requests of the others. The first call starts about a minute ago. Null: there are no further ones yet. */
+  /** Returns the other evaluators' next requests, or null if there are none yet. Reading starts about a minute back. */
   next(): Promise<readonly Uint8Array[] | null>;
 }
 
 /** Entries are kept for at least this time, ms. An instance that did not read for longer has a gap. */
 const KEPT_MS = 60_000;
 
-/** Entries that are read at once. */
+/** The most entries to read in one command. */
 const MAX_ENTRIES = 100;
 
 /** A Redis stream of remote write requests. */

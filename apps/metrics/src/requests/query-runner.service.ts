@@ -6,9 +6,9 @@ import type { Clock } from '@tocsin/common/time/clock';
 import { runInSlices, SLICE_MS, type Sliced } from '@tocsin/common/time/slices';
 
 export interface QueryLimits {
-  /** Time of a query, ms. Default of the flag 120 000. */
+  /** How long a query may run. The flag defaults to 2 minutes. */
   readonly timeoutMs: number;
-  /** How many queries of clients run at the same time; further ones wait. Default of the flag 20. */
+  /** How many client queries may run at the same time; the rest wait. The flag defaults to 20. */
   readonly maxConcurrency: number;
 }
 
@@ -17,13 +17,16 @@ export interface Timed<Result> {
   readonly durationMs: number;
 }
 
-/** Starts work of a client. It may be ended anywhere and started again, so it must change nothing that others use. */
+/**
+ * A function that starts work for a client. The work may be killed anywhere and restarted, so it must not change shared
+ * state.
+ */
 export type Work<Result> = () => Sliced<Result>;
 
-/** How long work of a client may go on without a pause, ms. */
+/** How long client work may run without yielding. */
 const MAX_STEP_MS = 1_000;
 
-/** Runs queries in slices. Those of rules come first. */
+/** Runs queries in slices, giving rule evaluations priority over client requests. */
 export class QueryRunner {
   private readonly turns = new Turns();
   private running = 0;
@@ -45,7 +48,7 @@ export class QueryRunner {
     return this.limits.maxConcurrency;
   }
 
-  /** Runs the evaluations of a rule group one after the other. Each has the time of a query. */
+  /** Runs the evaluations of a rule group one after the other. The query timeout applies to each one separately. */
   runForRules<Result>(
     evaluations: Iterable<Sliced<Result>>,
     signal: AbortSignal,
@@ -64,12 +67,12 @@ export class QueryRunner {
     return runInSlices(all(), { nowMs: () => clock.nowMs(), pause: () => turns.wait(true) });
   }
 
-  /** Runs other work of clients. As in Prometheus, it does not wait until queries have ended. */
+  /** Runs client work other than PromQL, such as a series search. As in Prometheus, it doesn't queue behind queries. */
   runSearch<Result>(work: Work<Result>, signal: AbortSignal): Promise<Result | StoppedEvaluation> {
     return this.runUntil(this.clock.nowMs() + this.limits.timeoutMs, work, signal);
   }
 
-  /** Runs a query of a client. `timeoutMs`: limit of the client; null: none. */
+  /** Runs a client's query once a slot is free. `timeoutMs` is the client's own timeout, or null if it set none. */
   async run<Result>(
     work: Work<Result>,
     timeoutMs: number | null,
@@ -101,8 +104,10 @@ export class QueryRunner {
     return runInSlices(stoppable(this.interruptible(work, deadlineMs), this.clock, deadlineMs, signal), pacing);
   }
 
-  /** Ends work that does not pause in time, or takes half of the free heap. Nobody can foresee all that is slow in a query,
-   *  so V8 ends it wherever it is. Yields after each slice. */
+  /**
+   * Runs work slice by slice, and kills it if it doesn't yield in time or uses half of the free heap. We can't foresee
+   * everything that is slow in a query, so V8 terminates it wherever it is.
+   */
   private *interruptible<Result>(start: Work<Result>, deadlineMs: number): Sliced<Result | StoppedEvaluation> {
     let [work, limitMs] = [start(), MAX_STEP_MS];
     const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
@@ -122,7 +127,7 @@ export class QueryRunner {
           return { ok: false, reason: 'timeout', error: 'query timed out in expression evaluation' };
         const { user, system } = process.threadCpuUsage(before);
         if ((user + system) / 1_000 > MAX_STEP_MS / 2) return tooLarge('would keep rules waiting');
-        // The machine is busy, and the work is not to blame.
+        // The work used little CPU time, so the machine is busy. Start over with a longer limit.
         [work, limitMs] = [start(), 2 * limitMs];
       }
       yield;
@@ -159,7 +164,7 @@ function tooLarge(why: string): StoppedEvaluation {
 
 const [context, script] = [createContext({}), new Script('work()')];
 
-/** Null: the time was over. */
+/** Runs `work`, and returns null if V8 terminated it after `timeout` ms. */
 function within<Result>(timeout: number | undefined, work: () => Result): Result | null {
   try {
     return script.runInContext(Object.assign(context, { work }), { timeout }) as Result;
@@ -171,7 +176,7 @@ function within<Result>(timeout: number | undefined, work: () => Result): Result
   }
 }
 
-/** Work without pauses, which begins when it is its turn. */
+/** Wraps a synchronous function as `Work` that runs in a single step. */
 export function oneStep<Result>(work: () => Result): Work<Result> {
   return function* () {
     return work();
@@ -194,7 +199,10 @@ function* stoppable<Result>(
   }
 }
 
-/** Null if the evaluation may go on. `phase`: what it does. Source: Prometheus, `promql/engine.go`. */
+/**
+ * Returns the result for a canceled or timed-out evaluation, or null if it may continue. `phase` goes into the message.
+ * Source: Prometheus's `promql/engine.go`.
+ */
 function stoppedBecause(
   phase: string,
   clock: Clock,

@@ -14,7 +14,10 @@ import { type ScrapeError, scrapeError } from './scrape.client';
 const NAME = '__name__';
 const EXPORTED = 'exported_';
 
-/** `dropped`: by `metric_relabel_configs`. `invalid`: the whole scrape fails. */
+/**
+ * The labels to store a sample with. `dropped` means that `metric_relabel_configs` dropped it; `invalid` fails the
+ * scrape.
+ */
 export type StoredLabels =
   | { readonly kind: 'labels'; readonly labels: Labels }
   | { readonly kind: 'dropped' }
@@ -25,7 +28,10 @@ type Settings = Pick<
   'honorLabels' | 'metricRelabelConfigs' | 'nameMode' | 'labelLimit' | 'labelNameLengthLimit' | 'labelValueLengthLimit'
 >;
 
-/** The labels with which a sample is stored. Source: Prometheus `scrape.mutateSampleLabels`. */
+/**
+ * Applies target labels, `honor_labels`, relabeling, and label limits to a scraped sample. Source: Prometheus's
+ * `scrape.mutateSampleLabels`.
+ */
 export function storedLabels(sample: Labels, target: Labels, settings: Settings): StoredLabels {
   const own = settings.honorLabels ? { ...target, ...sample } : withTargetLabels(sample, target);
   const relabelled = relabel(own, settings.metricRelabelConfigs);
@@ -36,13 +42,13 @@ export function storedLabels(sample: Labels, target: Labels, settings: Settings)
   return error === null ? { kind: 'labels', labels } : { kind: 'invalid', error };
 }
 
-/** Adds the labels of the target. Those that the sample has, too, get the prefix `exported_`. */
+/** Adds the target's labels. Sample labels with the same name get the prefix `exported_`. */
 function withTargetLabels(sample: Labels, target: Labels): Labels {
   const both = { ...sample, ...target };
   const conflicts = Object.keys(target).filter((name) => labelValue(sample, name));
   if (conflicts.length === 0) return both;
   const merged = new Map(Object.entries(both));
-  // The shortest first, as in Prometheus, because a renamed label may meet another one.
+  // Rename the shortest first, as Prometheus does, because a renamed label may collide with another one.
   for (const name of conflicts.sort((a, b) => a.length - b.length)) {
     let renamed = EXPORTED + name;
     while (merged.get(renamed)) renamed = EXPORTED + renamed;

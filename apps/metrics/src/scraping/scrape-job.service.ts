@@ -17,12 +17,12 @@ export interface JobContext extends LoopContext {
   readonly openPages: (config: ScrapeConfig, http: HttpClientOptions) => PageSource;
 }
 
-/** Connections to the hosts of a job are kept, but not more than this many when it has few targets. */
+/** A job keeps connections to as many hosts as it has targets, but to at least this many. */
 const MIN_HOSTS = 32;
 
 /** Scrapes the targets of an entry of `scrape_configs`. */
 export class ScrapeJob implements JobScraping {
-  /** Why no target is scraped: there are too many. */
+  /** The error for all of the job's targets while it exceeds `target_limit`. Null otherwise. */
   refusal: string | null = null;
   found: JobTargets = { active: [], dropped: [], problems: [] };
   private pages: PageSource;
@@ -55,7 +55,7 @@ export class ScrapeJob implements JobScraping {
     this.groups = null;
   }
 
-  /** Scrapes the targets of these groups from now on. Those that stay are not disturbed. */
+  /** Updates the job's targets. Targets that remain keep their schedule and series. */
   follow(groups: readonly TargetGroup[]): void {
     if (this.groups !== null && isSameList(groups, this.groups)) return;
     this.groups = groups;
@@ -66,14 +66,14 @@ export class ScrapeJob implements JobScraping {
     this.reportProblems(found);
   }
 
-  /** Ends the series of all targets after a while: the job is gone. */
+  /** Stops a job that was removed from the configuration. Its series are marked stale shortly afterward. */
   remove(): void {
     this.replaceLoops([]);
     this.context.metrics.jobRemoved(this.config.jobName);
     void this.pages.close();
   }
 
-  /** Stops scraping, and ends no series: the server will continue. */
+  /** Stops scraping for a shutdown. No series are marked stale, because scraping resumes after the restart. */
   async stop(): Promise<void> {
     for (const loop of this.loopsById.values()) loop.stop();
     await this.pages.close();
@@ -133,7 +133,7 @@ export class EndedTargets {
 
   constructor(private readonly clock: Clock) {}
 
-  /** `nextMs`: when the target would have been scraped again. That will be the time of the stale markers. */
+  /** Schedules a target's stale markers. They get the time `nextMs`, when the target would have been scraped next. */
   add(key: string, series: TargetSeries, nextMs: number, intervalMs: number): void {
     const entries = getOrAdd(this.waiting, key, () => []);
     const delayMs = Math.max(0, nextMs - this.clock.nowMs()) + 1.1 * intervalMs;
@@ -153,7 +153,7 @@ export class EndedTargets {
     return entry.series;
   }
 
-  /** Ends nothing: after a restart the targets are scraped again. */
+  /** Cancels the pending stale markers, because the targets may be scraped again after a restart. */
   stop(): void {
     for (const { timer } of [...this.waiting.values()].flat()) timer.cancel();
     this.waiting.clear();

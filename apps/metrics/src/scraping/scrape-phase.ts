@@ -1,10 +1,14 @@
 import { fnv1a64Hex } from '@tocsin/labels/fingerprint';
 
-/** Samples get the planned time if the real one is at most this far away, ms: equal distances take less memory. */
+/**
+ * Samples get the scheduled time if the actual time is within this tolerance, because even spacing compresses better.
+ */
 const TOLERANCE_MS = 2;
 
-/** When in its interval a target is scraped, ms. It never changes, and spreads the targets. `seed`: of the server, so
- *  that two of them scrape at different times. */
+/**
+ * Returns a target's fixed offset within its interval, in ms, which spreads scrapes over time. `seed` identifies the
+ * server, so that two servers scrape the same target at different times.
+ */
 export function phaseOf(id: string, intervalMs: number, seed: string): number {
   return Number(BigInt(`0x${fnv1a64Hex(seed + id)}`) % BigInt(intervalMs));
 }
@@ -14,17 +18,19 @@ export function firstScrapeMs(phaseMs: number, intervalMs: number, nowMs: number
   return nowMs + intervalMs - ((((nowMs - phaseMs) % intervalMs) + intervalMs) % intervalMs);
 }
 
-/** The planned time after `plannedMs`. A scrape that took longer than the interval is followed by the next one at once,
- *  but no more is made up for. */
+/**
+ * Returns the next scheduled time after `plannedMs`. A scrape that overran its interval is followed by the next one
+ * immediately, but further missed scrapes are skipped.
+ */
 export function nextScrapeMs(plannedMs: number, intervalMs: number, nowMs: number): number {
   const nextMs = plannedMs + intervalMs;
   const isLate = nowMs >= nextMs + intervalMs;
-  // If the clock was set back, nothing is scraped until then otherwise.
+  // If the clock was set back, scraping would otherwise pause until it catches up.
   const isFar = nextMs - nowMs > 2 * intervalMs;
   return isLate || isFar ? firstScrapeMs(plannedMs, intervalMs, nowMs) : nextMs;
 }
 
-/** The time that samples get. */
+/** Returns the timestamp for a scrape's samples: the scheduled time if the scrape started on time, or else `nowMs`. */
 export function sampleTimeMs(plannedMs: number, intervalMs: number, nowMs: number): number {
   const toleranceMs = Math.min(TOLERANCE_MS, intervalMs / 100);
   return Math.abs(nowMs - plannedMs) <= toleranceMs ? plannedMs : nowMs;

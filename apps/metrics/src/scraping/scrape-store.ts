@@ -6,22 +6,22 @@ import type { ScrapeTarget } from './target-labels';
 /** Where scrapes are stored. All targets share it. */
 export interface ScrapeStore {
   readonly sink: SeriesSink;
-  /** Used for one scrape after the other. */
+  /** A buffer that is reused for every scrape. */
   readonly batch: SampleBatch;
   readonly metadata: MetadataSink;
 }
 
-/** What is stored about a scrape. */
+/** The values of the series that describe a scrape, such as `up`. */
 export interface ScrapeReport {
   readonly isUp: boolean;
   readonly durationMs: number;
-  /** Number of samples in the page. */
+  /** The number of samples in the response. */
   readonly scraped: number;
-  /** The same after relabelling. */
+  /** The number of samples left after relabeling. */
   readonly kept: number;
-  /** Number of series that the last page did not have. */
+  /** The number of series that the previous scrape did not have. */
   readonly added: number;
-  /** Length of the page after decompression; 0 if there is none, -1 if it was too long. */
+  /** The size of the decompressed response. 0 if there was none, and -1 if it exceeded the limit. */
   readonly bytes: number;
 }
 
@@ -31,7 +31,7 @@ export class ReportSeries {
 
   constructor(private readonly store: Pick<ScrapeStore, 'sink' | 'batch'>) {}
 
-  /** Whether there are any. */
+  /** Whether no report series have been created yet. */
   get isEmpty(): boolean {
     return this.series.size === 0;
   }
@@ -62,7 +62,9 @@ export class ReportSeries {
     for (const series of this.series.values()) if (sink.has(series)) batch.addStale(series, timeMs);
   }
 
-  /** Null: there have been too many series since the start. */
+  /**
+   * Returns the series ID. Null only if the store has run out of IDs, because these series are exempt from its limits.
+   */
   private seriesOf(name: string, labels: ScrapeTarget['labels']): number | null {
     const { sink } = this.store;
     const known = this.series.get(name);

@@ -23,29 +23,31 @@ export function scrapeError(reason: string, limit: ScrapeError['limit'] = null):
   return { reason, limit };
 }
 
-/** What a target answered. */
+/** A target's decompressed response and its format, or the reason why the scrape failed. */
 export type ScrapeResponse =
   | { readonly ok: true; readonly bytes: Uint8Array; readonly format: ExpositionFormat }
   | { readonly ok: false; readonly error: ScrapeError };
 
-/** Fetches the pages of the targets of a job. */
+/** Fetches scrape responses for the targets of one job. */
 export interface PageSource {
-  /** Does not reject for errors of target or network. */
+  /** Scrapes a target. Target and network errors are returned rather than thrown. */
   scrape(target: ScrapeTarget, signal: AbortSignal): Promise<ScrapeResponse>;
   close(): Promise<void>;
 }
 
-/** Without a limit, a page may have this many bytes. */
+/** The size limit for a response if `body_size_limit` is not set. */
 const MAX_PAGE_BYTES = 512 * 1024 * 1024;
 
-/** Longer pages are decompressed by other threads, because they may have hundreds of megabytes. For shorter ones, asking
- *  these threads would take more time than the work. */
+/**
+ * Larger responses, which can reach hundreds of megabytes, are decompressed in the thread pool. For smaller ones, the
+ * handoff would cost more than the work.
+ */
 const MAX_BYTES_AT_ONCE = 64 * 1024;
 
 const gunzipElsewhere = promisify(gunzip);
 
 export class ScrapeClient implements PageSource {
-  /** Null until the files of its settings can be read. */
+  /** Created on the first scrape at which its TLS files are readable. */
   private client: HttpClient | null = null;
   private readonly headers: Readonly<Record<string, string>>;
 
@@ -71,7 +73,7 @@ export class ScrapeClient implements PageSource {
       timeoutMs,
       signal,
       socketPath,
-      // Prometheus also refuses a page with exactly as many bytes as the limit.
+      // Prometheus also rejects a response whose size equals the limit.
       maxBodyBytes: maxBytes - 1,
       asBytes: true,
     });
@@ -97,8 +99,8 @@ export class ScrapeClient implements PageSource {
     const { fallbackProtocol } = this.config;
     const format = formatOf(type) ?? formatOf(fallbackProtocol ? SCRAPE_PROTOCOLS[fallbackProtocol] : '');
     if (format === undefined) {
-      const what = type === '' ? 'answer without Content-Type' : `unsupported Content-Type ${quote(type)}`;
-      return failed(`${what}: check metrics_path, or set fallback_scrape_protocol if the answer is metrics`);
+      const what = type === '' ? 'response without Content-Type' : `unsupported Content-Type ${quote(type)}`;
+      return failed(`${what}: check metrics_path, or set fallback_scrape_protocol if the response contains metrics`);
     }
     if (format !== 'protobuf') return { ok: true, bytes: page, format };
     const text = await runInSlices(protobufAsText(page, MAX_PAGE_BYTES));
@@ -120,7 +122,7 @@ async function unpacked(bytes: Uint8Array, maxBytes: number): Promise<Uint8Array
   }
 }
 
-/** Pages become about ten times as long. Most then need only one buffer. */
+/** Returns a buffer size that fits most responses in one piece, given that they expand about tenfold. */
 function chunkSizeFor(packedBytes: number): number {
   return Math.min(Math.max(16 * 1024, 16 * packedBytes), 4 * 1024 * 1024);
 }
@@ -131,7 +133,7 @@ const FORMATS: ReadonlyMap<string, ExpositionFormat | 'protobuf'> = new Map([
   ['application/openmetrics-text', 'openmetrics'],
 ]);
 
-/** The format of an answer. Source: Prometheus `textparse.New`. */
+/** Returns the format for a `Content-Type`, or undefined if it is unsupported. Source: Prometheus's `textparse.New`. */
 function formatOf(contentType: string): ExpositionFormat | 'protobuf' | undefined {
   const format = FORMATS.get(contentType.split(';')[0]!.trim().toLowerCase());
   // Version 2.0 writes a histogram as one sample, which the reader of 1.0 does not know.

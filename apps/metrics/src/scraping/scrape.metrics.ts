@@ -6,7 +6,7 @@ import type { ScrapeOutcome } from './target-series';
 
 const JOB = 'scrape_job';
 
-/** With the names of Prometheus, whose dashboards and alerts use them. */
+/** The scrape metrics. They keep Prometheus's names, because existing dashboards and alerts use them. */
 export const scrapeMetrics = {
   targets: gauge('prometheus_target_scrape_pool_targets', 'Number of targets of a job.', [JOB]),
   discoveredTargets: gauge(

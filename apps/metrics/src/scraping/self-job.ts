@@ -5,8 +5,10 @@ import type { ScrapeConfig, ScrapingConfig } from '@tocsin/prometheus-config/scr
 
 const JOB_NAME = 'tocsin';
 
-/** The entries of the configuration, and one for the servers of this process. An entry with the same name replaces it. `urls`: where their
- *  metrics are. */
+/**
+ * Returns the scrape configs plus the job `tocsin`, which scrapes this process's servers at `urls`. The job is not
+ * added if the configuration already has one with that name.
+ */
 export function withSelfJob(
   { configs, defaults }: Pick<ScrapingConfig, 'configs' | 'defaults'>,
   urls: readonly string[],

@@ -9,14 +9,14 @@ import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 
 /** A target to scrape. */
 export interface ScrapeTarget {
-  /** Its URL, socket, labels, interval and timeout. Two targets with the same id are one. */
+  /** A key made of the URL, socket, labels, interval, and timeout. Targets with the same ID are deduplicated. */
   readonly id: string;
   readonly url: string;
   /** Unix socket to connect to, instead of the address; '' if there is none. */
   readonly socketPath: string;
   /** The labels that its series get. */
   readonly labels: Labels;
-  /** The same as text. Targets with the same labels have the same series, even with another URL. */
+  /** The labels as a string. Targets with the same labels write the same series, even if their URLs differ. */
   readonly seriesKey: string;
   /** The labels before relabelling. */
   readonly discoveredLabels: Labels;
@@ -39,7 +39,7 @@ const SCHEME = '__scheme__';
 const PARAMETER = '__param_';
 const UNIX_SOCKET = '__unix_socket__';
 
-/** The targets of a job. Source: Prometheus `scrape.TargetsFromGroup`. */
+/** Relabels and validates a job's discovered targets. Source: Prometheus's `scrape.TargetsFromGroup`. */
 export function targetsOf(groups: readonly TargetGroup[], config: ScrapeConfig): JobTargets {
   const active = new Map<string, ScrapeTarget>();
   const dropped: Labels[] = [];
@@ -60,7 +60,7 @@ export function targetsOf(groups: readonly TargetGroup[], config: ScrapeConfig):
   return { active: [...active.values()], dropped, problems: [...problems] };
 }
 
-/** Adds what says how to scrape the target, where its labels do not say it. */
+/** Adds the job's scrape settings as labels, such as `__scheme__`, unless the target already sets them. */
 function withSettings(labels: Labels, config: ScrapeConfig): Labels {
   const parameters = Object.entries(config.params).map(([name, [first]]) => [PARAMETER + name, first] as const);
   const settings = [

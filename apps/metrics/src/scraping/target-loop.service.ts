@@ -9,7 +9,7 @@ import type { ScrapeMetrics } from './scrape.metrics';
 import type { ScrapeTarget } from './target-labels';
 import type { ScrapeOutcome, TargetSeries } from './target-series';
 
-/** So many new series are created at once. More, as after a start, would hold up rules and queries. */
+/** The most new series to create without yielding. Creating more, as after startup, would delay rules and queries. */
 const MAX_NEW = 500;
 
 /** The last scrape of a target. */
@@ -17,14 +17,14 @@ export interface LastScrape {
   readonly atMs: number;
   readonly durationMs: number;
   readonly isUp: boolean;
-  /** Why it failed, or that series were refused; null if there is nothing to say. */
+  /** Why the scrape failed or why some of its series were dropped. Null if there was no problem. */
   readonly error: string | null;
 }
 
 /** What a loop needs from its job. */
 export interface JobScraping {
   scrape(target: ScrapeTarget, signal: AbortSignal): Promise<ScrapeResponse>;
-  /** Why no target of the job may be scraped; null if they may. */
+  /** The error for all of the job's targets while it exceeds `target_limit`. Null otherwise. */
   readonly refusal: string | null;
 }
 
@@ -32,17 +32,19 @@ export interface LoopContext {
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: ScrapeMetrics;
-  /** Of this server, see `phaseOf`. */
+  /** The server's seed for `getScrapeOffsetMs`. */
   readonly seed: string;
 }
 
-/** Scrapes a target at its times. */
+/** Scrapes one target on its schedule. */
 export class TargetLoop {
   last: LastScrape | null = null;
-  /** When the second scrape began, epoch ms, once it has ended; also if it failed. Infinity: there were fewer. */
+  /**
+   * When the second scrape started, in epoch ms, whether or not it succeeded. Infinity until that scrape has finished.
+   */
   scrapedTwiceMs = Infinity;
   private scrapes = 0;
-  /** When the next scrape would be. */
+  /** The scheduled time of the next scrape, in epoch ms. */
   plannedMs: number;
   private timer: Timer | null = null;
   private readonly stopping = new AbortController();
@@ -51,7 +53,7 @@ export class TargetLoop {
   private readonly refusedSamples: RepeatedFailure;
 
   constructor(
-    /** With a reload, only its discovered labels change. */
+    /** A reload can replace it, but only its discovered labels can differ. */
     public target: ScrapeTarget,
     readonly series: TargetSeries,
     private readonly job: JobScraping,
@@ -67,7 +69,7 @@ export class TargetLoop {
     this.wait();
   }
 
-  /** The result of a running scrape is not stored. */
+  /** Stops the loop. The result of a scrape in progress is discarded. */
   stop(): void {
     this.stopping.abort();
     this.timer?.cancel();
@@ -80,7 +82,7 @@ export class TargetLoop {
 
   private async run(): Promise<void> {
     const startMs = this.context.clock.nowMs();
-    // A page that we cannot cope with must not stop the others, or this process.
+    // A response that we can't handle must not stop other targets or crash the process.
     await this.scrape().catch((error: unknown) => this.failure.failed('Scraping failed unexpectedly', error));
     if (this.stopping.signal.aborted) return;
     if (++this.scrapes === 2) this.scrapedTwiceMs = startMs;
@@ -104,7 +106,9 @@ export class TargetLoop {
     this.account(outcome);
   }
 
-  /** Null: the loop was stopped meanwhile. */
+  /**
+   * Stores a response, creating its new series first if there are many. Returns null if the loop is stopped meanwhile.
+   */
   private async storePage(
     page: ScrapeResponse,
     timeMs: number,
@@ -128,7 +132,7 @@ export class TargetLoop {
     this.context.metrics.scraped(outcome);
     if (storeError === null) this.failure.recovered('Scrapes are stored again');
     else this.failure.failed('Storing a scrape failed, its samples are lost', storeError);
-    // Otherwise there were no samples that the store could refuse.
+    // After a failure, there were no samples that the store could have rejected.
     if (error === null && storeError === null) this.reportRefused(outcome);
   }
 

@@ -14,17 +14,20 @@ import type { ScrapeTarget } from './target-labels';
 export interface ScrapeOutcome {
   /** Null: the scrape succeeded. */
   readonly error: ScrapeError | null;
-  /** New series that were refused because the store is full. That is no fault of the target, so the scrape succeeds. */
+  /**
+   * The number of new series that were dropped because the store is full. The scrape still succeeds, because that isn't
+   * the target's fault.
+   */
   readonly rejectedSeries: number;
-  /** Why nothing was stored, not even that the scrape failed; null if it was. */
+  /** Why nothing could be stored, not even `up`. Null if storing succeeded. */
   readonly storeError: string | null;
-  /** Single samples that the store did not accept. Stale markers do not count. */
+  /** The number of samples that the store rejected, by reason. Stale markers are not counted. */
   readonly refused: ReadonlyMap<SampleRefusal, number>;
 }
 
 type ReadablePage = ScrapeResponse & { readonly ok: true };
 
-/** What was read of a scraped page. */
+/** The counts from parsing one scrape response. */
 interface PageResult {
   readonly error: ScrapeError | null;
   readonly rejectedSeries: number;
@@ -35,28 +38,30 @@ interface PageResult {
   readonly added: number;
 }
 
-/** They take about 2 ms. */
+/** The number of series to create between yields, which takes about 2 ms. */
 const NEW_A_SLICE = 100;
-/** A new series with a longer key, in bytes, is a slice of its own. */
+/** Creating a series whose key has more bytes than this takes a whole slice. */
 const LONG_KEY = 16 * 1024;
-/** Interval at which all unknown keys of a page are looked up while the store is full, ms. */
+/** How often all unknown keys of a response are looked up while the store is full. */
 const LOOK_UP_ALL_MS = 10 * 60_000;
-/** A page is read without a pause. The limit of series bounds that time, but not if it repeats them. */
+/** A response is parsed without yielding. The series limit bounds that time, unless the response repeats series. */
 const MAX_REPEATS = 100_000;
-const REPEATS = `the page repeats series more than ${MAX_REPEATS} times: write each of them once`;
+const REPEATS = `the response repeats series more than ${MAX_REPEATS} times: write each of them once`;
 const NO_BYTES = new Uint8Array();
 const NO_PAGE = { rejectedSeries: 0, stored: 0, scraped: 0, kept: 0, added: 0 };
 
-/** The series of a target: which there are, and which have ended. */
+/** Stores one target's scrapes, and tracks its series so that those that disappear get stale markers. */
 export class TargetSeries {
   private known: KnownSeries;
   /** Series that get a stale marker when a scrape does not have them. */
   private present = NO_SERIES;
-  /** All series of the last page that could be read. */
+  /** All series of the last response that was parsed successfully. */
   private page = NO_SERIES;
   private readonly reports: ReportSeries;
-  /** When to look up all unknown keys of a page again, epoch ms. Before, if the store is full, those after the first new one are
-   *  taken for new, too: making the labels of each at every scrape would take long. */
+  /**
+   * When to next look up all unknown keys, in epoch ms. Until then, if the store is full, every unknown key after the
+   * first new one is assumed to be new, because parsing their labels in every scrape would be slow.
+   */
   private lookUpAllMs = -Infinity;
 
   constructor(
@@ -68,12 +73,12 @@ export class TargetSeries {
     this.reports = new ReportSeries(store);
   }
 
-  /** Whether nothing was stored that has to end. */
+  /** Whether the target has no stored series that would need stale markers. */
   get isEmpty(): boolean {
     return this.reports.isEmpty;
   }
 
-  /** Goes on with a target that has the same labels, and with other settings. */
+  /** Switches to a target with the same labels, and to new settings. */
   use(target: ScrapeTarget, settings: ScrapeConfig): void {
     this.target = target;
     if (settings.revision === this.settings.revision) return;
@@ -83,8 +88,10 @@ export class TargetSeries {
     this.lookUpAllMs = -Infinity;
   }
 
-  /** Stores what a scrape brought, stale markers for what it did not, and the series about it. Null: nothing is stored,
-   *  because more than `maxNew` series are new. Then call `createSeries` first. */
+  /**
+   * Stores a scrape's samples, stale markers for missing series, and report series such as `up`. Returns null, and
+   * stores nothing, if more than `maxNew` series are new; call `createSeries` and then try again.
+   */
   storePage(page: ScrapeResponse, timeMs: number, elapsedMs: () => number, maxNew: number): ScrapeOutcome | null {
     const { batch } = this.store;
     batch.clear();
@@ -95,7 +102,7 @@ export class TargetSeries {
       batch.clear();
       this.endAll(timeMs);
     }
-    // Otherwise the page stays in memory until the next scrape.
+    // Release the response, which would otherwise stay in memory until the next scrape.
     this.known.readFrom(NO_BYTES, timeMs);
     const bytes = page.ok ? page.bytes.length : page.error.limit === 'body size' ? -1 : 0;
     const report = { ...result, isUp: result.error === null, durationMs: elapsedMs(), bytes };
@@ -110,8 +117,10 @@ export class TargetSeries {
     return { error, rejectedSeries, storeError: stored.reason, refused: refusedOf([], 0) };
   }
 
-  /** Creates the new series of a page: each takes as long as dozens of known ones. Ends early when the target is gone or
-   *  has other settings. */
+  /**
+   * Creates a response's new series in slices, because each costs as much as dozens of known ones. Stops early if the
+   * target is removed or reconfigured.
+   */
   *createSeries(page: ReadablePage, timeMs: number, signal: AbortSignal): Sliced<void> {
     const known = this.known;
     const limit = this.settings.sampleLimit || Infinity;
@@ -133,7 +142,7 @@ export class TargetSeries {
     if (isFull) this.lookUpAllMs = timeMs + LOOK_UP_ALL_MS;
   }
 
-  /** Ends all series, also those about the scrapes: the target is gone. */
+  /** Marks all series as stale, including `up`, because the target has been removed. */
   end(timeMs: number): void {
     const { batch, sink } = this.store;
     batch.clear();
@@ -184,8 +193,10 @@ export class TargetSeries {
     return { error: null, rejectedSeries, stored, scraped, kept, added };
   }
 
-  /** The number of the series of a line that is not known, `DROPPED`, or why the scrape fails. `UNKNOWN`: it does not
-   *  exist, and there is no room for it. */
+  /**
+   * Returns the series ID for a line with an unknown key, `DROPPED`, or an error that fails the scrape. Returns
+   * `UNKNOWN` if the series doesn't exist and can't be created.
+   */
   private findOrCreate(reader: ExpositionParser, mayCreate: boolean): number | ScrapeError {
     const labels = reader.labels();
     if (labels === null) return scrapeError(reader.error ?? 'invalid labels');
@@ -232,7 +243,7 @@ function refusedOf(outcomes: ArrayLike<Outcome>, length: number): ScrapeOutcome[
   return counts;
 }
 
-/** The numbers of the series of a page, in its order. */
+/** The series IDs of a scrape response, in order. */
 type PageSeries = Uint32Array;
 
 const NO_SERIES: PageSeries = new Uint32Array();
@@ -243,7 +254,7 @@ function countOthers(series: PageSeries, others: PageSeries): number {
   return new Set(series.filter((one) => !known.has(one))).size;
 }
 
-/** `positions`: ascending. */
+/** Returns the series without those at `positions`, which must be ascending. */
 function withoutPositions(series: PageSeries, positions: readonly number[]): PageSeries {
   if (positions.length === series.length) return NO_SERIES;
   const removed = new Set(positions);

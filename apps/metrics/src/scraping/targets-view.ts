@@ -15,7 +15,7 @@ export interface TargetsQuery {
   readonly state?: string | undefined;
   /** Default: all jobs. */
   readonly scrapePool?: string | undefined;
-  /** Name of this machine for others. */
+  /** The host name under which other machines reach this one. */
   readonly hostname: string;
 }
 
@@ -25,7 +25,7 @@ export interface JobState {
   readonly loops: Iterable<{ readonly target: ScrapeTarget; readonly last: LastScrape | null }>;
 }
 
-/** Source: Prometheus `GET /api/v1/targets`. */
+/** Builds the data of `GET /api/v1/targets` in Prometheus's format, with secrets redacted. */
 export function targetsView(jobs: Iterable<JobState>, { state, scrapePool, hostname }: TargetsQuery): Targets {
   const all = [...jobs].sort((a, b) => (a.config.jobName < b.config.jobName ? -1 : 1));
   const shown = all.filter(({ config }) => !scrapePool || config.jobName === scrapePool);
@@ -72,7 +72,7 @@ export interface TargetMetadataQuery {
   readonly matchers: readonly LabelMatcher[];
   /** Name of a metric family; '' for all. */
   readonly metric: string;
-  /** Default: none. */
+  /** The most entries to return. Unlimited by default. */
   readonly limit?: number | undefined;
 }
 
@@ -80,7 +80,10 @@ export interface TargetMetadataQuery {
 const RECENT_MS = 5 * 60_000;
 const SUFFIX = /_(?:total|bucket|sum|count|created|info|gsum|gcount)$/;
 
-/** What is known about the metrics of each target. Instead of a copy for each target, this looks up which series it has. */
+/**
+ * Returns the metric metadata of each matching target. It looks up each target's series instead of keeping a copy of
+ * the metadata per target.
+ */
 export function targetMetadata(
   targets: Iterable<{ readonly labels: Labels }>,
   source: SeriesSource,

@@ -2,46 +2,46 @@ import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import type { TlsFiles } from '@tocsin/http/client/http-config';
 import type { Features } from '@tocsin/promql/features';
 
-/** Settings of the metrics source: plain data, because another thread gets them. */
+/** The settings of the built-in metrics store. They are plain data, because they are copied to its thread. */
 export interface MetricsOptions extends MetricsSettings {
   readonly hostname: string;
   readonly build: BuildInfo;
 }
 
-/** What flags set. */
+/** The metrics store's settings that come from command-line flags. */
 export interface MetricsSettings {
-  /** Folder of its data. */
+  /** The data directory. */
   readonly folder: string;
-  /** The Redis that instances share, with which they share pushed metrics and the series of rules; null: none. */
+  /** The Redis through which instances share pushed metrics and rule series. Null without Redis. */
   readonly redis: { readonly url: string; readonly prefix: string; readonly tls?: TlsFiles } | null;
   /** Prometheus configuration file; null for defaults. */
   readonly configFile: string | null;
-  /** Whether the servers of this process are targets, too. Default of the flag false. */
+  /** Whether to scrape this process's own servers. The flag defaults to false. */
   readonly scrapesSelf: boolean;
   /** URLs of remote write targets, in addition to those of the configuration file. */
   readonly remoteWriteUrls: readonly string[];
-  /** How long samples are kept, ms. Default of the flag 24 hours. */
+  /** How long samples are kept. The flag defaults to 24 hours. */
   readonly retentionMs: number;
-  /** Default of the flag 1,000,000. */
+  /** The most series to store. The flag defaults to 1,000,000. */
   readonly maxSeries: number;
-  /** Default of the flag 2 GiB. */
+  /** The memory limit for series and samples. The flag defaults to 2 GiB. */
   readonly maxMemoryBytes: number;
-  /** How much older than the newest sample of all series late samples may be, ms. Default of the flag 0. */
+  /** The out-of-order window: how far behind the store's newest sample a sample may be. The flag defaults to 0. */
   readonly lateMs: number;
-  /** How long pushed groups stay after their last push, ms. Default of the flag 0: forever. */
+  /** How long pushed groups are kept after their last push. The flag defaults to 0, which means forever. */
   readonly pushedRetentionMs: number;
-  /** Whether clients can remove all pushed metrics at once. Default of the flag false. */
+  /** Whether clients may delete all pushed metrics with one request. The flag defaults to false. */
   readonly isWipeAllowed: boolean;
   readonly queries: {
-    /** Time of a query, ms. Default of the flag 120 000. */
+    /** How long a query may run. The flag defaults to 2 minutes. */
     readonly timeoutMs: number;
-    /** Queries of clients that run at the same time. Default of the flag 20. */
+    /** How many client queries may run at the same time. The flag defaults to 20. */
     readonly maxConcurrency: number;
-    /** Samples that a query may hold in memory. Default of the flag 50,000,000. */
+    /** The most samples that a query may hold in memory. The flag defaults to 50,000,000. */
     readonly maxSamples: number;
-    /** How old the sample of an instant selector may be, ms. Default of the flag 300 000. */
+    /** The lookback delta of instant selectors. The flag defaults to 5 minutes. */
     readonly lookbackMs: number;
-    /** Experimental syntax that queries of clients may use, as rules may. Default of the flag: none. */
+    /** The experimental PromQL syntax that client queries may use, which is the same as for rules. None by default. */
     readonly features: Features;
     readonly delayedNameRemoval?: boolean;
   };

@@ -11,7 +11,7 @@ import { RedisPushedGroupStore } from '../pushing/redis-pushed-group.store';
 import { RedisRuleSeriesStream, type RuleSeriesStream } from '../recording/redis-rule-series.store';
 import type { MetricsOptions } from './metrics-options';
 
-/** Longest wait for the time of Redis at the start, ms. */
+/** How long to wait at startup for the first clock synchronization with Redis. */
 const REDIS_WAIT_MS = 2_000;
 
 /** What instances share: their time, pushed groups and the series of rules. */
@@ -24,7 +24,7 @@ export interface SharedState {
   close(): Promise<void>;
 }
 
-/** Opens what instances share: in Redis, if there is one. `clock`: that of this machine. */
+/** Opens the shared state in Redis if it is configured, and on the local disk otherwise. `clock` is the local clock. */
 export async function openSharedState(
   { redis }: MetricsOptions,
   embedded: DiskStore,

@@ -46,7 +46,7 @@ interface Parts {
   /** The configuration in use. */
   readonly config: { current: PrometheusConfig };
   readonly store: SeriesStore;
-  /** Pushed metrics and positions of forwarding. */
+  /** Stores pushed metrics and the positions of remote write forwarding. */
   readonly state: DiskStore;
   readonly shared: SharedState;
   readonly metadata: MetricMetadata;
@@ -104,7 +104,7 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
         ? [{ result: await runner.run(() => evaluate(expressions[0]!), null, signal), durationMs: 0 }]
         : await runner.runForRules(expressions.map(evaluate), signal);
       const lacksSelf = options.scrapesSelf && selfUrls.length === 0;
-      // In this order: the first call of `scrapedTwiceMs` decides which targets are waited for, and they must include our own.
+      // Order matters: the first read of `scrapedTwiceMs` fixes the targets to wait for, which must include our own.
       const isPartial = lacksSelf || atMs < scraping.scrapedTwiceMs;
       return results.map((timed) => packResult({ ...timed, isPartial }));
     },
@@ -114,8 +114,10 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
       if (writePaths.has(request.path)) return writes.handle(request, signal);
       return (await api.handle(request, signal)) ?? pushing.handle(request, signal);
     },
-    /** Uses a new text of the configuration file. Returns an error; null if there is none. Throws if a file that it names cannot
-     *  be used. */
+    /**
+     * Applies a new configuration text. Returns its errors, or null on success. Throws if a file that it refers to is
+     * unusable.
+     */
     reload: async (text: string): Promise<string | null> => {
       const loaded = await load(options.configFile, text);
       if (!loaded.ok) return loaded.errors.join('\n');
@@ -124,7 +126,7 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
       scrape();
       return null;
     },
-    /** Also scrapes these servers of this process. `urls`: where their metrics are. */
+    /** Adds this process's own servers as scrape targets. `urls` are their metrics endpoints. */
     scrapeSelf: (urls: readonly string[]): void => {
       selfUrls = urls;
       scrape();
@@ -147,7 +149,8 @@ function openStore(
   clock: Clock,
   log: Log,
 ): Promise<SeriesStore> {
-  // Texts are on the heap, which may be much smaller than the limit. Pushed groups and queries copy them.
+  // Label strings live on the JavaScript heap, which may be far smaller than the memory limit. Pushed groups and
+  // queries also copy them.
   const maxTextBytes = Math.min(maxMemoryBytes / 2, getHeapStatistics().heap_size_limit / 4);
   const limits = { lateMs, maxSeries, maxBytes: maxMemoryBytes, maxTextBytes };
   return openSeriesStore({ folder: join(folder, 'series'), windowMs: retentionMs, limits, clock, log, metrics });
@@ -200,7 +203,7 @@ function openScraping(parts: Parts): ScrapeService {
   );
 }
 
-/** Pushed values are stored again at this interval, ms, so that they do not end. */
+/** How often pushed values are appended again, so that their series don't go stale. */
 const PUSHED_INTERVAL_MS = 15_000;
 
 async function startPushing(
@@ -253,8 +256,10 @@ async function load(file: string | null, text: string): Promise<LoadedConfig> {
   return readPrometheusConfig(text, file, process.env, { scraping: 'scrapes' });
 }
 
-/** The result of a rule as it crosses threads. Null: the rule has found nothing, in less than a millisecond. That is so
- *  for most rules, and copying such a result would cost more than evaluating the rule. */
+/**
+ * A rule's result as it is sent between threads. Null stands for an empty result that took less than a millisecond.
+ * That is the case for most rules, and copying the full result would cost more than evaluating the rule.
+ */
 type PackedResult = RuleResult | null;
 
 export function packResult(whole: RuleResult): PackedResult {

@@ -27,7 +27,10 @@ export interface EndpointOptions {
 const SCHEME = '__scheme__';
 const ALERTS_PATH = '__alerts_path__';
 
-/** Source: Prometheus `notifier.AlertmanagerFromGroup`. */
+/**
+ * Relabels discovered targets and builds their Alertmanager URLs. Source: Prometheus's
+ * `notifier.AlertmanagerFromGroup`.
+ */
 export function endpointsOf(groups: readonly TargetGroup[], options: EndpointOptions): DiscoveredEndpoints {
   const active = new Set<string>();
   const dropped: string[] = [];
@@ -50,7 +53,10 @@ export function isTargetAddress(address: string): boolean {
   return address !== '' && !/[/?#\s]/.test(address) && URL.canParse(`http://${address}`);
 }
 
-/** Says what to write instead. `pathSetting`: the one that takes the path of a URL. */
+/**
+ * Returns the error for an invalid target address, with the settings to write instead. `pathSetting` names the setting
+ * for a URL's path.
+ */
 export function invalidAddress(address: string, pathSetting = 'path_prefix'): string {
   const url = URL.parse(address.includes('://') ? address : `http://${address}`);
   const invalid = `${quote(hideUrlSecrets(address))} is not a valid hostname: write`;
@@ -82,7 +88,7 @@ export function checkTargets(
   }
 }
 
-/** The API path below a prefix. */
+/** Returns the path for posting alerts to an Alertmanager with this path prefix. */
 export function alertsPathBelow(prefix: string): string {
   return posix.join('/', prefix, '/api/v2/alerts');
 }
@@ -94,7 +100,7 @@ function urlOf(labels: Labels): string | null {
   return `${scheme}://${address}${posix.join('/', labelValue(labels, ALERTS_PATH) ?? '')}`;
 }
 
-/** The configuration of a single Alertmanager by its base URL, which may contain user and password. */
+/** Creates the configuration for a single Alertmanager from its base URL, which may contain credentials. */
 export function alertmanagerAt(address: string, http: HttpConfig = DEFAULT_HTTP_CONFIG): AlertmanagerConfig {
   const { protocol, username, password, host, pathname } = new URL(address);
   const user = username === '' ? '' : `${username}${password === '' ? '' : `:${password}`}@`;

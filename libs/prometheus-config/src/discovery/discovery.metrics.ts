@@ -2,7 +2,7 @@ import { counter } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import type { Discovery } from './target-group';
 
-/** With the name of Prometheus, whose alerts use it. */
+/** The service discovery metric. It keeps Prometheus's name, because existing alerts use it. */
 export const discoveryMetrics = {
   failures: counter(
     'prometheus_sd_refresh_failures_total',
@@ -14,10 +14,11 @@ export const discoveryMetrics = {
 /** Part of a configuration that uses service discovery. */
 export interface DiscoveryUse {
   readonly mechanism: Discovery['kind'];
-  /** Such as the name of a job. */
+  /** The value of the `config` label, such as a job name. */
   readonly config: string;
 }
 
+/** Counts failed service discovery refreshes, by mechanism and configuration. */
 export class DiscoveryMetrics {
   private readonly metrics;
   private uses: readonly DiscoveryUse[] = [];

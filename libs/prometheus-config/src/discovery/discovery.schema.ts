@@ -120,7 +120,9 @@ const UNKNOWN = [
   'vultr',
 ].map((name) => `${name}_sd_configs`);
 
-/** The fields of these mechanisms. They decode to warnings: see `discoveryWarnings`. */
+/**
+ * Returns the fields for the unsupported mechanisms. They decode to warnings, which `collectDiscoveryWarnings` gathers.
+ */
 export function unknownDiscoveries(consequence?: string): object {
   return Object.fromEntries(UNKNOWN.map((name) => [name, unsupported(name, consequence)]));
 }

@@ -16,7 +16,7 @@ export class FileTargets implements TargetSource {
   hasFailed = false;
   private known: ReadonlyMap<string, KnownFile> = new Map();
   private readonly watched = new Map<string, WatchedFolder>();
-  /** Null: nobody wants to know of changes. */
+  /** Null while no one is watching for changes. */
   private onChange: (() => void) | null = null;
 
   constructor(
@@ -25,7 +25,7 @@ export class FileTargets implements TargetSource {
   ) {}
 
   async find(): Promise<readonly TargetGroup[]> {
-    // Before reading, so that no change is missed.
+    // Start watching before reading, so that no change is missed.
     if (this.onChange !== null) this.watchFolders(this.onChange);
     const files = new Set((await Promise.all(this.discovery.files.map(filesMatching))).flat());
     const found = new Map<string, KnownFile>();
@@ -54,7 +54,10 @@ export class FileTargets implements TargetSource {
     };
   }
 
-  /** Watches folders, because files are often replaced and not written. Folders can be replaced, too, or created later. */
+  /**
+   * Watches the parent directories, because files are often replaced rather than rewritten. The directories themselves
+   * can also be replaced, or created later.
+   */
   private watchFolders(onChange: () => void): void {
     for (const folder of new Set(this.discovery.files.map((file) => dirname(file)))) {
       const known = this.watched.get(folder);
@@ -69,7 +72,7 @@ export class FileTargets implements TargetSource {
     try {
       return watch(folder, { persistent: false }, onChange).on('error', () => undefined);
     } catch (error) {
-      this.log.warn('Cannot watch folder, its files are read at intervals', { folder, err: fileReason(error) });
+      this.log.warn('Cannot watch directory; its files are polled instead', { directory: folder, err: fileReason(error) });
       return null;
     }
   }
@@ -86,7 +89,7 @@ interface WatchedFolder {
   readonly watcher: FSWatcher | null;
 }
 
-/** Differs between folders that had the same path one after the other. */
+/** Returns a key that changes when a directory is replaced by another with the same path. */
 function identityOf(folder: string): string {
   try {
     const { dev, ino, birthtimeMs } = statSync(folder);

@@ -13,7 +13,7 @@ const BATCH_MS = 100;
 /** Keeps the targets of discoveries up to date, and reports changes. */
 export class FollowTargetsService {
   private followed: ReadonlyMap<string, FollowedTargets> = new Map();
-  /** What uses each of them. */
+  /** The configurations that use each discovery, under the same keys as `followed`. */
   private uses: ReadonlyMap<string, readonly DiscoveryUse[]> = new Map();
 
   constructor(
@@ -24,7 +24,7 @@ export class FollowTargetsService {
     private readonly open: typeof openSource = openSource,
   ) {}
 
-  /** Replaces the discoveries. Those that stay keep their targets. `byConfig`: by the name that metrics use. */
+  /** Replaces the discoveries, keyed by their `config` label in metrics. Unchanged ones keep their targets. */
   follow(byConfig: ReadonlyMap<string, readonly Discovery[]>): void {
     const before = this.followed;
     const after = new Map<string, FollowedTargets>();
@@ -43,12 +43,12 @@ export class FollowTargetsService {
     for (const [key, followed] of before) if (!after.has(key)) followed.stop();
   }
 
-  /** Whether each discovery has looked for targets, with success or not. */
+  /** Whether every discovery has finished its first lookup, successfully or not. */
   get hasLookedUpAll(): boolean {
     return Array.from(this.followed.values()).every(({ hasLookedUp }) => hasLookedUp);
   }
 
-  /** The latest targets. */
+  /** Returns the most recently discovered target groups. */
   groupsOf(discovery: Discovery): readonly TargetGroup[] {
     if (discovery.kind === 'static') return discovery.groups;
     return this.followed.get(JSON.stringify(discovery))?.groups ?? [];
@@ -85,7 +85,7 @@ function openSource(
   }
 }
 
-/** Reads a source at once, when it reports a change, and after each interval. */
+/** Reads a source immediately, whenever it reports a change, and at each refresh interval. */
 class FollowedTargets {
   groups: readonly TargetGroup[] = [];
   hasLookedUp = false;
@@ -111,7 +111,7 @@ class FollowedTargets {
 
   private async run(): Promise<void> {
     while (!this.stopping.signal.aborted) {
-      // Before reading, so that changes during the read cause another one.
+      // Reset the signal before reading, so that a change during the read triggers another one.
       this.wake = new AbortController();
       const groups = await this.source.find();
       if (this.stopping.signal.aborted) return;

@@ -8,11 +8,11 @@ import { targetGroupsIn } from './target-list.schema';
 
 const MAX_BODY_BYTES = 64 * 1024 * 1024;
 
-/** Asks a server for target groups. If it does not give any valid ones, the last ones are kept. */
+/** Fetches target groups for `http_sd_configs`. If a request fails, the last groups are kept. */
 export class HttpTargets implements TargetSource {
   hasFailed = false;
   private known: readonly TargetGroup[] = [];
-  /** Null until the files of its settings can be read. */
+  /** Created on the first request at which its TLS files are readable. */
   private client: HttpClient | null = null;
   private readonly failure: RepeatedFailure;
   private readonly stopping = new AbortController();
@@ -62,7 +62,7 @@ export class HttpTargets implements TargetSource {
     if (response.status !== 200) throw new Error(`server returned HTTP status ${statusText(response)}`);
     const type = headerOf(response, 'content-type') ?? '';
     if (!JSON_TYPE.test(type.trim())) throw new Error(`unsupported content type ${quote(type)}`);
-    if (response.truncated) throw new Error('the answer is longer than 64 MiB');
+    if (response.truncated) throw new Error('the response is larger than 64 MiB');
     return targetGroupsIn(response.body, { __meta_url: url });
   }
 }

@@ -12,30 +12,31 @@ export interface TargetGroup {
   readonly labels: Labels;
 }
 
+/** One source of targets: `static_configs`, or an entry of a supported `…_sd_configs` list. */
 export type Discovery =
   { readonly kind: 'static'; readonly groups: readonly TargetGroup[] } | FileDiscovery | HttpDiscovery | DnsDiscovery;
 
-/** Source: an entry of `file_sd_configs`. */
+/** An entry of `file_sd_configs`. */
 export interface FileDiscovery {
   readonly kind: 'file';
   /** Paths and patterns. */
   readonly files: readonly string[];
-  /** Default 300 000. Changes of files are also noticed at once. */
+  /** Defaults to 5 minutes. Changes to the files are also picked up immediately. */
   readonly refreshIntervalMs: number;
 }
 
-/** Source: an entry of `http_sd_configs`. */
+/** An entry of `http_sd_configs`. */
 export interface HttpDiscovery {
   readonly kind: 'http';
   readonly url: string;
-  /** Also the limit of a request. Default 60 000. */
+  /** Defaults to 1 minute. It is also the request timeout. */
   readonly refreshIntervalMs: number;
   readonly http: HttpConfig;
   /** Changes with any setting, secrets included. */
   readonly revision: string;
 }
 
-/** Source: an entry of `dns_sd_configs`. */
+/** An entry of `dns_sd_configs`. */
 export interface DnsDiscovery {
   readonly kind: 'dns';
   readonly names: readonly string[];
@@ -52,7 +53,7 @@ export type DnsType = 'SRV' | 'A' | 'AAAA' | 'MX' | 'NS';
 export interface TargetSource {
   /** The current targets; the last known ones if they cannot be read. Never rejects. */
   find(): Promise<readonly TargetGroup[]>;
-  /** Whether the last `find` could not read them, or not all. */
+  /** Whether the last `find` failed, in whole or in part. */
   readonly hasFailed: boolean;
   /** Calls `onChange` when targets may have changed. Returns a function that stops watching and cancels running
    *  lookups. */

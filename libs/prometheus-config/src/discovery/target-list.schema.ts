@@ -14,7 +14,10 @@ const targetList = z
   )
   .nullable();
 
-/** Reads target groups in JSON, as servers and files have them, and adds labels. Throws if they are not valid. */
+/**
+ * Parses the JSON format of file and HTTP service discovery, and adds the labels `more` to each group. Throws if it is
+ * invalid.
+ */
 export function targetGroupsIn(text: string, more: Labels): TargetGroup[] {
   const parsed = targetList.safeParse(jsonIn(text));
   if (!parsed.success) throw new Error(inputErrorLines(inputErrors(parsed.error)));

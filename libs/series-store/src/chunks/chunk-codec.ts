@@ -11,13 +11,15 @@ export interface Chunk {
   readonly bytes: Uint8Array;
 }
 
-/** 8 for the time and 9 for the value. */
+/** The worst case for one sample: 8 bytes for the time and 9 for the value. */
 const MAX_SAMPLE_BYTES = 17;
 
-/** The first byte of a chunk is the number of decimals of its values, or this if their bits are written. */
+/**
+ * A chunk's first byte is the number of decimals of its values, or this marker if the values are stored as raw bits.
+ */
 const BITS = 255;
 
-/** Used again by each call. */
+/** A scratch buffer that every call reuses. */
 let wholeValues = new Float64Array(256);
 
 /** The most bytes that a chunk of this many samples can take. */
@@ -58,7 +60,9 @@ export function writeChunk(samples: SampleColumns, from: number, to: number, byt
   return writer.at;
 }
 
-/** Appends the samples that `writeChunk` has written. It does not write the first time. */
+/**
+ * Appends the samples that `writeChunk` wrote. The chunk doesn't contain its first timestamp, so the caller passes it.
+ */
 export function readChunk(bytes: Uint8Array, at: number, firstMs: number, count: number, into: SampleColumns): void {
   into.reserve(count);
   const { timesMs, values, halves, length: from } = into;
@@ -79,11 +83,13 @@ export function readChunk(bytes: Uint8Array, at: number, firstMs: number, count:
 
 const MAX_DECIMALS = 12;
 
-/** 10^0 to 10^12. These are exact, and so are whole numbers below 2^53. So dividing them gives the double that is next to
- *  the decimal number: the one that was read from its text. */
+/**
+ * 10^0 to 10^12. These are exact, as are integers below 2^53, so dividing one by the other yields the double nearest to
+ * the decimal number, which is what parsing its text gave.
+ */
 const POWERS_OF_TEN = Float64Array.from({ length: MAX_DECIMALS + 1 }, (_, exponent) => Number(`1e${exponent}`));
 
-/** Sums and differences of a few such numbers are still exact. */
+/** The limit for scaled values, low enough that sums and differences of a few of them stay exact. */
 const MAX_WHOLE = 2 ** 49;
 
 /** How many decimals are enough for all these values. Null if a value has too many digits, or is −0, infinite or NaN. */
@@ -116,15 +122,15 @@ function restorePoints(values: Float64Array, from: number, to: number, decimals:
   for (let at = from; at < to; at++) values[at]! /= power;
 }
 
-/** The median is that of so many differences. With all of them, compressing would take half as long again. */
+/** The median is estimated from this many differences. Using all of them would make compression 50% slower. */
 const SAMPLED = 9;
 
-/** Used again by each call. */
+/** A scratch buffer that every call reuses. */
 const sorted = new Float64Array(SAMPLED);
 
 /**
- * Writes whole numbers `from` to `to` (exclusive) except for the first one: the median of their differences, and how much
- * each difference is more than that. So regular times, steady counters and constant values become zeros.
+ * Delta-encodes the integers from `from` to `to` (exclusive), except the first: it writes the median difference, then
+ * each difference minus that median. Regular timestamps, steady counters, and constants all become zeros.
  */
 function writeDifferences(writer: WholeNumberWriter, numbers: Float64Array, from: number, to: number): void {
   if (to - from < 2) return;
@@ -154,10 +160,10 @@ function medianDifference(numbers: Float64Array, from: number, to: number): numb
 }
 
 /**
- * Writes the bits of values, so that stale markers and every other NaN stay what they are. Each value takes a byte that
- * says how many of its first and last bytes are as in the value before, and the bytes between them.
+ * XOR-encodes the raw bits of values, which preserves stale markers and other NaNs. Each value takes one byte that
+ * gives the range of bytes that differ from the previous value, followed by those bytes.
  *
- * `halves`: two numbers for each value, little-endian. Returns the end.
+ * `halves` has two little-endian 32-bit words per value. Returns the end offset.
  */
 function writeBits(halves: Uint32Array, from: number, to: number, bytes: Uint8Array, at: number): number {
   let lowBefore = 0;
@@ -179,7 +185,7 @@ function writeBits(halves: Uint32Array, from: number, to: number, bytes: Uint8Ar
   return at;
 }
 
-/** The lowest byte that is not 0. */
+/** Returns the index of the lowest nonzero byte. */
 function firstByte(half: number): number {
   return (31 - Math.clz32(half & -half)) >> 3;
 }

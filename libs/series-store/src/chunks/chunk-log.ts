@@ -5,15 +5,15 @@ import { WholeNumberReader, withoutSign, withSign, writeVarint } from './whole-n
 const BLOCK_BYTES = 1 << 20;
 const MAX_HEADER_BYTES = 24;
 
-/** Where a chunk is. Later chunks have higher places. */
+/** The address of a chunk in the log. Later chunks have higher addresses. */
 export type ChunkPlace = number;
 export const NO_CHUNK: ChunkPlace = -1;
 
 interface Block {
   readonly bytes: Uint8Array;
-  /** The first time of the first chunk. Those of the others are written as differences from it. */
+  /** The first timestamp of the block's first chunk. The other chunks store theirs relative to it. */
   readonly firstMs: number;
-  /** The last time of all its chunks. */
+  /** The newest timestamp in any of the block's chunks. */
   lastMs: number;
 }
 
@@ -26,18 +26,18 @@ interface Header {
 }
 
 /**
- * The chunks of all series, one after the other in large blocks. Each chunk knows the place of the previous one of its
- * series. Chunks are not removed one by one: the oldest block is removed when all its chunks are too old.
+ * The chunks of all series, appended to large blocks. Each chunk links to the previous chunk of its series. Chunks are
+ * never removed individually; the oldest block is dropped once all of its chunks have expired.
  */
 export class ChunkLog {
   private readonly blocks: Block[] = [];
   private removedBlocks = 0;
-  /** The newest time of the blocks that were removed, -Infinity without. */
+  /** The newest timestamp in any removed block, or -Infinity if none has been removed. */
   removedMs = -Infinity;
   /** The used bytes of the last block. */
   private used = 0;
   private totalBytes = 0;
-  /** Used again by each read. */
+  /** Scratch objects that every read reuses. */
   private readonly header: Header = { previous: NO_CHUNK, firstMs: 0, count: 0 };
   private readonly places: ChunkPlace[] = [];
 
@@ -46,7 +46,7 @@ export class ChunkLog {
     return this.totalBytes;
   }
 
-  /** Compresses the samples `from` to `to` (exclusive). `previous`: the last chunk of the series. */
+  /** Compresses the samples from `from` to `to` (exclusive) into a chunk that follows the series' chunk `previous`. */
   add(samples: SampleColumns, from: number, to: number, previous: ChunkPlace): ChunkPlace {
     const { timesMs } = samples;
     const block = this.reserve(maxChunkBytes(to - from), timesMs[from]!, timesMs[to - 1]!);
@@ -63,7 +63,7 @@ export class ChunkLog {
     return place;
   }
 
-  /** Appends the samples of a series in a time range, both ends included. `last`: its last chunk. */
+  /** Appends a series' samples in an inclusive time range. `last` is the series' newest chunk. */
   read(last: ChunkPlace, fromMs: number, toMs: number, into: SampleColumns): void {
     const header = this.header;
     const places = this.places;
@@ -97,7 +97,7 @@ export class ChunkLog {
     return { ...this.header };
   }
 
-  /** Removes blocks whose samples are all older. */
+  /** Removes the blocks whose samples are all older than `timeMs`. */
   removeBefore(timeMs: number): void {
     while (this.blocks.length > 0 && this.blocks[0]!.lastMs < timeMs) this.removeOldest();
   }
@@ -142,7 +142,7 @@ export class ChunkLog {
     return place;
   }
 
-  /** Returns the index of the chunk in the bytes of its block. */
+  /** Reads a chunk's header into `this.header`, and returns the offset of the chunk's data in its block. */
   private readHeader(place: ChunkPlace): number {
     const block = this.blockOf(place);
     const reader = new WholeNumberReader(block.bytes, place % BLOCK_BYTES);

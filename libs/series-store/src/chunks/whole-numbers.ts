@@ -1,4 +1,4 @@
-/** Codes below this one mean a number of zeros. The last of them is followed by the count of further ones. */
+/** Codes below this one stand for a run of zeros. The highest of them is followed by the count of additional zeros. */
 const ZERO_CODES = 16;
 
 /** Writes whole numbers between −2^51 and 2^51. Small ones take a byte, and so do up to 15 zeros in a row. */
@@ -33,7 +33,7 @@ export class WholeNumberWriter {
 
 /** Reads what `WholeNumberWriter` has written. */
 export class WholeNumberReader {
-  /** Zeros that follow. */
+  /** The zeros left in the current run. */
   private zeros = 0;
 
   constructor(
@@ -81,6 +81,7 @@ export function withoutSign(number: number): number {
   return number < 0 ? -2 * number - 1 : 2 * number;
 }
 
+/** Undoes `encodeZigzag`. */
 export function withSign(number: number): number {
   return number % 2 === 0 ? number / 2 : -(number + 1) / 2;
 }

@@ -11,10 +11,10 @@ const ALL_BITS = 3;
 
 const FACTORS = [1, 10, 100, 1_000, 10_000, 100_000, 1_000_000] as const;
 
-/** Of a series without known last value. */
+/** The `decimals` of a series whose last value is unknown. */
 const UNKNOWN = 255;
 
-/** The first `count` places are in use. */
+/** The series and timestamps of a log record's samples. Only the first `count` entries are valid. */
 export interface ReadSamples {
   readonly series: Uint32Array;
   readonly timesMs: Float64Array;
@@ -22,15 +22,16 @@ export interface ReadSamples {
 }
 
 /**
- * The last value of each series in a log. Most values are like the one before, or differ by a whole number of
- * hundredths, thousandths and so on. So two bits say how a value is written, and most need no or one byte more.
+ * Delta-encodes sample values against each series' last value in the log. Most values repeat the previous one or differ
+ * by a whole number of hundredths, thousandths, and so on, so two bits select the encoding and most values need at most
+ * one more byte.
  */
 export class LastValues {
   /** By number of the series. */
   private values = new Float64Array(1_024);
   /** Low and high half of each value: a NaN may lose its bits outside of typed arrays. */
   private halves = new Uint32Array(this.values.buffer);
-  /** The differences of a series have this many decimals, as its last value with all bits. */
+  /** The decimal places of each series' differences, taken from the last value that was written in full. */
   private decimals = new Uint8Array(1_024).fill(UNKNOWN);
 
   /** Makes room for series up to this number. */
@@ -41,7 +42,7 @@ export class LastValues {
     this.decimals = withLength(this.decimals, series + 1, UNKNOWN);
   }
 
-  /** The next value of each series is written with all bits. */
+  /** Forgets all last values, so that the next value of each series is written in full. */
   forget(): void {
     this.decimals.fill(UNKNOWN);
   }

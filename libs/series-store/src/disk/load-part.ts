@@ -9,19 +9,19 @@ import { readChunks, readTable, tableIn } from './pack-log';
 import { type FilePart, readRecord, RECORD_OF } from './records';
 import type { SeriesTable } from './series-table';
 
-/** What a file gave to the store. Times are epoch ms, or -Infinity if it has no samples. */
+/** The result of loading a data file. Times are in epoch ms, or -Infinity if the file has no samples. */
 export interface LoadedFile {
-  /** When it began. */
+  /** When the file's data begins. */
   readonly startMs: number;
-  /** The newest sample. */
+  /** The time of the newest sample. */
   readonly lastMs: number;
-  /** What could not be read. */
+  /** The corrupt byte ranges. */
   readonly damage: readonly FilePart[];
-  /** For appending to a log; null if it is damaged. */
+  /** The state needed to keep appending to a log. Null for a chunk file or a corrupt log. */
   readonly state: LogState | null;
 }
 
-/** Gives the series of a log to the store. Their samples are read when they are used, so that a start need not wait. */
+/** Adds a log's series to the store. Their samples are decoded on first use, so that startup doesn't wait for them. */
 export function* loadLog(file: Buffer, store: MemorySeriesStore): Sliced<LoadedFile> {
   const { reader, ranges, damage, startMs } = yield* readLog(file);
   const found = new FoundSeries(reader.table, store);
@@ -41,7 +41,7 @@ export function* loadLog(file: Buffer, store: MemorySeriesStore): Sliced<LoadedF
   return { startMs, lastMs: newestMs, damage, state: damage.length > 0 ? null : found.state() };
 }
 
-/** Gives the chunks of a chunk file to the store. `tables`: the same for all files. */
+/** Adds a chunk file's chunks to the store. Pass the same `tables` for all files. */
 export function* loadChunks(file: Buffer, store: MemorySeriesStore, tables: KnownTables): Sliced<LoadedFile> {
   const damage: FilePart[] = [];
   let lastMs = -Infinity;
@@ -62,7 +62,9 @@ export function* loadChunks(file: Buffer, store: MemorySeriesStore, tables: Know
   return { startMs: lastMs, lastMs, damage, state: null };
 }
 
-/** The series of the last chunk file's blocks. Most blocks of the next one have the same. */
+/**
+ * A cache of the series tables of the previous chunk file's blocks. Most blocks of the next file have the same ones.
+ */
 export class KnownTables {
   private before = new Map<number, KnownTable>();
   private current = new Map<number, KnownTable>();
@@ -89,14 +91,14 @@ interface KnownTable {
   readonly found: FoundSeries;
 }
 
-/** The number of a series whose labels were lost. No series of the store has it. */
+/** The placeholder ID for a series whose labels were lost. No series in the store has it. */
 const NONE = 2 ** 32 - 1;
 
 /** Finds the series of a file in the store, or creates them. */
 class FoundSeries {
-  /** Numbers in the store, by number in the file. */
+  /** The store's series IDs, indexed by the file's series IDs. */
   readonly numbers: Uint32Array;
-  /** The same for pairs, plus one; 0: not looked up yet. */
+  /** The store's pair IDs plus one, indexed by the file's pair IDs. 0 if the pair hasn't been looked up yet. */
   private readonly pairs: Uint32Array;
 
   constructor(table: SeriesTable, store: MemorySeriesStore) {
@@ -106,7 +108,7 @@ class FoundSeries {
     for (let series = 0; series < table.seriesCount; series++) {
       if (!table.has(series)) continue;
       const pairs = table.pairsOf(series);
-      // Setting an equal length is slow, too.
+      // Assigning `length` is slow even if it doesn't change.
       if (found.length !== pairs.length) found.length = pairs.length;
       for (let at = 0; at < pairs.length; at++) {
         const pair = pairs[at]!;
@@ -127,7 +129,7 @@ class FoundSeries {
     return batch;
   }
 
-  /** For appending to the log. All series must have been found. */
+  /** Returns the state needed to append to the log. All of its series must have been found. */
   state(): LogState {
     const series = new LocalNumbers();
     const pairs = new LocalNumbers();

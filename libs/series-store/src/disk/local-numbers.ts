@@ -1,25 +1,27 @@
 import { withLength } from '../columns';
 
-/** Numbers on a page, as a power of two. */
+/** The base-2 logarithm of the number of IDs per page. */
 const PAGE_BITS = 8;
 const PAGE_NUMBERS = 1 << PAGE_BITS;
 
-/** Gives the numbers 0, 1, 2 … to series or pairs that have other numbers in the store. */
+/** A two-way mapping between the store's IDs of series or label pairs and a file's dense IDs 0, 1, 2, …. */
 export class LocalNumbers {
-  /** The page for each 256 numbers in the store; 0 if there is none. Numbers of series are not used again, so an array with
-   *  a place for each would grow for as long as the process runs. */
+  /**
+   * The page for each range of 256 store IDs, or 0 if there is none. Series IDs are never reused, so a flat array would
+   * keep growing for as long as the process runs.
+   */
   private pages = new Uint32Array(64);
   private lastPage = 0;
   /** By page and number in the store: the local number plus one, 0 if there is none. The first page stays empty. */
   private locals = new Uint32Array(4 * PAGE_NUMBERS);
-  /** By local number. */
+  /** The store's IDs, indexed by local ID. */
   private readonly globals: number[] = [];
 
   get length(): number {
     return this.globals.length;
   }
 
-  /** -1 if it has none. */
+  /** Returns the local ID for a store ID, or -1 if it has none. */
   localOf(global: number): number {
     return this.locals[this.placeOf(global)]! - 1;
   }

@@ -6,10 +6,10 @@ import { LogReader } from './log-reader';
 import { type FilePart, readRecord, RECORD_OF } from './records';
 import type { StoredParts } from './stored-parts.store';
 
-/** A place in the log, which stays valid when the process ends. */
+/** A position in the write-ahead log that stays valid across restarts. */
 export interface LogPosition {
   readonly part: number;
-  /** Bytes. */
+  /** The byte offset within the part. */
   readonly offset: number;
 }
 
@@ -17,7 +17,7 @@ export interface LogPosition {
 export interface LogBatch {
   /** Where to continue after them. */
   readonly end: LogPosition;
-  /** Series have other numbers than in the store. They are valid within the part. */
+  /** The samples. Their series IDs are local to the part, and differ from those of the store. */
   readonly samples: SampleBatch;
   labels(series: number): Labels;
 }
@@ -30,14 +30,15 @@ export interface FollowerEvents {
 
 const READ_BYTES = 1_024 * 1_024;
 
-/** Reads the log from a position on, for forwarding. Logs stay on disk until their followers release them, or until they
- *  are outside the window. */
+/**
+ * Tails the write-ahead log from a position, for remote write forwarding. Logs stay on disk until their followers
+ * release them or they leave the retention window.
+ */
 export class LogFollower {
   private log: FollowedLog | null = null;
-  /** The part with the first log that must stay. */
+  /** The oldest part whose log must be kept for this follower. */
   neededPart: number;
 
-  /** `position`: where to start. */
   constructor(
     private readonly parts: StoredParts,
     public position: LogPosition,
@@ -46,7 +47,7 @@ export class LogFollower {
     this.neededPart = position.part;
   }
 
-  /** The next samples; null if there are none yet. Rejects if the disk fails to read them; a later call tries it again. */
+  /** Returns the next samples, or null if there are none yet. Rejects on a read error; the next call tries again. */
   async next(): Promise<LogBatch | null> {
     try {
       return await runInSlices(this.readNext());
@@ -80,7 +81,7 @@ export class LogFollower {
         continue;
       }
       yield;
-      // The records before the position say which series there are.
+      // Records before the position are still decoded, because they define the series.
       if (log.offset <= this.position.offset) continue;
       const end = { part: log.part, offset: log.offset };
       this.position = end;
@@ -123,7 +124,9 @@ class FollowedLog {
     this.file = openSync(path, 'r');
   }
 
-  /** Reads the next record. Returns false if there is none. `isFull`: nothing will be appended. */
+  /**
+   * Reads the next record, or returns false if there is none. `isFull` means that the log will not grow any further.
+   */
   next(isFull: boolean): boolean {
     const record = this.nextRecord(isFull);
     if (record === null) return false;
@@ -142,7 +145,7 @@ class FollowedLog {
   private nextRecord(isFull: boolean): FilePart | null {
     for (;;) {
       const record = readRecord(this.bytes, RECORD_OF.log, 0);
-      // If only the first half of a record was read, it looks damaged.
+      // A record that has only been partly read looks corrupt.
       const isComplete = record !== null && (record.content !== null || record.end < this.bytes.length);
       if (isComplete) return record;
       if (!this.readMore()) return isFull ? record : null;

@@ -11,7 +11,7 @@ import { SeriesTable } from './series-table';
 export interface LogRecord {
   /** When it was written, epoch ms. */
   readonly nowMs: number;
-  /** Of the series that have a sample, see `rangeOf`. */
+  /** The ID range that the record's series belong to; see `getSeriesRange`. */
   readonly range: number;
   /** The time of the newest sample, epoch ms. */
   readonly lastMs: number;
@@ -70,7 +70,7 @@ export class LogReader {
     return from.at === content.length;
   }
 
-  /** Call it after a record that cannot be read: later ones may refer to its values. */
+  /** Resets the delta decoding. Call it after an unreadable record, because later records may refer to its values. */
   forgetValues(): void {
     this.last.forget();
   }
@@ -97,7 +97,7 @@ export class LogReader {
   }
 }
 
-/** Reads which series have a sample. Returns their number, or null if it cannot be right. */
+/** Reads the runs of series that have a sample. Returns the sample count, or null if the data is inconsistent. */
 function readRuns(from: ByteReader, seriesCount: number, use: (first: number, end: number) => void): number | null {
   const count = from.varint();
   let next = 0;
@@ -153,7 +153,10 @@ export function* readLog(log: Buffer): Sliced<LogContent> {
   return { reader, ranges, damage, startMs };
 }
 
-/** Gets samples of a series: `from` to `to` (exclusive), which are ordered by time. They are valid until the next call. */
+/**
+ * A callback for one series' samples from `from` to `to` (exclusive), in time order. They are valid until the next
+ * call.
+ */
 type UseSamples = (series: number, samples: SampleColumns, from: number, to: number) => void;
 
 /** Gives all samples of a log to `use`, series by series. */
@@ -178,13 +181,13 @@ export function* seriesOfLog({ reader, ranges }: LogContent, use: UseSamples): S
   }
 }
 
-/** Collects the samples of the series in a range: the log has them in the order of time. */
+/** Regroups the samples of one range by series, because the log stores them in time order. */
 class SeriesOfRange {
   /** Where the samples of each series start, and the end of what it has so far. */
   private readonly starts: Uint32Array;
   private readonly ends: Uint32Array;
 
-  /** `counts`: the number of samples of each series. */
+  /** `counts` has the number of samples of each series. */
   constructor(
     private readonly first: number,
     counts: Uint32Array,
@@ -218,7 +221,7 @@ class SeriesOfRange {
 
   *give(use: UseSamples): Sliced<void> {
     for (const [place, start] of this.starts.entries()) {
-      // After damage there are fewer samples than were counted.
+      // After corruption, there are fewer samples than were counted.
       const end = this.ends[place]!;
       const sorted = inOrder(this.samples, start, end);
       if (sorted !== null) use(this.first + place, sorted, 0, sorted.length);
@@ -228,7 +231,10 @@ class SeriesOfRange {
   }
 }
 
-/** A copy of the samples `from` to `to` by time; null if they are in order. If two have the same time, the first counts. */
+/**
+ * Returns a time-sorted copy of a range of samples, or null if it is already sorted. Of two samples with the same time,
+ * the first wins.
+ */
 function inOrder(samples: SampleColumns, from: number, to: number): SampleColumns | null {
   const { timesMs } = samples;
   let at = from + 1;

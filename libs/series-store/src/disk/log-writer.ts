@@ -5,9 +5,9 @@ import { LocalNumbers } from './local-numbers';
 import { ByteWriter, RECORD_OF, writeRecord } from './records';
 import { type LabelPairs, writeSeries } from './series-table';
 
-/** What a log has said so far, which its next records refer to. */
+/** The series and label pairs that a log has defined so far, which its later records refer to. */
 export interface LogState {
-  /** The numbers of its series and of their pairs, which are others than in the store. */
+  /** The log's own IDs for series and pairs, which differ from those of the store. */
   readonly series: LocalNumbers;
   readonly pairs: LocalNumbers;
 }
@@ -17,15 +17,15 @@ export const emptyLog = (): LogState => ({
   pairs: new LocalNumbers(),
 });
 
-/** The end of a record whose samples replace newer ones: see `SampleBatch.replacesNewer`. */
+/** The trailing byte of a record whose samples replace newer ones; see `SampleBatch.replacesNewer`. */
 export const REPLACES_NEWER = 1;
 
-/** Series in a range, as a power of two. */
+/** The base-2 logarithm of the number of series per range. */
 const RANGE_BITS = 11;
 
 /**
- * The series of a log are divided into ranges, and a record has samples of one range only. So readers can take one range
- * after the other: what they need of 2,048 series fits into the cache of a processor, and that of all series does not.
+ * Returns the range that a series belongs to. Each record holds samples of only one range, so that readers can work
+ * range by range: the state for 2,048 series fits in the CPU cache, but that of all series does not.
  */
 export function rangeOf(series: number): number {
   return series >>> RANGE_BITS;
@@ -36,7 +36,7 @@ export function firstOf(range: number): number {
   return range << RANGE_BITS;
 }
 
-/** Makes the records of a log. Each has samples of a batch, and in front of them the series that are new. */
+/** Encodes write-ahead log records. Each one defines any new series, followed by samples from one batch. */
 export class LogWriter {
   private readonly recordWriter = new ByteWriter();
   /** Empty after a start, so the next value of each series is written with all bits. */
@@ -54,7 +54,7 @@ export class LogWriter {
     this.known = state.series.length;
   }
 
-  /** The records with the samples that were judged `stored`. Valid until the next call. */
+  /** Encodes the samples whose outcome is `stored`. The result is valid until the next call. */
   records(batch: SampleBatch, outcomes: ArrayLike<number>, nowMs: number): Buffer {
     const count = this.choose(batch, outcomes);
     this.recordWriter.clear();
@@ -115,7 +115,7 @@ export class LogWriter {
   }
 }
 
-/** Series have numbers in the order in which they came first, and mostly come in that order again. */
+/** Run-length encodes series IDs. They were assigned in order of arrival, and mostly arrive in that order again. */
 function writeSeriesNumbers(into: ByteWriter, series: Uint32Array): void {
   let expected = 0;
   for (let start = 0, end = 0; start < series.length; start = end) {

@@ -6,14 +6,14 @@ import { readLog, seriesOfLog } from './log-reader';
 import { ByteReader, ByteWriter, RECORD_OF, writeRecord } from './records';
 import { type LabelPairs, SeriesTable, writeSeries } from './series-table';
 
-/** A query reads whole chunks. */
+/** The most samples per chunk. Chunks are kept small because a query decodes whole chunks. */
 const SAMPLES_OF_CHUNK = 240;
 
-/** How many series a block has on average and at most. Damage costs the samples of one block. */
+/** The average and maximum number of series per block. Corruption loses the samples of one block. */
 const MEAN_BLOCK = 512;
 const MAX_BLOCK = 4 * MEAN_BLOCK;
 
-/** Makes the content of a chunk file from that of a log. Calls `write` with one piece after the other. */
+/** Compacts a log into a chunk file, passing the output to `write` piece by piece. */
 export function* packLog(log: Buffer, write: (bytes: Buffer) => void): Sliced<void> {
   const content = yield* readLog(log);
   const { table } = content.reader;
@@ -37,11 +37,11 @@ export function* packLog(log: Buffer, write: (bytes: Buffer) => void): Sliced<vo
 }
 
 /**
- * Some series end a block, whatever comes before them. So the blocks of the next file mostly have the same series, even
- * if some are new, gone or at another place. A start then finds each block's series only once.
+ * Picks block boundaries by hashing each series' labels. That way, most blocks of the next file contain the same series
+ * even if some were added, removed, or moved, and startup resolves each block's series only once.
  */
 class BlockEnds {
-  /** By pair. */
+  /** Cached hashes, indexed by pair ID. */
   private readonly hashes: number[] = [];
 
   constructor(private readonly labels: LabelPairs) {}

@@ -124,13 +124,15 @@ export class ByteReader {
   }
 }
 
-/** The first four bytes of each record: what it is in, and the version of the format. 0xff is in no UTF-8 text. */
+/**
+ * The four-byte marker that starts each record, giving the file type and format version. 0xff never occurs in UTF-8.
+ */
 export const RECORD_OF = {
   log: Buffer.from([0xff, 0x54, 0x4c, 2]),
   chunks: Buffer.from([0xff, 0x54, 0x43, 1]),
 } as const;
 
-/** Marker, length and CRC32 of the content. */
+/** The size of a record's header: the marker, the content's length, and its CRC32. */
 const HEAD_LENGTH = 12;
 
 /** Adds a record: the content is what `write` adds. */
@@ -152,7 +154,10 @@ export interface FilePart {
   readonly end: number;
 }
 
-/** The part of a file that starts at `start`; null at its end. After damage it continues with the next valid record. */
+/**
+ * Returns the record at `start`, or null at the end of the file. For corrupt data, it returns a part without content
+ * that extends to the next valid record.
+ */
 export function readRecord(file: Buffer, marker: Buffer, start: number): FilePart | null {
   if (start >= file.length) return null;
   let next = start;

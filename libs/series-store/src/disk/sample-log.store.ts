@@ -6,13 +6,13 @@ import { type LogState, LogWriter } from './log-writer';
 import type { LabelPairs } from './series-table';
 import type { AppendedFile, Part, StoredParts } from './stored-parts.store';
 
-/** A full log is read into memory when it is compressed, bytes. */
+/** The size limit of one log, which is read into memory as a whole for compaction. */
 const MAX_LOG_BYTES = 128 * 1_024 * 1_024;
 
-/** With less free space, samples are refused, so that the notifier can still store its state, bytes. */
+/** Samples are rejected if less disk space than this is free, so that the notifier can still store its state. */
 const MIN_FREE_BYTES = 128 * 1_024 * 1_024;
 
-/** How long samples may be only in the memory of the operating system, ms. */
+/** The longest that samples stay in the page cache before an fsync. */
 const SYNC_MS = 1_000;
 
 const FULL = 'the disk of --storage.path is full: samples are stored again when 128 MiB are free';
@@ -62,7 +62,9 @@ export class SampleLog {
     this.open = { part, file, writer: new LogWriter(this.labels, state) };
   }
 
-  /** Writes the samples that were judged `stored`. Returns why that failed, and then wrote nothing; else null. */
+  /**
+   * Writes the samples whose outcome is `stored`. Returns null on success, or else the error, having written nothing.
+   */
   append(batch: SampleBatch, outcomes: ArrayLike<number>, nowMs: number): string | null {
     const newestMs = newestOf(batch, outcomes);
     if (newestMs === -Infinity) return null;
@@ -79,7 +81,8 @@ export class SampleLog {
       if (part.startMs === -Infinity) part.startMs = newestMs;
       part.lastMs = Math.max(part.lastMs, newestMs);
     } catch (error) {
-      // The writer takes series for known that were in the lost record. Another file may also work if this one does not.
+      // The writer now assumes that the lost record's series are defined, so start a new file, which may also work
+      // better.
       this.startPart();
       return this.failed(isFullError(error) ? FULL : `writing to --storage.path failed: ${reasonOf(error)}`);
     }
@@ -117,13 +120,13 @@ export class SampleLog {
     return true;
   }
 
-  /** Has the operating system write to disk what it has in memory. */
+  /** Flushes the file to disk with fdatasync, and logs a failure. */
   private async sync(file: AppendedFile): Promise<void> {
     try {
       await file.sync();
-      this.syncFailure.recovered('The disk takes samples again');
+      this.syncFailure.recovered('Samples are synced to disk again');
     } catch (error) {
-      this.syncFailure.failed('The disk does not take samples, they are lost if the machine fails', error);
+      this.syncFailure.failed('Cannot sync samples to disk; they will be lost if the machine fails', error);
     }
   }
 

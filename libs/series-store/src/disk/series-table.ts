@@ -53,7 +53,10 @@ function writePairs(into: ByteWriter, labels: LabelPairs, pairs: LocalNumbers, k
   }
 }
 
-/** Series that follow each other share most labels, so only the others are written. `newest`: the last pair written. */
+/**
+ * Writes only the pairs that differ from the previous series, which shares most labels. `newest` is the last pair
+ * written.
+ */
 function writePairNumbers(into: ByteWriter, own: readonly number[], before: readonly number[], newest: number): number {
   into.varint(own.length);
   for (let start = 0; start < own.length; start += 8) {
@@ -69,7 +72,7 @@ function writePairNumbers(into: ByteWriter, own: readonly number[], before: read
   return newest;
 }
 
-/** The series and pairs of a file, by their numbers there. After damage some are missing. */
+/** The series and label pairs that a file defines, by their IDs in that file. Some may be missing after corruption. */
 export class SeriesTable implements LabelPairs {
   private readonly names: string[] = [];
   private readonly values: string[] = [];

@@ -18,7 +18,7 @@ import { promisify } from 'node:util';
 import { runInSlices } from '@tocsin/common/time/slices';
 import { packLog } from './pack-log';
 
-/** Samples that arrived in about 15 minutes, as a log, as chunks, or as both while somebody still reads the log. */
+/** About 15 minutes of samples on disk: a log, a chunk file, or both while a follower still needs the log. */
 export interface Part {
   readonly number: number;
   readonly kinds: Set<PartKind>;
@@ -92,7 +92,7 @@ export class StoredParts {
     if (part.lastMs === -Infinity && part.number === this.nextNumber - 1) this.nextNumber--;
   }
 
-  /** Ends what is being written. */
+  /** Aborts any compaction in progress. */
   close(): void {
     this.isClosed = true;
   }
@@ -114,7 +114,7 @@ export class StoredParts {
   }
 }
 
-/** Whether the process or the machine lacks something at the moment: the file itself may be readable. */
+/** Returns whether a read failed for lack of memory or file descriptors, in which case the file itself may be fine. */
 function isShortage(error: Error): boolean {
   return ['EMFILE', 'ENFILE', 'ENOMEM', 'EAGAIN'].includes((error as NodeJS.ErrnoException).code ?? '');
 }
@@ -186,7 +186,7 @@ export class PartFiles {
     }
   }
 
-  /** Removes what an interrupted process left. */
+  /** Removes the temporary files of an interrupted compaction. */
   removeUnfinished(): void {
     for (const name of readdirSync(this.folder)) {
       if (name.endsWith('.unfinished')) rmSync(join(this.folder, name), { force: true });
@@ -203,7 +203,7 @@ export class PartFiles {
   }
 }
 
-/** Free space of the disk with this folder. */
+/** Returns the free space, in bytes, on the file system that holds this directory. */
 export function freeBytesOf(folder: string): number {
   const { bavail, bsize } = statfsSync(folder);
   return bavail * bsize;
@@ -239,7 +239,7 @@ export class AppendedFile {
     }
   }
 
-  /** Removes the half of a record, which readers would have to skip. */
+  /** Truncates a partly written record, which readers would otherwise have to skip. */
   private removeRest(): void {
     try {
       ftruncateSync(this.file, this.writtenBytes);

@@ -5,7 +5,7 @@ export interface LabelName {
   readonly pairs: Map<string, number>;
 }
 
-/** All pairs of a label's name and value, by number. */
+/** Interns label pairs (a name with a value), and gives each a numeric ID. */
 export class LabelPairs {
   /** The memory that the texts take. */
   bytes = 0;
@@ -36,7 +36,7 @@ export class LabelPairs {
     return this.byName.get(name)?.pairs.get(value);
   }
 
-  /** Texts that are a part of others must be copied with `copyText`. */
+  /** Returns a pair's ID, adding the pair if it is new. Copy substrings of larger strings with `copyText` first. */
   findOrAdd(name: string, value: string): number {
     // Files mostly have the pairs in the order of their numbers.
     const next = this.last + 1;
@@ -88,7 +88,7 @@ function bytesOf(name: string, value: string): number {
   return name.length + value.length + 64;
 }
 
-/** A part of a string keeps the whole string in memory, for example the page that was scraped. A copy does not. */
+/** Returns a copy of a string. A substring keeps its whole parent alive, such as a scrape response; a copy does not. */
 export function copyText(text: string): string {
   const copy = Buffer.from(text).toString();
   // Unpaired surrogates would become other characters.

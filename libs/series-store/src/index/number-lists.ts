@@ -9,7 +9,7 @@ export class NumberLists {
   numbers = new Uint32Array(1024);
   starts = new Uint32Array(64);
   lengths = new Uint32Array(64);
-  /** The room of each list: 2^(n − 1) numbers, none for 0. */
+  /** The size class of each list: class n has room for 2^(n − 1) numbers, and class 0 for none. */
   private sizes = new Uint8Array(64);
   private end = 0;
   /** Free places by size. */
@@ -31,7 +31,7 @@ export class NumberLists {
     this.lengths[list]! += numbers.length;
   }
 
-  /** Removes the numbers that `isKept` refuses. */
+  /** Removes the numbers for which `isKept` returns false. */
   filter(list: number, isKept: (number: number) => boolean): void {
     const { numbers } = this;
     const start = this.starts[list]!;

@@ -27,8 +27,10 @@ interface Start {
   readonly series: number;
 }
 
-/** Finds the matcher from whose series the search starts: the one with the fewest among those that name their values,
- *  or else the first one that refuses series without the label. Null if there is none. */
+/**
+ * Picks the matcher whose postings the search starts from: the most selective one with literal values, or else the
+ * first one that requires its label to be present. Null if there is none.
+ */
 function findStart(index: SeriesIndex, matchers: readonly LabelMatcher[]): Start | null {
   let best: Start | null = null;
   for (const matcher of matchers) {

@@ -7,12 +7,12 @@ import { IdentityTable, NO_ROW, SeriesNumbers } from './series-rows';
 
 export const NO_PAIR = -1;
 
-/** Postings that are cleaned between two pauses. */
+/** The number of postings to clean between yields. */
 const CLEANED_NUMBERS = 100_000;
 
 /**
- * The labels of all series. A series has a number that is never used again, and a row for its data that is. Its labels
- * are numbers of pairs. For each pair there is a list of the series that have it, in ascending order.
+ * The inverted index of all series. Each series has an ID, which is never reused, and a data row, which is. Its labels
+ * are stored as pair IDs, and each pair has a postings list of its series in ascending order.
  */
 export class SeriesIndex {
   readonly pairs = new LabelPairs();
@@ -21,7 +21,7 @@ export class SeriesIndex {
   readonly labels = new NumberLists();
   /** The series with each pair. Removed ones stay until `clean`. */
   readonly postings = new NumberLists();
-  /** For each matcher of a selector. */
+  /** One match cache per matcher position in a selector. */
   private readonly verdicts: PairVerdicts[] = [];
   private readonly identities = new IdentityTable(this.labels);
   /** The number of the series in each row. */
@@ -93,7 +93,7 @@ export class SeriesIndex {
     return this.numbers.rowOf(this.series[row]!) === row;
   }
 
-  /** Valid until the next change. */
+  /** Returns a row's pair IDs, ordered by name. The result is valid until the index changes. */
   pairsOf(row: number): Uint32Array {
     const start = this.labels.starts[row]!;
     return this.labels.numbers.subarray(start, start + this.labels.lengths[row]!);
@@ -120,7 +120,7 @@ export class SeriesIndex {
     return false;
   }
 
-  /** For the matcher at this place of a selector. */
+  /** Returns the match cache for the matcher at this position of a selector. */
   verdictsOf(place: number): PairVerdicts {
     return (this.verdicts[place] ??= new PairVerdicts());
   }

@@ -40,7 +40,7 @@ export class IdentityTable {
     while (this.places[place] !== row + 1) place = (place + 1) & mask;
     this.places[place] = 0;
     this.count--;
-    // Rows behind a free place would not be found any more, so they are inserted again.
+    // Reinsert the rows after the freed slot, which lookups would no longer reach.
     for (place = (place + 1) & mask; this.places[place] !== 0; place = (place + 1) & mask) {
       const moved = this.places[place]! - 1;
       this.places[place] = 0;
@@ -79,7 +79,7 @@ function hashOf(pairs: ArrayLike<number>): number {
   return hash >>> 0;
 }
 
-/** Series on a page, as a power of two. */
+/** The base-2 logarithm of the number of series per page. */
 const PAGE_BITS = 10;
 const PAGE_SERIES = 1 << PAGE_BITS;
 
@@ -91,7 +91,7 @@ interface Page {
 
 export const NO_ROW = -1;
 
-/** The row of each series. Rows are used again, numbers of series are not. */
+/** Maps series IDs to data rows. Rows are reused, but IDs never are. */
 export class SeriesNumbers {
   /** The next number. */
   next = 0;

@@ -11,22 +11,23 @@ const MAX_AGE_MS = 3_600_000;
 
 /** Decides which samples are accepted, as Prometheus does, and stores them. */
 export class BatchWriter {
-  /** Samples before it are refused, epoch ms. */
+  /** Samples before this time are rejected, in epoch ms. */
   startMs = 0;
   /** The time of the newest sample of all series. */
   newestMs = -Infinity;
-  /** The latest time that the last call of `judge` accepted. */
+  /** The latest timestamp that the last call of `validate` would accept. */
   private latestMs = Infinity;
-  /** If a series has later samples than this, those of the last batch replace them. Infinity: they do not, because they are
-   *  from a sender. */
+  /**
+   * If a series has samples later than this, the current batch replaces them. Infinity for a batch from an external
+   * sender, which never does.
+   */
   private ownLatestMs = Infinity;
   private outcomes = new Uint8Array(256);
-  /** For each row, where the batch has its newest sample that was accepted. Left from an earlier batch if this one has no
-   *  accepted sample of the series there. */
+  /** For each row, the batch index of its newest accepted sample. Entries may be left over from an earlier batch. */
   private accepted = new Uint32Array(0);
   private readonly found = new SampleColumns(1);
 
-  /** `lateMs`: how much older than the newest sample of the store late ones may be; 0: none are accepted. */
+  /** `lateMs` is the out-of-order window; with 0, no out-of-order samples are accepted. */
   constructor(
     private readonly index: SeriesIndex,
     private readonly samples: SeriesSamples,
@@ -84,7 +85,8 @@ export class BatchWriter {
     const acceptedMs = isInBatch ? samples.timesMs[accepted]! : -Infinity;
     const storedMs = this.samples.lastMs(row);
     const replaces = this.replacesNewer(timeMs, storedMs);
-    // After longer jumps, the log keeps both: if the clock was behind for a moment, a restart brings the right ones back.
+    // After a longer jump, the log keeps both versions: if the clock was only briefly behind, a restart restores the
+    // right samples.
     if (replaces && storedMs <= this.latestMs) batch.replacesNewer = true;
     const lastMs = Math.max(replaces ? -Infinity : storedMs, acceptedMs);
     if (isRecent && timeMs > lastMs) {
@@ -97,19 +99,21 @@ export class BatchWriter {
     return this.judgeOlder(row, samples, at, lastMs);
   }
 
-  /** Whether the clock was ahead when the last sample of a series came, and Tocsin made the one at `timeMs`. */
+  /**
+   * Returns whether Tocsin's own sample at `timeMs` replaces later ones, which were stored while the clock was ahead.
+   */
   private replacesNewer(timeMs: number, lastMs: number): boolean {
     return timeMs < lastMs && lastMs > this.ownLatestMs;
   }
 
-  /** Judges a sample that is not newer than the last one of its series. */
+  /** Returns the outcome for a sample that is not newer than the last one of its series. */
   private judgeOlder(row: number, samples: SampleColumns, at: number, lastMs: number): Outcome {
     const timeMs = samples.timesMs[at]!;
     const isRecent = timeMs >= this.oldestAccepted(MAX_AGE_MS);
     // The clock was ahead when the last sample came. `store` removes it.
     if (isRecent && lastMs > this.latestMs) return OUTCOME.stored;
     const isLate = this.lateMs > 0 && timeMs >= this.oldestAccepted(this.lateMs);
-    // The series has not ended, because it has newer samples. The sender did nothing wrong.
+    // Ignore a late stale marker without an error: the series has newer samples, so it hasn't ended.
     if (isLate && timeMs < lastMs && samples.isStale(at)) return OUTCOME.same;
     if (isLate || (isRecent && timeMs === lastMs)) return this.compare(row, samples, at);
     return isRecent && this.lateMs === 0 ? OUTCOME.outOfOrder : OUTCOME.tooOld;

@@ -4,7 +4,7 @@ import { withLength } from '../columns';
 /** Samples that a head has room for. */
 export const HEAD_SAMPLES = 80;
 
-/** Heads on a page, as a power of two. Pages are never moved. */
+/** The base-2 logarithm of the number of heads per page. Pages are never moved. */
 const PAGE_BITS = 10;
 const PAGE_HEADS = 1 << PAGE_BITS;
 const MAX_OFFSET_MS = 2 ** 32 - 1;

@@ -9,7 +9,7 @@ import { HEAD_SAMPLES, Heads } from './heads';
 const RECENT_SAMPLES = 20;
 const CHUNK_SAMPLES = HEAD_SAMPLES - RECENT_SAMPLES;
 
-/** Samples that are still to be added. */
+/** Samples from disk whose loading is deferred until one of their rows is used. */
 interface Waiting {
   readonly rows: readonly number[];
   readonly add: () => void;
@@ -19,8 +19,9 @@ interface Waiting {
 const MAX_LATE = 64;
 
 /**
- * The samples of all series, by row. The newest ones of a series are in its head. When it is full, most of them are compressed
- * to a chunk. Late samples wait beside them until there are many, because then chunks must be compressed again.
+ * The samples of all series, by row. A series' newest samples are in its head; when the head fills up, most of them are
+ * compressed into a chunk. Out-of-order samples are buffered separately, because merging them means recompressing
+ * chunks.
  */
 export class SeriesSamples {
   private readonly heads = new Heads();
@@ -31,7 +32,7 @@ export class SeriesSamples {
   private chunkSizes = new Uint8Array(0);
   private readonly late = new Map<number, SampleColumns>();
   private readonly waiting = new Map<number, Waiting>();
-  /** The key in `waiting` for each row; 0: all its samples are here. */
+  /** For each row, its key in `waiting`, or 0 if all of its samples are loaded. */
   private waitingOf = new Uint32Array(0);
   private lastWaiting = 0;
   private readonly head = new SampleColumns(HEAD_SAMPLES);
@@ -46,7 +47,7 @@ export class SeriesSamples {
     return this.heads.bytes;
   }
 
-  /** The time of the newest sample whose memory was released, −Infinity without. */
+  /** The time of the newest sample that has been dropped, or -Infinity. */
   get removedMs(): number {
     return this.chunks.removedMs;
   }
@@ -59,8 +60,8 @@ export class SeriesSamples {
     this.chunkSizes = withLength(this.chunkSizes, row + 1);
     this.waitingOf = withLength(this.waitingOf, row + 1);
     this.reset(row);
-    // The series of a target get their samples together. With different first chunks, their heads are not all full at the
-    // same time.
+    // A target's series get their samples together. Varying the first chunk's size keeps their heads from all filling
+    // up at the same time.
     this.chunkSizes[row] = 1 + (row % CHUNK_SAMPLES);
   }
 
@@ -150,7 +151,7 @@ export class SeriesSamples {
     this.rewrite(row, timeMs);
   }
 
-  /** Releases the memory of older samples. Some of them can still be read. */
+  /** Frees the memory of samples older than `timeMs`. Some may remain readable, because whole blocks are freed. */
   removeBefore(timeMs: number): void {
     this.chunks.removeBefore(timeMs);
   }
@@ -199,8 +200,10 @@ export class SeriesSamples {
     for (let at = 0; at < samples.length; at++) this.append(row, samples, at);
   }
 
-  /** The first sample that must be written again if those from `timeMs` on change, and the chunk before it. The memory of
-   *  the old chunks is released much later, so it is best if only the head changes. */
+  /**
+   * Returns the first sample to rewrite if those from `timeMs` on change, and the chunk before it. Replaced chunks are
+   * freed much later, so it is best if only the head changes.
+   */
   private unchangedBefore(row: number, timeMs: number): { readonly firstMs: number; readonly previous: ChunkPlace } {
     const lastChunk = this.lastChunks[row]!;
     const startMs = this.heads.startMs(row);

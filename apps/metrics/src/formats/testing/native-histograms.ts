@@ -10,7 +10,7 @@ export function doubles(...values: number[]): Uint8Array {
   return new Uint8Array(Float64Array.from(values).buffer);
 }
 
-/** The buckets on one side of zero, each with a span of its own. `field`: that of the spans. */
+/** Encodes the buckets on one side of zero, with one span each. `field` is the field number of the spans. */
 export function side(field: number, ...buckets: (readonly [index: number, count: number])[]): WireField[] {
   return buckets.flatMap(([index, count], at): WireField[] => {
     const [lastIndex, lastCount] = buckets[at - 1] ?? [-1, 0];

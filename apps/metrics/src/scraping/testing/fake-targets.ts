@@ -4,7 +4,7 @@ import { type PageSource, type ScrapeResponse, scrapeError } from '../scrape.cli
 
 /** Targets of a test, by URL. */
 export class FakeTargets {
-  /** What a target answers; an error fails the scrape. Others cannot be reached. */
+  /** The response body for each URL, or an error that fails the scrape. Other URLs are unreachable. */
   readonly pages = new Map<string, string | Error>();
   /** When which URL was scraped, ms after the start. */
   readonly scrapes: (readonly [atMs: number, url: string])[] = [];
