@@ -20,7 +20,7 @@ import {
 
 type Methods<Self> = Readonly<Record<string, Method<Self>>>;
 
-/** A type such as `type Duration int64`. */
+/** Declares a named basic type, such as `type Duration int64`. */
 export function scalarType(name: string, kind: ScalarType['kind'], methods: Methods<Scalar> = {}): ScalarType {
   return { kind, name, isNamed: true, methods: methodTable(methods) };
 }
@@ -42,19 +42,21 @@ export const REFLECT: InterfaceType = { kind: 'interface', name: 'reflect.Value'
 export const HTML = scalarType('template.HTML', 'string');
 export const URL = scalarType('template.URL', 'string');
 
-/** `[]elem`, or a named type declared as that. */
+/** Declares the type `[]elem`, or a named slice type if `name` is given. */
 export function listType(elem: GoType, name?: string, methods: Methods<GoList> = {}): ListType {
   const isNamed = name !== undefined;
   return { kind: 'slice', name: name ?? `[]${elem.name}`, isNamed, elem, methods: methodTable(methods) };
 }
 
-/** `map[string]elem`, or a named type declared as that. */
+/** Declares the type `map[string]elem`, or a named map type if `name` is given. */
 export function mapType(elem: GoType, name?: string, methods: Methods<GoMap> = {}): MapType {
   const isNamed = name !== undefined;
   return { kind: 'map', name: name ?? `map[string]${elem.name}`, isNamed, elem, methods: methodTable(methods) };
 }
 
-/** A struct type. If its name starts with `*`, values are pointers. Fields are printed in this order. */
+/**
+ * Declares a struct type, whose values are pointers if `name` starts with `*`. Fields are printed in the given order.
+ */
 export function structType<Self>(
   name: string,
   fields: Readonly<Record<string, Omit<Field<Self>, 'name'>>>,
@@ -79,7 +81,7 @@ export const ANYS = listType(ANY);
 export const STRING_MAP = mapType(STRING);
 export const ANY_MAP = mapType(ANY);
 
-/** With `isVariadic`, the last parameter can be repeated. */
+/** Declares the parameter and result types of a function. With `isVariadic`, the last parameter can be repeated. */
 export function signature(params: readonly GoType[], result: GoType, { isVariadic = false } = {}): Signature {
   return { params, result, isVariadic };
 }
@@ -89,10 +91,12 @@ export function goFunc(of: Signature, call: GoFunc['call']): GoFunc {
   return { ...of, call };
 }
 
+/** Creates a method that templates can call on values of a type. */
 export function method<Self>(of: Signature, call: Method<Self>['call']): Method<Self> {
   return { ...of, call };
 }
 
+/** Returns the Go type of a non-nil value. */
 export function typeOf(value: Exclude<Value, null>): GoType {
   switch (typeof value) {
     case 'string':

@@ -26,13 +26,13 @@ export class Budget {
     return Math.min(this.limits.maxSteps, this.limits.maxSteps - this.stepsLeft);
   }
 
-  /** Must be called before the work. */
+  /** Charges steps for upcoming work. Throws `LimitExceeded` if the budget is used up. */
   spend(steps: number): void {
     this.stepsLeft -= steps;
     if (this.stepsLeft < 0) throw new LimitExceeded(`exceeded ${this.limits.maxSteps} steps`);
   }
 
-  /** Must be called before creating a string. Counts its length as steps. */
+  /** Checks and charges for a string of this length before it is created. Throws `LimitExceeded` at a limit. */
   allowLength(length: number): void {
     this.checkLength(length);
     this.spend(length >> 6);

@@ -82,7 +82,7 @@ function escaping(escape: (text: string) => string, longest: number) {
   };
 }
 
-/** Source: Go `len`. */
+/** Implements the built-in `len`. */
 export function lengthOf(slot: Slot): Value | Failure {
   const value = slot instanceof Boxed ? slot.value : slot;
   if (value === null) {
@@ -94,14 +94,14 @@ export function lengthOf(slot: Slot): Value | Failure {
   return typeof plain === 'string' ? BigInt(byteLength(plain)) : new Failure(`len of type ${pointeeName(value)}`);
 }
 
-/** `call` always fails, because no value is a function. `name`: that of the value in the template. */
+/** Implements the built-in `call`, which always fails because no value is a function. `name` is used in the error. */
 export function callValue(name: string, [value = null]: readonly Value[]): Failure {
   return new Failure(value === null ? 'call of nil' : `non-function ${name} of type ${typeOf(value).name}`);
 }
 
 // `index` and `slice`. Source: Go `text/template`.
 
-/** Source: Go `index`. Several indexes are applied one after another. */
+/** Implements the built-in `index`. Several indexes are applied one after another. */
 function indexValue([item = null, ...indexes]: readonly Value[]): Value | Failure {
   if (item === null) return new Failure('index of untyped nil');
   let found: Value = item;
@@ -134,7 +134,10 @@ function mapItem(map: GoMap, key: Value): Value | Failure {
   return map.get(key) ?? zeroOf(map.type.elem);
 }
 
-/** Source: Go `slice`. As there, indexes of type `interface {}` are errors. A third index only matters for errors. */
+/**
+ * Implements the built-in `slice`. As in Go, an index of type `interface {}` is an error. A third index is only
+ * validated.
+ */
 export function sliceValue([slot = null, ...indexes]: readonly Slot[]): Value | Failure {
   const item = unbox(slot);
   if (item === null) return new Failure('slice of untyped nil');

@@ -5,7 +5,7 @@ import { type Budget, LimitExceeded } from './budget';
 import { type Execution, ExecutionFailure } from './execution';
 import { Boxed, Failure, GoList, type GoType, Scalar, type Signature, type Slot, unbox, type Value } from './value';
 
-/** Counts what a function can read of its arguments. Must be called before it. */
+/** Charges the budget for the work of reading a function's arguments. Call it before the function. */
 export function spendReading(budget: Budget, values: readonly Slot[]): void {
   let steps = 0;
   for (const value of values) steps += readingSteps(unbox(value));
@@ -98,7 +98,7 @@ function wanted(execution: Execution, what: string, node: BoolNode | NumberNode 
   return execution.fail(`expected ${what}; found ${nodeText(node)}`);
 }
 
-/** The value of a variable or field with this type. */
+/** Wraps a value for a variable or field of this type: values of interface types are boxed. */
 export function slotOf(type: GoType | undefined, value: Value): Slot {
   return type?.kind === 'interface' ? new Boxed(value) : value;
 }

@@ -5,7 +5,7 @@ import type { GoFunc } from './value';
 /** Finds a template by name. */
 export type Lookup = (name: string) => Tree | undefined;
 
-/** The templates with escaping, or an error. */
+/** The escaped versions of a template and of those that it calls, or the error that prevented escaping. */
 export type Escaped =
   | {
       readonly ok: true;

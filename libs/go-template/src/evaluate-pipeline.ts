@@ -21,7 +21,7 @@ import {
   type Value,
 } from './value';
 
-/** What a function, method or field gets. */
+/** The arguments of a function, method, or field access. */
 interface Given {
   readonly args: readonly Operand[];
   /** The result of the previous command. */
@@ -30,7 +30,7 @@ interface Given {
 
 const NOTHING: Given = { args: [] };
 
-/** Also declares or assigns its variables. */
+/** Evaluates a pipeline, and declares or assigns its variables. */
 export function evaluatePipeline(execution: Execution, dot: Slot, pipe: PipeNode): Value {
   execution.node = pipe;
   let piped: Value | undefined;
@@ -45,7 +45,7 @@ export function evaluatePipeline(execution: Execution, dot: Slot, pipe: PipeNode
   return value;
 }
 
-/** Evaluates a command that begins with `node`, or a single operand. `whole`: for the errors of a function. */
+/** Evaluates a command that begins with `node`, or a single operand. Function errors are reported at `whole`. */
 function evaluate(execution: Execution, dot: Slot, node: Operand, given = NOTHING, whole: AnyNode = node): Slot {
   if (node.kind !== 'pipe') execution.node = node;
   switch (node.kind) {

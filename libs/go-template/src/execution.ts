@@ -16,7 +16,7 @@ export class ExecutionFailure extends Error {
 export type MissingKey = 'default' | 'zero';
 
 export interface ExecutionOptions {
-  /** Without the built-in ones. */
+  /** The functions that templates can call, in addition to the built-in ones. */
   readonly functions: ReadonlyMap<string, GoFunc>;
   readonly missingKey: MissingKey;
   readonly lookup: (name: string) => Tree | undefined;
@@ -27,7 +27,7 @@ export class Execution {
   output = '';
   /** The current node, for errors. */
   node: AnyNode | null = null;
-  /** Variables, innermost last. Elements from `#top` on are unused. */
+  /** The variable stack, innermost last. Entries from `top` on are unused. */
   private readonly names: string[] = [];
   private readonly values: Slot[] = [];
   private top = 0;
@@ -43,7 +43,7 @@ export class Execution {
     private tree: Tree,
   ) {}
 
-  /** Must be called before calling a template. */
+  /** Fails if calling this template would exceed the depth limits. */
   checkDepth(tree: Tree): void {
     const { maxDepth } = this.budget.limits;
     if (this.depth > maxDepth) this.fail(`exceeded maximum template depth (${maxDepth})`);
@@ -121,7 +121,10 @@ export class Execution {
     return { message: wellFormed(message), reason: wellFormed(reason), name: source.name, line, column };
   }
 
-  /** Converts an exception to a template error. Also one that only a bug can cause: texts of alerts and rules must not stop them. */
+  /**
+   * Converts any exception to a template error, even one caused by a bug, so that a template can never stop an alert or
+   * a rule.
+   */
   errorOf(thrown: unknown): TemplateError {
     if (thrown instanceof ExecutionFailure) return thrown.error;
     if (thrown instanceof LimitExceeded) return this.errorAt(thrown.message);

@@ -344,7 +344,7 @@ export class TokenStream {
     }
   }
 
-  /** Skips spaces, too. */
+  /** Skips any spaces, and returns the next token without consuming it. */
   peekNonSpace(): Token {
     const token = this.nextNonSpace();
     this.backup();

@@ -22,13 +22,15 @@ export interface TemplateSetOptions {
   readonly escaper?: Escaper;
 }
 
+/** The output of a template, or why executing it failed. */
 export type Executed =
   { readonly ok: true; readonly text: string } | { readonly ok: false; readonly error: TemplateError };
 
+/** A compiled template, or its syntax error. */
 export type Compiled =
   { readonly ok: true; readonly template: Template } | { readonly ok: false; readonly error: TemplateError };
 
-/** Templates that call each other by name. */
+/** A set of Go templates that can call each other by name. */
 export class TemplateSet {
   private readonly functions: ReadonlyMap<string, GoFunc>;
   private readonly missingKey: MissingKey;
@@ -106,7 +108,7 @@ export class Template {
     readonly set: TemplateSet,
   ) {}
 
-  /** Renders the template. `budget`: replaces the limits of the set. */
+  /** Renders the template, and never throws for an execution error. `budget` replaces the set's limits. */
   execute(data: Value, budget?: Budget): Executed {
     this.escaped ??= this.set.escape(this.entry, this.lookup);
     const escaped = this.escaped;

@@ -23,13 +23,13 @@ export interface Signature {
   readonly result: GoType;
 }
 
-/** `self`: the value, or the data of a struct. */
+/** A method of a Go type. `self` is the receiver, or for a struct, its underlying data. */
 export interface Method<Self = unknown> extends Signature {
   call(self: Self, args: readonly Value[], budget: Budget): Value | Failure;
 }
 
 interface Type {
-  /** The format `%T`: `int64`, `template.KV`, `map[string]string`. */
+  /** The name as `%T` prints it, such as `int64`, `template.KV`, or `map[string]string`. */
   readonly name: string;
   /** Whether it is a declared type such as `template.KV`, and not one such as `[]string`. */
   readonly isNamed: boolean;
@@ -92,6 +92,7 @@ export class Scalar {
   ) {}
 }
 
+/** A Go slice. */
 export class GoList {
   constructor(
     readonly type: ListType,
@@ -101,6 +102,7 @@ export class GoList {
   ) {}
 }
 
+/** A Go map with string keys. */
 export abstract class GoMap {
   constructor(
     readonly type: MapType,
@@ -109,7 +111,7 @@ export abstract class GoMap {
   ) {}
   abstract get size(): number;
   abstract get(key: string): Value | undefined;
-  /** Unordered. */
+  /** Returns the keys in no particular order. */
   abstract keys(): Iterable<string>;
 }
 
@@ -152,7 +154,7 @@ export class EntryMap extends GoMap {
   }
 }
 
-/** A struct or a pointer to one. `self`: its data. */
+/** A Go struct or a pointer to one. `self` is the JavaScript object that its fields are read from. */
 export class GoStruct<Self = unknown> {
   private readonly known: (Value | undefined)[] = [];
 
@@ -176,24 +178,24 @@ export class GoStruct<Self = unknown> {
   }
 }
 
-/** A function. Arguments are checked before it is called. */
+/** A function that templates can call. Its arguments are checked against the signature before `call` runs. */
 export interface GoFunc extends Signature {
   readonly call: (args: readonly Value[], budget: Budget) => Value | Failure;
 }
 
-/** The text of a string value; '' for others. */
+/** Returns the content of a string value, or `''` for any other value. */
 export function textOf(value: Value | undefined): string {
   const plain = value instanceof Scalar ? value.value : value;
   return typeof plain === 'string' ? plain : '';
 }
 
-/** The number of a numeric value; NaN for others. Large integers are rounded. */
+/** Returns a numeric value as a number, or NaN for any other value. Large integers lose precision. */
 export function numberOf(value: Value | undefined): number {
   const plain = value instanceof Scalar ? value.value : value;
   return typeof plain === 'number' ? plain : typeof plain === 'bigint' ? Number(plain) : NaN;
 }
 
-/** The items of a list; empty for others. */
+/** Returns the items of a slice. Empty for any other value. */
 export function itemsOf(value: Value | undefined): readonly Value[] {
   return value instanceof GoList ? value.items : [];
 }
@@ -203,7 +205,7 @@ export function bytesOf(list: GoList): Uint8Array {
   return Uint8Array.from(list.items, (item) => Number(item instanceof Scalar ? item.value : item));
 }
 
-/** The first argument of methods. */
+/** Returns what a method of this value receives as `self`. */
 export function receiverOf(value: Value): unknown {
   return value instanceof GoStruct ? value.self : value;
 }

@@ -1,10 +1,10 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 
-/** What a query may use: memory for values, and time until the next pause. */
+/** The resources that a query may use: memory for samples, and time until it must yield. */
 export interface Budget {
   /** Counts values that stay in memory until the node is evaluated. Fails if there are too many. */
   hold(values: number): void;
-  /** Whether it is time for a pause, after work that took as long as reading this many samples. */
+  /** Records work that took as long as reading this many samples, and returns whether it is time to yield. */
   needsPause(samples: number): boolean;
 }
 
@@ -17,8 +17,10 @@ export const LABELS_COST = 40;
 const NO_PAUSE: readonly void[] = [];
 const ONE_PAUSE: readonly void[] = [undefined];
 
-/** Does work on `count` items with pauses: `work` gets a part of them, `from` up to, but not including, `to`. `cost`: how
- *  many samples could be read in the time that an item takes. Use it with `yield*`. */
+/**
+ * Processes `count` items in batches, yielding between them; use it with `yield*`. `work` gets each batch as `from` to
+ * `to` (exclusive). `cost` is the time that one item takes, measured in sample reads.
+ */
 export function inParts(
   budget: Budget,
   count: number,

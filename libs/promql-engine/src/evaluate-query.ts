@@ -29,7 +29,7 @@ export interface Query {
   readonly expression: Expression;
 }
 
-/** Pauses about once a millisecond, and can be abandoned at any pause. */
+/** A running query. It yields about once per millisecond, and can be abandoned at any yield. */
 export type Evaluation = Sliced<QueryResult>;
 
 /** Evaluates a query at one time (epoch ms). The result has the type of the expression: scalar, string, vector or
@@ -43,7 +43,7 @@ export function evaluateInstant(
   return runAtOnce(startInstant(query, source, atMs, options));
 }
 
-/** Like `evaluateInstant`, with pauses. */
+/** Starts an instant query like `evaluateInstant`, as work that yields regularly. */
 export function startInstant(
   query: Query,
   source: SeriesSource,

@@ -13,8 +13,9 @@ export class MemorySeries implements SeriesSource {
   /** Numbers of series by metric name. */
   private readonly byName = new Map<string, number[]>();
 
-  /** The samples of a series, which is created if necessary. Append to them in order of time. Labels without value do
-   *  not count. */
+  /**
+   * Returns a series' samples, creating the series if needed. Append to them in time order. Empty labels are ignored.
+   */
   samplesOf(labels: Labels): SampleColumns {
     const names = sortedNames(labels).filter((name) => labels[name] !== '');
     const key = JSON.stringify(names.map((name) => [name, labels[name]]));

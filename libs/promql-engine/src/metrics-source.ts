@@ -3,36 +3,41 @@ import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { QueryResult } from './query-result';
 
-/** The built-in metrics source: stores what is scraped, pushed and written, and evaluates queries over it. It runs in
- *  another thread; `unavailable` means that this thread is starting again. */
+/**
+ * The built-in metrics store, which stores scraped, pushed, and remotely written samples and evaluates queries over
+ * them. It runs in another thread; an `unavailable` result means that the thread is restarting.
+ */
 export interface MetricsSource {
-  /** Since when its data have no gap, epoch ms. */
+  /** Since when the stored data has had no gap, in epoch ms. */
   readonly completeSinceMs: number;
   /** How long samples are kept, ms. */
   readonly retentionMs: number;
-  /** How old the latest sample of a series may be in a query, ms. */
+  /** The lookback delta of queries. */
   readonly lookbackMs: number;
-  /** How much older than the newest sample of all series late samples may be, ms. */
+  /** The out-of-order window: how far behind the store's newest sample a sample may be. */
   readonly lateMs: number;
   /** The text of the configuration file that it uses; '' without a file. */
   readonly configText: string;
-  /** Evaluates expressions at an instant (epoch ms). The results are in the same order. Null: an expression has found
-   *  nothing, in less than a millisecond, and nothing is missing. `isOfClient`: the only expression has the limits of a query. */
+  /**
+   * Evaluates instant queries at `atMs`, and returns their results in the same order. Null stands for a complete, empty
+   * result that took less than a millisecond. With `isOfClient`, the single expression runs under the limits for client
+   * queries.
+   */
   queryAll(
     expressions: readonly string[],
     atMs: number,
     signal: AbortSignal,
     isOfClient?: boolean,
   ): Promise<CallResult<readonly (RuleResult | null)[]>>;
-  /** The targets that are down; none while the thread is starting again. */
+  /** Returns the targets that are down. Empty while the thread is restarting. */
   scrapeFailures(): Promise<readonly ScrapeFailure[]>;
-  /** Stores samples of rules. Returns why some were not stored, by index. */
+  /** Stores the samples of rules. Returns the reason for each rejected sample, keyed by index. */
   write(samples: readonly RuleSample[]): Promise<CallResult<ReadonlyMap<number, string>>>;
-  /** Answers an HTTP request. The body is handed over: do not use it any more. */
+  /** Handles an HTTP request. The body's buffer is transferred to the thread, so don't use it afterward. */
   handle(request: ApiRequest, signal?: AbortSignal): Promise<ApiResponse>;
-  /** Uses a new text of the configuration file. Returns an error; null if there is none. */
+  /** Applies a new configuration text. Returns its errors, or null on success. */
   reload(configText: string): Promise<string | null>;
-  /** Its metrics in the text format. */
+  /** Returns the store's own metrics in the text format. */
   metrics(): Promise<string>;
 }
 
@@ -44,18 +49,19 @@ export interface RuleResult {
   readonly isPartial: boolean;
 }
 
+/** A target whose last scrape failed. */
 export interface ScrapeFailure {
   /** The labels of the target. */
   readonly labels: Labels;
-  /** Such as "connection refused". */
+  /** The scrape error, such as "connection refused". */
   readonly reason: string;
 }
 
-/** A sample that a rule recorded, or of `ALERTS`. */
+/** A sample of a recording rule or of the `ALERTS` series. */
 export interface RuleSample {
   /** Including `__name__`. */
   readonly labels: Labels;
-  /** `stale`: the series ends. */
+  /** The value, or `stale` for a stale marker. */
   readonly value: number | 'stale';
   readonly atMs: number;
 }

@@ -5,11 +5,13 @@ export type QueryResult =
   | { readonly ok: true; readonly value: QueryValue; readonly annotations: Annotations }
   | { readonly ok: false; readonly error: string; readonly reason: FailureReason };
 
-/** `invalid`: the request. `execution`: the evaluation or the limit on samples. `timeout`, `canceled`: the caller
- *  stopped the evaluation. Prometheus' API answers with status 400, 422, 503 and 499. */
+/**
+ * Why a query failed: the request is `invalid`, its `execution` failed or hit the sample limit, or the caller stopped
+ * it (`timeout`, `canceled`). Prometheus's API responds with 400, 422, 503, and 499, respectively.
+ */
 export type FailureReason = 'invalid' | 'execution' | 'timeout' | 'canceled';
 
-/** Remarks on a result, each once, in the order in which they arose, with their positions: `PromQL info: … (1:6)`. */
+/** A result's warnings and infos, deduplicated and in order of appearance, such as `PromQL info: … (1:6)`. */
 export interface Annotations {
   readonly warnings: readonly string[];
   readonly infos: readonly string[];

@@ -5,8 +5,10 @@ import { compileLabelRegex } from '@tocsin/labels/matchers/label-regex';
 import type { LabelMatcher } from '@tocsin/promql/ast';
 import type { SampleColumns } from './sample-columns';
 
-/** Where the engine reads series from. All methods are synchronous. If an evaluation pauses, series may get samples
- *  meanwhile, and old ones may be removed: they have no samples and no labels then. */
+/**
+ * The storage that the engine reads from. All methods are synchronous. While an evaluation yields, series may get new
+ * samples, and old series may be removed, after which they have no samples or labels.
+ */
 export interface SeriesSource {
   /** The numbers of the series that match all matchers, each once. Series without samples in the time range (both ends
    *  included) may be left out. Regexes match the whole value, and `.` matches a line break. */
@@ -23,13 +25,13 @@ export interface SeriesSource {
   labels(series: number): Labels;
 }
 
-/** The only values that a matcher accepts, if it names them all; otherwise null. */
+/** Returns all values that a matcher accepts if it lists them literally, and null otherwise. */
 export function namedValues({ operator, value }: LabelMatcher): ReadonlySet<string> | null {
   if (operator === '=') return new Set([value]);
   return operator === '=~' ? knownPattern(value).literals : null;
 }
 
-/** Returns whether a series with this value of the matcher's label matches. The value of a missing label is ''. */
+/** Compiles a matcher into a test for a label value. Pass `''` for a missing label. */
 export function compileSeriesMatcher({ operator, value }: LabelMatcher): (value: string) => boolean {
   if (operator === '=') return (actual) => actual === value;
   if (operator === '!=') return (actual) => actual !== value;
@@ -46,8 +48,10 @@ interface SeriesPattern {
 /** Rules select with the same patterns at each evaluation. */
 const knownPattern = cached(1_000, compileDotAll);
 
-/** In PromQL `.` matches a line break. Values with one are rare, so the faster regexes of `libs/labels` decide about
- *  the others. */
+/**
+ * Compiles a PromQL regex, in which `.` also matches a line break. Such values are rare, so all others take the faster
+ * path in `libs/labels`.
+ */
 function compileDotAll(pattern: string): SeriesPattern {
   const compiled = compileLabelRegex(pattern);
   if (!compiled.ok) throw new Error(compiled.error);

@@ -5,15 +5,15 @@ import { isComparison } from './expressions';
 import { ALL_FEATURES } from './features';
 import { parseExpression } from './parse-expression';
 
-/** What to draw of the expression of an alerting rule. */
+/** An alerting expression split into the part to graph and the threshold lines to draw. */
 export interface Condition {
-  /** What is compared: `a` of `a > 5`. Without thresholds: the whole expression. */
+  /** The expression that is compared, such as `a` in `a > 5`. The whole expression if there are no thresholds. */
   readonly measured: string;
   /** The constants that it is compared with. */
   readonly thresholds: readonly number[];
 }
 
-/** Of `a > 5 and b`, it is `a` with the threshold 5. */
+/** Splits an alerting expression for graphing: `a > 5 and b` yields `a` with the threshold 5. */
 export function conditionOf(expr: string): Condition {
   const parsed = parseExpression(expr, ALL_FEATURES);
   const thresholds: number[] = [];
@@ -23,7 +23,9 @@ export function conditionOf(expr: string): Condition {
   return { measured: expr.slice(node.start, node.end), thresholds };
 }
 
-/** The part of an expression that decides which series it returns, and with which values. Null: the whole expression. */
+/**
+ * Returns the operand that determines the result's series and values, collecting any threshold. Null if there is none.
+ */
 function nextOf(node: Expression, thresholds: number[]): Expression | null {
   if (node.kind === 'parentheses') return node.inner;
   if (node.kind !== 'binary') return null;
@@ -50,7 +52,10 @@ function constantOf(node: Expression): number | null {
   return results[node.operator] ?? null;
 }
 
-/** The labels of the series that caused an alert: all of them are labels of the alert, too. Null: there is none. */
+/**
+ * Returns the labels of the series that caused an alert, which are a subset of the alert's labels. Null if there is
+ * none.
+ */
 export function seriesOfAlert(data: InstantQueryData, alert: Labels): Labels | null {
   if (data.resultType !== 'vector') return null;
   for (const { metric } of data.result) {
@@ -60,7 +65,7 @@ export function seriesOfAlert(data: InstantQueryData, alert: Labels): Labels | n
   return null;
 }
 
-/** An expression for only those series of `expr` that have these labels. */
+/** Returns an expression that selects only the series of `expr` that have these labels. */
 export function onlySeries(expr: string, labels: Labels): string {
   const names = Object.keys(labels).map((name) => (/^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name)));
   const series = Object.entries(labels).reduce(

@@ -24,6 +24,7 @@ export function operandsOf(expression: Expression): readonly Expression[] {
   }
 }
 
+/** Returns the expression inside any enclosing parentheses. */
 export function withoutParentheses(expression: Expression): Expression {
   return expression.kind === 'parentheses' ? withoutParentheses(expression.inner) : expression;
 }
@@ -42,15 +43,19 @@ export const COMPARISONS: Readonly<Record<ComparisonOperator, (left: number, rig
   '>=': (left, right) => left >= right,
 };
 
+/** Returns whether an operator is one of `==`, `!=`, `<`, `<=`, `>`, and `>=`. */
 export function isComparison(operator: string): operator is ComparisonOperator {
   return Object.hasOwn(COMPARISONS, operator);
 }
 
+/** Returns whether an operator is `and`, `or`, or `unless`. */
 export function isSetOperator(operator: string): operator is SetOperator {
   return operator === 'and' || operator === 'or' || operator === 'unless';
 }
 
-/** The expression with other operands: see `operandsOf`. The operand of a range selector stays a selector. */
+/**
+ * Returns a copy of a node with `map` applied to its direct operands. A range selector's operand must stay a selector.
+ */
 export function mapOperands(node: Expression, map: (operand: Expression) => Expression): Expression {
   switch (node.kind) {
     case 'number':
@@ -73,7 +78,7 @@ export function mapOperands(node: Expression, map: (operand: Expression) => Expr
   }
 }
 
-/** The expression with other selectors. */
+/** Returns a copy of an expression with `replace` applied to every selector. */
 export function replaceSelectors(node: Expression, replace: (selector: VectorSelector) => VectorSelector): Expression {
   if (node.kind === 'vectorSelector') return replace(node);
   return mapOperands(node, (operand) => replaceSelectors(operand, replace));

@@ -16,12 +16,12 @@ export interface HistogramBucket {
   readonly count: number;
 }
 
-/** The value of a sample where only numbers are possible. A histogram counts as 0, as in Prometheus. */
+/** Returns a sample's value as a number. A histogram counts as 0, as in Prometheus. */
 export function numberOfSample(value: number | NativeHistogram): number {
   return typeof value === 'number' ? value : 0;
 }
 
-/** The format of Prometheus: `{count:3, sum:2.5, (0.5,1]:3}`. */
+/** Formats a histogram as Prometheus does: `{count:3, sum:2.5, (0.5,1]:3}`. */
 export function histogramText({ count, sum, buckets }: NativeHistogram): string {
   const parts = buckets.map(({ lower, upper, hasLower, hasUpper, count: inside }) => {
     return `${hasLower ? '[' : '('}${textOf(lower)},${textOf(upper)}${hasUpper ? ']' : ')'}:${textOf(inside)}`;

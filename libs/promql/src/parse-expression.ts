@@ -26,7 +26,8 @@ export function parseExpression(text: string, features: Partial<Features> = {}):
  *  `ParseMetricSelector`. */
 export function parseMetricSelector(text: string): ParsedSelector {
   return catchFailure(text, () => {
-    // There is no flag for selectors alone, and nothing else that such names could mean.
+    // Always allow unquoted UTF-8 names: there is no feature flag for bare selectors, and such names are unambiguous
+    // here.
     const tokens = new TokenStream(text, { ...NO_FEATURES, unquotedNames: true });
     const { matchers } = parseSelector(tokens, isMetricName(tokens.peek().kind) ? tokens.take() : null);
     tokens.expect('eof');

@@ -3,14 +3,16 @@ import { type Labels, labelsOf } from '@tocsin/labels/label-set';
 import { readNumber } from './literals';
 import { parseMetricSelector } from './parse-expression';
 
-/** What a series has at one of its times. `none`: no sample. `stale`: the series ends. `histogram`: a native histogram;
- *  its content is not read. */
+/**
+ * One value of a test series: a number, no sample (`none`), a stale marker, or a native histogram, whose content is
+ * ignored.
+ */
 export type SeriesValue = number | 'none' | 'stale' | 'histogram';
 
 export interface SeriesDescription {
   /** Including `__name__`. */
   readonly labels: Labels;
-  /** At equal distances. */
+  /** The values at evenly spaced times. */
   readonly values: readonly SeriesValue[];
 }
 
@@ -93,7 +95,7 @@ function parseItem(text: string): Item | null {
   return value === null || step === null ? null : { value, count: Number(times) + 1, step };
 }
 
-/** Null if it is not a number. */
+/** Parses a number with an optional sign, or returns null if it is invalid. */
 export function readSigned(text: string): number | null {
   const read = readNumber(text.replace(/^[+-]/, ''));
   if (!read.ok) return null;

@@ -51,18 +51,18 @@ export function printExpression(expression: Expression): string {
   }
 }
 
-/** The operator of a binary operation and its modifiers. */
+/** Prints a binary operator with its modifiers. */
 export function printOperator({ operator, returnsBool, matching }: BinaryOperation): string {
   return operator + (returnsBool ? ' bool' : '') + (matching === null ? '' : printMatching(matching));
 }
 
-/** What follows the inner expression of a subquery. */
+/** Prints the brackets and modifiers that follow a subquery's inner expression. */
 export function printSubqueryTimes({ range, step, at, offset }: Subquery): string {
   const brackets = `[${printSpan(range)}:${step === null ? '' : printSpan(step)}]`;
   return brackets + printTime(at) + printOffset(offset);
 }
 
-/** ` by (a, b) `, or nothing. */
+/** Prints a clause such as ` by (a, b) `, or `''` if the aggregation has no grouping. */
 export function printGrouping({ grouping, labels }: Aggregation): string {
   return grouping === 'by' && labels.length === 0 ? '' : ` ${grouping} (${printNames(labels)}) `;
 }
@@ -163,7 +163,7 @@ export function formatExpression(expression: Expression, level = 0): string {
     case 'unary':
       return indent + expression.operator + formatExpression(expression.operand, level).trim();
     case 'subquery':
-      // Source: a short subquery is not indented.
+      // As in Prometheus, a short subquery is not indented.
       return isShort ? line : formatExpression(expression.inner, level) + printSubqueryTimes(expression);
     case 'binary': {
       if (isShort) return indent + line;

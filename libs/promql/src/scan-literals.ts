@@ -1,7 +1,7 @@
 import { ParseFailure } from './parse-error';
 
 export interface ScannedNumber {
-  /** Null if the text is neither. `end` is then after the first invalid character. */
+  /** Null if the text is neither a number nor a duration. `end` is then just past the first invalid character. */
   readonly kind: 'number' | 'duration' | null;
   readonly end: number;
 }

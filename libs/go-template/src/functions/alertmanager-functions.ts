@@ -25,7 +25,7 @@ export interface AlertmanagerInputs {
 
 const variadic = { isVariadic: true };
 
-/** The functions of Alertmanager's templates. Source: Alertmanager `template.DefaultFuncs`. */
+/** Creates the functions of Alertmanager's templates. Source: Alertmanager's `template.DefaultFuncs`. */
 export function alertmanagerFunctions({ now, routeLabel }: AlertmanagerInputs): Functions {
   return {
     ...COMMON_FUNCTIONS,

@@ -14,12 +14,12 @@ export type Functions = Readonly<Record<string, GoFunc>>;
 const oneText = signature([STRING], STRING);
 const numberToText = signature([ANY], STRING);
 
-/** A function that takes one text and cannot fail. */
+/** Wraps a string-to-string function that cannot fail as a template function. */
 export function textFunction(of: (text: string) => string): GoFunc {
   return goFunc(oneText, ([text], budget) => allowed(of(textOf(text)), budget));
 }
 
-/** A function that takes one value that converts to a number. */
+/** Wraps a number formatter as a template function whose argument is converted with `convertToFloat`. */
 export function numberFunction(of: (value: number) => string | Failure): GoFunc {
   return goFunc(numberToText, ([value = null]) => {
     const number = convertToFloat(value);

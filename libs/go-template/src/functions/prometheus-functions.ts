@@ -36,7 +36,7 @@ const SAMPLE = structType<Sample>('*template.sample', {
 });
 const QUERY_RESULT = listType(SAMPLE, 'template.queryResult');
 
-/** The functions of Prometheus' rule templates. Source: Prometheus `template.NewTemplateExpander`. */
+/** Creates the functions of Prometheus's rule templates. Source: Prometheus's `template.NewTemplateExpander`. */
 export function prometheusFunctions(inputs: PrometheusInputs): Functions {
   return {
     ...COMMON_FUNCTIONS,

@@ -160,7 +160,7 @@ addUncallable(
   'invalid function signature for ZoneBounds: second return value should be error; is time.Time',
 );
 
-/** Created once, because a list of alerts in JSON has thousands of times. */
+/** All 256 byte values, shared because serializing a list of alerts formats thousands of timestamps. */
 const BYTE_VALUES = Array.from({ length: 256 }, (_, byte) => new Scalar(UINT8, BigInt(byte)));
 
 function byteValues(text: string): Scalar[] {

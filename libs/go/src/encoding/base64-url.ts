@@ -7,7 +7,10 @@ export function encodeBase64Url(text: string): string {
   return unpadded.padEnd(Math.ceil(unpadded.length / 4) * 4, '=');
 }
 
-/** Decodes a text. Line breaks are ignored. Source: Go `base64.URLEncoding`. */
+/**
+ * Decodes URL-safe base64, ignoring line breaks. Invalid input returns Go's error text. Source: Go's
+ * `base64.URLEncoding`.
+ */
 export function decodeBase64Url(text: string): TextRead {
   const bytes = toBytes(text);
   const errorAt = errorPosition(bytes);

@@ -1,7 +1,9 @@
 import { compareBytes } from '../text/strings';
 
-/** JSON as Go's encoder writes it, with its final newline. An object is a Go struct: its members keep their order, and
- *  undefined ones are left out. A `Map` is a Go map: its keys are sorted by bytes. Source: Go `json.Encoder`. */
+/**
+ * Serializes a value as Go's `json.Encoder` does, including the final newline. An object acts as a Go struct: its
+ * members keep their order, and undefined ones are left out. A `Map` acts as a Go map, with keys sorted by bytes.
+ */
 export function encodeJson(value: unknown): string {
   return `${escapeJson(encode(value))}\n`;
 }
@@ -20,7 +22,7 @@ function encode(value: unknown): string {
   return JSON.stringify(value ?? null);
 }
 
-/** The value, or undefined where Go's `omitempty` leaves it out. */
+/** Returns the value, or undefined if Go's `omitempty` would leave it out. */
 export function omitEmpty<T>(value: T): T | undefined {
   if (value === '' || value === 0 || value === false || value === null) return undefined;
   return Array.isArray(value) && value.length === 0 ? undefined : value;
@@ -42,7 +44,9 @@ function escapeChar(char: string): string {
   return `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 
-/** JSON of a `map[string]string`, its keys sorted by bytes; to be passed through `escapeJson`. Faster than `encodeJson`. */
+/**
+ * Serializes a `map[string]string` with sorted keys, faster than `encodeJson`. Pass the result through `escapeJson`.
+ */
 export function stringMapJson(map: Readonly<Record<string, string>>): string {
   const keys = Object.keys(map);
   if (isSorted(keys)) return JSON.stringify(map);

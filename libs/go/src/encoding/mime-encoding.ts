@@ -2,10 +2,10 @@
 const MAX_LINE = 76;
 /** Room for content in the longest encoded word. Source: RFC 2047. */
 const MAX_WORD_CONTENT = 75 - '=?utf-8?q?'.length - '?='.length;
-/** Some servers refuse lines of more than 998 characters. Source: RFC 5322. */
+/** The longest header value to leave unencoded. Some servers reject lines over 998 characters. Source: RFC 5322. */
 const MAX_HEADER = 900;
 
-/** Quoted-printable UTF-8 with CRLF line endings. Source: RFC 2045, as written by Go's `quotedprintable`. */
+/** Encodes text as quoted-printable UTF-8 with CRLF line endings. Source: RFC 2045, as in Go's `quotedprintable`. */
 export function quotedPrintable(text: string): string {
   const lines = text.toWellFormed().split(/\r\n|\r|\n/);
   return lines.map(quotedLine).join('\r\n');
@@ -34,14 +34,16 @@ function quotedLine(line: string): string {
   return broken.join('\r\n');
 }
 
-/** A header value: unchanged if it is printable ASCII, otherwise as encoded words. These hold no line breaks, so a value
- *  cannot add a header. Source: RFC 2047, as written by Go's `mime.QEncoding`. Long values are encoded too, because encoded
- *  words can be folded. */
+/**
+ * Encodes an email header value as RFC 2047 encoded words, unless it is short, printable ASCII. The value's line breaks
+ * are escaped, so it cannot inject a header. Long values are encoded so that they can be folded. Source: Go's
+ * `mime.QEncoding`.
+ */
 export function encodeHeader(value: string): string {
   return isPlain(value) ? value : encodedWords(value, /[!-<>@-^`-~]/);
 }
 
-/** The display name before an address in a header. */
+/** Quotes or encodes the display name of an email address. */
 export function encodePhrase(name: string): string {
   // The configured name is already encoded.
   if (/^=\?[!-~]+\?=$/.test(name)) return name;
@@ -71,7 +73,10 @@ function hex(byte: number): string {
   return `=${byte.toString(16).toUpperCase().padStart(2, '0')}`;
 }
 
-/** `x-team` as `X-Team`; what is not a valid header name stays unchanged. Source: Go `textproto.CanonicalMIMEHeaderKey`. */
+/**
+ * Capitalizes a header name, so `x-team` becomes `X-Team`. Invalid names are returned unchanged. Source: Go's
+ * `textproto.CanonicalMIMEHeaderKey`.
+ */
 export function canonicalHeaderName(name: string): string {
   if (!/^[\w!#$%&'*+\-.^`|~]+$/.test(name)) return name;
   return name.toLowerCase().replace(/(?:^|-)[a-z]/g, (start) => start.toUpperCase());

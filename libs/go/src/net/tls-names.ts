@@ -25,10 +25,12 @@ const curves: ReadonlyMap<string, string> = new Map([
   ['X25519', 'X25519'],
 ]);
 
+/** Returns whether a name is one of Go's secure cipher suites, such as `TLS_AES_128_GCM_SHA256`. */
 export function isGoCipher(name: string): boolean {
   return ciphers.has(name) || TLS13_CIPHERS.includes(name);
 }
 
+/** Returns whether a name is a supported Go curve, such as `CurveP256`. */
 export function isGoCurve(name: string): boolean {
   return curves.has(name);
 }

@@ -1,8 +1,10 @@
 import { quote } from '../text/quote';
 import { fromBytes, toBytes, wellFormed } from '../text/strings';
 
-/** Appends a path to that of a URL, and parameters to its query. What has a meaning outside of paths, such as `?`, is
- *  escaped. An invalid URL is returned unchanged. Source: Go `URL.JoinPath`, without its cleaning of the path. */
+/**
+ * Appends a path and query parameters to a URL, escaping characters such as `?` in the path. An invalid URL is returned
+ * unchanged. Source: Go's `URL.JoinPath`, but without cleaning the path.
+ */
 export function joinUrl(base: string, path: string, parameters: Readonly<Record<string, string>> = {}): string {
   if (!URL.canParse(base)) return base;
   const url = new URL(base);
@@ -14,7 +16,7 @@ export function joinUrl(base: string, path: string, parameters: Readonly<Record<
   return url.href;
 }
 
-/** A query string, sorted by name. Source: Go `url.Values.Encode`. */
+/** Encodes parameters as a query string, sorted by name. Source: Go's `url.Values.Encode`. */
 export function encodeQuery(parameters: Readonly<Record<string, string>>): string {
   const names = Object.keys(parameters).sort();
   return names.map((name) => `${queryEscape(name)}=${queryEscape(parameters[name] ?? '')}`).join('&');
@@ -23,7 +25,7 @@ export function encodeQuery(parameters: Readonly<Record<string, string>>): strin
 /** Query parameters; repeated ones are lists. */
 export type QueryParameters = Readonly<Record<string, string | readonly string[]>>;
 
-/** Go reads no more, either. */
+/** The most parameters to parse, which is also Go's limit. */
 const MAX_PARAMETERS = 10_000;
 
 /** Reads a query string. Pairs with a `;` or an invalid escape are left out. Source: Go `url.ParseQuery`, whose errors
@@ -55,7 +57,7 @@ export function pathEscape(text: string): string {
   return escapeAll(text).replace(/%(?:24|26|2B|3A|3D|40)/g, decodeURIComponent);
 }
 
-/** Returns the text itself if it is not correctly percent-encoded. */
+/** Decodes percent escapes, or returns the text unchanged if they are malformed. */
 export function decodedIfValid(text: string): string {
   try {
     return decodeURIComponent(text);
@@ -78,6 +80,7 @@ function hex(byte: number): string {
   return `%${byte.toString(16).toUpperCase()}`;
 }
 
+/** A decoded string, or Go's error text. */
 export type TextRead = { ok: true; text: string } | { ok: false; error: string };
 
 /** Undoes `queryEscape`. Source: Go `url.QueryUnescape`. */

@@ -133,7 +133,7 @@ function exactDecimal(size: number): Decimal {
   return { digits: trimZeros(digits), point: digits.length + Math.min(exponent, 0) };
 }
 
-/** A float as mantissa × 2^exponent. */
+/** Splits a float into mantissa × 2^exponent. */
 function parts(size: number): { readonly mantissa: bigint; readonly exponent: number } {
   const view = new DataView(new ArrayBuffer(8));
   view.setFloat64(0, size);

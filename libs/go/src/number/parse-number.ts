@@ -1,5 +1,6 @@
 import { quote } from '../text/quote';
 
+/** A parsed number, or Go's error text. */
 export type NumberRead = { ok: true; value: number } | { ok: false; error: string };
 
 /** Reads a float: decimal or hexadecimal, with underscores between digits, `Inf`, `NaN`. Source: Go `strconv.ParseFloat`. */
@@ -19,8 +20,10 @@ export function parseInteger(text: string): NumberRead {
 
 const MAX_UINT64 = 2n ** 64n - 1n;
 
-/** The value of an integer literal such as `-1_000`, `0x1f`, `0o17`, `017` or `0b1`; null if it is not one. Literals of more
- *  than 100 digits return a number above 64 bits. Source: Go `strconv.ParseInt` with base 0. */
+/**
+ * Parses an integer literal such as `-1_000`, `0x1f`, `0o17`, `017`, or `0b1`, or returns null if it is malformed. A
+ * literal of more than 100 digits returns 2^64. Source: Go's `strconv.ParseInt` with base 0.
+ */
 export function integerLiteral(text: string): bigint | null {
   if (!hasValidUnderscores(text)) return null;
   const [, sign, body = ''] = /^([-+]?)(.*)$/s.exec(text.replaceAll('_', '')) ?? [];
@@ -79,7 +82,7 @@ function nearestFloat(mantissa: bigint, power: number): number {
   return scaled(isRaised ? kept + 1n : kept, power + dropped);
 }
 
-/** In two steps, since 2 ** power alone may be too small for a float. */
+/** Multiplies by 2^power in two steps, because 2 ** power on its own may underflow. */
 function scaled(mantissa: bigint, power: number): number {
   return Number(mantissa) * 2 ** Math.max(power, -1022) * 2 ** Math.min(power + 1022, 0);
 }

@@ -1,16 +1,16 @@
 /// <reference lib="es2024.string" />
 
-/** Upper case, without changing the number of characters: `ß` stays. Source: Go `strings.ToUpper`. */
+/** Converts to upper case without changing the number of characters, so `ß` stays. Source: Go's `strings.ToUpper`. */
 export function toUpper(text: string): string {
   return plainAscii.test(text) ? text.toUpperCase() : mapChars(text, upperChar);
 }
 
-/** Lower case, each character on its own. Source: Go `strings.ToLower`. */
+/** Converts each character to lower case, regardless of its context. Source: Go's `strings.ToLower`. */
 export function toLower(text: string): string {
   return plainAscii.test(text) ? text.toLowerCase() : mapChars(text, lowerChar);
 }
 
-/** Source: Go `strings.TrimSpace`. JavaScript's `trim` removes other characters. */
+/** Trims white space as Go's `strings.TrimSpace` does. JavaScript's `trim` uses a different set of characters. */
 export function trimSpace(text: string): string {
   let end = text.length;
   while (end > 0 && space.test(text.charAt(end - 1))) end--;
@@ -32,8 +32,10 @@ export function titleWords(text: string, lowerRest: boolean): string {
   });
 }
 
-/** From its first letter with a case. One mark such as an apostrophe belongs to the word, two of them end it. So do letters of scripts
- *  without spaces between words. Without a limit of its length, a huge word would overflow the stack. */
+/**
+ * Matches a word from its first cased letter. A single mark such as an apostrophe is part of the word; two in a row end
+ * it, and so does a letter of a script without word spacing. The length limit prevents a stack overflow.
+ */
 const word =
   /(\p{Cased})(?:['’‘:.·]?(?![\p{Ideographic}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}])[\p{Alphabetic}\p{Nd}\p{M}\p{Pc}]){0,10000}/gu;
 

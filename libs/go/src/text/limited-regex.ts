@@ -2,9 +2,10 @@ import { RE2Set } from 're2js';
 import { type CompiledRegex, compileWith } from './regex';
 
 /**
- * Compiles a pattern that anybody may have sent. Errors read as in Go.
+ * Compiles an untrusted pattern into a regex whose matching has a step limit. Errors have Go's text.
  *
- * `RE2JS` cannot be stopped, and may need seconds to prepare a short pattern. So only its compiler is used, and the program runs here.
+ * `RE2JS` can't be interrupted, and may take seconds to prepare a short pattern. So we use only its compiler, and run
+ * the compiled program here.
  */
 export function compileLimited(pattern: string): CompiledRegex<LimitedRegex> {
   return compileWith(pattern, (text) => new LimitedRegex(text));
@@ -17,21 +18,23 @@ interface Instruction {
   matchRune(rune: number): boolean;
 }
 
-/** Source: Go `syntax.InstOp`, as re2js numbers it. All from `RUNE` on read a character. */
+/** The opcodes of Go's `syntax.InstOp`, as re2js numbers them. `RUNE` and all higher ones consume a character. */
 const OP = { ALT_MATCH: 2, EMPTY_WIDTH: 4, FAIL: 5, MATCH: 6, RUNE: 8 } as const;
 
-/** All places in the program that the characters so far lead to. */
+/** A state of the lazily built DFA: the set of instructions that the input so far leads to. */
 interface State {
   readonly ways: readonly number[];
-  /** The kind of the last character; see `kindOf`. */
+  /** The class of the previous character; see `classifyRune`. */
   readonly before: string;
-  /** By the next character, as far as known. -1 is the end of the text. */
+  /** The cached transitions, keyed by the next code point. -1 stands for the end of the text. */
   readonly next: Map<number, State>;
 }
 
 const [MATCHED, FAILED] = [stateOf([], ''), stateOf([], '')];
 
-/** Characters of a text that cost no steps if it is known where they lead. Usual patterns soon know that for all of them. */
+/**
+ * Cached transitions cost no steps for this many characters. Typical patterns soon have all their transitions cached.
+ */
 const FREE_LENGTH = 65_536;
 
 class LimitedRegex {
@@ -39,13 +42,16 @@ class LimitedRegex {
   /** The last round in which each instruction ran. Each character is a round. */
   private readonly ranIn: Float64Array;
   private round = 0;
-  /** Enough for a short text, also with a list of thousands of names. Lowered once a text has needed more than there were. */
+  /**
+   * The steps that each match gets for free: enough for a short text, even with a list of thousands of names. Lowered
+   * once a match has run out of steps.
+   */
   private freeSteps: number;
-  /** Steps of its own, to learn its states even if others have used up the reserve. */
+  /** A one-time allowance, so that the regex can build its states even if others have used up the shared budget. */
   private credit = 60_000;
   private steps = 0;
   private readonly known = new Map<string, State>();
-  /** How much more may be added to `known`, in about 40 bytes. */
+  /** The remaining capacity of the state cache, in units of about 40 bytes. */
   private room = 0;
 
   constructor(pattern: string) {
@@ -57,7 +63,10 @@ class LimitedRegex {
     this.freeSteps = 5_000 + this.ranIn.length;
   }
 
-  /** Whether the whole text matches. Steps beyond the free ones are taken from `reserve`. Null: there are not enough. */
+  /**
+   * Returns whether the whole text matches, or null if it ran out of steps. Steps beyond the free ones come from
+   * `reserve`.
+   */
   test(text: string, reserve = { steps: 0 }): boolean | null {
     this.steps = this.freeSteps + this.credit + reserve.steps;
     let state = this.known.get('') ?? this.remembered([this.program.start], '');
@@ -74,7 +83,7 @@ class LimitedRegex {
     return null;
   }
 
-  /** Follows all ways through the program at once, for one character. */
+  /** Computes the next state by advancing all of the current instructions over one character. */
   private follow(from: State, rune: number): State {
     const { program, ranIn } = this;
     const [ways, next, after, round] = [[...from.ways], [] as number[], kindOf(rune), ++this.round];
@@ -117,12 +126,12 @@ function stateOf(ways: readonly number[], before: string): State {
   return { ways, before, next: new Map() };
 }
 
-/** Nothing beyond the ends of the text, `n` for a line break, `w` for a character of a word, `-` for others. */
+/** Returns `''` beyond the ends of the text, `n` for a line break, `w` for a word character, and `-` otherwise. */
 function kindOf(rune: number): string {
   return rune < 0 ? '' : rune === 10 ? 'n' : /\w/.test(String.fromCodePoint(rune)) ? 'w' : '-';
 }
 
-/** Bits for the start and end of a line, the same of the text, the boundary of a word, and its absence. Source: Go `syntax.EmptyOp`. */
+/** Returns the bits of Go's `syntax.EmptyOp` that hold between two characters: line, text, and word boundaries. */
 function boundariesBetween(before: string, after: string): number {
   const starts = before === '' ? 1 | 4 : before === 'n' ? 1 : 0;
   const ends = after === '' ? 2 | 8 : after === 'n' ? 2 : 0;

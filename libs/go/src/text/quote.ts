@@ -1,7 +1,9 @@
 import { byteChar, byteOf, joinBytes, runeCount, toBytes } from './strings';
 
-/** `"text"` with Go's escapes. Source: Go `strconv.Quote`; which characters are printable follows the Unicode version of
- *  Node.js. */
+/**
+ * Wraps a string in double quotes with Go's escapes. Which characters count as printable depends on the Unicode version
+ * of Node.js. Source: Go's `strconv.Quote`.
+ */
 export function quote(text: string): string {
   // Testing first is several times as fast for the many texts without escapes.
   if (!needsEscape.test(text)) return `"${text}"`;
@@ -25,7 +27,7 @@ export function quoteRuneToAscii(code: number): string {
   return `'${char === '"' ? char : char === "'" ? "\\'" : char.replace(beyondAscii, escapeChar)}'`;
 }
 
-/** The quoted text as errors of Go's package `time` show it: with an escape for each byte beyond ASCII. */
+/** Quotes a string as the errors of Go's `time` package do, with an escape for each non-ASCII byte. */
 export function quoteTime(text: string): string {
   return `"${text.replace(/["\\]|[^ -\x7f]/gu, (char) => {
     if (char === '"' || char === '\\') return `\\${char}`;
@@ -43,7 +45,10 @@ export function quoteMeta(text: string): string {
   return text.replace(/[\\.+*?()|[\]{}^$]/g, '\\$&');
 }
 
-/** The value of a Go literal in double, back or single quotes; null if it is invalid. Source: Go `strconv.Unquote`. */
+/**
+ * Returns the value of a Go literal in double, back, or single quotes, or null if it is invalid. Source: Go's
+ * `strconv.Unquote`.
+ */
 export function unquote(quoted: string): string | null {
   const mark = quoted.charAt(0);
   const body = quoted.slice(1, -1);
@@ -84,7 +89,9 @@ function fromCode(code: number): string | null {
   return code > 0x10ffff || (code >= 0xd800 && code < 0xe000) ? null : String.fromCodePoint(code);
 }
 
-/** `found`: a backslash with the character after it, or a quote, backslash or line break without one. */
+/**
+ * Decodes a simple escape such as `\n`, or checks an unescaped quote, backslash, or line break. Null if it is invalid.
+ */
 function unescapeChar(found: string, mark: string): string | null {
   if (found.length === 1) return found === mark || found === '\\' || found === '\n' ? null : found;
   return found.charAt(1) === mark ? mark : (unescapedChars.get(found) ?? null);

@@ -9,7 +9,7 @@ export function compileRegex(pattern: string): CompiledRegex {
   const known = cache.get(pattern);
   if (known !== undefined) return known;
   const compiled = compileWith(pattern, (text) => RE2JS.compile(text));
-  // Errors are not cached: in the web page, a valid pattern fails until RE2 is loaded.
+  // Errors are not cached, because in the web UI even a valid pattern fails until RE2 has loaded.
   if (!compiled.ok) return compiled;
   if (cache.size >= MAX_CACHED) cache.clear();
   cache.set(pattern, compiled);

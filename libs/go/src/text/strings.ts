@@ -2,7 +2,7 @@
 // A Go string holds any bytes. Here it is a JavaScript string in which each byte that is not part of valid UTF-8 is the
 // unpaired surrogate U+DC00 + byte. Other unpaired surrogates stand for U+FFFD, the replacement character.
 
-/** The bytes of a Go string. */
+/** Returns the bytes of a Go string. They are plain UTF-8 unless the string has lone surrogates. */
 export function toBytes(text: string): Uint8Array {
   if (text.isWellFormed()) return encoder.encode(text);
   const bytes: number[] = [];
@@ -14,7 +14,7 @@ export function toBytes(text: string): Uint8Array {
   return Uint8Array.from(bytes);
 }
 
-/** The Go string with these bytes. */
+/** Decodes bytes into a Go string, preserving each invalid byte as a lone surrogate. */
 export function fromBytes(bytes: Uint8Array): string {
   try {
     return strictUtf8.decode(bytes);
@@ -70,7 +70,7 @@ export function wellFormed(text: string): string {
 
 const beyondAscii = /[^\0-\x7f]/;
 
-/** Source: Go `len`. */
+/** Returns a string's length in bytes, like Go's `len`. */
 export function byteLength(text: string): number {
   return beyondAscii.test(text) ? toBytes(text).length : text.length;
 }
@@ -93,7 +93,7 @@ export function runeCount(text: string): number {
   return count;
 }
 
-/** The first `count` characters. */
+/** Returns the first `count` code points. */
 export function firstRunes(text: string, count: number): string {
   if (text.length <= count) return text;
   let end = 0;

@@ -8,7 +8,7 @@ export interface CivilDate {
 
 export const daySec = 86_400;
 
-/** Days since 1970-01-01. Months and days can be out of range. */
+/** Returns the number of days from 1970-01-01 to a date. Months and days that are out of range roll over. */
 export function daysFromCivil(year: number, month: number, day: number): number {
   const months = year * 12 + (month - 1);
   // Years start in March, so that the leap day is the last day of a year.
@@ -38,17 +38,17 @@ export function civilFromDays(days: number): CivilDate {
   };
 }
 
-/** 0 for Sunday. */
+/** Returns the weekday of a day since 1970-01-01, from 0 for Sunday to 6. */
 export function weekdayOf(days: number): number {
   return (((days + 4) % 7) + 7) % 7;
 }
 
-/** 1 to 366. */
+/** Returns the day of the year, from 1 to 366, of a day since 1970-01-01. */
 export function yearDayOf(days: number): number {
   return days - daysFromCivil(civilFromDays(days).year, 1, 1) + 1;
 }
 
-/** 28 to 31. */
+/** Returns the number of days in a month, where January is 1. */
 export function daysInMonth(year: number, month: number): number {
   return daysFromCivil(year, month + 1, 1) - daysFromCivil(year, month, 1);
 }

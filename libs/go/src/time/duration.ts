@@ -1,6 +1,6 @@
 import { quoteTime } from '../text/quote';
 
-/** Go's `time` constants, ns. */
+/** Go's duration constants, in nanoseconds. */
 const NANOSECOND = 1n;
 export const MICROSECOND = 1_000n;
 export const MILLISECOND = 1_000_000n;
@@ -31,7 +31,7 @@ function withFraction(size: bigint, places: number): string {
   return digits.slice(0, -places) + (fraction === '' ? '' : `.${fraction}`);
 }
 
-/** A duration in another unit, with its fraction. Source: Go `time.Duration.Hours`, `Minutes`, `Seconds`. */
+/** Converts a duration to a fractional number of `unitNs`. Source: Go's `Duration.Hours`, `Minutes`, and `Seconds`. */
 export function inUnits(ns: bigint, unitNs: bigint): number {
   return Number(ns / unitNs) + Number(ns % unitNs) / Number(unitNs);
 }
@@ -50,7 +50,7 @@ export function roundDuration(ns: bigint, multipleNs: bigint): bigint {
   return clampDuration(ns < 0n ? -rounded : rounded);
 }
 
-/** Source: Go `time.Duration.Abs`. */
+/** Returns the absolute value, limited to int64. Source: Go's `Duration.Abs`. */
 export function absDuration(ns: bigint): bigint {
   return clampDuration(ns < 0n ? -ns : ns);
 }
@@ -78,7 +78,12 @@ const unitsNs: ReadonlyMap<string, bigint> = new Map([
   ['h', HOUR],
 ]);
 
-/** Reads `1h30m`, `-1.5s`. Source: Go `time.ParseDuration`. */
+/**
+ * Parses a Go duration such as `1h30m` or `-1.5s` into nanoseconds.
+ *
+ * Never throws. Returns `{ ok: false, error }` with Go's error text if the input is malformed or overflows int64.
+ * Source: Go's `time.ParseDuration`.
+ */
 export function parseDuration(text: string): DurationRead {
   const invalid = { ok: false, error: `time: invalid duration ${quoteTime(text)}` } as const;
   const isNegative = text.startsWith('-');
@@ -115,8 +120,9 @@ function fractionNs(digits: string, unitNs: bigint): bigint {
   return BigInt(Math.trunc(Number(value) * (Number(unitNs) / scale)));
 }
 
-/** Like `parseDuration`, in whole ms. Fractions of a ms are rounded away from zero, so that a tiny timeout does not become
- *  none. */
+/**
+ * Parses a Go duration into whole ms. Fractions are rounded away from zero, so that a tiny timeout doesn't become 0.
+ */
 export function parseDurationMs(text: string): { ok: true; ms: number } | { ok: false; error: string } {
   const read = parseDuration(text);
   if (!read.ok) return read;
@@ -124,7 +130,7 @@ export function parseDurationMs(text: string): { ok: true; ms: number } | { ok: 
   return { ok: true, ms };
 }
 
-/** Like `formatDuration`, for whole ms. */
+/** Formats whole ms as a Go duration, such as `1h30m0s`. */
 export function formatDurationMs(ms: number): string {
   return formatDuration(BigInt(ms) * MILLISECOND);
 }

@@ -15,12 +15,12 @@ export function formatTime(instant: Instant, layout: string): string {
   return text;
 }
 
-/** `2015-06-23 13:19:44.128 +0000 UTC`. Source: Go `Time.String`. */
+/** Formats an instant as `2015-06-23 13:19:44.128 +0000 UTC`. Source: Go's `Time.String`. */
 export function timeString(instant: Instant): string {
   return formatTime(instant, '2006-01-02 15:04:05.999999999 -0700 MST');
 }
 
-/** `time.Date(2015, time.June, 23, 13, 19, 44, 128000000, time.UTC)`. Source: Go `Time.GoString`. */
+/** Formats an instant as `time.Date(2015, time.June, 23, 13, 19, 44, 0, time.UTC)`. Source: Go's `Time.GoString`. */
 export function timeGoString(instant: Instant): string {
   const { year, month, day, hour, minute, second, nanosecond } = wallTimeOf(instant);
   const { name } = instant.zone;
@@ -69,7 +69,7 @@ function padded(value: number, width: number): string {
   return value < 0 ? `-${digits}` : digits;
 }
 
-/** `form`: an element such as `-07:00`. */
+/** Formats a UTC offset in the style of the layout element `form`, such as `-07:00`. */
 function offsetText(offsetSec: number, form: string): string {
   const size = Math.abs(offsetSec);
   const minutes = Math.floor(size / 60);
@@ -95,7 +95,7 @@ interface LayoutPart {
   readonly element: string;
 }
 
-// In the order of Go. `Janus` and `Month` do not contain `Jan` and `Mon`.
+// Matches layout elements in Go's order of precedence. `Janus` and `Month` don't count as `Jan` and `Mon`.
 const elements =
   /January|Jan(?![a-z])|Monday|Mon(?![a-z])|MST|0[1-6]|002|15|1|2006|2|_(?=2006)|_2|__2|3|4|5|PM|pm|[-Z]070000|[-Z]07:00:00|[-Z]0700|[-Z]07:00|[-Z]07|[.,](?:0+|9+)(?![0-9])/g;
 

@@ -17,18 +17,18 @@ const zeroEpochSec = -62_135_596_800;
 /** Go's zero time, 0001-01-01 00:00:00 UTC. */
 export const ZERO_TIME: Instant = { epochSec: zeroEpochSec, nanosecond: 0, zone: UTC };
 
-/** Fractions of a ms are ignored. Source: Go `time.UnixMilli`. */
+/** Creates an instant from epoch ms, dropping any fraction. Source: Go's `time.UnixMilli`. */
 export function instantOfMs(epochMs: number, zone: Zone = UTC): Instant {
   return instantOfNs(BigInt(Math.floor(epochMs)) * 1_000_000n, zone);
 }
 
-/** Source: Go `time.Unix`. */
+/** Creates an instant from nanoseconds since 1970. Source: Go's `time.Unix`. */
 export function instantOfNs(epochNs: bigint, zone: Zone = UTC): Instant {
   const nanosecond = ((epochNs % nsPerSec) + nsPerSec) % nsPerSec;
   return { epochSec: Number((epochNs - nanosecond) / nsPerSec), nanosecond: Number(nanosecond), zone };
 }
 
-/** ns since 1970. */
+/** Returns an instant as nanoseconds since 1970. */
 export function epochNsOf({ epochSec, nanosecond }: Instant): bigint {
   return BigInt(epochSec) * nsPerSec + BigInt(nanosecond);
 }
@@ -50,6 +50,7 @@ export interface WallTime extends CivilDate {
   readonly yearDay: number;
 }
 
+/** Returns the calendar date and time of day that an instant has in its time zone. */
 export function wallTimeOf({ epochSec, nanosecond, zone }: Instant): WallTime {
   const wallSec = epochSec + zone.at(epochSec).offsetSec;
   const days = Math.floor(wallSec / daySec);
@@ -80,7 +81,7 @@ export function instantOfWall(fields: WallFields, zone: Zone): Instant {
   return { epochSec: wallSec - offsetSec, nanosecond, zone };
 }
 
-/** Source: Go `Time.Add`. */
+/** Adds nanoseconds to an instant. Source: Go's `Time.Add`. */
 export function addDuration(instant: Instant, ns: bigint): Instant {
   return instantOfNs(epochNsOf(instant) + ns, instant.zone);
 }
@@ -97,13 +98,13 @@ export function subtract(instant: Instant, earlier: Instant): bigint {
   return clampDuration(epochNsOf(instant) - epochNsOf(earlier));
 }
 
-/** Source: Go `Time.Compare`. */
+/** Compares two instants, ignoring their time zones. Source: Go's `Time.Compare`. */
 export function compareInstants(left: Instant, right: Instant): -1 | 0 | 1 {
   const difference = left.epochSec - right.epochSec || left.nanosecond - right.nanosecond;
   return difference < 0 ? -1 : difference > 0 ? 1 : 0;
 }
 
-/** Source: Go `Time.IsZero`. */
+/** Returns whether an instant is `ZERO_TIME`. Source: Go's `Time.IsZero`. */
 export function isZeroTime({ epochSec, nanosecond }: Instant): boolean {
   return epochSec === zeroEpochSec && nanosecond === 0;
 }

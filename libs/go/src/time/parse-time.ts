@@ -71,7 +71,7 @@ const NUMBERS: Readonly<Record<string, NumberForm>> = {
   '04': ['minute', 2, 2, 0, 59],
 };
 
-/** `next`: the element that follows in the layout. */
+/** Reads one layout element from the start of `rest`. `next` is the element that follows it in the layout. */
 function readElement(element: string, rest: string, next: string): ElementRead {
   const form = NUMBERS[element];
   if (form !== undefined) return readNumber(rest, form);

@@ -2,7 +2,7 @@ import { daysFromCivil, daysInMonth } from './civil';
 import { parseTime } from './parse-time';
 
 export type TimestampRead =
-  /** `offsetMin`: the UTC offset the time was written with. API responses use the same one. */
+  /** `offsetMin` is the UTC offset that the time was written with. API responses use the same offset. */
   { ok: true; ms: number; offsetMin: number } | { ok: false; error: string };
 
 /** Go's zero time, 0001-01-01T00:00:00Z, which means "no time" in JSON of Go programs. */
@@ -11,7 +11,7 @@ export const GO_ZERO_TIME_MS = -62_135_596_800_000;
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
 
-// What nearly all senders write, with a day that every month has: `Date.parse` reads it three times as fast.
+// The form that nearly all senders use, with a day that every month has. `Date.parse` reads it three times as fast.
 const commonForm = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{1,9})?Z$/;
 
 // Date and time, then the zone. The checks below say which of time, seconds, fraction and zone can be missing together.
@@ -48,19 +48,21 @@ export function parseRfc3339(text: string): TimestampRead {
   return { ok: true, ms: ms + +fraction.slice(0, 3).padEnd(3, '0'), offsetMin };
 }
 
-/** The error is that of the last format that go-openapi tries, the date alone. */
+/** Returns the error of the last format that go-openapi tries, which is a date without a time. */
 function invalidTime(text: string): TimestampRead {
   const read = parseTime('2006-01-02', text);
   return { ok: false, error: read.ok ? 'invalid time' : read.error };
 }
 
-/** `2006-01-02T15:04:05.000Z07:00`, the format of API responses. */
+/** Formats epoch ms as `2006-01-02T15:04:05.000Z07:00`, the format of API responses. */
 export function formatRfc3339Millis(ms: number, offsetMin = 0): string {
   const utc = new Date(ms + offsetMin * MINUTE_MS).toISOString();
   return offsetMin === 0 ? utc : utc.slice(0, -1) + offsetText(offsetMin);
 }
 
-/** The same without trailing zeros in the fraction, as webhook bodies have it. Source: Go `time.RFC3339Nano`. */
+/**
+ * Formats epoch ms as RFC 3339 without trailing zeros in the fraction, as in webhooks. Source: Go's `time.RFC3339Nano`.
+ */
 export function formatRfc3339Nano(ms: number, offsetMin = 0): string {
   const text = formatRfc3339Millis(ms, offsetMin);
   return text.slice(0, 19) + text.slice(19, 23).replace(/\.?0+$/, '') + text.slice(23);

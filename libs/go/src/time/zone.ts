@@ -15,7 +15,7 @@ export interface Zone {
 export const UTC: Zone = { name: 'UTC', at: () => utcReading };
 const utcReading: ZoneReading = { offsetSec: 0, abbreviation: 'UTC' };
 
-/** Source: Go `time.FixedZone`. */
+/** Creates a time zone with a constant UTC offset. Source: Go's `time.FixedZone`. */
 export function fixedZone(name: string, offsetSec: number): Zone {
   const reading = { offsetSec, abbreviation: name };
   return { name, at: () => reading };
@@ -23,7 +23,10 @@ export function fixedZone(name: string, offsetSec: number): Zone {
 
 export type LoadedZone = { ok: true; zone: Zone } | { ok: false; error: string };
 
-/** The time zone with an IANA name; '' is UTC, and `Local` that of this machine. Source: Go `time.LoadLocation`. */
+/**
+ * Loads a time zone by its IANA name. `''` means UTC, and `Local` means this machine's zone. An unknown name returns
+ * Go's error text. Source: Go's `time.LoadLocation`.
+ */
 export function loadZone(name: string): LoadedZone {
   if (name === '' || name === 'UTC') return { ok: true, zone: UTC };
   if (name === 'Local') return { ok: true, zone: LOCAL };
@@ -36,7 +39,7 @@ export function loadZone(name: string): LoadedZone {
   return { ok: true, zone };
 }
 
-/** The time zone of this process, whose name is `Local` in Go. `ianaName` undefined: it has none, and abbreviations are numeric. */
+/** Creates the process's time zone, which Go calls `Local`. Without an IANA name, its abbreviations are numeric. */
 export function localZone(ianaName: string | undefined): Zone {
   const zone = ianaName === undefined ? null : loadZone(ianaName);
   return { name: 'Local', at: zone?.ok ? (epochSec) => zone.zone.at(epochSec) : readOfProcess };
@@ -49,10 +52,10 @@ function readOfProcess(epochSec: number): ZoneReading {
 }
 
 const loaded = new Map<string, Zone>();
-/** More than there are. But an alias can be written in many ways, such as `US/PACIFIC`. */
+/** The cache limit. There are fewer zones than this, but an alias has many spellings, such as `US/PACIFIC`. */
 const maxLoaded = 1_000;
 
-/** Intl takes these, but they are not in the database: abbreviations such as `PST`, offsets, and parts in lower case. */
+/** Names that Intl accepts but the IANA database lacks: abbreviations such as `PST`, offsets, and lowercase parts. */
 const NOT_IANA = /^(?!CET|EET|EST|GMT|HST|MET|MST|PRC|ROC|ROK|UCT|WET)\w{3}$|^SystemV|(?:^|\/)[^A-Z]/;
 
 function ianaZone(name: string): Zone | null {
@@ -101,7 +104,7 @@ class IanaZone implements Zone {
     let found: string | undefined;
     return {
       offsetSec,
-      // Schedules read thousands of offsets, and no abbreviation.
+      // Computed lazily, because schedules read thousands of offsets but no abbreviations.
       get abbreviation() {
         return (found ??= find());
       },
@@ -137,14 +140,14 @@ function numericAbbreviation(offsetSec: number): string {
 export const LOCAL: Zone = {
   name: 'Local',
   at: (epochSec) => {
-    // Loading time zones takes a tenth of a start, and many commands need none.
+    // Load lazily: time zone data takes a tenth of the startup time, and many commands don't need it.
     local ??= localZone(nameOfProcess());
     return local.at(epochSec);
   },
 };
 let local: Zone | null = null;
 
-/** Undefined if `TZ` is no IANA name, such as `:/etc/localtime` and `CST-8`. The types of Intl do not say that. */
+/** Returns the process's IANA zone name. Despite Intl's types, it is undefined for a `TZ` such as `CST-8`. */
 function nameOfProcess(): string | undefined {
   return new Intl.DateTimeFormat().resolvedOptions().timeZone;
 }

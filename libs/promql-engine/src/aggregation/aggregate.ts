@@ -41,7 +41,7 @@ const ACCUMULATORS = new Map<AggregationOperator, new () => Accumulator>([
   ['sum', Sum],
 ]);
 
-/** Steps that are computed together. Each has an accumulator. */
+/** The number of steps that are computed together, each with its own accumulator. */
 const STEPS = 1_000;
 
 /** Computes one value for each group at each step. `parameter`: the parameter at each step, if there is one. */
@@ -209,8 +209,10 @@ class Selection {
     this.sign = operator === 'topk' ? -1 : operator === 'bottomk' ? 1 : 0;
   }
 
-  /** Returns whether there are so many rows that they should be cut. Doing that only now and then is as fast as a
-   *  heap. */
+  /**
+   * Adds a candidate, and returns whether it is time to call `cut`. Cutting only occasionally is as fast as using a
+   * heap.
+   */
   add(row: number): boolean {
     if (this.worst !== null && this.compare(row, this.worst) >= 0) return false;
     this.rows.push(row);

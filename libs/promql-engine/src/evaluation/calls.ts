@@ -82,7 +82,7 @@ function* scalarsOf(context: Context, call: Call, steps: Steps): Sliced<Float64A
   return scalars;
 }
 
-/** Functions over ranges that warn of their parameter. */
+/** The range functions whose scalar parameter is validated with a warning. */
 const PARAMETERS = new Map([
   ['integral', INTEGRAL_STRATEGY],
   ['quantile_over_time', QUANTILE],
@@ -123,7 +123,7 @@ function extendedFunction({ name }: Call, argument: Expression): RangeFunction |
 
 const COUNTER_NAME = /_(?:total|sum|count|bucket)$/;
 
-/** Use it with `yield*`. */
+/** Adds Prometheus's "metric might not be a counter" note for names without a counter suffix. Use it with `yield*`. */
 function noteGauges(context: Context, vector: StepVector, argument: Expression): Iterable<void> {
   let checked = '';
   return inParts(context, vector.length, (from, to) => {

@@ -43,7 +43,10 @@ export const INTEGRAL_STRATEGY: ParameterKind = {
   problem: 'strategy should be 0, 1, or 2 (default), using 2',
 };
 
-/** Warns of the values at `place` that are not valid. `usedSteps`: 1 for each step that counts; null: all do. */
+/**
+ * Adds a warning at `place` for invalid parameter values. `usedSteps` is 1 for each step to check, or null to check
+ * all.
+ */
 export function* warnOfParameters(
   context: Context,
   { isValid, problem }: ParameterKind,

@@ -82,8 +82,10 @@ export class Evaluator implements Context {
     }
   }
 
-  /** The result of an aggregation is small, but its operand can have many series that exist only for a while. If they do not
-   *  fit into memory at all steps, it is evaluated for one half of the steps after the other. */
+  /**
+   * Evaluates an aggregation. Its result is small, but its operand can have many short-lived series. If they don't fit
+   * in memory for all steps, the two halves of the time range are evaluated separately.
+   */
   private *aggregate(aggregation: Aggregation, steps: Steps): Sliced<StepVector> {
     const heldBefore = this.held;
     try {
@@ -145,7 +147,7 @@ function isStepInvariant(expression: Expression, times: QueryTimes): boolean {
     case 'vectorSelector':
     case 'subquery':
       return expression.at !== null;
-    // As in Prometheus, the parameter does not count.
+    // As in Prometheus, the aggregation's parameter is ignored here.
     case 'aggregation':
       return isStepInvariant(expression.body, times);
     case 'call':

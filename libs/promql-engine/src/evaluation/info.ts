@@ -61,7 +61,7 @@ function* identifyingLabels(
   return found;
 }
 
-/** Matches all series with these values, and others that mix them. */
+/** Returns matchers for all series with these identifying values. They also match other combinations of the values. */
 function identifyingMatchers(all: Iterable<readonly string[]>): LabelMatcher[] {
   const found = [...all];
   return IDENTIFYING_LABELS.map((name, at) => {
@@ -107,7 +107,7 @@ function readTimes(expression: Expression, times: QueryTimes): readonly (ReadTim
   return found.length === 0 ? [null] : found;
 }
 
-/** A fixed time inside makes the modifiers outside irrelevant. */
+/** Applies `@` and `offset` to a read time. If the inner time is already fixed, the outer modifiers have no effect. */
 function shifted(inner: ReadTime, { at, offset }: Pick<VectorSelector, 'at' | 'offset'>, times: QueryTimes): ReadTime {
   if (inner.fixedMs !== null) return inner;
   const fixedMs = fixedTime(at, times);

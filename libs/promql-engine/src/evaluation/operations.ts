@@ -17,7 +17,7 @@ export function* evaluateBinary(context: Context, operation: BinaryOperation, st
   if (valueTypeOf(left) === 'scalar') {
     const scalar = yield* context.scalar(left, steps);
     const compute = functionOf(context, operation);
-    // A comparison returns the value of the vector, also if that is on the right.
+    // A comparison returns the vector's value, even if the vector is on the right.
     const keepsValue = isComparison(operator) && !returnsBool;
     const swapped: PairFunction = (value, number) => {
       const result = compute(number, value);

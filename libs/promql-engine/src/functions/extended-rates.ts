@@ -29,7 +29,7 @@ function perSecond({ startMs, endMs }: Window, growth: number | null): number | 
   return growth === null ? null : growth / ((endMs - startMs) / 1000);
 }
 
-/** Counts from the last sample before the range on. Null without samples in the range. */
+/** Applies `count` from the last sample before the range onward. Null if the range has no samples. */
 function sinceAnchor(window: Window, count: (window: Window) => number): number | null {
   const first = firstAfter(window, window.startMs);
   return first === window.to ? null : count({ ...window, from: Math.max(window.from, first - 1) });
@@ -61,7 +61,7 @@ interface Ends {
   readonly last: number;
 }
 
-/** Null if all samples are before the range. */
+/** Returns the values at both ends of the range, or null if all samples are before it. */
 function endsOf(window: Window, edges: Edges, isCounter: boolean): Ends | null {
   const { timesMs, values, to, startMs, endMs } = window;
   const isSmoothed = edges === 'smoothed';

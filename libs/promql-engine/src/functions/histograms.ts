@@ -24,11 +24,10 @@ export interface Correction {
 const TOLERANCE = 1e-12;
 
 /**
- * The value below which a part phi of the observations lies. Inside a bucket, observations are assumed to be spread
- * evenly. The first bucket starts at 0 if its bound is positive. In the last bucket, which has no bound, the result is
- * the bound before it.
+ * Returns the phi-quantile of a classic histogram, interpolating linearly within a bucket. The first bucket starts at 0
+ * if its bound is positive. In the `+Inf` bucket, the result is the previous bound.
  *
- * NaN without observations, with less than two buckets, or if the last bound is not +Inf. Source: Prometheus
+ * Returns NaN if there are no observations, fewer than two buckets, or no `+Inf` bucket. Source: Prometheus's
  * `BucketQuantile`.
  */
 export function bucketQuantile(phi: number, { bounds, counts }: Buckets): number {
@@ -48,7 +47,7 @@ export function bucketQuantile(phi: number, { bounds, counts }: Buckets): number
   return start + (end - start) * ((rank - below) / (counts[bucket]! - below));
 }
 
-/** The part of the observations between two values. Source: Prometheus `BucketFraction`. */
+/** Returns the fraction of observations between two values. Source: Prometheus's `BucketFraction`. */
 export function bucketFraction(lower: number, upper: number, buckets: Buckets): number {
   const { bounds, counts } = buckets;
   const total = counts.at(-1)!;
@@ -69,8 +68,9 @@ function observationsBelow(value: number, { bounds, counts }: Buckets): number {
   return Math.min(below + ((counts[bucket]! - below) * (value - start)) / (end - start), total);
 }
 
-/** Lifts counts that are lower than that of the bucket before. Null if nothing but rounding errors had to be
- *  changed. */
+/**
+ * Raises counts that are lower than the previous bucket's, in place. Returns null if only rounding errors were fixed.
+ */
 export function makeMonotonic({ bounds, counts }: Buckets): Correction | null {
   let [lowestBound, highestBound, largestDifference] = [Infinity, -Infinity, 0];
   let highest = counts[0]!;
@@ -159,7 +159,7 @@ function* findHistograms(
   return histograms;
 }
 
-/** Buckets with equal bounds, such as `1` and `1.0`, are added. */
+/** Returns a histogram's buckets at one step, summing those with equal bounds, such as `1` and `1.0`. */
 function bucketsAt(vector: StepVector, { buckets }: Histogram, step: number): Buckets {
   const bounds: number[] = [];
   const counts: number[] = [];

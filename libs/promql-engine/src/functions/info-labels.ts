@@ -11,7 +11,7 @@ import { VectorBuilder } from '../vectors/vector-builder';
 /** The labels by which info series belong to other series. Source: Prometheus `promql/info.go`. */
 export const IDENTIFYING_LABELS: readonly string[] = ['instance', 'job'];
 
-/** The same for an info series and the series that it belongs to. */
+/** Returns the key on which an info series is joined to the series that it describes. */
 export function identifyingKey(series: SeriesLabels): string {
   return keyOfValues(series, IDENTIFYING_LABELS);
 }
@@ -59,7 +59,10 @@ export function* addInfoLabels(
   return builder.vector;
 }
 
-/** Of several info series with the same identifying labels, the one with the newest sample counts. */
+/**
+ * Indexes the info series of one step. Of several with the same identifying labels, the one with the newest sample
+ * wins.
+ */
 function* newestInfo(
   times: StepVector,
   all: readonly SeriesLabels[],

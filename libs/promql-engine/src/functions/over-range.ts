@@ -36,8 +36,10 @@ export interface Progress {
   isFound: boolean;
 }
 
-/** A series is interrupted after windows with this many samples together. That takes from 0.2 ms for sums to 20 ms for
- *  quantiles. Afterwards, its samples must be read again. */
+/**
+ * Work on a series yields after its windows have covered this many samples in total, which takes from 0.2 ms for sums
+ * to 20 ms for quantiles. Its samples must be reread afterward.
+ */
 const MAX_SAMPLES = 200_000;
 
 /** Computes a function over the windows of one series from `progress` on. Returns false if it was interrupted. If there

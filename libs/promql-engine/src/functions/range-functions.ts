@@ -91,8 +91,10 @@ function medianDeviationOverTime({ values, from, to }: Window): number {
   );
 }
 
-/** `integral(…, strategy)`: the area below the values, in seconds times their unit. Between two samples counts the value of the
- *  first one (strategy 0), of the second one (1), or their mean. NaN counts as 0. */
+/**
+ * Implements `integral`: the area under the values, in value-seconds. Each interval uses its first value (strategy 0),
+ * its second value (1), or their mean. NaN counts as 0.
+ */
 function integral({ timesMs, values, from, to }: Window, strategy: number): number {
   const area = new Sum();
   for (let at = from + 1; at < to; at++) {
@@ -131,7 +133,7 @@ function timeOfMaximum({ timesMs, values, from, to }: Window): number {
 
 /** `deriv`: the slope per second of the regression line. */
 function derivative(window: Window): number | null {
-  // Times near those of the samples lose fewer digits.
+  // Use an origin near the samples, which loses less precision.
   return window.to - window.from < 2 ? null : regressionLine(window, window.timesMs[window.from]!).slope;
 }
 

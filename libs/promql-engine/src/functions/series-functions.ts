@@ -77,7 +77,7 @@ function labelsOfAbsent(argument: Expression): SeriesLabels {
   return SeriesLabels.of(Object.fromEntries([...labels].filter(([, value]) => value !== '')));
 }
 
-/** Whether a matcher accepts series without its label, and refuses some with it. */
+/** Returns whether a negative matcher accepts series that lack its label. */
 function isExclusion(matcher: LabelMatcher): boolean {
   return matcher.operator.startsWith('!') && compileSeriesMatcher(matcher)('');
 }
@@ -124,7 +124,7 @@ function compareNaturally(a: string, b: string): number {
   for (const [at, part] of partsOfA.entries()) {
     const other = partsOfB[at];
     if (other === undefined) return 1;
-    // Text gives NaN, which is neither 0 nor true.
+    // Non-numeric parts give NaN, which is falsy, so they are compared as text.
     const order = Number(part) - Number(other) || compareBytes(part, other);
     if (order !== 0) return order;
   }

@@ -44,8 +44,7 @@ function clamp(value: number, minimum: number, maximum: number): number | null {
   return maximum < minimum ? null : larger(minimum, smaller(maximum, value));
 }
 
-/** `round(v, to)`: the nearest multiple of `to`; of two equally near ones the larger one. Source: floor(v·(1/to) + 0.5)
- *  / (1/to). */
+/** Implements `round`: the nearest multiple of `to`, rounding ties up, with the same arithmetic as Prometheus. */
 function round(value: number, to: number): number {
   const inverse = 1 / to;
   return Math.floor(value * inverse + 0.5) / inverse;
@@ -77,7 +76,7 @@ function ofSecond(compute: (second: number) => number): ValueFunction {
     whenExact(seconds, (whole) => compute(whole - Math.floor(whole / SECONDS_PER_DAY) * SECONDS_PER_DAY));
 }
 
-/** Fractions are cut off. Infinite, too large and missing numbers have no date. */
+/** Calls `compute` with the whole seconds, or returns NaN if the value is infinite, too large, or NaN. */
 function whenExact(seconds: number, compute: (whole: number) => number): number {
   const whole = Math.trunc(seconds);
   return Number.isSafeInteger(whole) ? compute(whole) : NaN;

@@ -1,7 +1,7 @@
 /** Takes numbers one by one and returns a statistic of them. `result` is only called after at least one `add`. */
 export interface Accumulator {
   add(value: number): void;
-  /** `parameter`: phi of a quantile. */
+  /** Returns the statistic. `parameter` is the phi of a quantile. */
   result(parameter: number): number;
 }
 
@@ -73,7 +73,7 @@ export class Variance implements Accumulator {
   }
 }
 
-/** The same with compensated sums. Source: Prometheus `stdvar_over_time`. */
+/** The population variance, computed with compensated sums. Source: Prometheus's `stdvar_over_time`. */
 export class PreciseVariance {
   private count = 0;
   private readonly mean = new Sum();
@@ -129,7 +129,7 @@ export class Count implements Accumulator {
   }
 }
 
-/** 1, whatever the values are. */
+/** The `group` aggregation, whose result is always 1. */
 export class Presence implements Accumulator {
   add(): void {}
 

@@ -16,7 +16,7 @@ export function isArithmetic(operator: BinaryOperator): operator is ArithmeticOp
 /** Computes the result of an operator for two numbers; null if a comparison removes the series. */
 export type PairFunction = (left: number, right: number) => number | null;
 
-/** `returnsBool`: comparisons give 0 or 1. Otherwise they give the left value where they are true. */
+/** Returns the function for a binary operator. With `returnsBool`, comparisons yield 0 or 1; otherwise they filter. */
 export function pairFunction(operator: ArithmeticOperator | ComparisonOperator, returnsBool: boolean): PairFunction {
   if (isArithmetic(operator)) return ARITHMETIC[operator];
   const holds = COMPARISONS[operator];
@@ -28,7 +28,7 @@ export function pairFunction(operator: ArithmeticOperator | ComparisonOperator, 
 interface Side {
   readonly vector: StepVector;
   readonly signatures: Int32Array;
-  /** The value of series that are missing here. Null: they have no match. */
+  /** The fill value for series that are missing on this side, or null if they stay unmatched. */
   readonly fill: number | null;
 }
 
@@ -195,7 +195,7 @@ class PairMatcher {
     if (value !== null) this.result.set(row, step, value);
   }
 
-  /** A pair counts even if a comparison then removes it. */
+  /** Throws if a match is not unique. A pair counts even if a comparison then filters it out. */
   private checkUnique(row: number, signature: number, step: number): void {
     if (this.include === null) {
       if (this.matchedAt[signature] !== step) return;

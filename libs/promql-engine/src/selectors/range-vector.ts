@@ -20,7 +20,9 @@ export interface WindowTimes {
   readonly offsetMs: number;
   /** The fixed evaluation time of the modifier `@`, or null. */
   readonly atMs: number | null;
-  /** How far samples outside the range are needed, too: 0, or the lookback with `anchored` and `smoothed`. */
+  /**
+   * How far outside the range samples are needed: the lookback delta with `anchored` or `smoothed`, and otherwise 0.
+   */
   readonly beforeMs: number;
   readonly afterMs: number;
 }
@@ -89,9 +91,10 @@ export function rangeOfSubquery(results: StepVector, innerSteps: Steps, window: 
 /** What an instant selector returns of a sample: its value, or its time in seconds (for `timestamp`). */
 export type SampleField = 'value' | 'time';
 
-/** Takes the newest sample of one series at each step, unless it is as old as `window.rangeMs`, the lookback, or a
- *  stale marker. If there is one, adds the series to `vector`, which must have room for it. The samples are read once,
- *  into `samples`. */
+/**
+ * Adds a series to `vector` with its newest sample at each step, skipping stale markers and samples beyond the lookback
+ * delta (`window.rangeMs`). A series without any is left out. `vector` must have room, and `samples` is scratch space.
+ */
 export function addNewest(
   vector: StepVector,
   source: SeriesSource,

@@ -19,11 +19,10 @@ export const METADATA: readonly string[] = [METRIC_NAME, '__type__', '__unit__']
 /** Without a limit, a short query could double a value again and again until the memory is full. */
 const MAX_VALUE_LENGTH = 65_536;
 
-/** Whether the metadata labels are part of a label set, still are but will be removed at the end of the query, or are
- *  not. */
+/** Whether a label set's metadata labels are kept, marked for removal at the end of the query, or already removed. */
 type Metadata = 'kept' | 'removed at the end' | 'removed';
 
-/** The labels of one series. Those of a source are read from it only when they are needed. Never changes. */
+/** The immutable labels of one series, which are read from the source only when they are needed. */
 export class SeriesLabels {
   private knownKey: string | null = null;
 
@@ -60,13 +59,13 @@ export class SeriesLabels {
     return this.metadata === 'removed' ? omitMetadata(all) : all;
   }
 
-  /** A text that is the same for equal label sets only. */
+  /** A string that is equal only for equal label sets. */
   get key(): string {
     this.knownKey ??= this.computeKey();
     return this.knownKey;
   }
 
-  /** Does not create the labels of a series that only loses its metadata. */
+  /** Computes the key. For a series that has only lost its metadata, it avoids building the reduced label set. */
   private computeKey(): string {
     if (this.labels !== null || this.metadata !== 'removed') return keyOfAll(this.toLabels(), []);
     return keyOfAll(this.source!.labels(this.series), METADATA);
@@ -91,8 +90,10 @@ export class SeriesLabels {
     return new SeriesLabels(this.source, this.series, this.labels, 'removed at the end');
   }
 
-  /** With another value of a label. An empty value removes it. A new metric name is not removed at the end of the
-   *  query. Throws if the value is too long. */
+  /**
+   * Returns a copy with one label set, or removed if `value` is empty. A new metric name survives to the end of the
+   * query. Throws if the value is too long.
+   */
   with(name: string, value: string): SeriesLabels {
     if (value.length > MAX_VALUE_LENGTH) {
       throw new EvaluationError(`the value of label ${name} would be longer than ${MAX_VALUE_LENGTH} characters`);
@@ -118,7 +119,7 @@ export class SeriesLabels {
 
 export const NO_SERIES_LABELS = SeriesLabels.of({});
 
-/** Several times as fast as `omit`. */
+/** Removes the metadata labels, several times as fast as `omit` would. */
 function omitMetadata(labels: Labels): Labels {
   const { __name__: _name, __type__: _type, __unit__: _unit, ...others } = labels;
   return others;
@@ -129,25 +130,24 @@ function omit(labels: Labels, names: readonly string[]): Labels {
   return Object.fromEntries(Object.entries(labels).filter(([name]) => !names.includes(name)));
 }
 
-/** `omitted`: names of labels that do not count. */
+/** Returns a key for all labels except those in `omitted`. */
 function keyOfAll(labels: Labels, omitted: readonly string[]): string {
   const parts: string[] = [];
   for (const name of sortedNames(labels)) if (!omitted.includes(name)) parts.push(name, labels[name]!);
   return keyOfTexts(parts);
 }
 
-/** A text that is the same for series that differ only in these labels. */
+/** Returns a key that is equal for series that differ only in these labels. */
 export function keyWithout(series: SeriesLabels, names: readonly string[]): string {
   return keyOfAll(series.toLabels(), names);
 }
 
-/** A text that is the same for series with the same values of these labels only. */
+/** Returns a key that is equal for series that have the same values for these labels. */
 export function keyOfValues(series: SeriesLabels, names: readonly string[]): string {
   return names.length === 1 ? series.get(names[0]!) : keyOfTexts(names.map((name) => series.get(name)));
 }
 
-/** JSON is unambiguous, whatever the texts contain. It is also the fastest way to a string that is not made of
- *  parts. */
+/** Joins strings as JSON, which is unambiguous and also the fastest way to get a flat string in V8. */
 function keyOfTexts(texts: readonly string[]): string {
   return JSON.stringify(texts);
 }
@@ -161,7 +161,7 @@ export function labelsText(series: SeriesLabels): string {
   return `{${pairs.join(', ')}}`;
 }
 
-/** Series between two pauses. */
+/** The number of series to process between yields. */
 const SERIES = 500;
 
 /** Sorts series in the order of `compareSeriesLabels`, and sorts the names of each label set only once. */

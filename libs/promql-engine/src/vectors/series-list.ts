@@ -65,7 +65,7 @@ export class SeriesList {
     return this.labels !== null && this.labels.some((labels) => labels.losesMetadata);
   }
 
-  /** All labels, for those who need them several times. */
+  /** Returns all label sets, for callers that need them several times. */
   *toArray(): Sliced<readonly SeriesLabels[]> {
     if (this.labels === null) yield* this.change((labels) => labels);
     return this.labels!;
@@ -81,7 +81,7 @@ export class SeriesList {
     this.labels = changed;
   }
 
-  /** Use it with `yield*`. */
+  /** Removes the metadata labels of all series. Use it with `yield*`. */
   dropMetadata(): Iterable<void> {
     if (this.labels !== null) return this.change((labels) => labels.withoutMetadata());
     this.hasMetadata = false;

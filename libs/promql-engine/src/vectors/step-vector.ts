@@ -63,7 +63,7 @@ export class StepVector {
     return this.values[row * this.steps + step]!;
   }
 
-  /** Calls `visit` for each value, series by series. `cost` and the result: see `inParts`. */
+  /** Calls `visit` for each value, series by series. Use it with `yield*`; `cost` is as for `runInBatches`. */
   forEach(visit: (row: number, step: number, value: number) => void, cost = 1): Iterable<void> {
     const { steps, values, present } = this;
     const visitPart = (from: number, to: number): void => {

@@ -20,7 +20,7 @@ export function timeOf(steps: Steps, step: number): number {
   return steps.startMs + step * steps.stepMs;
 }
 
-/** Splits two or more steps. */
+/** Splits two or more steps into a first and a second half. */
 export function halvesOf(steps: Steps): readonly [Steps, Steps] {
   const count = Math.ceil(steps.count / 2);
   return [
