@@ -40,4 +40,6 @@ if (name === 'record-state') {
   const [, version] = /version (\S+)/.exec(execFileSync(program, ['--version'], { encoding: 'utf8' })) ?? [];
   process.argv[3] = version ?? fail(`${program} --version names no version`);
 }
+// The benchmark updates files of the checkout.
+process.env.TOCSIN_CHECKOUT = root;
 await import(pathToFileURL(`${outdir}/${basename(entryPoints[0], '.ts')}.mjs`).href);

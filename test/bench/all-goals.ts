@@ -1,7 +1,5 @@
 import { type BenchRun } from './bench-case';
-import { groups } from './groups';
 import { idle } from './idle';
-import { ingest } from './ingest';
 import { inhibition } from './inhibition';
 import { metrics } from './metrics';
 import { type BenchOptions } from './options';
@@ -23,15 +21,9 @@ const withRedis = ({ name, ...part }: Part): Part => ({
   options: { ...part.options, redis: true },
 });
 
-const INGEST: Part = { name: 'ingest', run: ingest, options: { alerts: [100_000], batches: [256] } };
-const GROUPS: Part = { name: 'groups', run: groups, options: { groups: [10_000] } };
 const IDLE: Part = { name: 'idle', run: idle };
 
 const PARTS: readonly Part[] = [
-  INGEST,
-  withRedis(INGEST),
-  GROUPS,
-  withRedis(GROUPS),
   { name: 'inhibition', run: inhibition },
   { name: 'silences', run: silences },
   { name: 'read', run: read },
@@ -41,7 +33,7 @@ const PARTS: readonly Part[] = [
   { name: 'metrics', run: metrics },
 ];
 
-/** Measures everything that has a goal, beside the peers. A part that fails does not cost the results of the others. */
+/** Measures the goals that the default comparison doesn't cover. A part that fails does not cost the results of the others. */
 export async function allGoals(
   options: BenchOptions,
   progress: (text: string) => void,

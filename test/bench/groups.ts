@@ -28,15 +28,10 @@ receivers: [{ name: sink, webhook_configs: [{ url: "${sinkUrl}" }] }]
 
 export const groups: BenchRun = (context) =>
   eachCount(context, {
-    counts: context.options.groups,
+    counts: context.options.groups ?? [1_000, 10_000],
     name: (count) => `${count} groups due together`,
     config,
     measure,
-    goals: {
-      ratio: context.options.redis
-        ? { 'CPU ms each': 0.65, 'delay p99 ms': 0.5, 'CPU ms, again': 0.65, 'p99 ms, again': 0.5 }
-        : { 'CPU ms each': 0.4, 'delay p99 ms': 0.3, 'CPU ms, again': 0.4, 'p99 ms, again': 0.3 },
-    },
   });
 
 /** The second time, V8 has optimised the code. */
@@ -68,7 +63,7 @@ async function burst({ server, sender, sink }: Running, count: number, from: num
   await settle(server);
   const cpu = cpuBetween(before, server.cpu());
   const notifications = await sink.take();
-  const delaysMs = delaysOf(notifications, sent, from);
+  const delaysMs = listDelaysMs(notifications, sent, from, GROUP_WAIT_MS);
   const arrivedMs = notifications.map(([, atMs]) => atMs).sort((a, b) => a - b);
   return {
     'notifications/s': notifications.length / (((arrivedMs.at(-1) ?? 0) - (arrivedMs[0] ?? 0)) / 1000),
@@ -89,8 +84,16 @@ async function warmUp({ sender, sink }: Running): Promise<void> {
   await sink.take();
 }
 
-/** Delay of each group's notification beyond group_wait, counted from the start of the request with its alert. */
-function delaysOf(notifications: readonly SinkNotification[], { begunAtMs }: Sent, from: number): number[] {
+/**
+ * Returns how long after `group_wait` each group was notified, counted from the start of the request with its alert.
+ * The alerts must have been sent in batches of 256, numbered from `from`. Throws if a group is missing.
+ */
+export function listDelaysMs(
+  notifications: readonly SinkNotification[],
+  { begunAtMs }: Sent,
+  from: number,
+  groupWaitMs: number,
+): number[] {
   const firstSentMs = new Map<string, number>();
   for (const [group, atMs] of notifications) if (!firstSentMs.has(group)) firstSentMs.set(group, atMs);
   const delaysMs: number[] = [];
@@ -98,7 +101,7 @@ function delaysOf(notifications: readonly SinkNotification[], { begunAtMs }: Sen
     const pod = realisticAlert(from + n, { startsAtMs: 0, endsAtMs: 0 }).labels['pod'];
     const atMs = firstSentMs.get(`"pod":${JSON.stringify(pod)}`);
     if (atMs === undefined) throw new Error(`the group of pod ${pod} was never notified`);
-    delaysMs.push(atMs - (begunAtMs[Math.floor(n / BATCH)] ?? 0) - GROUP_WAIT_MS);
+    delaysMs.push(atMs - (begunAtMs[Math.floor(n / BATCH)] ?? 0) - groupWaitMs);
   }
   return delaysMs;
 }

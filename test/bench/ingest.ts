@@ -1,7 +1,7 @@
 import { type BenchRun, onEachTarget } from './bench-case';
 import { type Batches, buildBatches, Sender } from './load';
-import { cpuBetween, percentile, settle } from './measure';
-import { type CaseResult, type Goals, type Values } from './report';
+import { cpuBetween, MIB, percentile, settle } from './measure';
+import { type CaseResult, type Values } from './report';
 import { type Server, type Target } from './target';
 
 /** No group is flushed during the measurement, so that only receiving alerts is measured. */
@@ -18,30 +18,14 @@ const LIFETIME_MS = 240_000;
 const RESEND_MS = 60_000;
 const RESENDS = 2;
 
-const MIB = 1024 * 1024;
-
-/** With Redis, its CPU time is included, and other notifiers have a copy of each alert. */
-const GOALS: Record<'first' | 'again', Record<'alone' | 'redis', Goals>> = {
-  first: {
-    alone: { ratio: { 'CPU s/100k': 0.4, 'RSS MiB': 0.8 } },
-    redis: { ratio: { 'CPU s/100k': 0.6, 'RSS MiB': 1 } },
-  },
-  again: {
-    alone: { ratio: { 'CPU s/100k': 0.15, 's/100k': 0.25 } },
-    redis: { ratio: { 'CPU s/100k': 0.25, 's/100k': 0.33 } },
-  },
-};
-
 export const ingest: BenchRun = async (context) => {
-  const { connections, batches, redis, alerts: counts } = context.options;
-  const mode = redis ? 'redis' : 'alone';
+  const { connections, batches, alerts: counts } = context.options;
   const results: CaseResult[] = [];
   for (const alerts of counts ?? [10_000, 100_000]) {
     for (const batch of batches) {
       const name = `${alerts} alerts in batches of ${batch}`;
       const load = { alerts, batch, connections, first: `${name}: first send`, again: `${name}: re-send` };
-      const goals = { [load.first]: GOALS.first[mode], [load.again]: GOALS.again[mode] };
-      results.push(...(await onEachTarget(context, name, (target) => measure(target, load), goals)));
+      results.push(...(await onEachTarget(context, name, (target) => measure(target, load))));
     }
   }
   return results;

@@ -17,12 +17,27 @@ export interface AlertRange {
   endsAtMs: number;
 }
 
-/** Builds bodies before anything is measured. */
+/** Builds request bodies, which is done before anything is measured. */
 export function buildBatches({ from = 0, count, batch, ...times }: AlertRange): Batches {
-  return batchesOf(
-    Array.from({ length: count }, (_, index) => realisticAlert(from + index, times)),
-    batch,
-  );
+  const bodies: Buffer[] = [];
+  for (let start = 0; start < count; start += batch) {
+    const length = Math.min(batch, count - start);
+    const alerts = Array.from({ length }, (_, index) => realisticAlert(from + start + index, times));
+    bodies.push(Buffer.from(JSON.stringify(alerts)));
+  }
+  return { bodies, alerts: count };
+}
+
+const ENDS_AT = Buffer.from('"endsAt":"');
+
+/** Overwrites `endsAt` in the bodies, which makes them a re-send. This is much faster than building them again. */
+export function setEndsAt({ bodies }: Batches, endsAtMs: number): void {
+  const time = Buffer.from(new Date(endsAtMs).toISOString());
+  for (const body of bodies) {
+    for (let at = body.indexOf(ENDS_AT); at !== -1; at = body.indexOf(ENDS_AT, at + 1)) {
+      time.copy(body, at + ENDS_AT.length);
+    }
+  }
 }
 
 /** Bodies of these alerts. */

@@ -1,13 +1,14 @@
 import { type BenchRun } from './bench-case';
 import { allGoals } from './all-goals';
 import { commands } from './commands';
+import { runComparison } from './comparison/run-comparison';
 import { groups } from './groups';
 import { idle } from './idle';
 import { ingest } from './ingest';
 import { inhibition } from './inhibition';
 import { metrics, ownRules } from './metrics';
 import { metricsStore } from './metrics-store';
-import { type Bench, parseOptions, USAGE } from './options';
+import { type Bench, type BenchOptions, parseOptions, USAGE } from './options';
 import { page } from './page';
 import { promql } from './promql';
 import { push } from './push';
@@ -18,10 +19,11 @@ import { restart } from './restart';
 import { rules } from './rules';
 import { scrape } from './scrape';
 import { silences } from './silences';
+import { runSizing } from './sizing';
 import { targets } from './target';
 import { templates } from './templates';
 
-const RUNS: Record<Bench, BenchRun> = {
+const RUNS: Record<Exclude<Bench, 'sizing'>, BenchRun> = {
   ingest,
   groups,
   read,
@@ -46,21 +48,28 @@ const RUNS: Record<Bench, BenchRun> = {
 async function main(): Promise<void> {
   const options = parseOptions(process.argv.slice(2));
   if (options === 'help') return void process.stdout.write(USAGE);
-  const startMs = performance.now();
-  const progress = (text: string) =>
-    process.stderr.write(`[${((performance.now() - startMs) / 1000).toFixed(0).padStart(4)} s] ${text}\n`);
-  const { bench, json } = options;
+  const { bench } = options;
+  if (bench === 'sizing') return runSizing(options, progress);
   if (bench === null) {
-    const { results, failed } = await allGoals(options, progress);
-    process.stdout.write(`${formatGoals(results)}\n`);
-    if (failed.length > 0) throw new Error(`not measured: ${failed.join(', ')}`);
+    await runComparison(options, progress);
+    if (options.all && options.only === null) await runOtherGoals(options);
     return;
   }
   const results = await RUNS[bench]({ options, targets: targets(options), progress });
   progress('done');
-  if (json) return void process.stdout.write(`${toJson(bench, results)}\n`);
-  const hasGoals = options.peer && results.some(({ goals }) => goals !== undefined);
-  process.stdout.write(`${formatTable(bench, results)}\n${hasGoals ? `\n${formatGoals(results)}\n` : ''}`);
+  const output = options.json ? toJson(bench, results) : formatTable(bench, results);
+  process.stdout.write(`${output}\n`);
+}
+
+async function runOtherGoals(options: BenchOptions): Promise<void> {
+  const { results, failed } = await allGoals(options, progress);
+  process.stdout.write(`\n${formatGoals(results)}\n`);
+  if (failed.length > 0) throw new Error(`not measured: ${failed.join(', ')}`);
+}
+
+function progress(text: string): void {
+  const seconds = (performance.now() / 1000).toFixed(0);
+  process.stderr.write(`[${seconds.padStart(4)} s] ${text}\n`);
 }
 
 main().catch((error: unknown) => {

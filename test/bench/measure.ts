@@ -39,10 +39,10 @@ export function cpuBetween(before: CpuTime, after: CpuTime): CpuTime {
   return { server: after.server - before.server, redis: after.redis - before.redis };
 }
 
-/** A server is idle after two checks in a row with less than 4 % of one CPU. Each check takes a quarter of a second. */
-const CHECK_MS = 250;
-const IDLE_SECONDS = 0.01;
-const MAX_CHECKS = 60;
+/** A server is idle after two checks in a row in which it used at most one clock tick, which is 10 ms. */
+const CHECK_MS = 150;
+const IDLE_SECONDS = 0.015;
+const MAX_CHECKS = 100;
 
 /** Waits for deferred work of the server (writes, garbage collection), at most 15 s, so that it is counted, too. */
 export async function settle(server: Pick<Server, 'cpu'>): Promise<void> {
@@ -54,3 +54,11 @@ export async function settle(server: Pick<Server, 'cpu'>): Promise<void> {
     idle = used.server + used.redis <= IDLE_SECONDS ? idle + 1 : 0;
   }
 }
+
+/** Returns the CPU time that the server and its Redis have used since an earlier reading, in seconds. */
+export function cpuSecondsSince(server: Pick<Server, 'cpu'>, before: CpuTime): number {
+  const used = cpuBetween(before, server.cpu());
+  return used.server + used.redis;
+}
+
+export const MIB = 1024 * 1024;

@@ -9,19 +9,19 @@ import { scrape } from './scrape';
 
 /** Rules of a group. */
 const GROUP_RULES = 50;
-const RULE_INTERVAL_MS = 15_000;
+export const RULE_INTERVAL_MS = 15_000;
 const RULE_ROUNDS = 4;
 
 /** Rules on the metrics of the server itself. */
 export const ownRules: BenchRun = async (context) => {
   const results: CaseResult[] = [];
-  for (const count of context.options.rules) results.push(await ownRulesOf(context, count));
+  for (const count of context.options.rules ?? [10_000]) results.push(await ownRulesOf(context, count));
   return results;
 };
 
 function ownRulesOf(context: BenchContext, count: number): Promise<CaseResult> {
   const name = `${count} alerting rules without a result, a rule`;
-  const rules = ruleFile({ name, groups: Math.ceil(count / GROUP_RULES), rules: GROUP_RULES, series: 0 });
+  const rules = ruleFile({ groups: Math.ceil(count / GROUP_RULES), rules: GROUP_RULES, series: 0 });
   return withMetricsServers(context, { rules }, async (servers) => {
     context.progress(`${count} rules, ${RULE_ROUNDS + 2} rounds of 15 s`);
     await sleep(2 * RULE_INTERVAL_MS);

@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util';
 
 const BENCHES = [
+  'sizing',
   'ingest',
   'groups',
   'read',
@@ -24,10 +25,24 @@ const BENCHES = [
 export type Bench = (typeof BENCHES)[number];
 
 export interface BenchOptions {
-  /** Null: everything that has a goal. */
+  /** Null for the default comparison. */
   bench: Bench | null;
-  /** Run the same load on Debian's Alertmanager, too. */
+  /** Run the same load on the peer, too. The default comparison always does. */
   peer: boolean;
+  /** The path or command of Alertmanager. Null if it is to be found on the PATH. */
+  alertmanager: string | null;
+  /** The path or command of vmalert. */
+  vmalert: string;
+  /** Also measure and print the project's goals. */
+  all: boolean;
+  /** How often the comparison runs each workload on each program. */
+  runs: number;
+  /** Multiplies the number of alerts, groups, silences, rules, and series in the comparison and in `sizing`. */
+  scale: number;
+  /** The workloads of the comparison. Null for all of them. */
+  only: readonly string[] | null;
+  /** Write the results into the documentation. */
+  write: boolean;
   /** Run the load only on the peer. */
   peerOnly: boolean;
   /** Run Tocsin's notifier on a Redis of its own, whose CPU is counted. */
@@ -36,10 +51,10 @@ export interface BenchOptions {
   aof: boolean;
   /** Numbers of alerts to measure with. Null: the default of the benchmark. */
   alerts: readonly number[] | null;
-  groups: readonly number[];
+  groups: readonly number[] | null;
   batches: readonly number[];
-  rules: readonly number[];
-  series: readonly number[];
+  rules: readonly number[] | null;
+  series: readonly number[] | null;
   /** Length of the history of metrics. */
   minutes: number;
   /** Number of concurrent HTTP connections. */
@@ -47,12 +62,20 @@ export interface BenchOptions {
   json: boolean;
 }
 
-export const USAGE = `npm run bench [-- BENCH [options]]
+export const USAGE = `npm run bench [-- options]
 
-Sends requests to a server on 127.0.0.1 and prints its CPU time, latency and memory. Without BENCH, it measures everything that
-has a goal, Tocsin and its peers in turns, and prints one table. That takes about an hour on a machine without other load.
+Compares Tocsin with Alertmanager and vmalert, in one process and with Redis. This takes about five minutes on two idle cores.
 
-BENCH
+  --peer PATH       the Alertmanager to compare with. Default: alertmanager or prometheus-alertmanager on the PATH
+  --vmalert PATH    the vmalert to compare with. Default: the one on the PATH
+  --only NAME,…     run only these workloads: ingest, groups, silences, start, rules
+  --runs N          how often to run each workload on each program. Default 3
+  --scale X         multiply the size of each workload, such as 0.1 for a quick trial
+  --write           write the table and the chart into the documentation
+  --all             also measure the project's own goals, which takes about an hour
+
+Other benchmarks: npm run bench -- BENCH [options]
+  sizing    memory and CPU time for up to 500 000 alerts and 50 000 groups, and for rules and series; takes --scale and --write
   ingest    POST /api/v2/alerts: first send, and re-sends with a later endsAt
   groups    groups due at the same time, each with one notification to a webhook
   read      GET /api/v2/alerts
@@ -73,10 +96,10 @@ BENCH
   metrics-store  100 000 series in memory, in the process of the benchmark: new series, samples, queries; no peer
   rules     10 000 rules without result and with one firing series each, then one rule with many; the peer is vmalert
 
-Options
-  --peer            run the same load on Debian's prometheus-alertmanager (rules: vmalert, push: Pushgateway), too, and print ratios
+Their options
+  --peer [PATH]     run the same load on Alertmanager (rules: vmalert, push: Pushgateway), too, and print ratios
   --peer-only       run the load only on the peer
-  --redis           run Tocsin's notifier with its own Redis (its CPU time is counted). Default: embedded state
+  --redis           run Tocsin's notifier with its own Redis (its CPU time and memory count). Default: embedded state
   --no-aof          run that Redis without an append-only file
   --alerts N,…      ingest: 10000,100000; read, inhibition, silences, page: 20000; restart: 10000;
                     rules: 0,1,1000,10000,50000, series of a rule (0 and 1: of each of 10 000)
@@ -92,18 +115,24 @@ Options
 /** Parses the command line. Throws an error with a message for the user. */
 export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
   const { values, positionals } = parseArgs({
-    args: [...args],
+    args: attachPeerPath(args),
     allowPositionals: true,
     options: {
-      peer: { type: 'boolean', default: false },
+      peer: { type: 'string' },
+      vmalert: { type: 'string', default: 'vmalert' },
+      all: { type: 'boolean', default: false },
+      runs: { type: 'string', default: '3' },
+      scale: { type: 'string', default: '1' },
+      only: { type: 'string' },
+      write: { type: 'boolean', default: false },
       'peer-only': { type: 'boolean', default: false },
       redis: { type: 'boolean', default: false },
       'no-aof': { type: 'boolean', default: false },
       alerts: { type: 'string' },
-      groups: { type: 'string', default: '1000,10000' },
+      groups: { type: 'string' },
       batch: { type: 'string', default: '64,256' },
-      rules: { type: 'string', default: '10000' },
-      series: { type: 'string', default: '100000' },
+      rules: { type: 'string' },
+      series: { type: 'string' },
       minutes: { type: 'string', default: '60' },
       connections: { type: 'string', default: '4' },
       json: { type: 'boolean', default: false },
@@ -112,24 +141,44 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
   });
   if (values.help) return 'help';
   const bench = BENCHES.find((name) => name === positionals[0]);
-  if (positionals.length > 1 || (bench === undefined && args.length > 0)) {
+  if (positionals.length > 1 || (bench === undefined && positionals.length > 0)) {
     throw new Error(`name one benchmark: ${BENCHES.join(', ')}`);
   }
+  const scale = Number(values.scale);
+  if (!(scale > 0 && scale <= 10)) throw new Error(`--scale: "${values.scale}" is not a number above 0 and up to 10`);
+  const hasGuide = bench === 'sizing' || (bench === undefined && values.only === undefined);
+  if (values.write && !hasGuide) throw new Error('--write works only for the complete comparison and for sizing');
   return {
     bench: bench ?? null,
-    peer: values.peer,
+    peer: values.peer !== undefined,
+    alertmanager: values.peer === undefined || values.peer === '' ? null : values.peer,
+    vmalert: values.vmalert,
+    all: values.all,
+    runs: numbers('--runs', values.runs, 100)[0] ?? 3,
+    scale,
+    only: values.only?.split(',') ?? null,
+    write: values.write,
     peerOnly: values['peer-only'],
     redis: values.redis,
     aof: !values['no-aof'],
     alerts: values.alerts === undefined ? null : numbers('--alerts', values.alerts, 1_000_000, 0),
-    groups: numbers('--groups', values.groups, 100_000),
+    groups: values.groups === undefined ? null : numbers('--groups', values.groups, 100_000),
     batches: numbers('--batch', values.batch, 10_000),
-    rules: numbers('--rules', values.rules, 100_000),
-    series: numbers('--series', values.series, 1_000_000),
+    rules: values.rules === undefined ? null : numbers('--rules', values.rules, 100_000),
+    series: values.series === undefined ? null : numbers('--series', values.series, 1_000_000),
     minutes: numbers('--minutes', values.minutes, 1_440)[0] ?? 60,
     connections: numbers('--connections', values.connections, 256)[0] ?? 4,
     json: values.json,
   };
+}
+
+/** Rewrites `--peer` and `--peer PATH` as `--peer=` and `--peer=PATH`, because `parseArgs` has no optional values. */
+function attachPeerPath(args: readonly string[]): string[] {
+  const at = args.indexOf('--peer');
+  if (at === -1) return [...args];
+  const next = args[at + 1];
+  const hasPath = next !== undefined && !next.startsWith('-') && !BENCHES.some((name) => name === next);
+  return hasPath ? args.toSpliced(at, 2, `--peer=${next}`) : args.with(at, '--peer=');
 }
 
 function numbers(flag: string, text: string, most: number, least = 1): number[] {

@@ -11,7 +11,7 @@ import { type CaseResult, type Values } from './report';
 const SERIES = 100_000;
 /** As many as Prometheus sends. */
 const REQUEST_SERIES = 2_000;
-const INTERVAL_MS = 15_000;
+export const SAMPLE_INTERVAL_MS = 15_000;
 
 /** In the first round, series are created and code is compiled. */
 const WARM_UP_ROUNDS = 2;
@@ -24,14 +24,14 @@ export const remoteWrite: BenchRun = (context) =>
     context.progress(`remote write every 15 s, ${WARM_UP_ROUNDS + ROUNDS} rounds`);
     await sender.sendEveryInterval(WARM_UP_ROUNDS);
     const byTarget = await cpuWhile(servers, SERIES * ROUNDS, () => sender.sendEveryInterval(ROUNDS));
-    const name = `remote write every 15 s for ${((WARM_UP_ROUNDS + ROUNDS) * INTERVAL_MS) / 60_000} min, a sample`;
+    const name = `remote write every 15 s for ${((WARM_UP_ROUNDS + ROUNDS) * SAMPLE_INTERVAL_MS) / 60_000} min, a sample`;
     return [{ name, byTarget, goals: { ratio: { 'CPU µs each': 0.4, 'peak MB': 1.5 } } }];
   });
 
 /** Samples of the last minutes at full speed, their size on disk, and a start with them after `kill -9`. */
 export const history: BenchRun = async (context) => {
   const results: CaseResult[] = [];
-  for (const series of context.options.series) results.push(...(await historyOf(context, series)));
+  for (const series of context.options.series ?? [100_000]) results.push(...(await historyOf(context, series)));
   return results;
 };
 
@@ -41,11 +41,8 @@ function historyOf(context: BenchContext, series: number): Promise<CaseResult[]>
     const sender = new SeriesSender(servers, connections, series);
     const what = `${series} series, ${minutes} min`;
     context.progress(`${what} of samples at full speed`);
-    const endMs = Date.now();
-    const rounds = (minutes * 60_000) / INTERVAL_MS;
-    const sent = await cpuWhile(servers, series * rounds, async () => {
-      for (let round = rounds; round > 0; round--) await sender.send(endMs - round * INTERVAL_MS);
-    });
+    const rounds = (minutes * 60_000) / SAMPLE_INTERVAL_MS;
+    const sent = await cpuWhile(servers, series * rounds, () => sender.sendPast(rounds));
     context.progress('waiting until full logs are compressed');
     for (const server of servers) await server.compressed();
     const disk = new Map(servers.map((one) => [one.name, { 'disk bytes': one.diskBytes() / (series * rounds) }]));
@@ -57,6 +54,26 @@ function historyOf(context: BenchContext, series: number): Promise<CaseResult[]>
       { name: 'start after kill -9 with them', byTarget: started, goals: { ratio: { 'CPU s': 0.25, seconds: 0.25 } } },
       { name: 'disk, a sample', byTarget: disk, goals: { value: { 'disk bytes': 2 } } },
     ];
+  });
+}
+
+/** Sends `--minutes` of samples to Tocsin at full speed, and returns what it used until it had compressed them. */
+export function measureHistory(
+  context: BenchContext,
+  series: number,
+): Promise<{ cpuSeconds: number; peakBytes: number; diskBytes: number }> {
+  return withMetricsServers(context, {}, async (servers) => {
+    const server = servers[0]!;
+    const { minutes, connections } = context.options;
+    context.progress(`${series} series, ${minutes} min of samples`);
+    const cpuBefore = cpuSeconds(server.pid);
+    await new SeriesSender(servers, connections, series).sendPast((minutes * 60_000) / SAMPLE_INTERVAL_MS);
+    await server.compressed();
+    return {
+      cpuSeconds: cpuSeconds(server.pid) - cpuBefore,
+      peakBytes: memoryUse(server.pid).peakBytes,
+      diskBytes: server.diskBytes(),
+    };
   });
 }
 
@@ -87,8 +104,14 @@ class SeriesSender {
     const startMs = performance.now();
     for (let round = 1; round <= rounds; round++) {
       await this.send(Date.now());
-      await sleep(startMs + round * INTERVAL_MS - performance.now());
+      await sleep(startMs + round * SAMPLE_INTERVAL_MS - performance.now());
     }
+  }
+
+  /** Sends the samples of the last intervals at full speed, oldest first. */
+  async sendPast(rounds: number): Promise<void> {
+    const endMs = Date.now();
+    for (let round = rounds; round > 0; round--) await this.send(endMs - round * SAMPLE_INTERVAL_MS);
   }
 
   /** Sends a sample of each series. */

@@ -78,7 +78,7 @@ function formatNumber(value: number | undefined): string {
 }
 
 /** `texts`: number of columns with text. The others have numbers. */
-function align(rows: readonly string[][], texts: number): string[] {
+export function align(rows: readonly string[][], texts: number): string[] {
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
   return rows.map((row) =>
     row

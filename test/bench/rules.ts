@@ -1,9 +1,6 @@
-import { freePort } from '@tocsin/common/testing/free-port';
-import { RunningProcess } from '../support/process';
-import { TempDirectory } from '../support/temp-directory';
-import { startEvaluator } from '../support/tocsin';
-import { sleep, waitFor } from '../support/wait-for';
+import { sleep } from '../support/wait-for';
 import { type BenchContext, type BenchRun } from './bench-case';
+import { createVmalertTarget, type Evaluator, type EvaluatorTarget, TOCSIN_EVALUATOR } from './evaluator-target';
 import { percentile } from './measure';
 import { type CaseResult, type Goals, type Values } from './report';
 import { StubProcess } from './stub-process';
@@ -23,22 +20,14 @@ export interface RulesCase {
   readonly series: number;
 }
 
-/** A running evaluator that queries the stub. */
-interface Evaluator {
-  readonly process: RunningProcess;
-  stop(): Promise<void>;
-}
-
-type Start = (rules: string, stubUrl: string) => Promise<Evaluator>;
-
 /** CPU time of rules: queries, alert states, sent alerts and written series. That of the datasource is not counted. */
 export const rules: BenchRun = async (context) => {
   const results: CaseResult[] = [];
   for (const one of casesOf(context)) {
     const byTarget = new Map<string, Values>();
-    for (const [target, start] of targetsOf(context)) {
-      context.progress(`${one.name}: ${target}`);
-      byTarget.set(target, await measure(one, start));
+    for (const target of targetsOf(context)) {
+      context.progress(`${one.name}: ${target.name}`);
+      byTarget.set(target.name, await measure(one, target));
     }
     results.push({ name: one.name, byTarget, goals: goalsOf(one) });
   }
@@ -59,18 +48,17 @@ function goalsOf({ rules: count, series }: RulesCase): Goals {
   return { ratio: { 'CPU s per 10k': 0.1 } };
 }
 
-function targetsOf({ options }: BenchContext): (readonly [string, Start])[] {
-  const ours = ['tocsin', startOurs] as const;
-  const peer = ['vmalert', startPeer] as const;
-  if (options.peerOnly) return [peer];
-  return options.peer ? [ours, peer] : [ours];
+function targetsOf({ options }: BenchContext): EvaluatorTarget[] {
+  if (!options.peer && !options.peerOnly) return [TOCSIN_EVALUATOR];
+  const peer = createVmalertTarget(options.vmalert);
+  return options.peerOnly ? [peer] : [TOCSIN_EVALUATOR, peer];
 }
 
-async function measure(one: RulesCase, start: Start): Promise<Values> {
+async function measure(one: RulesCase, target: EvaluatorTarget): Promise<Values> {
   const stub = await StubProcess.start();
   let evaluator: Evaluator | null = null;
   try {
-    evaluator = await start(ruleFile(one), stub.url);
+    evaluator = await target.start(ruleFile(one), stub.url);
     const started = { cpu: evaluator.process.cpuSeconds(), ...evaluator.process.memory() };
     await sleep(1.5 * INTERVAL_MS);
     await stub.take();
@@ -98,7 +86,7 @@ async function measure(one: RulesCase, start: Start): Promise<Values> {
   }
 }
 
-export function ruleFile({ groups, rules: count, series }: RulesCase): string {
+export function ruleFile({ groups, rules: count, series }: Omit<RulesCase, 'name'>, intervalMs = INTERVAL_MS): string {
   const groupTexts = Array.from({ length: groups }, (_, group) => {
     const ruleTexts = Array.from({ length: count }, (__, at) => {
       const rule = group * count + at;
@@ -112,42 +100,8 @@ export function ruleFile({ groups, rules: count, series }: RulesCase): string {
     });
     return `
   - name: group-${group}
-    interval: ${INTERVAL_MS / 1000}s
+    interval: ${intervalMs / 1000}s
     rules:${ruleTexts.join('')}`;
   });
   return `groups:${groupTexts.join('')}\n`;
-}
-
-async function startOurs(text: string, stubUrl: string): Promise<Evaluator> {
-  return startEvaluator({
-    rules: text,
-    datasourceUrl: stubUrl,
-    startLimitMs: 120_000,
-    flags: [`--notifier.url=${stubUrl}`, `--remote-write.url=${stubUrl}/api/v1/write`],
-  });
-}
-
-async function startPeer(text: string, stubUrl: string): Promise<Evaluator> {
-  const folder = new TempDirectory();
-  const address = `127.0.0.1:${await freePort()}`;
-  const process = await RunningProcess.spawn({
-    command: 'vmalert',
-    args: [
-      `-rule=${folder.write('rules.yml', text)}`,
-      `-httpListenAddr=${address}`,
-      ...['datasource', 'notifier', 'remoteWrite'].map((name) => `-${name}.url=${stubUrl}`),
-      '-rule.resendDelay=1m',
-      '-remoteWrite.maxQueueSize=1000000',
-    ],
-  });
-  await waitFor('vmalert to be ready', async () => (await fetch(`http://${address}/health`)).ok, {
-    limitMs: 120_000,
-  });
-  return {
-    process,
-    stop: async () => {
-      await process.kill();
-      await folder.stop();
-    },
-  };
 }

@@ -26,7 +26,7 @@ export const silences: BenchRun = (context) =>
     name: (count) => `${SILENCES} silences, ${count} alerts`,
     config,
     measure,
-    goals: { ratio: { 'CPU s': 0.03, 'CPU ms per silence': 1 } },
+    goals: { ratio: { 'CPU s': 0.03 } },
   });
 
 /** CPU time from the first alert until every group was notified and the server is idle. */
@@ -34,7 +34,7 @@ async function measure({ server, sender, sink }: Running, count: number): Promis
   await warmUp(sender, sink);
   await settle(server);
   const idle = server.cpu();
-  await sender.silence(Array.from({ length: SILENCES }, (_, n) => silence(n, count)));
+  await sender.silence(Array.from({ length: SILENCES }, (_, n) => buildSilence(n, count)));
   await settle(server);
 
   const before = server.cpu();
@@ -83,7 +83,7 @@ const SILENCED = '/api/v2/alerts?active=false&silenced=true&inhibited=false&unpr
 
 /** Two regular expressions and a negative matcher each; about half of the alerts are silenced. A fifth of the silences
  *  have no regular expression with a fixed prefix that few alerts share, so an index of prefixes does not help. */
-function silence(n: number, alerts: number): PostableSilence {
+export function buildSilence(n: number, alerts: number): PostableSilence {
   const nowMs = Date.now();
   const { labels } = realisticAlert((n * 7) % alerts, { startsAtMs: nowMs, endsAtMs: nowMs });
   const { alertname = '', namespace = '', pod = '', instance = '' } = labels;

@@ -1,13 +1,15 @@
 import { Alertmanager } from '../support/alertmanager';
-import { type MemoryUse } from '../support/process-usage';
+import { childCpuSeconds, type MemoryUse } from '../support/process-usage';
+import { type RunningProcess } from '../support/process';
 import { startOwnRedis } from '../support/redis';
-import { startNotifier, startStandalone } from '../support/tocsin';
+import { startNotifier } from '../support/tocsin';
 import { type BenchOptions } from './options';
+import { findAlertmanager } from './programs';
 
-/** CPU time so far, seconds. */
+/** The CPU time used so far, in seconds. */
 export interface CpuTime {
   server: number;
-  /** 0 where there is no Redis. */
+  /** Zero if there is no Redis. */
   redis: number;
 }
 
@@ -15,64 +17,85 @@ export interface CpuTime {
 export interface Server {
   readonly url: string;
   cpu(): CpuTime;
+  /** Returns the memory of the server and its Redis together. */
   memory(): MemoryUse;
+  /** Returns Redis's share of `memory`, which is zero if there is no Redis. */
+  redisMemory(): MemoryUse;
   kill(): Promise<unknown>;
   restart(): Promise<void>;
   stop(): Promise<void>;
 }
 
-/** A kind of server. Each case starts a new one. */
+/** A kind of server. Each measurement starts a new one. */
 export interface Target {
   readonly name: string;
   start(config: string): Promise<Server>;
 }
 
-/** Tocsin first, then the peer if requested. They never run at the same time. */
+/** What Tocsin's and Alertmanager's test helpers have in common. */
+type Program = Pick<Server, 'url' | 'kill' | 'restart' | 'stop'> & { readonly process: RunningProcess };
+
+const NO_MEMORY: MemoryUse = { rssBytes: 0, peakBytes: 0 };
+
+/** `tocsin notifier` with its state on disk. It does Alertmanager's job and nothing else, unlike `tocsin standalone`. */
+export const TOCSIN: Target = {
+  name: 'tocsin',
+  start: async (config) => toServer(await startNotifier({ config })),
+};
+
+/** Returns Tocsin first, then the peer if the options ask for it. */
 export function targets(options: BenchOptions): Target[] {
-  const ours: Target = options.redis
-    ? { name: 'tocsin+redis', start: (config) => startDistributed(config, options.aof) }
-    : { name: 'tocsin', start: startOnDisk };
-  const peer: Target = { name: 'alertmanager', start: startPeer };
-  if (options.peerOnly) return [peer];
-  return options.peer ? [ours, peer] : [ours];
+  const ours = options.redis ? createRedisTarget(options) : TOCSIN;
+  if (!options.peer && !options.peerOnly) return [ours];
+  const peer = createAlertmanagerTarget(options);
+  return options.peerOnly ? [peer] : [ours, peer];
 }
 
-async function startOnDisk(config: string): Promise<Server> {
-  const tocsin = await startStandalone({ config });
+export function createAlertmanagerTarget(options: BenchOptions): Target {
   return {
-    url: tocsin.url,
-    cpu: () => ({ server: tocsin.process.cpuSeconds(), redis: 0 }),
-    memory: () => tocsin.process.memory(),
-    kill: () => tocsin.kill(),
-    restart: () => tocsin.restart(),
-    stop: () => tocsin.stop(),
+    name: 'alertmanager',
+    start: async (config) => toServer(await Alertmanager.start(config, [], findAlertmanager(options))),
   };
 }
 
-async function startDistributed(config: string, aof: boolean): Promise<Server> {
-  const redis = await startOwnRedis(['--appendonly', aof ? 'yes' : 'no']);
-  const tocsin = await startNotifier({ config, redis });
+/** Returns `tocsin notifier` with a Redis of its own. */
+export function createRedisTarget({ aof }: BenchOptions): Target {
+  return { name: 'tocsin+redis', start: (config) => startWithRedis(config, aof) };
+}
+
+async function startWithRedis(config: string, hasAppendOnlyFile: boolean): Promise<Server> {
+  const redis = await startOwnRedis(['--appendonly', hasAppendOnlyFile ? 'yes' : 'no']);
+  const redisProcess = redis.process!;
+  const notifier = await startNotifier({ config, redis }).catch(async (error: unknown) => {
+    await redis.stop();
+    throw error;
+  });
   return {
-    url: tocsin.url,
-    cpu: () => ({ server: tocsin.process.cpuSeconds(), redis: redis.process?.cpuSeconds() ?? 0 }),
-    memory: () => tocsin.process.memory(),
-    kill: () => tocsin.kill(),
-    restart: () => tocsin.restart(),
-    async stop() {
-      await tocsin.stop();
-      await redis.stop();
-    },
+    ...toServer(notifier),
+    // Redis rewrites its append-only file in a child process.
+    cpu: () => ({ server: countCpuSeconds(notifier.process), redis: countCpuSeconds(redisProcess) }),
+    memory: () => addMemory(notifier.process.memory(), redisProcess.memory()),
+    redisMemory: () => redisProcess.memory(),
+    stop: () => notifier.stop().finally(() => redis.stop()),
   };
 }
 
-async function startPeer(config: string): Promise<Server> {
-  const peer = await Alertmanager.start(config);
+function toServer(program: Program): Server {
   return {
-    url: peer.url,
-    cpu: () => ({ server: peer.process.cpuSeconds(), redis: 0 }),
-    memory: () => peer.process.memory(),
-    kill: () => peer.kill(),
-    restart: () => peer.restart(),
-    stop: () => peer.stop(),
+    url: program.url,
+    cpu: () => ({ server: countCpuSeconds(program.process), redis: 0 }),
+    memory: () => program.process.memory(),
+    redisMemory: () => NO_MEMORY,
+    kill: () => program.kill(),
+    restart: () => program.restart(),
+    stop: () => program.stop(),
   };
+}
+
+function countCpuSeconds(process: RunningProcess): number {
+  return process.cpuSeconds() + childCpuSeconds(process.pid);
+}
+
+function addMemory(a: MemoryUse, b: MemoryUse): MemoryUse {
+  return { rssBytes: a.rssBytes + b.rssBytes, peakBytes: a.peakBytes + b.peakBytes };
 }

@@ -19,12 +19,13 @@ export class Alertmanager {
   private constructor(
     private readonly folder: TempDirectory,
     private readonly flags: readonly string[],
+    private readonly program: string,
   ) {}
 
-  static async start(config: string, flags: readonly string[] = []): Promise<Alertmanager> {
+  static async start(config: string, flags: readonly string[] = [], program = COMMAND): Promise<Alertmanager> {
     const folder = new TempDirectory();
     folder.write('alertmanager.yml', config);
-    const peer = new Alertmanager(folder, flags);
+    const peer = new Alertmanager(folder, flags, program);
     await peer.startProcess();
     return peer;
   }
@@ -54,7 +55,7 @@ export class Alertmanager {
 
   private async startProcess(): Promise<void> {
     this.process = await RunningProcess.start({
-      command: COMMAND,
+      command: this.program,
       args: [
         `--config.file=${this.folder.file('alertmanager.yml')}`,
         `--storage.path=${this.folder.file('data')}`,

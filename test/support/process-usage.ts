@@ -3,12 +3,22 @@ import { readFileSync } from 'node:fs';
 /** Clock ticks a second in /proc/<pid>/stat; 100 on every Linux that matters here. */
 const TICKS_PER_SECOND = 100;
 
-/** CPU time a process has used so far in all its threads, user and system, seconds. */
+/** Returns the user and system CPU time that all threads of a process have used so far, in seconds. */
 export function cpuSeconds(pid: number): number {
-  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-  // The second field is the program's name in brackets and may hold spaces; count from behind it.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  const fields = readStat(pid);
   return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
+}
+
+/** Returns the CPU time of the children of a process that have exited, in seconds. */
+export function childCpuSeconds(pid: number): number {
+  const fields = readStat(pid);
+  return (Number(fields[13]) + Number(fields[14])) / TICKS_PER_SECOND;
+}
+
+/** Returns the fields of /proc/<pid>/stat after the program's name, which may contain spaces. */
+function readStat(pid: number): string[] {
+  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+  return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 }
 
 /** How long the main thread of a process was runnable while other processes used all CPUs, ms. 0 if the system does not

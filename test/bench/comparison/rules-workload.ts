@@ -1,0 +1,56 @@
+import { Started } from '../../support/started';
+import { waitFor } from '../../support/wait-for';
+import { createVmalertTarget, type EvaluatorTarget, TOCSIN_EVALUATOR } from '../evaluator-target';
+import { formatCount, scaleCount } from '../figures';
+import { MIB } from '../measure';
+import { ruleFile } from '../rules';
+import { StubProcess } from '../stub-process';
+import { type Workload } from './workload';
+
+const GROUPS = 200;
+const RULES_PER_GROUP = 50;
+const ALERTS_PER_RULE = 10;
+const INTERVAL_MS = 5_000;
+
+/** The first evaluation creates the alerts, and the second one replaces their values. */
+const ROUNDS = 2;
+const EVALUATED_LIMIT_MS = 600_000;
+
+/** Returns the workload that compares the evaluator with vmalert. */
+export function createRulesWorkload(vmalert: string, scale: number): Workload<'cpu' | 'memory'> {
+  const groups = scaleCount(GROUPS, scale);
+  const rules = `${formatCount(groups * RULES_PER_GROUP)} rules with ${ALERTS_PER_RULE} alerts each`;
+  return {
+    name: 'rules',
+    figures: {
+      cpu: { label: `Evaluate ${rules} (vmalert), CPU time`, unit: 's' },
+      memory: { label: `Peak memory with ${rules} (vmalert)`, unit: 'MiB', goals: { tocsin: 0.9 } },
+    },
+    measurements: new Map([
+      ['peer', () => evaluateRules(createVmalertTarget(vmalert), groups)],
+      ['tocsin', () => evaluateRules(TOCSIN_EVALUATOR, groups)],
+    ]),
+  };
+}
+
+/** Returns the mean CPU seconds for one evaluation of all rules, and the peak memory in MiB. */
+async function evaluateRules(target: EvaluatorTarget, groups: number): Promise<{ cpu: number; memory: number }> {
+  const started = new Started();
+  try {
+    const stub = await started.add(StubProcess.start());
+    const text = ruleFile({ groups, rules: RULES_PER_GROUP, series: ALERTS_PER_RULE }, INTERVAL_MS);
+    const { process } = await started.add(target.start(text, stub.url));
+    const rules = groups * RULES_PER_GROUP;
+    const cpuBefore = process.cpuSeconds();
+    let evaluations = 0;
+    const isDone = async () => {
+      evaluations += (await stub.take()).evaluations;
+      return evaluations >= ROUNDS * rules;
+    };
+    await waitFor(`${ROUNDS} evaluations of each rule`, isDone, { limitMs: EVALUATED_LIMIT_MS, everyMs: 100 });
+    const cpuSeconds = process.cpuSeconds() - cpuBefore;
+    return { cpu: (cpuSeconds / evaluations) * rules, memory: process.memory().peakBytes / MIB };
+  } finally {
+    await started.stopAll();
+  }
+}
