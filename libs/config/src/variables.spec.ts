@@ -35,7 +35,6 @@ describe('replaceVariables', () => {
     ['that are numbers', 'a: ${PORT}', 8080],
     ['that are numbers in quotes', 'a: "${PORT}"', '8080'],
     ['that are booleans', 'a: ${ON}', true],
-    ['that are empty', 'a: x${EMPTY}', 'x'],
   ])('replaces variables %s', (_, yaml, a) => expect(read(yaml)).toMatchObject({ a }));
 
   it.each([
@@ -49,6 +48,7 @@ describe('replaceVariables', () => {
   ])('leaves names %s', (_, yaml, a) => expect(read(yaml)).toEqual({ a }));
 
   it.each([
+    ['a: x${EMPTY}', '1:4 environment variable EMPTY is empty: give it a value'],
     ['a: ${EMPTY}', '1:4 environment variable EMPTY is empty: give it a value'],
     [
       'a: Bearer ${QUOTED}',

@@ -3,7 +3,7 @@ import { quote } from '@tocsin/go/text/quote';
 import { isScalar, parse, type Scalar, visit } from 'yaml';
 import { YAML_OPTIONS } from './parse-yaml';
 import { isInQuotes, quotesMessage } from './variable-values';
-import { sourceText, type YamlDocument, type YamlFinding } from './yaml-document';
+import { type Position, sourceText, type YamlDocument, type YamlFinding } from './yaml-document';
 
 /** Values of environment variables by name. */
 export type Variables = Readonly<Record<string, string | undefined>>;
@@ -36,6 +36,8 @@ export function unmaskReferences(text: string): string {
 export interface VariableFinding extends YamlFinding {
   /** True if the variable is not set, and false if it has a value that is probably a mistake. */
   readonly isMissing: boolean;
+  /** Whether this finding replaces other errors about the same value. False for an empty part of a text, which may be intended. */
+  readonly isCause: boolean;
 }
 
 /** Replaces the references in all values of a document. Finds variables that are not set, are empty, or are in quotes. */
@@ -46,17 +48,17 @@ export function replaceVariables(document: YamlDocument, variables: Variables): 
     if (!masked.includes(MASKS['{']!)) return;
     const written = unmaskReferences(masked);
     const text = withValues(written, variables, (name, reference, value) => {
-      const report = (message: string): void =>
+      const report = (message: string, isCause = true): void =>
         void findings.push({
           ...document.position(scalar.range?.[0] ?? 0),
           path: [],
           message,
           isMissing: value === undefined,
+          isCause,
         });
       if (value === undefined) report(missingMessage(name, reference, variables));
       else if (isInQuotes(value)) report(quotesMessage(name));
-      // An empty variable inside a longer string may be intentional.
-      else if (value === '' && written === reference) report(`environment variable ${name} is empty: ${EMPTY_ADVICE}`);
+      else if (value === '') report(`environment variable ${name} is empty: ${EMPTY_ADVICE}`, written === reference);
     });
     scalar.source = text;
     scalar.value = scalar.type === 'PLAIN' && /^[\w.+-]+$/.test(text) ? parse(text, YAML_OPTIONS) : text;
@@ -65,6 +67,41 @@ export function replaceVariables(document: YamlDocument, variables: Variables): 
   if (isScalar(node)) replaceIn(node);
   else if (node !== null) visit(node, { Scalar: (_, scalar) => replaceIn(scalar) });
   return findings;
+}
+
+/** A YAML value, or one word of it. */
+const WORD = /[^\s,[]+/g;
+const BARE_REFERENCE = /^["']?\$[A-Z][A-Z\d_]+["'\]}]*$/;
+
+/**
+ * Appends `VARIABLE_NOT_REPLACED` to each error that points at a word with `${NAME}`, `%{NAME}`, or `$NAME`.
+ *
+ * The file's text decides, because an error may shorten the value or leave it out, as YAML syntax errors do. If variables are replaced, pass
+ * the text from `maskReferences`, in which only `$NAME` is left. `inFile` maps a position in the text to the one that errors have.
+ */
+export function blameVariables(
+  errors: readonly YamlFinding[],
+  text: string,
+  inFile: (at: Position) => Position = (at) => at,
+): YamlFinding[] {
+  const columnsByLine = new Map<string, { from: number; to: number }[]>();
+  const toKey = ({ file, line }: Position): string => `${line} ${file ?? ''}`;
+  for (const [index, line] of text.split('\n').entries()) {
+    if (!/[$%]/.test(line)) continue;
+    for (const { 0: word, index: offset } of line.matchAll(WORD)) {
+      if (!/[$%]\{[A-Za-z_]\w*\}/.test(word) && !BARE_REFERENCE.test(word)) continue;
+      const start = inFile({ line: index + 1, column: offset + 1 });
+      const columns = columnsByLine.get(toKey(start)) ?? [];
+      columns.push({ from: start.column, to: start.column + word.length });
+      columnsByLine.set(toKey(start), columns);
+    }
+  }
+  return errors.map((error) => {
+    const columns = columnsByLine.get(toKey(error)) ?? [];
+    const isAtVariable = columns.some(({ from, to }) => error.column >= from && error.column < to);
+    if (!isAtVariable || error.message.endsWith(VARIABLE_NOT_REPLACED)) return error;
+    return { ...error, message: `${error.message}: ${VARIABLE_NOT_REPLACED}` };
+  });
 }
 
 function missingMessage(name: string, reference: string, variables: Variables): string {

@@ -4,6 +4,7 @@ import { decodeDocument, type Decoder } from '@tocsin/config/decode';
 import { filesMatching } from '@tocsin/config/file-pattern.loader';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { readTextFile } from '@tocsin/config/text-file.loader';
+import { blameVariables } from '@tocsin/config/variables';
 import { byPosition, findingText, type YamlDocument, type YamlFinding } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { type HttpConfig, resolveFile, resolveHttpFiles } from '@tocsin/http/client/http-config';
@@ -80,7 +81,7 @@ function decodeFile<T>(
   const parsed = parseYaml(text);
   const decoded = parsed.ok ? decodeDocument(parsed.document, decoder) : parsed;
   if (parsed.ok && decoded.ok) return { ...decoded, document: parsed.document };
-  const findings = decoded.ok ? [] : decoded.findings;
+  const findings = decoded.ok ? [] : blameVariables(decoded.findings, text);
   return { ok: false, errors: findings.map((finding) => findingText(file, withVariableAdvice(finding))) };
 }
 

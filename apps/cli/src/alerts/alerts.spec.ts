@@ -59,6 +59,7 @@ describe('tocsin alert add', () => {
     notifier.stop();
     const { code, err } = await notifier.tocsin('alert', 'add', 'X');
     expect([code, err]).toEqual([1, expect.stringMatching(/^tocsin: error: cannot reach .*: connection refused/)]);
+    expect(err).toContain('; check that Tocsin is running at this address, or set --notifier.url');
   });
 
   it('reports an invalid URL', async () => {

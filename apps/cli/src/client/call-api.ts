@@ -57,10 +57,18 @@ export async function callEvaluator<Data>(flags: FlagValues, call: CliRequest): 
 }
 
 /** Calls the server that `urlFlag` names; returns the text of its response. */
-export function callServer(flags: FlagValues, call: CliRequest, urlFlag = 'notifier.url'): Promise<string> {
+export async function callServer(flags: FlagValues, call: CliRequest, urlFlag = 'notifier.url'): Promise<string> {
   const options = { timeoutMs: flags.durationMs('timeout'), httpConfigFile: flags.text('http.config.file') };
-  return callApi(flags.text(urlFlag), call, options);
+  try {
+    return await callApi(flags.text(urlFlag), call, options);
+  } catch (error) {
+    if (!(error instanceof UnreachableError)) throw error;
+    throw new UsageError(`${error.message}; check that Tocsin is running at this address, or set --${urlFlag}`);
+  }
 }
+
+/** A request that got no HTTP response. */
+class UnreachableError extends UsageError {}
 
 /** Throws a `UsageError` with the server's message if the status is not 2xx. */
 export async function callApi(baseUrl: string, call: CliRequest, options: CallOptions): Promise<string> {
@@ -80,7 +88,7 @@ export async function callApi(baseUrl: string, call: CliRequest, options: CallOp
     maxBodyBytes: MAX_RESPONSE_BYTES,
   });
   await client.close();
-  if (response.kind === 'error') throw new UsageError(`cannot reach ${url.origin}: ${response.message}`);
+  if (response.kind === 'error') throw new UnreachableError(`cannot reach ${url.origin}: ${response.message}`);
   if (isSuccess(response.status) && !isHtml(response)) return response.body;
   const waitMs = response.status === 429 ? retryAfter(response, machineClock.nowMs()) : null;
   const advice = waitMs === null ? '' : `; try again in ${Math.ceil(waitMs / 1000)} s`;

@@ -51,6 +51,7 @@ describe('parseFlags', () => {
 
   it.each([
     ['an unknown flag', ['--x'], "unknown long flag '--x', try --help"],
+    ['a misspelled flag', ['--config-file=a'], "unknown long flag '--config-file', did you mean --config.file?"],
     ['an unknown flag with a value', ['--x=1'], "unknown long flag '--x', try --help"],
     [
       'the negation of a flag that is not a switch',

@@ -84,6 +84,8 @@ describe('tocsin check config, for a prometheus.yml', () => {
     ["params: {token: ['${TOKEN}']}", 0, VARIABLE],
     ["relabel_configs: [{target_label: __address__, replacement: '${PROBER}:9115'}]", 0, VARIABLE],
     ["scrape_interval: '${INTERVAL}'", 1, VARIABLE],
+    ["sample_limit: '${A_LONG_SAMPLE_LIMIT}'", 1, VARIABLE],
+    ['static_configs: [{targets: [${TARGET}]}]', 1, VARIABLE],
     [target('a:1, b:2'), 0, 'write one HOST:PORT for each target'],
     [target('a:1/m?x=1'), 1, "write targets: ['a:1'], metrics_path: /m, what follows ? into params"],
     [target('https://a'), 1, "write targets: ['a'], scheme: https\n"],

@@ -4,6 +4,7 @@ import { decodeInSlices } from '@tocsin/config/decode-in-slices';
 import { findPlaceholders } from '@tocsin/config/find-placeholders';
 import { type ParsedYaml, type ParseOptions, parseYamlDocuments } from '@tocsin/config/parse-yaml';
 import {
+  blameVariables,
   maskReferences,
   replaceVariables,
   unmaskReferences,
@@ -79,7 +80,8 @@ export function* decodeConfig(
       ? { ok: false as const, findings: invalid }
       : yield* readDocuments(main.document, extensions.document, onCall.document, matcherMode, variables);
   if (read.ok) return read;
-  return { ok: false, findings: read.findings.map((finding) => explained(finding, variables !== null)) };
+  const errors = blameVariables(read.findings, masked, inFile);
+  return { ok: false, findings: errors.map((error) => explained(error, variables !== null)) };
 }
 
 /** The document of an added file. Empty ones do not count, such as that behind a `---` at the end. Like Alertmanager, we read one
@@ -133,7 +135,7 @@ function* readDocuments(
   const file = yield* decodeInSlices(configDecoder({ matcherMode, onWarning }), decoding);
   const invalid = [...misplaced, ...decoding.findings(), ...checkSections(decoding, people)];
   // A value without its variable, or with its quotes, is often invalid, too.
-  const others = invalid.filter((finding) => !ofVariables.some((one) => byPosition(one, finding) === 0));
+  const others = invalid.filter((finding) => !ofVariables.some((one) => one.isCause && byPosition(one, finding) === 0));
   const explain = (finding: YamlFinding) => (onCall === null ? finding : explainContact(finding, onCall));
   if (invalid.length > 0 || ofVariables.some(({ isMissing }) => isMissing) || file === undefined) {
     return { ok: false, findings: [...ofVariables, ...others.map(explain)].sort(byPosition) };

@@ -1,5 +1,6 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { runAtOnce } from '@tocsin/common/time/slices';
 import type { Variables } from '@tocsin/config/variables';
 import { findingLines, type YamlFinding } from '@tocsin/config/yaml-document';
@@ -223,10 +224,49 @@ receivers:
     expect(loaded.ok ? [] : texts(loaded.findings)).toEqual([error]);
   });
 
+  const withEntry = (entry: string): string => `route: {receiver: team}\nreceivers:\n- name: team\n  ${entry}\n`;
+
+  it.each([
+    'telegram_configs:\n  - bot_token: a\n    chat_id: ${TELEGRAM_CHAT_ID}',
+    'telegram_configs: [{bot_token: a, chat_id: ${TELEGRAM_CHAT_ID}}]',
+    'telegram_configs: [{bot_token: a, chat_id: $TELEGRAM_CHAT_ID}]',
+    'webhook_configs: [{url: "http://a/", send_resolved: "%{SEND_RESOLVED}"}]',
+    'webhook_configs:\n  - url: https://${HOST}:${PORT}/',
+    'webhook_configs: ${ALL_OF_THE_WEBHOOKS}',
+  ])('names --config.expand-env for %j', async (entry) => {
+    const loaded = await readConfig(withEntry(entry), '/', { matcherMode: 'fallback' });
+    expect(loaded.ok ? [] : texts(loaded.findings)).toEqual([expect.stringMatching(/ --config\.expand-env$/)]);
+  });
+
+  it('names --config.expand-env for a variable in the on-call file', async () => {
+    const onCall = 'escalation_policies:\n  team:\n    steps: ${ALL_OF_THE_STEPS}\n';
+    const onCallFile = `${testDirectory()}/oncall.yml`;
+    writeFileSync(onCallFile, onCall);
+    const loaded = await readConfig(withEntry(''), '/', { matcherMode: 'fallback', onCallFile });
+    expect(loaded.ok ? [] : texts(loaded.findings)).toContainEqual(
+      expect.stringMatching(/^3:12 .* --config\.expand-env$/),
+    );
+  });
+
+  it("doesn't blame a variable for another mistake on its line", async () => {
+    const entry = 'telegram_configs: [{bot_token: "${TOKEN}", chat_id: abc}]';
+    const loaded = await readConfig(withEntry(entry), '/', { matcherMode: 'fallback' });
+    expect(loaded.ok ? [] : texts(loaded.findings)).toEqual(['4:55 expected a whole number, got "abc"']);
+  });
+
+  it('still reports an invalid value of which an empty variable is a part', async () => {
+    const entry = 'webhook_configs: [{url: "${PREFIX}example.org"}]';
+    const loaded = await readConfig(withEntry(entry), '/', { matcherMode: 'fallback', variables: { PREFIX: '' } });
+    expect(loaded.ok ? [] : texts(loaded.findings)).toEqual([
+      expect.stringContaining('PREFIX is empty'),
+      expect.stringContaining('unsupported scheme'),
+    ]);
+  });
+
   it('leaves them as they are by default', async () => {
     const loaded = await readConfig(text.replace(/(\$\{\w+\}),/, "'$1',"), '/', { matcherMode: 'fallback' });
     expect(loaded.ok ? [] : texts(loaded.findings)).toEqual([
-      '2:19 undefined receiver "%{TEAM}" used in route',
+      expect.stringMatching(/^2:19 undefined receiver "%\{TEAM\}" .* without --config\.expand-env$/),
       expect.stringMatching(/^5:\d+ unsupported scheme .* not replaced in this file without --config\.expand-env$/),
     ]);
   });

@@ -71,7 +71,7 @@ describe('parseExternalUrl', () => {
 
   it.each([
     ['ftp://am.example/', `"ftp://am.example/": invalid "ftp" scheme, only 'http' and 'https' are supported`],
-    ['am.example', '"am.example" is not a URL'],
+    ['am.example', '"am.example" is not a URL; write it as in --web.external-url=https://alerts.example.org'],
     ['"http://am.example"', 'URL must not begin or end with quotes'],
   ])('refuses %s', (externalUrl, reason) => {
     const error = `failed to determine external URL: ${reason}`;

@@ -77,7 +77,10 @@ export function parseExternalUrl(options: {
     error: `failed to determine external URL: ${reason}`,
   });
   if (/^["']|["']$/.test(text)) return refused('URL must not begin or end with quotes');
-  if (!URL.canParse(text)) return refused(`${JSON.stringify(text)} is not a URL`);
+  if (!URL.canParse(text))
+    return refused(
+      `${JSON.stringify(text)} is not a URL; write it as in --web.external-url=https://alerts.example.org`,
+    );
   const url = new URL(text);
   if (url.protocol !== 'http:' && url.protocol !== 'https:') {
     return refused(
