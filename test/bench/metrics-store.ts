@@ -54,7 +54,7 @@ class FilledStore {
     const labels = Array.from({ length: SERIES }, (_, number) => labelsOf(number));
     const before = usedMemory();
     const cpu = cpuOf(() => {
-      for (const one of labels) this.series.push(this.store.seriesOf(one)!);
+      for (const one of labels) this.series.push(this.store.getOrCreateSeries(one)!);
     });
     return { 'CPU µs each': cpu / SERIES, 'bytes each': (usedMemory() - before) / SERIES };
   }

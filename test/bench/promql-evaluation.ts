@@ -76,7 +76,7 @@ function fill(source: MemorySeries, { metric, series, rangeMs }: EvaluationCase,
       namespace: 'shop',
       pod: `api-${number}`,
     };
-    const samples = source.samplesOf(labels);
+    const samples = source.getOrCreateSamples(labels);
     let value = number % 7;
     for (let timeMs = endMs - rangeMs - 5 * MINUTE_MS; timeMs <= endMs; timeMs += INTERVAL_MS) {
       value += (samples.length * 7 + number) % 13;

@@ -1,5 +1,5 @@
 import { compress } from '@tocsin/common/snappy/snappy';
-import { encodeLabels, writeRequest } from '@tocsin/remote-write/write-request';
+import { encodeLabels, encodeWriteRequest } from '@tocsin/remote-write/write-request';
 import { cpuSeconds, memoryUse } from '../support/process-usage';
 import { sleep } from '../support/wait-for';
 import { type BenchContext, type BenchRun } from './bench-case';
@@ -141,7 +141,7 @@ class SeriesRequest {
   ) {
     this.values = new Float64Array(count);
     const messages = Array.from({ length: count }, (_, at) =>
-      writeRequest([{ labels: encodeLabels(labelsOf(first + at)), value: 0 }], Date.now()),
+      encodeWriteRequest([{ labels: encodeLabels(labelsOf(first + at)), value: 0 }], Date.now()),
     );
     let end = 0;
     this.ends = messages.map(({ length }) => (end += length));

@@ -16,7 +16,7 @@ type Next = (at: number) => number;
 export function clusterSeries(source: MemorySeries, random: Random): WrittenSeries[] {
   const all: WrittenSeries[] = [];
   const add = (name: string, labels: Labels, next: Next): void => {
-    const samples = source.samplesOf({ __name__: name, cluster: 'lab', ...labels });
+    const samples = source.getOrCreateSamples({ __name__: name, cluster: 'lab', ...labels });
     const phaseMs = random.integer(1, 14) * 1000 + 500;
     for (let at = 0; at < SAMPLES; at++) samples.append(START_MS + at * INTERVAL_MS + phaseMs, next(at));
     all.push({ labels: { __name__: name, cluster: 'lab', ...labels }, samples });

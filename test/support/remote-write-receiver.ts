@@ -3,8 +3,8 @@ import { createServer, type Server } from 'node:http';
 import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { machineClock as clock } from '@tocsin/common/time/clock';
-import { type Labels, labelSetText } from '@tocsin/labels/label-set';
-import { NewMetadata } from '@tocsin/metrics/ingesting/known-series';
+import { type Labels, formatLabelSet } from '@tocsin/labels/label-set';
+import { DeduplicatingMetadataSink } from '@tocsin/metrics/ingesting/series-key-cache';
 import { RemoteWriteReceiverMetrics } from '@tocsin/metrics/receiving/receiving.metrics';
 import { RemoteWriteHandler } from '@tocsin/metrics/receiving/remote-write.handler';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
@@ -40,7 +40,7 @@ export class RemoteWriteReceiver {
   static async start({ lateMs = 0 }: ReceiverOptions = {}): Promise<RemoteWriteReceiver> {
     const folder = new TempDirectory();
     const metrics = new MetricsRegistry(false);
-    const options = { folder: folder.path, windowMs: 3 * HOUR_MS, limits: { lateMs }, clock, log: nullLog, metrics };
+    const options = { directory: folder.path, windowMs: 3 * HOUR_MS, limits: { lateMs }, clock, log: nullLog, metrics };
     const store = await openSeriesStore(options);
     const server = createServer();
     const receiver = new RemoteWriteReceiver(server, store, folder);
@@ -63,7 +63,7 @@ export class RemoteWriteReceiver {
   values(labels: Labels): readonly (number | 'stale')[] | undefined {
     const { source } = this.store;
     const series = Array.from(source.select([], 0, Infinity)).find(
-      (each) => labelSetText(source.labels(each)) === labelSetText(labels),
+      (each) => formatLabelSet(source.labels(each)) === formatLabelSet(labels),
     );
     if (series === undefined) return undefined;
     const samples = new SampleColumns();
@@ -79,7 +79,7 @@ export class RemoteWriteReceiver {
   }
 
   private serve(metrics: RemoteWriteReceiverMetrics): void {
-    const { handle } = new RemoteWriteHandler(this.store, new NewMetadata(this.metadata), metrics, clock);
+    const { handle } = new RemoteWriteHandler(this.store, new DeduplicatingMetadataSink(this.metadata), metrics, clock);
     this.server.on('request', async (request, response) => {
       const chunks: Buffer[] = [];
       for await (const chunk of request) chunks.push(chunk as Buffer);

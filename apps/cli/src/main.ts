@@ -1,4 +1,4 @@
-import { reasonOf } from '@tocsin/common/log/log';
+import { describeError } from '@tocsin/common/log/log';
 import { runTocsin } from './run';
 
 /** As for other programs: 128 plus the number of SIGPIPE. */
@@ -11,7 +11,7 @@ for (const output of [process.stdout, process.stderr]) output.on('error', () => 
 function exitIfFailed(error?: NodeJS.ErrnoException | null): void {
   if (!error) return;
   if (error.code === 'EPIPE') process.exit(PIPE_CLOSED);
-  process.stderr.write(`tocsin: error: cannot write to standard output: ${reasonOf(error)}\n`);
+  process.stderr.write(`tocsin: error: cannot write to standard output: ${describeError(error)}\n`);
   process.exit(1);
 }
 

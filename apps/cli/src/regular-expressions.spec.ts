@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { processorMs } from '@tocsin/common/testing/processor-time';
+import { measureCpuMs } from '@tocsin/common/testing/cpu-time';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 
@@ -73,9 +73,9 @@ function isSlow(regex: RegExp): boolean {
     else regex.exec(text);
   };
   // Measuring takes longer than most expressions, so all texts are tried together first.
-  if (processorMs(() => texts.forEach(run)) <= MAX_MS) return false;
+  if (measureCpuMs(() => texts.forEach(run)) <= MAX_MS) return false;
   // Other work of this process can only slow down some of the runs.
-  return texts.some((text) => [1, 2, 3].every(() => processorMs(() => run(text)) > MAX_MS));
+  return texts.some((text) => [1, 2, 3].every(() => measureCpuMs(() => run(text)) > MAX_MS));
 }
 
 describe('regular expressions', () => {

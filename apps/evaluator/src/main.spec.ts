@@ -5,7 +5,7 @@ import { type Log, nullLog } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
 import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
-import type { MetricsSource } from '@tocsin/promql-engine/metrics-source';
+import type { MetricsStore } from '@tocsin/promql-engine/metrics-store';
 import { type Backend, openBackend } from '@tocsin/state/instance/backend.client';
 import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -312,7 +312,7 @@ describe('startEvaluator', () => {
     const warnings: unknown[] = [];
     const log: Log = { ...nullLog, warn: (_, fields) => void warnings.push(fields) };
     const answer = { kind: 'unavailable', reason: 'starting' } as const;
-    const metricsSource: MetricsSource = {
+    const metricsSource: MetricsStore = {
       completeSinceMs: 0,
       configText: '',
       retentionMs: 86_400_000,

@@ -6,7 +6,7 @@ import { freePort } from '@tocsin/common/testing/free-port';
 import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { machineClock } from '@tocsin/common/time/clock';
 import type { ApiRequest } from '@tocsin/http/server/api-handler';
-import type { MetricsSource } from '@tocsin/promql-engine/metrics-source';
+import type { MetricsStore } from '@tocsin/promql-engine/metrics-store';
 import { type Backend, openBackend } from '@tocsin/state/instance/backend.client';
 import { hashSync } from 'bcryptjs';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -35,7 +35,7 @@ afterEach(async () => {
 });
 
 async function start(options: Partial<EvaluatorOptions>, configText = ''): Promise<void> {
-  const metricsSource: MetricsSource = {
+  const metricsSource: MetricsStore = {
     completeSinceMs: 0,
     retentionMs: Infinity,
     lookbackMs: 300_000,

@@ -50,19 +50,19 @@ describe('startMetrics', () => {
   });
 
   it('keeps series over a restart', async () => {
-    const folder = testDirectory();
-    const first = await start({ folder });
+    const directory = testDirectory();
+    const first = await start({ directory });
     await first.write([{ labels: { __name__: 'a' }, value: 7, atMs: Date.now() }]);
     await first.stop();
-    const { queryAll } = await start({ folder });
+    const { queryAll } = await start({ directory });
     const found = { ok: true, value: { values: Float64Array.of(7) } };
     expect(await queryAll(['a'], Date.now(), never)).toMatchObject({ value: [{ result: found }] });
   });
 
   it('does not start if another process uses the folder', async () => {
-    const folder = testDirectory();
-    const first = await start({ folder });
-    await expect(start({ folder })).rejects.toMatchObject({
+    const directory = testDirectory();
+    const first = await start({ directory });
+    await expect(start({ directory })).rejects.toMatchObject({
       code: METRICS_START_FAILED,
       message: expect.stringContaining('in use'),
     });

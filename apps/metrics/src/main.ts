@@ -1,14 +1,14 @@
 import { AppError } from '@tocsin/common/errors/app-error';
-import { fileReason } from '@tocsin/common/errors/input-errors';
-import { type Log, reasonOf } from '@tocsin/common/log/log';
+import { describeFileError } from '@tocsin/common/errors/input-errors';
+import { type Log, describeError } from '@tocsin/common/log/log';
 import { counter } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import { type Clock, resultWithin } from '@tocsin/common/time/clock';
 import { ServiceThread } from '@tocsin/common/worker/service-thread.client';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import type { ApiResponse } from '@tocsin/http/server/api-handler';
-import type { MetricsSource } from '@tocsin/promql-engine/metrics-source';
-import { REPEAT_LATER } from './requests/requests';
+import type { MetricsStore } from '@tocsin/promql-engine/metrics-store';
+import { RETRY_AFTER_HEADER } from './requests/requests';
 import type { MetricsOptions } from './thread/metrics-options';
 import type { MetricsMethods } from './thread/metrics.processor';
 import type { ThreadData } from './thread/start-thread.service';
@@ -30,7 +30,7 @@ export interface OwnServer {
 }
 
 /** A handle to the running built-in metrics store. */
-export interface RunningMetrics extends MetricsSource {
+export interface RunningMetrics extends MetricsStore {
   /** Scrapes these servers as the job `tocsin`, if `scrapesSelf` is set. Until then, results of queries are partial. */
   scrapeSelf(servers: readonly OwnServer[]): Promise<void>;
   stop(): Promise<void>;
@@ -81,7 +81,7 @@ export async function startMetrics(
     return error;
   };
   const reloadLater = async (text: string): Promise<void> => {
-    const error = await reload(text).catch(reasonOf);
+    const error = await reload(text).catch(describeError);
     if (error !== null) log.error('The built-in metrics store cannot apply the reloaded configuration', { err: error });
   };
   const cancel = (): void => void thread.stop();
@@ -90,7 +90,7 @@ export async function startMetrics(
     stopping?.throwIfAborted();
     await thread.start();
   } catch (error) {
-    throw new AppError(METRICS_START_FAILED, reasonOf(error));
+    throw new AppError(METRICS_START_FAILED, describeError(error));
   } finally {
     stopping?.removeEventListener('abort', cancel);
   }
@@ -134,7 +134,7 @@ async function readConfig(file: string | null): Promise<string> {
   try {
     return await readTextFile(file);
   } catch (error) {
-    throw new AppError(METRICS_START_FAILED, `${file}: ${fileReason(error)}`);
+    throw new AppError(METRICS_START_FAILED, `${file}: ${describeFileError(error)}`);
   }
 }
 
@@ -142,7 +142,7 @@ async function readConfig(file: string | null): Promise<string> {
 function unavailable(reason: string): ApiResponse {
   return {
     status: 503,
-    headers: { 'Content-Type': 'application/json', 'Access-Control-Allow-Origin': '*', ...REPEAT_LATER },
+    headers: { 'Content-Type': 'application/json', 'Access-Control-Allow-Origin': '*', ...RETRY_AFTER_HEADER },
     body: JSON.stringify({ status: 'error', errorType: 'unavailable', error: reason }),
   };
 }

@@ -15,14 +15,14 @@ export interface Explanation {
    */
   readonly labels: Labels;
   /** Whether the alert is firing, and why or why not. */
-  readonly firing: Statement;
+  readonly firing: ExplanationSentence;
   /**
    * The first 100 candidates, if several alerts include the requested labels and none has exactly those. Lists firing
    * and pending alerts, or resolved ones if there are no others.
    */
   readonly matching: readonly { readonly labels: Labels; readonly state: 'firing' | 'pending' | 'resolved' }[];
   /** A short summary of why each integration was or was not notified. The other fields hold the details. */
-  readonly answers: readonly ExplainedAnswer[];
+  readonly answers: readonly IntegrationSummary[];
   /** Null if no such alert is known. The other fields then describe what would happen if it started firing at `at`. */
   readonly alert: ExplainedAlert | null;
   /** The root of the routing tree. */
@@ -41,7 +41,7 @@ export interface Explanation {
 }
 
 /** Why one integration was or was not notified about an alert. */
-export interface ExplainedAnswer extends Statement {
+export interface IntegrationSummary extends ExplanationSentence {
   readonly receiver: string;
   /** `receiver/kind/index`. Null: the receiver has no integrations. */
   readonly integration: string | null;
@@ -60,7 +60,7 @@ export interface ExplainedAnswer extends Statement {
 }
 
 /** One sentence of an explanation, both as plain text and in parts. */
-export interface Statement {
+export interface ExplanationSentence {
   /** The sentence as plain text, with times in UTC. */
   readonly sentence: string;
   /** The sentence in parts, so that clients can show times in another time zone and add links. */

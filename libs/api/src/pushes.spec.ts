@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { lastPushedText, latePushOf } from './pushes';
+import { describeLastPush, findLatePush } from './pushes';
 
-describe('latePushOf', () => {
+describe('findLatePush', () => {
   const pushes = [
     { labels: { job: 'backup', instance: 'db1' }, lateAtMs: null },
     { labels: { job: 'backup' }, lateAtMs: 1 },
@@ -13,15 +13,15 @@ describe('latePushOf', () => {
     [{ job: 'backup', instance: 'db2', severity: 'page' }, 2],
     [{ job: 'backup', disk: 'a' }, 1],
     [{ job: 'other', instance: 'db2' }, undefined],
-  ])('finds the group of %o', (labels, atMs) => expect(latePushOf(labels, pushes)?.lateAtMs).toBe(atMs));
+  ])('finds the group of %o', (labels, atMs) => expect(findLatePush(labels, pushes)?.lateAtMs).toBe(atMs));
 });
 
-describe('lastPushedText', () => {
+describe('describeLastPush', () => {
   it.each([
     [119, '119 minutes'],
     [26 * 60, '26 hours'],
     [80 * 60, '3 days'],
   ])('after %i minutes', (minutes, age) => {
-    expect(lastPushedText({ labels: {}, lateAtMs: 0 }, minutes * 60_000)).toBe(`last pushed ${age} ago`);
+    expect(describeLastPush({ labels: {}, lateAtMs: 0 }, minutes * 60_000)).toBe(`last pushed ${age} ago`);
   });
 });

@@ -25,7 +25,7 @@ export function isLate(push: LastPush): push is LatePush {
  * Returns the pushed group that a series or alert belongs to if its next push is overdue, and null otherwise. If
  * several groups match, the one with the most labels wins.
  */
-export function latePushOf(labels: Labels, pushes: readonly LastPush[]): LatePush | null {
+export function findLatePush(labels: Labels, pushes: readonly LastPush[]): LatePush | null {
   let found: LastPush | null = null;
   for (const push of pushes) {
     if (push.labels['job'] !== labels['job']) continue;
@@ -37,7 +37,7 @@ export function latePushOf(labels: Labels, pushes: readonly LastPush[]): LatePus
 }
 
 /** Returns a text such as "last pushed 3 days ago". */
-export function lastPushedText({ lateAtMs }: LatePush, nowMs: number): string {
+export function describeLastPush({ lateAtMs }: LatePush, nowMs: number): string {
   const minutes = Math.floor((nowMs - lateAtMs) / 60_000);
   const hours = Math.floor(minutes / 60);
   const age = hours >= 48 ? `${Math.floor(hours / 24)} days` : hours >= 2 ? `${hours} hours` : `${minutes} minutes`;

@@ -13,7 +13,7 @@ export function getOrAdd<Key, Value>(
 }
 
 /** Returns a memoized version of `make`. The whole cache is cleared when it reaches `max` entries. */
-export function cached<Input, Result>(max: number, make: (input: Input) => Result): (input: Input) => Result {
+export function memoize<Input, Result>(max: number, make: (input: Input) => Result): (input: Input) => Result {
   const results = new Map<Input, Result>();
   return (input) => {
     let result = results.get(input);

@@ -15,23 +15,23 @@ const WRONG = '';
 /** The latest time that `Date` supports, in epoch ms. */
 const MAX_TIME_MS = 8.64e15;
 
-function shapeOf<T>(isRight: (value: unknown) => boolean): Shape<T> {
+function createShape<T>(isRight: (value: unknown) => boolean): Shape<T> {
   return (value) => (isRight(value) ? RIGHT : WRONG);
 }
 
-export const text = shapeOf<string>((value) => typeof value === 'string');
-export const flag = shapeOf<boolean>((value) => typeof value === 'boolean');
-export const number = shapeOf<number>((value) => Number.isFinite(value));
+export const text = createShape<string>((value) => typeof value === 'string');
+export const flag = createShape<boolean>((value) => typeof value === 'boolean');
+export const number = createShape<number>((value) => Number.isFinite(value));
 /** Accepts a non-negative number, such as a count, a version, or a position. */
-export const count = shapeOf<number>(
+export const count = createShape<number>(
   (value) => typeof value === 'number' && value >= 0 && value <= Number.MAX_SAFE_INTEGER,
 );
 /** Accepts a time in epoch ms or a duration in ms. */
-export const time = shapeOf<number>((value) => typeof value === 'number' && Math.abs(value) <= MAX_TIME_MS);
+export const time = createShape<number>((value) => typeof value === 'number' && Math.abs(value) <= MAX_TIME_MS);
 
 /** Returns a shape that accepts only the given values. */
 export function oneOf<T>(...values: readonly T[]): Shape<T> {
-  return shapeOf((value) => values.includes(value as T));
+  return createShape((value) => values.includes(value as T));
 }
 
 /** Returns a shape that also accepts null. */
@@ -50,7 +50,7 @@ export function listOf<T>(shape: Shape<T>): Shape<readonly T[]> {
     if (!Array.isArray(value)) return WRONG;
     for (let at = 0; at < value.length; at++) {
       const wrong = shape(value[at]);
-      if (wrong !== null) return pathOf(String(at), wrong);
+      if (wrong !== null) return joinPath(String(at), wrong);
     }
     return RIGHT;
   };
@@ -62,7 +62,7 @@ export function mapOf<T>(shape: Shape<T>): Shape<Readonly<Record<string, T>>> {
     if (!isRecord(value)) return WRONG;
     for (const name in value) {
       const wrong = shape(value[name]);
-      if (wrong !== null) return pathOf(name, wrong);
+      if (wrong !== null) return joinPath(name, wrong);
     }
     return RIGHT;
   };
@@ -80,7 +80,7 @@ export function fields<T extends object>(shapes: Shapes<T>): Shape<T> {
     if (!isRecord(value)) return WRONG;
     for (const [name, shape] of all) {
       const wrong = shape(value[name]);
-      if (wrong !== null) return pathOf(name, wrong);
+      if (wrong !== null) return joinPath(name, wrong);
     }
     return RIGHT;
   };
@@ -107,6 +107,6 @@ export function checkStored<T>(value: unknown, shape: Shape<T>): T {
   throw new Error(wrong === WRONG ? 'it has an unexpected type' : `"${wrong}" has an unexpected type`);
 }
 
-function pathOf(name: string, inner: string): string {
+function joinPath(name: string, inner: string): string {
   return inner === WRONG ? name : `${name}.${inner}`;
 }

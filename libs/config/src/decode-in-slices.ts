@@ -1,7 +1,7 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { isMap, isSeq } from 'yaml';
 import type { DecodeContext, Decoder } from './decode';
-import type { YamlPlace } from './yaml-document';
+import type { YamlLocation } from './yaml-document';
 
 /** Parts of a document with fewer characters than this are decoded without yielding. */
 const SHORT = 4_000;
@@ -12,7 +12,7 @@ export function* decodeInSlices<T>(decoder: Decoder<T>, context: DecodeContext):
   return decoder.decode(context.document.root, context);
 }
 
-function* decodeLists(decoder: Decoder<unknown>, place: YamlPlace, context: DecodeContext): Sliced<void> {
+function* decodeLists(decoder: Decoder<unknown>, place: YamlLocation, context: DecodeContext): Sliced<void> {
   const { node, offset, path } = place;
   const [start = 0, end = 0] = node?.range ?? [];
   // An aliased value is decoded in advance only where its anchor is defined.

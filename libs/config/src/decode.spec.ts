@@ -1,4 +1,4 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
 import {
   any,
@@ -22,13 +22,13 @@ import {
 } from './decode';
 import { decodeInSlices } from './decode-in-slices';
 import { parseYaml } from './parse-yaml';
-import { findingText, type YamlFinding } from './yaml-document';
+import { formatFinding, type YamlFinding } from './yaml-document';
 
 function decode<T>(decoder: Decoder<T>, text: string): T | string[] {
   const parsed = parseYaml(text);
   if (!parsed.ok) throw new Error(`not YAML: ${text}`);
   const result = decodeDocument(parsed.document, decoder);
-  return result.ok ? result.value : result.findings.map((finding) => findingText('f', finding));
+  return result.ok ? result.value : result.findings.map((finding) => formatFinding('f', finding));
 }
 
 describe('scalars', () => {
@@ -239,7 +239,7 @@ describe('decodeInSlices', () => {
     const parsed = parseYaml(text);
     if (!parsed.ok) throw new Error('not YAML');
     const context = new DecodeContext(parsed.document);
-    const value = runAtOnce(decodeInSlices(decoder, context));
+    const value = runToCompletion(decodeInSlices(decoder, context));
     const inOneGo = decodeDocument(parsed.document, decoder);
     const once = decoded / 2;
     expect(decoder.decode(parsed.document.root, context.again())).toEqual(value);
@@ -274,7 +274,7 @@ describe('decodeInSlices', () => {
   ])('finds the same errors as `decodeDocument` for %s', (_, text) => {
     const { findings, inOneGo } = inSlices(text);
     // The paths of errors behind an alias may differ.
-    const texts = (all: readonly YamlFinding[]): string[] => all.map((finding) => findingText('f', finding));
+    const texts = (all: readonly YamlFinding[]): string[] => all.map((finding) => formatFinding('f', finding));
     expect(inOneGo.ok ? [] : texts(inOneGo.findings)).toEqual(texts(findings));
     expect(findings).not.toEqual([]);
   });

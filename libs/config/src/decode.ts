@@ -4,16 +4,16 @@ import { parseDurationMs } from '@tocsin/go/time/duration';
 import { isMap, isScalar, isSeq } from 'yaml';
 import { Secret } from './secret';
 import {
-  byPosition,
-  sourceText,
+  comparePositions,
+  getSourceText,
   type YamlDocument,
   type YamlEntry,
   type YamlFinding,
   type YamlNode,
   type YamlPath,
-  type YamlPlace,
+  type YamlLocation,
 } from './yaml-document';
-import { unknownField, wrongValue } from './yaml-mistakes';
+import { describeUnknownField, describeWrongValue } from './yaml-mistakes';
 
 /** Reads a value from YAML. Returns undefined after reporting an error to the context. */
 export interface Decoder<T> {
@@ -24,9 +24,9 @@ export interface Decoder<T> {
   /** The value's structure, used for JSON Schemas. Without it, the schema accepts any value. */
   readonly shape?: Shape;
   /** Decodes a value. As in Go, YAML null becomes the zero value (0, `''`, an empty list) rather than the default. */
-  decode(place: YamlPlace, context: DecodeContext): T | undefined;
+  decode(place: YamlLocation, context: DecodeContext): T | undefined;
   /** Returns the value of a missing field. Without this method, the field is required. */
-  absent?(place: YamlPlace, context: DecodeContext): T | undefined;
+  absent?(place: YamlLocation, context: DecodeContext): T | undefined;
 }
 
 /** The structure that a decoder accepts, used to generate JSON Schemas and to walk documents. */
@@ -39,7 +39,7 @@ export type Shape =
   | { readonly kind: 'later'; readonly of: () => Decoder<unknown> };
 
 /** Returns a decoder's `shape` property, for spreading into a decoder that wraps it. */
-export function shapeOf(of: Decoder<unknown>): { readonly shape?: Shape } {
+export function copyShape(of: Decoder<unknown>): { readonly shape?: Shape } {
   return of.shape ? { shape: of.shape } : {};
 }
 
@@ -77,7 +77,7 @@ export class DecodeContext {
   }
 
   /** Returns the values of a list that was decoded in advance, or undefined if it was not. */
-  listAt({ node, path }: YamlPlace, of: Decoder<unknown>): readonly unknown[] | undefined {
+  listAt({ node, path }: YamlLocation, of: Decoder<unknown>): readonly unknown[] | undefined {
     const decoded = node === null ? undefined : this.lists.get(node);
     // With aliases, a list can be at several paths.
     if (decoded?.of !== of || JSON.stringify(decoded.path) !== JSON.stringify(path)) return undefined;
@@ -112,7 +112,7 @@ export class DecodeContext {
       path,
       message,
     }));
-    return findings.sort(byPosition);
+    return findings.sort(comparePositions);
   }
 }
 
@@ -129,7 +129,7 @@ export const string: Decoder<string> = {
   shape: { kind: 'text' },
   decode: (place, context) => {
     if (place.node === null) return '';
-    return isScalar(place.node) ? sourceText(place.node) : wrongType(place, context, 'a text');
+    return isScalar(place.node) ? getSourceText(place.node) : wrongType(place, context, 'a text');
   },
 };
 
@@ -182,7 +182,7 @@ export const duration: Decoder<number> = {
   decode: (place, context) => {
     if (place.node === null) return 0;
     if (!isScalar(place.node)) return wrongType(place, context, 'a text');
-    const text = sourceText(place.node);
+    const text = getSourceText(place.node);
     const parsed = parsePrometheusDuration(text);
     if (parsed.ok) return parsed.ms;
     const advice = /^\d+$/.test(text) ? `, write ${text}s for seconds` : '';
@@ -256,7 +256,7 @@ export function object<F extends Fields>(fields: F): Decoder<{ [K in keyof F]: D
       if (entries === undefined) return undefined;
       for (const [key, { keyOffset, value }] of entries) {
         if (known.has(key)) continue;
-        context.reportKey(keyOffset, value.path, unknownField(key, [...known.keys()], fieldsWith(key, fields)));
+        context.reportKey(keyOffset, value.path, describeUnknownField(key, [...known.keys()], findParentFields(key, fields)));
       }
       const values: Record<string, unknown> = {};
       for (const [key, decoder] of known) {
@@ -272,7 +272,7 @@ export function object<F extends Fields>(fields: F): Decoder<{ [K in keyof F]: D
 }
 
 /** Returns the fields that contain a nested field called `name`, directly or in a list. */
-function fieldsWith(name: string, fields: Fields): string[] {
+function findParentFields(name: string, fields: Fields): string[] {
   return Object.keys(fields).filter((key) => {
     const shape = fields[key]?.shape;
     const inner = shape?.kind === 'list' ? shape.of.shape : shape;
@@ -283,7 +283,7 @@ function fieldsWith(name: string, fields: Fields): string[] {
 /** Returns a decoder that reads YAML null as `value`. */
 export function nullAs<T, U>(value: U, of: Decoder<T>): Decoder<T | U> {
   return {
-    ...shapeOf(of),
+    ...copyShape(of),
     decode: (place, context) => (place.node === null ? value : of.decode(place, context)),
   };
 }
@@ -321,20 +321,20 @@ export function custom<T, U>(of: Decoder<T>, convert: (value: T, report: Report)
       return convert(value as T, (message, subPath) => {
         if (subPath === undefined) return context.report(place.offset, place.path, message);
         const path = [...place.path, ...subPath];
-        return context.report(context.document.offsetOf(path), path, message);
+        return context.report(context.document.findOffset(path), path, message);
       });
     };
   };
   const { absent } = of;
   return {
-    ...shapeOf(of),
+    ...copyShape(of),
     decode: read((place, context) => of.decode(place, context)),
     ...(absent && { absent: read((place, context) => absent.call(of, place, context)) }),
   };
 }
 
 /** Returns a map's entries by key. Reports non-string keys and duplicates; the first of several duplicates is used. */
-function uniqueEntries(place: YamlPlace, context: DecodeContext, hides?: true): Map<string, YamlEntry> | undefined {
+function uniqueEntries(place: YamlLocation, context: DecodeContext, hides?: true): Map<string, YamlEntry> | undefined {
   if (place.node === null) return new Map();
   if (!isMap(place.node)) return wrongType(place, context, 'a map', hides);
   const entries = new Map<string, YamlEntry>();
@@ -350,12 +350,12 @@ function uniqueEntries(place: YamlPlace, context: DecodeContext, hides?: true): 
   return entries;
 }
 
-function scalarValue({ node }: YamlPlace): unknown {
+function scalarValue({ node }: YamlLocation): unknown {
   return isScalar(node) ? node.value : undefined;
 }
 
-function wrongType(place: YamlPlace, context: DecodeContext, expected: string, hides?: true): undefined {
-  return context.report(place.offset, place.path, wrongValue(place, expected, context.document, hides === true));
+function wrongType(place: YamlLocation, context: DecodeContext, expected: string, hides?: true): undefined {
+  return context.report(place.offset, place.path, describeWrongValue(place, expected, context.document, hides === true));
 }
 
 /** Decodes a string into a `Secret`. Defaults to an empty secret. */
@@ -373,9 +373,9 @@ export function notSupportedYet(what: string): string {
 }
 
 /** Returns the field decoders of an object or a list of objects. Empty for any other decoder. */
-export function fieldsOf(decoder: Decoder<unknown> | undefined): Fields {
+export function getFieldDecoders(decoder: Decoder<unknown> | undefined): Fields {
   const shape = decoder?.shape;
   if (shape?.kind === 'object') return shape.fields;
-  if (shape?.kind === 'list') return fieldsOf(shape.of);
-  return shape?.kind === 'later' ? fieldsOf(shape.of()) : {};
+  if (shape?.kind === 'list') return getFieldDecoders(shape.of);
+  return shape?.kind === 'later' ? getFieldDecoders(shape.of()) : {};
 }

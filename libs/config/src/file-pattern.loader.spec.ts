@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { whyUnmatched } from './file-pattern.loader';
+import { diagnoseUnmatchedPattern } from './file-pattern.loader';
 
 let folder: string;
 beforeAll(() => {
@@ -14,12 +14,12 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 async function why(pattern: string, isForOtherMachine = false): Promise<string> {
-  const use = { similar: /\.(?:tmpl|tpl)$/, folder: join(folder, 'etc'), except: new Set<string>(), isForOtherMachine };
-  const reason = await whyUnmatched(join(folder, pattern), use);
+  const use = { similar: /\.(?:tmpl|tpl)$/, directory: join(folder, 'etc'), except: new Set<string>(), isForOtherMachine };
+  const reason = await diagnoseUnmatchedPattern(join(folder, pattern), use);
   return reason.kind === 'mistake' ? reason.message.replaceAll(`${folder}/`, '') : reason.kind;
 }
 
-describe('whyUnmatched', () => {
+describe('diagnoseUnmatchedPattern', () => {
   it.each([
     ['none/*.tmpl', 'no file matches "none/*.tmpl": there is no folder "none"'],
     ['none/*/*.tmpl', 'no file matches "none/*/*.tmpl": there is no folder "none"'],

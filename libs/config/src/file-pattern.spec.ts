@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { fileNamePattern, isBadPattern } from './file-pattern';
-import { filesMatching } from './file-pattern.loader';
+import { compileFileNamePattern, isBadPattern } from './file-pattern';
+import { globFiles } from './file-pattern.loader';
 
-describe('fileNamePattern', () => {
+describe('compileFileNamePattern', () => {
   it.each([
     ['*.yml', 'a.yml', true],
     ['*.yml', 'a.yaml', false],
@@ -19,7 +19,7 @@ describe('fileNamePattern', () => {
     ['\\*.yml', 'a.yml', false],
     ['(a|b)+.yml', '(a|b)+.yml', true],
   ])('%s fits %s: %s', (pattern, name, fits) => {
-    expect(fileNamePattern(pattern).test(name)).toBe(fits);
+    expect(compileFileNamePattern(pattern).test(name)).toBe(fits);
   });
 
   it.each([
@@ -35,7 +35,7 @@ describe('fileNamePattern', () => {
   });
 });
 
-describe('filesMatching', () => {
+describe('globFiles', () => {
   let folder: string;
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), 'tocsin-files-'));
@@ -55,6 +55,6 @@ describe('filesMatching', () => {
     ['none/*', []],
     ['top.tmpl/*', []],
   ])('%s', async (pattern, names) => {
-    expect(await filesMatching(join(folder, pattern))).toEqual(names.map((name) => join(folder, name)));
+    expect(await globFiles(join(folder, pattern))).toEqual(names.map((name) => join(folder, name)));
   });
 });

@@ -11,14 +11,14 @@ export function hasWildcard(path: string): boolean {
 }
 
 /** Expands braces: `a{b,c}` becomes `ab` and `ac`. */
-export function alternatives(path: string): string[] {
+export function expandBraces(path: string): string[] {
   const [whole, before = '', choices = '', after = ''] = /^([^]*?)\{([^{},]*,[^{}]*)\}([^]*)$/.exec(path) ?? [];
   if (whole === undefined) return [path];
-  return choices.split(',').flatMap((choice) => alternatives(before + choice + after));
+  return choices.split(',').flatMap((choice) => expandBraces(before + choice + after));
 }
 
 /** Compiles a file name glob into a regex. Supports `*`, `?`, `[a-z]`, `[^a-z]`, and `\` for escaping. */
-export function fileNamePattern(pattern: string): RegExp {
+export function compileFileNamePattern(pattern: string): RegExp {
   const source = pattern.replace(/\\(.)|\[(\^?)((?:\\.|[^\]\\])+)\]|[^]/g, (part, escaped, negated, set) => {
     if (typeof escaped === 'string') return quoteMeta(escaped);
     if (typeof set === 'string') return `[${negated === '^' ? '^' : ''}${set.replace(/[[\]^]/g, '\\$&')}]`;

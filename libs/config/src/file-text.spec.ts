@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { fileText } from './file-text';
+import { decodeFileText } from './file-text';
 
 function bytes(...parts: readonly (string | number[])[]): Uint8Array {
   return Buffer.concat(parts.map((part) => Buffer.from(part as string)));
 }
 
-describe('fileText', () => {
+describe('decodeFileText', () => {
   it.each([
     ['UTF-8', bytes('磁盘 Straße'), '磁盘 Straße'],
     ['UTF-8 with a byte order mark', bytes([0xef, 0xbb, 0xbf], 'a: ß'), 'a: ß'],
@@ -13,7 +13,7 @@ describe('fileText', () => {
     ['big-endian UTF-16', bytes([0xfe, 0xff], [0, 0x61, 0, 0xdf]), 'aß'],
     ['a replacement character', bytes('a\ufffd'), 'a\ufffd'],
     ['nothing', bytes(''), ''],
-  ])('reads %s', (_, file, text) => expect(fileText(file)).toBe(text));
+  ])('reads %s', (_, file, text) => expect(decodeFileText(file)).toBe(text));
 
   it.each([
     ['GBK', bytes('a: b\nc: ', [0xb4, 0xc5, 0xc5, 0xcc], '\n'), 2, 4],
@@ -22,6 +22,6 @@ describe('fileText', () => {
     ['half a character of UTF-16', bytes([0xff, 0xfe, 0x61]), 1, 1],
   ])('refuses %s and names the place', (_, file, line, column) => {
     const message = `line ${line} is not UTF-8: save the file with the encoding UTF-8`;
-    expect(() => fileText(file)).toThrow(expect.objectContaining({ line, column, message }));
+    expect(() => decodeFileText(file)).toThrow(expect.objectContaining({ line, column, message }));
   });
 });

@@ -11,8 +11,8 @@ export class EncodingError extends Error {
 }
 
 /** Decodes a file as UTF-8, or as UTF-16 if it has that byte order mark. Strips the mark. Throws an `EncodingError`. */
-export function fileText(bytes: Uint8Array): string {
-  const utf16 = utf16Of(bytes);
+export function decodeFileText(bytes: Uint8Array): string {
+  const utf16 = detectUtf16(bytes);
   try {
     return new TextDecoder(utf16 ?? 'utf-8', { fatal: true }).decode(bytes);
   } catch {
@@ -20,7 +20,7 @@ export function fileText(bytes: Uint8Array): string {
   }
 }
 
-function utf16Of([first, second]: Uint8Array): 'utf-16le' | 'utf-16be' | null {
+function detectUtf16([first, second]: Uint8Array): 'utf-16le' | 'utf-16be' | null {
   if (first === 0xff && second === 0xfe) return 'utf-16le';
   return first === 0xfe && second === 0xff ? 'utf-16be' : null;
 }

@@ -1,4 +1,4 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
 import { list, map, object, secret, string, withDefault } from './decode';
 import { findPlaceholders } from './find-placeholders';
@@ -14,7 +14,7 @@ const decoder = object({
 function find(yaml: string, variables: Parameters<typeof findPlaceholders>[2] = 'everywhere'): string[] {
   const parsed = parseYaml(yaml);
   if (!parsed.ok) throw new Error('invalid YAML');
-  const findings = runAtOnce(findPlaceholders(decoder, parsed.document, variables));
+  const findings = runToCompletion(findPlaceholders(decoder, parsed.document, variables));
   return findings.map(({ line, column, message }) => `${line}:${column} ${message}`);
 }
 

@@ -3,7 +3,7 @@ import { quote } from '@tocsin/go/text/quote';
 import { isScalar } from 'yaml';
 import type { Decoder } from './decode';
 import { VARIABLE_NOT_REPLACED } from './variables';
-import { sourceText, type YamlDocument, type YamlFinding, type YamlNode, type YamlPlace } from './yaml-document';
+import { getSourceText, type YamlDocument, type YamlFinding, type YamlNode, type YamlLocation } from './yaml-document';
 
 /**
  * Where a leftover `${NAME}` is reported as a mistake. `$NAME` is never expanded, so it is always reported in secrets.
@@ -21,12 +21,12 @@ export function* findPlaceholders(
 ): Sliced<YamlFinding[]> {
   // With aliases, a value can be at several places.
   const found = new Map<YamlNode | number, YamlFinding>();
-  for (const { place, isText, isSecret } of scalarsIn(decoder, document.root, document)) {
+  for (const { place, isText, isSecret } of walkScalars(decoder, document.root, document)) {
     if (!isText) continue;
     yield;
     const { node, offset, path } = place;
     const message = isScalar(node)
-      ? mistakeIn(sourceText(node), isSecret, variables)
+      ? findMistake(getSourceText(node), isSecret, variables)
       : IS_COMMENT.test(document.lineFrom(offset))
         ? 'is empty, because # begins a comment: put the text in quotes'
         : null;
@@ -42,7 +42,7 @@ export function* findPlaceholders(
  */
 const IS_COMMENT = /^[^\s:#]+:[ \t]+#[^\s#]/;
 
-function mistakeIn(text: string, isSecret: boolean, variables: Unreplaced): string | null {
+function findMistake(text: string, isSecret: boolean, variables: Unreplaced): string | null {
   const isMistake = variables === 'everywhere';
   const [reference] =
     (isMistake ? /\$\{[A-Za-z_]\w*\}/.exec(text) : null) ?? (isSecret ? /^\$[A-Z][A-Z\d_]+$/.exec(text) : null) ?? [];
@@ -51,15 +51,15 @@ function mistakeIn(text: string, isSecret: boolean, variables: Unreplaced): stri
 }
 
 interface KnownScalar {
-  readonly place: YamlPlace;
+  readonly place: YamlLocation;
   readonly isText: boolean;
   readonly isSecret: boolean;
 }
 
 /** Yields the scalars that a decoder would read, skipping settings that accept any value. */
-export function* scalarsIn(
+export function* walkScalars(
   { shape, hides }: Decoder<unknown>,
-  place: YamlPlace,
+  place: YamlLocation,
   document: YamlDocument,
   isSecret = false,
 ): Generator<KnownScalar> {
@@ -69,20 +69,20 @@ export function* scalarsIn(
     case undefined:
       return;
     case 'later':
-      return yield* scalarsIn(shape.of(), place, document, isHidden);
+      return yield* walkScalars(shape.of(), place, document, isHidden);
     case 'one of':
-      for (const one of shape.of) yield* scalarsIn(one, place, document, isHidden);
+      for (const one of shape.of) yield* walkScalars(one, place, document, isHidden);
       return;
     case 'list':
-      for (const item of document.itemsAt(place)) yield* scalarsIn(shape.of, item, document, isHidden);
+      for (const item of document.itemsAt(place)) yield* walkScalars(shape.of, item, document, isHidden);
       return;
     case 'map':
-      for (const { value } of document.entriesAt(place)) yield* scalarsIn(shape.of, value, document, isHidden);
+      for (const { value } of document.entriesAt(place)) yield* walkScalars(shape.of, value, document, isHidden);
       return;
     case 'object':
       for (const { key, value } of document.entriesAt(place)) {
         const field = key === null ? undefined : shape.fields[key];
-        if (field !== undefined) yield* scalarsIn(field, value, document, isHidden);
+        if (field !== undefined) yield* walkScalars(field, value, document, isHidden);
       }
       return;
     default:

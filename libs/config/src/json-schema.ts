@@ -10,7 +10,7 @@ const DURATION = '^(?:0|(?=.)(?:\\d+y)?(?:\\d+w)?(?:\\d+d)?(?:\\d+h)?(?:\\d+m)?(
  * Builds a draft-07 JSON Schema with the keys and types that a decoder accepts, for use in editors. The decoder also
  * checks values, so it can reject a file that matches the schema.
  */
-export function jsonSchemaOf(
+export function buildJsonSchema(
   decoder: Decoder<unknown>,
   title: string,
   descriptionOf: (section: Shape, key: string) => string | undefined = () => undefined,

@@ -1,30 +1,30 @@
 import { gzipSync } from 'node:zlib';
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
-import { filesInManifest, type Manifest, specOfManifest, type TextInFile, textsInFile } from './manifests';
+import { extractManifestFiles, type Manifest, extractManifestSpec, type TextInFile, extractTexts } from './manifests';
 import { parseYaml } from './parse-yaml';
-import { findingText } from './yaml-document';
+import { formatFinding } from './yaml-document';
 
 const take = (manifest: Manifest): TextInFile[] =>
-  manifest.kind === 'PrometheusRule' ? [specOfManifest(manifest)] : filesInManifest(manifest, () => true);
+  manifest.kind === 'PrometheusRule' ? [extractManifestSpec(manifest)] : extractManifestFiles(manifest, () => true);
 
 function textsOf(file: string): string[] {
-  return runAtOnce(textsInFile(file, take)).map((found) =>
-    found.ok ? `${found.name}: ${found.text}` : found.findings.map((one) => findingText('f.yml', one)).join('\n'),
+  return runToCompletion(extractTexts(file, take)).map((found) =>
+    found.ok ? `${found.name}: ${found.text}` : found.findings.map((one) => formatFinding('f.yml', one)).join('\n'),
   );
 }
 
 /** Where the error of each text is in the file: the value `@`, which no YAML text begins with. */
 function errorsIn(file: string): string[] {
-  return runAtOnce(textsInFile(file, take)).flatMap((found) => {
+  return runToCompletion(extractTexts(file, take)).flatMap((found) => {
     const parsed = found.ok ? parseYaml(found.text, { ...(found.inFile && { inFile: found.inFile }) }) : found;
-    return parsed.ok ? [] : parsed.findings.map((one) => findingText('f.yml', one).replace(/: put a text.*/, ''));
+    return parsed.ok ? [] : parsed.findings.map((one) => formatFinding('f.yml', one).replace(/: put a text.*/, ''));
   });
 }
 
 const base64 = (text: string | Buffer): string => Buffer.from(text).toString('base64');
 
-describe('textsInFile', () => {
+describe('extractTexts', () => {
   it.each(['groups: []', 'a: {apiVersion: 1}', 'a: |\n  apiVersion: v1\n  kind: X', 'a: [\napiVersion: 1', ''])(
     'returns other files as they are, such as %j',
     (text) => expect(textsOf(text)).toEqual([`: ${text}`]),
@@ -98,10 +98,10 @@ describe('positions in texts of manifests', () => {
     ['in a text over several lines that is indented less', 'spec:\n    a: "1\n  2"\n    b: @x', 'f.yml:6:8'],
   ])('are those in the file %s', (_, spec, expected) => {
     const file = `apiVersion: v1\nkind: PrometheusRule\n${spec.replace('@', 'X')}`;
-    const [found] = runAtOnce(textsInFile(file, take));
+    const [found] = runToCompletion(extractTexts(file, take));
     if (!found?.ok) throw new Error('expected a text');
     const parsed = parseYaml(found.text.replace('X', '@'), { ...(found.inFile && { inFile: found.inFile }) });
-    expect(parsed.ok ? [] : parsed.findings.map((one) => findingText('f.yml', one))).toEqual([
+    expect(parsed.ok ? [] : parsed.findings.map((one) => formatFinding('f.yml', one))).toEqual([
       expect.stringContaining(`${expected}: `),
     ]);
   });

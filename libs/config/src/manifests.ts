@@ -1,10 +1,10 @@
 import { gunzipSync } from 'node:zlib';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { isMap, isScalar, isSeq } from 'yaml';
-import { fileText } from './file-text';
+import { decodeFileText } from './file-text';
 import { parseYamlDocuments } from './parse-yaml';
-import { placedIn, printPlaced } from './placed-value';
-import { type Position, sourceText, type YamlDocument, type YamlFinding, type YamlPlace } from './yaml-document';
+import { readPlacedValue, printPlaced } from './placed-value';
+import { type Position, getSourceText, type YamlDocument, type YamlFinding, type YamlLocation } from './yaml-document';
 
 /** A Kubernetes resource in a YAML file. */
 export interface Manifest {
@@ -13,7 +13,7 @@ export interface Manifest {
   /** Empty if the file does not name one. */
   readonly namespace: string;
   readonly document: YamlDocument;
-  readonly place: YamlPlace;
+  readonly place: YamlLocation;
 }
 
 /** A configuration or rule text found in a file, or the errors that made it unreadable. */
@@ -38,8 +38,8 @@ export interface ReadableText {
  * Extracts the configuration or rule texts from a file. If the file consists of Kubernetes manifests, these are the
  * texts that `take` finds in them; otherwise, the result is the whole file.
  */
-export function* textsInFile(text: string, take: (manifest: Manifest) => TextInFile[]): Sliced<readonly TextInFile[]> {
-  const manifests = yield* manifestsIn(text);
+export function* extractTexts(text: string, take: (manifest: Manifest) => TextInFile[]): Sliced<readonly TextInFile[]> {
+  const manifests = yield* parseManifests(text);
   if (manifests === null) return [{ name: '', ok: true, text }];
   const texts: TextInFile[] = [];
   for (const manifest of manifests) {
@@ -53,7 +53,7 @@ export function* textsInFile(text: string, take: (manifest: Manifest) => TextInF
 const API_VERSION = /(?:^|[{,])[ \t-]*["']?apiVersion["']?[ \t]*:/m;
 
 /** Parses the manifests in a text. Returns null if the YAML is invalid or any document is not a manifest. */
-function* manifestsIn(text: string): Sliced<Manifest[] | null> {
+function* parseManifests(text: string): Sliced<Manifest[] | null> {
   if (!API_VERSION.test(text)) return null;
   const manifests: Manifest[] = [];
   for (const parsed of yield* parseYamlDocuments(text, { allowsManifest: true })) {
@@ -61,7 +61,7 @@ function* manifestsIn(text: string): Sliced<Manifest[] | null> {
     const { document } = parsed;
     if (document.root.node === null) continue;
     if (!isMap(document.root.node) || document.textAt(document.root, 'kind') === '') return null;
-    manifests.push(...resourcesIn(document, document.root, ''));
+    manifests.push(...listResources(document, document.root, ''));
   }
   return manifests;
 }
@@ -70,24 +70,24 @@ function* manifestsIn(text: string): Sliced<Manifest[] | null> {
  * Returns the resource at `place`, or its items if it is a list. `ofList` is the default kind for items of a typed
  * list.
  */
-function resourcesIn(document: YamlDocument, place: YamlPlace, ofList: string): Manifest[] {
+function listResources(document: YamlDocument, place: YamlLocation, ofList: string): Manifest[] {
   const kind = document.textAt(place, 'kind') || ofList;
   const items = document.at(place, 'items');
   if (kind.endsWith('List') && isSeq(items?.node)) {
     const itemKind = kind.slice(0, -'List'.length);
-    return document.items(items.node, items.path).flatMap((item) => resourcesIn(document, item, itemKind));
+    return document.items(items.node, items.path).flatMap((item) => listResources(document, item, itemKind));
   }
   const name = document.textAt(place, 'metadata', 'name');
   return [{ kind, name, namespace: document.textAt(place, 'metadata', 'namespace'), document, place }];
 }
 
 /** Returns `NAMESPACE/NAME`, or only the name if the manifest has no namespace. */
-export function resourceName({ namespace, name }: Manifest): string {
+export function formatResourceName({ namespace, name }: Manifest): string {
   return namespace === '' ? name : `${namespace}/${name}`;
 }
 
 /** Returns the wanted files in a ConfigMap or Secret, decoding base64 and gzip where needed. */
-export function filesInManifest(manifest: Manifest, isWanted: (key: string, text: string) => boolean): TextInFile[] {
+export function extractManifestFiles(manifest: Manifest, isWanted: (key: string, text: string) => boolean): TextInFile[] {
   const { document, place } = manifest;
   return ['data', 'stringData', 'binaryData'].flatMap((section) => {
     const files = document.at(place, section);
@@ -95,13 +95,13 @@ export function filesInManifest(manifest: Manifest, isWanted: (key: string, text
     const isEncoded = section === 'binaryData' || (section === 'data' && manifest.kind === 'Secret');
     return entries.flatMap(({ key, value }) => {
       if (key === null || !isScalar(value.node)) return [];
-      const written = sourceText(value.node);
-      const text = isEncoded ? decoded(written) : written;
+      const written = getSourceText(value.node);
+      const text = isEncoded ? decodeBase64Text(written) : written;
       // Other files, such as certificates, do not have to be text.
       if (!isWanted(key, text ?? written)) return [];
-      const name = `${manifest.kind} ${resourceName(manifest)}, ${key}`;
+      const name = `${manifest.kind} ${formatResourceName(manifest)}, ${key}`;
       if (text === null) return { name, ok: false, findings: [document.finding(value.path, notEncoded(key, written))] };
-      const inFile = isEncoded ? inEncodedText(document, value, key) : inPlainText(document, value, key, text);
+      const inFile = isEncoded ? mapEncodedPositions(document, value, key) : mapPlainPositions(document, value, key, text);
       return { name, ok: true, text, inFile };
     });
   });
@@ -113,12 +113,12 @@ const MAX_BYTES = 64 * 1024 * 1024;
 const BASE64 = /^[A-Za-z0-9+/=\s]*$/;
 
 /** Decodes base64, and gzip if present. Returns null if the result is not text. */
-function decoded(base64: string): string | null {
+function decodeBase64Text(base64: string): string | null {
   if (!BASE64.test(base64)) return null;
   const bytes = Buffer.from(base64, 'base64');
   try {
     const isCompressed = bytes[0] === 0x1f && bytes[1] === 0x8b;
-    return fileText(isCompressed ? gunzipSync(bytes, { maxOutputLength: MAX_BYTES }) : bytes);
+    return decodeFileText(isCompressed ? gunzipSync(bytes, { maxOutputLength: MAX_BYTES }) : bytes);
   } catch {
     return null;
   }
@@ -131,13 +131,13 @@ function notEncoded(key: string, written: string): string {
 }
 
 /** Returns a manifest's `spec` as a YAML text of its own, with positions that map back to the file. */
-export function specOfManifest(manifest: Manifest): TextInFile {
+export function extractManifestSpec(manifest: Manifest): TextInFile {
   const { document, place } = manifest;
-  const name = `${manifest.kind} ${resourceName(manifest)}`;
+  const name = `${manifest.kind} ${formatResourceName(manifest)}`;
   const part = document.at(place, 'spec');
   if (part === undefined) return { name, ok: false, findings: [document.finding(place.path, 'missing field "spec"')] };
   if (document.hasOuterAlias(part)) {
-    const { text, offsetAt } = printPlaced(placedIn(document, part));
+    const { text, offsetAt } = printPlaced(readPlacedValue(document, part));
     return { name, ok: true, text, inFile: (at) => document.position(offsetAt(at)) };
   }
   const start = document.position(part.offset);
@@ -158,16 +158,16 @@ export function specOfManifest(manifest: Manifest): TextInFile {
 type InFile = (at: Position) => Position;
 
 /** Maps all positions to the start of the encoded value, and describes the line within the decoded text. */
-function inEncodedText(document: YamlDocument, { offset }: YamlPlace, key: string): InFile {
+function mapEncodedPositions(document: YamlDocument, { offset }: YamlLocation, key: string): InFile {
   return ({ line }) => ({ ...document.position(offset), inText: `line ${line} of ${key}` });
 }
 
-function inPlainText(document: YamlDocument, value: YamlPlace, key: string, text: string): InFile {
+function mapPlainPositions(document: YamlDocument, value: YamlLocation, key: string, text: string): InFile {
   const { node, offset } = value;
   const written = document.writtenAt(value);
-  if (isScalar(node) && node.type === 'BLOCK_LITERAL') return inBlock(document.position(offset).line, written, text);
+  if (isScalar(node) && node.type === 'BLOCK_LITERAL') return mapBlockPositions(document.position(offset).line, written, text);
   const offsets = isScalar(node) && node.type === 'QUOTE_DOUBLE' ? quotedOffsets(written) : [];
-  if (offsets.length !== text.length) return inEncodedText(document, value, key);
+  if (offsets.length !== text.length) return mapEncodedPositions(document, value, key);
   const lineStarts = [0, ...Array.from(text.matchAll(/\n/g), ({ index }) => index + 1)];
   return ({ line, column }) => {
     const at = (lineStarts[line - 1] ?? text.length) + column - 1;
@@ -176,7 +176,7 @@ function inPlainText(document: YamlDocument, value: YamlPlace, key: string, text
 }
 
 /** Maps the positions in a `|` block scalar, whose text starts on the line after the `|`. */
-function inBlock(startLine: number, written: string, text: string): InFile {
+function mapBlockPositions(startLine: number, written: string, text: string): InFile {
   const lines = text.split('\n');
   const first = lines.findIndex((line) => line !== '');
   const writtenLine = written.split('\n')[first + 1]?.replace(/\r$/, '') ?? '';

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { any, decodeDocument } from './decode';
 import { parseYaml } from './parse-yaml';
-import { findingText, type YamlDocument } from './yaml-document';
+import { formatFinding, type YamlDocument } from './yaml-document';
 
 function document(text: string): YamlDocument {
   const parsed = parseYaml(text);
-  if (!parsed.ok) throw new Error(parsed.findings.map((finding) => findingText('f', finding)).join('\n'));
+  if (!parsed.ok) throw new Error(parsed.findings.map((finding) => formatFinding('f', finding)).join('\n'));
   return parsed.document;
 }
 
 function errorsOf(text: string): string[] {
   const parsed = parseYaml(text);
-  return parsed.ok ? [] : parsed.findings.map((finding) => findingText('f.yml', finding));
+  return parsed.ok ? [] : parsed.findings.map((finding) => formatFinding('f.yml', finding));
 }
 
 function value(text: string): unknown {
@@ -133,7 +133,7 @@ describe('positions', () => {
     [['route', 'routes', 0, 'absent', 'deep'], '4:7'],
     [[], '1:1'],
   ])('%j is at %s', (path, place) => {
-    const { line, column } = document(text).positionOf(path);
+    const { line, column } = document(text).findPosition(path);
     expect(`${line}:${column}`).toBe(place);
   });
 
@@ -148,14 +148,14 @@ describe('positions', () => {
   });
 
   it('are 1:1 in an empty document', () => {
-    expect(document('').positionOf(['route'])).toEqual({ line: 1, column: 1 });
+    expect(document('').findPosition(['route'])).toEqual({ line: 1, column: 1 });
   });
 
   it('are found in long lists without delay', () => {
     const count = 10_000;
     const long = document(`a:\n${'- b: 1\n'.repeat(count)}`);
     const before = process.cpuUsage();
-    const lines = Array.from({ length: count }, (_, at) => long.positionOf(['a', at, 'b']).line);
+    const lines = Array.from({ length: count }, (_, at) => long.findPosition(['a', at, 'b']).line);
     const { user } = process.cpuUsage(before);
     expect(lines.at(-1)).toBe(count + 1);
     // Takes tens of milliseconds; going through the list for each would take many seconds.

@@ -1,9 +1,9 @@
-import { runAtOnce, type Sliced } from '@tocsin/common/time/slices';
+import { runToCompletion, type Sliced } from '@tocsin/common/time/slices';
 import { type Alias, type Document, isAlias, isMap, isScalar, isSeq, LineCounter, type Tags } from 'yaml';
 import { readPlainYaml, type YamlOptions } from './plain-yaml';
-import { isMergeKey, type Position, startOf, YamlDocument, type YamlFinding, type YamlNode } from './yaml-document';
-import { documentsIn } from './yaml-documents';
-import { syntaxErrors } from './yaml-mistakes';
+import { isMergeKey, type Position, getStartOffset, YamlDocument, type YamlFinding, type YamlNode } from './yaml-document';
+import { parseDocuments } from './yaml-documents';
+import { explainSyntaxErrors } from './yaml-mistakes';
 
 /** A parsed YAML document, or its syntax errors. */
 export type ParsedYaml = { ok: true; document: YamlDocument } | { ok: false; findings: readonly YamlFinding[] };
@@ -32,7 +32,7 @@ export const YAML_OPTIONS: YamlOptions = {
  * errors of all lines. Repeated keys are reported by the decoder.
  */
 export function parseYaml(text: string, options: ParseOptions = {}): ParsedYaml {
-  return runAtOnce(parseYamlDocuments(text, options))[0];
+  return runToCompletion(parseYamlDocuments(text, options))[0];
 }
 
 /** Parses every document as `parseYaml` does, yielding regularly. Always returns at least one result. */
@@ -55,8 +55,8 @@ export function* parseYamlDocuments(text: string, options: ParseOptions = {}): S
     // Plain files have neither aliases nor merge keys, so their structure needs no check.
     return [withoutManifest(new YamlDocument(contents, new Map(), lines, text, options.inFile), options)];
   }
-  const [first = null, ...others] = yield* documentsIn(text, { ...yaml, lineCounter: lines });
-  return [checked(first, text, lines, options), ...others.map((document) => checked(document, text, lines, options))];
+  const [first = null, ...others] = yield* parseDocuments(text, { ...yaml, lineCounter: lines });
+  return [checkDocument(first, text, lines, options), ...others.map((document) => checkDocument(document, text, lines, options))];
 }
 
 /** The characters that go-yaml rejects, even inside quotes. */
@@ -72,7 +72,7 @@ function countLines(text: string, lines: LineCounter): void {
   for (let start = 0; start >= 0; start = text.indexOf('\n', start) + 1 || -1) lines.addNewLine(start);
 }
 
-function checked(
+function checkDocument(
   parsed: Pick<Document, 'contents' | 'errors'> | null,
   text: string,
   lines: LineCounter,
@@ -83,7 +83,7 @@ function checked(
   if (parsed?.errors.length === 0) aliases.walk(root);
   const document = new YamlDocument(root, aliases.targets, lines, text, options.inFile);
   const problems = [
-    ...syntaxErrors(parsed?.errors ?? [], text, (offset) => document.position(offset).line),
+    ...explainSyntaxErrors(parsed?.errors ?? [], text, (offset) => document.position(offset).line),
     ...aliases.problems(),
   ];
   if (problems.length === 0) return withoutManifest(document, options);
@@ -142,7 +142,7 @@ class StructureCheck {
     if (isMap(node)) {
       for (const pair of node.items) {
         size += this.size(pair.key) + this.size(pair.value);
-        if (isMergeKey(pair.key)) this.checkMerge(pair.value, startOf(pair.key));
+        if (isMergeKey(pair.key)) this.checkMerge(pair.value, getStartOffset(pair.key));
       }
     }
     if (isSeq(node)) for (const item of node.items) size += this.size(item);
@@ -160,7 +160,7 @@ class StructureCheck {
 
   private aliasSize(alias: Alias): number {
     const target = this.anchors.get(alias.source);
-    const offset = startOf(alias);
+    const offset = getStartOffset(alias);
     if (target === undefined) {
       this.wrong.push({
         offset,

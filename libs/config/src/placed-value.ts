@@ -1,5 +1,5 @@
 import { isMap, isScalar, isSeq } from 'yaml';
-import { type Position, sourceText, type YamlDocument, type YamlPlace } from './yaml-document';
+import { type Position, getSourceText, type YamlDocument, type YamlLocation } from './yaml-document';
 
 /** A YAML value in which every part remembers its offset in the source file. */
 export type PlacedValue =
@@ -14,39 +14,39 @@ export interface PlacedEntry {
 }
 
 /** Converts a plain value into a `PlacedValue` whose parts all have the same offset. */
-export function placed(value: unknown, offset: number): PlacedValue {
-  if (Array.isArray(value)) return { offset, items: value.map((item) => placed(item, offset)) };
+export function toPlacedValue(value: unknown, offset: number): PlacedValue {
+  if (Array.isArray(value)) return { offset, items: value.map((item) => toPlacedValue(item, offset)) };
   if (typeof value !== 'object' || value === null) return { offset, scalar: value as string | number | boolean | null };
-  const entries = Object.entries(value).map(([key, of]) => ({ key, keyOffset: offset, value: placed(of, offset) }));
+  const entries = Object.entries(value).map(([key, of]) => ({ key, keyOffset: offset, value: toPlacedValue(of, offset) }));
   return { offset, entries };
 }
 
 /** Converts a value of a document into a `PlacedValue`, resolving aliases and merge keys. */
-export function placedIn(document: YamlDocument, { node, offset, path }: YamlPlace): PlacedValue {
-  if (isSeq(node)) return { offset, items: document.items(node, path).map((item) => placedIn(document, item)) };
+export function readPlacedValue(document: YamlDocument, { node, offset, path }: YamlLocation): PlacedValue {
+  if (isSeq(node)) return { offset, items: document.items(node, path).map((item) => readPlacedValue(document, item)) };
   if (isMap(node)) {
     const entries = document.entries(node, path).map(({ key, keyOffset, value }) => {
-      return { key: key ?? '', keyOffset, value: placedIn(document, value) };
+      return { key: key ?? '', keyOffset, value: readPlacedValue(document, value) };
     });
     return { offset, entries };
   }
   if (!isScalar(node)) return { offset, scalar: null };
-  return { offset, scalar: typeof node.value === 'string' ? sourceText(node) : (node.value as number | boolean) };
+  return { offset, scalar: typeof node.value === 'string' ? getSourceText(node) : (node.value as number | boolean) };
 }
 
 /** Returns the entries of a map. Empty if the value is not a map. */
-export function entriesOf(value: PlacedValue): readonly PlacedEntry[] {
+export function getPlacedEntries(value: PlacedValue): readonly PlacedEntry[] {
   return 'entries' in value ? value.entries : [];
 }
 
 /** Returns the items of a list. Empty if the value is not a list. */
-export function itemsOf(value: PlacedValue | undefined): readonly PlacedValue[] {
+export function getPlacedItems(value: PlacedValue | undefined): readonly PlacedValue[] {
   return value !== undefined && 'items' in value ? value.items : [];
 }
 
 /** Returns a copy of a map with these entries added, replacing any that have the same key. */
 export function withEntries(map: PlacedValue, values: Readonly<Record<string, PlacedValue>>): PlacedValue {
-  const others = entriesOf(map).filter(({ key }) => !Object.hasOwn(values, key));
+  const others = getPlacedEntries(map).filter(({ key }) => !Object.hasOwn(values, key));
   const added = Object.entries(values).map(([key, value]) => ({ key, keyOffset: value.offset, value }));
   return { offset: map.offset, entries: [...others, ...added] };
 }

@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isMap, isScalar, isSeq, stringify, type YAMLMap } from 'yaml';
 import { YAML_OPTIONS } from './parse-yaml';
 import { readPlainYaml } from './plain-yaml';
-import { documentsIn } from './yaml-documents';
+import { parseDocuments } from './yaml-documents';
 
 /** Everything that users of the nodes read. */
 function facts(node: unknown): unknown {
@@ -21,9 +21,9 @@ function facts(node: unknown): unknown {
 
 /** Null: the text is left to the library. */
 function compare(text: string): boolean | null {
-  const plain = runAtOnce(readPlainYaml(text, YAML_OPTIONS));
+  const plain = runToCompletion(readPlainYaml(text, YAML_OPTIONS));
   if (plain === null) return null;
-  const [document, ...others] = runAtOnce(documentsIn(text, YAML_OPTIONS));
+  const [document, ...others] = runToCompletion(parseDocuments(text, YAML_OPTIONS));
   expect(others).toEqual([]);
   expect(document?.errors).toEqual([]);
   expect(facts(plain)).toEqual(facts(document?.contents));
@@ -50,7 +50,7 @@ describe('readPlainYaml', () => {
     ['a: | # b|c\n  d\n', '| # b|c\n  d\n'],
   ])('finds the start and end of the value in %j', (start, written) => {
     const text = `${start}z: 1\n`;
-    const { range } = (runAtOnce(readPlainYaml(text, YAML_OPTIONS)) as YAMLMap).get('a', true)!;
+    const { range } = (runToCompletion(readPlainYaml(text, YAML_OPTIONS)) as YAMLMap).get('a', true)!;
     expect(text.slice(range![0], range![1])).toBe(written);
   });
 

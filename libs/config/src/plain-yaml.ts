@@ -56,7 +56,7 @@ type Node = Scalar | YAMLMap | YAMLSeq;
  * Returns null if the text has errors, anchors, tags or several documents. Then `yaml` must read it.
  */
 export function* readPlainYaml(text: string, options: YamlOptions): Sliced<Node | null> {
-  const events = UNUSUAL.test(text.replace(/^---\n/, '')) ? [] : eventsOf(text);
+  const events = UNUSUAL.test(text.replace(/^---\n/, '')) ? [] : tryParseEvents(text);
   const builder = new NodeBuilder(text, options);
   for (const [at, event] of events.entries()) {
     if (at % SLICE_EVENTS === 0) yield;
@@ -66,7 +66,7 @@ export function* readPlainYaml(text: string, options: YamlOptions): Sliced<Node 
 }
 
 /** Returns the parser events, or an empty list if the text has a syntax error. */
-function eventsOf(text: string): Event[] {
+function tryParseEvents(text: string): Event[] {
   try {
     return parseEvents(text, { maxDepth: MAX_DEPTH });
   } catch (error) {

@@ -7,6 +7,6 @@ export function isInQuotes(value: string): boolean {
 }
 
 /** Returns the message for a variable whose value is quoted. It leaves out the value, which may be secret. */
-export function quotesMessage(name: string): string {
+export function describeQuotedValue(name: string): string {
   return `the value of ${name} is in quotes, which Docker does not remove: write ${name}=VALUE without them`;
 }

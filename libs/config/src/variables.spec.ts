@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { any, decodeDocument } from './decode';
 import { parseYaml } from './parse-yaml';
-import { maskReferences, replaceVariables, unmaskReferences, withValues } from './variables';
+import { maskReferences, replaceVariables, unmaskReferences, expandReferences } from './variables';
 
 const variables = {
   NAME: 'team',
@@ -79,7 +79,7 @@ describe('replaceVariables', () => {
   });
 });
 
-describe('withValues', () => {
+describe('expandReferences', () => {
   it('replaces what is set', () =>
-    expect(withValues('${NAME} ${NOBODY} $${NAME}', variables)).toBe('team ${NOBODY} ${NAME}'));
+    expect(expandReferences('${NAME} ${NOBODY} $${NAME}', variables)).toBe('team ${NOBODY} ${NAME}'));
 });

@@ -2,8 +2,8 @@ import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { quote } from '@tocsin/go/text/quote';
 import { isScalar, parse, type Scalar, visit } from 'yaml';
 import { YAML_OPTIONS } from './parse-yaml';
-import { isInQuotes, quotesMessage } from './variable-values';
-import { type Position, sourceText, type YamlDocument, type YamlFinding } from './yaml-document';
+import { isInQuotes, describeQuotedValue } from './variable-values';
+import { type Position, getSourceText, type YamlDocument, type YamlFinding } from './yaml-document';
 
 /** Values of environment variables by name. */
 export type Variables = Readonly<Record<string, string | undefined>>;
@@ -44,10 +44,10 @@ export interface VariableFinding extends YamlFinding {
 export function replaceVariables(document: YamlDocument, variables: Variables): VariableFinding[] {
   const findings: VariableFinding[] = [];
   const replaceIn = (scalar: Scalar): void => {
-    const masked = sourceText(scalar);
+    const masked = getSourceText(scalar);
     if (!masked.includes(MASKS['{']!)) return;
     const written = unmaskReferences(masked);
-    const text = withValues(written, variables, (name, reference, value) => {
+    const text = expandReferences(written, variables, (name, reference, value) => {
       const report = (message: string, isCause = true): void =>
         void findings.push({
           ...document.position(scalar.range?.[0] ?? 0),
@@ -57,7 +57,7 @@ export function replaceVariables(document: YamlDocument, variables: Variables): 
           isCause,
         });
       if (value === undefined) report(missingMessage(name, reference, variables));
-      else if (isInQuotes(value)) report(quotesMessage(name));
+      else if (isInQuotes(value)) report(describeQuotedValue(name));
       else if (value === '') report(`environment variable ${name} is empty: ${EMPTY_ADVICE}`, written === reference);
     });
     scalar.source = text;
@@ -112,7 +112,7 @@ function missingMessage(name: string, reference: string, variables: Variables): 
 }
 
 /** Replaces references with the values of variables. A reference to an unset variable is left as it is. */
-export function withValues(
+export function expandReferences(
   text: string,
   variables: Variables,
   onReference: (name: string, reference: string, value: string | undefined) => void = () => undefined,

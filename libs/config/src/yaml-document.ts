@@ -32,7 +32,7 @@ export interface YamlFinding extends Position {
 }
 
 /** A value with its position. `node` is null for missing, empty and `null` values. */
-export interface YamlPlace {
+export interface YamlLocation {
   readonly node: YamlNode | null;
   readonly offset: number;
   readonly path: YamlPath;
@@ -43,14 +43,14 @@ export interface YamlEntry {
   readonly key: string | null;
   readonly keyNode: YamlNode | null;
   readonly keyOffset: number;
-  readonly value: YamlPlace;
+  readonly value: YamlLocation;
 }
 
 /** A parsed document with positions, aliases and merge keys. */
 export class YamlDocument {
-  readonly root: YamlPlace;
+  readonly root: YamlLocation;
   /** The entries of maps in which a path was looked up, by key. */
-  private readonly lookedUp = new Map<YAMLMap, ReadonlyMap<string | null, YamlPlace>>();
+  private readonly lookedUp = new Map<YAMLMap, ReadonlyMap<string | null, YamlLocation>>();
 
   constructor(
     contents: YamlNode | Alias | null,
@@ -74,14 +74,14 @@ export class YamlDocument {
   }
 
   /** Returns the source text of a value, exactly as it is written in the file. */
-  writtenAt({ node }: YamlPlace): string {
+  writtenAt({ node }: YamlLocation): string {
     return node?.range ? this.text.slice(node.range[0], node.range[1]) : '';
   }
 
   /** Returns whether a value contains an alias whose anchor is outside the value. */
-  hasOuterAlias({ node }: YamlPlace): boolean {
+  hasOuterAlias({ node }: YamlLocation): boolean {
     const [start = 0, end = 0] = node?.range ?? [];
-    const isInside = (other: Alias | YamlNode): boolean => startOf(other) >= start && startOf(other) < end;
+    const isInside = (other: Alias | YamlNode): boolean => getStartOffset(other) >= start && getStartOffset(other) < end;
     return [...this.targets].some(([alias, target]) => isInside(alias) && !isInside(target));
   }
 
@@ -91,17 +91,17 @@ export class YamlDocument {
     return this.text.slice(offset, end < 0 ? undefined : end);
   }
 
-  positionOf(path: YamlPath): Position {
-    return this.position(this.offsetOf(path));
+  findPosition(path: YamlPath): Position {
+    return this.position(this.findOffset(path));
   }
 
   /** Returns the offset of the value at `path`, or of its closest existing ancestor. */
-  offsetOf(path: YamlPath): number {
-    return this.placeOf(path).offset;
+  findOffset(path: YamlPath): number {
+    return this.findClosest(path).offset;
   }
 
   /** Returns the value at `path`, or its closest existing ancestor. */
-  placeOf(path: YamlPath): YamlPlace {
+  findClosest(path: YamlPath): YamlLocation {
     let place = this.root;
     for (const step of path) {
       const next = this.child(place, step);
@@ -114,7 +114,7 @@ export class YamlDocument {
   /**
    * Returns the value under these nested keys, or undefined. Unlike `findClosest`, it sees later changes to the maps.
    */
-  at(place: YamlPlace | undefined, ...keys: readonly string[]): YamlPlace | undefined {
+  at(place: YamlLocation | undefined, ...keys: readonly string[]): YamlLocation | undefined {
     let found = place;
     for (const key of keys) {
       if (!isMap(found?.node)) return undefined;
@@ -124,25 +124,25 @@ export class YamlDocument {
   }
 
   /** Returns the scalar under these nested keys, or `''` if it is missing or not a scalar. */
-  textAt(place: YamlPlace | undefined, ...keys: readonly string[]): string {
+  textAt(place: YamlLocation | undefined, ...keys: readonly string[]): string {
     const node = this.at(place, ...keys)?.node;
-    return isScalar(node) ? sourceText(node) : '';
+    return isScalar(node) ? getSourceText(node) : '';
   }
 
   /** Returns the items of the list under these nested keys. Empty if it is missing or not a list. */
-  itemsAt(place: YamlPlace | undefined, ...keys: readonly string[]): YamlPlace[] {
+  itemsAt(place: YamlLocation | undefined, ...keys: readonly string[]): YamlLocation[] {
     const list = this.at(place, ...keys);
     return isSeq(list?.node) ? this.items(list.node, list.path) : [];
   }
 
   /** Returns the entries of the map under these nested keys. Empty if it is missing or not a map. */
-  entriesAt(place: YamlPlace | undefined, ...keys: readonly string[]): YamlEntry[] {
+  entriesAt(place: YamlLocation | undefined, ...keys: readonly string[]): YamlEntry[] {
     const map = this.at(place, ...keys);
     return isMap(map?.node) ? this.entries(map.node, map.path) : [];
   }
 
   finding(path: YamlPath, message: string): YamlFinding {
-    return { ...this.positionOf(path), path, message };
+    return { ...this.findPosition(path), path, message };
   }
 
   /** Returns a map's own entries, including duplicates, followed by those that merge keys (`<<`) add. */
@@ -166,11 +166,11 @@ export class YamlDocument {
     return own;
   }
 
-  items(list: YAMLSeq, path: YamlPath): YamlPlace[] {
+  items(list: YAMLSeq, path: YamlPath): YamlLocation[] {
     return list.items.map((_, index) => this.item(list, path, index));
   }
 
-  private child(place: YamlPlace, step: string | number): YamlPlace | undefined {
+  private child(place: YamlLocation, step: string | number): YamlLocation | undefined {
     const { node, path } = place;
     if (isSeq(node)) return typeof step === 'number' && step in node.items ? this.item(node, path, step) : undefined;
     if (!isMap(node)) return undefined;
@@ -187,21 +187,21 @@ export class YamlDocument {
     return values.get(String(step));
   }
 
-  private item(list: YAMLSeq, path: YamlPath, index: number): YamlPlace {
-    return this.place(list.items[index], startOf(list), [...path, index]);
+  private item(list: YAMLSeq, path: YamlPath, index: number): YamlLocation {
+    return this.place(list.items[index], getStartOffset(list), [...path, index]);
   }
 
   private entry(rawKey: unknown, value: unknown, path: YamlPath): YamlEntry {
     const keyNode = this.follow(rawKey);
-    const keyOffset = startOf(rawKey);
-    const key = keyNode === null ? '' : isScalar(keyNode) ? sourceText(keyNode) : null;
+    const keyOffset = getStartOffset(rawKey);
+    const key = keyNode === null ? '' : isScalar(keyNode) ? getSourceText(keyNode) : null;
     return { key, keyNode, keyOffset, value: this.place(value, keyOffset, [...path, key ?? '']) };
   }
 
-  private place(raw: unknown, aroundOffset: number, path: YamlPath): YamlPlace {
+  private place(raw: unknown, aroundOffset: number, path: YamlPath): YamlLocation {
     const node = this.follow(raw);
     const isNull = node === null || (isScalar(node) && node.value === null);
-    return isNull ? { node: null, offset: aroundOffset, path } : { node, offset: startOf(raw, aroundOffset), path };
+    return isNull ? { node: null, offset: aroundOffset, path } : { node, offset: getStartOffset(raw, aroundOffset), path };
   }
 
   private follow(raw: unknown): YamlNode | null {
@@ -217,27 +217,27 @@ export class YamlDocument {
 }
 
 /** Returns a scalar's text without quotes. String fields use it so that they also accept `1.50` or `yes`. */
-export function sourceText(scalar: Scalar): string {
+export function getSourceText(scalar: Scalar): string {
   return scalar.source ?? String(scalar.value);
 }
 
 /** Formats a finding as `FILE:LINE:COL: message`. */
-export function findingText(file: string, finding: YamlFinding): string {
-  return `${finding.file ?? file}:${finding.line}:${finding.column}: ${messageOf(finding)}`;
+export function formatFinding(file: string, finding: YamlFinding): string {
+  return `${finding.file ?? file}:${finding.line}:${finding.column}: ${formatFindingMessage(finding)}`;
 }
 
 /** Returns a finding's message, prefixed with its position in an encoded text if it has one. */
-export function messageOf({ inText, message }: Pick<YamlFinding, 'inText' | 'message'>): string {
+export function formatFindingMessage({ inText, message }: Pick<YamlFinding, 'inText' | 'message'>): string {
   return inText === undefined ? message : `${inText}: ${message}`;
 }
 
 /** Formats findings as `FILE:LINE:COL: message`, one per line. */
-export function findingLines(file: string, findings: readonly YamlFinding[]): string {
-  return findings.map((finding) => findingText(file, finding)).join('\n');
+export function formatFindings(file: string, findings: readonly YamlFinding[]): string {
+  return findings.map((finding) => formatFinding(file, finding)).join('\n');
 }
 
 /** Compares positions in file order. Positions in other files sort last. */
-export function byPosition(a: Position, b: Position): number {
+export function comparePositions(a: Position, b: Position): number {
   return Number(a.file !== undefined) - Number(b.file !== undefined) || a.line - b.line || a.column - b.column;
 }
 
@@ -247,6 +247,6 @@ export function isMergeKey(key: unknown): boolean {
 }
 
 /** Returns the offset where a node starts, or `aroundOffset` if `raw` is not a node. */
-export function startOf(raw: unknown, aroundOffset = 0): number {
+export function getStartOffset(raw: unknown, aroundOffset = 0): number {
   return isAlias(raw) || isScalar(raw) || isMap(raw) || isSeq(raw) ? (raw.range?.[0] ?? aroundOffset) : aroundOffset;
 }

@@ -1,16 +1,16 @@
 import { randomRuns } from '@tocsin/common/testing/random-runs';
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Composer, type Document, isNode, isScalar, LineCounter, Parser, visit } from 'yaml';
-import { documentsIn, looseLexer, yamlDepth } from './yaml-documents';
+import { parseDocuments, createLooseLexer, estimateYamlDepth } from './yaml-documents';
 
 const options = { version: '1.1', merge: true, uniqueKeys: false, prettyErrors: false, logLevel: 'silent' } as const;
 
 /** What the library makes of the same tokens, without slices. */
 function composedAtOnce(text: string): Document[] {
   const parser = new Parser();
-  const tokens = [...looseLexer().lex(text)].flatMap((lexeme) => [...parser.next(lexeme)]);
+  const tokens = [...createLooseLexer().lex(text)].flatMap((lexeme) => [...parser.next(lexeme)]);
   return [...new Composer(options).compose([...tokens, ...parser.end()])];
 }
 
@@ -43,10 +43,10 @@ const long = ['one', 'two', 'three']
   .map((name) => `- name: ${name}\n  rules: &${name}\n${Array.from({ length: 40 }, (_, at) => alert(at)).join('')}`)
   .join('# next\n');
 
-describe('documentsIn', () => {
+describe('parseDocuments', () => {
   it('composes a long document part by part, with the same result', () => {
     let steps = 0;
-    const work = documentsIn(`groups:\n${long}# end\n`, { ...options, lineCounter: new LineCounter() });
+    const work = parseDocuments(`groups:\n${long}# end\n`, { ...options, lineCounter: new LineCounter() });
     let step = work.next();
     for (; step.done !== true; step = work.next()) steps++;
     expect(steps).toBeGreaterThan(30);
@@ -62,7 +62,7 @@ describe('documentsIn', () => {
     ['a long list in one line', `a: [${'{b: c}, '.repeat(3_000)}]\n`],
     ['deep nesting', `${'- '.repeat(300)}${'x'.repeat(20_000)}\n`],
   ])('reads %s like the library', (_, text) => {
-    expect(runAtOnce(documentsIn(text, options)).map(contentOf)).toEqual(composedAtOnce(text).map(contentOf));
+    expect(runToCompletion(parseDocuments(text, options)).map(contentOf)).toEqual(composedAtOnce(text).map(contentOf));
   });
 
   it('returns the same errors in the same order for a document with mistakes', () => {
@@ -95,7 +95,7 @@ describe('documentsIn', () => {
       fc.property(fc.array(mistake, { minLength: 1, maxLength: 4 }), (mistakes) => {
         let wrong = text;
         for (const { at, removed, added } of mistakes) wrong = wrong.slice(0, at) + added + wrong.slice(at + removed);
-        expect(runAtOnce(documentsIn(wrong, options)).map(contentOf)).toEqual(composedAtOnce(wrong).map(contentOf));
+        expect(runToCompletion(parseDocuments(wrong, options)).map(contentOf)).toEqual(composedAtOnce(wrong).map(contentOf));
       }),
       { numRuns: randomRuns(100) },
     );
@@ -105,7 +105,7 @@ describe('documentsIn', () => {
 const lines = (line: (indent: string) => string): string =>
   Array.from({ length: 300 }, (_, at) => line(' '.repeat(at))).join('\n');
 
-describe('yamlDepth', () => {
+describe('estimateYamlDepth', () => {
   it.each([
     ['', 0],
     ['words', 1],
@@ -117,7 +117,7 @@ describe('yamlDepth', () => {
     ['- - - x\n- y', 4],
     ['a:\n  b: |\n    ]]]\n  ]\n  c:\n    d: 1', 4],
     ['\ufeff[1]', 2],
-  ])('of %j is at most %d', (text, depth) => expect(yamlDepth(text)).toBe(depth));
+  ])('of %j is at most %d', (text, depth) => expect(estimateYamlDepth(text)).toBe(depth));
 
   it.each([
     ['lists', '['.repeat(20_000)],
@@ -131,5 +131,5 @@ describe('yamlDepth', () => {
     ['colons', ': '.repeat(20_000)],
     ['texts of two lines between', lines((indent) => `${indent}b: "\n ${indent}"\n${indent}a:`)],
     ['blocks between', lines((indent) => `${indent}b: |\n${indent} x\n${indent}a:`)],
-  ])('counts many %s', (_, text) => expect(yamlDepth(text)).toBeGreaterThanOrEqual(300));
+  ])('counts many %s', (_, text) => expect(estimateYamlDepth(text)).toBeGreaterThanOrEqual(300));
 });

@@ -1,7 +1,7 @@
 import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { quote } from '@tocsin/go/text/quote';
 import { isMap, isScalar, isSeq, type Scalar, type YAMLError } from 'yaml';
-import { sourceText, type YamlDocument, type YamlNode, type YamlPlace } from './yaml-document';
+import { getSourceText, type YamlDocument, type YamlNode, type YamlLocation } from './yaml-document';
 
 export interface YamlSyntaxError {
   readonly offset: number;
@@ -9,7 +9,7 @@ export interface YamlSyntaxError {
 }
 
 /** Returns the first syntax error of each line, reworded for users. Further errors on a line usually follow from it. */
-export function syntaxErrors(
+export function explainSyntaxErrors(
   errors: readonly Pick<YAMLError, 'pos' | 'message'>[],
   text: string,
   lineOf: (offset: number) => number,
@@ -20,7 +20,7 @@ export function syntaxErrors(
     if (isRest || lines.has(lineOf(offset))) return [];
     const explained = mistakeInLine(text, offset) ??
       unclosedQuote(text, message) ??
-      indentedTooFar(text, offset, message) ?? { offset, message: meaningOf(message) };
+      indentedTooFar(text, offset, message) ?? { offset, message: rewordParserError(message) };
     const line = lineOf(explained.offset);
     if (lines.has(line)) return [];
     lines.add(line).add(lineOf(offset));
@@ -123,7 +123,7 @@ const MEANINGS: readonly (readonly [RegExp, string])[] = [
   [/^Comments must be separated .*$/, 'write a space in front of #, or put the text in quotes'],
 ];
 
-function meaningOf(message: string): string {
+function rewordParserError(message: string): string {
   const [pattern, meaning] = MEANINGS.find(([known]) => known.test(message)) ?? [];
   if (pattern !== undefined && meaning !== undefined) return message.replace(pattern, meaning);
   return `invalid YAML: ${message.charAt(0).toLowerCase()}${message.slice(1)}`;
@@ -147,7 +147,7 @@ const UNRENDERED_JINJA = 'this is a template for Jinja: render it first, for exa
 const MAX_NAMES = 6;
 
 /** Returns the message for an unknown field. `below` names the sibling fields under which the field would be valid. */
-export function unknownField(written: string, known: readonly string[], below: readonly string[]): string {
+export function describeUnknownField(written: string, known: readonly string[], below: readonly string[]): string {
   const [parent] = below;
   if (parent !== undefined) return `${quote(written)} belongs below ${quote(parent)}: check the indentation`;
   const suggestion = didYouMean(written, known);
@@ -164,7 +164,7 @@ export function isUnknownField(message: string): boolean {
  * Returns the message for a value of the wrong type. `expected` is a phrase such as `a list`. If `isSecret` is true,
  * the message leaves out the value.
  */
-export function wrongValue(place: YamlPlace, expected: string, document: YamlDocument, isSecret: boolean): string {
+export function describeWrongValue(place: YamlLocation, expected: string, document: YamlDocument, isSecret: boolean): string {
   const { node } = place;
   if (isMap(node)) {
     const written = document.writtenAt(place);
@@ -172,15 +172,15 @@ export function wrongValue(place: YamlPlace, expected: string, document: YamlDoc
     return `expected ${expected}, got a map: ${expected === 'a list' ? 'write "- " in front of each entry' : 'check the indentation'}`;
   }
   if (isSeq(node)) return `expected ${expected}, got a list${expected === 'a map' ? ': remove the "- "' : ''}`;
-  const got = isScalar(node) ? (isSecret ? 'another value' : shown(node)) : 'nothing';
+  const got = isScalar(node) ? (isSecret ? 'another value' : formatScalar(node)) : 'nothing';
   return `expected ${expected}, got ${got}${adviceFor(node, expected)}`;
 }
 
 function adviceFor(node: YamlNode | null, expected: string): string {
   if (expected === 'a list') return ': write it in [ ]';
   const isText = isScalar(node) && typeof node.value === 'string';
-  if (isText && expected === 'a map' && /^\w+:[^\s/]/.test(sourceText(node))) return ': write a space after ":"';
-  return isText && WITHOUT_QUOTES[expected]?.test(sourceText(node)) ? ': remove the quotes' : '';
+  if (isText && expected === 'a map' && /^\w+:[^\s/]/.test(getSourceText(node))) return ': write a space after ":"';
+  return isText && WITHOUT_QUOTES[expected]?.test(getSourceText(node)) ? ': remove the quotes' : '';
 }
 
 /** Matches strings that would have the expected type if they weren't quoted. */
@@ -194,8 +194,8 @@ const WITHOUT_QUOTES: Readonly<Record<string, RegExp>> = {
 /**
  * Formats a value for an error message, truncated to ten characters. Strings are quoted to set `"5"` apart from `5`.
  */
-function shown(scalar: Scalar): string {
-  const text = sourceText(scalar);
+function formatScalar(scalar: Scalar): string {
+  const text = getSourceText(scalar);
   const short = text.length > 10 ? `${text.slice(0, 7)}...` : text;
   return typeof scalar.value === 'string' ? quote(short) : short;
 }

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { parseYaml } from './parse-yaml';
-import { yamlValues } from './yaml-values';
+import { toYamlValues } from './yaml-values';
 
 function read(text: string) {
   const parsed = parseYaml(text);
   if (!parsed.ok) throw new Error(parsed.findings[0]?.message);
-  return yamlValues(parsed.document);
+  return toYamlValues(parsed.document);
 }
 
-describe('yamlValues', () => {
+describe('toYamlValues', () => {
   it('returns the source text of all values', () => {
     const { value, findings } = read('a: 1.50\nb: yes\nc: "x"\nd: [1, {e: 2026-01-01T00:00:00Z}]\nf:\ng: ~\n');
     expect(value).toEqual({

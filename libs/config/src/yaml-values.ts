@@ -1,6 +1,6 @@
 import { isMap, isScalar, isSeq } from 'yaml';
 import { quote } from '@tocsin/go/text/quote';
-import { sourceText, type YamlDocument, type YamlFinding, type YamlPath, type YamlPlace } from './yaml-document';
+import { getSourceText, type YamlDocument, type YamlFinding, type YamlPath, type YamlLocation } from './yaml-document';
 
 /** A document as plain values. */
 export interface YamlValues {
@@ -13,7 +13,7 @@ export interface YamlValues {
 }
 
 /** Converts a document into plain values, reading every scalar as a string. */
-export function yamlValues(document: YamlDocument): YamlValues {
+export function toYamlValues(document: YamlDocument): YamlValues {
   const findings: YamlFinding[] = [];
   const at = (offset: number, path: YamlPath, message: string): YamlFinding => ({
     ...document.position(offset),
@@ -21,8 +21,8 @@ export function yamlValues(document: YamlDocument): YamlValues {
     message,
   });
 
-  const read = ({ node, path }: YamlPlace): unknown => {
-    if (isScalar(node)) return sourceText(node);
+  const read = ({ node, path }: YamlLocation): unknown => {
+    if (isScalar(node)) return getSourceText(node);
     if (isSeq(node)) return document.items(node, path).map(read);
     if (!isMap(node)) return null;
     const entries = new Map<string, unknown>();
@@ -38,8 +38,8 @@ export function yamlValues(document: YamlDocument): YamlValues {
   };
 
   const finding = (path: YamlPath, message: string): YamlFinding => {
-    const place = document.placeOf(path);
-    const siblings = document.entriesAt(document.placeOf(place.path.slice(0, -1)));
+    const place = document.findClosest(path);
+    const siblings = document.entriesAt(document.findClosest(place.path.slice(0, -1)));
     return at(siblings.find(({ key }) => key === place.path.at(-1))?.keyOffset ?? place.offset, path, message);
   };
   return { value: read(document.root), findings, finding };

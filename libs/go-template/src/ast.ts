@@ -163,10 +163,10 @@ export type Operand =
 export type AnyNode = ListNode | Node | CommandNode | Operand;
 
 /** The source of a node with normalized spaces, as in Go's errors. */
-export function nodeText(node: AnyNode): string {
+export function printNode(node: AnyNode): string {
   switch (node.kind) {
     case 'list':
-      return node.nodes.map(nodeText).join('');
+      return node.nodes.map(printNode).join('');
     case 'text':
       return node.text;
     case 'action':
@@ -179,8 +179,8 @@ export function nodeText(node: AnyNode): string {
     case 'if':
     case 'range':
     case 'with': {
-      const elseText = node.elseList === null ? '' : `{{else}}${nodeText(node.elseList)}`;
-      return `{{${node.kind} ${pipeText(node.pipe)}}}${nodeText(node.list)}${elseText}{{end}}`;
+      const elseText = node.elseList === null ? '' : `{{else}}${printNode(node.elseList)}`;
+      return `{{${node.kind} ${pipeText(node.pipe)}}}${printNode(node.list)}${elseText}{{end}}`;
     }
     case 'command':
       return commandText(node);

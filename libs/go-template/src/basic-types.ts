@@ -97,7 +97,7 @@ export function method<Self>(of: Signature, call: Method<Self>['call']): Method<
 }
 
 /** Returns the Go type of a non-nil value. */
-export function typeOf(value: Exclude<Value, null>): GoType {
+export function getGoType(value: Exclude<Value, null>): GoType {
   switch (typeof value) {
     case 'string':
       return STRING;
@@ -114,7 +114,7 @@ export function typeOf(value: Exclude<Value, null>): GoType {
 
 /** The name of a value's type, without the star of a pointer. */
 export function pointeeName(value: Exclude<Value, null>): string {
-  return typeOf(value).name.replace(/^\*/, '');
+  return getGoType(value).name.replace(/^\*/, '');
 }
 
 /** Creates a value of a basic type. */
@@ -123,7 +123,7 @@ export function scalar(type: ScalarType, value: bigint | number | string | boole
 }
 
 /** The zero value of a type. */
-export function zeroOf(type: GoType): Value {
+export function getZeroValue(type: GoType): Value {
   switch (type.kind) {
     case 'string':
       return scalar(type, '');
@@ -146,7 +146,7 @@ export function zeroOf(type: GoType): Value {
 
 function zeroStruct({ name, fields }: StructType): GoStruct {
   const zeros = Object.fromEntries(
-    fields.map((field) => [field.name, { type: field.type, get: () => zeroOf(field.type) }]),
+    fields.map((field) => [field.name, { type: field.type, get: () => getZeroValue(field.type) }]),
   );
   return new GoStruct<unknown>(structType(name, zeros), null);
 }

@@ -12,9 +12,9 @@ import {
   scalar,
   signature,
   STRING,
-  typeOf,
+  getGoType,
   UINT8,
-  zeroOf,
+  getZeroValue,
 } from './basic-types';
 import type { Budget } from './budget';
 import { isAtMost, isEqual, isLess, negated } from './compare';
@@ -22,14 +22,14 @@ import { indirect } from './fmt/print-value';
 import { sprint, sprintf, sprintln } from './fmt/sprintf';
 import {
   Boxed,
-  Failure,
+  FunctionFailure,
   type GoFunc,
   GoList,
   GoMap,
   isTrue,
   Scalar,
   type Slot,
-  textOf,
+  getString,
   unbox,
   type Value,
 } from './value';
@@ -53,7 +53,7 @@ export const BUILTINS: ReadonlyMap<string, GoFunc> = new Map([
   [
     'printf',
     goFunc(signature([STRING, ANY], STRING, { isVariadic: true }), ([format, ...args], budget) =>
-      sprintf(textOf(format), args, budget),
+      sprintf(getString(format), args, budget),
     ),
   ],
   ['html', goFunc(printed, escaping(escapeHtml, 5))],
@@ -67,8 +67,8 @@ export const BUILTINS: ReadonlyMap<string, GoFunc> = new Map([
   ['ge', goFunc(compared, (args) => negated(isLess(args)))],
 ]);
 
-function unreachable(): Failure {
-  return new Failure('unreachable');
+function unreachable(): FunctionFailure {
+  return new FunctionFailure('unreachable');
 }
 
 function escaping(escape: (text: string) => string, longest: number) {
@@ -83,96 +83,96 @@ function escaping(escape: (text: string) => string, longest: number) {
 }
 
 /** Implements the built-in `len`. */
-export function lengthOf(slot: Slot): Value | Failure {
+export function builtinLen(slot: Slot): Value | FunctionFailure {
   const value = slot instanceof Boxed ? slot.value : slot;
   if (value === null) {
-    return new Failure(slot === null ? 'reflect: call of reflect.Value.Type on zero Value' : 'len of nil pointer');
+    return new FunctionFailure(slot === null ? 'reflect: call of reflect.Value.Type on zero Value' : 'len of nil pointer');
   }
   if (value instanceof GoList) return BigInt(value.items.length);
   if (value instanceof GoMap) return BigInt(value.size);
   const plain = value instanceof Scalar ? value.value : value;
-  return typeof plain === 'string' ? BigInt(byteLength(plain)) : new Failure(`len of type ${pointeeName(value)}`);
+  return typeof plain === 'string' ? BigInt(byteLength(plain)) : new FunctionFailure(`len of type ${pointeeName(value)}`);
 }
 
 /** Implements the built-in `call`, which always fails because no value is a function. `name` is used in the error. */
-export function callValue(name: string, [value = null]: readonly Value[]): Failure {
-  return new Failure(value === null ? 'call of nil' : `non-function ${name} of type ${typeOf(value).name}`);
+export function callValue(name: string, [value = null]: readonly Value[]): FunctionFailure {
+  return new FunctionFailure(value === null ? 'call of nil' : `non-function ${name} of type ${getGoType(value).name}`);
 }
 
 // `index` and `slice`. Source: Go `text/template`.
 
 /** Implements the built-in `index`. Several indexes are applied one after another. */
-function indexValue([item = null, ...indexes]: readonly Value[]): Value | Failure {
-  if (item === null) return new Failure('index of untyped nil');
+function indexValue([item = null, ...indexes]: readonly Value[]): Value | FunctionFailure {
+  if (item === null) return new FunctionFailure('index of untyped nil');
   let found: Value = item;
   for (const index of indexes) {
     const next = indexOnce(found, index);
-    if (next instanceof Failure) return next;
+    if (next instanceof FunctionFailure) return next;
     found = next;
   }
   return found;
 }
 
-function indexOnce(item: Value, index: Value): Value | Failure {
-  if (item === null) return new Failure('index of nil pointer');
-  const text = textIn(item);
+function indexOnce(item: Value, index: Value): Value | FunctionFailure {
+  if (item === null) return new FunctionFailure('index of nil pointer');
+  const text = tryGetString(item);
   if (item instanceof GoMap) return mapItem(item, index);
-  if (text === null && !(item instanceof GoList)) return new Failure(`can't index item of type ${pointeeName(item)}`);
+  if (text === null && !(item instanceof GoList)) return new FunctionFailure(`can't index item of type ${pointeeName(item)}`);
   const length = item instanceof GoList ? item.items.length : byteLength(text ?? '');
-  const place = placeOf(index, length);
-  if (place instanceof Failure) return place;
+  const place = toIndex(index, length);
+  if (place instanceof FunctionFailure) return place;
   if (item instanceof GoList) {
-    return place < length ? (item.items[place] ?? null) : new Failure('reflect: slice index out of range');
+    return place < length ? (item.items[place] ?? null) : new FunctionFailure('reflect: slice index out of range');
   }
-  if (place >= length) return new Failure('reflect: string index out of range');
+  if (place >= length) return new FunctionFailure('reflect: string index out of range');
   return scalar(UINT8, BigInt(byteAt(text ?? '', place)));
 }
 
-function mapItem(map: GoMap, key: Value): Value | Failure {
-  if (key === null) return new Failure('value is nil; should be of type string');
-  if (typeof key !== 'string') return new Failure(`value has type ${typeOf(key).name}; should be string`);
-  return map.get(key) ?? zeroOf(map.type.elem);
+function mapItem(map: GoMap, key: Value): Value | FunctionFailure {
+  if (key === null) return new FunctionFailure('value is nil; should be of type string');
+  if (typeof key !== 'string') return new FunctionFailure(`value has type ${getGoType(key).name}; should be string`);
+  return map.get(key) ?? getZeroValue(map.type.elem);
 }
 
 /**
  * Implements the built-in `slice`. As in Go, an index of type `interface {}` is an error. A third index is only
  * validated.
  */
-export function sliceValue([slot = null, ...indexes]: readonly Slot[]): Value | Failure {
+export function sliceValue([slot = null, ...indexes]: readonly Slot[]): Value | FunctionFailure {
   const item = unbox(slot);
-  if (item === null) return new Failure('slice of untyped nil');
-  if (indexes.length > 3) return new Failure(`too many slice indexes: ${indexes.length}`);
-  const text = textIn(item);
-  if (text !== null && indexes.length === 3) return new Failure('cannot 3-index slice a string');
-  if (text === null && !(item instanceof GoList)) return new Failure(`can't slice item of type ${pointeeName(item)}`);
+  if (item === null) return new FunctionFailure('slice of untyped nil');
+  if (indexes.length > 3) return new FunctionFailure(`too many slice indexes: ${indexes.length}`);
+  const text = tryGetString(item);
+  if (text !== null && indexes.length === 3) return new FunctionFailure('cannot 3-index slice a string');
+  if (text === null && !(item instanceof GoList)) return new FunctionFailure(`can't slice item of type ${pointeeName(item)}`);
   const length = item instanceof GoList ? item.items.length : byteLength(text ?? '');
   const places = [0, length];
   for (const [position, index] of indexes.entries()) {
-    const place = index instanceof Boxed ? badIndex('interface {}') : placeOf(index, length);
-    if (place instanceof Failure) return place;
+    const place = index instanceof Boxed ? badIndex('interface {}') : toIndex(index, length);
+    if (place instanceof FunctionFailure) return place;
     places[position] = place;
   }
   const [from = 0, to = length, capacity] = places;
-  if (from > to) return new Failure(`invalid slice index: ${from} > ${to}`);
-  if (capacity !== undefined && to > capacity) return new Failure(`invalid slice index: ${to} > ${capacity}`);
+  if (from > to) return new FunctionFailure(`invalid slice index: ${from} > ${to}`);
+  if (capacity !== undefined && to > capacity) return new FunctionFailure(`invalid slice index: ${to} > ${capacity}`);
   if (item instanceof GoList) return new GoList(item.type, item.items.slice(from, to));
   const part = sliceBytes(text ?? '', from, to);
   return item instanceof Scalar ? scalar(item.type, part) : part;
 }
 
-function placeOf(index: Value, length: number): number | Failure {
-  if (index === null) return new Failure('cannot index slice/array with nil');
+function toIndex(index: Value, length: number): number | FunctionFailure {
+  if (index === null) return new FunctionFailure('cannot index slice/array with nil');
   const plain = index instanceof Scalar ? index.value : index;
-  if (typeof plain !== 'bigint') return badIndex(typeOf(index).name);
-  return plain < 0n || plain > length ? new Failure(`index out of range: ${plain}`) : Number(plain);
+  if (typeof plain !== 'bigint') return badIndex(getGoType(index).name);
+  return plain < 0n || plain > length ? new FunctionFailure(`index out of range: ${plain}`) : Number(plain);
 }
 
-function badIndex(type: string): Failure {
-  return new Failure(`cannot index slice/array with type ${type}`);
+function badIndex(type: string): FunctionFailure {
+  return new FunctionFailure(`cannot index slice/array with type ${type}`);
 }
 
 /** The text of a string value; null for others. */
-function textIn(item: Value): string | null {
+function tryGetString(item: Value): string | null {
   const plain = item instanceof Scalar ? item.value : item;
   return typeof plain === 'string' ? plain : null;
 }

@@ -1,9 +1,9 @@
 // Calls of functions and methods. Source: Go `text/template`.
-import { type AnyNode, type BoolNode, nodeText, type NumberNode, type StringNode } from './ast';
-import { ANY, isAssignable, REFLECT, scalar, STRING, typeOf, zeroOf } from './basic-types';
+import { type AnyNode, type BoolNode, printNode, type NumberNode, type StringNode } from './ast';
+import { ANY, isAssignable, REFLECT, scalar, STRING, getGoType, getZeroValue } from './basic-types';
 import { type Budget, LimitExceeded } from './budget';
 import { type Execution, ExecutionFailure } from './execution';
-import { Boxed, Failure, GoList, type GoType, Scalar, type Signature, type Slot, unbox, type Value } from './value';
+import { Boxed, FunctionFailure, GoList, type GoType, Scalar, type Signature, type Slot, unbox, type Value } from './value';
 
 /** Charges the budget for the work of reading a function's arguments. Call it before the function. */
 export function spendReading(budget: Budget, values: readonly Slot[]): void {
@@ -24,16 +24,16 @@ export function invoke(
   of: Signature,
   name: string,
   node: AnyNode,
-  call: () => Value | Failure,
+  call: () => Value | FunctionFailure,
 ): Slot {
-  let result: Value | Failure;
+  let result: Value | FunctionFailure;
   try {
     result = call();
   } catch (error) {
     if (error instanceof LimitExceeded || error instanceof ExecutionFailure) throw error;
-    result = new Failure(error instanceof Error ? error.message : String(error));
+    result = new FunctionFailure(error instanceof Error ? error.message : String(error));
   }
-  if (result instanceof Failure) {
+  if (result instanceof FunctionFailure) {
     execution.node = node;
     return execution.fail(`error calling ${name}: ${result.message}`);
   }
@@ -50,9 +50,9 @@ export function validateArg(execution: Execution, slot: Slot, type: GoType): Val
   if (type === ANY || type === REFLECT) return value;
   if (value === null) {
     if (boxed) return execution.fail(`wrong type for value; expected ${type.name}; got interface {}`);
-    return canBeNil(type) ? zeroOf(type) : execution.fail(`invalid value; expected ${type.name}`);
+    return canBeNil(type) ? getZeroValue(type) : execution.fail(`invalid value; expected ${type.name}`);
   }
-  const from = typeOf(value);
+  const from = getGoType(value);
   if (isAssignable(from, type)) return value;
   return execution.fail(`wrong type for value; expected ${type.name}; got ${from.name}`);
 }
@@ -80,7 +80,7 @@ export function literalArg(execution: Execution, node: BoolNode | NumberNode | S
     case 'interface':
       return literal(execution, node);
   }
-  return execution.fail(`can't handle ${nodeText(node)} for arg of type ${type.name}`);
+  return execution.fail(`can't handle ${printNode(node)} for arg of type ${type.name}`);
 }
 
 /** The value of a literal without an expected type. */
@@ -95,10 +95,10 @@ export function literal(execution: Execution, node: BoolNode | NumberNode | Stri
 }
 
 function wanted(execution: Execution, what: string, node: BoolNode | NumberNode | StringNode): never {
-  return execution.fail(`expected ${what}; found ${nodeText(node)}`);
+  return execution.fail(`expected ${what}; found ${printNode(node)}`);
 }
 
 /** Wraps a value for a variable or field of this type: values of interface types are boxed. */
-export function slotOf(type: GoType | undefined, value: Value): Slot {
+export function toSlot(type: GoType | undefined, value: Value): Slot {
   return type?.kind === 'interface' ? new Boxed(value) : value;
 }

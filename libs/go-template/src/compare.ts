@@ -1,16 +1,16 @@
 // `eq`, `ne`, `lt`, `le`, `gt`, `ge`. Source: Go `text/template`.
 import { compareBytes } from '@tocsin/go/text/strings';
-import { typeOf } from './basic-types';
+import { getGoType } from './basic-types';
 import type { Budget } from './budget';
 import { sprintf } from './fmt/sprintf';
-import { Failure, GoList, GoMap, GoStruct, Scalar, type Value } from './value';
+import { FunctionFailure, GoList, GoMap, GoStruct, Scalar, type Value } from './value';
 
 /** A value of a basic type. */
 type Comparable = boolean | bigint | number | string;
 
 /** Whether the first equals any of the others. */
-export function isEqual([first = null, ...others]: readonly Value[], budget: Budget): boolean | Failure {
-  if (others.length === 0) return new Failure('missing argument for comparison');
+export function isEqual([first = null, ...others]: readonly Value[], budget: Budget): boolean | FunctionFailure {
+  if (others.length === 0) return new FunctionFailure('missing argument for comparison');
   const left = comparable(first);
   for (const other of others) {
     const right = comparable(other);
@@ -23,7 +23,7 @@ export function isEqual([first = null, ...others]: readonly Value[], budget: Bud
 }
 
 /** Whether the first is less than the second. */
-export function isLess([first = null, second = null]: readonly Value[]): boolean | Failure {
+export function isLess([first = null, second = null]: readonly Value[]): boolean | FunctionFailure {
   const left = comparable(first);
   const right = comparable(second);
   if (left === null || right === null) return BAD_TYPE;
@@ -33,16 +33,16 @@ export function isLess([first = null, second = null]: readonly Value[]): boolean
 }
 
 /** `<=`: less or equal. */
-export function isAtMost(args: readonly Value[], budget: Budget): boolean | Failure {
+export function isAtMost(args: readonly Value[], budget: Budget): boolean | FunctionFailure {
   const less = isLess(args);
   return less === false ? isEqual(args, budget) : less;
 }
 
-export function negated(answer: boolean | Failure): boolean | Failure {
-  return typeof answer === 'boolean' ? !answer : answer;
+export function negated(result: boolean | FunctionFailure): boolean | FunctionFailure {
+  return typeof result === 'boolean' ? !result : result;
 }
 
-const BAD_TYPE = new Failure('invalid type for comparison');
+const BAD_TYPE = new FunctionFailure('invalid type for comparison');
 
 function comparable(value: Value): Comparable | null {
   const plain = value instanceof Scalar ? value.value : value;
@@ -60,15 +60,15 @@ function sameOther(
   other: Value,
   right: Comparable | null,
   budget: Budget,
-): boolean | Failure | null {
+): boolean | FunctionFailure | null {
   if (left !== null || right !== null) return first === null || other === null ? false : null;
-  if (first !== null && other !== null && typeOf(first).kind !== typeOf(other).kind) {
-    const args = [first, typeOf(first).name, typeOf(other).name, other];
-    return new Failure(sprintf('non-comparable types %s: %v, %s: %v', args, budget));
+  if (first !== null && other !== null && getGoType(first).kind !== getGoType(other).kind) {
+    const args = [first, getGoType(first).name, getGoType(other).name, other];
+    return new FunctionFailure(sprintf('non-comparable types %s: %v, %s: %v', args, budget));
   }
   if (isNil(first) || isNil(other)) return isNil(first) === isNil(other);
   if (other !== null && !isComparable(other)) {
-    return new Failure(sprintf('non-comparable type %s: %v', [other, typeOf(other).name], budget));
+    return new FunctionFailure(sprintf('non-comparable type %s: %v', [other, getGoType(other).name], budget));
   }
   return identical(first, other);
 }
@@ -95,7 +95,7 @@ function identical(left: Value, right: Value): boolean {
   return fields.every((_, place) => identical(left.field(place), right.field(place)));
 }
 
-function incompatible(left: Value, right: Value): Failure {
-  const names = [left, right].map((value) => (value === null ? '<nil>' : typeOf(value).name));
-  return new Failure(`incompatible types for comparison: ${names.join(' and ')}`);
+function incompatible(left: Value, right: Value): FunctionFailure {
+  const names = [left, right].map((value) => (value === null ? '<nil>' : getGoType(value).name));
+  return new FunctionFailure(`incompatible types for comparison: ${names.join(' and ')}`);
 }

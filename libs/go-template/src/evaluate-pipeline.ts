@@ -1,9 +1,9 @@
 // Evaluates pipelines, commands and operands. Source: Go `text/template`.
 import { quote } from '@tocsin/go/text/quote';
-import { type AnyNode, nodeText, type Operand, type PipeNode } from './ast';
-import { ANY, REFLECT, typeOf, zeroOf } from './basic-types';
-import { BUILTINS, callValue, lengthOf, sliceValue } from './builtins';
-import { canBeNil, invoke, literal, literalArg, slotOf, spendReading, validateArg } from './call';
+import { type AnyNode, printNode, type Operand, type PipeNode } from './ast';
+import { ANY, REFLECT, getGoType, getZeroValue } from './basic-types';
+import { BUILTINS, callValue, builtinLen, sliceValue } from './builtins';
+import { canBeNil, invoke, literal, literalArg, toSlot, spendReading, validateArg } from './call';
 import type { Execution } from './execution';
 import {
   Boxed,
@@ -13,7 +13,7 @@ import {
   type GoType,
   isTrue,
   type Method,
-  receiverOf,
+  getReceiver,
   Scalar,
   type Signature,
   type Slot,
@@ -54,13 +54,13 @@ function evaluate(execution: Execution, dot: Slot, node: Operand, given = NOTHIN
     case 'field':
       return followFields(execution, dot, dot, node.ident, given, node);
     case 'chain':
-      if (node.node.kind === 'nil') execution.fail(`indirection through explicit nil in ${nodeText(node)}`);
+      if (node.node.kind === 'nil') execution.fail(`indirection through explicit nil in ${printNode(node)}`);
       return followFields(execution, dot, evaluate(execution, dot, node.node), node.fields, given, node);
     case 'variable':
       if (node.ident.length === 1) break;
       return followFields(execution, dot, execution.get(node.ident[0]), node.ident.slice(1), given, node);
   }
-  if (hasArgs(given)) execution.fail(`can't give argument to non-function ${nodeText(node)}`);
+  if (hasArgs(given)) execution.fail(`can't give argument to non-function ${printNode(node)}`);
   switch (node.kind) {
     case 'variable':
       return execution.get(node.ident[0]);
@@ -93,12 +93,12 @@ function callFunction(execution: Execution, dot: Slot, name: string, given: Give
     if (piped !== undefined) slots.push(piped);
     spendReading(execution.budget, slots);
     return invoke(execution, func, name, node, () =>
-      builtin === 'len' ? lengthOf(slots[0] ?? null) : sliceValue(slots),
+      builtin === 'len' ? builtinLen(slots[0] ?? null) : sliceValue(slots),
     );
   }
   const values = evaluateArgs(execution, dot, func, given);
   if (builtin !== 'call') return invoke(execution, func, name, node, () => func.call(values, execution.budget));
-  const callee = args[0] === undefined ? calleeText(piped ?? null) : nodeText(args[0]);
+  const callee = args[0] === undefined ? calleeText(piped ?? null) : printNode(args[0]);
   return invoke(execution, func, name, node, () => callValue(callee, values));
 }
 
@@ -116,7 +116,7 @@ function shortCircuit(execution: Execution, dot: Slot, { args, piped }: Given, s
 function calleeText(value: Value): string {
   const plain = value instanceof Scalar ? value.value : value;
   if (typeof plain === 'string') return plain;
-  return value === null ? '<invalid Value>' : `<${typeOf(value).name} Value>`;
+  return value === null ? '<invalid Value>' : `<${getGoType(value).name} Value>`;
 }
 
 /** Checks the number of arguments, including a piped value. */
@@ -158,17 +158,17 @@ function followFields(
 ): Slot {
   let value = start;
   for (let place = 0; place < names.length; place++) {
-    value = fieldOf(execution, dot, value, names[place]!, place === names.length - 1 ? given : NOTHING, node);
+    value = evaluateField(execution, dot, value, names[place]!, place === names.length - 1 ? given : NOTHING, node);
   }
   return value;
 }
 
 /** Returns a field or the value of a key, or calls a method. */
-function fieldOf(execution: Execution, dot: Slot, receiver: Slot, name: string, given: Given, node: Operand): Slot {
+function evaluateField(execution: Execution, dot: Slot, receiver: Slot, name: string, given: Given, node: Operand): Slot {
   if (receiver === null) return null;
   const { budget, options } = execution;
   const value = unbox(receiver) ?? execution.fail(`nil pointer evaluating interface {}.${name}`);
-  const type = typeOf(value);
+  const type = getGoType(value);
   const method: Method | undefined = type.methods.get(name);
   if (method !== undefined) {
     checkCount(execution, method, name, given);
@@ -176,7 +176,7 @@ function fieldOf(execution: Execution, dot: Slot, receiver: Slot, name: string, 
     spendReading(budget, [value]);
     // Most methods of maps sort their keys.
     if (value instanceof GoMap) budget.spend(value.size);
-    return invoke(execution, method, name, node, () => method.call(receiverOf(value), args, budget));
+    return invoke(execution, method, name, node, () => method.call(getReceiver(value), args, budget));
   }
   const place = value instanceof GoStruct ? value.type.places.get(name) : undefined;
   if (value instanceof GoStruct && place !== undefined) {
@@ -185,13 +185,13 @@ function fieldOf(execution: Execution, dot: Slot, receiver: Slot, name: string, 
     const field = value.field(place);
     // Lists are created when they are first read.
     if (isFirst && field instanceof GoList) spendReading(budget, [field]);
-    return slotOf(value.type.fields[place]?.type, field);
+    return toSlot(value.type.fields[place]?.type, field);
   }
   if (value instanceof GoMap) {
     if (hasArgs(given)) execution.fail(`${name} is not a method but has arguments`);
     const entry = value.get(name);
-    if (entry !== undefined) return slotOf(value.type.elem, entry);
-    return options.missingKey === 'zero' ? slotOf(value.type.elem, zeroOf(value.type.elem)) : null;
+    if (entry !== undefined) return toSlot(value.type.elem, entry);
+    return options.missingKey === 'zero' ? toSlot(value.type.elem, getZeroValue(value.type.elem)) : null;
   }
   return execution.fail(
     `can't evaluate field ${name} in type ${receiver instanceof Boxed ? 'interface {}' : type.name}`,

@@ -1,8 +1,8 @@
 import { quote } from '@tocsin/go/text/quote';
-import { wellFormed } from '@tocsin/go/text/strings';
-import { type AnyNode, nodeText, type Tree } from './ast';
+import { toWellFormed } from '@tocsin/go/text/strings';
+import { type AnyNode, printNode, type Tree } from './ast';
 import { type Budget, LimitExceeded } from './budget';
-import { placeOf, type TemplateError } from './template-error';
+import { getPosition, type TemplateError } from './template-error';
 import type { GoFunc, Slot } from './value';
 
 /** Thrown to end an execution with an error, and caught where it started. */
@@ -91,14 +91,14 @@ export class Execution {
 
   /** Sets the innermost variable with a name. */
   set(name: string, value: Slot): void {
-    this.values[this.placeOf(name)] = value;
+    this.values[this.findVariable(name)] = value;
   }
 
   get(name: string): Slot {
-    return this.values[this.placeOf(name)] ?? null;
+    return this.values[this.findVariable(name)] ?? null;
   }
 
-  private placeOf(name: string): number {
+  private findVariable(name: string): number {
     for (let place = this.top - 1; place >= this.base; place--) {
       if (this.names[place] !== name) continue;
       this.budget.spend((this.top - place) >> 6);
@@ -114,18 +114,18 @@ export class Execution {
   /** Creates an error at the current node. */
   errorAt(reason: string): TemplateError {
     const { name, source } = this.tree;
-    const { line, column } = placeOf(source, this.node?.pos ?? 0);
-    const context = this.node === null ? '' : nodeText(this.node);
+    const { line, column } = getPosition(source, this.node?.pos ?? 0);
+    const context = this.node === null ? '' : printNode(this.node);
     const place = `${source.name}:${line}:${column}`;
     const message = `template: ${place}: executing ${quote(name)} at <${context}>: ${reason}`;
-    return { message: wellFormed(message), reason: wellFormed(reason), name: source.name, line, column };
+    return { message: toWellFormed(message), reason: toWellFormed(reason), name: source.name, line, column };
   }
 
   /**
    * Converts any exception to a template error, even one caused by a bug, so that a template can never stop an alert or
    * a rule.
    */
-  errorOf(thrown: unknown): TemplateError {
+  toError(thrown: unknown): TemplateError {
     if (thrown instanceof ExecutionFailure) return thrown.error;
     if (thrown instanceof LimitExceeded) return this.errorAt(thrown.message);
     if (thrown instanceof RangeError) return this.errorAt(`exceeded what the program can hold: ${thrown.message}`);

@@ -1,7 +1,7 @@
 // Parses pipelines, commands and operands. Source: Go `text/template/parse`.
-import { integerLiteral, parseFloat64 } from '@tocsin/go/number/parse-number';
+import { parseIntegerLiteral, parseFloat64 } from '@tocsin/go/number/parse-number';
 import { quote, unquote, unquoteRune } from '@tocsin/go/text/quote';
-import { type CommandNode, nodeText, type NumberNode, type Operand, type PipeNode, type VariableNode } from './ast';
+import { type CommandNode, printNode, type NumberNode, type Operand, type PipeNode, type VariableNode } from './ast';
 import { type Token, type TokenStream, tokenText } from './lexer';
 import { ParseFailure } from './template-error';
 
@@ -128,7 +128,7 @@ export class PipelineParser {
     if (node.kind === 'field' || node.kind === 'variable') {
       return { kind: node.kind, pos, ident: [...node.ident, ...fields] };
     }
-    if (isConstant(node)) this.fail(`unexpected . after term ${quote(nodeText(node))}`);
+    if (isConstant(node)) this.fail(`unexpected . after term ${quote(printNode(node))}`);
     return { kind: 'chain', pos, node, fields };
   }
 
@@ -200,7 +200,7 @@ const MAX_UINT = 2n ** 64n - 1n;
 
 function parseNumber(text: string): NumberResult {
   if (/i$/.test(text)) return wrong(`complex numbers are not supported: ${quote(text)}`);
-  const whole = integerLiteral(text);
+  const whole = parseIntegerLiteral(text);
   if (whole !== null) {
     const isSigned = /^[-+]/.test(text);
     const int = whole <= MAX_INT && whole >= -MAX_INT - 1n ? whole : null;

@@ -1,6 +1,6 @@
 // Parses a template to syntax trees. Source: Go `text/template/parse`.
 import { quote } from '@tocsin/go/text/quote';
-import { wellFormed } from '@tocsin/go/text/strings';
+import { toWellFormed } from '@tocsin/go/text/strings';
 import type { BranchNode, BreakNode, ListNode, Node, PipeNode, Source, TemplateNode, Tree } from './ast';
 import { lex, type Token, type TokenKind, TokenStream } from './lexer';
 import { MAX_NESTING, PipelineParser } from './parse-pipeline';
@@ -21,7 +21,7 @@ export function parse(name: string, text: string, hasFunction: (name: string) =>
   } catch (error) {
     if (!(error instanceof ParseFailure)) throw error;
     const { line } = error;
-    const reason = wellFormed(error.reason);
+    const reason = toWellFormed(error.reason);
     return { ok: false, error: { message: `template: ${name}:${line}: ${reason}`, reason, name, line, column: null } };
   }
 }
@@ -90,7 +90,7 @@ class TreeParser {
   }
 
   private add(name: string, root: ListNode): void {
-    const tree: Tree = { name, source: this.source, root, height: heightOf(root) };
+    const tree: Tree = { name, source: this.source, root, height: measureHeight(root) };
     const known = this.trees.get(name);
     if (known === undefined || isEmptyTree(known)) this.trees.set(name, tree);
     else if (!isEmptyTree(tree)) this.inside.fail(`template: multiple definition of template ${quote(name)}`);
@@ -227,10 +227,10 @@ function isClosing(node: Node | Closing): node is Closing {
   return node.kind === 'end' || node.kind === 'else';
 }
 
-function heightOf({ nodes }: ListNode): number {
+function measureHeight({ nodes }: ListNode): number {
   let height = 0;
   for (const node of nodes) {
-    if ('list' in node) height = Math.max(height, heightOf(node.list), node.elseList ? heightOf(node.elseList) : 0);
+    if ('list' in node) height = Math.max(height, measureHeight(node.list), node.elseList ? measureHeight(node.elseList) : 0);
   }
   return height + 1;
 }

@@ -2,7 +2,7 @@
 import { quote } from '@tocsin/go/text/quote';
 import type { ActionNode, BranchNode, ListNode, Node, TemplateNode, Tree } from './ast';
 import { scalar } from './basic-types';
-import { slotOf } from './call';
+import { toSlot } from './call';
 import { evaluatePipeline } from './evaluate-pipeline';
 import type { Execution } from './execution';
 import { indirect } from './fmt/print-value';
@@ -103,7 +103,7 @@ function eachItem(execution: Execution, node: BranchNode, value: Value, iterate:
   if (value instanceof GoList) {
     const { items, type } = value;
     for (let place = 0; place < items.length; place++) {
-      if (!iterate(BigInt(place), slotOf(type.elem, items[place] ?? null))) break;
+      if (!iterate(BigInt(place), toSlot(type.elem, items[place] ?? null))) break;
     }
     return items.length > 0;
   }
@@ -111,7 +111,7 @@ function eachItem(execution: Execution, node: BranchNode, value: Value, iterate:
     const keys = sortedKeys(value);
     execution.budget.spend(keys.length);
     for (const key of keys) {
-      if (!iterate(key, slotOf(value.type.elem, value.get(key) ?? null))) break;
+      if (!iterate(key, toSlot(value.type.elem, value.get(key) ?? null))) break;
     }
     return keys.length > 0;
   }

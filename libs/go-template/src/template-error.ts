@@ -25,14 +25,14 @@ export class ParseFailure extends Error {
 }
 
 /** A position in a template file or in a single template. The column counts bytes from 0. */
-export interface Place {
+export interface SourcePosition {
   readonly name: string;
   readonly line: number;
   readonly column: number;
 }
 
 /** Converts an index in a template's text to a line and column. */
-export function placeOf({ name, text }: Source, pos: number): Place {
+export function getPosition({ name, text }: Source, pos: number): SourcePosition {
   const before = text.slice(0, pos);
   const lines = before.split('\n');
   return { name, line: lines.length, column: byteLength(lines.at(-1) ?? '') };

@@ -3,7 +3,7 @@ import { ANY_MAP, goFunc, listType, signature, STRING, STRINGS, structType } fro
 import type { Limits } from './budget';
 import type { Escaper } from './escaper';
 import { TemplateSet, type TemplateSetOptions } from './template-set';
-import { EntryMap, Failure, GoList, GoStruct, type Value } from './value';
+import { EntryMap, FunctionFailure, GoList, GoStruct, type Value } from './value';
 
 function render(text: string, data: Value = null, options: TemplateSetOptions = {}): string {
   const compiled = new TemplateSet(options).compile(text, 't');
@@ -204,7 +204,7 @@ describe('values', () => {
   });
 
   it.each([
-    ['an error of a function', new Failure('no'), 'template: t:1:2: executing "t" at <f>: error calling f: no'],
+    ['an error of a function', new FunctionFailure('no'), 'template: t:1:2: executing "t" at <f>: error calling f: no'],
     ['a text', 'yes', 'yes'],
   ])('accept %s from a function', (_, result, text) => {
     expect(render('{{f}}', null, { functions: { f: goFunc(signature([], STRING), () => result) } })).toBe(text);

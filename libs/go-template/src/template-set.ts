@@ -1,4 +1,4 @@
-import { wellFormed } from '@tocsin/go/text/strings';
+import { toWellFormed } from '@tocsin/go/text/strings';
 import type { Tree } from './ast';
 import { Budget, type Limits } from './budget';
 import { BUILTINS } from './builtins';
@@ -23,11 +23,11 @@ export interface TemplateSetOptions {
 }
 
 /** The output of a template, or why executing it failed. */
-export type Executed =
+export type ExecutionResult =
   { readonly ok: true; readonly text: string } | { readonly ok: false; readonly error: TemplateError };
 
 /** A compiled template, or its syntax error. */
-export type Compiled =
+export type CompileResult =
   { readonly ok: true; readonly template: Template } | { readonly ok: false; readonly error: TemplateError };
 
 /** A set of Go templates that can call each other by name. */
@@ -56,7 +56,7 @@ export class TemplateSet {
   }
 
   /** Compiles a template that can call those of the set. Its own definitions are not added to the set. */
-  compile(text: string, name = ''): Compiled {
+  compile(text: string, name = ''): CompileResult {
     const parsed = this.parse(name, text);
     if (!parsed.ok) return parsed;
     const entry = parsed.trees.get(name);
@@ -83,13 +83,13 @@ export class TemplateSet {
     return this.escaper?.escape(entry, lookup) ?? null;
   }
 
-  execute(entry: Tree, lookup: Lookup, data: Value, budget = new Budget(this.limits)): Executed {
+  execute(entry: Tree, lookup: Lookup, data: Value, budget = new Budget(this.limits)): ExecutionResult {
     const execution = new Execution(budget, { functions: this.functions, missingKey: this.missingKey, lookup }, entry);
     try {
       runTree(execution, entry, data);
-      return { ok: true, text: wellFormed(execution.output) };
+      return { ok: true, text: toWellFormed(execution.output) };
     } catch (thrown) {
-      return { ok: false, error: execution.errorOf(thrown) };
+      return { ok: false, error: execution.toError(thrown) };
     }
   }
 
@@ -109,7 +109,7 @@ export class Template {
   ) {}
 
   /** Renders the template, and never throws for an execution error. `budget` replaces the set's limits. */
-  execute(data: Value, budget?: Budget): Executed {
+  execute(data: Value, budget?: Budget): ExecutionResult {
     this.escaped ??= this.set.escape(this.entry, this.lookup);
     const escaped = this.escaped;
     if (escaped === null) return this.set.execute(this.entry, this.lookup, data, budget);

@@ -12,7 +12,7 @@ export type Value = null | boolean | string | number | bigint | TypedValue;
 export type TypedValue = Scalar | GoList | GoMap | GoStruct;
 
 /** The error of a function. The template fails with `error calling NAME: MESSAGE`. */
-export class Failure {
+export class FunctionFailure {
   constructor(readonly message: string) {}
 }
 
@@ -25,7 +25,7 @@ export interface Signature {
 
 /** A method of a Go type. `self` is the receiver, or for a struct, its underlying data. */
 export interface Method<Self = unknown> extends Signature {
-  call(self: Self, args: readonly Value[], budget: Budget): Value | Failure;
+  call(self: Self, args: readonly Value[], budget: Budget): Value | FunctionFailure;
 }
 
 interface Type {
@@ -180,33 +180,33 @@ export class GoStruct<Self = unknown> {
 
 /** A function that templates can call. Its arguments are checked against the signature before `call` runs. */
 export interface GoFunc extends Signature {
-  readonly call: (args: readonly Value[], budget: Budget) => Value | Failure;
+  readonly call: (args: readonly Value[], budget: Budget) => Value | FunctionFailure;
 }
 
 /** Returns the content of a string value, or `''` for any other value. */
-export function textOf(value: Value | undefined): string {
+export function getString(value: Value | undefined): string {
   const plain = value instanceof Scalar ? value.value : value;
   return typeof plain === 'string' ? plain : '';
 }
 
 /** Returns a numeric value as a number, or NaN for any other value. Large integers lose precision. */
-export function numberOf(value: Value | undefined): number {
+export function getNumber(value: Value | undefined): number {
   const plain = value instanceof Scalar ? value.value : value;
   return typeof plain === 'number' ? plain : typeof plain === 'bigint' ? Number(plain) : NaN;
 }
 
 /** Returns the items of a slice. Empty for any other value. */
-export function itemsOf(value: Value | undefined): readonly Value[] {
+export function getItems(value: Value | undefined): readonly Value[] {
   return value instanceof GoList ? value.items : [];
 }
 
 /** The content of a `[]byte`. */
-export function bytesOf(list: GoList): Uint8Array {
+export function getBytes(list: GoList): Uint8Array {
   return Uint8Array.from(list.items, (item) => Number(item instanceof Scalar ? item.value : item));
 }
 
 /** Returns what a method of this value receives as `self`. */
-export function receiverOf(value: Value): unknown {
+export function getReceiver(value: Value): unknown {
   return value instanceof GoStruct ? value.self : value;
 }
 

@@ -2,7 +2,7 @@ import { anyCharacter } from '@tocsin/go/testing/any-character';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fingerprint, fnv1a64Hex } from './fingerprint';
-import { labelsOf } from './label-set';
+import { createLabels } from './label-set';
 
 describe('fingerprint', () => {
   // The first two are vectors of prometheus/common, the others what Alertmanager's API shows.
@@ -20,7 +20,7 @@ describe('fingerprint', () => {
     const text = fc.string({ unit: anyCharacter });
     fc.assert(
       fc.property(fc.uniqueArray(fc.tuple(text, text), { selector: ([name]) => name, maxLength: 8 }), (pairs) => {
-        expect(fingerprint(labelsOf(pairs))).toBe(slowFingerprint(pairs));
+        expect(fingerprint(createLabels(pairs))).toBe(slowFingerprint(pairs));
       }),
     );
   });

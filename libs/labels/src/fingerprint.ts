@@ -30,7 +30,7 @@ function fnv1a64(texts: readonly string[], isSeparated: boolean, areBytes = fals
     const end = isSeparated ? text.length + 1 : text.length;
     for (let at = 0; at < end; at++) {
       const byte = at === text.length ? 0xff : text.charCodeAt(at);
-      if (byte > 127 && at < text.length && !areBytes) return fnv1a64(texts.map(asBytes), isSeparated, true);
+      if (byte > 127 && at < text.length && !areBytes) return fnv1a64(texts.map(toByteString), isSeparated, true);
       // Xor, then multiply by 2^40 + 0x1b3 modulo 2^64. In 16-bit parts, so that all results are 32-bit integers.
       const mixed = lower ^ byte;
       const first = (mixed & 0xffff) * 0x1b3;
@@ -45,6 +45,6 @@ function fnv1a64(texts: readonly string[], isSeparated: boolean, areBytes = fals
   return String.fromCharCode(...digest);
 }
 
-function asBytes(text: string): string {
+function toByteString(text: string): string {
   return Buffer.from(text).toString('latin1');
 }

@@ -5,8 +5,8 @@ import {
   compareLabelSets,
   isValidLabelName,
   labelSetsEqual,
-  labelSetText,
-  labelsOf,
+  formatLabelSet,
+  createLabels,
   labelValue,
   pickLabels,
   sortedNames,
@@ -17,10 +17,10 @@ const hostile = ['__proto__', 'constructor', 'toString', 'hasOwnProperty'];
 
 describe('label sets', () => {
   it.each(hostile)('contain a label named %s', (name) => {
-    for (const labels of [labelsOf([[name, 'x']]), JSON.parse(`{"${name}":"x"}`)]) {
+    for (const labels of [createLabels([[name, 'x']]), JSON.parse(`{"${name}":"x"}`)]) {
       expect(labelValue(labels, name)).toBe('x');
       expect(sortedNames(labels)).toEqual([name]);
-      expect(labelSetText(labels)).toBe(`{${name}="x"}`);
+      expect(formatLabelSet(labels)).toBe(`{${name}="x"}`);
       expect(labelSetsEqual(pickLabels(labels, [name, 'other']), labels)).toBe(true);
     }
   });
@@ -28,14 +28,14 @@ describe('label sets', () => {
   it.each(hostile)('have no label named %s by default', (name) => {
     expect(labelValue({}, name)).toBeUndefined();
     expect(pickLabels({ a: '1' }, [name])).toEqual({});
-    expect(labelSetsEqual({ a: '1' }, labelsOf([[name, '1']]))).toBe(false);
+    expect(labelSetsEqual({ a: '1' }, createLabels([[name, '1']]))).toBe(false);
   });
 
   it('sort names by bytes', () => {
     fc.assert(
       fc.property(fc.uniqueArray(text, { maxLength: 80 }), (names) => {
         const sorted = [...names].sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
-        expect(sortedNames(labelsOf(names.map((name) => [name, ''])))).toEqual(sorted);
+        expect(sortedNames(createLabels(names.map((name) => [name, ''])))).toEqual(sorted);
       }),
     );
   });
@@ -44,7 +44,7 @@ describe('label sets', () => {
     ['{}', {}],
     ['{alertname="x", job="y"}', { job: 'y', alertname: 'x' }],
     ['{foo🙂="say \\"hi\\"\\n"}', { 'foo🙂': 'say "hi"\n' }],
-  ])('are printed as %s', (printed, labels) => expect(labelSetText(labels)).toBe(printed));
+  ])('are printed as %s', (printed, labels) => expect(formatLabelSet(labels)).toBe(printed));
 
   it.each([
     ['fewer labels come first', { z: '9' }, { a: '1', b: '1' }],

@@ -4,7 +4,7 @@ import { quote } from '@tocsin/go/text/quote';
 
 /**
  * Names and values of labels or annotations. Names such as `__proto__` are valid: read values with `labelValue`, and create label sets
- * with `labelsOf`, spread or `JSON.parse`, never by assigning to a key.
+ * with `createLabels`, spread or `JSON.parse`, never by assigning to a key.
  */
 export type Labels = Readonly<Record<string, string>>;
 
@@ -14,7 +14,7 @@ export type LabelNameMode = 'utf8' | 'classic';
 export const NO_LABELS: Labels = Object.freeze({});
 
 /** Creates a label set. If a name is repeated, the last value wins. */
-export function labelsOf(pairs: Iterable<readonly [name: string, value: string]>): Labels {
+export function createLabels(pairs: Iterable<readonly [name: string, value: string]>): Labels {
   return Object.fromEntries(pairs);
 }
 
@@ -28,7 +28,7 @@ export function labelValue(labels: Labels, name: string): string | undefined {
 /** Returns the labels without those that have an empty value, which Prometheus treats as missing. */
 export function withoutEmpty(labels: Labels): Labels {
   for (const name in labels) {
-    if (labels[name] === '') return labelsOf(Object.entries(labels).filter(([, value]) => value !== ''));
+    if (labels[name] === '') return createLabels(Object.entries(labels).filter(([, value]) => value !== ''));
   }
   return labels;
 }
@@ -69,16 +69,16 @@ export function compareLabelSets(a: Labels, b: Labels): number {
 
 /** Orders series by the names and values of their labels. Source: Prometheus `labels.Compare`. */
 export function compareSeriesLabels(a: Labels, b: Labels): number {
-  return compareLabelTexts(labelTexts(a), labelTexts(b));
+  return compareFlattenedLabels(flattenLabels(a), flattenLabels(b));
 }
 
 /** Returns `[name, value, name, value, …]` sorted by name, for callers that compare the same label sets many times. */
-export function labelTexts(labels: Labels): readonly string[] {
+export function flattenLabels(labels: Labels): readonly string[] {
   return sortedNames(labels).flatMap((name) => [name, labels[name]!]);
 }
 
 /** Compares two results of `flattenLabels`, in the same order as `compareSeriesLabels`. */
-export function compareLabelTexts(a: readonly string[], b: readonly string[]): number {
+export function compareFlattenedLabels(a: readonly string[], b: readonly string[]): number {
   const common = Math.min(a.length, b.length);
   for (let at = 0; at < common; at++) {
     const order = a[at] === b[at] ? 0 : compareBytes(a[at]!, b[at]!);
@@ -95,7 +95,7 @@ export function labelSetsEqual(a: Labels, b: Labels): boolean {
 }
 
 /** Formats labels as `{name="value", …}`, sorted by name. Source: Prometheus's `LabelSet.String`. */
-export function labelSetText(labels: Labels): string {
+export function formatLabelSet(labels: Labels): string {
   return `{${sortedNames(labels)
     .map((name) => `${name}=${quote(labels[name]!)}`)
     .join(', ')}}`;
@@ -108,7 +108,7 @@ export function pickLabels(labels: Labels, names: Iterable<string>): Labels {
     const value = labelValue(labels, name);
     if (value !== undefined) picked.push([name, value]);
   }
-  return labelsOf(picked);
+  return createLabels(picked);
 }
 
 const classicName = /^[a-zA-Z_][a-zA-Z0-9_]*$/;

@@ -1,5 +1,5 @@
 import { NO_DATA } from './alert';
-import { type Labels, labelsOf, NO_LABELS } from './label-set';
+import { type Labels, createLabels, NO_LABELS } from './label-set';
 
 /** The name that version 0.3 used for `NO_DATA`. */
 const OLD_NO_DATA = 'no_data';
@@ -15,7 +15,7 @@ export function swapNoDataNames<T extends { readonly annotations?: Labels }>(ale
   const { annotations = NO_LABELS } = alert;
   if (annotations[NO_DATA] === undefined && annotations[OLD_NO_DATA] === undefined) return alert;
   const pairs = Object.entries(annotations).map(([name, value]) => [swapName(name), value] as const);
-  return { ...alert, annotations: labelsOf(pairs) };
+  return { ...alert, annotations: createLabels(pairs) };
 }
 
 function swapName(name: string): string {

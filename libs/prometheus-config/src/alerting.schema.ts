@@ -5,8 +5,8 @@ import type { LabelNameMode } from '@tocsin/labels/label-set';
 import type { RelabelConfig } from '@tocsin/labels/relabel/relabel';
 import { relabelConfigs } from '@tocsin/labels/relabel/relabel.schema';
 import { unsupported, withInlineHttp } from './decoders';
-import { alertsPathBelow, checkTargets, isTargetAddress } from './discovery/discovered-endpoints';
-import { discoveriesOf, discoveryFields, discoveryWarnings, unknownDiscoveries } from './discovery/discovery.schema';
+import { getAlertsPath, checkTargets, isTargetAddress } from './discovery/discovered-endpoints';
+import { listDiscoveries, discoveryFields, collectDiscoveryWarnings, unknownDiscoveries } from './discovery/discovery.schema';
 import type { AlertmanagerConfig } from './prometheus-config';
 
 /** The section `alerting`. */
@@ -67,14 +67,14 @@ function alertmanager(mode: LabelNameMode): Decoder<CheckedAlertmanager> {
     // Relabelling may turn any text into an address.
     if (raw.relabel_configs.length === 0) checkTargets(raw.static_configs, isTargetAddress, 'path_prefix', report);
     const config: AlertmanagerConfig = {
-      discoveries: discoveriesOf(raw),
+      discoveries: listDiscoveries(raw),
       scheme: raw.scheme,
-      alertsPath: alertsPathBelow(raw.path_prefix),
+      alertsPath: getAlertsPath(raw.path_prefix),
       timeoutMs: raw.timeout,
       http: raw.http,
       relabelConfigs: raw.relabel_configs,
       alertRelabelConfigs: raw.alert_relabel_configs,
     };
-    return { config, warnings: [...discoveryWarnings(raw), ...raw.sigv4] };
+    return { config, warnings: [...collectDiscoveryWarnings(raw), ...raw.sigv4] };
   });
 }

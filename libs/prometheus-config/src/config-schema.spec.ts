@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { schemaValidator } from '@tocsin/config/testing/schema-validator';
-import { jsonSchemaOf } from '@tocsin/config/json-schema';
+import { buildJsonSchema } from '@tocsin/config/json-schema';
 import { describe, expect, it } from 'vitest';
 import { prometheusConfig } from './prometheus-config.schema';
 
@@ -9,7 +9,7 @@ const path = (relative: string): string => fileURLToPath(new URL(relative, impor
 const read = (relative: string): string => readFileSync(path(relative), 'utf8');
 
 describe('JSON Schema of prometheus.yml', () => {
-  const schema = jsonSchemaOf(prometheusConfig({}, 'scrapes'), 'prometheus.yml, as Tocsin reads it');
+  const schema = buildJsonSchema(prometheusConfig({}, 'scrapes'), 'prometheus.yml, as Tocsin reads it');
   const verdict = schemaValidator(schema);
 
   it('is up to date in docs/schemas', async () => {

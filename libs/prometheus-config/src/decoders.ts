@@ -1,5 +1,5 @@
-import { any, type DecodeContext, type Decoder, fieldsOf, notSupportedYet, shapeOf } from '@tocsin/config/decode';
-import type { YamlFinding, YamlPlace } from '@tocsin/config/yaml-document';
+import { any, type DecodeContext, type Decoder, getFieldDecoders, notSupportedYet, copyShape } from '@tocsin/config/decode';
+import type { YamlFinding, YamlLocation } from '@tocsin/config/yaml-document';
 import type { HttpConfig } from '@tocsin/http/client/http-config';
 import { httpConfig } from '@tocsin/http/client/http-config.schema';
 import { fnv1a64Hex } from '@tocsin/labels/fingerprint';
@@ -8,13 +8,13 @@ import { isMap, Pair, YAMLMap } from 'yaml';
 /** Adds inlined HTTP client settings to an object, as `http`. */
 export function withInlineHttp<T extends object>(own: Decoder<T>): Decoder<T & { http: HttpConfig }> {
   return {
-    shape: { kind: 'object', fields: { ...fieldsOf(own), ...fieldsOf(httpConfig) } },
+    shape: { kind: 'object', fields: { ...getFieldDecoders(own), ...getFieldDecoders(httpConfig) } },
     decode: (place, context) => {
       if (place.node !== null && !isMap(place.node)) {
         own.decode(place, context);
         return undefined;
       }
-      const isHttp = (key: string | null): boolean => Object.hasOwn(fieldsOf(httpConfig), key ?? '');
+      const isHttp = (key: string | null): boolean => Object.hasOwn(getFieldDecoders(httpConfig), key ?? '');
       const value = own.decode(
         part(place, context, (key) => !isHttp(key)),
         context,
@@ -26,7 +26,7 @@ export function withInlineHttp<T extends object>(own: Decoder<T>): Decoder<T & {
 }
 
 /** Returns a copy of a map node with only the wanted entries, including those from merge keys. */
-function part(place: YamlPlace, context: DecodeContext, isWanted: (key: string | null) => boolean): YamlPlace {
+function part(place: YamlLocation, context: DecodeContext, isWanted: (key: string | null) => boolean): YamlLocation {
   const map = new YAMLMap();
   if (!isMap(place.node)) return place;
   for (const { key, keyNode, value } of context.document.entries(place.node, place.path)) {
@@ -45,7 +45,7 @@ export function withRevision<T extends object>(
   inherited: unknown = null,
 ): Decoder<T & { readonly revision: string }> {
   return {
-    ...shapeOf(of),
+    ...copyShape(of),
     decode: (place, context) => {
       const value = of.decode(place, context);
       const revision = (): string => fnv1a64Hex(JSON.stringify([any.decode(place, context), inherited]));
@@ -61,7 +61,7 @@ export function unsupported(
   of: Decoder<unknown> = any,
 ): Decoder<readonly YamlFinding[]> {
   return {
-    ...shapeOf(of),
+    ...copyShape(of),
     decode: (place, context) => {
       const value = of.decode(place, context);
       if (!value || (Array.isArray(value) && value.length === 0)) return [];

@@ -2,20 +2,20 @@ import { dirname, normalize } from 'node:path';
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { runInSlices } from '@tocsin/common/time/slices';
 import type { Decoder } from '@tocsin/config/decode';
-import { alternatives, hasWildcard } from '@tocsin/config/file-pattern';
-import { filesMatchingDeep, whyUnmatched } from '@tocsin/config/file-pattern.loader';
+import { expandBraces, hasWildcard } from '@tocsin/config/file-pattern';
+import { globFilesDeep, diagnoseUnmatchedPattern } from '@tocsin/config/file-pattern.loader';
 import { findPlaceholders } from '@tocsin/config/find-placeholders';
 import { VARIABLE_NOT_REPLACED } from '@tocsin/config/variables';
 import {
-  sourceText,
+  getSourceText,
   type YamlDocument,
   type YamlFinding,
   type YamlPath,
-  type YamlPlace,
+  type YamlLocation,
 } from '@tocsin/config/yaml-document';
 import { resolveFile } from '@tocsin/http/client/http-config';
 import { isMap, isScalar, isSeq } from 'yaml';
-import { invalidAddress, isTargetAddress } from './discovery/discovered-endpoints';
+import { describeInvalidAddress, isTargetAddress } from './discovery/discovered-endpoints';
 
 /** The settings from flags that a `prometheus.yml` is checked against. Checks for omitted settings are skipped. */
 export interface LintOptions {
@@ -40,7 +40,7 @@ export async function lintPrometheusConfig(
   findings.push(...rareScrapes(document, lookbackMs));
   findings.push(...setByFlag(document, ['out_of_order_time_window'], '--metrics.out-of-order-window', lateMs));
   findings.push(...setByFlag(document, ['retention', 'time'], '--metrics.retention', retentionMs));
-  const folder = dirname(file);
+  const directory = dirname(file);
   const patterns = [
     ...placesAt(document, ['rule_files', '*']).map((place) => ({ place, similar: /\.(?:ya?ml|rules?)$/ })),
     ...placesAt(document, ['alerting', 'alertmanagers', '*', 'file_sd_configs', '*', 'files', '*']).map((place) => ({
@@ -51,15 +51,15 @@ export async function lintPrometheusConfig(
   const except = new Set([normalize(file)]);
   const unmatched = [];
   for (const { place, similar } of patterns) {
-    const pattern = resolveFile(textOf(place), folder);
-    const files = await filesMatchingDeep(pattern);
+    const pattern = resolveFile(getScalarText(place), directory);
+    const files = await globFilesDeep(pattern);
     for (const found of files) except.add(found);
     // A missing rule file without wildcard is an error.
     const isError = place.path[0] === 'rule_files' && !isPattern(pattern);
     if (files.length === 0 && !isError) unmatched.push({ place, pattern, similar });
   }
   for (const { place, pattern, similar } of unmatched) {
-    const reason = await whyUnmatched(pattern, { similar, folder, except, isForOtherMachine });
+    const reason = await diagnoseUnmatchedPattern(pattern, { similar, directory, except, isForOtherMachine });
     if (reason.kind !== 'mistake') continue;
     findings.push({ ...document.position(place.offset), path: place.path, message: reason.message });
   }
@@ -72,10 +72,10 @@ export async function lintValues(document: YamlDocument, decoder: Decoder<unknow
   const jobs = placesAt(document, ['scrape_configs', '*']);
   // Relabelling may turn any text into an address.
   const plain = jobs.filter((job) => placesAt(document, ['relabel_configs', '*'], [job]).length === 0);
-  const check = (from: readonly YamlPlace[], path: readonly string[], problemOf: (text: string) => string | null) =>
+  const check = (from: readonly YamlLocation[], path: readonly string[], problemOf: (text: string) => string | null) =>
     placesAt(document, path, from).flatMap((place) => {
       // Skip values that contain a variable, which are reported as unexpanded instead.
-      const message = /\$\{/.test(textOf(place)) ? null : problemOf(textOf(place));
+      const message = /\$\{/.test(getScalarText(place)) ? null : problemOf(getScalarText(place));
       return message === null ? [] : [{ ...document.position(place.offset), path: place.path, message }];
     });
   return [
@@ -89,7 +89,7 @@ export async function lintValues(document: YamlDocument, decoder: Decoder<unknow
 /** Returns whether a `${NAME}` is legitimate here: in `external_labels`, or as a named group of a relabeling regex. */
 function isReplaced({ path }: YamlFinding, document: YamlDocument): boolean {
   const [regex] = placesAt(document, [...path.slice(0, -1), 'regex']);
-  return path[1] === 'external_labels' || (regex !== undefined && /\(\?P?</.test(textOf(regex)));
+  return path[1] === 'external_labels' || (regex !== undefined && /\(\?P?</.test(getScalarText(regex)));
 }
 
 /** Appends advice to a finding whose message quotes an unexpanded variable. */
@@ -104,7 +104,7 @@ export function withVariableAdvice(finding: YamlFinding): YamlFinding {
 function targetProblem(address: string): string | null {
   if (/[${]/.test(address)) return `the target contains a variable: ${VARIABLE_NOT_REPLACED}`;
   // IPv6 addresses may have a zone, which URLs don't allow.
-  return isTargetAddress(address.replace(/%\w+\]/, ']')) ? null : invalidAddress(address, 'metrics_path');
+  return isTargetAddress(address.replace(/%\w+\]/, ']')) ? null : describeInvalidAddress(address, 'metrics_path');
 }
 
 function pathProblem(text: string): string | null {
@@ -120,12 +120,12 @@ function pathProblem(text: string): string | null {
  * --lint=too-long-scrape-interval`.
  */
 function rareScrapes(document: YamlDocument, lookbackMs: number): YamlFinding[] {
-  const intervalOf = (job: YamlPlace) => placesAt(document, ['scrape_interval'], [job]);
+  const intervalOf = (job: YamlLocation) => placesAt(document, ['scrape_interval'], [job]);
   const intervals = placesAt(document, ['scrape_configs', '*']).map(intervalOf);
   const isInherited = intervals.some((own) => own.length === 0);
   const used = [...(isInherited ? placesAt(document, ['global', 'scrape_interval']) : []), ...intervals.flat()];
   return used.flatMap((place) => {
-    const interval = parsePrometheusDuration(textOf(place));
+    const interval = parsePrometheusDuration(getScalarText(place));
     if (!interval.ok || interval.ms < lookbackMs) return [];
     const found = `queries only find samples of the last ${formatPrometheusDuration(lookbackMs)}`;
     const message = `series are missing between two scrapes, because ${found}: shorten the interval, or increase --query.lookback-delta`;
@@ -136,7 +136,7 @@ function rareScrapes(document: YamlDocument, lookbackMs: number): YamlFinding[] 
 /** Finds a duration in `storage.tsdb` that is longer than that of the flag that replaces it. */
 function setByFlag(document: YamlDocument, path: readonly string[], flag: string, flagMs: number): YamlFinding[] {
   return placesAt(document, ['storage', 'tsdb', ...path]).flatMap((place) => {
-    const wanted = parsePrometheusDuration(textOf(place));
+    const wanted = parsePrometheusDuration(getScalarText(place));
     if (!wanted.ok || wanted.ms <= flagMs) return [];
     const message = `${path.join('.')} has no effect: set ${flag} instead`;
     return [{ ...document.position(place.offset), path: place.path, message }];
@@ -147,9 +147,9 @@ function setByFlag(document: YamlDocument, path: readonly string[], flag: string
 function placesAt(
   document: YamlDocument,
   path: YamlPath,
-  from: readonly YamlPlace[] = [document.root],
-): readonly YamlPlace[] {
-  return path.reduce<readonly YamlPlace[]>(
+  from: readonly YamlLocation[] = [document.root],
+): readonly YamlLocation[] {
+  return path.reduce<readonly YamlLocation[]>(
     (places, step) =>
       places.flatMap(({ node, path }) => {
         if (isSeq(node)) return document.items(node, path).filter((_, at) => step === '*' || step === at);
@@ -160,10 +160,10 @@ function placesAt(
   );
 }
 
-function textOf({ node }: YamlPlace): string {
-  return isScalar(node) ? sourceText(node) : '';
+function getScalarText({ node }: YamlLocation): string {
+  return isScalar(node) ? getSourceText(node) : '';
 }
 
 function isPattern(path: string): boolean {
-  return !/^\w+:\/\//.test(path) && (hasWildcard(path) || alternatives(path).length > 1);
+  return !/^\w+:\/\//.test(path) && (hasWildcard(path) || expandBraces(path).length > 1);
 }

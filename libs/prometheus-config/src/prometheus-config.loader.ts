@@ -1,11 +1,11 @@
 import { dirname } from 'node:path';
-import { fileReason } from '@tocsin/common/errors/input-errors';
+import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { decodeDocument, type Decoder } from '@tocsin/config/decode';
-import { filesMatching } from '@tocsin/config/file-pattern.loader';
+import { globFiles } from '@tocsin/config/file-pattern.loader';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import { blameVariables } from '@tocsin/config/variables';
-import { byPosition, findingText, type YamlDocument, type YamlFinding } from '@tocsin/config/yaml-document';
+import { comparePositions, formatFinding, type YamlDocument, type YamlFinding } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { type HttpConfig, resolveFile, resolveHttpFiles } from '@tocsin/http/client/http-config';
 import type { Discovery } from './discovery/target-group';
@@ -37,7 +37,7 @@ export async function loadPrometheusConfig(
 ): Promise<LoadedConfig> {
   return readTextFile(file).then(
     (text) => readPrometheusConfig(text, file, environment, use),
-    (error: unknown) => ({ ok: false, errors: [`${file}: ${fileReason(error)}`] }),
+    (error: unknown) => ({ ok: false, errors: [`${file}: ${describeFileError(error)}`] }),
   );
 }
 
@@ -53,7 +53,7 @@ export async function readPrometheusConfig(
   const decoded = decodeFile(text, file, decoder);
   if (!decoded.ok) return decoded;
   const { value, document } = decoded;
-  const folder = dirname(file);
+  const directory = dirname(file);
   const scraped = value.scraping && (await withConfigFiles(value.scraping, file));
   if (scraped && !scraped.ok) return scraped;
   const mistakes = await lintPrometheusConfig(file, document, decoder, use);
@@ -61,46 +61,46 @@ export async function readPrometheusConfig(
     ok: true,
     config: {
       ...value,
-      ruleFiles: value.ruleFiles.map((path) => resolveFile(path, folder)),
-      alertmanagers: value.alertmanagers.map((one) => resolveFiles(one, folder)),
+      ruleFiles: value.ruleFiles.map((path) => resolveFile(path, directory)),
+      alertmanagers: value.alertmanagers.map((one) => resolveFiles(one, directory)),
       text,
-      remoteWrites: value.remoteWrites.map((one) => ({ ...one, http: resolveHttpFiles(one.http, folder) })),
+      remoteWrites: value.remoteWrites.map((one) => ({ ...one, http: resolveHttpFiles(one.http, directory) })),
       scraping: scraped && scraped.value,
-      warnings: [...[...value.warnings, ...mistakes].sort(byPosition), ...(scraped?.warnings ?? [])],
+      warnings: [...[...value.warnings, ...mistakes].sort(comparePositions), ...(scraped?.warnings ?? [])],
     },
   };
 }
 
-type Refused = { ok: false; errors: readonly string[] };
+type LoadFailure = { ok: false; errors: readonly string[] };
 
 function decodeFile<T>(
   text: string,
   file: string,
   decoder: Decoder<T>,
-): { ok: true; value: T; document: YamlDocument } | Refused {
+): { ok: true; value: T; document: YamlDocument } | LoadFailure {
   const parsed = parseYaml(text);
   const decoded = parsed.ok ? decodeDocument(parsed.document, decoder) : parsed;
   if (parsed.ok && decoded.ok) return { ...decoded, document: parsed.document };
   const findings = decoded.ok ? [] : blameVariables(decoded.findings, text);
-  return { ok: false, errors: findings.map((finding) => findingText(file, withVariableAdvice(finding))) };
+  return { ok: false, errors: findings.map((finding) => formatFinding(file, withVariableAdvice(finding))) };
 }
 
 /** Adds the entries of `scrape_config_files`. */
 async function withConfigFiles(
   scraping: ScrapingConfig,
   mainFile: string,
-): Promise<{ ok: true; value: ScrapingConfig; warnings: readonly YamlFinding[] } | Refused> {
-  const folder = dirname(mainFile);
-  const configs = scraping.configs.map((config) => resolveFiles(config, folder));
+): Promise<{ ok: true; value: ScrapingConfig; warnings: readonly YamlFinding[] } | LoadFailure> {
+  const directory = dirname(mainFile);
+  const configs = scraping.configs.map((config) => resolveFiles(config, directory));
   const fileOfJob = new Map(configs.map(({ jobName }) => [jobName, mainFile]));
   const decoder = scrapeConfigFile(scraping.defaults);
   const errors: string[] = [];
   const warnings: YamlFinding[] = [];
-  const configFiles = scraping.configFiles.map((path) => resolveFile(path, folder));
-  for (const file of (await Promise.all(configFiles.map(filesMatching))).flat()) {
+  const configFiles = scraping.configFiles.map((path) => resolveFile(path, directory));
+  for (const file of (await Promise.all(configFiles.map(globFiles))).flat()) {
     const read = await readTextFile(file).then(
       (text) => decodeFile(text, file, decoder),
-      (error: unknown) => ({ ok: false as const, errors: [`${file}: ${fileReason(error)}`] }),
+      (error: unknown) => ({ ok: false as const, errors: [`${file}: ${describeFileError(error)}`] }),
     );
     if (!read.ok) {
       errors.push(...read.errors);
@@ -126,14 +126,14 @@ async function withConfigFiles(
 /** Returns the entry with its relative paths resolved against this directory. */
 function resolveFiles<T extends { readonly discoveries: readonly Discovery[]; readonly http: HttpConfig }>(
   config: T,
-  folder: string,
+  directory: string,
 ): T {
-  const discoveries = config.discoveries.map((discovery) => resolveTargetFiles(discovery, folder));
-  return { ...config, discoveries, http: resolveHttpFiles(config.http, folder) };
+  const discoveries = config.discoveries.map((discovery) => resolveTargetFiles(discovery, directory));
+  return { ...config, discoveries, http: resolveHttpFiles(config.http, directory) };
 }
 
-function resolveTargetFiles(discovery: Discovery, folder: string): Discovery {
-  if (discovery.kind === 'http') return { ...discovery, http: resolveHttpFiles(discovery.http, folder) };
+function resolveTargetFiles(discovery: Discovery, directory: string): Discovery {
+  if (discovery.kind === 'http') return { ...discovery, http: resolveHttpFiles(discovery.http, directory) };
   if (discovery.kind !== 'file') return discovery;
-  return { ...discovery, files: discovery.files.map((file) => resolveFile(file, folder)) };
+  return { ...discovery, files: discovery.files.map((file) => resolveFile(file, directory)) };
 }

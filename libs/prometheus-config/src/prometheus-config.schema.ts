@@ -8,19 +8,19 @@ import {
   list,
   object,
   orEmpty,
-  shapeOf,
+  copyShape,
   string,
   withDefault,
 } from '@tocsin/config/decode';
-import type { YamlFinding, YamlPlace } from '@tocsin/config/yaml-document';
+import type { YamlFinding, YamlLocation } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
-import { type Labels, labelsOf } from '@tocsin/labels/label-set';
+import { type Labels, createLabels } from '@tocsin/labels/label-set';
 import { alertingSection } from './alerting.schema';
 import { unsupported } from './decoders';
 import { labelSet } from './discovery/discovery.schema';
 import type { PrometheusConfig } from './prometheus-config';
 import { remoteWriteSection } from './remote-write.schema';
-import { ignoring, nameMode, scrapeDefaultFields, scrapeDefaultsOf } from './scrape-defaults.schema';
+import { ignoring, nameMode, scrapeDefaultFields, toScrapeDefaults } from './scrape-defaults.schema';
 import { scrapeSection } from './scrape.schema';
 
 /** Values of environment variables. */
@@ -56,7 +56,7 @@ interface ExternalLabels {
 
 function externalLabels(environment: Environment): Decoder<ExternalLabels> {
   return {
-    ...shapeOf(labelSet),
+    ...copyShape(labelSet),
     decode: (place, context) => {
       const warnings: YamlFinding[] = [];
       const pairs = Object.entries(labelSet.decode(place, context) ?? {}).map(([name, value]): [string, string] => {
@@ -67,7 +67,7 @@ function externalLabels(environment: Environment): Decoder<ExternalLabels> {
         }
         return [name, expanded.text];
       });
-      return { labels: labelsOf(pairs), warnings };
+      return { labels: createLabels(pairs), warnings };
     },
   };
 }
@@ -95,9 +95,9 @@ function filePatterns(kind: string): Decoder<readonly string[]> {
 /** The sections of `prometheus.yml` that the evaluator uses, and those for scraping if this process scrapes. */
 export function prometheusConfig(environment: Environment, scraping: Scraping): Decoder<PrometheusConfig> {
   return {
-    ...shapeOf(configFile(environment, scraping, {})),
+    ...copyShape(configFile(environment, scraping, {})),
     decode: (place, context) => {
-      return configFile(environment, scraping, globalOf(place, context, scraping)).decode(place, context);
+      return configFile(environment, scraping, decodeGlobal(place, context, scraping)).decode(place, context);
     },
   };
 }
@@ -105,7 +105,7 @@ export function prometheusConfig(environment: Environment, scraping: Scraping): 
 type Global = NonNullable<Decoded<ReturnType<typeof globalSection>>>;
 
 /** Other sections depend on `global`, so it is read first. Errors in it are reported by the main pass. */
-function globalOf(place: YamlPlace, { document }: DecodeContext, scraping: Scraping): Partial<Global> {
+function decodeGlobal(place: YamlLocation, { document }: DecodeContext, scraping: Scraping): Partial<Global> {
   const file = object({ global: globalSection({}, scraping) });
   return file.decode(place, new DecodeContext(document))?.global ?? {};
 }
@@ -116,7 +116,7 @@ function configFile(
   inherited: Partial<Global>,
 ): Decoder<PrometheusConfig> {
   const mode = inherited.metric_name_validation_scheme ?? 'utf8';
-  const scrapeDefaults = scrapeDefaultsOf(inherited, mode);
+  const scrapeDefaults = toScrapeDefaults(inherited, mode);
   const scrapeFields = {
     scrape_configs: scrapeSection(scrapeDefaults),
     scrape_config_files: filePatterns('scrape config'),

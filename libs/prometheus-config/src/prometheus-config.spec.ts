@@ -234,20 +234,20 @@ alerting:
 
 describe('loadPrometheusConfig', () => {
   it('resolves paths from the folder of the file', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'config-'));
-    const file = join(folder, 'tocsin.yml');
+    const directory = await mkdtemp(join(tmpdir(), 'config-'));
+    const file = join(directory, 'tocsin.yml');
     await writeFile(
       file,
       `rule_files: [rules.yml, /etc/rules.yml]
 alerting: {alertmanagers: [{basic_auth: {username: u, password_file: secret}, static_configs: [{targets: [a]}]}]}`,
     );
     const loaded = await loadPrometheusConfig(file, environment);
-    await rm(folder, { recursive: true });
+    await rm(directory, { recursive: true });
     expect(loaded).toMatchObject({
       ok: true,
       config: {
-        ruleFiles: [join(folder, 'rules.yml'), '/etc/rules.yml'],
-        alertmanagers: [{ http: { basicAuth: { passwordFile: join(folder, 'secret') } } }],
+        ruleFiles: [join(directory, 'rules.yml'), '/etc/rules.yml'],
+        alertmanagers: [{ http: { basicAuth: { passwordFile: join(directory, 'secret') } } }],
       },
     });
   });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { redactedConfig } from './redacted-config';
+import { redactConfig } from './redacted-config';
 
-describe('redactedConfig', () => {
+describe('redactConfig', () => {
   it('removes secrets and comments', () => {
     const text = `# password: c0mment
 global:
@@ -23,7 +23,7 @@ remote_write:
     tls_config: {key: s3cret} # c0mment
 # c0mment
 `;
-    const shown = redactedConfig(text);
+    const shown = redactConfig(text);
     expect(shown).not.toMatch(/pa55|s3cret|42|c0mment/);
     expect(shown).toContain('url: http://me:xxxxx@store/api/v1/write');
     expect(shown).toContain('client_secret_file: /run/s');
@@ -43,7 +43,7 @@ remote_write:
     'scrape_configs: [{http_headers: {X-Anything: {values: [s3cret]}}}]',
     'tracing: {headers: {Any: s3cret}}',
   ])('hides what the schema calls secret or does not know: %s', (text) => {
-    expect(redactedConfig(text)).not.toContain('s3cret');
+    expect(redactConfig(text)).not.toContain('s3cret');
   });
 
   it('shows all other settings', () => {
@@ -61,13 +61,13 @@ scrape_configs:
     relabel_configs: [{source_labels: [a], regex: (.*), action: hashmod, modulus: 2, target_label: b}]
 remote_write: [{url: "http://a", http_headers: {X-A: {files: [b]}}, queue_config: {max_shards: 2}, protobuf_message: a}]
 `;
-    expect(redactedConfig(text)).toBe(text);
+    expect(redactConfig(text)).toBe(text);
   });
 
   it.each([
     ['', ''],
     ['global: {}\n---\nrule_files: []\n', 'global: {}\n'],
   ])('returns the first document of %j', (text, shown) => {
-    expect(redactedConfig(text)).toBe(shown);
+    expect(redactConfig(text)).toBe(shown);
   });
 });

@@ -1,8 +1,8 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
-import { scalarsIn } from '@tocsin/config/find-placeholders';
+import { runToCompletion } from '@tocsin/common/time/slices';
+import { walkScalars } from '@tocsin/config/find-placeholders';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { HIDDEN, hideUrlSecrets, isSecretName } from '@tocsin/config/secret';
-import { documentsIn } from '@tocsin/config/yaml-documents';
+import { parseDocuments } from '@tocsin/config/yaml-documents';
 import { visit } from 'yaml';
 import { prometheusConfig } from './prometheus-config.schema';
 
@@ -10,9 +10,9 @@ import { prometheusConfig } from './prometheus-config.schema';
  * Returns the configuration for the status API, with secrets replaced by `<secret>` and comments removed, as in
  * Prometheus.
  */
-export function redactedConfig(text: string): string {
+export function redactConfig(text: string): string {
   // The same options as `parseYaml`.
-  const [document] = runAtOnce(documentsIn(text, { uniqueKeys: false }));
+  const [document] = runToCompletion(parseDocuments(text, { uniqueKeys: false }));
   if (document === undefined) return '';
   const shown = publicOffsets(text);
   // A commented-out setting may contain a secret.
@@ -35,7 +35,7 @@ export function redactedConfig(text: string): string {
 function publicOffsets(text: string): ReadonlySet<number | undefined> {
   const parsed = parseYaml(text);
   const isPublic = new Map<number | undefined, boolean>();
-  const scalars = parsed.ok ? scalarsIn(prometheusConfig({}, 'scrapes'), parsed.document.root, parsed.document) : [];
+  const scalars = parsed.ok ? walkScalars(prometheusConfig({}, 'scrapes'), parsed.document.root, parsed.document) : [];
   for (const { place, isSecret } of scalars) {
     const offset = place.node?.range?.[0];
     const name = place.path.findLast((step) => typeof step === 'string') ?? '';

@@ -2,7 +2,7 @@ import { decodeDocument } from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_REMOTE_WRITE_LIMITS, type RemoteWriteConfig } from './remote-write-config';
-import { remoteWriteSection, remoteWriteTo, withRemoteWriteUrls } from './remote-write.schema';
+import { remoteWriteSection, createRemoteWriteConfig, withRemoteWriteUrls } from './remote-write.schema';
 
 function read(text: string) {
   const parsed = parseYaml(text);
@@ -26,7 +26,7 @@ describe('remote_write', () => {
   it('needs only a URL, like --remote-write.url', () => {
     const url = 'http://store:9090/api/v1/write';
     const { relabel, ...rest } = only(`[{url: "${url}"}]`);
-    const { relabel: _, ...expected } = remoteWriteTo(url);
+    const { relabel: _, ...expected } = createRemoteWriteConfig(url);
     expect(rest).toEqual(expected);
     expect(rest).toMatchObject({ timeoutMs: 30_000, queue: DEFAULT_REMOTE_WRITE_LIMITS });
     expect(relabel({ a: 'b' })).toEqual({ a: 'b' });

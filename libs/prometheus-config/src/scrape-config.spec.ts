@@ -65,19 +65,19 @@ scrape_configs:
 });
 
 describe('scrape_config_files', () => {
-  let folder: string;
-  const write = (name: string, text: string): Promise<void> => writeFile(join(folder, name), text);
-  const load = () => loadPrometheusConfig(join(folder, 'prometheus.yml'), {}, { scraping: 'scrapes' });
+  let directory: string;
+  const write = (name: string, text: string): Promise<void> => writeFile(join(directory, name), text);
+  const load = () => loadPrometheusConfig(join(directory, 'prometheus.yml'), {}, { scraping: 'scrapes' });
 
   beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'scrape-'));
-    await mkdir(join(folder, 'jobs'));
+    directory = await mkdtemp(join(tmpdir(), 'scrape-'));
+    await mkdir(join(directory, 'jobs'));
     await write(
       'prometheus.yml',
       'global: {scrape_interval: 7s}\nscrape_config_files: [jobs/*.yml]\nscrape_configs: [{job_name: main}]',
     );
   });
-  afterAll(() => rm(folder, { recursive: true }));
+  afterAll(() => rm(directory, { recursive: true }));
 
   it('add jobs, whose paths are relative to their own folder', async () => {
     await write('jobs/a.yml', 'scrape_configs: [{job_name: a, file_sd_configs: [{files: [targets.json]}]}]');
@@ -85,9 +85,9 @@ describe('scrape_config_files', () => {
     if (!loaded.ok) throw new Error(loaded.errors.join());
     expect(loaded.config.scraping?.configs).toMatchObject([
       { jobName: 'main', intervalMs: 7_000 },
-      { jobName: 'a', intervalMs: 7_000, discoveries: [{}, { files: [join(folder, 'jobs/targets.json')] }] },
+      { jobName: 'a', intervalMs: 7_000, discoveries: [{}, { files: [join(directory, 'jobs/targets.json')] }] },
     ]);
-    expect(await loadPrometheusConfig(join(folder, 'prometheus.yml'), {})).toMatchObject({
+    expect(await loadPrometheusConfig(join(directory, 'prometheus.yml'), {})).toMatchObject({
       config: { scraping: null },
     });
   });
@@ -98,8 +98,8 @@ describe('scrape_config_files', () => {
     expect(await load()).toEqual({
       ok: false,
       errors: [
-        `${folder}/jobs/a.yml: found multiple scrape configs with job name "main", first found in ${folder}/prometheus.yml`,
-        `${folder}/jobs/b.yml:1:18: job_name is empty`,
+        `${directory}/jobs/a.yml: found multiple scrape configs with job name "main", first found in ${directory}/prometheus.yml`,
+        `${directory}/jobs/b.yml:1:18: job_name is empty`,
       ],
     });
   });

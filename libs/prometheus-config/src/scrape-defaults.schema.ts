@@ -58,7 +58,7 @@ export const limitFields = {
 type RawLimits = { readonly [Name in keyof typeof limitFields]: number | undefined };
 
 /** Converts the decoded limits, taking those that are 0 from `defaults`. */
-export function limitsOf(raw: RawLimits, defaults?: ScrapeLimits): ScrapeLimits {
+export function toScrapeLimits(raw: RawLimits, defaults?: ScrapeLimits): ScrapeLimits {
   return {
     bodySizeLimit: raw.body_size_limit || (defaults?.bodySizeLimit ?? 0),
     sampleLimit: raw.sample_limit || (defaults?.sampleLimit ?? 0),
@@ -155,10 +155,10 @@ type RawDefaults = {
 /**
  * Returns the scrape defaults from `global`, filling in Prometheus's own. Source: Prometheus's `config.GlobalConfig`.
  */
-export function scrapeDefaultsOf(raw: RawDefaults, nameMode: LabelNameMode): ScrapeDefaults {
+export function toScrapeDefaults(raw: RawDefaults, nameMode: LabelNameMode): ScrapeDefaults {
   const intervalMs = raw.scrape_interval || 60_000;
   return {
-    ...limitsOf(raw as RawLimits),
+    ...toScrapeLimits(raw as RawLimits),
     intervalMs,
     timeoutMs: raw.scrape_timeout || Math.min(10_000, intervalMs),
     protocols: raw.scrape_protocols ?? null,

@@ -17,7 +17,7 @@ import type { LabelNameMode } from '@tocsin/labels/label-set';
 import { relabelConfigs } from '@tocsin/labels/relabel/relabel.schema';
 import { unsupported, withInlineHttp, withRevision } from './decoders';
 import { checkTargets } from './discovery/discovered-endpoints';
-import { discoveriesOf, discoveryFields, discoveryWarnings, unknownDiscoveries } from './discovery/discovery.schema';
+import { listDiscoveries, discoveryFields, collectDiscoveryWarnings, unknownDiscoveries } from './discovery/discovery.schema';
 import type { ScrapeConfig, ScrapeDefaults } from './scrape-config';
 import {
   defaultProtocols,
@@ -25,7 +25,7 @@ import {
   histogramFields,
   isUsedProtocol,
   limitFields,
-  limitsOf,
+  toScrapeLimits,
   nameMode,
   scrapeFailureLogFile,
   scrapeProtocol,
@@ -149,11 +149,11 @@ function scrapeConfigWith(mode: LabelNameMode, defaults: ScrapeDefaults): Decode
       protocols: raw.scrape_protocols ?? defaults.protocols ?? defaultProtocols(wantsNativeHistograms),
       wantsNativeHistograms,
       fallbackProtocol: fallback !== undefined && isUsedProtocol(fallback) ? fallback : null,
-      ...limitsOf(raw, defaults),
+      ...toScrapeLimits(raw, defaults),
       nameMode: mode,
       escaping,
       extraMetrics: raw.extra_scrape_metrics ?? defaults.extraMetrics,
-      discoveries: discoveriesOf(raw),
+      discoveries: listDiscoveries(raw),
       relabelConfigs: raw.relabel_configs,
       metricRelabelConfigs: raw.metric_relabel_configs,
       http: raw.http,
@@ -163,6 +163,6 @@ function scrapeConfigWith(mode: LabelNameMode, defaults: ScrapeDefaults): Decode
       ...raw.native_histogram_bucket_limit,
       ...raw.native_histogram_min_bucket_factor,
     ];
-    return { config, warnings: [...raw.scrape_failure_log_file, ...histograms, ...discoveryWarnings(raw)] };
+    return { config, warnings: [...raw.scrape_failure_log_file, ...histograms, ...collectDiscoveryWarnings(raw)] };
   });
 }

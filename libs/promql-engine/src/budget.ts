@@ -21,7 +21,7 @@ const ONE_PAUSE: readonly void[] = [undefined];
  * Processes `count` items in batches, yielding between them; use it with `yield*`. `work` gets each batch as `from` to
  * `to` (exclusive). `cost` is the time that one item takes, measured in sample reads.
  */
-export function inParts(
+export function runInBatches(
   budget: Budget,
   count: number,
   work: (from: number, to: number) => void,

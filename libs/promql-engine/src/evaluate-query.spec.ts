@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { evaluateInstant, startRange } from './evaluate-query';
-import { evaluateRange, minutely, queryOf, resultAt, resultOver } from './testing/evaluate-text';
+import { evaluateRange, minutely, parseTestQuery, resultAt, resultOver } from './testing/evaluate-text';
 
 const series = minutely('a_total{x="1"} 0+60x9', 'b_total{x="1"} 0+60x9', 'b_total{x="2"} 1x9');
 
@@ -17,7 +17,7 @@ describe('an instant query', () => {
   ])('returns the type of %s', (text, expected) => expect(resultAt(series, text, 3)).toEqual(expected));
 
   it('returns columns', () => {
-    const result = evaluateInstant(queryOf('b_total'), series, 60_000);
+    const result = evaluateInstant(parseTestQuery('b_total'), series, 60_000);
     expect(result).toEqual({
       ok: true,
       annotations: { warnings: [], infos: [] },
@@ -41,7 +41,7 @@ describe('a range query', () => {
   });
 
   it('shares the times of complete series', () => {
-    const result = evaluateRange(queryOf('b_total'), series, { startMs: 0, endMs: 60_000, stepMs: 30_000 });
+    const result = evaluateRange(parseTestQuery('b_total'), series, { startMs: 0, endMs: 60_000, stepMs: 30_000 });
     const [first, second] = result.ok && result.value.type === 'matrix' ? result.value.series : [];
     expect(first?.timesMs).toEqual(Float64Array.of(0, 30_000, 60_000));
     expect(second?.timesMs).toBe(first?.timesMs);
@@ -163,12 +163,12 @@ describe('annotations', () => {
     ],
   ])('of %j', (text, expected) => {
     const gauges = minutely('a 1 2 3', 'b{le="1"} 4x2', 'b{le="2"} 2x2', 'b{le="+Inf"} 5x2', 'c{le="NaN"} 5x2');
-    const result = evaluateInstant(queryOf(text), gauges, 120_000);
+    const result = evaluateInstant(parseTestQuery(text), gauges, 120_000);
     expect(result.ok && [...result.annotations.warnings, ...result.annotations.infos]).toEqual(expected);
   });
 
   it('say that sorting has no effect on range queries', () => {
-    const result = evaluateRange(queryOf('sort(a_total)'), series, { startMs: 0, endMs: 1, stepMs: 1 });
+    const result = evaluateRange(parseTestQuery('sort(a_total)'), series, { startMs: 0, endMs: 1, stepMs: 1 });
     expect(result.ok && result.annotations.warnings).toEqual([
       'PromQL warning: sort is ineffective for range queries since results are always ordered by labels (1:1)',
     ]);
@@ -178,7 +178,7 @@ describe('annotations', () => {
 describe('startRange', () => {
   it('pauses during a long query', () => {
     const series = minutely(...Array.from({ length: 100 }, (_, at) => `x{at="${at}"} 0+1x100`));
-    const long = startRange(queryOf('sum(x)'), series, { startMs: 0, endMs: 6_000_000, stepMs: 6000 });
+    const long = startRange(parseTestQuery('sum(x)'), series, { startMs: 0, endMs: 6_000_000, stepMs: 6000 });
     let pauses = 0;
     while (!long.next().done) pauses++;
     expect(pauses).toBeGreaterThan(4);
@@ -186,7 +186,7 @@ describe('startRange', () => {
 
   it('pauses within a series whose windows have many samples, with the same result', () => {
     const range = { startMs: 0, endMs: 1000, stepMs: 1 };
-    const long = startRange(queryOf('sum_over_time(vector(time())[1m:10ms])'), minutely(), range);
+    const long = startRange(parseTestQuery('sum_over_time(vector(time())[1m:10ms])'), minutely(), range);
     let pauses = 0;
     let step = long.next();
     for (; step.done !== true; step = long.next()) pauses++;

@@ -1,8 +1,8 @@
-import { runAtOnce, type Sliced } from '@tocsin/common/time/slices';
+import { runToCompletion, type Sliced } from '@tocsin/common/time/slices';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { Expression } from '@tocsin/promql/ast';
-import { typeName, valueTypeOf, withoutParentheses } from '@tocsin/promql/expressions';
-import { type Budget, inParts, LABELS_COST } from './budget';
+import { describeValueType, getValueType, withoutParentheses } from '@tocsin/promql/expressions';
+import { type Budget, runInBatches, LABELS_COST } from './budget';
 import { Evaluator } from './evaluation/evaluator';
 import { appendWithEnds } from './functions/extended-rates';
 import { DEFAULT_QUERY_OPTIONS, type QueryOptions } from './query-options';
@@ -20,7 +20,7 @@ import type { QueryTimes } from './selectors/time-spans';
 import type { SeriesSource } from './series-source';
 import { sortByLabels } from './vectors/series-labels';
 import type { StepVector } from './vectors/step-vector';
-import { type Steps, stepsBetween, timeOf } from './vectors/steps';
+import { type Steps, stepsBetween, getStepTimeMs } from './vectors/steps';
 import { dropMarkedMetadata } from './vectors/vector-builder';
 
 /** An expression that `parseExpression` accepted, and its text, from which positions in annotations are computed. */
@@ -40,7 +40,7 @@ export function evaluateInstant(
   atMs: number,
   options: Partial<QueryOptions> = {},
 ): QueryResult {
-  return runAtOnce(startInstant(query, source, atMs, options));
+  return runToCompletion(startInstant(query, source, atMs, options));
 }
 
 /** Starts an instant query like `evaluateInstant`, as work that yields regularly. */
@@ -78,9 +78,9 @@ function* evaluate({ text }: Query, evaluator: Evaluator, work: Sliced<QueryValu
 
 function* instantValue(evaluator: Evaluator, expression: Expression, atMs: number): Sliced<QueryValue> {
   const steps: Steps = { startMs: atMs, stepMs: 1, count: 1 };
-  switch (valueTypeOf(expression)) {
+  switch (getValueType(expression)) {
     case 'string':
-      return { type: 'string', timeMs: atMs, value: textOf(expression) };
+      return { type: 'string', timeMs: atMs, value: getStringValue(expression) };
     case 'scalar': {
       const [value = NaN] = yield* evaluator.scalar(expression, steps);
       return { type: 'scalar', timeMs: atMs, value };
@@ -113,21 +113,21 @@ function withEnds(range: RangeVector, expression: Expression, atMs: number): Ran
   };
 }
 
-function textOf(expression: Expression): string {
+function getStringValue(expression: Expression): string {
   const inner = withoutParentheses(expression);
   return inner.kind === 'string' ? inner.value : '';
 }
 
 function* rangeValue(evaluator: Evaluator, expression: Expression, range: QueryTimes): Sliced<QueryValue> {
   const steps = stepsBetween(range.startMs, range.endMs, range.stepMs);
-  const type = valueTypeOf(expression);
+  const type = getValueType(expression);
   if (type === 'scalar') return matrixOfScalar(yield* evaluator.scalar(expression, steps), steps);
   if (type === 'vector') {
     const vector = yield* evaluator.vector(expression, steps);
     return yield* matrixOfVector(vector.list.hasMarked() ? yield* dropMarkedMetadata(vector) : vector, steps);
   }
   const expected = 'must be Scalar or instant Vector';
-  throw new EvaluationError(`invalid expression type "${typeName(type)}" for range query, ${expected}`, 'invalid');
+  throw new EvaluationError(`invalid expression type "${describeValueType(type)}" for range query, ${expected}`, 'invalid');
 }
 
 /** The only step of a vector as a result. */
@@ -147,11 +147,11 @@ function* resultOfVector(vector: StepVector, timeMs: number): Sliced<VectorResul
 }
 
 function matrixOfScalar(values: Float64Array, steps: Steps): MatrixResult {
-  return { type: 'matrix', series: [{ labels: {}, timesMs: timesOf(steps), values }] };
+  return { type: 'matrix', series: [{ labels: {}, timesMs: listStepTimes(steps), values }] };
 }
 
 function* matrixOfVector(vector: StepVector, steps: Steps): Sliced<MatrixResult> {
-  const allTimes = timesOf(steps);
+  const allTimes = listStepTimes(steps);
   const series: MatrixSeries[] = [];
   const addPart = (from: number, to: number): void => {
     for (let row = from; row < to; row++) {
@@ -167,12 +167,12 @@ function* matrixOfVector(vector: StepVector, steps: Steps): Sliced<MatrixResult>
       });
     }
   };
-  yield* inParts(vector.budget, vector.length, addPart, LABELS_COST + steps.count);
+  yield* runInBatches(vector.budget, vector.length, addPart, LABELS_COST + steps.count);
   return { type: 'matrix', series: yield* sortByLabels(series) };
 }
 
-function timesOf(steps: Steps): Float64Array {
-  return Float64Array.from({ length: steps.count }, (_, step) => timeOf(steps, step));
+function listStepTimes(steps: Steps): Float64Array {
+  return Float64Array.from({ length: steps.count }, (_, step) => getStepTimeMs(steps, step));
 }
 
 /** The samples of a range vector, for a query that consists of a range selector or a subquery. `samples`: a buffer for

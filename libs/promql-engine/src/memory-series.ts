@@ -7,7 +7,7 @@ import { METRIC_NAME } from './vectors/series-labels';
 
 /** Series in memory, for tests of rules. Numbers of series start at 0 and never change. */
 export class MemorySeries implements SeriesSource {
-  private readonly labelsOf: Labels[] = [];
+  private readonly labelSets: Labels[] = [];
   private readonly samples: SampleColumns[] = [];
   private readonly numbers = new Map<string, number>();
   /** Numbers of series by metric name. */
@@ -16,7 +16,7 @@ export class MemorySeries implements SeriesSource {
   /**
    * Returns a series' samples, creating the series if needed. Append to them in time order. Empty labels are ignored.
    */
-  samplesOf(labels: Labels): SampleColumns {
+  getOrCreateSamples(labels: Labels): SampleColumns {
     const names = sortedNames(labels).filter((name) => labels[name] !== '');
     const key = JSON.stringify(names.map((name) => [name, labels[name]]));
     const known = this.numbers.get(key);
@@ -28,7 +28,7 @@ export class MemorySeries implements SeriesSource {
 
   select(matchers: readonly LabelMatcher[]): number[] {
     const byName = matchers.find(({ name, operator }) => name === METRIC_NAME && operator === '=');
-    const candidates = byName === undefined ? this.labelsOf.keys() : (this.byName.get(byName.value) ?? []);
+    const candidates = byName === undefined ? this.labelSets.keys() : (this.byName.get(byName.value) ?? []);
     const tests = matchers
       .filter((matcher) => matcher !== byName)
       .map((matcher) => ({ name: matcher.name, matches: compileSeriesMatcher(matcher) }));
@@ -42,16 +42,16 @@ export class MemorySeries implements SeriesSource {
   }
 
   label(series: number, name: string): string {
-    return labelValue(this.labelsOf[series]!, name) ?? '';
+    return labelValue(this.labelSets[series]!, name) ?? '';
   }
 
   labels(series: number): Labels {
-    return this.labelsOf[series]!;
+    return this.labelSets[series]!;
   }
 
   private add(labels: Labels, samples: SampleColumns, key: string): void {
-    const number = this.labelsOf.length;
-    this.labelsOf.push(labels);
+    const number = this.labelSets.length;
+    this.labelSets.push(labels);
     this.samples.push(samples);
     this.numbers.set(key, number);
     const metric = labelValue(labels, METRIC_NAME) ?? '';

@@ -30,7 +30,7 @@ export function seriesSourceContract(name: string, create: (series: readonly Sou
     const samples = new SampleColumns();
     for (let minute = 0; minute < 100; minute++) samples.append(minute * MINUTE_MS, minute / 10);
     const source = create(SERIES.map((labels) => ({ labels, samples })));
-    const select = (selector: string): ArrayLike<number> => source.select(matchersOf(selector), 0, 99 * MINUTE_MS);
+    const select = (selector: string): ArrayLike<number> => source.select(getMatchers(selector), 0, 99 * MINUTE_MS);
     const first = select('up{instance="a:1"}')[0]!;
 
     it.each([
@@ -105,7 +105,7 @@ export function seriesSourceContract(name: string, create: (series: readonly Sou
       special.append(8, 1);
       const into = new SampleColumns();
       const one = create([{ labels: { __name__: 'special' }, samples: special }]);
-      one.read(one.select(matchersOf('special'), 0, 9)[0]!, 0, 9, into);
+      one.read(one.select(getMatchers('special'), 0, 9)[0]!, 0, 9, into);
       expect(into.length).toBe(9);
       expect(into.halves.subarray(0, 18)).toEqual(special.halves.subarray(0, 18));
       expect(into.isStale(7)).toBe(true);
@@ -113,7 +113,7 @@ export function seriesSourceContract(name: string, create: (series: readonly Sou
   });
 }
 
-function matchersOf(selector: string): readonly LabelMatcher[] {
+function getMatchers(selector: string): readonly LabelMatcher[] {
   const parsed = parseExpression(selector);
   if (!parsed.ok || parsed.expression.kind !== 'vectorSelector') throw new Error(`${selector} is no selector`);
   return parsed.expression.matchers;

@@ -1,4 +1,4 @@
-import { cached } from '@tocsin/common/collections';
+import { memoize } from '@tocsin/common/collections';
 import { compileRegex } from '@tocsin/go/text/regex';
 import type { Labels } from '@tocsin/labels/label-set';
 import { compileLabelRegex } from '@tocsin/labels/matchers/label-regex';
@@ -26,7 +26,7 @@ export interface SeriesSource {
 }
 
 /** Returns all values that a matcher accepts if it lists them literally, and null otherwise. */
-export function namedValues({ operator, value }: LabelMatcher): ReadonlySet<string> | null {
+export function getLiteralValues({ operator, value }: LabelMatcher): ReadonlySet<string> | null {
   if (operator === '=') return new Set([value]);
   return operator === '=~' ? knownPattern(value).literals : null;
 }
@@ -46,7 +46,7 @@ interface SeriesPattern {
 }
 
 /** Rules select with the same patterns at each evaluation. */
-const knownPattern = cached(1_000, compileDotAll);
+const knownPattern = memoize(1_000, compileDotAll);
 
 /**
  * Compiles a PromQL regex, in which `.` also matches a line break. Such values are rare, so all others take the faster

@@ -1,5 +1,5 @@
 /** A range of the text, in UTF-16 units; `end` is exclusive. */
-export interface Place {
+export interface SourceRange {
   readonly start: number;
   readonly end: number;
 }
@@ -20,7 +20,7 @@ export type Expression =
   | UnaryOperation
   | VectorSelector;
 
-export interface NumberLiteral extends Place {
+export interface NumberLiteral extends SourceRange {
   readonly kind: 'number';
   /** In seconds, if a duration was written. */
   readonly value: number;
@@ -28,18 +28,18 @@ export interface NumberLiteral extends Place {
   readonly isDuration: boolean;
 }
 
-export interface StringLiteral extends Place {
+export interface StringLiteral extends SourceRange {
   readonly kind: 'string';
   /** Bytes that are not valid UTF-8 are lone surrogates, U+DC80 to U+DCFF (see `@tocsin/go/text/strings`). */
   readonly value: string;
 }
 
-export interface Parentheses extends Place {
+export interface Parentheses extends SourceRange {
   readonly kind: 'parentheses';
   readonly inner: Expression;
 }
 
-export interface UnaryOperation extends Place {
+export interface UnaryOperation extends SourceRange {
   readonly kind: 'unary';
   readonly operator: '+' | '-';
   readonly operand: Expression;
@@ -51,7 +51,7 @@ export type SetOperator = 'and' | 'or' | 'unless';
 /** `</` and `>/` trim native histograms. */
 export type BinaryOperator = ArithmeticOperator | ComparisonOperator | SetOperator | '</' | '>/';
 
-export interface BinaryOperation extends Place {
+export interface BinaryOperation extends SourceRange {
   readonly kind: 'binary';
   readonly operator: BinaryOperator;
   readonly left: Expression;
@@ -92,7 +92,7 @@ export const AGGREGATION_OPERATORS = [
 
 export type AggregationOperator = (typeof AGGREGATION_OPERATORS)[number];
 
-export interface Aggregation extends Place {
+export interface Aggregation extends SourceRange {
   readonly kind: 'aggregation';
   readonly operator: AggregationOperator;
   readonly parameter: Expression | null;
@@ -101,7 +101,7 @@ export interface Aggregation extends Place {
   readonly labels: readonly string[];
 }
 
-export interface Call extends Place {
+export interface Call extends SourceRange {
   readonly kind: 'call';
   /** A key of `FUNCTIONS`. */
   readonly name: string;
@@ -128,7 +128,7 @@ interface TimeModifiers {
   readonly offset: TimeSpan;
 }
 
-export interface VectorSelector extends Place, TimeModifiers {
+export interface VectorSelector extends SourceRange, TimeModifiers {
   readonly kind: 'vectorSelector';
   /** The metric name before the braces, '' if there is none. */
   readonly name: string;
@@ -138,14 +138,14 @@ export interface VectorSelector extends Place, TimeModifiers {
   readonly edges: null | 'anchored' | 'smoothed';
 }
 
-export interface MatrixSelector extends Place {
+export interface MatrixSelector extends SourceRange {
   readonly kind: 'matrixSelector';
   /** Has the modifiers written after the range: `@`, `offset`, `anchored`, `smoothed`. */
   readonly selector: VectorSelector;
   readonly range: TimeSpan;
 }
 
-export interface Subquery extends Place, TimeModifiers {
+export interface Subquery extends SourceRange, TimeModifiers {
   readonly kind: 'subquery';
   readonly inner: Expression;
   readonly range: TimeSpan;
@@ -160,32 +160,32 @@ export type DurationExpression =
 /** An operand of such arithmetic. Numbers are seconds. */
 export type DurationOperand = NumberLiteral | DurationExpression;
 
-export interface DurationArithmetic extends Place {
+export interface DurationArithmetic extends SourceRange {
   readonly kind: 'durationArithmetic';
   readonly operator: '+' | '-' | '*' | '/' | '%' | '^';
   readonly left: DurationOperand;
   readonly right: DurationOperand;
 }
 
-export interface DurationExtreme extends Place {
+export interface DurationExtreme extends SourceRange {
   readonly kind: 'durationExtreme';
   readonly name: 'max_of' | 'min_of';
   readonly left: DurationOperand;
   readonly right: DurationOperand;
 }
 
-export interface DurationNegation extends Place {
+export interface DurationNegation extends SourceRange {
   readonly kind: 'durationNegation';
   readonly operand: DurationExpression;
 }
 
-export interface DurationParentheses extends Place {
+export interface DurationParentheses extends SourceRange {
   readonly kind: 'durationParentheses';
   readonly inner: DurationOperand;
 }
 
 /** The query's step or the length of its time range. */
-export interface QueryDuration extends Place {
+export interface QueryDuration extends SourceRange {
   readonly kind: 'queryDuration';
   readonly name: 'range' | 'step';
 }

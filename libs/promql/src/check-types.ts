@@ -5,12 +5,12 @@ import type {
   Call,
   Expression,
   LabelMatcher,
-  Place,
+  SourceRange,
   ValueType,
   VectorMatching,
   VectorSelector,
 } from './ast';
-import { isComparison, isSetOperator, typeName, valueTypeOf } from './expressions';
+import { isComparison, isSetOperator, describeValueType, getValueType } from './expressions';
 import { FUNCTIONS } from './functions';
 import type { ParseError } from './parse-error';
 import { matchesEmpty } from './parse-selector';
@@ -52,7 +52,7 @@ class Checker {
         const type = this.check(expression.operand);
         if (!isOperand(type)) {
           const allowed = 'unary expression only allowed on expressions of type scalar or instant vector';
-          this.add(expression, `${allowed}, got "${typeName(type)}"`);
+          this.add(expression, `${allowed}, got "${describeValueType(type)}"`);
         }
         return type;
       }
@@ -87,7 +87,7 @@ class Checker {
 
   private expect(expression: Expression, wanted: ValueType, where: string): void {
     const type = this.check(expression);
-    if (type !== wanted) this.add(expression, `expected type ${typeName(wanted)} in ${where}, got ${typeName(type)}`);
+    if (type !== wanted) this.add(expression, `expected type ${describeValueType(wanted)} in ${where}, got ${describeValueType(type)}`);
   }
 
   private call(call: Call): ValueType {
@@ -112,9 +112,9 @@ class Checker {
   }
 
   private infoLabels(call: Call, labels: Expression): void {
-    const type = valueTypeOf(labels);
+    const type = getValueType(labels);
     if (type !== 'vector')
-      this.add(call, `expected type ${typeName('vector')} in call to function "info", got ${typeName(type)}`);
+      this.add(call, `expected type ${describeValueType('vector')} in call to function "info", got ${describeValueType(type)}`);
     if (labels.kind !== 'vectorSelector') this.add(labels, 'expected label selectors only');
     else if (labels.name !== '') this.add(labels, 'expected label selectors only, got vector selector instead');
   }
@@ -155,12 +155,12 @@ class Checker {
   }
 
   /** The range from the operator to the right operand. */
-  private operatorPlace({ left, right }: BinaryOperation): Place {
+  private operatorPlace({ left, right }: BinaryOperation): SourceRange {
     const start = left.end + (/^[ \t\r\n]*/.exec(this.text.slice(left.end, right.start))?.[0].length ?? 0);
     return { start, end: right.start };
   }
 
-  private add({ start, end }: Place, message: string): void {
+  private add({ start, end }: SourceRange, message: string): void {
     this.errors.push({ start, end, message });
   }
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, onlySeries, seriesOfAlert } from './condition';
+import { parseCondition, restrictToSeries, findAlertSeries } from './condition';
 
-describe('conditionOf', () => {
+describe('toCondition', () => {
   it.each<[expr: string, measured: string, ...thresholds: number[]]>([
     ['up == 0', 'up', 0],
     ['(rate(errors[5m]) > 0.05) # five percent', 'rate(errors[5m])', 0.05],
@@ -16,24 +16,24 @@ describe('conditionOf', () => {
     ['absent(up)', 'absent(up)'],
     ['not PromQL >', 'not PromQL >'],
   ])('draws %s as %s with thresholds', (expr, measured, ...thresholds) =>
-    expect(conditionOf(expr)).toEqual({ measured, thresholds }),
+    expect(parseCondition(expr)).toEqual({ measured, thresholds }),
   );
 });
 
-describe('seriesOfAlert', () => {
+describe('findAlertSeries', () => {
   it('finds the series whose labels the alert has', () => {
     const result = ['a', 'b'].map((node) => ({ metric: { __name__: 'up', node } }));
     const alert = { alertname: 'Down', severity: 'critical', node: 'b' };
-    expect(seriesOfAlert({ resultType: 'vector', result }, alert)).toEqual({ node: 'b' });
-    expect(seriesOfAlert({ resultType: 'vector', result }, { node: 'c' })).toBeNull();
-    expect(seriesOfAlert({ resultType: 'scalar', result: [0, '1'] }, alert)).toBeNull();
+    expect(findAlertSeries({ resultType: 'vector', result }, alert)).toEqual({ node: 'b' });
+    expect(findAlertSeries({ resultType: 'vector', result }, { node: 'c' })).toBeNull();
+    expect(findAlertSeries({ resultType: 'scalar', result: [0, '1'] }, alert)).toBeNull();
   });
 });
 
-describe('onlySeries', () => {
+describe('restrictToSeries', () => {
   it('selects by labels, whatever their characters', () => {
-    expect(onlySeries('a # all', {})).toBe('(a # all\n) and on () vector(1)');
-    expect(onlySeries('a', { node: '$1"', 'k8s.pod': 'x' })).toBe(
+    expect(restrictToSeries('a # all', {})).toBe('(a # all\n) and on () vector(1)');
+    expect(restrictToSeries('a', { node: '$1"', 'k8s.pod': 'x' })).toBe(
       '(a\n) and on (node, "k8s.pod") label_replace(label_replace(vector(1), "node", "$$1\\"", "", ""), "k8s.pod", "x", "", "")',
     );
   });

@@ -14,11 +14,11 @@ export interface Condition {
 }
 
 /** Splits an alerting expression for graphing: `a > 5 and b` yields `a` with the threshold 5. */
-export function conditionOf(expr: string): Condition {
+export function parseCondition(expr: string): Condition {
   const parsed = parseExpression(expr, ALL_FEATURES);
   const thresholds: number[] = [];
   let node = parsed.ok ? parsed.expression : null;
-  for (let next = node; next !== null; next = nextOf(next, thresholds)) node = next;
+  for (let next = node; next !== null; next = unwrapCondition(next, thresholds)) node = next;
   if (node === null || thresholds.length === 0) return { measured: expr, thresholds: [] };
   return { measured: expr.slice(node.start, node.end), thresholds };
 }
@@ -26,27 +26,27 @@ export function conditionOf(expr: string): Condition {
 /**
  * Returns the operand that determines the result's series and values, collecting any threshold. Null if there is none.
  */
-function nextOf(node: Expression, thresholds: number[]): Expression | null {
+function unwrapCondition(node: Expression, thresholds: number[]): Expression | null {
   if (node.kind === 'parentheses') return node.inner;
   if (node.kind !== 'binary') return null;
   if (node.operator === 'and' || node.operator === 'unless') return node.left;
   if (!isComparison(node.operator) || node.returnsBool) return null;
-  const [left, right] = [constantOf(node.left), constantOf(node.right)];
+  const [left, right] = [evaluateConstant(node.left), evaluateConstant(node.right)];
   if ((left === null) === (right === null)) return null;
   thresholds.push((left ?? right)!);
   return left === null ? node.left : node.right;
 }
 
 /** The value of an expression such as `5 * 1024 ^ 3`; null: it is not constant. */
-function constantOf(node: Expression): number | null {
+function evaluateConstant(node: Expression): number | null {
   if (node.kind === 'number') return node.value;
-  if (node.kind === 'parentheses') return constantOf(node.inner);
+  if (node.kind === 'parentheses') return evaluateConstant(node.inner);
   if (node.kind === 'unary') {
-    const value = constantOf(node.operand);
+    const value = evaluateConstant(node.operand);
     return value !== null && node.operator === '-' ? -value : value;
   }
   if (node.kind !== 'binary') return null;
-  const [a, b] = [constantOf(node.left), constantOf(node.right)];
+  const [a, b] = [evaluateConstant(node.left), evaluateConstant(node.right)];
   if (a === null || b === null) return null;
   const results: Record<string, number> = { '+': a + b, '-': a - b, '*': a * b, '/': a / b, '%': a % b, '^': a ** b };
   return results[node.operator] ?? null;
@@ -56,7 +56,7 @@ function constantOf(node: Expression): number | null {
  * Returns the labels of the series that caused an alert, which are a subset of the alert's labels. Null if there is
  * none.
  */
-export function seriesOfAlert(data: InstantQueryData, alert: Labels): Labels | null {
+export function findAlertSeries(data: InstantQueryData, alert: Labels): Labels | null {
   if (data.resultType !== 'vector') return null;
   for (const { metric } of data.result) {
     const { __name__: _, ...labels } = metric;
@@ -66,7 +66,7 @@ export function seriesOfAlert(data: InstantQueryData, alert: Labels): Labels | n
 }
 
 /** Returns an expression that selects only the series of `expr` that have these labels. */
-export function onlySeries(expr: string, labels: Labels): string {
+export function restrictToSeries(expr: string, labels: Labels): string {
   const names = Object.keys(labels).map((name) => (/^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name)));
   const series = Object.entries(labels).reduce(
     (vector, [name, value]) =>

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { valueTypeOf } from './expressions';
+import { getValueType } from './expressions';
 import { ALL_FEATURES, NO_FEATURES } from './features';
 import { parseExpression } from './parse-expression';
 import { printExpression } from './print-expression';
@@ -29,6 +29,6 @@ describe.each(readdirSync(folder))('%s', (file) => {
   function read(text: string): Case {
     const parsed = parseExpression(text, features);
     if (!parsed.ok) return { text, error: parsed.error };
-    return { text, type: valueTypeOf(parsed.expression), print: printExpression(parsed.expression) };
+    return { text, type: getValueType(parsed.expression), print: printExpression(parsed.expression) };
   }
 });

@@ -2,7 +2,7 @@ import type { ComparisonOperator, Expression, SetOperator, ValueType, VectorSele
 import { FUNCTIONS } from './functions';
 
 /** The expressions directly inside an expression, in written order. */
-export function operandsOf(expression: Expression): readonly Expression[] {
+export function listOperands(expression: Expression): readonly Expression[] {
   switch (expression.kind) {
     case 'number':
     case 'string':
@@ -30,8 +30,8 @@ export function withoutParentheses(expression: Expression): Expression {
 }
 
 /** All selectors of an expression in written order, including those inside range selectors. */
-export function selectorsOf(expression: Expression): readonly VectorSelector[] {
-  return expression.kind === 'vectorSelector' ? [expression] : operandsOf(expression).flatMap(selectorsOf);
+export function listSelectors(expression: Expression): readonly VectorSelector[] {
+  return expression.kind === 'vectorSelector' ? [expression] : listOperands(expression).flatMap(listSelectors);
 }
 
 export const COMPARISONS: Readonly<Record<ComparisonOperator, (left: number, right: number) => boolean>> = {
@@ -85,7 +85,7 @@ export function replaceSelectors(node: Expression, replace: (selector: VectorSel
 }
 
 /** The type of the result of a parsed expression. */
-export function valueTypeOf(expression: Expression): ValueType {
+export function getValueType(expression: Expression): ValueType {
   switch (expression.kind) {
     case 'aggregation':
     case 'vectorSelector':
@@ -98,11 +98,11 @@ export function valueTypeOf(expression: Expression): ValueType {
     case 'string':
       return 'string';
     case 'parentheses':
-      return valueTypeOf(expression.inner);
+      return getValueType(expression.inner);
     case 'unary':
-      return valueTypeOf(expression.operand);
+      return getValueType(expression.operand);
     case 'binary': {
-      const areScalars = valueTypeOf(expression.left) === 'scalar' && valueTypeOf(expression.right) === 'scalar';
+      const areScalars = getValueType(expression.left) === 'scalar' && getValueType(expression.right) === 'scalar';
       return areScalars ? 'scalar' : 'vector';
     }
     case 'call':
@@ -111,6 +111,6 @@ export function valueTypeOf(expression: Expression): ValueType {
 }
 
 /** The name of a type in Prometheus' documentation and errors. */
-export function typeName(type: ValueType): string {
+export function describeValueType(type: ValueType): string {
   return type === 'vector' ? 'instant vector' : type === 'matrix' ? 'range vector' : type;
 }

@@ -104,10 +104,10 @@ export class Lexer {
     return next === '=' ? this.token('==', 2) : this.token('=', 1);
   }
 
-  private comparison(alone: '<' | '>', withEquals: '<=' | '>=', withSlash: '</' | '>/'): Token {
+  private comparison(bare: '<' | '>', withEquals: '<=' | '>=', withSlash: '</' | '>/'): Token {
     const next = this.charAt(1);
     if (next === '=') return this.token(withEquals, 2);
-    return next === '/' ? this.token(withSlash, 2) : this.token(alone, 1);
+    return next === '/' ? this.token(withSlash, 2) : this.token(bare, 1);
   }
 
   /** Reads a name or keyword. */

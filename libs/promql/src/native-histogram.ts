@@ -17,30 +17,30 @@ export interface HistogramBucket {
 }
 
 /** Returns a sample's value as a number. A histogram counts as 0, as in Prometheus. */
-export function numberOfSample(value: number | NativeHistogram): number {
+export function toSampleNumber(value: number | NativeHistogram): number {
   return typeof value === 'number' ? value : 0;
 }
 
 /** Formats a histogram as Prometheus does: `{count:3, sum:2.5, (0.5,1]:3}`. */
-export function histogramText({ count, sum, buckets }: NativeHistogram): string {
+export function formatHistogram({ count, sum, buckets }: NativeHistogram): string {
   const parts = buckets.map(({ lower, upper, hasLower, hasUpper, count: inside }) => {
-    return `${hasLower ? '[' : '('}${textOf(lower)},${textOf(upper)}${hasUpper ? ']' : ')'}:${textOf(inside)}`;
+    return `${hasLower ? '[' : '('}${formatNumber(lower)},${formatNumber(upper)}${hasUpper ? ']' : ')'}:${formatNumber(inside)}`;
   });
-  return `{${[`count:${textOf(count)}`, `sum:${textOf(sum)}`, ...parts].join(', ')}}`;
+  return `{${[`count:${formatNumber(count)}`, `sum:${formatNumber(sum)}`, ...parts].join(', ')}}`;
 }
 
 /** Reads `{"count":…,"sum":…,"buckets":[[bounds,"lower","upper","count"],…]}` of the query API; null if it is
  *  invalid. */
-export function histogramOf(value: unknown, numberIn: (text: unknown) => number | null): NativeHistogram | null {
+export function parseHistogram(value: unknown, numberIn: (text: unknown) => number | null): NativeHistogram | null {
   if (typeof value !== 'object' || value === null) return null;
   const { count, sum, buckets = [] } = value as Partial<Record<string, unknown>>;
   const numbers = [numberIn(count), numberIn(sum)];
-  const read = Array.isArray(buckets) ? buckets.map((bucket) => bucketOf(bucket, numberIn)) : [null];
+  const read = Array.isArray(buckets) ? buckets.map((bucket) => parseBucket(bucket, numberIn)) : [null];
   if (numbers.includes(null) || read.includes(null)) return null;
   return { count: numbers[0]!, sum: numbers[1]!, buckets: read as HistogramBucket[] };
 }
 
-function bucketOf(value: unknown, numberIn: (text: unknown) => number | null): HistogramBucket | null {
+function parseBucket(value: unknown, numberIn: (text: unknown) => number | null): HistogramBucket | null {
   if (!Array.isArray(value) || value.length !== 4) return null;
   const [bounds, ...texts] = value as unknown[];
   const [lower = null, upper = null, count = null] = texts.map(numberIn);
@@ -50,6 +50,6 @@ function bucketOf(value: unknown, numberIn: (text: unknown) => number | null): H
   return { lower, upper, hasLower: bounds === 1 || bounds === 3, hasUpper: bounds === 0 || bounds === 3, count };
 }
 
-function textOf(value: number): string {
+function formatNumber(value: number): string {
   return formatFloat(value);
 }

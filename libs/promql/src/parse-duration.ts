@@ -1,4 +1,4 @@
-import type { DurationArithmetic, DurationOperand, NumberLiteral, Place, TimeSpan } from './ast';
+import type { DurationArithmetic, DurationOperand, NumberLiteral, SourceRange, TimeSpan } from './ast';
 import { numberLiteral, roundHalfAway } from './literals';
 import type { TokenStream } from './token-stream';
 import type { Token } from './tokens';
@@ -119,7 +119,7 @@ class DurationParser {
     return { kind: 'durationNegation', operand, start: sign.start, end: operand.end };
   }
 
-  private inBounds(literal: NumberLiteral, place: Place): NumberLiteral {
+  private inBounds(literal: NumberLiteral, place: SourceRange): NumberLiteral {
     if (!(Math.abs(literal.value) <= MAX_SECONDS)) this.tokens.fail(place, 'duration out of range');
     return literal;
   }
@@ -130,6 +130,6 @@ function isArithmetic(kind: string): kind is DurationArithmetic['operator'] {
 }
 
 /** Creates a parentheses node; double parentheses become one. */
-function parenthesised(inner: DurationOperand, { start }: Place, { end }: Place): DurationOperand {
+function parenthesised(inner: DurationOperand, { start }: SourceRange, { end }: SourceRange): DurationOperand {
   return inner.kind === 'durationParentheses' ? inner : { kind: 'durationParentheses', inner, start, end };
 }

@@ -1,8 +1,8 @@
 import { byteLength } from '@tocsin/go/text/strings';
-import type { Place } from './ast';
+import type { SourceRange } from './ast';
 
 /** An error in a text and its position. */
-export interface ParseError extends Place {
+export interface ParseError extends SourceRange {
   readonly message: string;
 }
 
@@ -18,7 +18,7 @@ export class ParseFailure extends Error implements ParseError {
 }
 
 /** Formats an error like Prometheus: `1:5: parse error: …`. The column counts bytes. */
-export function describeError(text: string, { start, message }: ParseError): string {
+export function formatParseError(text: string, { start, message }: ParseError): string {
   return `${text === '' ? 'unknown position' : lineAndColumn(text, start)}: parse error: ${message}`;
 }
 

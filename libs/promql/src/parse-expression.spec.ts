@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { selectorsOf, valueTypeOf } from './expressions';
+import { listSelectors, getValueType } from './expressions';
 import { ALL_FEATURES } from './features';
 import { parseExpression, parseMetricSelector } from './parse-expression';
 import { printExpression } from './print-expression';
@@ -83,8 +83,8 @@ describe('parseExpression', () => {
     for (const text of texts) {
       const parsed = parseExpression(text);
       expect(parsed.ok && printExpression(parsed.expression)).toBe(text);
-      expect(parsed.ok && valueTypeOf(parsed.expression)).toBe('vector');
-      expect(parsed.ok && selectorsOf(parsed.expression).length).toBeGreaterThan(0);
+      expect(parsed.ok && getValueType(parsed.expression)).toBe('vector');
+      expect(parsed.ok && listSelectors(parsed.expression).length).toBeGreaterThan(0);
     }
   });
 });
@@ -103,12 +103,12 @@ describe('deviations from Prometheus 3.16', () => {
   });
 });
 
-describe('selectorsOf', () => {
+describe('listSelectors', () => {
   it('returns all selectors of an expression', () => {
     const parsed = parseExpression(
       'topk(scalar(n), a{x="1"}) / on (x) -(b offset 5m) or sum(rate({__name__=~"c.*"}[5m]))',
     );
-    const selectors = parsed.ok ? selectorsOf(parsed.expression) : [];
+    const selectors = parsed.ok ? listSelectors(parsed.expression) : [];
     expect(selectors.map(({ matchers }) => matchers)).toEqual([
       [{ name: '__name__', operator: '=', value: 'n' }],
       [

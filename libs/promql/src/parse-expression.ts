@@ -1,7 +1,7 @@
 import type { Expression, LabelMatcher } from './ast';
 import { checkTypes } from './check-types';
 import { type Features, NO_FEATURES } from './features';
-import { describeError, type ParseError, ParseFailure } from './parse-error';
+import { formatParseError, type ParseError, ParseFailure } from './parse-error';
 import { parseSelector } from './parse-selector';
 import { Parser } from './parser';
 import { TokenStream } from './token-stream';
@@ -46,5 +46,5 @@ function catchFailure<T>(text: string, parse: () => T): T | Failed {
 
 function failed(text: string, errors: readonly ParseError[]): Failed {
   const [first] = errors;
-  return { ok: false, error: first === undefined ? '' : describeError(text, first), errors };
+  return { ok: false, error: first === undefined ? '' : formatParseError(text, first), errors };
 }

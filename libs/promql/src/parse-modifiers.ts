@@ -1,5 +1,5 @@
 import { formatFloat } from '@tocsin/go/number/format-float';
-import type { EvaluationTime, Expression, MatrixSelector, Place, Subquery, VectorSelector } from './ast';
+import type { EvaluationTime, Expression, MatrixSelector, SourceRange, Subquery, VectorSelector } from './ast';
 import { roundHalfAway, signedNumber } from './literals';
 import { parseOffset, parseRange } from './parse-duration';
 import type { ErrorContext, TokenStream } from './token-stream';
@@ -39,7 +39,7 @@ function parseBrackets(tokens: TokenStream, operand: Expression): MatrixSelector
 }
 
 /** Checks that the operand of a range is a selector without modifiers. */
-function requireSelector(tokens: TokenStream, operand: Expression, brackets: Place): VectorSelector {
+function requireSelector(tokens: TokenStream, operand: Expression, brackets: SourceRange): VectorSelector {
   if (operand.kind !== 'vectorSelector') return tokens.fail(brackets, 'ranges only allowed for vector selectors');
   if (operand.offset !== 0) return tokens.fail(brackets, 'no offset modifiers allowed before range');
   if (operand.at !== null) return tokens.fail(brackets, 'no @ modifiers allowed before range');
@@ -52,7 +52,7 @@ function parseShift(tokens: TokenStream, operand: Expression): Expression {
   tokens.take();
   const offset = tokens.within(expectedOffset, () => parseOffset(tokens));
   const selecting = requireSelecting(tokens, operand, 'offset');
-  if (timesOf(selecting).offset !== 0) return tokens.fail(operand, 'offset may not be set multiple times');
+  if (getTimeModifiers(selecting).offset !== 0) return tokens.fail(operand, 'offset may not be set multiple times');
   return withTimes(selecting, { offset }, tokens.end);
 }
 
@@ -62,7 +62,7 @@ function parseAt(tokens: TokenStream, operand: Expression): Expression {
   tokens.take();
   const at = tokens.within(expectedTime, () => parseTime(tokens, operand));
   const selecting = requireSelecting(tokens, operand, '@');
-  if (timesOf(selecting).at !== null) return tokens.fail(operand, '@ <timestamp> may not be set multiple times');
+  if (getTimeModifiers(selecting).at !== null) return tokens.fail(operand, '@ <timestamp> may not be set multiple times');
   return withTimes(selecting, { at }, tokens.end);
 }
 
@@ -92,7 +92,7 @@ function requireSelecting(tokens: TokenStream, operand: Expression, modifier: st
   return tokens.fail(operand, `${modifier} modifier must be preceded by ${allowed}`);
 }
 
-function timesOf(selecting: Selecting): Times {
+function getTimeModifiers(selecting: Selecting): Times {
   return selecting.kind === 'matrixSelector' ? selecting.selector : selecting;
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { matchesEmpty, regexError } from './parse-selector';
+import { matchesEmpty, checkRegex } from './parse-selector';
 
 describe('matchesEmpty', () => {
   it.each([
@@ -13,7 +13,7 @@ describe('matchesEmpty', () => {
 
   it('does not try all combinations of empty alternatives', () => {
     const pattern = `${'(|||||||||)'.repeat(80)}x`;
-    expect(regexError(pattern)).toBeNull();
+    expect(checkRegex(pattern)).toBeNull();
     expect(matchesEmpty(pattern)).toBe(false);
   });
 });

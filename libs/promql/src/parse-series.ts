@@ -1,5 +1,5 @@
 import { quote } from '@tocsin/go/text/quote';
-import { type Labels, labelsOf } from '@tocsin/labels/label-set';
+import { type Labels, createLabels } from '@tocsin/labels/label-set';
 import { readNumber } from './literals';
 import { parseMetricSelector } from './parse-expression';
 
@@ -44,7 +44,7 @@ export function parseMetric(text: string): ParsedMetric {
   const other = parsed.matchers.find(({ operator }) => operator !== '=');
   if (other !== undefined) return { ok: false, error: `unexpected ${quote(other.operator)} in labels, expected "="` };
   const pairs = parsed.matchers.flatMap(({ name, value }) => (value === '' ? [] : [[name, value] as const]));
-  return { ok: true, labels: labelsOf(pairs) };
+  return { ok: true, labels: createLabels(pairs) };
 }
 
 type ParsedValues = { ok: true; values: readonly SeriesValue[] } | { ok: false; error: string };

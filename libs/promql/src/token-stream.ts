@@ -1,4 +1,4 @@
-import type { Place } from './ast';
+import type { SourceRange } from './ast';
 import type { Features } from './features';
 import { ANY_LETTER, ASCII, Lexer } from './lexer';
 import { ParseFailure } from './parse-error';
@@ -51,7 +51,7 @@ export class TokenStream {
     return this.peek().kind === kind ? this.take() : this.unexpected(context);
   }
 
-  textOf({ start, end }: Place): string {
+  getText({ start, end }: SourceRange): string {
     return this.text.slice(start, end);
   }
 
@@ -79,10 +79,10 @@ export class TokenStream {
   /** Fails because of the next token. */
   unexpected(context: ErrorContext = this.context): never {
     const token = this.peek();
-    return this.fail(token, `unexpected ${describeToken(token.kind, this.textOf(token))}${context}`);
+    return this.fail(token, `unexpected ${describeToken(token.kind, this.getText(token))}${context}`);
   }
 
-  fail({ start, end }: Place, message: string): never {
+  fail({ start, end }: SourceRange, message: string): never {
     throw new ParseFailure(start, end, message);
   }
 }

@@ -1,6 +1,6 @@
 import { quote } from '@tocsin/go/text/quote';
 import { byteLength, firstRunes } from '@tocsin/go/text/strings';
-import { AGGREGATION_OPERATORS, type AggregationOperator, type BinaryOperator, type Place } from './ast';
+import { AGGREGATION_OPERATORS, type AggregationOperator, type BinaryOperator, type SourceRange } from './ast';
 
 const MODIFIERS = [
   'anchored',
@@ -30,7 +30,7 @@ type Literal = 'identifier' | 'metricIdentifier' | 'number' | 'duration' | 'stri
 /** Keywords (in lower case), operators and punctuation are their own kind. */
 export type TokenKind = Keyword | BinaryOperator | Punctuation | Literal;
 
-export interface Token extends Place {
+export interface Token extends SourceRange {
   readonly kind: TokenKind;
 }
 

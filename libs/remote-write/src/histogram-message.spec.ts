@@ -1,15 +1,15 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { HistogramBucket } from '@tocsin/promql/native-histogram';
-import { exponentialBuckets } from './histogram-message';
+import { toExponentialBuckets } from './histogram-message';
 
 function bucket(lower: number, upper: number, count = 1): HistogramBucket {
   return { lower, upper, hasLower: lower <= 0, hasUpper: upper >= 0, count };
 }
 
-const of = (...buckets: readonly HistogramBucket[]) => exponentialBuckets({ count: 1, sum: 1, buckets });
+const of = (...buckets: readonly HistogramBucket[]) => toExponentialBuckets({ count: 1, sum: 1, buckets });
 
-describe('exponentialBuckets', () => {
+describe('toExponentialBuckets', () => {
   it('finds the schema and the numbers of any buckets', () => {
     const numbers = fc.uniqueArray(fc.integer({ min: -60, max: 60 }), { minLength: 1, maxLength: 8 });
     fc.assert(

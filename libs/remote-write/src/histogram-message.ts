@@ -1,5 +1,5 @@
 import type { HistogramBucket, NativeHistogram } from '@tocsin/promql/native-histogram';
-import { bytesField, doubleField, integerField } from './protobuf-fields';
+import { encodeBytesField, encodeDoubleField, encodeIntegerField } from './protobuf-fields';
 
 /** Protobuf tags of `prometheus.Histogram` and its spans. */
 const COUNT = 0x11;
@@ -14,18 +14,18 @@ const OFFSET = 0x08;
 const LENGTH = 0x10;
 
 /** Encodes a `prometheus.Histogram`. Throws unless its buckets are exponential, the only kind in remote write 1.0. */
-export function histogramMessage(histogram: NativeHistogram, atMs: number): Uint8Array {
-  const buckets = exponentialBuckets(histogram);
+export function encodeHistogram(histogram: NativeHistogram, atMs: number): Uint8Array {
+  const buckets = toExponentialBuckets(histogram);
   if (buckets === null) throw new Error('native histogram without exponential buckets');
   return Buffer.concat([
-    doubleField(COUNT, histogram.count),
-    doubleField(SUM, histogram.sum),
-    integerField(SCHEMA, zigzag(buckets.schema)),
-    doubleField(ZERO_THRESHOLD, buckets.zeroThreshold),
-    doubleField(ZERO_COUNT, buckets.zeroCount),
+    encodeDoubleField(COUNT, histogram.count),
+    encodeDoubleField(SUM, histogram.sum),
+    encodeIntegerField(SCHEMA, zigzag(buckets.schema)),
+    encodeDoubleField(ZERO_THRESHOLD, buckets.zeroThreshold),
+    encodeDoubleField(ZERO_COUNT, buckets.zeroCount),
     ...side(NEGATIVE, buckets.negative),
     ...side(POSITIVE, buckets.positive),
-    integerField(TIMESTAMP, atMs),
+    encodeIntegerField(TIMESTAMP, atMs),
   ]);
 }
 
@@ -43,12 +43,12 @@ function side(tags: typeof NEGATIVE, counts: readonly NumberedCount[]): Uint8Arr
   counts.forEach(([, count], at) => numbers.setFloat64(at * 8, count, true));
   return [
     ...spans.map(({ offset, length }) => {
-      return bytesField(
+      return encodeBytesField(
         tags.spans,
-        Buffer.concat([integerField(OFFSET, zigzag(offset)), integerField(LENGTH, length)]),
+        Buffer.concat([encodeIntegerField(OFFSET, zigzag(offset)), encodeIntegerField(LENGTH, length)]),
       );
     }),
-    bytesField(tags.counts, new Uint8Array(numbers.buffer)),
+    encodeBytesField(tags.counts, new Uint8Array(numbers.buffer)),
   ];
 }
 
@@ -79,7 +79,7 @@ export type NumberedCount = readonly [number: number, count: number];
  * Infers a histogram's schema and bucket indexes from its bounds, which are all that the query API returns. Null if no
  * schema fits, as with custom buckets.
  */
-export function exponentialBuckets({ buckets }: NativeHistogram): ExponentialBuckets | null {
+export function toExponentialBuckets({ buckets }: NativeHistogram): ExponentialBuckets | null {
   const zero = buckets.find(({ lower, upper }) => lower === -upper);
   const zeroThreshold = zero?.upper ?? 0;
   const others = buckets.filter((bucket) => bucket !== zero);
@@ -102,7 +102,7 @@ function mirrored({ lower, upper, ...rest }: HistogramBucket): HistogramBucket {
 function numbered(buckets: readonly HistogramBucket[], schema: number, zeroThreshold: number): NumberedCount[] | null {
   const counts: NumberedCount[] = [];
   for (const { lower, upper, count } of buckets) {
-    const number = numberOf(upper, schema);
+    const number = getBucketIndex(upper, schema);
     // The zero bucket may overlap the first bucket.
     const begin = Math.max(bound(number - 1, schema), zeroThreshold);
     if (!isNearly(bound(number, schema), upper) || !isNearly(begin, lower)) return null;
@@ -111,7 +111,7 @@ function numbered(buckets: readonly HistogramBucket[], schema: number, zeroThres
   return counts;
 }
 
-function numberOf(upper: number, schema: number): number {
+function getBucketIndex(upper: number, schema: number): number {
   const places = 2 ** schema;
   if (upper === Infinity) return LAST_EXPONENT * places + 1;
   return Math.round(Math.log2(upper) * places);

@@ -1,4 +1,4 @@
-import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import { type Log, createFailureLog } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { pause } from '@tocsin/common/time/slices';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
@@ -11,7 +11,7 @@ import { encodeLabels } from './write-request';
 /** Maximum number of concurrent requests for one rule group. */
 const REQUESTS_PER_GROUP = 4;
 
-/** A series with its sample, encoded for a request: see `writeRequest`. */
+/** A series with its sample, encoded for a request: see `encodeWriteRequest`. */
 export interface EncodedSeries {
   readonly bytes: Uint8Array;
   /** The time of its sample, epoch ms. */
@@ -49,7 +49,7 @@ export class RemoteWriteTarget {
     log: Log,
   ) {
     this.clock = http.clock;
-    this.failure = onReasonChange(log.child({ remote: current.name }));
+    this.failure = createFailureLog(log.child({ remote: current.name }));
     this.client = new RemoteWriteClient(current, http, (sent) => metrics.requested(current, sent));
   }
 
@@ -75,7 +75,7 @@ export class RemoteWriteTarget {
   }
 
   /** Returns a series' encoded labels, after adding external labels and relabeling. Null if relabeling drops it. */
-  encoded(labels: Labels): Uint8Array | null {
+  encodeSeriesLabels(labels: Labels): Uint8Array | null {
     let cached = this.cached.get(labels);
     if (cached === undefined) {
       // External labels do not overwrite labels of the series. Source: Prometheus `storage/remote`.

@@ -36,7 +36,7 @@ export class RemoteWriteClient {
     this.clock = options.clock;
   }
 
-  /** Sends a request that consists of these parts: see `writeRequest`. */
+  /** Sends a request that consists of these parts: see `encodeWriteRequest`. */
   async write(parts: readonly Uint8Array[], signal: AbortSignal): Promise<WriteOutcome> {
     const { url, headers, timeoutMs } = this.config;
     const body = compress(Buffer.concat(parts));
@@ -47,14 +47,14 @@ export class RemoteWriteClient {
     );
     const result = await this.http.post(url, { headers: { ...headers, ...HEADERS }, body, timeoutMs, signal, secrets });
     this.onRequest({ bytes: body.length, durationMs: this.clock.nowMs() - startedAtMs });
-    return this.outcomeOf(result);
+    return this.toOutcome(result);
   }
 
   close(): Promise<void> {
     return this.http.close();
   }
 
-  private outcomeOf(result: HttpResult): WriteOutcome {
+  private toOutcome(result: HttpResult): WriteOutcome {
     if (result.kind === 'error') {
       return { kind: 'failed', reason: `remote write to ${this.displayUrl}: ${result.message}`, retryAfterMs: null };
     }

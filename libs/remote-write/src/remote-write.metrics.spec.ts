@@ -1,11 +1,11 @@
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { toMetricDocRow, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { describe, expect, it } from 'vitest';
 import { RemoteWriteMetrics, remoteWriteMetrics } from './remote-write.metrics';
 
 describe('remote write metrics', () => {
   it('are documented in docs/reference/metrics.md', () => {
-    expect(documentedMetrics('Evaluator, remote write')).toEqual(Object.values(remoteWriteMetrics).map(documentedAs));
+    expect(documentedMetrics('Evaluator, remote write')).toEqual(Object.values(remoteWriteMetrics).map(toMetricDocRow));
   });
 
   it('exist while the target is configured, without its credentials', async () => {

@@ -66,7 +66,7 @@ export class RemoteWriteMetrics {
 
   /** Creates the series of a target. */
   targetAdded(remote: Remote): void {
-    const labels = labelsOf(remote);
+    const labels = toRemoteLabels(remote);
     const { samples, bytes, failed, retried, dropped } = this.metrics;
     for (const each of [samples, bytes, failed, retried]) each.inc(labels, 0);
     for (const reason of DROP_REASONS) dropped.inc({ ...labels, reason }, 0);
@@ -76,7 +76,7 @@ export class RemoteWriteMetrics {
   }
 
   targetRemoved(remote: Remote): void {
-    const labels = labelsOf(remote);
+    const labels = toRemoteLabels(remote);
     const { samples, bytes, failed, retried, dropped, pending, duration, highestToSend, highestSent } = this.metrics;
     for (const each of [samples, bytes, failed, retried, pending, duration, highestToSend, highestSent])
       each.remove(labels);
@@ -86,12 +86,12 @@ export class RemoteWriteMetrics {
   }
 
   requested(remote: Remote, { bytes, durationMs }: { readonly bytes: number; readonly durationMs: number }): void {
-    this.metrics.bytes.inc(labelsOf(remote), bytes);
-    this.metrics.duration.observe(labelsOf(remote), durationMs / 1000);
+    this.metrics.bytes.inc(toRemoteLabels(remote), bytes);
+    this.metrics.duration.observe(toRemoteLabels(remote), durationMs / 1000);
   }
 
   waiting(remote: Remote, samples: number): void {
-    this.metrics.pending.set(labelsOf(remote), samples);
+    this.metrics.pending.set(toRemoteLabels(remote), samples);
   }
 
   /** Records the timestamp of the newest sample that is queued for the target. */
@@ -103,32 +103,32 @@ export class RemoteWriteMetrics {
   }
 
   written(remote: Remote, samples: number, atMs: number): void {
-    this.metrics.samples.inc(labelsOf(remote), samples);
+    this.metrics.samples.inc(toRemoteLabels(remote), samples);
     this.raise('highestSent', remote, atMs);
   }
 
   rejected(remote: Remote, samples: number): void {
-    this.metrics.failed.inc(labelsOf(remote), samples);
+    this.metrics.failed.inc(toRemoteLabels(remote), samples);
     // The alert `PrometheusRemoteStorageFailures` divides one by the other.
-    this.metrics.samples.inc(labelsOf(remote), samples);
+    this.metrics.samples.inc(toRemoteLabels(remote), samples);
   }
 
   retried(remote: Remote, samples: number): void {
-    this.metrics.retried.inc(labelsOf(remote), samples);
+    this.metrics.retried.inc(toRemoteLabels(remote), samples);
   }
 
   dropped(remote: Remote, samples: number, reason: DropReason): void {
-    if (samples > 0) this.metrics.dropped.inc({ ...labelsOf(remote), reason }, samples);
+    if (samples > 0) this.metrics.dropped.inc({ ...toRemoteLabels(remote), reason }, samples);
   }
 
   private raise(metric: 'highestToSend' | 'highestSent', remote: Remote, atMs: number): void {
     const known = metric === 'highestSent' ? this.highestSentMs : this.highestToSendMs;
     if (atMs <= (known.get(remote.name) ?? -1)) return;
     known.set(remote.name, atMs);
-    this.metrics[metric].set(labelsOf(remote), atMs / 1000);
+    this.metrics[metric].set(toRemoteLabels(remote), atMs / 1000);
   }
 }
 
-function labelsOf({ name, url }: Remote): { remote_name: string; url: string } {
+function toRemoteLabels({ name, url }: Remote): { remote_name: string; url: string } {
   return { remote_name: name, url: displayUrl(url) };
 }

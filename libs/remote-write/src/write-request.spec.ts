@@ -3,18 +3,18 @@ import type { Labels } from '@tocsin/labels/label-set';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readRequest } from './testing/remote-store';
-import { encodeLabels, type SampleValue, seriesOf, writeRequest } from './write-request';
+import { encodeLabels, type SampleValue, splitSeries, encodeWriteRequest } from './write-request';
 
 type Sample = readonly [labels: Labels, value: SampleValue];
 
 const encode = (samples: readonly Sample[], atMs: number) => {
-  return writeRequest(
+  return encodeWriteRequest(
     samples.map(([labels, value]) => ({ labels: encodeLabels(labels), value })),
     atMs,
   );
 };
 
-describe('writeRequest', () => {
+describe('encodeWriteRequest', () => {
   it('encodes a prometheus.WriteRequest with sorted labels', () => {
     const name = '0a0e 0a08 5f5f6e616d655f5f 1202 7570';
     const label = '0a06 0a01 62 1201 32';
@@ -33,7 +33,7 @@ describe('writeRequest', () => {
     expect(series?.samples[0]?.bits).toBe(bits);
   });
 
-  it('encodes any labels and values, and seriesOf splits the request', () => {
+  it('encodes any labels and values, and splitSeries splits the request', () => {
     const text = fc.oneof(
       fc.string(),
       fc.string({ unit: 'grapheme' }),
@@ -48,7 +48,7 @@ describe('writeRequest', () => {
           readRequest(compress(part)).map(({ labels: names, samples: [one] }) => [names, one?.value, one?.atMs]);
         const expected = given.map(([names, value]) => [names, value, atMs]);
         expect(read(bytes)).toEqual(expected);
-        expect(seriesOf(bytes).flatMap(read)).toEqual(expected);
+        expect(splitSeries(bytes).flatMap(read)).toEqual(expected);
       }),
       { numRuns: 100 },
     );

@@ -1,6 +1,6 @@
 import { type Labels, sortedNames } from '@tocsin/labels/label-set';
 import type { NativeHistogram } from '@tocsin/promql/native-histogram';
-import { histogramMessage } from './histogram-message';
+import { encodeHistogram } from './histogram-message';
 
 /** NaN values for stale markers and for regular samples. Source: Prometheus `value.StaleNaN`, `value.NormalNaN`. */
 const STALE_NAN = [0x7ff00000, 0x00000002] as const;
@@ -47,11 +47,11 @@ export function encodeLabels(labels: Labels): Uint8Array {
  * Encodes an uncompressed remote write 1.0 request whose samples all have the timestamp `atMs`. Concatenating requests
  * yields a valid request.
  */
-export function writeRequest(samples: readonly EncodedSample[], atMs: number): Uint8Array {
+export function encodeWriteRequest(samples: readonly EncodedSample[], atMs: number): Uint8Array {
   const time = new Uint8Array(varintSize(atMs));
   writeVarint(time, 0, atMs);
   const sampleSize = 1 + 8 + 1 + time.length;
-  const histograms = samples.map(({ value }) => (typeof value === 'object' ? histogramMessage(value, atMs) : null));
+  const histograms = samples.map(({ value }) => (typeof value === 'object' ? encodeHistogram(value, atMs) : null));
   const sizes = samples.map(({ labels }, n) => labels.length + fieldSize(histograms[n]?.length ?? sampleSize));
   const bytes = new Uint8Array(sizes.reduce((sum, size) => sum + fieldSize(size), 0));
   const view = new DataView(bytes.buffer);
@@ -78,7 +78,7 @@ export function writeRequest(samples: readonly EncodedSample[], atMs: number): U
 }
 
 /** Splits a request into its series. */
-export function seriesOf(request: Uint8Array): Uint8Array[] {
+export function splitSeries(request: Uint8Array): Uint8Array[] {
   const series: Uint8Array[] = [];
   for (let at = 0; at < request.length;) {
     const start = at++;

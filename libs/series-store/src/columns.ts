@@ -1,7 +1,7 @@
 type Column = Float64Array | Uint32Array | Uint8Array;
 
 /** Returns the column if it is long enough, or else a larger copy whose new slots hold `empty`. */
-export function withLength<T extends Column>(column: T, length: number, empty = 0): T {
+export function ensureLength<T extends Column>(column: T, length: number, empty = 0): T {
   if (length <= column.length) return column;
   const create = column.constructor as new (length: number) => T;
   const longer = new create(Math.max(length, 2 * column.length));

@@ -17,9 +17,9 @@ const run = useProgram(`
   import { openSeriesStore } from '@tocsin/series-store/series-store.service';
   import { SampleBatch } from '@tocsin/series-store/series-sink';
   const [, , folder, rounds] = process.argv;
-  const options = { folder, windowMs: 3_600_000, limits: {}, clock: machineClock, log: nullLog };
+  const options = { directory: folder, windowMs: 3_600_000, limits: {}, clock: machineClock, log: nullLog };
   const store = await openSeriesStore({ ...options, metrics: new MetricsRegistry(false) });
-  const series = Array.from({ length: 300 }, (_, at) => store.seriesOf({ __name__: 'metric', series: String(at) }));
+  const series = Array.from({ length: 300 }, (_, at) => store.getOrCreateSeries({ __name__: 'metric', series: String(at) }));
   const batch = new SampleBatch();
   let timeMs = 0;
   for (let round = 0; round < Number(rounds); round++) {
@@ -33,8 +33,8 @@ const run = useProgram(`
   await store.close();
 `);
 
-async function samplesIn(folder: string): Promise<Record<string, Record<number, unknown>>> {
-  const options = { folder, windowMs: 3_600_000, limits: {}, clock: machineClock, log: nullLog };
+async function samplesIn(directory: string): Promise<Record<string, Record<number, unknown>>> {
+  const options = { directory, windowMs: 3_600_000, limits: {}, clock: machineClock, log: nullLog };
   const store = await openSeriesStore({ ...options, metrics: new MetricsRegistry(false) });
   const samples = storedSamples(store.source);
   await store.close();
@@ -46,28 +46,28 @@ const acknowledged = (lines: readonly string[]): Record<number, number> =>
 
 describe('a store of series in a process', () => {
   it('has everything that it acknowledged before it was killed', async () => {
-    const folder = testDirectory();
+    const directory = testDirectory();
     const expected: Record<number, number> = {};
     for (let kill = 0; kill < randomRuns(20); kill++) {
-      const program = run([folder, '1e9']);
+      const program = run([directory, '1e9']);
       const enough = 1 + ((kill * 37) % 200);
       while (program.lines.length < enough) await new Promise((resolve) => setTimeout(resolve, 1));
       await program.kill();
       Object.assign(expected, acknowledged(program.lines));
-      const found = await samplesIn(folder);
+      const found = await samplesIn(directory);
       expect(Object.keys(found)).toHaveLength(300);
       for (const samples of Object.values(found)) expect(samples).toMatchObject(expected);
     }
   });
 
   it('refuses samples when a file cannot grow, keeps the others, and goes on with the next file', async () => {
-    const folder = testDirectory();
+    const directory = testDirectory();
     // A block has 512 bytes. Writing more fails in the middle of a record.
-    const program = run([folder, '400'], 'ulimit -f 16; exec "$@"');
+    const program = run([directory, '400'], 'ulimit -f 16; exec "$@"');
     await program.ended();
     const reasons = new Set(program.lines.filter((line) => !/^\d/.test(line)));
     expect([...reasons]).toEqual(['writing to --storage.path failed: EFBIG: file too large, write']);
-    const found = await samplesIn(folder);
+    const found = await samplesIn(directory);
     for (const samples of Object.values(found)) expect(samples).toEqual(acknowledged(program.lines));
     expect(program.lines.slice(-50).some((line) => /^\d/.test(line))).toBe(true);
   });

@@ -1,5 +1,5 @@
 import { randomRuns } from '@tocsin/common/testing/random-runs';
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -104,7 +104,7 @@ class Run {
       case 'remove':
         this.startMs = Math.max(this.startMs, this.nowMs - step.windowMs);
         this.model.startMs = this.startMs;
-        return runAtOnce(this.store.removeBefore(this.startMs));
+        return runToCompletion(this.store.removeBefore(this.startMs));
       case 'read':
         return this.compare(START_MS + step.fromMs, START_MS + step.fromMs + step.lengthMs);
     }
@@ -126,7 +126,7 @@ class Run {
   }
 
   private add(name: string, timeMs: number, value: Value): void {
-    const series = this.store.seriesOf({ __name__: name })!;
+    const series = this.store.getOrCreateSeries({ __name__: name })!;
     if (value === 'stale') this.batch.addStale(series, timeMs);
     else this.batch.add(series, timeMs, value);
     this.names.push(name);

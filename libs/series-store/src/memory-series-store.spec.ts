@@ -1,4 +1,4 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import type { Labels } from '@tocsin/labels/label-set';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { seriesSourceContract } from '@tocsin/promql-engine/series-source.contract';
@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type Chunk, encodeChunk } from './chunks/chunk-codec';
 import { ChunkLog } from './chunks/chunk-log';
 import { MemorySeriesStore, type StoreOptions } from './memory-series-store';
-import { type Origin, OUTCOME, SampleBatch } from './series-sink';
+import { type SampleOrigin, OUTCOME, SampleBatch } from './series-sink';
 import { appendSamples } from './testing/append-samples';
 
 const MINUTE_MS = 60_000;
@@ -18,7 +18,7 @@ seriesSourceContract('MemorySeriesStore', (series) => {
   const store = new MemorySeriesStore();
   const batch = new SampleBatch();
   for (const { labels, samples } of series) {
-    const number = store.seriesOf(labels)!;
+    const number = store.getOrCreateSeries(labels)!;
     for (let at = 0; at < samples.length; at++) {
       batch.clear();
       if (samples.isStale(at)) batch.addStale(number, samples.timesMs[at]!);
@@ -32,7 +32,7 @@ seriesSourceContract('MemorySeriesStore', (series) => {
 /** A store whose samples are given in minutes since its start. */
 class Driver {
   nowMs = START_MS;
-  origin: Origin = 'sender';
+  origin: SampleOrigin = 'sender';
   readonly store: MemorySeriesStore;
   private readonly batch = new SampleBatch();
 
@@ -41,8 +41,8 @@ class Driver {
   }
 
   /** Creates a series if necessary. */
-  seriesOf(labels: Labels = { __name__: 'a' }): number {
-    const series = this.store.seriesOf(labels);
+  getOrCreateSeries(labels: Labels = { __name__: 'a' }): number {
+    const series = this.store.getOrCreateSeries(labels);
     if (series === null) throw new Error('the store is full');
     return series;
   }
@@ -65,7 +65,7 @@ class Driver {
   }
 
   removeBefore(minute: number, nowMinute = -Infinity): void {
-    runAtOnce(this.store.removeBefore(START_MS + minute * MINUTE_MS, START_MS + nowMinute * MINUTE_MS));
+    runToCompletion(this.store.removeBefore(START_MS + minute * MINUTE_MS, START_MS + nowMinute * MINUTE_MS));
   }
 }
 
@@ -134,9 +134,9 @@ describe('MemorySeriesStore', () => {
       ],
     ])('judges %s', (_, options, samples, outcomes) => {
       const oneBatch = new Driver(options);
-      expect(oneBatch.append(oneBatch.seriesOf(), ...samples)).toBe(outcomes);
+      expect(oneBatch.append(oneBatch.getOrCreateSeries(), ...samples)).toBe(outcomes);
       const singly = new Driver(options);
-      expect(samples.map((sample) => singly.append(singly.seriesOf(), sample)).join(' ')).toBe(outcomes);
+      expect(samples.map((sample) => singly.append(singly.getOrCreateSeries(), sample)).join(' ')).toBe(outcomes);
     });
 
     it.each<[string, StoreOptions, number, string]>([
@@ -146,13 +146,13 @@ describe('MemorySeriesStore', () => {
       ['older than late samples may be', { lateMs: 2 * HOUR_MS }, -120.1, 'tooOld'],
     ])('judges the first sample of a series: %s', (_, options, minute, outcome) => {
       const driver = new Driver(options);
-      driver.append(driver.seriesOf({ __name__: 'newest' }), [0, 1]);
-      expect(driver.append(driver.seriesOf(), [minute, 1])).toBe(outcome);
+      driver.append(driver.getOrCreateSeries({ __name__: 'newest' }), [0, 1]);
+      expect(driver.append(driver.getOrCreateSeries(), [minute, 1])).toBe(outcome);
     });
 
     it('ignores late stale markers, because the series has not ended', () => {
       const { store, nowMs } = new Driver({ lateMs: HOUR_MS });
-      const series = store.seriesOf({ __name__: 'a' })!;
+      const series = store.getOrCreateSeries({ __name__: 'a' })!;
       const batch = new SampleBatch();
       batch.add(series, nowMs, 1);
       batch.addStale(series, nowMs - 1);
@@ -162,7 +162,7 @@ describe('MemorySeriesStore', () => {
 
     it('does not confuse a late sample with the newest one of an earlier batch', () => {
       const driver = new Driver({ lateMs: HOUR_MS });
-      const series = driver.seriesOf();
+      const series = driver.getOrCreateSeries();
       expect(driver.append(series, [0, 1], [5, 1])).toBe('stored stored');
       expect(driver.append(series, [5, 1], [3, 1], [3, 2])).toBe('same stored duplicate');
       expect(driver.read(series)).toBe('1@0 1@3 1@5');
@@ -170,7 +170,7 @@ describe('MemorySeriesStore', () => {
 
     it('stores samples months apart', () => {
       const driver = new Driver();
-      const series = driver.seriesOf();
+      const series = driver.getOrCreateSeries();
       driver.append(series, [0, 1], [1, 2]);
       driver.nowMs += 60 * DAY_MS;
       expect(driver.append(series, [60 * 24 * 60, 3])).toBe('stored');
@@ -181,7 +181,7 @@ describe('MemorySeriesStore', () => {
       const driver = new Driver();
       const compress = vi.spyOn(ChunkLog.prototype, 'add');
       onTestFinished(() => compress.mockRestore());
-      const series = Array.from({ length: 60 }, (_, pod) => driver.seriesOf({ __name__: 'a', pod: String(pod) }));
+      const series = Array.from({ length: 60 }, (_, pod) => driver.getOrCreateSeries({ __name__: 'a', pod: String(pod) }));
       const compressed = Array.from({ length: 300 }, (_, minute) => {
         compress.mockClear();
         driver.nowMs = START_MS + minute * MINUTE_MS;
@@ -195,7 +195,7 @@ describe('MemorySeriesStore', () => {
       const compress = vi.spyOn(ChunkLog.prototype, 'add');
       onTestFinished(() => compress.mockRestore());
       const driver = new Driver({ lateMs: 10 * MINUTE_MS });
-      const series = driver.seriesOf();
+      const series = driver.getOrCreateSeries();
       for (let minute = 2; minute < 600; minute += 2) {
         driver.nowMs = START_MS + minute * MINUTE_MS;
         expect(driver.append(series, [minute, minute], [minute - 0.5, 7])).toBe('stored stored');
@@ -214,7 +214,7 @@ describe('MemorySeriesStore', () => {
 
     it('keeps late samples if it removes those of a clock that was ahead', () => {
       const driver = new Driver({ lateMs: DAY_MS });
-      const series = driver.seriesOf();
+      const series = driver.getOrCreateSeries();
       driver.nowMs += DAY_MS;
       driver.append(series, ...Array.from({ length: 200 }, (_, minute) => [minute, 1] as const));
       expect(driver.append(series, [0.5, 2], [24 * 60, 3])).toBe('stored stored');
@@ -225,14 +225,14 @@ describe('MemorySeriesStore', () => {
 
     it('removes samples of a clock that was ahead as soon as a right one comes', () => {
       const driver = new Driver();
-      const series = driver.seriesOf();
+      const series = driver.getOrCreateSeries();
       driver.append(series, [0, 1], [1, 2]);
       driver.nowMs += DAY_MS;
       expect(driver.append(series, [24 * 60 + 2, 3], [24 * 60 + 3, 4])).toBe('stored stored');
       driver.nowMs -= DAY_MS;
       expect(driver.append(series, [2, 5], [3, 6], [3, 7])).toBe('stored stored duplicate');
       expect(driver.read(series)).toBe('1@0 2@1 5@2 6@3');
-      expect(driver.append(driver.seriesOf({ __name__: 'new' }), [3, 1])).toBe('stored');
+      expect(driver.append(driver.getOrCreateSeries({ __name__: 'new' }), [3, 1])).toBe('stored');
     });
   });
 
@@ -240,7 +240,7 @@ describe('MemorySeriesStore', () => {
     it('removes samples of a clock that was ahead by a few minutes', () => {
       const driver = new Driver();
       driver.origin = 'own';
-      const series = driver.seriesOf();
+      const series = driver.getOrCreateSeries();
       driver.append(series, [0, 1]);
       driver.nowMs += 3 * MINUTE_MS;
       driver.append(series, [1, 2], [2, 3], [3, 4]);
@@ -249,13 +249,13 @@ describe('MemorySeriesStore', () => {
       expect(driver.read(series)).toBe('1@0 2@1 5@2');
     });
 
-    it.each<[string, Origin, number]>([
+    it.each<[string, SampleOrigin, number]>([
       ['from the future if a sender has a late one', 'sender', 3],
       ['up to now if two targets have the same series', 'own', 0],
     ])('keeps samples %s', (_, origin, minute) => {
       const driver = new Driver();
       driver.origin = origin;
-      const series = driver.seriesOf();
+      const series = driver.getOrCreateSeries();
       driver.append(series, [minute, 1]);
       expect(driver.append(series, [minute - 1, 2])).toBe('outOfOrder');
       expect(driver.read(series)).toBe(`1@${minute}`);
@@ -265,43 +265,43 @@ describe('MemorySeriesStore', () => {
   describe('judge', () => {
     it('changes nothing', () => {
       const { store } = new Driver();
-      const series = store.seriesOf({ __name__: 'a' })!;
+      const series = store.getOrCreateSeries({ __name__: 'a' })!;
       const batch = new SampleBatch();
       batch.add(series, START_MS, 1);
-      expect([...store.judge(batch, START_MS)]).toEqual([OUTCOME.stored]);
+      expect([...store.validate(batch, START_MS)]).toEqual([OUTCOME.stored]);
       const samples = new SampleColumns();
       store.read(series, 0, Infinity, samples);
       expect(samples.length).toBe(0);
     });
   });
 
-  describe('seriesOf', () => {
+  describe('getOrCreateSeries', () => {
     it('finds a series by its labels in any order, without those that are empty', () => {
       const { store } = new Driver();
-      const series = store.seriesOf({ __name__: 'a', b: 'c' });
-      expect(store.seriesOf({ b: 'c', empty: '', __name__: 'a' })).toBe(series);
-      expect(store.seriesOf({ __name__: 'a' })).not.toBe(series);
-      expect(store.seriesOf({ __name__: 'a', c: 'b' })).not.toBe(series);
+      const series = store.getOrCreateSeries({ __name__: 'a', b: 'c' });
+      expect(store.getOrCreateSeries({ b: 'c', empty: '', __name__: 'a' })).toBe(series);
+      expect(store.getOrCreateSeries({ __name__: 'a' })).not.toBe(series);
+      expect(store.getOrCreateSeries({ __name__: 'a', c: 'b' })).not.toBe(series);
     });
 
     it('finds values that are not valid UTF-8', () => {
       const { store } = new Driver();
       const labels = { __name__: 'a', b: 'c\udc80' };
-      expect(store.seriesOf(labels)).toBe(store.seriesOf(labels));
-      expect(store.labels(store.seriesOf(labels)!)).toEqual(labels);
+      expect(store.getOrCreateSeries(labels)).toBe(store.getOrCreateSeries(labels));
+      expect(store.labels(store.getOrCreateSeries(labels)!)).toEqual(labels);
     });
 
     it('refuses new series above the limit, but accepts samples of known ones', () => {
       const driver = new Driver({ maxSeries: 1 });
-      const series = driver.seriesOf();
-      expect(driver.store.seriesOf({ __name__: 'b' })).toBeNull();
-      expect(driver.store.seriesOf({ __name__: 'a' })).toBe(series);
+      const series = driver.getOrCreateSeries();
+      expect(driver.store.getOrCreateSeries({ __name__: 'b' })).toBeNull();
+      expect(driver.store.getOrCreateSeries({ __name__: 'a' })).toBe(series);
       expect(driver.append(series, [0, 1])).toBe('stored');
     });
 
     /** Fills the memory with samples of one series. */
     const fill = ({ store }: Driver, maxBytes: number): number => {
-      const series = store.seriesOf({ __name__: 'a' })!;
+      const series = store.getOrCreateSeries({ __name__: 'a' })!;
       const batch = new SampleBatch();
       for (let second = 0; store.memoryBytes < maxBytes; second += 1_000) {
         batch.clear();
@@ -315,7 +315,7 @@ describe('MemorySeriesStore', () => {
       const maxBytes = 4 * 2 ** 20;
       const driver = new Driver({ maxBytes });
       const series = fill(driver, maxBytes);
-      for (let pod = 0; pod < 1_000; pod++) driver.seriesOf({ __name__: 'b', pod: String(pod) });
+      for (let pod = 0; pod < 1_000; pod++) driver.getOrCreateSeries({ __name__: 'b', pod: String(pod) });
       expect(driver.store.memoryBytes).toBeLessThanOrEqual(maxBytes);
       const samples = new SampleColumns();
       driver.store.read(series, 0, Infinity, samples);
@@ -328,7 +328,7 @@ describe('MemorySeriesStore', () => {
       'counts the texts of labels for %j',
       (limits) => {
         const driver = new Driver(limits);
-        const create = (at: number) => driver.store.seriesOf({ __name__: 'a', query: String(at).padEnd(2 ** 20) });
+        const create = (at: number) => driver.store.getOrCreateSeries({ __name__: 'a', query: String(at).padEnd(2 ** 20) });
         const created = Array.from({ length: 10 }, (_, at) => create(at)).filter((series) => series !== null);
         expect(created.length).toBeLessThanOrEqual(8);
         for (const series of created) driver.append(series, [0, 1]);
@@ -341,14 +341,14 @@ describe('MemorySeriesStore', () => {
       const driver = new Driver({ maxBytes: 8 * 2 ** 20 });
       const labelsOf = (pod: number): Labels => ({ __name__: 'a', pod: String(pod) });
       let pods = 0;
-      for (let series = driver.store.seriesOf(labelsOf(pods)); series !== null;) {
+      for (let series = driver.store.getOrCreateSeries(labelsOf(pods)); series !== null;) {
         driver.append(series, [0, 1]);
-        series = driver.store.seriesOf(labelsOf(++pods));
+        series = driver.store.getOrCreateSeries(labelsOf(++pods));
       }
       expect(pods).toBeGreaterThan(4_000);
       expect(driver.store.memoryBytes).toBeLessThanOrEqual(8 * 2 ** 20);
       driver.removeBefore(60);
-      expect(driver.store.seriesOf(labelsOf(pods))).not.toBeNull();
+      expect(driver.store.getOrCreateSeries(labelsOf(pods))).not.toBeNull();
     });
   });
 
@@ -369,7 +369,7 @@ describe('MemorySeriesStore', () => {
 
     it('continues a series, inserts what is missing, and ignores what is there', () => {
       const driver = new Driver();
-      const series = driver.seriesOf();
+      const series = driver.getOrCreateSeries();
       add(driver, series, [
         [1, 1],
         [3, 2],
@@ -388,7 +388,7 @@ describe('MemorySeriesStore', () => {
 
     it.each([79, 80, 81, 140, 1_000])('takes %d samples at once, and later ones after them', (count) => {
       const driver = new Driver();
-      const series = driver.seriesOf();
+      const series = driver.getOrCreateSeries();
       const samples = Array.from({ length: count + 100 }, (_, at) => [at, at % 7] as const);
       add(driver, series, samples.slice(0, count));
       for (const [minute, value] of samples.slice(count)) {
@@ -403,7 +403,7 @@ describe('MemorySeriesStore', () => {
     /** A store in which two series wait together for their samples. */
     const waiting = () => {
       const driver = new Driver();
-      const [one, two] = [driver.seriesOf({ __name__: 'one' }), driver.seriesOf({ __name__: 'two' })];
+      const [one, two] = [driver.getOrCreateSeries({ __name__: 'one' }), driver.getOrCreateSeries({ __name__: 'two' })];
       let calls = 0;
       driver.store.addSamplesWhenUsed(Uint32Array.of(one, two), START_MS, () => {
         calls++;
@@ -439,10 +439,10 @@ describe('MemorySeriesStore', () => {
 
     it('keeps series whose samples still wait, and adds those when asked to', () => {
       const { driver, one, calls } = waiting();
-      runAtOnce(driver.store.removeBefore(START_MS));
-      runAtOnce(driver.store.removeBefore(START_MS));
+      runToCompletion(driver.store.removeBefore(START_MS));
+      runToCompletion(driver.store.removeBefore(START_MS));
       expect(calls()).toBe(0);
-      runAtOnce(driver.store.completeSamples());
+      runToCompletion(driver.store.completeSamples());
       expect(calls()).toBe(1);
       expect(driver.read(one)).toBe('0@0');
     });
@@ -453,18 +453,18 @@ describe('MemorySeriesStore', () => {
 
     it('continues a series, and samples continue the chunk', () => {
       const driver = new Driver();
-      const series = driver.seriesOf();
+      const series = driver.getOrCreateSeries();
       driver.store.addChunk(series, chunkOf([0, 1], [1, 2]));
       driver.store.addChunk(series, chunkOf([2, 3]));
       expect(driver.append(series, [1, 2], [2, 3], [2, 4], [3, 5])).toBe('outOfOrder same duplicate stored');
       driver.store.addChunk(series, chunkOf([4, 6]));
       expect(driver.read(series)).toBe('1@0 2@1 3@2 5@3 6@4');
-      expect(driver.append(driver.seriesOf({ __name__: 'new' }), [-57, 1])).toBe('tooOld');
+      expect(driver.append(driver.getOrCreateSeries({ __name__: 'new' }), [-57, 1])).toBe('tooOld');
     });
 
     it('inserts what is missing if it overlaps', () => {
       const driver = new Driver();
-      const series = driver.seriesOf();
+      const series = driver.getOrCreateSeries();
       driver.store.addChunk(series, chunkOf([0, 1], [2, 2], [4, 3]));
       driver.store.addChunk(series, chunkOf([1, 7], [2, 2], [5, 8]));
       expect(driver.read(series)).toBe('1@0 7@1 2@2 3@4 8@5');
@@ -475,16 +475,16 @@ describe('MemorySeriesStore', () => {
       const { store } = driver;
       let series = 0;
       for (let pod = 0; pod < 14_000; pod++) {
-        series = store.seriesOfPairs([store.pairNumber('pod', String(pod))]);
+        series = store.getOrCreateSeriesByPairs([store.pairNumber('pod', String(pod))]);
         store.addChunk(series, chunkOf([0, pod]));
       }
-      runAtOnce(store.removeBefore(START_MS));
+      runToCompletion(store.removeBefore(START_MS));
       expect(driver.read(series)).toBe('13999@0');
     });
 
     it('copies the bytes', () => {
       const driver = new Driver();
-      const series = driver.seriesOf();
+      const series = driver.getOrCreateSeries();
       const chunk = chunkOf([0, 1], [1, 2]);
       driver.store.addChunk(series, chunk);
       chunk.bytes.fill(255);
@@ -492,14 +492,14 @@ describe('MemorySeriesStore', () => {
     });
   });
 
-  describe('seriesOfPairs', () => {
+  describe('getOrCreateSeriesByPairs', () => {
     it('finds or creates a series by the numbers of its label pairs', () => {
       const { store } = new Driver();
-      const series = store.seriesOf({ __name__: 'a', b: 'c' })!;
-      expect(store.seriesOfPairs(store.pairsOf(series))).toBe(series);
-      const created = store.seriesOfPairs([store.pairNumber('__name__', 'new'), store.pairNumber('b', 'c')]);
+      const series = store.getOrCreateSeries({ __name__: 'a', b: 'c' })!;
+      expect(store.getOrCreateSeriesByPairs(store.getPairs(series))).toBe(series);
+      const created = store.getOrCreateSeriesByPairs([store.pairNumber('__name__', 'new'), store.pairNumber('b', 'c')]);
       expect(store.labels(created)).toEqual({ __name__: 'new', b: 'c' });
-      expect(Array.from(store.pairsOf(created), (pair) => `${store.pairName(pair)}=${store.pairValue(pair)}`)).toEqual([
+      expect(Array.from(store.getPairs(created), (pair) => `${store.pairName(pair)}=${store.pairValue(pair)}`)).toEqual([
         '__name__=new',
         'b=c',
       ]);
@@ -509,7 +509,7 @@ describe('MemorySeriesStore', () => {
   describe('removeBefore', () => {
     it('removes older samples, and series without newer ones after 15 minutes', () => {
       const driver = new Driver();
-      const [old, recent] = [driver.seriesOf({ __name__: 'old' }), driver.seriesOf({ __name__: 'recent', job: 'x' })];
+      const [old, recent] = [driver.getOrCreateSeries({ __name__: 'old' }), driver.getOrCreateSeries({ __name__: 'recent', job: 'x' })];
       driver.append(old, [0, 1]);
       driver.append(recent, [0, 1], [10, 2]);
       driver.removeBefore(5);
@@ -531,21 +531,21 @@ describe('MemorySeriesStore', () => {
         const driver = new Driver({ maxSeries: 6 });
         driver.nowMs += HOUR_MS;
         const series = [2, 1, 4, 3, 60, 60].map((minute, pod) => {
-          const one = driver.seriesOf(podOf(pod));
+          const one = driver.getOrCreateSeries(podOf(pod));
           driver.append(one, [minute, pod]);
           return one;
         });
         driver.removeBefore(0, 90);
         expect([podsIn(driver), driver.read(series[1]!)]).toEqual(['0 2 3 4 5', '1@1']);
-        expect(driver.store.seriesOf(podOf(6))).toBeNull();
+        expect(driver.store.getOrCreateSeries(podOf(6))).toBeNull();
         driver.removeBefore(0, 90);
         expect([podsIn(driver), driver.store.has(series[1]!)]).toEqual(['0 2 3 4 5', false]);
-        expect(driver.store.seriesOf(podOf(6))).not.toBeNull();
+        expect(driver.store.getOrCreateSeries(podOf(6))).not.toBeNull();
       });
 
       it('keeps series with samples in the last hour, and those that come back', () => {
         const driver = new Driver({ maxSeries: 2 });
-        const [back, recent] = [driver.seriesOf(podOf(0)), driver.seriesOf(podOf(1))];
+        const [back, recent] = [driver.getOrCreateSeries(podOf(0)), driver.getOrCreateSeries(podOf(1))];
         driver.append(back, [0, 1]);
         driver.append(recent, [1, 1]);
         driver.removeBefore(0, 61);
@@ -558,41 +558,41 @@ describe('MemorySeriesStore', () => {
 
       it('keeps current series if the clock was set back meanwhile', () => {
         const driver = new Driver({ maxSeries: 1 });
-        driver.append(driver.seriesOf(), [0, 1]);
+        driver.append(driver.getOrCreateSeries(), [0, 1]);
         driver.removeBefore(-600, 300);
         driver.removeBefore(-600, 1);
-        expect(driver.read(driver.seriesOf())).toBe('1@0');
+        expect(driver.read(driver.getOrCreateSeries())).toBe('1@0');
       });
 
       it('does so, too, if their memory is nearly used up', () => {
         const driver = new Driver({ maxBytes: 8 * 2 ** 20 });
         driver.nowMs += HOUR_MS;
         let pods = 0;
-        for (let series = driver.store.seriesOf(podOf(pods)); series !== null;) {
+        for (let series = driver.store.getOrCreateSeries(podOf(pods)); series !== null;) {
           driver.append(series, [Math.floor(pods / 200), 1]);
-          series = driver.store.seriesOf(podOf(++pods));
+          series = driver.store.getOrCreateSeries(podOf(++pods));
         }
         for (const minute of [110, 112]) driver.removeBefore(0, minute);
         expect(driver.store.seriesCount).toBeGreaterThan(0.7 * pods);
         expect(driver.store.seriesCount).toBeLessThan(0.91 * pods);
-        expect(driver.store.seriesOf(podOf(pods))).not.toBeNull();
+        expect(driver.store.getOrCreateSeries(podOf(pods))).not.toBeNull();
       });
     });
 
     it('does not use numbers of series again', () => {
       const driver = new Driver();
-      const old = driver.seriesOf();
+      const old = driver.getOrCreateSeries();
       driver.append(old, [0, 1]);
       driver.removeBefore(60);
       expect(driver.store.has(old)).toBe(false);
-      const again = driver.seriesOf();
+      const again = driver.getOrCreateSeries();
       expect(again).toBeGreaterThan(old);
       expect([driver.read(old), driver.store.label(old, '__name__'), driver.store.labels(old)]).toEqual(['', '', {}]);
     });
 
     it('keeps a series without samples until the second time', () => {
       const driver = new Driver();
-      const series = driver.seriesOf();
+      const series = driver.getOrCreateSeries();
       driver.removeBefore(0);
       expect(driver.store.has(series)).toBe(true);
       driver.removeBefore(0);
@@ -602,14 +602,14 @@ describe('MemorySeriesStore', () => {
     it('leaves series alone that come back between its steps', () => {
       const driver = new Driver();
       const labelsOf = (pod: number): Labels => ({ __name__: 'a', pod: String(pod) });
-      for (let pod = 0; pod < 15_000; pod++) driver.append(driver.seriesOf(labelsOf(pod)), [0, 1]);
+      for (let pod = 0; pod < 15_000; pod++) driver.append(driver.getOrCreateSeries(labelsOf(pod)), [0, 1]);
       driver.nowMs += HOUR_MS;
       const removal = driver.store.removeBefore(driver.nowMs);
       removal.next();
-      const removed = driver.seriesOf(labelsOf(0));
-      const notRemovedYet = driver.seriesOf(labelsOf(14_999));
+      const removed = driver.getOrCreateSeries(labelsOf(0));
+      const notRemovedYet = driver.getOrCreateSeries(labelsOf(14_999));
       expect([driver.append(removed, [60, 2]), driver.append(notRemovedYet, [60, 2])]).toEqual(['stored', 'stored']);
-      runAtOnce(removal);
+      runToCompletion(removal);
       expect([...driver.store.select([{ name: '__name__', operator: '=', value: 'a' }], 0, Infinity)]).toEqual([
         notRemovedYet,
         removed,
@@ -619,12 +619,12 @@ describe('MemorySeriesStore', () => {
     it('removes the oldest samples if the known series take too much memory', () => {
       const maxBytes = 4 * 2 ** 20;
       const { store } = new Driver({ maxBytes });
-      const series = store.seriesOf({ __name__: 'a' })!;
+      const series = store.getOrCreateSeries({ __name__: 'a' })!;
       const batch = new SampleBatch();
       for (let second = 0; second < 600_000; second++) batch.add(series, START_MS + second * 1_000, Math.sqrt(second));
       store.store(batch, new Uint8Array(batch.length).fill(OUTCOME.stored));
       expect(store.memoryBytes).toBeGreaterThan(1.1 * maxBytes);
-      runAtOnce(store.removeBefore(START_MS));
+      runToCompletion(store.removeBefore(START_MS));
       expect(store.memoryBytes).toBeLessThan(1.1 * maxBytes);
       const samples = new SampleColumns();
       store.read(series, 0, Infinity, samples);
@@ -639,13 +639,13 @@ describe('MemorySeriesStore', () => {
       const sizes = Array.from({ length: 8 }, (_, day) => {
         const startMs = START_MS + day * DAY_MS;
         for (let pod = 0; pod < 2_000; pod++) {
-          const series = store.seriesOf({ __name__: 'a', pod: `${day}-${pod}` })!;
+          const series = store.getOrCreateSeries({ __name__: 'a', pod: `${day}-${pod}` })!;
           batch.clear();
           for (let minute = 0; minute < 200; minute++)
             batch.add(series, startMs + minute * MINUTE_MS, Math.sqrt(minute));
           store.store(batch, new Uint8Array(200).fill(OUTCOME.stored));
         }
-        runAtOnce(store.removeBefore(startMs));
+        runToCompletion(store.removeBefore(startMs));
         return store.memoryBytes;
       });
       // Memory for chunks grows by a MiB at a time.

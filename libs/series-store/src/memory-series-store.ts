@@ -9,7 +9,7 @@ import { NO_PAIR, SeriesIndex } from './index/series-index';
 import { NO_ROW } from './index/series-rows';
 import { BatchWriter } from './samples/batch-writer';
 import { SeriesSamples } from './samples/series-samples';
-import type { Origin, SampleBatch, SeriesSink } from './series-sink';
+import type { SampleOrigin, SampleBatch, SeriesSink } from './series-sink';
 
 /** How long series are kept after leaving the retention window, because a running query may still read them. */
 const KEPT_MS = 15 * 60_000;
@@ -49,7 +49,7 @@ export interface StoreOptions {
 }
 
 /** The recent samples of all series, compressed in memory. They can be written to disk and restored at the next start. */
-export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'seriesOf' | 'has'> {
+export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'getOrCreateSeries' | 'has'> {
   private readonly index = new SeriesIndex();
   private readonly samples = new SeriesSamples();
   private readonly writer: BatchWriter;
@@ -85,7 +85,7 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'series
     return this.index.numbers.next;
   }
 
-  seriesOf(labels: Labels, isEssential = false): number | null {
+  getOrCreateSeries(labels: Labels, isEssential = false): number | null {
     const row = this.index.find(labels);
     if (row !== NO_ROW) return this.index.seriesIn(row);
     // Selectors rely on every pair having had a series, so a rejected series must not create any pairs.
@@ -94,21 +94,21 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'series
 
   /** Finds or creates the series with these label pairs, which must be ordered by name. Limits do not apply: the series was accepted
    *  before the restart. */
-  seriesOfPairs(pairs: ArrayLike<number>): number {
+  getOrCreateSeriesByPairs(pairs: ArrayLike<number>): number {
     const row = this.index.findByPairs(pairs);
     return row === NO_ROW ? this.add(pairs) : this.index.seriesIn(row);
   }
 
   has(series: number): boolean {
-    return this.index.numbers.rowOf(series) !== NO_ROW;
+    return this.index.numbers.getRow(series) !== NO_ROW;
   }
 
   /**
    * Returns the outcome that `store` will have for each sample, and changes nothing but the batch's `replacesNewer`.
    * The result is valid until the next call.
    */
-  judge(batch: SampleBatch, nowMs: number, origin: Origin = 'sender'): Uint8Array {
-    return this.writer.judge(batch, nowMs, origin);
+  validate(batch: SampleBatch, nowMs: number, origin: SampleOrigin = 'sender'): Uint8Array {
+    return this.writer.validate(batch, nowMs, origin);
   }
 
   /**
@@ -130,7 +130,7 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'series
    * time of the newest deferred sample.
    */
   addSamplesWhenUsed(series: Uint32Array, newestMs: number, add: () => void): void {
-    const rows = Array.from(series, (one) => this.index.numbers.rowOf(one)).filter((row) => row !== NO_ROW);
+    const rows = Array.from(series, (one) => this.index.numbers.getRow(one)).filter((row) => row !== NO_ROW);
     if (rows.length > 0) this.samples.addWhenUsed(rows, add);
     this.writer.newestMs = Math.max(this.writer.newestMs, newestMs);
   }
@@ -147,7 +147,7 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'series
 
   /** The same as `addSamples` for a chunk. */
   addChunk(series: number, chunk: Chunk): void {
-    this.samples.addChunk(this.index.numbers.rowOf(series), chunk);
+    this.samples.addChunk(this.index.numbers.getRow(series), chunk);
     this.writer.newestMs = Math.max(this.writer.newestMs, chunk.lastMs);
   }
 
@@ -159,20 +159,20 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'series
   }
 
   read(series: number, fromMs: number, toMs: number, into: SampleColumns): void {
-    const row = this.index.numbers.rowOf(series);
+    const row = this.index.numbers.getRow(series);
     if (row !== NO_ROW) this.samples.read(row, Math.max(fromMs, this.writer.startMs), toMs, into);
   }
 
   label(series: number, name: string): string {
-    const row = this.index.numbers.rowOf(series);
+    const row = this.index.numbers.getRow(series);
     const known = this.index.pairs.withName(name);
-    const pair = row === NO_ROW || known === undefined ? NO_PAIR : this.index.pairOf(row, known);
-    return pair === NO_PAIR ? '' : this.index.pairs.valueOf(pair);
+    const pair = row === NO_ROW || known === undefined ? NO_PAIR : this.index.findPair(row, known);
+    return pair === NO_PAIR ? '' : this.index.pairs.getValue(pair);
   }
 
   labels(series: number): Labels {
-    const row = this.index.numbers.rowOf(series);
-    return row === NO_ROW ? NO_LABELS : this.index.labelsOf(row);
+    const row = this.index.numbers.getRow(series);
+    return row === NO_ROW ? NO_LABELS : this.index.getLabels(row);
   }
 
   /**
@@ -184,16 +184,16 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'series
   }
 
   pairName(pair: number): string {
-    return this.index.pairs.nameOf(pair).name;
+    return this.index.pairs.getName(pair).name;
   }
 
   pairValue(pair: number): string {
-    return this.index.pairs.valueOf(pair);
+    return this.index.pairs.getValue(pair);
   }
 
   /** The pairs of a series, ordered by name. Valid until the next change of the store. */
-  pairsOf(series: number): Uint32Array {
-    return this.index.pairsOf(this.index.numbers.rowOf(series));
+  getPairs(series: number): Uint32Array {
+    return this.index.getPairs(this.index.numbers.getRow(series));
   }
 
   /** Returns the label names of all series, in no particular order. */

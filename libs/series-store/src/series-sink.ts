@@ -1,6 +1,6 @@
 import type { Labels } from '@tocsin/labels/label-set';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
-import { withLength } from './columns';
+import { ensureLength } from './columns';
 
 /** Where samples are stored. All methods are synchronous. */
 export interface SeriesSink {
@@ -9,7 +9,7 @@ export interface SeriesSink {
    * null if a limit prevents that. Empty labels are ignored. `isEssential` bypasses the limits, for series such as `up`
    * that alerts depend on.
    */
-  seriesOf(labels: Labels, isEssential?: boolean): number | null;
+  getOrCreateSeries(labels: Labels, isEssential?: boolean): number | null;
 
   /** Whether the series still exists. Series without recent samples are removed, and their numbers never used again. */
   has(series: number): boolean;
@@ -18,7 +18,7 @@ export interface SeriesSink {
    * Stores samples, which survive a process crash once this returns. `own` samples may be kept in memory only if the
    * disk fails.
    */
-  append(batch: SampleBatch, origin?: Origin): AppendResult;
+  append(batch: SampleBatch, origin?: SampleOrigin): AppendResult;
 }
 
 /**
@@ -30,18 +30,18 @@ export interface SeriesSink {
  * clock was ahead, and are removed. If the samples can't be written to disk they stay in memory, so that rules still
  * see them.
  */
-export type Origin = 'sender' | 'own';
+export type SampleOrigin = 'sender' | 'own';
 
 /**
  * The result of an append. If it isn't `ok`, nothing was stored, for example because the disk is full; the sender
  * should retry.
  */
 export type AppendResult =
-  | { readonly ok: true; /** For each sample. Valid until the next call. */ readonly outcomes: ArrayLike<Outcome> }
+  | { readonly ok: true; /** For each sample. Valid until the next call. */ readonly outcomes: ArrayLike<SampleOutcome> }
   | { readonly ok: false; readonly reason: string };
 
 /** The result of appending one sample. Only `stored` and `same` are successes. */
-export type Outcome = (typeof OUTCOME)[keyof typeof OUTCOME];
+export type SampleOutcome = (typeof OUTCOME)[keyof typeof OUTCOME];
 
 export const OUTCOME = {
   stored: 0,
@@ -96,6 +96,6 @@ export class SampleBatch {
   /** Makes room for this many more samples. The columns may be replaced by larger ones. */
   reserve(count: number): void {
     this.samples.reserve(count);
-    this.series = withLength(this.series, this.samples.length + count);
+    this.series = ensureLength(this.series, this.samples.length + count);
   }
 }

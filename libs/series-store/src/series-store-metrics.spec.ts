@@ -1,7 +1,7 @@
-import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { toMetricDocRow, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { expect, it } from 'vitest';
 import { seriesStoreMetrics } from './series-store.metrics';
 
 it('metrics of the series store are all documented, and no others', () => {
-  expect(documentedMetrics('Metrics source, storage')).toEqual(Object.values(seriesStoreMetrics).map(documentedAs));
+  expect(documentedMetrics('Metrics source, storage')).toEqual(Object.values(seriesStoreMetrics).map(toMetricDocRow));
 });

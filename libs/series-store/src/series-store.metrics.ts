@@ -42,14 +42,14 @@ const FLOAT = { type: 'float' } as const;
 export class SeriesStoreMetrics {
   private readonly metrics;
 
-  constructor(registry: MetricsRegistry, store: StoreSizes, parts: Pick<StoredParts, 'sizeOf'>) {
+  constructor(registry: MetricsRegistry, store: StoreSizes, parts: Pick<StoredParts, 'getSize'>) {
     const metrics = (this.metrics = registerMetrics(registry, seriesStoreMetrics));
     for (const each of [metrics.stored, metrics.outOfOrder, metrics.tooOld]) each.inc(FLOAT, 0);
     registry.beforeScrape(() => {
       metrics.series.set(store.seriesCount);
       metrics.memory.set(store.memoryBytes);
-      metrics.logBytes.set(parts.sizeOf('log'));
-      metrics.chunkBytes.set(parts.sizeOf('chunks'));
+      metrics.logBytes.set(parts.getSize('log'));
+      metrics.chunkBytes.set(parts.getSize('chunks'));
     });
   }
 

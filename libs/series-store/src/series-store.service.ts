@@ -1,29 +1,29 @@
-import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import { type Log, createFailureLog } from '@tocsin/common/log/log';
 import type { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import type { Clock } from '@tocsin/common/time/clock';
-import { Repeated } from '@tocsin/common/time/repeated';
+import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { runInSlices } from '@tocsin/common/time/slices';
 import type { Labels } from '@tocsin/labels/label-set';
 import { isReadOnlyError, lockDirectory, makeDirectory } from '@tocsin/state/disk/directory-lock.client';
 import { KnownTables, loadChunks, loadLog } from './disk/load-part';
 import { LogFollower, type LogPosition } from './disk/log-follower.client';
 import { SampleLog } from './disk/sample-log.store';
-import { freeBytesOf, type Part, PartFiles, StoredParts } from './disk/stored-parts.store';
+import { getFreeBytes, type Part, PartFiles, StoredParts } from './disk/stored-parts.store';
 import { MemorySeriesStore, type StoreOptions } from './memory-series-store';
 import {
   type AppendResult,
   MAX_AHEAD_MS,
-  type Origin,
-  type Outcome,
+  type SampleOrigin,
+  type SampleOutcome,
   type SampleBatch,
   type SeriesSink,
 } from './series-sink';
 import { SeriesStoreMetrics } from './series-store.metrics';
-import { Window } from './window';
+import { RetentionWindow } from './retention-window';
 
 export interface SeriesStoreOptions {
   /** The data directory, which is created if necessary. Only one process can use it at a time. */
-  readonly folder: string;
+  readonly directory: string;
   /** Samples are kept at least this long, ms. */
   readonly windowMs: number;
   readonly limits: StoreOptions;
@@ -32,7 +32,7 @@ export interface SeriesStoreOptions {
   readonly metrics: MetricsRegistry;
   /** Returns the free disk space. Tests replace it. */
   readonly freeBytes?: () => number;
-  readonly hold?: typeof lockDirectory;
+  readonly lockDirectory?: typeof lockDirectory;
 }
 
 /**
@@ -40,15 +40,15 @@ export interface SeriesStoreOptions {
  * samples stay in memory.
  */
 export async function openSeriesStore(options: SeriesStoreOptions): Promise<SeriesStore> {
-  const { folder, limits, metrics, freeBytes = () => freeBytesOf(folder), hold = lockDirectory } = options;
-  makeDirectory(folder);
-  const lock = await hold(folder).catch((error: unknown) => {
+  const { directory, limits, metrics, freeBytes = () => getFreeBytes(directory), lockDirectory: hold = lockDirectory } = options;
+  makeDirectory(directory);
+  const lock = await hold(directory).catch((error: unknown) => {
     // A read-only directory can't have writers, so it needs no lock.
     if (isReadOnlyError(error)) return null;
     throw error;
   });
   try {
-    const files = new PartFiles(folder);
+    const files = new PartFiles(directory);
     if (lock !== null) files.removeUnfinished();
     const series = new MemorySeriesStore(limits);
     const parts = new StoredParts(files);
@@ -93,10 +93,10 @@ export class SeriesStore implements SeriesSink {
   private readonly log: SampleLog;
   private readonly failure;
   private readonly followers = new Set<LogFollower>();
-  private readonly maintenance: Repeated;
+  private readonly maintenance: PeriodicTask;
   /** Since when the samples on disk have had no gap, in epoch ms. May be up to 15 minutes later than the true time. */
   private storedSinceMs: number;
-  private window: Window;
+  private window: RetentionWindow;
   private release: (() => Promise<void>) | null = null;
 
   constructor(
@@ -106,17 +106,17 @@ export class SeriesStore implements SeriesSink {
     private readonly settings: StoreSettings,
   ) {
     this.storedSinceMs = settings.clock.nowMs();
-    this.window = new Window(settings.windowMs, this.storedSinceMs);
+    this.window = new RetentionWindow(settings.windowMs, this.storedSinceMs);
     const partMs = Math.min(PART_MS, settings.windowMs * PART_SHARE);
     this.log = new SampleLog(source, parts, { ...settings, partMs });
-    this.failure = onReasonChange(settings.log);
+    this.failure = createFailureLog(settings.log);
     const { clock, log } = settings;
     const report = {
       log,
       failed: 'Maintaining the stored samples failed',
       recovered: 'Stored samples are maintained again',
     };
-    this.maintenance = new Repeated({ clock, delayMs: () => MAINTENANCE_MS, round: () => this.maintain(), report });
+    this.maintenance = new PeriodicTask({ clock, delayMs: () => MAINTENANCE_MS, round: () => this.maintain(), report });
   }
 
   /** Since when the stored samples have had no gap, in epoch ms. May be up to 15 minutes later than the true time. */
@@ -126,18 +126,18 @@ export class SeriesStore implements SeriesSink {
     return Math.max(this.storedSinceMs, removedMs);
   }
 
-  seriesOf(labels: Labels, isEssential = false): number | null {
-    return this.source.seriesOf(labels, isEssential);
+  getOrCreateSeries(labels: Labels, isEssential = false): number | null {
+    return this.source.getOrCreateSeries(labels, isEssential);
   }
 
   has(series: number): boolean {
     return this.source.has(series);
   }
 
-  append(batch: SampleBatch, origin: Origin = 'sender'): AppendResult {
+  append(batch: SampleBatch, origin: SampleOrigin = 'sender'): AppendResult {
     if (this.release === null) return { ok: false, reason: 'the store is closed' };
     const nowMs = this.settings.clock.nowMs();
-    const outcomes = this.source.judge(batch, nowMs, origin);
+    const outcomes = this.source.validate(batch, nowMs, origin);
     const reason = this.log.append(batch, outcomes, nowMs);
     if (reason !== null) {
       this.settings.metrics.unwritten(batch.length);
@@ -145,7 +145,7 @@ export class SeriesStore implements SeriesSink {
     }
     this.source.store(batch, outcomes);
     this.settings.metrics.appended(outcomes, batch.length);
-    return { ok: true, outcomes: outcomes as ArrayLike<Outcome> };
+    return { ok: true, outcomes: outcomes as ArrayLike<SampleOutcome> };
   }
 
   /** Where the next samples will be in the log. */
@@ -175,7 +175,7 @@ export class SeriesStore implements SeriesSink {
       this.source.shrink();
       if (this.source.isNearlyFull) await runInSlices(this.source.removeBefore(0, part.lastMs));
     }
-    this.window = new Window(this.settings.windowMs, this.lastWrittenMs());
+    this.window = new RetentionWindow(this.settings.windowMs, this.lastWrittenMs());
     await runInSlices(this.source.removeBefore(this.window.startMs, this.window.endMs));
     for (const { startMs, lastMs } of this.parts.all.toReversed()) {
       if (startMs === -Infinity) continue;
@@ -221,7 +221,7 @@ export class SeriesStore implements SeriesSink {
   private async loadPart(part: Part, tables: KnownTables): Promise<void> {
     const { log, metrics } = this.settings;
     const kind = part.kinds.has('chunks') ? 'chunks' : 'log';
-    const file = this.parts.files.pathOf(part.number, kind);
+    const file = this.parts.files.getPath(part.number, kind);
     // Files without readable samples are removed when they are old.
     part.lastMs = this.parts.files.changedMs(part.number, kind);
     const content = await this.parts.files.read(part.number, kind).catch((error: unknown) => {
@@ -234,7 +234,7 @@ export class SeriesStore implements SeriesSink {
     const loaded = await runInSlices(
       kind === 'chunks' ? loadChunks(content, this.source, tables) : loadLog(content, this.source),
     );
-    for (const { start, end } of loaded.damage) {
+    for (const { start, end } of loaded.corruptParts) {
       log.error('Part of a data file is corrupt; its samples are lost', { file, at: start, bytes: end - start });
       metrics.countCorruption();
     }

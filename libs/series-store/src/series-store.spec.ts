@@ -10,25 +10,25 @@ import { pause } from '@tocsin/common/time/slices';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { AppendedFile } from './disk/stored-parts.store';
-import { type Origin, OUTCOME, SampleBatch } from './series-sink';
+import { type SampleOrigin, OUTCOME, SampleBatch } from './series-sink';
 import { openSeriesStore, type SeriesStore, type SeriesStoreOptions } from './series-store.service';
 import { type SamplesOfSeries, storedSamples } from './testing/stored-samples';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 
-async function open(folder: string, clock: FakeClock, more: Partial<SeriesStoreOptions> = {}): Promise<SeriesStore> {
+async function open(directory: string, clock: FakeClock, more: Partial<SeriesStoreOptions> = {}): Promise<SeriesStore> {
   const metrics = new MetricsRegistry(false);
-  const options = { folder, windowMs: 24 * HOUR_MS, limits: {}, clock, log: nullLog, metrics, ...more };
+  const options = { directory, windowMs: 24 * HOUR_MS, limits: {}, clock, log: nullLog, metrics, ...more };
   const store = await openSeriesStore(options);
   onTestFinished(() => store.close());
   return store;
 }
 
 /** Appends a sample for each of these series. */
-function append(store: SeriesStore, series: readonly string[], timeMs: number, value: number, origin?: Origin) {
+function append(store: SeriesStore, series: readonly string[], timeMs: number, value: number, origin?: SampleOrigin) {
   const batch = new SampleBatch();
-  for (const name of series) batch.add(store.seriesOf({ __name__: 'metric', series: name })!, timeMs, value);
+  for (const name of series) batch.add(store.getOrCreateSeries({ __name__: 'metric', series: name })!, timeMs, value);
   return store.append(batch, origin);
 }
 
@@ -41,14 +41,14 @@ async function appendFor(lengthMs: number, stepMs: number, clock: FakeClock, sto
 }
 
 /** Maintenance works in simulated time, but its files are real. */
-function filesLater(folder: string, clock: FakeClock) {
+function filesLater(directory: string, clock: FakeClock) {
   return expect.poll(async () => {
     await clock.advance(MINUTE_MS);
-    return filesIn(folder);
+    return filesIn(directory);
   });
 }
 
-const filesIn = (folder: string) => readdirSync(folder).filter((name) => name !== 'lock');
+const filesIn = (directory: string) => readdirSync(directory).filter((name) => name !== 'lock');
 
 describe('a store of series', () => {
   const step = fc.oneof(
@@ -73,21 +73,21 @@ describe('a store of series', () => {
     const property = fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 60 }), async (steps) => {
       const root = testDirectory();
       const clock = new FakeClock();
-      let folder = join(root, '0');
-      let store = await open(folder, clock);
+      let directory = join(root, '0');
+      let store = await open(directory, clock);
       const expected: SamplesOfSeries = {};
       for (const [at, each] of steps.entries()) {
         if (each.kind === 'wait') await clock.advance(each.ms);
         else if (each.kind === 'restart') {
           await store.close();
-          store = await open(folder, clock);
+          store = await open(directory, clock);
         } else if (each.kind === 'kill') {
           // What is on disk at this moment is what a killed process leaves.
           const copy = join(root, String(at + 1));
-          cpSync(folder, copy, { recursive: true, filter: (name) => !name.includes('/lock') });
+          cpSync(directory, copy, { recursive: true, filter: (name) => !name.includes('/lock') });
           await store.close();
-          folder = copy;
-          store = await open(folder, clock);
+          directory = copy;
+          store = await open(directory, clock);
         } else {
           const timeMs = clock.nowMs() - each.lateMs;
           const result = append(store, each.series, timeMs, each.value);
@@ -99,7 +99,7 @@ describe('a store of series', () => {
       }
       expect(storedSamples(store.source)).toEqual(expected);
       await store.close();
-      const again = await open(folder, clock);
+      const again = await open(directory, clock);
       expect(storedSamples(again.source)).toEqual(expected);
       await again.close();
     });
@@ -107,33 +107,33 @@ describe('a store of series', () => {
   });
 
   it('compresses full logs and removes what is older than the window', async () => {
-    const folder = testDirectory();
+    const directory = testDirectory();
     const clock = new FakeClock();
     const startMs = clock.nowMs();
-    const store = await open(folder, clock, { windowMs: 2 * HOUR_MS });
+    const store = await open(directory, clock, { windowMs: 2 * HOUR_MS });
     await appendFor(HOUR_MS, 15_000, clock, store);
-    await filesLater(folder, clock).toEqual(['00000001.chunks', '00000002.chunks', '00000003.chunks', '00000004.log']);
+    await filesLater(directory, clock).toEqual(['00000001.chunks', '00000002.chunks', '00000003.chunks', '00000004.log']);
     const before = storedSamples(store.source);
     expect(Object.keys(before['a']!)).toHaveLength(240);
     await store.close();
 
-    const after = await open(folder, clock, { windowMs: 2 * HOUR_MS });
+    const after = await open(directory, clock, { windowMs: 2 * HOUR_MS });
     expect(storedSamples(after.source)).toEqual(before);
     await appendFor(2 * HOUR_MS, MINUTE_MS, clock, after);
-    await filesLater(folder, clock).not.toContain('00000003.chunks');
+    await filesLater(directory, clock).not.toContain('00000003.chunks');
     expect(Object.keys(storedSamples(after.source)['a']!).map(Number)[0]).toBeGreaterThan(startMs + 45 * MINUTE_MS);
   });
 
   it('starts with the newest samples and all series if the memory is too small for what is on disk', async () => {
-    const folder = testDirectory();
+    const directory = testDirectory();
     const clock = new FakeClock();
     const names = Array.from({ length: 120 }, (_, number) => String(number));
-    const before = await open(folder, clock);
+    const before = await open(directory, clock);
     const batch = new SampleBatch();
     for (let minute = 0; minute < 110; minute++) {
       batch.clear();
       for (const name of minute < 108 ? names : [...names, 'new']) {
-        const series = before.seriesOf({ __name__: 'metric', series: name })!;
+        const series = before.getOrCreateSeries({ __name__: 'metric', series: name })!;
         for (let ms = 1_000; ms <= MINUTE_MS; ms += 1_000)
           batch.add(series, clock.nowMs() + ms, Math.sqrt(ms + minute));
       }
@@ -146,7 +146,7 @@ describe('a store of series', () => {
 
     const metrics = new MetricsRegistry(false);
     let store: SeriesStore | null = null;
-    const opening = open(folder, clock, { limits: { maxBytes }, metrics }).then((opened) => (store = opened));
+    const opening = open(directory, clock, { limits: { maxBytes }, metrics }).then((opened) => (store = opened));
     let mostBytes = 0;
     while (store === null) {
       const page = await metrics.metrics();
@@ -166,75 +166,75 @@ describe('a store of series', () => {
   });
 
   it('refuses a folder that is in use', async () => {
-    const folder = testDirectory();
-    await open(folder, new FakeClock());
-    await expect(open(folder, new FakeClock())).rejects.toThrow('in use by this process already');
+    const directory = testDirectory();
+    await open(directory, new FakeClock());
+    await expect(open(directory, new FakeClock())).rejects.toThrow('in use by this process already');
   });
 });
 
 describe('a store of series that starts with more series than it may have', () => {
   /** A folder with the series `0` to `9`, which have ended, and then `a` and `b`. */
   async function fullFolder(clock: FakeClock): Promise<string> {
-    const folder = testDirectory();
-    const store = await open(folder, clock);
+    const directory = testDirectory();
+    const store = await open(directory, clock);
     append(store, [...'0123456789'], clock.nowMs(), 1);
     await clock.advance(MINUTE_MS);
     append(store, ['a', 'b'], clock.nowMs(), 2);
     await store.close();
-    return folder;
+    return directory;
   }
 
   it('has all of them, and refuses only new ones', async () => {
     const clock = new FakeClock();
-    const folder = await fullFolder(clock);
-    const store = await open(folder, clock, { limits: { maxSeries: 3 } });
+    const directory = await fullFolder(clock);
+    const store = await open(directory, clock, { limits: { maxSeries: 3 } });
     expect(Object.keys(storedSamples(store.source))).toEqual([...'0123456789ab']);
-    expect(store.seriesOf({ __name__: 'metric', series: 'new' })).toBeNull();
+    expect(store.getOrCreateSeries({ __name__: 'metric', series: 'new' })).toBeNull();
     expect(append(store, ['a', 'b'], clock.nowMs() + 1, 3)).toMatchObject({ ok: true });
     await store.close();
-    const again = await open(folder, clock, { limits: { maxSeries: 3 } });
+    const again = await open(directory, clock, { limits: { maxSeries: 3 } });
     expect(storedSamples(again.source)).toMatchObject({ b: { [clock.nowMs()]: 2, [clock.nowMs() + 1]: 3 } });
   });
 
   it('finds them by several values of a label', async () => {
     const clock = new FakeClock();
-    const folder = testDirectory();
-    const before = await open(folder, clock);
+    const directory = testDirectory();
+    const before = await open(directory, clock);
     const hosts = Array.from({ length: 440 }, (_, host) => `h${host}`);
     append(before, hosts, clock.nowMs(), 1);
     await before.close();
-    const { source } = await open(folder, clock, { limits: { maxSeries: 200 } });
+    const { source } = await open(directory, clock, { limits: { maxSeries: 200 } });
     const find = (value: string) => source.select([{ name: 'series', operator: '=~', value }], 0, Infinity).length;
     expect([find('h1|h439'), find('.+')]).toEqual([2, 440]);
   });
 
   it('keeps those that ended last, with all their samples, and takes new ones', async () => {
     const clock = new FakeClock();
-    const folder = testDirectory();
-    const before = await open(folder, clock);
+    const directory = testDirectory();
+    const before = await open(directory, clock);
     // Each lives for a moment, but `live` is always there.
     for (const series of '012345678') {
       append(before, [series, 'live'], clock.nowMs(), Number(series));
       await clock.advance(20 * MINUTE_MS);
     }
-    await filesLater(folder, clock).toContain('00000008.chunks');
+    await filesLater(directory, clock).toContain('00000008.chunks');
     await before.close();
-    const { source } = await open(folder, clock, { limits: { maxSeries: 6 } });
+    const { source } = await open(directory, clock, { limits: { maxSeries: 6 } });
     const samples = storedSamples(source);
     expect(Object.keys(samples)).toEqual(['5', '6', '7', '8', 'live']);
     expect(Object.values(samples['live']!)).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8]);
-    expect(source.seriesOf({ __name__: 'metric', series: 'new' })).not.toBeNull();
+    expect(source.getOrCreateSeries({ __name__: 'metric', series: 'new' })).not.toBeNull();
   });
 
   it('has those again that limits did not apply to', async () => {
     const clock = new FakeClock();
-    const folder = testDirectory();
+    const directory = testDirectory();
     const limits = { maxSeries: 1 };
-    const before = await open(folder, clock, { limits });
-    for (const series of 'abc') before.seriesOf({ __name__: 'metric', series }, true);
+    const before = await open(directory, clock, { limits });
+    for (const series of 'abc') before.getOrCreateSeries({ __name__: 'metric', series }, true);
     append(before, [...'abc'], clock.nowMs(), 0);
     await before.close();
-    const after = await open(folder, clock, { limits });
+    const after = await open(directory, clock, { limits });
     expect(Object.keys(storedSamples(after.source))).toEqual([...'abc']);
   });
 });
@@ -242,31 +242,31 @@ describe('a store of series that starts with more series than it may have', () =
 describe('a store of series whose files are damaged', () => {
   /** A folder with one log of three samples. */
   async function smallFolder(clock: FakeClock): Promise<string> {
-    const folder = testDirectory();
-    const store = await open(folder, clock);
+    const directory = testDirectory();
+    const store = await open(directory, clock);
     for (const value of [1, 2, 3]) {
       await clock.advance(1_000);
       append(store, ['a', 'b'], clock.nowMs(), value);
     }
     await store.close();
-    return folder;
+    return directory;
   }
 
   it('starts with what is before the damage, logs and counts it, and takes new samples', async () => {
     const clock = new FakeClock();
-    const folder = await smallFolder(clock);
-    const file = join(folder, '00000001.log');
+    const directory = await smallFolder(clock);
+    const file = join(directory, '00000001.log');
     const whole = readFileSync(file);
     const step = Math.ceil(whole.length / randomRuns(whole.length));
     for (let at = 0; at < whole.length; at += step) {
       for (const bytes of [whole.subarray(0, at), Buffer.from(whole).fill(whole[at]! ^ 0x55, at, at + 1)]) {
-        rmSync(folder, { recursive: true });
-        mkdirSync(folder);
+        rmSync(directory, { recursive: true });
+        mkdirSync(directory);
         writeFileSync(file, bytes);
         const errors: unknown[] = [];
         const log = { ...nullLog, error: (_: string, fields?: object) => void errors.push(fields) };
         const metrics = new MetricsRegistry(false);
-        const store = await openSeriesStore({ folder, windowMs: HOUR_MS, limits: {}, clock, log, metrics });
+        const store = await openSeriesStore({ directory, windowMs: HOUR_MS, limits: {}, clock, log, metrics });
         const found = Object.values(storedSamples(store.source)['a'] ?? {});
         expect(found).toEqual([1, 2, 3].filter((value) => found.includes(value)));
         const counted = /prometheus_tsdb_wal_corruptions_total (\d+)/.exec(await metrics.metrics())?.[1];
@@ -274,7 +274,7 @@ describe('a store of series whose files are damaged', () => {
         if (found.length < 3 && bytes.length === whole.length) expect(errors).toMatchObject([{ file }]);
         expect(append(store, ['a'], clock.nowMs() + 1_000, 4)).toMatchObject({ ok: true });
         await store.close();
-        const again = await open(folder, clock);
+        const again = await open(directory, clock);
         expect(Object.values(storedSamples(again.source)['a'] ?? {})).toEqual([...found, 4]);
         await again.close();
       }
@@ -283,27 +283,27 @@ describe('a store of series whose files are damaged', () => {
 
   it('compresses later logs if the disk fails to read one', async () => {
     const clock = new FakeClock();
-    const folder = testDirectory();
-    const store = await open(folder, clock);
+    const directory = testDirectory();
+    const store = await open(directory, clock);
     append(store, ['a'], clock.nowMs(), 1);
-    const file = join(folder, '00000001.log');
+    const file = join(directory, '00000001.log');
     rmSync(file);
     // Reading it is an error.
     mkdirSync(file);
     await appendFor(HOUR_MS, MINUTE_MS, clock, store);
-    await filesLater(folder, clock).toContain('00000003.chunks');
-    expect(filesIn(folder)).toContain('00000001.log');
+    await filesLater(directory, clock).toContain('00000003.chunks');
+    expect(filesIn(directory)).toContain('00000001.log');
   });
 
   it('skips what it does not know and keeps other files in the folder', async () => {
     const clock = new FakeClock();
-    const folder = await smallFolder(clock);
-    writeFileSync(join(folder, 'notes.txt'), 'mine');
-    writeFileSync(join(folder, '00000002.chunks'), 'not a chunk file');
-    appendFileSync(join(folder, '00000003.chunks.unfinished'), 'half');
-    const store = await open(folder, clock);
+    const directory = await smallFolder(clock);
+    writeFileSync(join(directory, 'notes.txt'), 'mine');
+    writeFileSync(join(directory, '00000002.chunks'), 'not a chunk file');
+    appendFileSync(join(directory, '00000003.chunks.unfinished'), 'half');
+    const store = await open(directory, clock);
     expect(Object.values(storedSamples(store.source)['a']!)).toEqual([1, 2, 3]);
-    expect(filesIn(folder)).toEqual(['00000001.log', '00000002.chunks', 'notes.txt']);
+    expect(filesIn(directory)).toEqual(['00000001.log', '00000002.chunks', 'notes.txt']);
   });
 });
 
@@ -324,10 +324,10 @@ describe('a store of series', () => {
 
 describe('a store of series on a full disk', () => {
   it('stores nothing and says why, and goes on when there is space', async () => {
-    const folder = testDirectory();
+    const directory = testDirectory();
     const clock = new FakeClock();
     let freeBytes = 1e9;
-    const store = await open(folder, clock, { freeBytes: () => freeBytes });
+    const store = await open(directory, clock, { freeBytes: () => freeBytes });
     append(store, ['a'], clock.nowMs(), 1);
     freeBytes = 1e6;
     expect(append(store, ['a', 'new'], clock.nowMs() + 1, 2)).toEqual({
@@ -339,25 +339,25 @@ describe('a store of series on a full disk', () => {
     expect(append(store, ['a', 'new'], clock.nowMs() + 1, 2)).toMatchObject({ ok: true });
     const expected = storedSamples(store.source);
     await store.close();
-    expect(storedSamples((await open(folder, clock)).source)).toEqual(expected);
+    expect(storedSamples((await open(directory, clock)).source)).toEqual(expected);
   });
 });
 
 describe('a store of series on a read-only disk', () => {
   it('starts with what is stored, keeps new samples in memory, and logs that once', async () => {
-    const folder = testDirectory();
+    const directory = testDirectory();
     const clock = new FakeClock();
-    const before = await open(folder, clock);
+    const before = await open(directory, clock);
     await appendFor(20 * MINUTE_MS, MINUTE_MS, clock, before);
     await before.close();
-    writeFileSync(join(folder, '00000001.chunks.unfinished'), 'x');
-    const content = () => filesIn(folder).map((name) => [name, readFileSync(join(folder, name), 'latin1')]);
+    writeFileSync(join(directory, '00000001.chunks.unfinished'), 'x');
+    const content = () => filesIn(directory).map((name) => [name, readFileSync(join(directory, name), 'latin1')]);
     const contentBefore = content();
 
     const logged: unknown[] = [];
     const log = { ...nullLog, error: (message: string, fields?: object) => void logged.push([message, fields]) };
     const refused = Object.assign(new Error('EROFS: read-only file system, symlink'), { code: 'EROFS' });
-    const store = await open(folder, clock, { log, hold: () => Promise.reject(refused) });
+    const store = await open(directory, clock, { log, lockDirectory: () => Promise.reject(refused) });
     const stored = storedSamples(store.source);
     expect(stored).toEqual(storedSamples(before.source));
     const reason = 'the disk of --storage.path is read-only: samples are not stored until a restart';
@@ -381,7 +381,7 @@ describe('a store of series with a limit', () => {
     const store = await open(testDirectory(), clock, { limits: { maxSeries: 10 } });
     append(store, [...'01234567'], clock.nowMs(), 1);
     await appendFor(HOUR_MS, MINUTE_MS, clock, store);
-    const add = () => store.seriesOf({ __name__: 'metric', series: 'new' });
+    const add = () => store.getOrCreateSeries({ __name__: 'metric', series: 'new' });
     expect(add()).toBeNull();
     await expect.poll(async () => (await appendFor(MINUTE_MS, MINUTE_MS, clock, store), add())).not.toBeNull();
     expect(Object.keys(storedSamples(store.source))).toEqual(['a', 'b']);
@@ -390,11 +390,11 @@ describe('a store of series with a limit', () => {
 
 describe('the completeness of a store', () => {
   it('lasts over short restarts, and ends with longer ones', async () => {
-    const folder = testDirectory();
+    const directory = testDirectory();
     const clock = new FakeClock();
     const firstMs = clock.nowMs();
     const restart = async (pauseMs: number): Promise<number> => {
-      const store = await open(folder, clock);
+      const store = await open(directory, clock);
       const { completeSinceMs } = store;
       await appendFor(20 * MINUTE_MS, MINUTE_MS, clock, store);
       await store.close();
@@ -409,10 +409,10 @@ describe('the completeness of a store', () => {
 
 describe('samples that need not be on disk', () => {
   it('are kept in memory while the disk is full, so that rules go on', async () => {
-    const folder = testDirectory();
+    const directory = testDirectory();
     const clock = new FakeClock();
     let freeBytes = 1e9;
-    const store = await open(folder, clock, { freeBytes: () => freeBytes });
+    const store = await open(directory, clock, { freeBytes: () => freeBytes });
     const firstMs = clock.nowMs();
     append(store, ['a'], firstMs, 1, 'own');
     freeBytes = 1e6;
@@ -426,7 +426,7 @@ describe('samples that need not be on disk', () => {
     expect(storedSamples(store.source)).toEqual(all);
     await store.close();
     const written = { a: { [firstMs]: 1, [firstMs + 2]: 3 }, new: { [firstMs + 2]: 3 } };
-    expect(storedSamples((await open(folder, clock)).source)).toEqual(written);
+    expect(storedSamples((await open(directory, clock)).source)).toEqual(written);
   });
 });
 
@@ -434,13 +434,13 @@ describe('a store of series whose clock jumps', () => {
   it.each([10 * 24, -10 * 24, 0.5, -0.5])(
     'by %d hours for ten minutes keeps its samples and takes new ones',
     async (hours) => {
-      const folder = testDirectory();
+      const directory = testDirectory();
       const clock = new FakeClock();
       let aheadMs = 0;
       const wrong: FakeClock = Object.assign(Object.create(clock) as FakeClock, {
         nowMs: () => clock.nowMs() + aheadMs,
       });
-      const store = await open(folder, wrong);
+      const store = await open(directory, wrong);
       await appendFor(HOUR_MS, MINUTE_MS, clock, store);
       // If a clock is behind for a moment, the newest samples look as if it had been ahead before.
       const keptMs = clock.nowMs() + (hours === -0.5 ? -HOUR_MS / 2 : 0);
@@ -460,7 +460,7 @@ describe('a store of series whose clock jumps', () => {
       };
       check(store.source);
       await store.close();
-      check((await open(folder, wrong)).source);
+      check((await open(directory, wrong)).source);
     },
   );
 });
@@ -470,10 +470,10 @@ describe('a store of series with own samples', () => {
     ['from its log', '00000001.log'],
     ['from a chunk file', '00000001.chunks'],
   ])('has none of a clock that was ahead by two minutes, also after a restart %s', async (_, file) => {
-    const folder = testDirectory();
+    const directory = testDirectory();
     const clock = new FakeClock();
     const wrong = new AdjustableClock(clock);
-    const store = await open(folder, clock, { clock: wrong });
+    const store = await open(directory, clock, { clock: wrong });
     const expected: Record<number, number> = {};
     const scrape = async (count: number, value: number): Promise<void> => {
       for (let n = 0; n < count; n++) {
@@ -488,9 +488,9 @@ describe('a store of series with own samples', () => {
     wrong.setBy(-2 * MINUTE_MS);
     await scrape(file.endsWith('log') ? 40 : 240, 2);
     expect(storedSamples(store.source)).toEqual({ a: expected });
-    await filesLater(folder, clock).toContain(file);
+    await filesLater(directory, clock).toContain(file);
     await store.close();
-    expect(storedSamples((await open(folder, clock)).source)).toEqual({ a: expected });
+    expect(storedSamples((await open(directory, clock)).source)).toEqual({ a: expected });
   });
 });
 
@@ -499,21 +499,21 @@ describe('a store of series that starts with a wrong clock', () => {
     ['behind', -10 * 24 * HOUR_MS],
     ['ahead', 10 * 24 * HOUR_MS],
   ])('%s has its samples when the clock is right again', async (_, aheadMs) => {
-    const folder = testDirectory();
+    const directory = testDirectory();
     const clock = new FakeClock();
-    const before = await open(folder, clock);
+    const before = await open(directory, clock);
     append(before, ['a', 'b'], clock.nowMs(), 1);
     const expected = storedSamples(before.source);
     await before.close();
 
     const wrong = new FakeClock(clock.nowMs() + aheadMs);
-    const store = await open(folder, wrong);
+    const store = await open(directory, wrong);
     append(store, ['a'], wrong.nowMs(), 2);
     await wrong.advance(5 * MINUTE_MS);
     await store.close();
 
     await clock.advance(10 * MINUTE_MS);
-    const after = await open(folder, clock);
+    const after = await open(directory, clock);
     expect(storedSamples(after.source, 0, clock.nowMs())).toEqual(expected);
     expect(append(after, ['a'], clock.nowMs(), 3)).toMatchObject({ ok: true, outcomes: new Uint8Array([0]) });
     expect(storedSamples(after.source)['a']).toEqual({ ...expected['a'], [clock.nowMs()]: 3 });
@@ -531,9 +531,9 @@ describe('the log of a store, read for forwarding', () => {
   };
 
   it('has every sample once, also when it is continued after a restart', async () => {
-    const folder = testDirectory();
+    const directory = testDirectory();
     const clock = new FakeClock();
-    const first = await open(folder, clock);
+    const first = await open(directory, clock);
     const follower = first.readFrom(first.end);
     expect(await read(follower)).toEqual([]);
     append(first, ['a', 'b'], clock.nowMs(), 1);
@@ -543,7 +543,7 @@ describe('the log of a store, read for forwarding', () => {
     const { position } = follower;
     await first.close();
 
-    const second = await open(folder, clock);
+    const second = await open(directory, clock);
     const later = second.readFrom(position);
     append(second, ['a'], clock.nowMs() + 3, 4);
     expect(await read(later)).toEqual(['c 3', 'a 4']);
@@ -562,14 +562,14 @@ describe('the log of a store, read for forwarding', () => {
   });
 
   it('continues with what is left if parts leave the window before they were read, and logs that', async () => {
-    const folder = testDirectory();
+    const directory = testDirectory();
     const clock = new FakeClock();
     const errors: unknown[] = [];
     const log = { ...nullLog, error: (...line: unknown[]) => void errors.push(line) };
-    const store = await open(folder, clock, { windowMs: 2 * HOUR_MS, log });
+    const store = await open(directory, clock, { windowMs: 2 * HOUR_MS, log });
     const follower = store.readFrom(store.end);
     await appendFor(3 * HOUR_MS, MINUTE_MS, clock, store);
-    await filesLater(folder, clock).not.toContain('00000002.log');
+    await filesLater(directory, clock).not.toContain('00000002.log');
     const found = await read(follower);
     expect(found.length).toBeLessThan(2 * 180);
     expect(found.at(-1)).toBe('b 179');
@@ -577,19 +577,19 @@ describe('the log of a store, read for forwarding', () => {
   });
 
   it('keeps full parts until they are released', async () => {
-    const folder = testDirectory();
+    const directory = testDirectory();
     const clock = new FakeClock();
-    const store = await open(folder, clock);
+    const store = await open(directory, clock);
     const follower = store.readFrom(store.end);
     await appendFor(HOUR_MS, MINUTE_MS, clock, store);
-    await filesLater(folder, clock).toContain('00000003.chunks');
-    expect(filesIn(folder)).toContain('00000001.log');
+    await filesLater(directory, clock).toContain('00000003.chunks');
+    expect(filesIn(directory)).toContain('00000001.log');
     expect(await read(follower)).toHaveLength(120);
     await appendFor(20 * MINUTE_MS, MINUTE_MS, clock, store);
-    await filesLater(folder, clock).toContain('00000004.chunks');
-    expect(filesIn(folder)).toContain('00000001.log');
+    await filesLater(directory, clock).toContain('00000004.chunks');
+    expect(filesIn(directory)).toContain('00000001.log');
     follower.release(follower.position);
-    await filesLater(folder, clock).not.toContain('00000003.log');
+    await filesLater(directory, clock).not.toContain('00000003.log');
     follower.close();
   });
 });

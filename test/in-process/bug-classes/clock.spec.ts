@@ -3,7 +3,7 @@ import type { Silence } from '@tocsin/api/silences';
 import { AdjustableClock } from '@tocsin/common/testing/adjustable-clock';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { randomRuns } from '@tocsin/common/testing/random-runs';
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { checkConfig } from '@tocsin/notifier/config/check-config';
 import { compileConfig } from '@tocsin/notifier/config/compile-config';
 import { slowlyContainsTime, ZONES } from '@tocsin/notifier/time-intervals/testing/slow-calendar';
@@ -196,7 +196,7 @@ describe('notifier after a jump in time (VM#10985, AM#2646, AM#3368)', () => {
 /** A time interval as the configuration loader compiles it. */
 function intervalOf(interval: string): TimeInterval {
   const text = configWithMuting('http://127.0.0.1:1/', interval);
-  const checked = runAtOnce(checkConfig(text, 'fallback'));
+  const checked = runToCompletion(checkConfig(text, 'fallback'));
   if (!checked.ok) throw new Error(checked.findings.map(({ message }) => message).join());
   const [found] = compileConfig(checked.file, text).timeIntervals.get('mute') ?? [];
   if (found === undefined) throw new Error('expected a time interval');

@@ -1,4 +1,4 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 import { checkConfig } from '@tocsin/notifier/config/check-config';
@@ -173,7 +173,7 @@ describe('inhibition', () => {
     const text = config('http://127.0.0.1:1/', `${RULE}, ${reverse}`);
     const scenario = { alerts: [a('x', 'critical'), a('y', 'warning')], duration: '1m' };
     expect(linesOf(await simulated(text, scenario))).toEqual([]);
-    const checked = runAtOnce(checkConfig(text, 'fallback'));
+    const checked = runToCompletion(checkConfig(text, 'fallback'));
     const codes = checked.ok ? checked.lint.map(({ code }) => code) : [];
     expect(codes).toContain('inhibit-each-other');
   });

@@ -1,7 +1,7 @@
 import { type RunningEvaluator, startEvaluator } from '@tocsin/evaluator/main';
 import type { KnownEvaluator } from '@tocsin/notifier/evaluator/evaluator.client';
 import { DEFAULT_OPTIONS } from '@tocsin/notifier/testing/default-options';
-import type { MetricsSource } from '@tocsin/promql-engine/metrics-source';
+import type { MetricsStore } from '@tocsin/promql-engine/metrics-store';
 import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import type { Started } from '../../support/started';
@@ -83,7 +83,7 @@ export class EvaluatorRun {
     return this.evaluator.get(path);
   }
 
-  private source(): MetricsSource {
+  private source(): MetricsStore {
     return {
       completeSinceMs: 0,
       retentionMs: Infinity,

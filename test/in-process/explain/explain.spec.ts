@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { Statement } from '@tocsin/api/explanation';
+import type { ExplanationSentence } from '@tocsin/api/explanation';
 import type { TimelinePage } from '@tocsin/api/timeline';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../../support/started';
@@ -15,7 +15,7 @@ const started = new Started();
 afterEach(() => started.stopAll());
 
 /** Raw errors stand below the sentence. */
-const shown = ({ sentence, errors = [] }: Statement): string =>
+const shown = ({ sentence, errors = [] }: ExplanationSentence): string =>
   [sentence, ...errors.map((error) => `\`${error}\``)].join('<br>');
 
 describe('the answer to "Why was I (not) notified?"', () => {

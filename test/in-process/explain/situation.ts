@@ -1,6 +1,6 @@
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { type ExplainedAnswer, type Explanation } from '@tocsin/api/explanation';
+import { type IntegrationSummary, type Explanation } from '@tocsin/api/explanation';
 import { UNTIL_RESOLVED } from '@tocsin/api/silences';
 import { type SinkBehaviour } from '../../support/webhook-sink';
 import { type NotifierRun } from '../support/notifier-run';
@@ -14,7 +14,7 @@ export interface Situation {
   readonly steps: readonly Step[];
   /** The time that the question is about. Default: now. */
   readonly at?: string;
-  readonly state: ExplainedAnswer['state'];
+  readonly state: IntegrationSummary['state'];
   readonly answer: string;
 }
 

@@ -1,4 +1,4 @@
-import { inputErrorLines, inputErrors } from '@tocsin/common/errors/input-errors';
+import { formatInputErrors, toInputErrors } from '@tocsin/common/errors/input-errors';
 import { buildScenario, scenarioFields } from '@tocsin/notifier/explain/simulation/scenario.schema';
 import { SimulateService } from '@tocsin/notifier/explain/simulation/simulate.service';
 import type { SimulatedNotification, Simulation } from '@tocsin/notifier/explain/simulation/simulation';
@@ -14,8 +14,8 @@ export async function simulated(config: string, written: unknown, startMs = NOON
   const parsed = z.strictObject(scenarioFields).safeParse(written);
   const built = parsed.success
     ? buildScenario(parsed.data, startMs)
-    : { ok: false as const, errors: inputErrors(parsed.error) };
-  if (!built.ok) throw new Error(inputErrorLines(built.errors));
+    : { ok: false as const, errors: toInputErrors(parsed.error) };
+  if (!built.ok) throw new Error(formatInputErrors(built.errors));
   return service.simulate(read.config, built.scenario);
 }
 

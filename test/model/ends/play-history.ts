@@ -4,7 +4,7 @@ import type { MissingDataPolicy, RuleGroup } from '@tocsin/evaluator/rules/rule-
 import { aRuleGroup } from '@tocsin/evaluator/testing/a-rule-group';
 import { anEvaluator } from '@tocsin/evaluator/testing/an-evaluator';
 import { NO_DATA } from '@tocsin/labels/alert';
-import { labelSetText } from '@tocsin/labels/label-set';
+import { formatLabelSet } from '@tocsin/labels/label-set';
 import { END_MS, type History, MINUTE_MS, START_MS } from './history';
 
 /** Typical expressions of alerts. */
@@ -66,7 +66,7 @@ async function alertsAt({ service, sender, clock }: Evaluator, group: RuleGroup,
   clock.set(atMs);
   await service.evaluate(group, atMs, NEVER);
   return sender.messages.splice(0).flatMap(({ alerts }) => {
-    return alerts.map((alert) => ({ ...alert, name: labelSetText(alert.labels) }));
+    return alerts.map((alert) => ({ ...alert, name: formatLabelSet(alert.labels) }));
   });
 }
 

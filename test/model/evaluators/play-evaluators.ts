@@ -4,7 +4,7 @@ import type { SeriesSample, SeriesWriter } from '@tocsin/evaluator/recording/ser
 import { aRuleGroup } from '@tocsin/evaluator/testing/a-rule-group';
 import type { HttpResult } from '@tocsin/http/client/http-result';
 import { isResolved } from '@tocsin/labels/alert';
-import { labelSetText } from '@tocsin/labels/label-set';
+import { formatLabelSet } from '@tocsin/labels/label-set';
 import { type Random, randomFrom } from '../../support/random';
 import { settle, withoutTurns } from '../settle';
 import { GRACE_MS, ModelEvaluator, ModelRedis, type RedisFault, type Surroundings } from './model-evaluator';
@@ -209,7 +209,7 @@ class Trace implements Surroundings {
   /** As in Prometheus, the first sample for a time counts. */
   private write({ rules }: Parameters<SeriesWriter['write']>[0]): { kind: 'accepted' } {
     for (const sample of rules.flatMap(({ samples }) => samples)) {
-      const series = labelSetText(sample.labels);
+      const series = formatLabelSet(sample.labels);
       const isNew = sample.atMs > (this.written.get(series)?.atMs ?? 0);
       if (isNew && sample.labels['__name__'] === 'ALERTS_FOR_STATE') this.written.set(series, sample);
     }

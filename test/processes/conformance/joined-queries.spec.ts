@@ -8,7 +8,7 @@ import type { RuleHealth } from '@tocsin/evaluator/state/rule-state-codec';
 import { aDatasource } from '@tocsin/evaluator/testing/a-datasource';
 import { aRuleGroup } from '@tocsin/evaluator/testing/a-rule-group';
 import { anEvaluator } from '@tocsin/evaluator/testing/an-evaluator';
-import { labelSetText } from '@tocsin/labels/label-set';
+import { formatLabelSet } from '@tocsin/labels/label-set';
 import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import { afterAll, describe, expect, it } from 'vitest';
 import { RunningProcess } from '../../support/process';
@@ -39,7 +39,7 @@ function someSeries(): WrittenSeries[] {
     ['api', 'web'].flatMap((job) =>
       ['a', 'b', 'c:9100'].map((instance) => {
         const labels = { __name__: name, job, instance };
-        const samples = source.samplesOf(labels);
+        const samples = source.getOrCreateSamples(labels);
         let value = 0;
         for (let timeMs = START_MS + 500; timeMs < END_MS; timeMs += 15_000) {
           value = name.endsWith('_total') ? value + random.integer(0, 50) : random.integer(-100, 100);
@@ -103,7 +103,7 @@ async function outcomes(url: string, groups: readonly RuleGroup[], rulesPerQuery
   await datasource.close();
   const alerts = sender.messages.flatMap(({ ruleGroupId, slotMs, alerts }) =>
     alerts.map(({ labels, annotations, startsAtMs, endsAtMs }) => {
-      return [ruleGroupId, slotMs, labelSetText(labels), labelSetText(annotations), startsAtMs, endsAtMs].join(' ');
+      return [ruleGroupId, slotMs, formatLabelSet(labels), formatLabelSet(annotations), startsAtMs, endsAtMs].join(' ');
     }),
   );
   const written = writer.written.map((line) => line.replace(/ [-\d.e+]+$/, ''));

@@ -1,4 +1,4 @@
-import { type Labels, labelSetText } from '@tocsin/labels/label-set';
+import { type Labels, formatLabelSet } from '@tocsin/labels/label-set';
 import { evaluateInstant } from '@tocsin/promql-engine/evaluate-query';
 import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import type { QueryResult } from '@tocsin/promql-engine/query-result';
@@ -31,7 +31,7 @@ const END_MS = START_MS + SAMPLES * INTERVAL_MS;
 function randomSeries(source: MemorySeries): WrittenSeries[] {
   const all: WrittenSeries[] = [];
   const add = (labels: Labels, next: () => number | null | 'stale'): void => {
-    const samples = source.samplesOf(labels);
+    const samples = source.getOrCreateSamples(labels);
     const phaseMs = random.integer(1, 14) * 1000 + 500;
     for (let at = 0; at < SAMPLES; at++) {
       const value = next();
@@ -84,11 +84,11 @@ function valuesOf(result: QueryResult): Values {
   if (!result.ok) return 'failed';
   const { value } = result;
   if (value.type === 'vector')
-    return new Map(value.labels.map((labels, at) => [labelSetText(labels), value.values[at]!]));
+    return new Map(value.labels.map((labels, at) => [formatLabelSet(labels), value.values[at]!]));
   if (value.type !== 'matrix') throw new Error(`unexpected ${value.type}`);
   return new Map(
     value.series.flatMap(({ labels, timesMs, values }) =>
-      Array.from(values, (one, at) => [`${labelSetText(labels)} @${timesMs[at]! / 1000}`, one] as const),
+      Array.from(values, (one, at) => [`${formatLabelSet(labels)} @${timesMs[at]! / 1000}`, one] as const),
     ),
   );
 }
@@ -108,8 +108,8 @@ async function ask(url: string, path: string, params: Readonly<Record<string, st
   return new Map(
     answer.data.result.flatMap(({ metric, value, values = [] }) =>
       value === undefined
-        ? values.map(([seconds, text]) => [`${labelSetText(metric)} @${seconds}`, read(text)] as const)
-        : [[labelSetText(metric), read(value[1])] as const],
+        ? values.map(([seconds, text]) => [`${formatLabelSet(metric)} @${seconds}`, read(text)] as const)
+        : [[formatLabelSet(metric), read(value[1])] as const],
     ),
   );
 }

@@ -1,4 +1,4 @@
-import { type Labels, labelSetText } from '@tocsin/labels/label-set';
+import { type Labels, formatLabelSet } from '@tocsin/labels/label-set';
 import { TestedApi } from '@tocsin/metrics/querying/testing/tested-api';
 import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -66,7 +66,7 @@ function valuesOf({ data }: Compared): ReadonlyMap<string, number> {
   return new Map(
     result.flatMap(({ metric, value, values = [] }) =>
       (value === undefined ? values : [value]).map(
-        ([at, text]) => [`${labelSetText(metric)} @${at}`, read(text)] as const,
+        ([at, text]) => [`${formatLabelSet(metric)} @${at}`, read(text)] as const,
       ),
     ),
   );

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { selectorsOf } from '@tocsin/promql/expressions';
+import { listSelectors } from '@tocsin/promql/expressions';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { printExpression } from '@tocsin/promql/print-expression';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -45,7 +45,7 @@ const rules = (parse(example('rules.yml')) as { groups: { rules: AlertingRule[] 
 function selectorTexts(expression: string): string[] {
   const parsed = parseExpression(expression);
   if (!parsed.ok) throw new Error(`${expression}: ${parsed.error}`);
-  return selectorsOf(parsed.expression).map(printExpression);
+  return listSelectors(parsed.expression).map(printExpression);
 }
 
 const alertmanagerConfig = (receiversUrl: string) => `

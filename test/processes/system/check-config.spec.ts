@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { checkConfig } from '@tocsin/notifier/config/check-config';
 import { printConfig } from '@tocsin/notifier/config/print-config';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -91,7 +91,7 @@ function amtool(...args: string[]): { status: number | null; text: string } {
 }
 
 function original(text: string): string {
-  const checked = runAtOnce(checkConfig(text, 'fallback'));
+  const checked = runToCompletion(checkConfig(text, 'fallback'));
   if (!checked.ok) throw new Error(checked.findings.map(({ message }) => message).join());
   return printConfig(checked.file, 'alertmanager');
 }
@@ -111,7 +111,7 @@ const comparable = (kind: 'good' | 'bad'): string[] => files(kind, false);
 
 /** Whether amtool reports one of Tocsin's errors. It stops at the first error. */
 function hasSameError(file: string, text: string): boolean {
-  const checked = runAtOnce(checkConfig(readFileSync(file, 'utf8'), 'fallback'));
+  const checked = runToCompletion(checkConfig(readFileSync(file, 'utf8'), 'fallback'));
   const theirs = kindOfMistake(text);
   return !checked.ok && checked.findings.some(({ message }) => theirs.includes(kindOfMistake(message)));
 }

@@ -1,6 +1,6 @@
 import { compress } from '@tocsin/common/snappy/snappy';
 import { freePort } from '@tocsin/common/testing/free-port';
-import { encodeLabels, writeRequest } from '@tocsin/remote-write/write-request';
+import { encodeLabels, encodeWriteRequest } from '@tocsin/remote-write/write-request';
 import { Gauge } from 'prom-client';
 import { afterAll, describe, expect, it } from 'vitest';
 import { RunningProcess } from '../../support/process';
@@ -106,7 +106,7 @@ describe('remote write receiver', () => {
       const samples = Array.from({ length: 1_000 }, (_, value) => {
         return { labels: encodeLabels({ __name__: 'lines', file: `${value}` }), value };
       });
-      const body = Buffer.from(compress(writeRequest(samples, atMs)));
+      const body = Buffer.from(compress(encodeWriteRequest(samples, atMs)));
       expect((await fetch(receiver.url, { method: 'POST', headers, body })).status).toBe(204);
     }
     expect(receiver.values({ __name__: 'lines', file: '999' })).toEqual([999, 999]);

@@ -3,9 +3,9 @@ import { createServer, type Server } from 'node:http';
 import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { machineClock } from '@tocsin/common/time/clock';
-import { type Labels, labelSetText } from '@tocsin/labels/label-set';
+import { type Labels, formatLabelSet } from '@tocsin/labels/label-set';
 import { ScrapeService } from '@tocsin/metrics/scraping/scrape.service';
-import { scrapeConfigsIn } from '@tocsin/metrics/scraping/testing/scrape-configs';
+import { parseScrapeConfigs } from '@tocsin/metrics/scraping/testing/scrape-configs';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
@@ -132,13 +132,13 @@ beforeAll(async () => {
   const registry = new MetricsRegistry(false);
   service = new ScrapeService({ sink, http, log: nullLog, registry, metadata: new MetricMetadata(), seed: '' });
   await started.add(service);
-  service.apply(scrapeConfigsIn(JSON.stringify({ scrape_configs: scrapeConfigs })));
+  service.apply(parseScrapeConfigs(JSON.stringify({ scrape_configs: scrapeConfigs })));
 });
 afterAll(() => started.stopAll());
 
 /** `name{label="value"} 1`; null for what depends on the moment. */
 function textOf({ __name__: name = '', ...labels }: Labels, value: number): string | null {
-  return name === 'scrape_duration_seconds' ? null : `${name}${labelSetText(labels)} ${value}`;
+  return name === 'scrape_duration_seconds' ? null : `${name}${formatLabelSet(labels)} ${value}`;
 }
 
 /** The series of a job that have not ended. */

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { labelSetText } from '@tocsin/labels/label-set';
+import { formatLabelSet } from '@tocsin/labels/label-set';
 import type { ExpositionFormat } from '@tocsin/metrics/formats/exposition-parser';
 import { parseExposition } from '@tocsin/metrics/formats/parse-exposition';
 import { afterAll, expect, it } from 'vitest';
@@ -66,7 +66,7 @@ function seriesOf({ format, text }: Page): string[] | null {
   while (reader.next()) {
     const labels = reader.labels();
     if (labels !== null)
-      series.add(labelSetText(Object.fromEntries(Object.entries(labels).filter(([, value]) => value !== ''))));
+      series.add(formatLabelSet(Object.fromEntries(Object.entries(labels).filter(([, value]) => value !== ''))));
   }
   return reader.error === null ? [...series].sort() : null;
 }
@@ -102,7 +102,7 @@ it('reads scraped pages as Prometheus does', async () => {
     const failed = new Set((await query('max_over_time(up{page!=""}[1m]) == 0')).map(({ page }) => page));
     const found = new Map<string, string[]>();
     for (const { page = '', ...labels } of await query('{page!="",__name__!~"up|scrape_.*"}')) {
-      found.set(page, [...(found.get(page) ?? []), labelSetText(labels)]);
+      found.set(page, [...(found.get(page) ?? []), formatLabelSet(labels)]);
     }
     return pages.flatMap((page, number) => {
       const ours = seriesOf(page);

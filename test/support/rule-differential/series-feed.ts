@@ -1,6 +1,6 @@
 import { compress } from '@tocsin/common/snappy/snappy';
 import { type SeriesSample } from '@tocsin/evaluator/recording/series-writer';
-import { encodeLabels, writeRequest } from '@tocsin/remote-write/write-request';
+import { encodeLabels, encodeWriteRequest } from '@tocsin/remote-write/write-request';
 import { type Random } from '../random';
 import { sleep } from '../wait-for';
 
@@ -83,7 +83,7 @@ export class SeriesFeed {
 
   private async write(samples: readonly SeriesSample[]): Promise<void> {
     const encoded = samples.map(({ labels, value }) => ({ labels: encodeLabels(labels), value }));
-    const body = compress(writeRequest(encoded, samples[0]?.atMs ?? 0));
+    const body = compress(encodeWriteRequest(encoded, samples[0]?.atMs ?? 0));
     const headers = { 'content-encoding': 'snappy', 'content-type': 'application/x-protobuf' };
     await Promise.all(
       this.urls.map(async (url) => {

@@ -1,7 +1,7 @@
 import type { Labels } from '@tocsin/api/labels';
 import { NO_DATA } from '@tocsin/labels/alert';
-import { labelSetText } from '@tocsin/labels/label-set';
-import { matcherText } from '@tocsin/labels/matchers/matcher';
+import { formatLabelSet } from '@tocsin/labels/label-set';
+import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { callNotifier, callServer } from '../client/call-api';
 import { labelsFromArguments, matchersFromArguments, parsePairs, timeFromFlag } from '../command-line/arguments';
 import type { RunCommand } from '../command-line/command';
@@ -12,7 +12,7 @@ import { formatOutput, textTable, timeText } from '../command-line/text-output';
 export const alertAdd: RunCommand = async (flags, args, console) => {
   const alert = alertFromArguments(flags, args);
   await callServer(flags, { method: 'POST', path: '/api/v2/alerts', body: [alert] });
-  console.out(`Posted the alert ${labelSetText(alert.labels)}\n`);
+  console.out(`Posted the alert ${formatLabelSet(alert.labels)}\n`);
   return 0;
 };
 
@@ -47,7 +47,7 @@ export const queryAlerts: RunCommand = async (flags, args, console) => {
   const query = new URLSearchParams();
   for (const state of STATES) query.set(state, String(isAnyChosen ? flags.isOn(state) : state === 'active'));
   if (flags.isSet('receiver')) query.set('receiver', flags.text('receiver'));
-  for (const matcher of matchersFromArguments(args)) query.append('filter', matcherText(matcher));
+  for (const matcher of matchersFromArguments(args)) query.append('filter', formatMatcher(matcher));
   const alerts = await callNotifier<ListedAlert[]>(flags, { method: 'GET', path: `/api/v2/alerts?${query}` });
   alerts.sort((a, b) => Date.parse(a.startsAt) - Date.parse(b.startsAt));
   console.out(formatOutput(flags, alerts, alertTable));

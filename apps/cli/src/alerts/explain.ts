@@ -1,7 +1,7 @@
 import type * as api from '@tocsin/api/explanation';
-import { integrationText } from '@tocsin/api/timeline';
+import { describeIntegration } from '@tocsin/api/timeline';
 import { quote } from '@tocsin/go/text/quote';
-import { type Labels, labelSetText, pickLabels } from '@tocsin/labels/label-set';
+import { type Labels, formatLabelSet, pickLabels } from '@tocsin/labels/label-set';
 import { callNotifier } from '../client/call-api';
 import { labelsFromArguments } from '../command-line/arguments';
 import type { RunCommand } from '../command-line/command';
@@ -28,9 +28,9 @@ function matchingText({ matching }: api.Explanation): string {
   const shared = Object.keys(first).filter((name) => matching.every(({ labels }) => labels[name] === first[name]));
   const alerts = matching.map(({ labels, state }) => {
     const own = Object.keys(labels).filter((name) => !shared.includes(name));
-    return `  ${state}  ${labelSetText(pickLabels(labels, own))}\n`;
+    return `  ${state}  ${formatLabelSet(pickLabels(labels, own))}\n`;
   });
-  return `Several alerts have ${labelSetText(pickLabels(first, shared))}. Add labels to choose one:\n${alerts.join('')}`;
+  return `Several alerts have ${formatLabelSet(pickLabels(first, shared))}. Add labels to choose one:\n${alerts.join('')}`;
 }
 
 /** Formats an RFC 3339 time for a sentence. */
@@ -47,7 +47,7 @@ function localizeSentences(explanation: api.Explanation): api.Explanation {
     if (typeof part === 'string') return part;
     return 'time' in part ? formatTime(part.time) : part.text;
   };
-  const localize = <Statement extends api.Statement>(statement: Statement): Statement => ({
+  const localize = <Statement extends api.ExplanationSentence>(statement: Statement): Statement => ({
     ...statement,
     sentence: statement.parts.map(formatPart).join(''),
   });
@@ -63,12 +63,12 @@ function formatExplanation({ labels, firing, answers }: api.Explanation): string
 /** Returns the alert's name followed by its other labels, such as `DiskFull{instance="db1"}`. */
 function describeAlert(labels: Labels): string {
   const { alertname, ...others } = labels;
-  if (alertname === undefined) return labelSetText(labels);
-  return Object.keys(others).length === 0 ? alertname : `${alertname}${labelSetText(others)}`;
+  if (alertname === undefined) return formatLabelSet(labels);
+  return Object.keys(others).length === 0 ? alertname : `${alertname}${formatLabelSet(others)}`;
 }
 
-function describeDelivery(answer: api.ExplainedAnswer): string {
-  const recipient = answer.integration === null ? answer.receiver : integrationText(answer.integration);
+function describeDelivery(answer: api.IntegrationSummary): string {
+  const recipient = answer.integration === null ? answer.receiver : describeIntegration(answer.integration);
   return `${recipient}: ${statementText(answer)}`;
 }
 
@@ -86,7 +86,7 @@ function formatVerboseExplanation(explanation: api.Explanation): string {
   return `${formatExplanation(explanation)}\n${lines.join('\n')}\n`;
 }
 
-function statementText({ sentence, errors = [] }: api.Statement): string {
+function statementText({ sentence, errors = [] }: api.ExplanationSentence): string {
   return [sentence, ...errors].join('\n  Error: ');
 }
 
@@ -122,7 +122,7 @@ function suppressionLines({ inhibitedBy, silencedBy }: api.Explanation, formatTi
   );
   if (inhibitedBy !== null) {
     const { rule, labels, fingerprint } = inhibitedBy;
-    lines.push(`  inhibited by ${labelSetText(labels)}  ${fingerprint} (rule ${rule})`);
+    lines.push(`  inhibited by ${formatLabelSet(labels)}  ${fingerprint} (rule ${rule})`);
   }
   return lines.length === 0 ? [] : ['', 'Suppressed', ...lines];
 }
@@ -150,5 +150,5 @@ function integrationLines(integration: api.ExplainedIntegration, formatTime: For
   if (pending !== null) lines.push(`pending since ${formatTime(pending.since)}: ${pending.reason}`);
   if (lastFailed !== null)
     lines.push(`failed at ${formatTime(lastFailed.at)}: ${lastFailed.reason} (${lastFailed.error})`);
-  return lines.map((line) => `  ${integrationText(integration.integration)}: ${line}`);
+  return lines.map((line) => `  ${describeIntegration(integration.integration)}: ${line}`);
 }

@@ -1,6 +1,6 @@
 import { STATUS_CODES } from 'node:http';
 import { isRecord, parseJson } from '@tocsin/common/json';
-import { reasonOf } from '@tocsin/common/log/log';
+import { describeError } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig, NO_PROXY_CONFIG } from '@tocsin/http/client/http-config';
@@ -102,7 +102,7 @@ async function openClient(file: string) {
   try {
     return new HttpClient(config, HTTP_OPTIONS);
   } catch (error) {
-    throw new UsageError(`--http.config.file ${file}: ${reasonOf(error)}`);
+    throw new UsageError(`--http.config.file ${file}: ${describeError(error)}`);
   }
 }
 

@@ -1,6 +1,6 @@
 import { userInfo } from 'node:os';
 import { quote } from '@tocsin/go/text/quote';
-import { type Matcher, matcherText } from '@tocsin/labels/matchers/matcher';
+import { type Matcher, formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { parseMatcher, parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { type Console, UsageError } from './command';
 import type { FlagValues } from './parse-flags';
@@ -17,7 +17,7 @@ export function labelsFromArguments(args: readonly string[]): Record<string, str
 function splitList(text: string): readonly string[] {
   if (parseMatcher(text, 'fallback').ok) return [text];
   const list = parseMatchers(text, 'fallback');
-  return list.ok && list.matchers.length > 0 ? list.matchers.map(matcherText) : [text];
+  return list.ok && list.matchers.length > 0 ? list.matchers.map(formatMatcher) : [text];
 }
 
 /** A first argument without an operator is the alertname. amtool also does that if the first argument has a syntax error,

@@ -1,5 +1,5 @@
 import { buffer } from 'node:stream/consumers';
-import { fileText } from '@tocsin/config/file-text';
+import { decodeFileText } from '@tocsin/config/file-text';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 
 /** The argument for the standard input. */
@@ -7,7 +7,7 @@ export const STANDARD_INPUT = '-';
 
 /** Reads a text file or the standard input. Throws as `readTextFile` does. */
 export async function readInput(file: string): Promise<string> {
-  return file === STANDARD_INPUT ? fileText(await buffer(process.stdin)) : readTextFile(file);
+  return file === STANDARD_INPUT ? decodeFileText(await buffer(process.stdin)) : readTextFile(file);
 }
 
 export function inputName(file: string): string {

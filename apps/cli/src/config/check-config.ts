@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { findingLines } from '@tocsin/config/yaml-document';
+import { formatFindings } from '@tocsin/config/yaml-document';
 import type { LoadedConfig } from '@tocsin/notifier/config/config.loader';
 import type { Console, RunCommand } from '../command-line/command';
 import { inputName, readInput } from '../command-line/read-input';
@@ -57,7 +57,7 @@ function printResult(file: string, resource: string, loaded: LoadedConfig, lints
   const shown = resource === '' ? `'${file}'` : `'${file}' (${resource})`;
   if (!loaded.ok) {
     console.out(`Checking ${shown}  FAILED\n\n`);
-    console.err(`${findingLines(file, loaded.findings)}\n`);
+    console.err(`${formatFindings(file, loaded.findings)}\n`);
     return;
   }
   const { config, warnings } = loaded;
@@ -72,6 +72,6 @@ function printResult(file: string, resource: string, loaded: LoadedConfig, lints
   console.out('\n');
   const lint = lints ? config.lint.map((one) => ({ ...one, message: `${one.message} (${one.code})` })) : [];
   for (const warning of [...warnings, ...lint]) {
-    console.err(`${findingLines(file, [{ ...warning, message: `warning: ${warning.message}` }])}\n`);
+    console.err(`${formatFindings(file, [{ ...warning, message: `warning: ${warning.message}` }])}\n`);
   }
 }

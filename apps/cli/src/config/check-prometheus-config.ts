@@ -1,8 +1,8 @@
 import { access } from 'node:fs/promises';
-import { fileReason } from '@tocsin/common/errors/input-errors';
-import { reasonOf } from '@tocsin/common/log/log';
+import { describeFileError } from '@tocsin/common/errors/input-errors';
+import { describeError } from '@tocsin/common/log/log';
 import { parseYaml } from '@tocsin/config/parse-yaml';
-import { findingText, type YamlPlace } from '@tocsin/config/yaml-document';
+import { formatFinding, type YamlLocation } from '@tocsin/config/yaml-document';
 import type { HttpConfig } from '@tocsin/http/client/http-config';
 import type { LintOptions } from '@tocsin/prometheus-config/lint-prometheus-config.loader';
 import type { PrometheusConfig } from '@tocsin/prometheus-config/prometheus-config';
@@ -22,7 +22,7 @@ export function isPrometheusConfig(text: string): boolean {
   const parsed = parseYaml(text);
   if (!parsed.ok) return /^(?:alerting|rule_files|scrape_configs|remote_write):/m.test(text);
   const { document } = parsed;
-  const entriesOf = ({ node, path }: YamlPlace) => (isMap(node) ? document.entries(node, path) : []);
+  const entriesOf = ({ node, path }: YamlLocation) => (isMap(node) ? document.entries(node, path) : []);
   return entriesOf(document.root).some(({ key, value }) => {
     if (key !== 'global') return new RegExp(`^(?:${KEYS})$`).test(key ?? '');
     return entriesOf(value).some((entry) => new RegExp(`^(?:${GLOBALS})$`).test(entry.key ?? ''));
@@ -53,7 +53,7 @@ export async function checkPrometheusConfig(
     console.err(`  FAILED: ${problems.join('\n')}\n\n`);
     return 'invalid';
   }
-  for (const warning of loaded.config.warnings) console.err(`  WARNING: ${findingText(file, warning)}\n`);
+  for (const warning of loaded.config.warnings) console.err(`  WARNING: ${formatFinding(file, warning)}\n`);
   for (const warning of warnings) console.err(`  WARNING: ${warning}: scrapes fail until it can be read\n`);
   if (ruleFiles.length > 0) console.out(`  SUCCESS: ${ruleFiles.length} rule files found\n`);
   console.out(` SUCCESS: ${file} is valid prometheus config file syntax\n\n`);
@@ -71,7 +71,7 @@ async function namedFiles(config: PrometheusConfig): Promise<Record<'ruleFiles' 
     try {
       for (const file of await filesOf(pattern)) ruleFiles.add(file);
     } catch (error) {
-      problems.push(reasonOf(error));
+      problems.push(describeError(error));
     }
   }
   const receivers = [...config.alertmanagers, ...config.remoteWrites];
@@ -82,7 +82,7 @@ async function namedFiles(config: PrometheusConfig): Promise<Record<'ruleFiles' 
       const isNeeded =
         !('jobName' in section) || [authorization?.credentialsFile, tls.certFile, tls.keyFile].includes(file);
       await access(file).catch((error: unknown) =>
-        (isNeeded ? problems : warnings).push(`${file}: ${fileReason(error)}`),
+        (isNeeded ? problems : warnings).push(`${file}: ${describeFileError(error)}`),
       );
     }
   }
@@ -91,7 +91,7 @@ async function namedFiles(config: PrometheusConfig): Promise<Record<'ruleFiles' 
   try {
     for (const { http } of problems.length > 0 ? [] : receivers) await new HttpClient(http, HTTP_OPTIONS).close();
   } catch (error) {
-    problems.push(reasonOf(error));
+    problems.push(describeError(error));
   }
   return { ruleFiles: [...ruleFiles], problems, warnings };
 }

@@ -1,5 +1,5 @@
-import { type Labels, labelSetText } from '@tocsin/labels/label-set';
-import type { RuleSample } from '@tocsin/promql-engine/metrics-source';
+import { type Labels, formatLabelSet } from '@tocsin/labels/label-set';
+import type { RuleSample } from '@tocsin/promql-engine/metrics-store';
 
 /** The content of `examples/demo/day.yml`, which explains it. Times are minutes before the start of the demo. */
 export interface Day {
@@ -37,7 +37,7 @@ export const DAY_MINUTES = 24 * 60;
 export function pageOf({ series, downSince = -Infinity }: Target, ago: number): string | null {
   if (ago <= downSince) return null;
   return series
-    .flatMap((one) => samplesOf(one, ago).map(([labels, value]) => `${one.name}${labelSetText(labels)} ${value}\n`))
+    .flatMap((one) => samplesOf(one, ago).map(([labels, value]) => `${one.name}${formatLabelSet(labels)} ${value}\n`))
     .join('');
 }
 

@@ -1,5 +1,5 @@
 import type { FailedNotification, FailedNotifications, RetryResult } from '@tocsin/api/receivers';
-import { labelSetText } from '@tocsin/labels/label-set';
+import { formatLabelSet } from '@tocsin/labels/label-set';
 import { type CliRequest, callNotifier } from '../client/call-api';
 import { forEachId } from '../command-line/arguments';
 import { type RunCommand, UsageError } from '../command-line/command';
@@ -47,7 +47,7 @@ export function formatFailedNotifications(failed: readonly FailedNotification[])
   const rows = failed.map(({ id, integration, groupLabels, attempts, error, givenUpAt }) => [
     id,
     integration,
-    labelSetText(groupLabels),
+    formatLabelSet(groupLabels),
     givenUpAt.replace(/\.\d+Z$/, 'Z'),
     String(attempts),
     error,

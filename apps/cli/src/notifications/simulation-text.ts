@@ -1,8 +1,8 @@
 import type { SimulatedAlert, SimulatedNotification, Simulation } from '@tocsin/api/explanation';
-import { integrationText } from '@tocsin/api/timeline';
+import { describeIntegration } from '@tocsin/api/timeline';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { NO_DATA } from '@tocsin/labels/alert';
-import { type Labels, labelSetText, labelValue } from '@tocsin/labels/label-set';
+import { type Labels, formatLabelSet, labelValue } from '@tocsin/labels/label-set';
 import { formatLocalDateTime, formatLocalOffset } from '../command-line/local-time';
 import { onOneLine, textTable } from '../command-line/text-output';
 import { eventLine } from './timeline';
@@ -38,7 +38,7 @@ export function formatSimulation(simulation: Simulation, { labelSets, showsClock
   const rows = notifications.map((notification) => {
     const { at, integration, loudness } = notification;
     const row = showsClock ? [formatLocalDateTime(Date.parse(at))] : [];
-    row.push(formatSinceStart(at, startMs), integrationText(integration));
+    row.push(formatSinceStart(at, startMs), describeIntegration(integration));
     if (hasPages) row.push(loudness === undefined ? '' : NOTIFICATION_TYPES[loudness]);
     row.push(describeContent(notification, varyingByAlertname));
     return row;
@@ -68,7 +68,7 @@ function listNotificationDetails(notification: SimulatedNotification, startMs: n
   return [
     `  ${time}  ${integration}  ${type}${status}: ${reason}`,
     `    group     ${groupKey}`,
-    ...alerts.map((alert) => `    ${alert.status.padEnd(8)}  ${labelSetText(alert.labels)}  ${alert.fingerprint}`),
+    ...alerts.map((alert) => `    ${alert.status.padEnd(8)}  ${formatLabelSet(alert.labels)}  ${alert.fingerprint}`),
   ];
 }
 
@@ -109,7 +109,7 @@ function describeState({ status, annotations }: SimulatedAlert, reason: string):
 function listAlerts(alerts: readonly SimulatedAlert[], varyingByAlertname: VaryingLabels): string {
   const labelSets = alerts.map(({ labels }) => labels);
   const items = Array.from(Map.groupBy(labelSets, getAlertname), ([alertname, sets]) => {
-    if (alertname === '') return joinFirst(sets.map(labelSetText));
+    if (alertname === '') return joinFirst(sets.map(formatLabelSet));
     const varying = varyingByAlertname.get(alertname) ?? [];
     if (varying.length === 0) return alertname;
     const values = sets.map((labels) => varying.map((name) => labelValue(labels, name) ?? `no ${name}`).join(' '));

@@ -1,4 +1,4 @@
-import { fileReason } from '@tocsin/common/errors/input-errors';
+import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { machineClock } from '@tocsin/common/time/clock';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import type { TemplateData } from '@tocsin/notifier/receivers/templates/go-template-data';
@@ -57,7 +57,7 @@ async function dataOf(flags: FlagValues, isAsAmtool: boolean): Promise<TemplateD
   }
   const { parseTemplateData } = await import('@tocsin/notifier/explain/templates/template-data.schema');
   const json = await readTextFile(file).catch((error: unknown) => {
-    throw new UsageError(`${file}: ${fileReason(error)}`);
+    throw new UsageError(`${file}: ${describeFileError(error)}`);
   });
   const parsed = parseTemplateData(json);
   if (!parsed.ok) throw new UsageError(parsed.error.replace(/^/gm, `${file}: `));

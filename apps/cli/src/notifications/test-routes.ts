@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path';
-import { reasonOf } from '@tocsin/common/log/log';
+import { describeError } from '@tocsin/common/log/log';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import { type Labels, labelSetText } from '@tocsin/labels/label-set';
+import { type Labels, formatLabelSet } from '@tocsin/labels/label-set';
 import type {
   ActualGroup,
   ActualNotification,
@@ -24,7 +24,7 @@ export const testRoutes: RunCommand = async (flags, files, console) => {
       await testFile(file, flags, console, count);
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      console.err(`${reasonOf(error)}\n`);
+      console.err(`${describeError(error)}\n`);
       unreadable++;
     }
   }
@@ -90,7 +90,7 @@ function section<Expected, Actual>(
 }
 
 function groupText({ receiver, labels, alerts }: ExpectedGroup | ActualGroup): string {
-  const groupLabels = labels === undefined ? 'any labels' : labelSetText(labels);
+  const groupLabels = labels === undefined ? 'any labels' : formatLabelSet(labels);
   return [receiver ?? 'any receiver', groupLabels, alertsText(alerts)].join('  ');
 }
 
@@ -103,5 +103,5 @@ function notificationText(notification: ExpectedNotification | ActualNotificatio
 
 function alertsText(alerts: readonly Labels[] | undefined): string {
   if (alerts === undefined) return 'any alerts';
-  return alerts.length === 0 ? 'no alerts' : alerts.map(labelSetText).join(' ');
+  return alerts.length === 0 ? 'no alerts' : alerts.map(formatLabelSet).join(' ');
 }

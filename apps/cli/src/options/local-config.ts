@@ -39,7 +39,7 @@ export function configOptions(
 /** Throws a `UsageError` with all errors of the file. */
 export async function loadLocalConfig(file: string, flags: FlagValues): Promise<NotifierConfig> {
   const { loadConfig } = await import('@tocsin/notifier/config/config.loader');
-  const { findingLines } = await import('@tocsin/config/yaml-document');
+  const { formatFindings: findingLines } = await import('@tocsin/config/yaml-document');
   const loaded = await loadConfig(file, { matcherMode: 'fallback', ...configOptions(flags) });
   if (!loaded.ok) throw new UsageError(findingLines(file, loaded.findings));
   return loaded.config;

@@ -1,7 +1,7 @@
 import type { Rule, RuleEvaluation, RuleEvaluations, RuleGroup, Rules, TriedRule } from '@tocsin/api/rules';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { seriesText } from '@tocsin/evaluator/datasource/datasource';
-import { labelSetText } from '@tocsin/labels/label-set';
+import { formatLabelSet } from '@tocsin/labels/label-set';
 import { callEvaluator } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
@@ -151,7 +151,7 @@ function alertOrSeriesLines(view: TriedRule): string[] {
     '',
     view.alerts.length === 0 ? 'No alerts' : 'Alerts',
     ...view.alerts.flatMap(({ state, labels, annotations }) => [
-      `  ${state}  ${labelSetText(labels)}`,
+      `  ${state}  ${formatLabelSet(labels)}`,
       ...Object.entries(annotations).map(([name, value]) => `    ${name}: ${value}`),
     ]),
   ];

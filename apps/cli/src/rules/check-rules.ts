@@ -1,6 +1,6 @@
-import { reasonOf } from '@tocsin/common/log/log';
-import { runAtOnce } from '@tocsin/common/time/slices';
-import { type TextInFile, textsInFile } from '@tocsin/config/manifests';
+import { describeError } from '@tocsin/common/log/log';
+import { runToCompletion } from '@tocsin/common/time/slices';
+import { type TextInFile, extractTexts } from '@tocsin/config/manifests';
 import type { Datasource } from '@tocsin/evaluator/datasource/datasource';
 import type { ExpressionLanguage } from '@tocsin/evaluator/rules/check-rule-file';
 import {
@@ -96,7 +96,7 @@ async function readStandardInput(): Promise<RuleText> {
   try {
     return { ok: true, text: await readInput(STANDARD_INPUT) };
   } catch (error) {
-    return { ok: false, error: reasonOf(error) };
+    return { ok: false, error: describeError(error) };
   }
 }
 
@@ -111,7 +111,7 @@ async function checkOne(file: string, checks: RuleChecks): Promise<CheckedFile> 
   const name = inputName(file);
   const content = file === STANDARD_INPUT ? await readStandardInput() : await readRuleText(file, HTTP_OPTIONS);
   if (!content.ok) return { outcome: 'invalid', problems: [`${name}: ${content.error}`], rules: [] };
-  const checked = runAtOnce(textsInFile(content.text, rulesInManifest)).map((text) => checkText(name, text, checks));
+  const checked = runToCompletion(extractTexts(content.text, rulesInManifest)).map((text) => checkText(name, text, checks));
   const outcomes = new Set(checked.map(({ outcome }) => outcome));
   return {
     outcome: (['invalid', 'lint errors'] as const).find((outcome) => outcomes.has(outcome)) ?? 'valid',

@@ -3,7 +3,7 @@ import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { lastEvalTime, type RuleTest, type RuleTestFile } from '@tocsin/evaluator/rule-tests/rule-test.schema';
 import { quote } from '@tocsin/go/text/quote';
-import { type Labels, labelSetText } from '@tocsin/labels/label-set';
+import { type Labels, formatLabelSet } from '@tocsin/labels/label-set';
 import type {
   ActualNotification,
   ExpectedNotification,
@@ -107,6 +107,6 @@ function alertsText({ firing, resolved }: { firing: readonly Labels[]; resolved:
   ] as const;
   return parts
     .filter(([, alerts]) => alerts.length > 0)
-    .map(([state, alerts]) => `${state} ${alerts.map(labelSetText).join(' ')}`)
+    .map(([state, alerts]) => `${state} ${alerts.map(formatLabelSet).join(' ')}`)
     .join(', ');
 }

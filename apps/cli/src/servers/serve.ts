@@ -1,4 +1,4 @@
-import { reasonOf } from '@tocsin/common/log/log';
+import { describeError } from '@tocsin/common/log/log';
 import { type Console } from '../command-line/command';
 
 export interface RunningServer {
@@ -78,7 +78,7 @@ export async function serve(
 }
 
 function reload(server: RunningServer, console: Console): void {
-  server.reload?.().catch((error: unknown) => console.err(`tocsin: error: reload: ${reasonOf(error)}\n`));
+  server.reload?.().catch((error: unknown) => console.err(`tocsin: error: reload: ${describeError(error)}\n`));
 }
 
 async function stopAll(servers: readonly RunningServer[], console: Console): Promise<number> {
@@ -87,7 +87,7 @@ async function stopAll(servers: readonly RunningServer[], console: Console): Pro
     try {
       await server.stop();
     } catch (error) {
-      console.err(`tocsin: error: ${reasonOf(error)}\n`);
+      console.err(`tocsin: error: ${describeError(error)}\n`);
       code = 1;
     }
   }

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { parseJson } from '@tocsin/common/json';
-import { reasonOf } from '@tocsin/common/log/log';
+import { describeError } from '@tocsin/common/log/log';
 import { hostPort, type TcpAddress } from '@tocsin/http/server/listen-address';
 import { resolveHost } from '@tocsin/http/server/listener.client';
 import { NO_DATA } from '@tocsin/labels/alert';
@@ -48,7 +48,7 @@ async function listen(server: ReturnType<typeof createServer>, address: TcpAddre
     await once(server, 'listening');
   } catch (error) {
     const isInUse = error instanceof Error && 'code' in error && error.code === 'EADDRINUSE';
-    const reason = isInUse ? 'the port is in use' : reasonOf(error);
+    const reason = isInUse ? 'the port is in use' : describeError(error);
     throw new UsageError(`cannot listen on ${text} for webhooks: ${reason}`);
   }
 }

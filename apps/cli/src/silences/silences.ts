@@ -1,8 +1,8 @@
 import type { PostableSilence, SavedSilence, Silence } from '@tocsin/api/silences';
-import { fileReason } from '@tocsin/common/errors/input-errors';
+import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { isRecord, parseJson } from '@tocsin/common/json';
 import { matcherFromApi, matcherToApi } from '@tocsin/labels/matchers/api-matcher';
-import { matcherText } from '@tocsin/labels/matchers/matcher';
+import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { callNotifier, callServer } from '../client/call-api';
 import { forEachId, matchersFromArguments, parsePairs, timeFromFlag, userName } from '../command-line/arguments';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
@@ -45,7 +45,7 @@ export function silenceFromArguments(
 /** Source: `amtool silence query`. */
 export const querySilences: RunCommand = async (flags, args, console) => {
   const query = new URLSearchParams(
-    matchersFromArguments(args).map((matcher): [string, string] => ['filter', matcherText(matcher)]),
+    matchersFromArguments(args).map((matcher): [string, string] => ['filter', formatMatcher(matcher)]),
   );
   for (const state of flags.isOn('expired') ? ['active', 'pending'] : ['expired']) query.set(state, 'false');
   const silences = await callNotifier<Silence[]>(flags, { method: 'GET', path: `/api/v2/silences?${query}` });
@@ -153,7 +153,7 @@ export const importSilences: RunCommand = async (flags, files, console) => {
 
 async function silencesIn(file: string): Promise<readonly Silence[]> {
   const text = await readInput(file).catch((error: unknown) => {
-    throw new UsageError(`cannot read ${file}: ${fileReason(error)}`);
+    throw new UsageError(`cannot read ${file}: ${describeFileError(error)}`);
   });
   const silences = parseJson(text);
   if (Array.isArray(silences) && silences.every(hasId)) return silences;
@@ -177,7 +177,7 @@ function silenceTable(silences: readonly Silence[]): string {
   const header = ['ID', 'Matchers', 'Ends At', 'Created By', 'Comment', 'Login'];
   const rows = silences.map(({ id, matchers, endsAt, createdBy, comment, login = '' }) => [
     id,
-    matchers.map((matcher) => matcherText(matcherFromApi(matcher))).join(' '),
+    matchers.map((matcher) => formatMatcher(matcherFromApi(matcher))).join(' '),
     timeText(endsAt),
     createdBy,
     comment,

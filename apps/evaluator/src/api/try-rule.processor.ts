@@ -3,7 +3,7 @@ import type { CallMain } from '@tocsin/common/worker/channel.client';
 import { serveTasks } from '@tocsin/common/worker/serve.processor';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { formatRfc3339Nano } from '@tocsin/go/time/rfc3339';
-import { histogramText, type NativeHistogram } from '@tocsin/promql/native-histogram';
+import { formatHistogram, type NativeHistogram } from '@tocsin/promql/native-histogram';
 import type { DatasourceResult } from '../datasource/datasource';
 import { trialEvaluator } from '../evaluation/evaluate-rule.service';
 import type { EvaluatedRule } from '../evaluation/evaluation';
@@ -86,5 +86,5 @@ function triedRuleView(rule: Rule, result: DatasourceResult, outcome: EvaluatedR
 }
 
 function valueText(value: number | NativeHistogram): string {
-  return typeof value === 'number' ? formatFloat(value, 'e', -1) : histogramText(value);
+  return typeof value === 'number' ? formatFloat(value, 'e', -1) : formatHistogram(value);
 }

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { Log } from '@tocsin/common/log/log';
 import { HttpClientOptions } from '@tocsin/http/client/http-client.client';
-import { alertmanagerAt } from '@tocsin/prometheus-config/discovery/discovered-endpoints';
+import { createAlertmanagerConfig } from '@tocsin/prometheus-config/discovery/discovered-endpoints';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 import { withRemoteWriteUrls } from '@tocsin/prometheus-config/remote-write.schema';
 import { DatasourceChoice } from '../datasource/open-datasource.client';
@@ -69,7 +69,7 @@ export class ConfigLoader {
       ...this.options,
       http: this.http,
       files: this.ruleFiles,
-      alertmanagers: this.options.notifierUrls.map((url) => alertmanagerAt(url)),
+      alertmanagers: this.options.notifierUrls.map((url) => createAlertmanagerConfig(url)),
       scraping: metricsSource ? 'scrapes' : 'does not scrape',
       lookbackMs: metricsSource?.lookbackMs ?? Infinity,
       lateMs: metricsSource?.lateMs ?? Infinity,

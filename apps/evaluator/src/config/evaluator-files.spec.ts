@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { machineClock } from '@tocsin/common/time/clock';
-import { alertmanagerAt } from '@tocsin/prometheus-config/discovery/discovered-endpoints';
+import { createAlertmanagerConfig } from '@tocsin/prometheus-config/discovery/discovered-endpoints';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type FileOptions, loadEvaluatorFiles } from './evaluator-files.loader';
 
@@ -33,7 +33,7 @@ function load(options: Partial<FileOptions>) {
   });
 }
 
-const flagged = alertmanagerAt('http://flag');
+const flagged = createAlertmanagerConfig('http://flag');
 
 describe('loadEvaluatorFiles', () => {
   it('works without a configuration file', async () => {

@@ -1,5 +1,5 @@
 import { evaluateInstant } from '@tocsin/promql-engine/evaluate-query';
-import type { MetricsSource } from '@tocsin/promql-engine/metrics-source';
+import type { MetricsStore } from '@tocsin/promql-engine/metrics-store';
 import { minutely } from '@tocsin/promql-engine/testing/evaluate-text';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { describe, expect, it } from 'vitest';
@@ -17,7 +17,7 @@ function parsed(text: string) {
 
 const SETTINGS = { lookbackMs: 300_000, scrapeFailures: async () => [] };
 
-const source: Pick<MetricsSource, 'queryAll' | 'lookbackMs' | 'scrapeFailures'> = {
+const source: Pick<MetricsStore, 'queryAll' | 'lookbackMs' | 'scrapeFailures'> = {
   ...SETTINGS,
   queryAll: async (expressions, atMs) => {
     evaluated.push([...expressions]);

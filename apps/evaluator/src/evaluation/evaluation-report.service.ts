@@ -1,5 +1,5 @@
 import { getOrAdd } from '@tocsin/common/collections';
-import { type Log, onReasonChange, type RepeatedFailure } from '@tocsin/common/log/log';
+import { type Log, createFailureLog, type FailureLog } from '@tocsin/common/log/log';
 import { logFields, type Rule, type RuleGroup } from '../rules/rule-group';
 import type { GroupSummary, RuleHealth } from '../state/rule-state-codec';
 import { NO_REMOTE_WRITE } from './evaluate-rule.service';
@@ -8,17 +8,17 @@ import type { EvaluationHistory } from './evaluation-history';
 
 /** Adds evaluations to the history, and logs failures when they start, change or end. */
 export class EvaluationReportService {
-  private readonly evaluationFailures = new Map<string, RepeatedFailure>();
-  private readonly saveFailures = new Map<string, RepeatedFailure>();
+  private readonly evaluationFailures = new Map<string, FailureLog>();
+  private readonly saveFailures = new Map<string, FailureLog>();
   /** The last logged error of each rule. */
   private readonly templateFailures = new WeakMap<Rule, string>();
-  private readonly remoteWriteMissing: RepeatedFailure;
+  private readonly remoteWriteMissing: FailureLog;
 
   constructor(
     private readonly history: EvaluationHistory,
     private readonly log: Log,
   ) {
-    this.remoteWriteMissing = onReasonChange(log);
+    this.remoteWriteMissing = createFailureLog(log);
   }
 
   evaluated(
@@ -73,8 +73,8 @@ export class EvaluationReportService {
     this.log.warn('Expanding alert template failed', { ...logFields(group), rule: rule.name, err: error });
   }
 
-  private failureOf(failures: Map<string, RepeatedFailure>, group: RuleGroup): RepeatedFailure {
-    return getOrAdd(failures, group.id, () => onReasonChange(this.log));
+  private failureOf(failures: Map<string, FailureLog>, group: RuleGroup): FailureLog {
+    return getOrAdd(failures, group.id, () => createFailureLog(this.log));
   }
 }
 

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import { reasonOf } from '@tocsin/common/log/log';
+import { describeError } from '@tocsin/common/log/log';
 import type { Clock, Timer } from '@tocsin/common/time/clock';
-import { labelSetText } from '@tocsin/labels/label-set';
+import { formatLabelSet } from '@tocsin/labels/label-set';
 import type { SampleValue } from '@tocsin/remote-write/write-request';
 import type { RuleSeries, SeriesWriter } from '../recording/series-writer';
 import type { GroupEvaluation } from './evaluation';
@@ -56,7 +56,7 @@ export class GroupSeriesWriter {
   private findDuplicates({ ruleId, samples }: RuleSeries): void {
     for (const { labels, value } of samples) {
       if (value === 'stale') continue;
-      const series = labelSetText(labels);
+      const series = formatLabelSet(labels);
       const first = this.firstValues.get(series);
       if (first === undefined) this.firstValues.set(series, value);
       else if (!isDeepStrictEqual(first, value)) this.problems.set(ruleId, DUPLICATE);
@@ -83,7 +83,7 @@ export class GroupSeriesWriter {
       // An unexpected error must not prevent alerts. Writing rule by rule finds the rule that causes it.
       const [first, ...others] = rules;
       if (others.length > 0) for (const rule of rules) await this.write([rule], mode);
-      else if (first !== undefined) this.problems.set(first.ruleId, `unexpected failure: ${reasonOf(error)}`);
+      else if (first !== undefined) this.problems.set(first.ruleId, `unexpected failure: ${describeError(error)}`);
     }
   }
 }

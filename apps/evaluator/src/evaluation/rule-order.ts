@@ -1,4 +1,4 @@
-import { labelSetText } from '@tocsin/labels/label-set';
+import { formatLabelSet } from '@tocsin/labels/label-set';
 import type { VectorSelector } from '@tocsin/promql/ast';
 import { ALERT_SERIES, type Rule } from '../rules/rule-group';
 
@@ -26,7 +26,7 @@ export function orderRules(rules: readonly Rule[]): RuleOrder {
     return rules.slice(0, at).flatMap((earlier, place) => (mayRead(rule, earlier) ? [place] : []));
   });
   const read = new Set(after.flat());
-  const identities = rules.map(({ kind, name, labels }) => `${kind} ${name}${labelSetText(labels)}`);
+  const identities = rules.map(({ kind, name, labels }) => `${kind} ${name}${formatLabelSet(labels)}`);
   const [seen, repeated] = [new Set<string>(), new Set<string>()];
   for (const identity of identities) (seen.has(identity) ? repeated : seen).add(identity);
   return {

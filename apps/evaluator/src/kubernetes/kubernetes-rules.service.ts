@@ -1,4 +1,4 @@
-import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import { type Log, createFailureLog } from '@tocsin/common/log/log';
 import { type Clock, sleep, type Timer } from '@tocsin/common/time/clock';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import type { KubernetesOptions } from './kubernetes-options';
@@ -112,7 +112,7 @@ export class KubernetesRulesService {
 
   private watchOf(path: string, labelSelector: string): ResourceWatch {
     const { clock, log, pauseMs } = this.parts;
-    const failure = onReasonChange(log);
+    const failure = createFailureLog(log);
     return new ResourceWatch({
       http: this.client,
       clock,

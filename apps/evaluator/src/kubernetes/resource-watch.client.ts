@@ -1,7 +1,7 @@
 import type { Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { parseJson } from '@tocsin/common/json';
-import { reasonOf } from '@tocsin/common/log/log';
+import { describeError } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import type { HttpClient } from '@tocsin/http/client/http-client.client';
 import { type ApiStatus, readResourceEvent, readResourceList, type Resource, resourceKey } from './resource-event';
@@ -141,7 +141,7 @@ export class ResourceWatch {
       }
       return { kind: 'ended' };
     } catch (error) {
-      return this.stopping.signal.aborted ? { kind: 'ended' } : { kind: 'failed', reason: reasonOf(error) };
+      return this.stopping.signal.aborted ? { kind: 'ended' } : { kind: 'failed', reason: describeError(error) };
     }
   }
 

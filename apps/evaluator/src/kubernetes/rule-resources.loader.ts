@@ -1,5 +1,5 @@
 import { runInSlices } from '@tocsin/common/time/slices';
-import { messageOf, type YamlFinding } from '@tocsin/config/yaml-document';
+import { formatFindingMessage, type YamlFinding } from '@tocsin/config/yaml-document';
 import { ParsedRuleFiles, type RuleParseOptions } from '../rules/parse-rule-files';
 import type { RuleGroup } from '../rules/rule-group';
 import type { RuleTexts, ValidRulesService } from '../rules/valid-rules.service';
@@ -79,5 +79,5 @@ export class RuleResources {
 
 /** Without positions: the text is not that of a file. */
 function textsOf(name: string, findings: readonly YamlFinding[]): readonly string[] {
-  return findings.map((finding) => `${name}: ${messageOf(finding)}`);
+  return findings.map((finding) => `${name}: ${formatFindingMessage(finding)}`);
 }

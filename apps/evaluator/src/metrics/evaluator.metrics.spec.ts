@@ -1,5 +1,5 @@
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { toMetricDocRow, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { aRuleGroup } from '../testing/a-rule-group';
 import { EvaluatorMetrics, evaluatorMetrics, groupLabel } from './evaluator.metrics';
@@ -25,7 +25,7 @@ async function scrape(): Promise<Record<string, number>> {
 
 describe('evaluator metrics', () => {
   it('are documented in docs/reference/metrics.md', () => {
-    expect(documentedMetrics('Evaluator')).toEqual(Object.values(evaluatorMetrics).map(documentedAs));
+    expect(documentedMetrics('Evaluator')).toEqual(Object.values(evaluatorMetrics).map(toMetricDocRow));
   });
 });
 

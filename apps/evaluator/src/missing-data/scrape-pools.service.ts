@@ -1,6 +1,6 @@
-import { type Log, loggedAttempts } from '@tocsin/common/log/log';
+import { type Log, createLoggedAttempt } from '@tocsin/common/log/log';
 import { type Clock, resultWithin } from '@tocsin/common/time/clock';
-import { Repeated } from '@tocsin/common/time/repeated';
+import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import type { StoredMap } from '@tocsin/state/values/stored-map.store';
 import type { ScrapePoolsApi } from '../datasource/scrape-pools.client';
@@ -56,13 +56,13 @@ export class ScrapePoolsService implements RemovedJobs {
   private lastRead: { readonly atMs: number; readonly isUnsupported: boolean } | null = null;
   private reading: Promise<void> | null = null;
   private readonly stopping = new AbortController();
-  private readonly polling: Repeated;
+  private readonly polling: PeriodicTask;
   private readonly attempt;
 
   constructor(private readonly parts: ScrapePoolsParts) {
     const { clock, log } = parts;
-    this.polling = new Repeated({ clock, delayMs: () => READ_INTERVAL_MS, round: () => this.refresh() });
-    this.attempt = loggedAttempts(
+    this.polling = new PeriodicTask({ clock, delayMs: () => READ_INTERVAL_MS, round: () => this.refresh() });
+    this.attempt = createLoggedAttempt(
       log,
       'Cannot load or save the scrape pools of the datasource; a removed job may be reported as having no data',
       'The scrape pools of the datasource can be loaded and saved again',

@@ -1,6 +1,6 @@
-import { type Log, loggedAttempts, onReasonChange } from '@tocsin/common/log/log';
+import { type Log, createLoggedAttempt, createFailureLog } from '@tocsin/common/log/log';
 import { type Clock, resultWithin } from '@tocsin/common/time/clock';
-import { Repeated } from '@tocsin/common/time/repeated';
+import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
 import { type DueQueue, LEASE_MS } from '@tocsin/state/due-queue/due-queue';
@@ -48,7 +48,7 @@ export class SwitchedGroups implements GroupStores {
   /** The groups that are evaluated in memory, with the time of their first evaluation there; null: none yet. */
   private readonly outageModeFromMs = new Map<string, number | null>();
   private copied: readonly string[] = [];
-  private readonly copies: Repeated;
+  private readonly copies: PeriodicTask;
   private readonly copyFailure;
   /** If it fails, the group is evaluated in memory once more. */
   private readonly tryToReturn;
@@ -60,9 +60,9 @@ export class SwitchedGroups implements GroupStores {
       evaluations: new DiskDueQueue({ queue: 'evaluations', store, clock }),
       states: new DiskRuleStateStore(store, clock),
     };
-    this.copies = new Repeated({ clock, delayMs: () => COPY_INTERVAL_MS, round: () => this.copyAll() });
-    this.copyFailure = onReasonChange(log);
-    this.tryToReturn = loggedAttempts(
+    this.copies = new PeriodicTask({ clock, delayMs: () => COPY_INTERVAL_MS, round: () => this.copyAll() });
+    this.copyFailure = createFailureLog(log);
+    this.tryToReturn = createLoggedAttempt(
       log,
       'Merging the state of a rule group into Redis failed',
       'States of rule groups are merged into Redis again',

@@ -1,9 +1,9 @@
-import type { MetricsSource, RuleSample } from '@tocsin/promql-engine/metrics-source';
+import type { MetricsStore, RuleSample } from '@tocsin/promql-engine/metrics-store';
 import { reasonForAll, type SeriesBatch, type SeriesWriter, type WriteResult } from './series-writer';
 
 /** Writes series to the built-in metrics source, where they can be queried when `write` resolves. */
 export class BuiltInSeriesWriter implements SeriesWriter {
-  constructor(private readonly source: Pick<MetricsSource, 'write'>) {}
+  constructor(private readonly source: Pick<MetricsStore, 'write'>) {}
 
   async write(batch: SeriesBatch): Promise<WriteResult> {
     const samples = batch.rules.flatMap((rule) => rule.samples.filter(isNumber));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { RuleSample } from '@tocsin/promql-engine/metrics-source';
+import type { RuleSample } from '@tocsin/promql-engine/metrics-store';
 import { BuiltInSeriesWriter } from './built-in-series-writer.client';
 import type { SeriesSample } from './series-writer';
 

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { setNewest } from '@tocsin/common/collections';
-import { type Log, reasonOf } from '@tocsin/common/log/log';
+import { type Log, describeError } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
@@ -59,7 +59,7 @@ export class RemoteSeriesWriter implements SeriesWriter {
         positions.push(position);
       }
     } catch (error) {
-      return { kind: 'failed', reasons: reasonForAll(batch, `series could not be queued: ${reasonOf(error)}`) };
+      return { kind: 'failed', reasons: reasonForAll(batch, `series could not be queued: ${describeError(error)}`) };
     }
     if (mode === 'queued') return { kind: 'accepted' };
     const waits = additions.map((addition, at) => this.untilSent(addition, positions[at] ?? 0, signal));

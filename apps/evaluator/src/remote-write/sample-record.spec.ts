@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { decodeRecord, encodedSeries, encodeRecord, type SeriesOfRule } from './sample-record';
-import { encodeLabels, writeRequest } from '@tocsin/remote-write/write-request';
+import { encodeLabels, encodeWriteRequest } from '@tocsin/remote-write/write-request';
 
 describe('sample records', () => {
   it('encodes and decodes every byte', () => {
@@ -18,7 +18,7 @@ describe('sample records', () => {
     ['one rule, as older versions wrote it', 'a', ['a', 'a', 'a']],
   ])('assigns series to their rules in a record of %s', (_, rules, seriesPerRule) => {
     const labels = encodeLabels({ __name__: 'x' });
-    const request = writeRequest(
+    const request = encodeWriteRequest(
       [1, 2, 3].map((value) => ({ labels, value })),
       5,
     );

@@ -1,6 +1,6 @@
 import type { Labels } from '@tocsin/labels/label-set';
 import type { EncodedSeries } from '@tocsin/remote-write/remote-write-target.service';
-import { type EncodedSample, seriesOf, writeRequest } from '@tocsin/remote-write/write-request';
+import { type EncodedSample, splitSeries, encodeWriteRequest } from '@tocsin/remote-write/write-request';
 import type { SeriesBatch } from '../recording/series-writer';
 import type { Addition } from './sample-queue';
 
@@ -9,7 +9,7 @@ export interface SampleRecord {
   readonly atMs: number;
   /** Which rule each series of the request is from. */
   readonly seriesPerRule: readonly SeriesOfRule[];
-  /** See `writeRequest`. */
+  /** See `encodeWriteRequest`. */
   readonly request: Uint8Array;
 }
 
@@ -43,7 +43,7 @@ export function decodeRecord(text: string): SampleRecord {
 export function encodedSeries({ atMs, seriesPerRule, request }: SampleRecord): EncodedSeriesOfRule[] {
   let rule = 0;
   let before = 0;
-  return seriesOf(request).map((bytes, at) => {
+  return splitSeries(request).map((bytes, at) => {
     while (at - before >= (seriesPerRule[rule]?.[1] ?? Infinity)) before += seriesPerRule[rule++]![1];
     return { ruleId: seriesPerRule[rule]?.[0] ?? '', bytes, atMs };
   });
@@ -54,7 +54,7 @@ export interface SeriesEncoder {
   readonly id: string;
   readonly maxSamplesPerSend: number;
   /** See `encodeLabels`; null if relabelling drops the series. */
-  encoded(labels: Labels): Uint8Array | null;
+  encodeSeriesLabels(labels: Labels): Uint8Array | null;
 }
 
 interface SampleOfRule extends EncodedSample {
@@ -72,7 +72,7 @@ export function samplesToQueue(
   let dropped = 0;
   for (const { ruleId, samples } of rules) {
     for (const { labels, value, atMs } of samples) {
-      const encoded = target.encoded(labels);
+      const encoded = target.encodeSeriesLabels(labels);
       if (encoded === null) dropped++;
       else sent.push({ ruleId, labels: encoded, value, atMs });
     }
@@ -81,7 +81,7 @@ export function samplesToQueue(
   for (const [atMs, all] of [...Map.groupBy(sent, ({ atMs }) => atMs)].sort(([a], [b]) => a - b)) {
     for (let from = 0; from < all.length; from += target.maxSamplesPerSend) {
       const part = all.slice(from, from + target.maxSamplesPerSend);
-      const text = encodeRecord({ atMs, seriesPerRule: seriesPerRuleOf(part), request: writeRequest(part, atMs) });
+      const text = encodeRecord({ atMs, seriesPerRule: seriesPerRuleOf(part), request: encodeWriteRequest(part, atMs) });
       additions.push({ remote: target.id, groupId, text, samples: part.length });
     }
   }

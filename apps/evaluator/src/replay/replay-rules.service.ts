@@ -6,7 +6,7 @@ import type { Labels } from '@tocsin/labels/label-set';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 import { RemoteWriteTarget } from '@tocsin/remote-write/remote-write-target.service';
 import { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
-import { writeRequest } from '@tocsin/remote-write/write-request';
+import { encodeWriteRequest } from '@tocsin/remote-write/write-request';
 import { seriesText } from '../datasource/datasource';
 import { type DatasourceOptions, DatasourceServers } from '../datasource/datasource-servers.client';
 import { PrometheusClient } from '../datasource/prometheus.client';
@@ -146,8 +146,8 @@ export class ReplayRulesService {
     this.samples += samples.length;
     for (const target of this.targets) {
       const encoded = samples.flatMap(({ labels, value, atMs }) => {
-        const sent = target.encoded(labels);
-        return sent === null ? [] : [{ bytes: writeRequest([{ labels: sent, value }], atMs), atMs }];
+        const sent = target.encodeSeriesLabels(labels);
+        return sent === null ? [] : [{ bytes: encodeWriteRequest([{ labels: sent, value }], atMs), atMs }];
       });
       let firstReason = '';
       for (let from = 0; from < encoded.length && !signal.aborted; from += target.maxSamplesPerSend) {

@@ -1,6 +1,6 @@
 import { machineClock } from '@tocsin/common/time/clock';
 import { HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
-import { remoteWriteTo } from '@tocsin/prometheus-config/remote-write.schema';
+import { createRemoteWriteConfig } from '@tocsin/prometheus-config/remote-write.schema';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { RuleGroup } from '../rules/rule-group';
 import { aDatasource } from '../testing/a-datasource';
@@ -148,7 +148,7 @@ describe('ReplayRulesService', () => {
 
   it('writes recorded samples', async () => {
     const group = aRuleGroup({ rules: [{ record: 'job:up', alert: '', expr: 'up' }] });
-    const { samples, failures } = await replay(group, { remotes: [remoteWriteTo(`${peer.origin()}/write`)] });
+    const { samples, failures } = await replay(group, { remotes: [createRemoteWriteConfig(`${peer.origin()}/write`)] });
     expect({ samples, failures, writes }).toEqual({ samples: 10, failures: [], writes: 3 });
   });
 });

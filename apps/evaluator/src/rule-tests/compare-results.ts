@@ -1,6 +1,6 @@
 import { quote } from '@tocsin/go/text/quote';
 import { compareSeriesLabels, type Labels, labelSetsEqual } from '@tocsin/labels/label-set';
-import { numberOfSample } from '@tocsin/promql/native-histogram';
+import { toSampleNumber } from '@tocsin/promql/native-histogram';
 import { parseMetric } from '@tocsin/promql/parse-series';
 import type { Sample } from '../datasource/datasource';
 import type { AlertTexts, ExpressionTest } from './rule-test.schema';
@@ -118,7 +118,7 @@ export function compareSamples(
     if (histogram !== '') return `labels ${quote(text)}: native histograms are not supported`;
     expected.push({ labels: metric.labels, value });
   }
-  const actual = samples.map(({ labels, value }) => ({ labels, value: numberOfSample(value) }));
+  const actual = samples.map(({ labels, value }) => ({ labels, value: toSampleNumber(value) }));
   for (const list of [expected, actual]) list.sort((a, b) => compareSeriesLabels(a.labels, b.labels));
   const isSame =
     expected.length === actual.length &&

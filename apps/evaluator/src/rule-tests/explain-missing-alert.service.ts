@@ -1,7 +1,7 @@
 import type { Labels } from '@tocsin/labels/label-set';
 import type { Expression } from '@tocsin/promql/ast';
-import { isComparison, isSetOperator, valueTypeOf } from '@tocsin/promql/expressions';
-import { numberOfSample } from '@tocsin/promql/native-histogram';
+import { isComparison, isSetOperator, getValueType } from '@tocsin/promql/expressions';
+import { toSampleNumber } from '@tocsin/promql/native-histogram';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { printExpression } from '@tocsin/promql/print-expression';
 import type { Datasource } from '../datasource/datasource';
@@ -67,7 +67,7 @@ async function historyOf(
     for (const { labels, value } of result.kind === 'vector' ? result.samples : []) {
       const key = labelsKey(labels);
       const one = series.get(key) ?? { labels, values: times.map(() => null) };
-      one.values[at] = numberOfSample(value);
+      one.values[at] = toSampleNumber(value);
       series.set(key, one);
     }
   }
@@ -90,5 +90,5 @@ export function conditionsOf(expression: Expression): Condition[] {
   const { operator, left, right } = expression;
   if (isSetOperator(operator)) return [...conditionsOf(left), ...conditionsOf(right)];
   if (!isComparison(operator)) return [{ text, compared: expression }];
-  return [{ text, compared: valueTypeOf(left) === 'scalar' ? right : left }];
+  return [{ text, compared: getValueType(left) === 'scalar' ? right : left }];
 }

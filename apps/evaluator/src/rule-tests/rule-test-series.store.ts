@@ -1,6 +1,6 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { formatFloat } from '@tocsin/go/number/format-float';
-import { labelSetText } from '@tocsin/labels/label-set';
+import { formatLabelSet } from '@tocsin/labels/label-set';
 import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { sortByLabels } from '@tocsin/promql-engine/vectors/series-labels';
@@ -28,9 +28,9 @@ export class RuleTestSeries implements SeriesWriter {
     private readonly startMs: number,
     private readonly intervalMs: number,
   ) {
-    const bySeries = new Map(inputs.map((input) => [labelSetText(input.labels), input]));
+    const bySeries = new Map(inputs.map((input) => [formatLabelSet(input.labels), input]));
     this.inputs = Array.from(bySeries.values(), ({ labels, values }) => {
-      return { samples: this.all.samplesOf(labels), values, next: 0 };
+      return { samples: this.all.getOrCreateSamples(labels), values, next: 0 };
     });
   }
 
@@ -49,7 +49,7 @@ export class RuleTestSeries implements SeriesWriter {
   async write({ rules }: SeriesBatch): Promise<WriteResult> {
     for (const { ruleId, samples } of rules) {
       for (const { labels, value, atMs } of samples) {
-        const reason = append(this.all.samplesOf(labels), atMs, value as number | 'stale');
+        const reason = append(this.all.getOrCreateSamples(labels), atMs, value as number | 'stale');
         // Another rule may write the same series, so a stale marker can come too late. Source: Prometheus.
         if (reason !== null && value !== 'stale') this.refused.set(ruleId, reason);
       }
@@ -77,7 +77,7 @@ function append(samples: SampleColumns, timeMs: number, value: number | 'stale')
 /** All series with their samples, in the form of Prometheus' range vectors. */
 export function allSeriesText(series: MemorySeries): string {
   const numbers = [...series.select([])].map((number) => ({ number, labels: series.labels(number) }));
-  return runAtOnce(sortByLabels(numbers))
+  return runToCompletion(sortByLabels(numbers))
     .map(({ number, labels }) => {
       const samples = new SampleColumns();
       series.read(number, -Infinity, Infinity, samples);

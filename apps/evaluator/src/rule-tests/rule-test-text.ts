@@ -3,7 +3,7 @@ import { formatFloat } from '@tocsin/go/number/format-float';
 import { quote } from '@tocsin/go/text/quote';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { formatDurationMs } from '@tocsin/go/time/duration';
-import { type Labels, labelSetText, labelsOf, NO_LABELS, sortedNames } from '@tocsin/labels/label-set';
+import { type Labels, formatLabelSet, createLabels, NO_LABELS, sortedNames } from '@tocsin/labels/label-set';
 import { seriesText } from '../datasource/datasource';
 import type {
   AlertPair,
@@ -58,14 +58,14 @@ function indented(text: string): string {
 function alertsText(alerts: readonly AlertTexts[]): string {
   if (alerts.length === 0) return '[]';
   const entries = alerts.map(({ labels, annotations }, at) => {
-    return `\n${at}:\n  Labels:${labelSetText(labels)}\n  Annotations:${labelSetText(annotations)}`;
+    return `\n${at}:\n  Labels:${formatLabelSet(labels)}\n  Annotations:${formatLabelSet(annotations)}`;
   });
   return `[${entries.join(',')}\n]`;
 }
 
 function samplesText(samples: readonly ComparedSample[]): string {
   if (samples.length === 0) return 'nil';
-  return samples.map(({ labels, value }) => `${labelSetText(labels)} ${formatFloat(value, 'E', -1)}`).join(', ');
+  return samples.map(({ labels, value }) => `${formatLabelSet(labels)} ${formatFloat(value, 'E', -1)}`).join(', ');
 }
 
 /** Rows of a table: what, expected, actual. */
@@ -121,7 +121,7 @@ function sampleTable({ expected, actual }: SampleDifference): string[] {
 
 /** Without `alertname`, which is known. */
 function alertText(labels: Labels): string {
-  return labelSetText(labelsOf(Object.entries(labels).filter(([name]) => name !== 'alertname')));
+  return formatLabelSet(createLabels(Object.entries(labels).filter(([name]) => name !== 'alertname')));
 }
 
 function reasonLines({ alert, pending, timesMs, conditions }: MissingAlertReason): string[] {

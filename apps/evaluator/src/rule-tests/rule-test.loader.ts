@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join } from 'node:path';
-import { fileReason } from '@tocsin/common/errors/input-errors';
+import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { isBadPattern } from '@tocsin/config/file-pattern';
-import { filesMatching } from '@tocsin/config/file-pattern.loader';
+import { globFiles } from '@tocsin/config/file-pattern.loader';
 import type { LoadedRules } from '../rules/parse-rule-files';
 import { RuleFiles, type RuleLoadOptions } from '../rules/rule-files.service';
 import type { RuleGroup } from '../rules/rule-group';
@@ -25,7 +25,7 @@ export async function loadRuleTests(path: string): Promise<LoadedRuleTests> {
   try {
     text = await readFile(path, 'utf8');
   } catch (error) {
-    return { ok: false, error: `open ${path}: ${fileReason(error)}` };
+    return { ok: false, error: `open ${path}: ${describeFileError(error)}` };
   }
   const parsed = parseRuleTests(text);
   if (!parsed.ok) {
@@ -39,7 +39,7 @@ export async function loadRuleTests(path: string): Promise<LoadedRuleTests> {
     return pattern === '' || isAbsolute(pattern) ? pattern : join(dirname(path), pattern);
   });
   if (patterns.some(isBadPattern)) return { ok: false, error: 'syntax error in pattern' };
-  const found = await Promise.all(patterns.map(filesMatching));
+  const found = await Promise.all(patterns.map(globFiles));
   const unmatched = patterns.filter((_, at) => found[at]!.length === 0);
   return { ok: true, file, ruleFiles: [...new Set(found.flat())], unmatched };
 }

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { isOfShape, schemaValidator } from '@tocsin/config/testing/schema-validator';
-import { jsonSchemaOf } from '@tocsin/config/json-schema';
+import { isSchemaError, schemaValidator } from '@tocsin/config/testing/schema-validator';
+import { buildJsonSchema } from '@tocsin/config/json-schema';
 import { describe, expect, it } from 'vitest';
 import { readRuleFile } from './read-rule-file';
 import { ruleFile } from './rule-file.schema';
@@ -10,7 +10,7 @@ const path = (relative: string): string => fileURLToPath(new URL(relative, impor
 const read = (relative: string): string => readFileSync(path(relative), 'utf8');
 
 describe('JSON Schema of rule files', () => {
-  const schema = jsonSchemaOf(ruleFile, 'Rule files, as Tocsin reads them');
+  const schema = buildJsonSchema(ruleFile, 'Rule files, as Tocsin reads them');
   const verdict = schemaValidator(schema);
   const corpus = (kind: 'good' | 'bad') =>
     readdirSync(path(`./testdata/${kind}`)).map((name) => [name, read(`./testdata/${kind}/${name}`)] as const);
@@ -25,7 +25,7 @@ describe('JSON Schema of rule files', () => {
     expect(corpus('good').filter(([, text]) => verdict(text).length > 0)).toEqual([]);
     const misshapen = corpus('bad').filter(([, text]) => {
       const checked = readRuleFile(text, { nameMode: 'utf8', language: 'promql' });
-      return !checked.ok && checked.findings.some(({ message }) => isOfShape(message));
+      return !checked.ok && checked.findings.some(({ message }) => isSchemaError(message));
     });
     expect(misshapen.length).toBeGreaterThan(3);
     expect(misshapen.filter(([, text]) => verdict(text).length === 0).map(([name]) => name)).toEqual([]);

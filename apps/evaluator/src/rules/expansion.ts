@@ -1,7 +1,7 @@
 import { Budget } from '@tocsin/go-template/budget';
 import type { PrometheusInputs, Sample as QueriedSample } from '@tocsin/go-template/functions/prometheus-functions';
-import { Failure, type GoStruct } from '@tocsin/go-template/value';
-import { type Labels, labelsOf } from '@tocsin/labels/label-set';
+import { FunctionFailure, type GoStruct } from '@tocsin/go-template/value';
+import { type Labels, createLabels } from '@tocsin/labels/label-set';
 import type { Sample } from '../datasource/datasource';
 import type { NamedTemplates } from './rule-group';
 import {
@@ -15,7 +15,7 @@ import {
 } from './rule-template';
 
 /** Result of a query in a template. */
-export type TemplateQueryResult = readonly QueriedSample[] | Failure;
+export type TemplateQueryResult = readonly QueriedSample[] | FunctionFailure;
 
 /** Results of queries by expression; undefined for a query that was not sent yet. */
 export interface TemplateQueryResults {
@@ -23,8 +23,8 @@ export interface TemplateQueryResults {
 }
 
 /** Result of a failed query, without the prefix of Prometheus' API, which templates in Prometheus do not see. */
-export function failedTemplateQuery(reason: string): Failure {
-  return new Failure(reason.replace(/^bad_data: invalid parameter "query": /, ''));
+export function failedTemplateQuery(reason: string): FunctionFailure {
+  return new FunctionFailure(reason.replace(/^bad_data: invalid parameter "query": /, ''));
 }
 
 export const NO_QUERY_RESULTS: TemplateQueryResults = new Map();
@@ -57,7 +57,7 @@ const RULE_STEPS = { min: 5_000_000, perSample: 500 };
 const MAX_EXCEEDED = 20;
 
 /** Placeholder for a missing query result. The expansion is repeated with the result. */
-const UNANSWERED = new Failure('not answered yet');
+const UNANSWERED = new FunctionFailure('not answered yet');
 
 export interface ExpansionCount {
   all: number;
@@ -101,7 +101,7 @@ export class Expansion implements PrometheusInputs {
       data ??= templateData(new SampleData(this, labels, value, activeAtMs));
       return [name, this.expand(template, data)];
     });
-    return { texts: labelsOf(texts), isLasting: this.isLasting };
+    return { texts: createLabels(texts), isLasting: this.isLasting };
   }
 
   /** Called when a template uses a value that changes with time. */

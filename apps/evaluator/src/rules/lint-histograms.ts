@@ -1,5 +1,5 @@
 import type { Expression, VectorSelector } from '@tocsin/promql/ast';
-import { operandsOf, selectorsOf } from '@tocsin/promql/expressions';
+import { listOperands, listSelectors } from '@tocsin/promql/expressions';
 
 /** Functions that only read native histograms, and what gives the same with classic ones. */
 const NATIVE_ONLY: ReadonlyMap<string, string> = new Map([
@@ -18,11 +18,11 @@ export function histogramProblem(node: Expression): string | null {
     const classic =
       NATIVE_ONLY.get(node.name) ??
       (node.args.some(mayHaveBuckets) ? null : 'sum by (le) (rate(NAME_bucket[5m])) in it');
-    const name = selectorsOf(node)[0]?.name.replace(/_bucket$/, '') || 'NAME';
+    const name = listSelectors(node)[0]?.name.replace(/_bucket$/, '') || 'NAME';
     const reason = `this ${node.name} needs a native histogram, but the built-in metrics source stores classic ones`;
     if (classic !== null) return `never has a result: ${reason}: use ${classic.replaceAll('NAME', () => name)}`;
   }
-  const problems = operandsOf(node).map(histogramProblem);
+  const problems = listOperands(node).map(histogramProblem);
   // Rules for both kinds of histograms join them with `or`.
   if (node.kind === 'binary' && node.operator === 'or' && problems.includes(null)) return null;
   if (node.kind === 'binary' && node.operator === 'unless') problems.pop();
@@ -48,9 +48,9 @@ function mayHaveBuckets(node: Expression): boolean {
     case 'aggregation': {
       const { operator, grouping, labels } = node;
       const keepsAll = /^(?:topk|bottomk|limit|count_values)/.test(operator);
-      return (keepsAll || labels.includes('le') === (grouping === 'by')) && operandsOf(node).some(mayHaveBuckets);
+      return (keepsAll || labels.includes('le') === (grouping === 'by')) && listOperands(node).some(mayHaveBuckets);
     }
     default:
-      return operandsOf(node).some(mayHaveBuckets);
+      return listOperands(node).some(mayHaveBuckets);
   }
 }

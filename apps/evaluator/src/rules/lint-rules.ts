@@ -3,10 +3,10 @@ import type { Sliced } from '@tocsin/common/time/slices';
 import type { YamlFinding, YamlPath } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { compareBytes } from '@tocsin/go/text/strings';
-import { compareLabelSets, type Labels, labelSetText, labelValue, sortedNames } from '@tocsin/labels/label-set';
+import { compareLabelSets, type Labels, formatLabelSet, labelValue, sortedNames } from '@tocsin/labels/label-set';
 import type { Expression } from '@tocsin/promql/ast';
-import { selectorsOf, valueTypeOf } from '@tocsin/promql/expressions';
-import { lookbackOf } from '@tocsin/promql/inputs-of';
+import { listSelectors, getValueType } from '@tocsin/promql/expressions';
+import { getLookbackMs } from '@tocsin/promql/expression-inputs';
 import { histogramProblem } from './lint-histograms';
 import type { CheckedRuleFile } from './read-rule-file';
 
@@ -38,7 +38,7 @@ export function* ruleMistakes(file: string, read: CheckedRuleFile, retentionMs: 
   for (const rule of locateRules(file, read)) {
     yield;
     for (const problem of problemsOf(rule, (lint) => RULE_MISTAKES.has(lint), retentionMs)) {
-      found.push({ ...read.document.positionOf(rule.path), path: rule.path, message: `${rule.title}: ${problem}` });
+      found.push({ ...read.document.findPosition(rule.path), path: rule.path, message: `${rule.title}: ${problem}` });
     }
   }
   return found;
@@ -85,7 +85,7 @@ function problemsOf(rule: LocatedRule, isWanted: (lint: RuleLint) => boolean, re
 }
 
 function byIdentity(rules: readonly LocatedRule[]): Map<string, LocatedRule[]> {
-  return Map.groupBy(rules, ({ name, labels }) => `${name}${labelSetText(labels)}`);
+  return Map.groupBy(rules, ({ name, labels }) => `${name}${formatLabelSet(labels)}`);
 }
 
 function lacksSeverity({ kind, labels }: LocatedRule): boolean {
@@ -108,18 +108,18 @@ function valueInLabel({ kind, labels }: LocatedRule): string | null {
 }
 
 function resultProblem(expression: Expression, kind: LocatedRule['kind']): string | null {
-  const type = valueTypeOf(expression);
+  const type = getValueType(expression);
   if (type === 'matrix') return 'returns a range vector: its evaluation always fails';
   if (type === 'string') return 'returns a string: its evaluation always fails';
   // Without series it is an alert for tests, which shall always fire.
-  if (kind === 'alerting' && isBoolComparison(expression) && selectorsOf(expression).length > 0) {
+  if (kind === 'alerting' && isBoolComparison(expression) && listSelectors(expression).length > 0) {
     return 'always fires: a comparison with `bool` returns 0 or 1, and both are results';
   }
   return null;
 }
 
 function lookbackProblem(expression: Expression, retentionMs: number): string | null {
-  const lookbackMs = lookbackOf(expression);
+  const lookbackMs = getLookbackMs(expression);
   if (lookbackMs <= retentionMs) return null;
   const [needed, kept] = [lookbackMs, retentionMs].map(formatPrometheusDuration);
   const limit = `the built-in metrics source keeps samples for ${kept}`;
@@ -170,7 +170,7 @@ export function locateRules(
         path,
         title,
         get place() {
-          const { line, column } = document.positionOf(path);
+          const { line, column } = document.findPosition(path);
           return `${file}: ${line}:${column}: ${title}`;
         },
       };

@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
-import { runAtOnce, type Sliced } from '@tocsin/common/time/slices';
+import { runToCompletion, type Sliced } from '@tocsin/common/time/slices';
 import {
-  filesInManifest,
+  extractManifestFiles,
   type Manifest,
   type ReadableText,
-  specOfManifest,
+  extractManifestSpec,
   type TextInFile,
-  textsInFile,
+  extractTexts,
 } from '@tocsin/config/manifests';
-import { messageOf, type YamlFinding } from '@tocsin/config/yaml-document';
+import { formatFindingMessage, type YamlFinding } from '@tocsin/config/yaml-document';
 import { isSeq } from 'yaml';
 import { compileRules, type RuleDefaults } from './compile-rules';
 import { ruleMistakes } from './lint-rules';
@@ -76,7 +76,7 @@ export function* parseRuleFiles(
 
 /** Reads a rule file from its text. */
 export function parseRuleFile(file: string, text: string, options: RuleParseOptions): LoadedRules {
-  return withTexts(file, runAtOnce(parseRuleFileInSlices(file, text, options)));
+  return withTexts(file, runToCompletion(parseRuleFileInSlices(file, text, options)));
 }
 
 function withTexts(file: string, parsed: ParsedRules): LoadedRules {
@@ -89,7 +89,7 @@ function* parseRuleFileInSlices(file: string, text: string, options: RuleParseOp
   const groups: RuleGroup[] = [];
   const warnings: YamlFinding[] = [];
   const findings: YamlFinding[] = [];
-  const texts = yield* textsInFile(text, rulesInManifest);
+  const texts = yield* extractTexts(text, rulesInManifest);
   if (texts.length === 0) {
     warnings.push({ line: 1, column: 1, path: [], message: 'the resources in this file contain no rules' });
   }
@@ -156,7 +156,7 @@ function* parseText(
 
 /** Formats a finding like Prometheus does for rule files. */
 export function ruleFindingText(file: string, finding: YamlFinding): string {
-  return `${file}: ${finding.line}:${finding.column}: ${messageOf(finding)}`;
+  return `${file}: ${finding.line}:${finding.column}: ${formatFindingMessage(finding)}`;
 }
 
 /** The first line of the list of groups. Before it, only comments are allowed. */
@@ -189,9 +189,9 @@ export function splitGroups(text: string): readonly string[] | null {
 /** The rule files in a manifest for Kubernetes. */
 export function rulesInManifest(manifest: Manifest): TextInFile[] {
   const { kind } = manifest;
-  if (kind === 'PrometheusRule' || hasRules(manifest)) return [specOfManifest(manifest)];
+  if (kind === 'PrometheusRule' || hasRules(manifest)) return [extractManifestSpec(manifest)];
   const isHolder = kind === 'Secret' || kind === 'ConfigMap';
-  return isHolder ? filesInManifest(manifest, (_, text) => isRuleFile(text)) : [];
+  return isHolder ? extractManifestFiles(manifest, (_, text) => isRuleFile(text)) : [];
 }
 
 /** Other operators have resources with the same content, such as `VMRule` and `ClusterRules`. */

@@ -1,4 +1,4 @@
-import { reasonOf } from '@tocsin/common/log/log';
+import { describeError } from '@tocsin/common/log/log';
 import { runInSlices } from '@tocsin/common/time/slices';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { type LoadedRules, ParsedRuleFiles, parseRuleFiles, type RuleParseOptions } from './parse-rule-files';
@@ -50,7 +50,7 @@ export class RuleFiles {
       this.isStarted = true;
       return { ...rules, errors };
     } catch (error) {
-      return failedWith([reasonOf(error)]);
+      return failedWith([describeError(error)]);
     }
   }
 }

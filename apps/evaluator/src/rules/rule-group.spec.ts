@@ -1,4 +1,4 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
 import { parseRuleFile } from './parse-rule-files';
 import { diffRules, groupIdOf, type RuleGroup, ruleIds } from './rule-group';
@@ -58,7 +58,7 @@ describe('diffRules', () => {
     ['another order', '[{alert: B, expr: up}, {alert: A, expr: up, for: 1m, labels: {a: 1, b: 2}}]', false],
     ['a removed rule', '[{alert: A, expr: up, for: 1m, labels: {a: 1, b: 2}}]', false],
   ])('compares a group with %s', (_, rules, isUnchanged) => {
-    const diff = runAtOnce(diffRules(before, groupsOf(`groups: [{name: g, rules: ${rules}}]`)));
+    const diff = runToCompletion(diffRules(before, groupsOf(`groups: [{name: g, rules: ${rules}}]`)));
     expect(diff).toMatchObject({ added: [], removed: [] });
     expect(diff.changed.length).toBe(isUnchanged ? 0 : 1);
   });
@@ -67,12 +67,12 @@ describe('diffRules', () => {
     'notices a change of %s',
     (field) => {
       const text = `groups: [{name: g, ${field}, rules: []}]`;
-      expect(runAtOnce(diffRules(groupsOf('groups: [{name: g, rules: []}]'), groupsOf(text))).changed).toHaveLength(1);
+      expect(runToCompletion(diffRules(groupsOf('groups: [{name: g, rules: []}]'), groupsOf(text))).changed).toHaveLength(1);
     },
   );
 
   it('treats a renamed group as removed and added', () => {
-    const diff = runAtOnce(diffRules(before, groupsOf('groups: [{name: renamed}]')));
+    const diff = runToCompletion(diffRules(before, groupsOf('groups: [{name: renamed}]')));
     expect(diff.removed.map(({ name }) => name)).toEqual(['g']);
     expect(diff.added.map(({ name }) => name)).toEqual(['renamed']);
   });

@@ -1,4 +1,4 @@
-import { Failure } from '@tocsin/go-template/value';
+import { FunctionFailure } from '@tocsin/go-template/value';
 import { describe, expect, it } from 'vitest';
 import type { Sample } from '../datasource/datasource';
 import { Expansion, NO_QUERY_RESULTS, type TemplateQueryResult } from './expansion';
@@ -205,7 +205,7 @@ describe('Expansion with queries', () => {
     ],
     [
       '{{ query "q" }}',
-      new Failure('datasource unavailable'),
+      new FunctionFailure('datasource unavailable'),
       failed('115: executing "__alert_A" at <query "q">: error calling query: datasource unavailable'),
     ],
   ])('expands %s', (text, answer, result) => {

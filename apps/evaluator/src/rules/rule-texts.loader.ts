@@ -1,9 +1,9 @@
 import { stat } from 'node:fs/promises';
 import { basename, normalize } from 'node:path';
-import { fileReason } from '@tocsin/common/errors/input-errors';
-import { reasonOf } from '@tocsin/common/log/log';
-import { alternatives, hasWildcard } from '@tocsin/config/file-pattern';
-import { filesMatchingDeep } from '@tocsin/config/file-pattern.loader';
+import { describeFileError } from '@tocsin/common/errors/input-errors';
+import { describeError } from '@tocsin/common/log/log';
+import { expandBraces, hasWildcard } from '@tocsin/config/file-pattern';
+import { globFilesDeep } from '@tocsin/config/file-pattern.loader';
 import { hideUrlSecrets } from '@tocsin/config/secret';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import { quote } from '@tocsin/go/text/quote';
@@ -24,7 +24,7 @@ export async function readRuleTexts(
     try {
       for (const file of await filesOf(pattern)) files.add(file);
     } catch (error) {
-      texts.set(pattern, { ok: false, error: reasonOf(error) });
+      texts.set(pattern, { ok: false, error: describeError(error) });
     }
   }
   for (const file of files) {
@@ -41,11 +41,11 @@ export async function filesOf(pattern: string): Promise<string[]> {
   const [, scheme] = /^(\w+):\/\//.exec(pattern) ?? [];
   if (scheme !== undefined)
     throw new Error(`${quote(pattern)}: unsupported scheme ${scheme} of a rule file, expected http, https or a path`);
-  if (!hasWildcard(pattern) && alternatives(pattern).length === 1) {
+  if (!hasWildcard(pattern) && expandBraces(pattern).length === 1) {
     if (!(await isFile(pattern))) throw new Error(`${quote(pattern)} does not point to an existing file`);
     return [pattern];
   }
-  return filesMatchingDeep(pattern);
+  return globFilesDeep(pattern);
 }
 
 /** The name of a file, without secrets: it is in the API, in metrics and in alerts. `others`: URLs can differ only in a secret. */
@@ -78,7 +78,7 @@ export async function readRuleText(file: string, http: HttpClientOptions): Promi
     const text = await (isRuleUrl(file) ? fetchText(file, http) : readTextFile(file));
     return { ok: true, text: text.replace(/%\{([^{}\n]+)\}/g, (all, name: string) => http.environment[name] ?? all) };
   } catch (error) {
-    return { ok: false, error: isRuleUrl(file) ? reasonOf(error) : fileReason(error) };
+    return { ok: false, error: isRuleUrl(file) ? describeError(error) : describeFileError(error) };
   }
 }
 
@@ -100,13 +100,13 @@ export type LoadedTemplates = { ok: true; templates: SharedTemplates } | { ok: f
 /** Reads files with shared templates. Source: vmalert, flag `-rule.templates`. */
 export async function loadRuleTemplates(patterns: readonly string[]): Promise<LoadedTemplates> {
   if (patterns.length === 0) return { ok: true, templates: NO_SHARED_TEMPLATES };
-  const found = await Promise.all(patterns.map((pattern) => filesMatchingDeep(normalize(pattern))));
+  const found = await Promise.all(patterns.map((pattern) => globFilesDeep(normalize(pattern))));
   const errors = patterns.flatMap((pattern, at) => (found[at]?.length ? [] : [`${pattern}: no such templates`]));
   const files: { path: string; name: string; text: string }[] = [];
   for (const path of new Set(found.flat())) {
     await readTextFile(path).then(
       (text) => files.push({ path, name: basename(path), text }),
-      (error: unknown) => errors.push(`${path}: ${fileReason(error)}`),
+      (error: unknown) => errors.push(`${path}: ${describeFileError(error)}`),
     );
   }
   const shared = sharedTemplates(files);

@@ -1,5 +1,5 @@
 import type { VectorSelector } from '@tocsin/promql/ast';
-import { selectorsOf } from '@tocsin/promql/expressions';
+import { listSelectors } from '@tocsin/promql/expressions';
 import { printExpression } from '@tocsin/promql/print-expression';
 import type { Datasource } from '../datasource/datasource';
 import type { LocatedRule } from './lint-rules';
@@ -16,7 +16,7 @@ export async function unknownSeries(
   const known = new Map<string, string | null>();
   const problems: string[] = [];
   for (const { expression, place } of rules) {
-    for (const selector of expression === null ? [] : selectorsOf(expression)) {
+    for (const selector of expression === null ? [] : listSelectors(expression)) {
       const name = metricOf(selector);
       if (recorded.has(name) || ALERT_SERIES.has(name)) continue;
       const text = printExpression({ ...selector, at: null, offset: 0, edges: null });

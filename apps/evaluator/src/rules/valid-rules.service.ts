@@ -1,6 +1,6 @@
-import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import { type Log, createFailureLog } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
-import { Repeated } from '@tocsin/common/time/repeated';
+import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import type { StoredMap } from '@tocsin/state/values/stored-map.store';
 
 /** Texts by the name of their rule file or resource. */
@@ -24,7 +24,7 @@ export class ValidRulesService {
   private unsaved: Current | null = null;
   private saving: Promise<void> | null = null;
   private latest: Current | null = null;
-  private readonly checks: Repeated;
+  private readonly checks: PeriodicTask;
 
   constructor(
     /** The texts of rules when all of them were last valid. */
@@ -32,8 +32,8 @@ export class ValidRulesService {
     private readonly clock: Clock,
     log: Log,
   ) {
-    this.failure = onReasonChange(log);
-    this.checks = new Repeated({ clock, delayMs: () => CHECK_INTERVAL_MS, round: () => this.saveIfLost() });
+    this.failure = createFailureLog(log);
+    this.checks = new PeriodicTask({ clock, delayMs: () => CHECK_INTERVAL_MS, round: () => this.saveIfLost() });
   }
 
   /** The last valid texts of files or resources. */

@@ -1,4 +1,4 @@
-import { endOnArrival } from '@tocsin/labels/alert';
+import { getEndOnArrivalMs } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
 import { type AlertMessage, type AlertsMessage, isLaterEvaluation } from '@tocsin/state/queue/alerts.queue';
 import { labelsKey } from '../state/alert-state';
@@ -30,7 +30,7 @@ export function sentAt(
   { alert, evaluationTimeMs }: Pick<WaitingAlert, 'alert' | 'evaluationTimeMs'>,
   nowMs: number,
 ): AlertMessage {
-  return { ...alert, endsAtMs: endOnArrival(alert.endsAtMs, evaluationTimeMs, nowMs) };
+  return { ...alert, endsAtMs: getEndOnArrivalMs(alert.endsAtMs, evaluationTimeMs, nowMs) };
 }
 
 /**

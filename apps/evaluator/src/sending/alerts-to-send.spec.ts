@@ -1,4 +1,4 @@
-import { labelsOf } from '@tocsin/labels/label-set';
+import { createLabels } from '@tocsin/labels/label-set';
 import { describe, expect, it } from 'vitest';
 import type { RuleAlerts, TrackedAlert } from '../state/alert-state';
 import { alertsToSend, generatorUrl, type SendContext } from './alerts-to-send';
@@ -16,7 +16,7 @@ function context(change: Partial<SendContext> = {}): SendContext {
   };
 }
 
-function tracked(state: TrackedAlert['state'], labels = labelsOf([['alertname', 'DiskFull']])): RuleAlerts {
+function tracked(state: TrackedAlert['state'], labels = createLabels([['alertname', 'DiskFull']])): RuleAlerts {
   return new Map([['key', { labels, annotations: { summary: 'full' }, annotationSource: null, value: 1, state }]]);
 }
 

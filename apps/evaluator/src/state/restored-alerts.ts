@@ -1,5 +1,5 @@
-import { type Labels, labelsOf, labelValue } from '@tocsin/labels/label-set';
-import { numberOfSample } from '@tocsin/promql/native-histogram';
+import { type Labels, createLabels, labelValue } from '@tocsin/labels/label-set';
+import { toSampleNumber } from '@tocsin/promql/native-histogram';
 import type { Sample } from '../datasource/datasource';
 import type { AlertingRule } from '../rules/rule-group';
 import { type Firing, labelsKey, type RuleAlerts, type TrackedAlert } from './alert-state';
@@ -27,7 +27,7 @@ export function restoredAlerts(rule: AlertingRule, series: readonly Sample[], co
   const alerts = new Map<string, TrackedAlert>();
   for (const { labels: given, value } of series) {
     const labels = ownLabels(given, context.externalLabels);
-    const sinceMs = numberOfSample(value) * 1000;
+    const sinceMs = toSampleNumber(value) * 1000;
     if (!isOfRule(rule, labels) || !Number.isSafeInteger(sinceMs) || sinceMs > writtenAtMs) continue;
     const wasFiring = writtenAtMs - sinceMs >= rule.forMs;
     alerts.set(labelsKey(labels), {
@@ -46,7 +46,7 @@ function firingSince(activeAtMs: number, forMs: number): Firing {
 }
 
 function ownLabels(labels: Labels, external: Labels): Labels {
-  return labelsOf(
+  return createLabels(
     Object.entries(labels).filter(([name, value]) => name !== '__name__' && labelValue(external, name) !== value),
   );
 }

@@ -1,4 +1,4 @@
-import { reasonOf } from '@tocsin/common/log/log';
+import { describeError } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { type Datasource, type DatasourceResult, FOUND_NOTHING } from '../datasource/datasource';
 import type { SilentJobsService } from '../missing-data/silent-jobs.service';
@@ -31,7 +31,7 @@ export class SystemDatasource implements Datasource {
     try {
       if (this.last?.atMs !== atMs) this.last = { atMs, groups: await this.knownGroups() };
     } catch (error) {
-      return { kind: 'failed', reason: `cannot read rule states: ${reasonOf(error)}` };
+      return { kind: 'failed', reason: `cannot read rule states: ${describeError(error)}` };
     }
     const samples = systemSeries(name, this.last.groups, this.clock.nowMs());
     return { kind: 'vector', samples, isComplete: true, warnings: [] };

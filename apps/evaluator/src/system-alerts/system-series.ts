@@ -1,4 +1,4 @@
-import { type Labels, labelsOf } from '@tocsin/labels/label-set';
+import { type Labels, createLabels } from '@tocsin/labels/label-set';
 import type { Sample } from '../datasource/datasource';
 import { groupKey, type Rule, type RuleGroup } from '../rules/rule-group';
 import type { LatestEvaluation } from '../state/group-states.service';
@@ -100,5 +100,5 @@ function samplesOfGroups(groups: readonly KnownGroup[], isAffected: (group: Know
  *  result to expand them with. */
 function ownLabels(rule: Rule): Labels {
   if (rule.kind === 'recording') return rule.labels;
-  return labelsOf(rule.labelTemplates.flatMap(([name, text]) => (typeof text === 'string' ? [[name, text]] : [])));
+  return createLabels(rule.labelTemplates.flatMap(([name, text]) => (typeof text === 'string' ? [[name, text]] : [])));
 }

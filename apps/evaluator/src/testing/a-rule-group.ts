@@ -1,4 +1,4 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { compileRules } from '../rules/compile-rules';
 import type { GroupEntry, RuleEntry } from '../rules/rule-file.schema';
 import type { AlertingRule, RuleGroup } from '../rules/rule-group';
@@ -43,7 +43,7 @@ export function aRuleGroup(text: GroupText = {}): RuleGroup {
     return { ...RULE, ...NO_POLICIES, alert, ...rule, for: forMs, keep_firing_for: keepFiringForMs };
   });
   const entry: GroupEntry = { ...GROUP, ...more, interval: intervalMs, query_offset: queryOffsetMs, rules: entries };
-  const [group] = runAtOnce(
+  const [group] = runToCompletion(
     compileRules(file, { groups: [entry], namespace: '' }, { intervalMs: 60_000, queryOffsetMs: 0 }),
   );
   return group as RuleGroup;

@@ -9,7 +9,7 @@ const FIELDS = { schema: 4, zero: 5, negative: 8, positive: 11, customBounds: 16
 const schema = (value: number): WireField => [4, signed(value)];
 
 function convert(fields: readonly WireField[], name = 'x', buckets = new ClassicBuckets(FIELDS)) {
-  return buckets.of(WireMessage.parse(wireMessage(fields)), name);
+  return buckets.convert(WireMessage.parse(wireMessage(fields)), name);
 }
 
 /** The bounds at which the count grows. */

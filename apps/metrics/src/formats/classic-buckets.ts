@@ -35,9 +35,9 @@ export class ClassicBuckets {
    * Returns `[upper bound, cumulative count]` pairs, ending with `+Inf`. The bounds are the histogram's custom bounds
    * or powers of 2. Throws a `WireError` if the histogram is invalid.
    */
-  of(histogram: WireMessage, name: string): Point[] {
+  convert(histogram: WireMessage, name: string): Point[] {
     if (this.made > MAX_BUCKETS) throw new WireError(`more than ${MAX_BUCKETS} buckets at once: send fewer histograms`);
-    const schema = signed(histogram.integer(this.fields.schema));
+    const schema = decodeZigzag(histogram.integer(this.fields.schema));
     const points = schema === CUSTOM_SCHEMA ? this.custom(histogram) : this.exponential(histogram, schema, name);
     this.made += points.length;
     return points;
@@ -47,7 +47,7 @@ export class ClassicBuckets {
     const bounds = [...histogram.doubles(this.fields.customBounds ?? 0), Infinity];
     if (bounds.some((bound, at) => at > 0 && !(bound > bounds[at - 1]!)))
       throw new WireError('the custom bounds do not ascend');
-    const buckets = bucketsOf(histogram, this.fields.positive);
+    const buckets = readBuckets(histogram, this.fields.positive);
     if (buckets.some(([index]) => bounds[index] === undefined)) throw new WireError('a bucket has no custom bound');
     return cumulative(
       bounds,
@@ -59,13 +59,13 @@ export class ClassicBuckets {
   private exponential(histogram: WireMessage, schema: number, name: string): Point[] {
     if (schema < -4 || schema > 52) throw new WireError(`the schema ${schema} is unknown`);
     const { zero, negative, positive } = this.fields;
-    const observed = (field: number) => bucketsOf(histogram, field).filter(([, count]) => count > 0);
+    const observed = (field: number) => readBuckets(histogram, field).filter(([, count]) => count > 0);
     const below = observed(negative).map(([index, count]): Point => [
       -(2 ** Math.floor((index - 1) / 2 ** schema)),
       count,
     ]);
     const above = observed(positive).map(([index, count]): Point => [2 ** Math.ceil(index / 2 ** schema), count]);
-    const [width, zeros] = [histogram.double(zero), countOf(histogram, zero + 1, zero + 2)];
+    const [width, zeros] = [histogram.double(zero), readCount(histogram, zero + 1, zero + 2)];
     if (!(zeros >= 0)) throw new WireError('the zero bucket has a negative count');
     const middle: Point[] = zeros > 0 ? [[width >= 2 ** -MAX_EXPONENT ? width : 0, zeros]] : [];
     const buckets = [...below, ...middle, ...above].sort(([a], [b]) => a - b);
@@ -87,12 +87,12 @@ export class ClassicBuckets {
 }
 
 /** Returns `[index, count]` for the buckets on one side of zero. */
-function bucketsOf(histogram: WireMessage, field: number): Point[] {
+function readBuckets(histogram: WireMessage, field: number): Point[] {
   let sum = 0;
-  const whole = histogram.integers(field + 1).map((difference) => (sum += signed(difference)));
+  const whole = histogram.integers(field + 1).map((difference) => (sum += decodeZigzag(difference)));
   const counts = whole.length > 0 ? whole : histogram.doubles(field + 2);
   if (!counts.every((count) => count >= 0)) throw new WireError('a bucket has a negative count');
-  const spans = histogram.messages(field).map((span) => [signed(span.integer(1)), Number(span.integer(2))] as const);
+  const spans = histogram.messages(field).map((span) => [decodeZigzag(span.integer(1)), Number(span.integer(2))] as const);
   if (spans.reduce((all, [, length]) => all + length, 0) !== counts.length)
     throw new WireError('the spans do not have as many buckets as there are counts');
   if (spans.some(([gap], at) => at > 0 && gap < 0)) throw new WireError('the spans overlap');
@@ -115,11 +115,11 @@ function cumulative(bounds: readonly number[], buckets: readonly Point[]): Point
 }
 
 /** Reads a count that is stored either as an integer in field `whole` or as a double in field `float`. */
-export function countOf(message: WireMessage, whole: number, float: number): number {
+export function readCount(message: WireMessage, whole: number, float: number): number {
   return message.has(float) ? message.double(float) : Number(message.integer(whole));
 }
 
 /** Decodes a zigzag-encoded `sint`, which has its sign in the lowest bit. */
-function signed(value: bigint): number {
+function decodeZigzag(value: bigint): number {
   return Number((value >> 1n) ^ -(value & 1n));
 }

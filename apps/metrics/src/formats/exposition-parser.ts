@@ -9,14 +9,14 @@ import {
   BRACE_OPEN,
   isText,
   LINE_FEED,
-  lineEnd,
-  metricNameEnd,
+  findLineEnd,
+  findMetricNameEnd,
   QUOTE,
-  quotedEnd,
+  findQuotedEnd,
   startsWith,
-  textOf,
+  decodeUtf8,
   unescapeLabel,
-  wordEnd,
+  findWordEnd,
 } from './tokens';
 
 /** A text-based scrape format: Prometheus text (0.0.4 and 1.0.0) or OpenMetrics (0.0.1 and 1.0.0). */
@@ -104,7 +104,7 @@ export abstract class ExpositionParser {
   }
 
   protected failExpecting(what: string, at: number): false {
-    const end = Math.min(wordEnd(this.bytes, at), at + MAX_EXCERPT);
+    const end = Math.min(findWordEnd(this.bytes, at), at + MAX_EXCERPT);
     const found = end === at ? 'the end of the line' : quote(Buffer.from(this.bytes.subarray(at, end)).toString());
     return this.fail(at, `expected ${what}, got ${found}`);
   }
@@ -116,7 +116,7 @@ export abstract class ExpositionParser {
     this.keyEnd = this.keys?.endOfExpected(start) ?? -1;
     // Unless a value follows, the predicted key may only be a prefix of the actual one.
     if (this.keyEnd > 0 && bytes[this.keyEnd] === BLANK && isValueStart(bytes[this.keyEnd + 1])) return true;
-    const metricEnd = metricNameEnd(bytes, start);
+    const metricEnd = findMetricNameEnd(bytes, start);
     const braces = skip(bytes, metricEnd);
     if (metricEnd === start && bytes[braces] !== BRACE_OPEN) return this.failExpecting('the name of a metric', start);
     const end = bytes[braces] === BRACE_OPEN ? bracesEnd(bytes, braces) : metricEnd;
@@ -136,10 +136,10 @@ export abstract class ExpositionParser {
   /** Reads a metadata line, starting at the metric name. */
   protected readMetadata(field: keyof MetadataEntry, start: number, nameStart: number): boolean {
     const { bytes } = this;
-    const nameEnd = bytes[nameStart] === QUOTE ? quotedEnd(bytes, nameStart) : metricNameEnd(bytes, nameStart);
+    const nameEnd = bytes[nameStart] === QUOTE ? findQuotedEnd(bytes, nameStart) : findMetricNameEnd(bytes, nameStart);
     if (nameEnd <= nameStart) return this.failExpecting('the name of a metric', nameStart);
     if (this.rules.isStrict && bytes[nameEnd] !== BLANK) return this.failExpecting('a blank after the name', nameEnd);
-    const end = lineEnd(bytes, nameEnd);
+    const end = findLineEnd(bytes, nameEnd);
     const textStart = Math.min(nameEnd + 1, end);
     const isUtf8 = isText(bytes, nameStart, nameEnd) && isText(bytes, textStart, end);
     if (!isUtf8) return this.fail(start, 'the text is not UTF-8');
@@ -160,8 +160,8 @@ export abstract class ExpositionParser {
   }
 
   private checkUnit({ nameStart, nameEnd, textStart, end }: MetadataLine): boolean {
-    const name = textOf(this.bytes, nameStart, nameEnd)!.replaceAll('"', '');
-    const unit = textOf(this.bytes, textStart, end)!;
+    const name = decodeUtf8(this.bytes, nameStart, nameEnd)!.replaceAll('"', '');
+    const unit = decodeUtf8(this.bytes, textStart, end)!;
     return unit === '' || name.endsWith(`_${unit}`) || this.failExpecting(`a name that ends with _${unit}`, nameStart);
   }
 
@@ -185,7 +185,7 @@ function bracesEnd(bytes: Uint8Array, open: number): number {
   for (let at = open + 1; at < bytes.length; at++) {
     if (bytes[at] === BRACE_CLOSE) return at + 1;
     if (bytes[at] !== QUOTE) continue;
-    at = quotedEnd(bytes, at) - 1;
+    at = findQuotedEnd(bytes, at) - 1;
     if (at < 0) return -1;
   }
   return -1;
@@ -212,14 +212,14 @@ function passOn(
   if (first === undefined || sink.isKnown(bytes, first.start, lines.at(-1)!.end)) return;
   const byName = new Map<string, MetadataEntry>();
   for (const line of lines) {
-    const name = nameOf(line, bytes);
+    const name = readMetricName(line, bytes);
     const entry = byName.get(name) ?? { type: 'unknown', help: '', unit: '' };
-    byName.set(name, { ...entry, [line.field]: read(line.field, textOf(bytes, line.textStart, line.end) ?? '') });
+    byName.set(name, { ...entry, [line.field]: read(line.field, decodeUtf8(bytes, line.textStart, line.end) ?? '') });
   }
   for (const [name, entry] of byName) sink.add(name, entry);
 }
 
-function nameOf({ nameStart, nameEnd }: MetadataLine, bytes: Uint8Array): string {
-  if (bytes[nameStart] !== QUOTE) return textOf(bytes, nameStart, nameEnd) ?? '';
-  return unescapeLabel(textOf(bytes, nameStart + 1, nameEnd - 1) ?? '');
+function readMetricName({ nameStart, nameEnd }: MetadataLine, bytes: Uint8Array): string {
+  if (bytes[nameStart] !== QUOTE) return decodeUtf8(bytes, nameStart, nameEnd) ?? '';
+  return unescapeLabel(decodeUtf8(bytes, nameStart + 1, nameEnd - 1) ?? '');
 }

@@ -1,7 +1,7 @@
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { isValidLabelName, isValidMetricName, type Labels, sortedNames } from '@tocsin/labels/label-set';
-import { floatLabel } from './sample-value';
-import { quotedLabel } from './tokens';
+import { normalizeFloatLabel } from './sample-value';
+import { quoteLabel } from './tokens';
 
 /** The metric types, indexed by their number in Prometheus's protobuf format. */
 export const METRIC_TYPES = ['COUNTER', 'GAUGE', 'SUMMARY', 'UNTYPED', 'HISTOGRAM', 'GAUGE_HISTOGRAM'] as const;
@@ -38,7 +38,7 @@ export interface Distribution {
 export type Point = readonly [at: number, value: number];
 
 /** The metric families of a push, or a parse error with the Pushgateway's wording. */
-export type FamiliesRead =
+export type ParsedFamilies =
   | { readonly ok: true; /** By name. */ readonly families: ReadonlyMap<string, MetricFamily> }
   | { readonly ok: false; readonly error: string };
 
@@ -61,7 +61,7 @@ export interface MetricSample {
 }
 
 /** Expands a metric into its samples. A histogram always gets a `+Inf` bucket. */
-export function samplesOf(metric: Metric, type: MetricType): MetricSample[] {
+export function expandSamples(metric: Metric, type: MetricType): MetricSample[] {
   if (!('points' in metric)) return [{ suffix: '', value: metric.value }];
   const { points, sum, count } = metric;
   const isComplete = !isHistogram(type) || points.some(([at]) => at === Infinity);
@@ -75,35 +75,35 @@ export function samplesOf(metric: Metric, type: MetricType): MetricSample[] {
 }
 
 /** Returns a sample's full label set, including `__name__`. */
-export function labelsOfSample(name: string, labels: Labels, { suffix, point }: MetricSample): Labels {
-  return { ...labels, __name__: name + suffix, ...(point && { [point[0]]: floatLabel(String(point[1])) }) };
+export function getSampleLabels(name: string, labels: Labels, { suffix, point }: MetricSample): Labels {
+  return { ...labels, __name__: name + suffix, ...(point && { [point[0]]: normalizeFloatLabel(String(point[1])) }) };
 }
 
 /**
  * Formats the `HELP` and `TYPE` lines. A gauge histogram becomes a histogram, because the text format has no such type.
  */
-export function familyHeader({ name, type, help }: Omit<MetricFamily, 'metrics'>): string {
-  const written = isValidMetricName(name, 'classic') ? name : quotedLabel(name);
+export function formatFamilyHeader({ name, type, help }: Omit<MetricFamily, 'metrics'>): string {
+  const written = isValidMetricName(name, 'classic') ? name : quoteLabel(name);
   const helpLine = help === '' ? '' : `# HELP ${written} ${help.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n`;
   return `${helpLine}# TYPE ${written} ${isHistogram(type) ? 'histogram' : type.toLowerCase()}\n`;
 }
 
 /** Formats a metric's samples in the text format. `time` is appended to each line. */
-export function metricLines({ name, type }: Omit<MetricFamily, 'metrics'>, metric: Metric, time = ''): string {
-  const labels = sortedNames(metric.labels).map((label) => labelText(label, metric.labels[label]!));
-  const lines = samplesOf(metric, type).map(({ suffix, point, value }) => {
-    const texts = point ? [...labels, labelText(point[0], formatFloat(point[1]))] : labels;
-    return `${seriesText(name + suffix, texts)} ${formatFloat(value)}${time}\n`;
+export function formatMetricLines({ name, type }: Omit<MetricFamily, 'metrics'>, metric: Metric, time = ''): string {
+  const labels = sortedNames(metric.labels).map((label) => formatLabel(label, metric.labels[label]!));
+  const lines = expandSamples(metric, type).map(({ suffix, point, value }) => {
+    const texts = point ? [...labels, formatLabel(point[0], formatFloat(point[1]))] : labels;
+    return `${formatSeries(name + suffix, texts)} ${formatFloat(value)}${time}\n`;
   });
   return lines.join('');
 }
 
 /** Formats `name{labels}`, or `{"name",labels}` if the name has characters outside the classic set. */
-export function seriesText(name: string, labelTexts: readonly string[]): string {
-  return isValidMetricName(name, 'classic') ? `${name}{${labelTexts}}` : `{${[quotedLabel(name), ...labelTexts]}}`;
+export function formatSeries(name: string, labelTexts: readonly string[]): string {
+  return isValidMetricName(name, 'classic') ? `${name}{${labelTexts}}` : `{${[quoteLabel(name), ...labelTexts]}}`;
 }
 
 /** Formats `label="value"`, quoting the name if it has characters outside the classic set. */
-export function labelText(label: string, value: string): string {
-  return `${isValidLabelName(label, 'classic') ? label : quotedLabel(label)}=${quotedLabel(value)}`;
+export function formatLabel(label: string, value: string): string {
+  return `${isValidLabelName(label, 'classic') ? label : quoteLabel(label)}=${quoteLabel(value)}`;
 }

@@ -11,7 +11,7 @@ interface Sample {
   readonly timeMs: number | null;
 }
 
-function samplesOf(reader: ExpositionParser): Sample[] {
+function expandSamples(reader: ExpositionParser): Sample[] {
   const samples: Sample[] = [];
   while (reader.next()) {
     const labels = reader.labels();
@@ -23,7 +23,7 @@ function samplesOf(reader: ExpositionParser): Sample[] {
 /** The samples as `name{label=value} value time`, or the error. */
 function read(page: string | Uint8Array, format: ExpositionFormat = 'text'): string[] | string {
   const reader = parseExposition(Buffer.from(page), format);
-  const samples = samplesOf(reader).map(({ labels: { __name__: name, ...labels }, value, timeMs }) => {
+  const samples = expandSamples(reader).map(({ labels: { __name__: name, ...labels }, value, timeMs }) => {
     const pairs = Object.entries(labels).map(([label, text]) => `${label}=${text}`);
     return `${name}{${pairs.join()}} ${Object.is(value, -0) ? '-0' : value}${timeMs === null ? '' : ` ${timeMs}`}`;
   });
@@ -37,7 +37,7 @@ describe('parseExposition › text', () => {
     const names: string[] = [];
     const sink = { isKnown: () => false, add: (name: string) => void names.push(name) };
     const reader = parseExposition(Buffer.from(`# HELP a ${long}\na 1\n# HELP b short\nb 1`), 'text', sink);
-    expect([samplesOf(reader).length, names]).toEqual([2, ['b']]);
+    expect([expandSamples(reader).length, names]).toEqual([2, ['b']]);
   });
 
   it.each([
@@ -140,7 +140,7 @@ describe('parseExposition › metadata', () => {
   function metadataOf(page: string, format: ExpositionFormat): Record<string, MetadataEntry> {
     const found = new Map<string, MetadataEntry>();
     const sink = { isKnown: () => false, add: (name: string, entry: MetadataEntry) => void found.set(name, entry) };
-    samplesOf(parseExposition(Buffer.from(page), format, sink));
+    expandSamples(parseExposition(Buffer.from(page), format, sink));
     return Object.fromEntries(found);
   }
 
@@ -173,7 +173,7 @@ describe('parseExposition › any bytes', () => {
     fc.assert(
       fc.property(page, (bytes) => {
         const reader = parseExposition(bytes, format);
-        samplesOf(reader);
+        expandSamples(reader);
         expect(reader.next()).toBe(false);
       }),
       { numRuns: 2_000 },

@@ -12,12 +12,12 @@ import {
   BRACE_OPEN,
   HASH,
   LINE_FEED,
-  lineEnd,
+  findLineEnd,
   skipBlanks,
   startsWith,
   unescapeHelp,
   unescapeLabel,
-  wordEnd,
+  findWordEnd,
 } from './tokens';
 
 /**
@@ -63,7 +63,7 @@ class TextReader extends ExpositionParser {
     const isSeparate = word > start + 1 && name > word + 4;
     if (isSeparate && startsWith(bytes, word, 'HELP')) this.readMetadata('help', start, name);
     else if (isSeparate && startsWith(bytes, word, 'TYPE')) this.readMetadata('type', start, name);
-    else this.at = lineEnd(bytes, start) + 1;
+    else this.at = findLineEnd(bytes, start) + 1;
   }
 
   private readSample(start: number): boolean {
@@ -71,7 +71,7 @@ class TextReader extends ExpositionParser {
     this.passOnMetadata();
     if (!this.readKey(start, skipBlanks)) return false;
     const valueStart = skipBlanks(bytes, this.keyEnd);
-    const valueEnd = wordEnd(bytes, valueStart);
+    const valueEnd = findWordEnd(bytes, valueStart);
     if (!this.readValue(valueStart, valueEnd)) return false;
     const next = skipBlanks(bytes, valueEnd);
     this.hasTime = next < bytes.length && bytes[next] !== LINE_FEED;
@@ -140,14 +140,14 @@ class OpenMetricsReader extends ExpositionParser {
     this.passOnMetadata();
     if (!this.readKey(start, (_, at) => at)) return false;
     if (bytes[this.keyEnd] !== BLANK) return this.failExpecting('a blank and a value', this.keyEnd);
-    const valueEnd = wordEnd(bytes, this.keyEnd + 1);
+    const valueEnd = findWordEnd(bytes, this.keyEnd + 1);
     if (!this.readValue(this.keyEnd + 1, valueEnd)) return false;
     this.hasTime = bytes[valueEnd] === BLANK && bytes[valueEnd + 1] !== HASH;
     const end = this.hasTime ? this.readTime(valueEnd + 1) : valueEnd;
     if (end < 0) return false;
     const hasExemplar = bytes[end] === BLANK && bytes[end + 1] === HASH && bytes[end + 2] === BLANK;
     if (hasExemplar && bytes[end + 3] !== BRACE_OPEN) return this.failExpecting('an exemplar in braces', end + 3);
-    const lineFeed = hasExemplar ? lineEnd(bytes, end) : end;
+    const lineFeed = hasExemplar ? findLineEnd(bytes, end) : end;
     if (bytes[lineFeed] !== LINE_FEED) return this.failExpecting('the end of the line', lineFeed);
     this.at = lineFeed + 1;
     return true;
@@ -155,7 +155,7 @@ class OpenMetricsReader extends ExpositionParser {
 
   /** Reads a time in seconds. Returns its end, or -1 after an error. */
   private readTime(start: number): number {
-    const end = wordEnd(this.bytes, start);
+    const end = findWordEnd(this.bytes, start);
     const seconds = readValue(this.bytes, start, end);
     if (seconds === null || !Number.isFinite(seconds)) {
       this.failExpecting('a time in seconds', start);

@@ -1,12 +1,12 @@
 import { wireFile, type WireField, type WireInput } from '@tocsin/common/protobuf/testing/wire-bytes';
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
 import { METRIC_TYPES, type MetricType } from './metric-family';
-import { protobufAsText, readPushedProtobuf } from './pushed-protobuf';
+import { convertProtobufToText, readPushedProtobuf } from './pushed-protobuf';
 import { side } from './testing/native-histograms';
 
 const read = (...families: WireField[][]) => {
-  const result = runAtOnce(readPushedProtobuf(wireFile(families)));
+  const result = runToCompletion(readPushedProtobuf(wireFile(families)));
   return result.ok ? [...result.families.values()] : result.error;
 };
 
@@ -87,21 +87,21 @@ describe('readPushedProtobuf', () => {
 
   it('refuses a body that is cut', () => {
     const body = wireFile([family('x', 'GAUGE')]);
-    expect(runAtOnce(readPushedProtobuf(body.subarray(0, -1)))).toEqual({ ok: false, error: 'unexpected EOF' });
+    expect(runToCompletion(readPushedProtobuf(body.subarray(0, -1)))).toEqual({ ok: false, error: 'unexpected EOF' });
   });
 });
 
-describe('protobufAsText', () => {
+describe('convertProtobufToText', () => {
   it('stops when the text is too long', () => {
     const page = wireFile([family('h', 'HISTOGRAM', [[7, [[12, []]]]])]);
-    expect(runAtOnce(protobufAsText(page, 500))).toContain('more than 500 bytes');
+    expect(runToCompletion(convertProtobufToText(page, 500))).toContain('more than 500 bytes');
   });
 
   it('keeps times and any names', () => {
     const gauge = family('a.b', 'GAUGE', [label('c.d', '"'), [2, [[1, double(1)]]], [6, 1_700_000_000_000]]);
     const histogram = family('h', 'GAUGE_HISTOGRAM', [[7, [[1, 3]]]]);
     expect(
-      runAtOnce(protobufAsText(wireFile([gauge, histogram])))
+      runToCompletion(convertProtobufToText(wireFile([gauge, histogram])))
         .toString()
         .split('\n'),
     ).toEqual([

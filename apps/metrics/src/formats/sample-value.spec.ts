@@ -1,7 +1,7 @@
 import { parseFloat64 } from '@tocsin/go/number/parse-number';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { floatLabel, readValue } from './sample-value';
+import { normalizeFloatLabel, readValue } from './sample-value';
 
 const read = (text: string) => readValue(Buffer.from(`x${text} 7`), 1, text.length + 1);
 
@@ -40,7 +40,7 @@ describe('readValue', () => {
   });
 });
 
-describe('floatLabel', () => {
+describe('normalizeFloatLabel', () => {
   it.each([
     ['1', '1.0'],
     ['0.50', '0.5'],
@@ -51,5 +51,5 @@ describe('floatLabel', () => {
     ['nan', 'NaN'],
     ['x', 'x'],
     ['', ''],
-  ])('writes %j as %j', (text, expected) => expect(floatLabel(text)).toBe(expected));
+  ])('writes %j as %j', (text, expected) => expect(normalizeFloatLabel(text)).toBe(expected));
 });

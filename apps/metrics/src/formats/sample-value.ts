@@ -58,7 +58,7 @@ function readAnyValue(bytes: Uint8Array, start: number, end: number): number | n
  * Normalizes an `le` or `quantile` value as OpenMetrics does (`1` to `1.0`, `0.50` to `0.5`), so that all targets
  * produce the same series. Non-numeric values are returned unchanged.
  */
-export function floatLabel(text: string): string {
+export function normalizeFloatLabel(text: string): string {
   const read = parseFloat64(text);
   if (!read.ok) return text;
   // Adding 0 makes -0 positive.

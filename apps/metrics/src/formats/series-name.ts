@@ -1,18 +1,18 @@
 import { quote } from '@tocsin/go/text/quote';
-import { type Labels, labelsOf } from '@tocsin/labels/label-set';
-import { floatLabel } from './sample-value';
+import { type Labels, createLabels } from '@tocsin/labels/label-set';
+import { normalizeFloatLabel } from './sample-value';
 import {
   BRACE_CLOSE,
   BRACE_OPEN,
   COMMA,
   EQUALS,
-  labelNameEnd,
+  findLabelNameEnd,
   LINE_FEED,
-  metricNameEnd,
+  findMetricNameEnd,
   QUOTE,
-  quotedEnd,
+  findQuotedEnd,
   skipBlanks,
-  textOf,
+  decodeUtf8,
   unescapeLabel,
 } from './tokens';
 
@@ -38,10 +38,10 @@ export function readSeriesName(
 ): SeriesNameRead {
   // Copied, so that nothing reads beyond the end.
   const name = bytes.slice(start, end);
-  if (textOf(name, 0, name.length) === null) return { ok: false, reason: 'a label is not UTF-8' };
+  if (decodeUtf8(name, 0, name.length) === null) return { ok: false, reason: 'a label is not UTF-8' };
   const reader = new SeriesNameReader(name, options);
   const reason = reader.read();
-  return reason === null ? { ok: true, labels: labelsOf(reader.labels) } : { ok: false, reason };
+  return reason === null ? { ok: true, labels: createLabels(reader.labels) } : { ok: false, reason };
 }
 
 /** A parser for one series key. Its `read…` methods return an error message, or null on success. */
@@ -55,7 +55,7 @@ class SeriesNameReader {
   ) {}
 
   read(): string | null {
-    const nameEnd = metricNameEnd(this.bytes, 0);
+    const nameEnd = findMetricNameEnd(this.bytes, 0);
     if (nameEnd > 0) this.labels.set('__name__', this.text(0, nameEnd));
     this.goTo(nameEnd);
     if (this.next() === BRACE_OPEN) {
@@ -80,7 +80,7 @@ class SeriesNameReader {
   private readPart(): string | null {
     const start = this.at;
     const isQuoted = this.next() === QUOTE;
-    const end = isQuoted ? quotedEnd(this.bytes, start) : labelNameEnd(this.bytes, start);
+    const end = isQuoted ? findQuotedEnd(this.bytes, start) : findLabelNameEnd(this.bytes, start);
     if (end <= start) return 'expected the name of a label';
     const name = isQuoted ? unescapeLabel(this.text(start + 1, end - 1)) : this.text(start, end);
     this.goTo(end);
@@ -97,7 +97,7 @@ class SeriesNameReader {
     if (this.next() !== EQUALS) return `expected = after the label ${quote(name)}`;
     this.goTo(this.at + 1);
     const start = this.at;
-    const end = this.next() === QUOTE ? quotedEnd(this.bytes, start) : -1;
+    const end = this.next() === QUOTE ? findQuotedEnd(this.bytes, start) : -1;
     if (end < 0) return `expected a value in quotes for the label ${quote(name)}`;
     const value = unescapeLabel(this.text(start + 1, end - 1));
     this.goTo(end);
@@ -106,7 +106,7 @@ class SeriesNameReader {
       return `the value of the label ${quote(name)} has a line feed, which is written as \\n`;
     }
     const isFloat = (name === 'le' && type === 'histogram') || (name === 'quantile' && type === 'summary');
-    return this.add(name, isFloat ? floatLabel(value) : value);
+    return this.add(name, isFloat ? normalizeFloatLabel(value) : value);
   }
 
   private add(name: string, value: string): string | null {
@@ -118,6 +118,6 @@ class SeriesNameReader {
   }
 
   private text(start: number, end: number): string {
-    return textOf(this.bytes, start, end) ?? '';
+    return decodeUtf8(this.bytes, start, end) ?? '';
   }
 }

@@ -1,4 +1,4 @@
-import { uncompress, uncompressedLength } from '@tocsin/common/snappy/snappy';
+import { uncompress, readUncompressedLength } from '@tocsin/common/snappy/snappy';
 
 const COMPRESSED = 0x00;
 const UNCOMPRESSED = 0x01;
@@ -51,7 +51,7 @@ function readChunk(type: number, chunk: Uint8Array): Uint8Array | null {
 }
 
 function uncompressChunk(data: Uint8Array): Uint8Array | null {
-  return (uncompressedLength(data) ?? Infinity) <= MAX_CHUNK_BYTES ? uncompress(data) : null;
+  return (readUncompressedLength(data) ?? Infinity) <= MAX_CHUNK_BYTES ? uncompress(data) : null;
 }
 
 const CRC_TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {

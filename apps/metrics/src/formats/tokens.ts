@@ -31,12 +31,12 @@ export function skipBlanks(bytes: Uint8Array, from: number): number {
 }
 
 /** Returns the end of the metric name that starts at `from`, or `from` itself if there is none. */
-export function metricNameEnd(bytes: Uint8Array, from: number): number {
+export function findMetricNameEnd(bytes: Uint8Array, from: number): number {
   return nameEnd(METRIC_NAME, bytes, from);
 }
 
 /** Returns the end of the label name that starts at `from`, or `from` itself if there is none. */
-export function labelNameEnd(bytes: Uint8Array, from: number): number {
+export function findLabelNameEnd(bytes: Uint8Array, from: number): number {
   return nameEnd(LABEL_NAME, bytes, from);
 }
 
@@ -51,7 +51,7 @@ function nameEnd(allowed: Uint8Array, bytes: Uint8Array, from: number): number {
  * Returns the offset just past the closing quote of the string that opens at `from`. Returns -1 if the string is
  * unterminated or has a line feed after a backslash. Source: Prometheus's lexers.
  */
-export function quotedEnd(bytes: Uint8Array, from: number): number {
+export function findQuotedEnd(bytes: Uint8Array, from: number): number {
   for (let at = from + 1; at < bytes.length; at++) {
     const byte = bytes[at];
     if (byte === QUOTE) return at + 1;
@@ -61,14 +61,14 @@ export function quotedEnd(bytes: Uint8Array, from: number): number {
 }
 
 /** Returns the offset of the next space, tab, or line feed. */
-export function wordEnd(bytes: Uint8Array, from: number): number {
+export function findWordEnd(bytes: Uint8Array, from: number): number {
   let at = from;
   while (at < bytes.length && bytes[at] !== BLANK && bytes[at] !== LINE_FEED && bytes[at] !== TAB) at++;
   return at;
 }
 
 /** Returns the offset of the next line feed, or the end of the input. */
-export function lineEnd(bytes: Uint8Array, from: number): number {
+export function findLineEnd(bytes: Uint8Array, from: number): number {
   const at = bytes.indexOf(LINE_FEED, from);
   return at < 0 ? bytes.length : at;
 }
@@ -81,7 +81,7 @@ export function isText(bytes: Uint8Array, start: number, end: number): boolean {
 }
 
 /** Decodes a range of bytes as UTF-8. Returns null if they are invalid. */
-export function textOf(bytes: Uint8Array, start: number, end: number): string | null {
+export function decodeUtf8(bytes: Uint8Array, start: number, end: number): string | null {
   if (!isText(bytes, start, end)) return null;
   return Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start).toString();
 }
@@ -98,7 +98,7 @@ export function unescapeLabel(text: string): string {
 }
 
 /** Quotes and escapes a label name or value; the inverse of `unescapeLabel`. */
-export function quotedLabel(text: string): string {
+export function quoteLabel(text: string): string {
   return `"${text.replace(/[\\\n"]/g, (char) => ESCAPES[char]!)}"`;
 }
 

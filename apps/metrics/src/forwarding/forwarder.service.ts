@@ -1,10 +1,10 @@
 import { getOrAdd } from '@tocsin/common/collections';
-import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import { type Log, createFailureLog } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 import type { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import type { RemoteWriteTarget, WriteLimits } from '@tocsin/remote-write/remote-write-target.service';
-import { writeRequest } from '@tocsin/remote-write/write-request';
+import { encodeWriteRequest } from '@tocsin/remote-write/write-request';
 import type { LogBatch, LogFollower, LogPosition } from '@tocsin/series-store/disk/log-follower.client';
 
 /** How long to wait before polling the log again. Samples that arrive in the meantime are sent together. */
@@ -45,8 +45,8 @@ export class Forwarder {
   constructor(private readonly parts: ForwarderParts) {
     const { signal } = this.stopping;
     const log = parts.log.child({ remote: parts.target.config.name });
-    this.rejections = onReasonChange(log);
-    this.readFailure = onReasonChange(log);
+    this.rejections = createFailureLog(log);
+    this.readFailure = createFailureLog(log);
     this.limits = { maySend: () => true, stopping: signal, cancelling: signal };
     this.running = this.run();
   }
@@ -115,7 +115,7 @@ export class Forwarder {
       }
       const atMs = samples.timesMs[at]!;
       const value = samples.isStale(at) ? 'stale' : samples.values[at]!;
-      this.round.set(number, { bytes: writeRequest([{ labels: encoded, value }], atMs), atMs });
+      this.round.set(number, { bytes: encodeWriteRequest([{ labels: encoded, value }], atMs), atMs });
       newestMs = Math.max(newestMs, atMs);
     }
     this.parts.metrics.toWrite(this.config, newestMs);
@@ -124,7 +124,7 @@ export class Forwarder {
   }
 
   private encoded(series: number, labels: LogBatch['labels']): Uint8Array | null {
-    return getOrAdd(this.labels, series, () => this.parts.target.encoded(labels(series)));
+    return getOrAdd(this.labels, series, () => this.parts.target.encodeSeriesLabels(labels(series)));
   }
 
   /** Sends the round and saves the position. Returns false if the forwarder was stopped first. */

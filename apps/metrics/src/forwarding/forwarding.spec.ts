@@ -5,7 +5,7 @@ import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { testDirectory } from '@tocsin/common/testing/test-directory';
 import type { RemoteWriteLimits } from '@tocsin/prometheus-config/remote-write-config';
-import { remoteWriteTo } from '@tocsin/prometheus-config/remote-write.schema';
+import { createRemoteWriteConfig } from '@tocsin/prometheus-config/remote-write.schema';
 import { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import { RemoteStore } from '@tocsin/remote-write/testing/remote-store';
 import { SampleBatch } from '@tocsin/series-store/series-sink';
@@ -18,7 +18,7 @@ const STALE_BITS = '7ff0000000000002';
 
 let clock: FakeClock;
 let remote: RemoteStore;
-let folder: string;
+let directory: string;
 let state: MemoryStore;
 let errors: string[];
 const log: Log = { ...nullLog, error: (message) => void errors.push(message), child: () => log };
@@ -27,7 +27,7 @@ beforeEach(async () => {
   clock = new FakeClock();
   remote = await RemoteStore.start();
   onTestFinished(() => remote.stop());
-  folder = testDirectory();
+  directory = testDirectory();
   state = new MemoryStore();
   errors = [];
 });
@@ -36,7 +36,7 @@ beforeEach(async () => {
 async function start(externalLabels = {}, queue: Partial<RemoteWriteLimits> | null = {}) {
   const registry = new MetricsRegistry(false);
   const store = await openSeriesStore({
-    folder,
+    directory,
     windowMs: 86_400_000,
     limits: {},
     clock,
@@ -50,7 +50,7 @@ async function start(externalLabels = {}, queue: Partial<RemoteWriteLimits> | nu
     metrics: new RemoteWriteMetrics(registry),
     log,
   });
-  const target = remoteWriteTo(remote.url);
+  const target = createRemoteWriteConfig(remote.url);
   const targets = queue === null ? [] : [{ ...target, queue: { ...target.queue, ...queue } }];
   await forwarding.apply(targets, externalLabels);
   const stop = async (): Promise<void> => {
@@ -69,7 +69,7 @@ function append(
 ): void {
   const batch = new SampleBatch();
   for (const [name, value] of Object.entries(values)) {
-    const series = store.seriesOf({ __name__: name })!;
+    const series = store.getOrCreateSeries({ __name__: name })!;
     if (value === 'stale') batch.addStale(series, timeMs);
     else batch.add(series, timeMs, value);
   }
@@ -138,7 +138,7 @@ describe('forwarding', () => {
     await expect
       .poll(async () => {
         await clock.advance(30_000);
-        return existsSync(join(folder, '00000001.chunks'));
+        return existsSync(join(directory, '00000001.chunks'));
       })
       .toBe(true);
     await first.stop();
@@ -220,7 +220,7 @@ describe('forwarding', () => {
         return remote.values({ __name__: 'a', region: 'eu' });
       })
       .toEqual([1]);
-    await forwarding.apply([remoteWriteTo(remote.url)], { region: 'us' });
+    await forwarding.apply([createRemoteWriteConfig(remote.url)], { region: 'us' });
     append(store, { a: 'stale' });
     await expect
       .poll(async () => {
@@ -241,7 +241,7 @@ describe('forwarding', () => {
     const { store, forwarding } = await start({}, null);
     await clock.advance(1_000);
     append(store, { a: 3 });
-    await forwarding.apply([remoteWriteTo(remote.url)], {});
+    await forwarding.apply([createRemoteWriteConfig(remote.url)], {});
     await clock.advance(1_000);
     append(store, { a: 4 });
     await forwarded('a', [1, 4]);
@@ -250,7 +250,7 @@ describe('forwarding', () => {
   it('tries again later if the disk fails to read', async () => {
     const { store } = await start();
     append(store, { a: 1 });
-    const file = join(folder, '00000001.log');
+    const file = join(directory, '00000001.log');
     renameSync(file, `${file}.away`);
     await expect
       .poll(async () => {
@@ -267,7 +267,7 @@ describe('forwarding', () => {
     append(first.store, { a: 1 });
     await forwarded('a', [1]);
     await first.stop();
-    const file = join(folder, '00000001.log');
+    const file = join(directory, '00000001.log');
     rmSync(file);
     // Reading it is an error.
     mkdirSync(file);
@@ -284,8 +284,8 @@ describe('forwarding', () => {
   it('drops only samples that are older than sample_age_limit', async () => {
     const { store, registry } = await start({}, { sampleAgeLimitMs: 300_000 });
     const batch = new SampleBatch();
-    batch.add(store.seriesOf({ __name__: 'late' })!, clock.nowMs() - 600_000, 1);
-    batch.add(store.seriesOf({ __name__: 'a' })!, clock.nowMs(), 2);
+    batch.add(store.getOrCreateSeries({ __name__: 'late' })!, clock.nowMs() - 600_000, 1);
+    batch.add(store.getOrCreateSeries({ __name__: 'a' })!, clock.nowMs(), 2);
     expect(store.append(batch)).toMatchObject({ ok: true });
     const sentMs = clock.nowMs();
     await forwarded('a', [2]);

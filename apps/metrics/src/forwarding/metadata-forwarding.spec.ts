@@ -1,7 +1,7 @@
 import { type Log, nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { DEFAULT_METADATA_LIMITS, type MetadataLimits } from '@tocsin/prometheus-config/remote-write-config';
-import { remoteWriteTo } from '@tocsin/prometheus-config/remote-write.schema';
+import { createRemoteWriteConfig } from '@tocsin/prometheus-config/remote-write.schema';
 import { RemoteStore } from '@tocsin/remote-write/testing/remote-store';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
@@ -33,7 +33,7 @@ async function forwardTo(...targets: readonly (readonly [RemoteStore, Partial<Me
   const service = new MetadataForwardingService({ metadata, http: { userAgent: 'test', clock, environment: {} }, log });
   onTestFinished(() => service.stop());
   const configs = targets.map(([{ url }, limits]) => {
-    return { ...remoteWriteTo(url), metadata: limits && { ...DEFAULT_METADATA_LIMITS, ...limits } };
+    return { ...createRemoteWriteConfig(url), metadata: limits && { ...DEFAULT_METADATA_LIMITS, ...limits } };
   });
   await service.apply(configs);
 }

@@ -63,7 +63,7 @@ export class SeriesKeyTable {
 
   /** The key that consists of these bytes, or `ROOT`. */
   find(bytes: DataView, start: number, end: number): number {
-    const hash = hashOf(bytes, start, end);
+    const hash = hashBytes(bytes, start, end);
     const mask = this.slots.length - 1;
     for (let slot = hash & mask, distance = 0; distance < MAX_DISTANCE; slot = (slot + 1) & mask, distance++) {
       const key = this.slots[slot]!;
@@ -81,7 +81,7 @@ export class SeriesKeyTable {
     this.lengths[key] = end - start;
     this.bytesUsed += end - start;
     this.series[key] = series;
-    this.hashes[key] = hashOf(bytes, start, end);
+    this.hashes[key] = hashBytes(bytes, start, end);
     this.slots[this.slotFor(this.hashes[key])] = key;
     return key;
   }
@@ -107,7 +107,7 @@ export class SeriesKeyTable {
 }
 
 /** Returns a fast 32-bit hash of the bytes from `start` to `end` (exclusive). */
-export function hashOf(bytes: DataView, start: number, end: number): number {
+export function hashBytes(bytes: DataView, start: number, end: number): number {
   let hash = end - start;
   let at = start;
   for (; at <= end - 4; at += 4) hash = mix(hash, bytes.getInt32(at, true));

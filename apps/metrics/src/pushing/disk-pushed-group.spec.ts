@@ -5,7 +5,7 @@ import { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { describe, expect, it } from 'vitest';
 import { DiskPushedGroupStore } from './disk-pushed-group.store';
-import { pushedGroupStoreContract, revisionOf } from './pushed-group-store.contract';
+import { pushedGroupStoreContract, parseRevision } from './pushed-group-store.contract';
 
 pushedGroupStoreContract('DiskPushedGroupStore', async () => {
   const path = await mkdtemp(join(tmpdir(), 'tocsin-pushed-groups-'));
@@ -28,8 +28,8 @@ describe('DiskPushedGroupStore', () => {
   it('skips and reports rows that cannot be read', async () => {
     const disk = new MemoryStore();
     const store = new DiskPushedGroupStore(disk);
-    revisionOf(await store.write('good', 0, 'A'));
-    revisionOf(await store.write('bad', 0, 'damaged'));
+    parseRevision(await store.write('good', 0, 'A'));
+    parseRevision(await store.write('bad', 0, 'damaged'));
     const check = (text: string): void => {
       if (text === 'damaged') throw new Error('it is damaged');
     };
@@ -45,6 +45,6 @@ describe('DiskPushedGroupStore', () => {
     const written = await store.write('a', 0, 'A');
     expect(written).toEqual({ kind: 'written', revision: 1, problem: 'the disk is full' });
     disk.committed = () => Promise.resolve();
-    revisionOf(await store.write('a', 1, 'B'));
+    parseRevision(await store.write('a', 1, 'B'));
   });
 });

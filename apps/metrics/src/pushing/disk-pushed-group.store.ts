@@ -1,11 +1,11 @@
-import { reasonOf } from '@tocsin/common/log/log';
+import { describeError } from '@tocsin/common/log/log';
 import { readRow, type TableStore, type TextTable } from '@tocsin/state/disk/disk-table';
 import {
   type GroupWriteResult,
   type PushedGroupRow,
   type PushedGroupRows,
   type PushedGroupStore,
-  storedGroup,
+  parseGroupRow,
 } from './pushed-group.store';
 
 /** Stores pushed groups on the local disk, for installations without Redis. */
@@ -24,7 +24,7 @@ export class DiskPushedGroupStore implements PushedGroupStore {
     this.table = store.textTable('pushed-groups');
     for (const { key, value } of this.table.entries()) {
       const revision = readRow(this.table, key, value, (row) => {
-        const { revision, text } = storedGroup(key, row);
+        const { revision, text } = parseGroupRow(key, row);
         check(text ?? '');
         return revision;
       });
@@ -54,12 +54,12 @@ export class DiskPushedGroupStore implements PushedGroupStore {
       this.revisions.set(id, next);
       this.table.put(id, `${next} ${text}`);
     }
-    const problem = await this.store.committed().then(() => null, reasonOf);
+    const problem = await this.store.committed().then(() => null, describeError);
     return { kind: 'written', revision: next, problem };
   }
 
   private stored(id: string): PushedGroupRow | null {
     const row = this.revisions.has(id) ? this.table.get(id) : undefined;
-    return row === undefined ? null : storedGroup(id, row);
+    return row === undefined ? null : parseGroupRow(id, row);
   }
 }

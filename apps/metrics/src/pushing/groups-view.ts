@@ -2,16 +2,16 @@ import { getOrAdd } from '@tocsin/common/collections';
 import { encodeJson } from '@tocsin/go/encoding/json';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { compareBytes } from '@tocsin/go/text/strings';
-import { familyHeader, isHistogram, type Metric, metricLines, type MetricType } from '../formats/metric-family';
-import { familiesOf, labelsIn, type PushedFamily, type PushedGroup } from './pushed-group';
+import { formatFamilyHeader, isHistogram, type Metric, formatMetricLines, type MetricType } from '../formats/metric-family';
+import { listFamilies, mergeGroupLabels, type PushedFamily, type PushedGroup } from './pushed-group';
 
 /** Serializes all groups as the Pushgateway's `/api/v1/metrics` does. */
-export function groupsJson(groups: readonly PushedGroup[]): string {
+export function serializeGroups(groups: readonly PushedGroup[]): string {
   const data = groups.map((group) => {
-    const families = familiesOf(group).map((family) => [family.name, familyView(group, family)] as const);
+    const families = listFamilies(group).map((family) => [family.name, familyView(group, family)] as const);
     return new Map<string, unknown>([
       ...families,
-      ['labels', mapOf(group.labels)],
+      ['labels', toMap(group.labels)],
       ['last_push_successful', group.refusedAtMs <= group.pushedAtMs],
     ]);
   });
@@ -28,7 +28,7 @@ function familyView(group: PushedGroup, { type, help, pushedAtMs, metrics }: Pus
 }
 
 function metricView(group: PushedGroup, metric: Metric, type: MetricType): ReadonlyMap<string, unknown> {
-  const labels = ['labels', mapOf(labelsIn(group, metric))] as const;
+  const labels = ['labels', toMap(mergeGroupLabels(group, metric))] as const;
   if (!('points' in metric)) return new Map<string, unknown>([labels, ['value', formatFloat(metric.value)]]);
   const valueText = isHistogram(type) ? count : formatFloat;
   const points = metric.points.map(([at, value]) => [formatFloat(at), valueText(value)] as const);
@@ -40,7 +40,7 @@ function metricView(group: PushedGroup, metric: Metric, type: MetricType): Reado
   ]);
 }
 
-function mapOf(labels: Readonly<Record<string, string>>): ReadonlyMap<string, string> {
+function toMap(labels: Readonly<Record<string, string>>): ReadonlyMap<string, string> {
   return new Map(Object.entries(labels));
 }
 
@@ -50,17 +50,17 @@ function count(value: number): string {
 }
 
 /** All groups in the text format, for a Prometheus that scrapes them with `honor_labels: true`. */
-export function groupsPage(groups: readonly PushedGroup[]): string {
+export function formatGroupsExposition(groups: readonly PushedGroup[]): string {
   const families = new Map<string, { readonly first: PushedFamily; readonly lines: string[] }>();
   for (const group of groups) {
-    for (const family of familiesOf(group)) {
+    for (const family of listFamilies(group)) {
       const known = getOrAdd(families, family.name, () => ({ first: family, lines: [] }));
       for (const metric of family.metrics)
-        known.lines.push(metricLines(family, { ...metric, labels: labelsIn(group, metric) }));
+        known.lines.push(formatMetricLines(family, { ...metric, labels: mergeGroupLabels(group, metric) }));
     }
   }
   return [...families.values()]
     .sort((a, b) => compareBytes(a.first.name, b.first.name))
-    .map(({ first, lines }) => familyHeader(first) + lines.join(''))
+    .map(({ first, lines }) => formatFamilyHeader(first) + lines.join(''))
     .join('');
 }

@@ -1,8 +1,8 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { quote } from '@tocsin/go/text/quote';
-import { type Labels, labelSetText } from '@tocsin/labels/label-set';
+import { type Labels, formatLabelSet } from '@tocsin/labels/label-set';
 import { isHistogram, type MetricType } from '../formats/metric-family';
-import { pathOfGroup } from './push-path';
+import { formatGroupPath } from './push-path';
 import { groupId, type GroupMetric, type KnownPushedGroup, type PushedGroup } from './pushed-group';
 
 /** An index of all pushed metrics, used to check a push for conflicts with other groups without scanning them. */
@@ -27,7 +27,7 @@ export class MetricIndex {
    * Returns why these metrics conflict with each other or with other groups, or null if they don't. The checks are the
    * same as the Pushgateway's.
    */
-  *conflictOf(
+  *findConflict(
     before: PushedGroup | undefined,
     after: PushedGroup,
     metrics: readonly GroupMetric[],
@@ -44,11 +44,11 @@ export class MetricIndex {
       const { id, name, labels } = metric;
       const invalid = invalidLabel(metric);
       if (invalid !== null) return `${quote(name)} must not have the label ${quote(invalid)}`;
-      if (ids.has(id)) return `${name}${labelSetText(labels)} was pushed twice`;
+      if (ids.has(id)) return `${name}${formatLabelSet(labels)} was pushed twice`;
       ids.add(id);
       const owner = this.owners.get(id);
       if (owner !== undefined && owner !== before?.labels && groupId(owner) !== groupId(after.labels))
-        return `${name}${labelSetText(labels)} is already in the group ${labelSetText(owner)}`;
+        return `${name}${formatLabelSet(labels)} is already in the group ${formatLabelSet(owner)}`;
     }
     return null;
   }
@@ -75,7 +75,7 @@ export class MetricIndex {
     const other = others.find((known) => known !== type);
     if (other !== undefined) {
       const groups = [...this.types.get(name)!.get(other)!];
-      const path = pathOfGroup(groups.find((labels) => labels !== before?.labels)!);
+      const path = formatGroupPath(groups.find((labels) => labels !== before?.labels)!);
       const advice = `Write "# TYPE ${name} ${other.toLowerCase()}", rename the metric, or remove that group: DELETE ${path}`;
       return `${quote(name)} is of type ${type}, but of type ${other} in another group\n${advice}`;
     }
@@ -85,9 +85,9 @@ export class MetricIndex {
     };
     // A summary or histogram `x` has the series `x_count`, so no other metric may have that name.
     const [, whole = '', suffix = ''] = /^(.+)(_(?:count|sum|bucket))$/.exec(name) ?? [];
-    if (typesOf(whole).some((known) => suffixesOf(known).includes(suffix)))
+    if (typesOf(whole).some((known) => getSeriesSuffixes(known).includes(suffix)))
       return `${quote(name)} is a part of the summary or histogram ${quote(whole)}`;
-    const part = suffixesOf(type).find((end) => typesOf(name + end).length > 0);
+    const part = getSeriesSuffixes(type).find((end) => typesOf(name + end).length > 0);
     return part === undefined ? null : `${quote(name)} has a part with the name of the metric ${quote(name + part)}`;
   }
 
@@ -106,7 +106,7 @@ function invalidLabel({ type, labels }: GroupMetric): string | null {
   return type === 'SUMMARY' && Object.hasOwn(labels, 'quantile') ? 'quantile' : null;
 }
 
-function suffixesOf(type: MetricType): readonly string[] {
+function getSeriesSuffixes(type: MetricType): readonly string[] {
   if (type === 'SUMMARY') return ['_count', '_sum'];
   return isHistogram(type) ? ['_count', '_sum', '_bucket'] : [];
 }

@@ -38,7 +38,7 @@ const ADVICE: readonly (readonly [refusal: RegExp, advice: string])[] = [
  * Appends a line that says how to fix the error. The error itself keeps the Pushgateway's wording, so that users can
  * search for it.
  */
-export function withAdvice(refusal: string): string {
-  const [, advice] = ADVICE.find(([pattern]) => pattern.test(refusal.slice(0, 1_000))) ?? [];
-  return advice === undefined || refusal.includes('\n') ? refusal : `${refusal}\n${advice}`;
+export function withAdvice(rejection: string): string {
+  const [, advice] = ADVICE.find(([pattern]) => pattern.test(rejection.slice(0, 1_000))) ?? [];
+  return advice === undefined || rejection.includes('\n') ? rejection : `${rejection}\n${advice}`;
 }

@@ -2,7 +2,7 @@ import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration
 import { decodeBase64Url } from '@tocsin/go/encoding/base64-url';
 import { queryUnescape } from '@tocsin/go/net/url';
 import { quote } from '@tocsin/go/text/quote';
-import { isValidLabelName, type Labels, labelsOf } from '@tocsin/labels/label-set';
+import { isValidLabelName, type Labels, createLabels } from '@tocsin/labels/label-set';
 import { RETENTION_LABEL } from './pushed-group';
 
 /** What a path of the push API stands for. */
@@ -59,11 +59,11 @@ function readGroup(jobText: string, isBase64: boolean, rest: string): PushPath {
   }
   const retention = parsePrometheusDuration(labels.get(RETENTION_LABEL) || '0');
   if (!retention.ok) return invalid(`${RETENTION_LABEL}: ${retention.error}: write a time such as 90m or 2d`);
-  return { kind: 'group', labels: labelsOf(labels) };
+  return { kind: 'group', labels: createLabels(labels) };
 }
 
 /** The path of the group with these labels. */
-export function pathOfGroup({ job = '', ...others }: Labels): string {
+export function formatGroupPath({ job = '', ...others }: Labels): string {
   const parts = Object.entries({ job, ...others }).map(([name, value]) =>
     /^\w[\w.:-]*$/.test(value)
       ? `${name}/${value}`

@@ -9,7 +9,7 @@ export interface StoreSetUp {
 }
 
 /** The revision of a successful write. */
-export function revisionOf(result: GroupWriteResult): number {
+export function parseRevision(result: GroupWriteResult): number {
   expect(result).toMatchObject({ kind: 'written', problem: null });
   return result.kind === 'written' ? result.revision : NaN;
 }
@@ -30,9 +30,9 @@ export function pushedGroupStoreContract(name: string, setUp: () => Promise<Stor
     });
 
     it('keeps the last text of each group over a restart', async () => {
-      const first = revisionOf(await store.write('a', 0, 'A "1" ü'));
-      const second = revisionOf(await store.write('a', first, 'A 2'));
-      const other = revisionOf(await store.write('b', 0, 'B'));
+      const first = parseRevision(await store.write('a', 0, 'A "1" ü'));
+      const second = parseRevision(await store.write('a', first, 'A 2'));
+      const other = parseRevision(await store.write('b', 0, 'B'));
       expect(first < second && second < other).toBe(true);
       const reopened = await parts.reopen();
       const { groups, position } = await reopened.read(null);
@@ -41,30 +41,30 @@ export function pushedGroupStoreContract(name: string, setUp: () => Promise<Stor
         { id: 'b', revision: other, text: 'B' },
       ]);
       expect(position).toBe(other);
-      expect(revisionOf(await reopened.write('a', second, 'A 3'))).toBeGreaterThan(other);
+      expect(parseRevision(await reopened.write('a', second, 'A 3'))).toBeGreaterThan(other);
     });
 
     it('forgets a removed group', async () => {
-      const revision = revisionOf(await store.write('a', 0, 'A'));
-      revisionOf(await store.write('a', revision, null));
+      const revision = parseRevision(await store.write('a', 0, 'A'));
+      parseRevision(await store.write('a', revision, null));
       expect(await (await parts.reopen()).read(null)).toMatchObject({ groups: [] });
     });
 
     it('removes a group that does not exist', async () => {
-      revisionOf(await store.write('never', 0, null));
+      parseRevision(await store.write('never', 0, null));
     });
 
     it('refuses a write based on another revision, and returns what is stored', async () => {
-      const first = revisionOf(await store.write('a', 0, 'first'));
-      const stored = { id: 'a', revision: revisionOf(await store.write('a', first, 'second')), text: 'second' };
+      const first = parseRevision(await store.write('a', 0, 'first'));
+      const stored = { id: 'a', revision: parseRevision(await store.write('a', first, 'second')), text: 'second' };
       expect(await store.write('a', first, 'late')).toEqual({ kind: 'outdated', stored });
       expect(await store.write('a', 0, 'late')).toEqual({ kind: 'outdated', stored });
-      revisionOf(await store.write('a', stored.revision, null));
+      parseRevision(await store.write('a', stored.revision, null));
       expect(await store.write('a', stored.revision, 'late')).toEqual({ kind: 'outdated', stored: null });
     });
 
     it('continues to read after a position', async () => {
-      revisionOf(await store.write('a', 0, 'A'));
+      parseRevision(await store.write('a', 0, 'A'));
       const { position } = await store.read(null);
       expect(await store.read(position)).toEqual({ kind: 'changed', groups: [], position });
     });

@@ -48,7 +48,7 @@ export type GroupWriteResult =
  * Parses a row of the form `REVISION TEXT`, which both stores use. If the row is corrupt, its leading digits still
  * serve as the revision, as in writePushedGroup-2, so that the next push can replace it.
  */
-export function storedGroup(id: string, value: string): PushedGroupRow {
+export function parseGroupRow(id: string, value: string): PushedGroupRow {
   const [digits = ''] = /^\d*/.exec(value) ?? [];
   const isWhole = digits !== '' && value[digits.length] === ' ';
   return { id, revision: Number(digits), text: isWhole ? value.slice(digits.length + 1) : value };

@@ -4,7 +4,7 @@ import type { Sliced } from '@tocsin/common/time/slices';
 import { type Labels, NO_LABELS, sortedNames, withoutEmpty } from '@tocsin/labels/label-set';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import type { Metric, MetricFamily, MetricType } from '../formats/metric-family';
-import { whyTooLong } from '../ingesting/refused-samples';
+import { checkLabelLimits } from '../ingesting/rejected-samples';
 import { MAX_BODY_BYTES } from '../requests/requests';
 
 /** The metrics that were pushed to one path. */
@@ -35,17 +35,17 @@ export interface Push {
 }
 
 const PUSH_TIME = 'push_time_seconds';
-const REFUSED_TIME = 'push_failure_time_seconds';
+const PUSH_FAILURE_TIME = 'push_failure_time_seconds';
 
 /** Returns the group with an accepted push applied. */
-export function withPush(
+export function applyPush(
   group: PushedGroup | undefined,
   { labels, families, replace }: Push,
   nowMs: number,
 ): PushedGroup {
   const all = new Map(replace ? [] : group?.families);
   for (const [name, family] of families) {
-    if (name !== PUSH_TIME && name !== REFUSED_TIME) all.set(name, { ...family, pushedAtMs: nowMs });
+    if (name !== PUSH_TIME && name !== PUSH_FAILURE_TIME) all.set(name, { ...family, pushedAtMs: nowMs });
   }
   return { labels, pushedAtMs: nowMs, refusedAtMs: group?.refusedAtMs ?? 0, families: all };
 }
@@ -57,18 +57,18 @@ export const TOO_LARGE = `a group can have at most ${MAX_SERIES} series, with ${
 /**
  * Returns an error if the group exceeds the size limits, or else null. `valueLimit` is passed to `checkLabelLimits`.
  */
-export function* whyTooLarge(group: PushedGroup, valueLimit: number): Sliced<string | null> {
+export function* checkGroupSize(group: PushedGroup, valueLimit: number): Sliced<string | null> {
   let [series, length] = [0, 0];
-  for (const { name, help, metrics } of familiesOf(group)) {
+  for (const { name, help, metrics } of listFamilies(group)) {
     length += help.length;
     for (const metric of metrics) {
       yield;
-      const labels = labelsIn(group, metric);
+      const labels = mergeGroupLabels(group, metric);
       const count = 'points' in metric ? metric.points.length + 2 : 1;
       series += count;
       length += count * name.length;
       for (const label in labels) length += count * (label.length + labels[label]!.length);
-      const tooLong = whyTooLong(name, labels, valueLimit);
+      const tooLong = checkLabelLimits(name, labels, valueLimit);
       // Two series are about the group itself.
       if (tooLong !== null || series > MAX_SERIES + 2 || length > MAX_BODY_BYTES) return tooLong ?? TOO_LARGE;
     }
@@ -77,7 +77,7 @@ export function* whyTooLarge(group: PushedGroup, valueLimit: number): Sliced<str
 }
 
 /** Returns the group with the time of a rejected push recorded. */
-export function withRefusal(group: PushedGroup | undefined, { labels }: Push, nowMs: number): PushedGroup {
+export function applyRejectedPush(group: PushedGroup | undefined, { labels }: Push, nowMs: number): PushedGroup {
   return { labels, pushedAtMs: 0, families: new Map(), ...group, refusedAtMs: nowMs };
 }
 
@@ -85,14 +85,14 @@ export function withRefusal(group: PushedGroup | undefined, { labels }: Push, no
 export const RETENTION_LABEL = 'tocsin_retention';
 
 /** Returns when a group expires unless it is pushed again, in epoch ms. A retention of 0 means never. */
-export function endOfGroupMs({ labels, pushedAtMs, refusedAtMs }: PushedGroup, defaultRetentionMs: number): number {
+export function getGroupExpiryMs({ labels, pushedAtMs, refusedAtMs }: PushedGroup, defaultRetentionMs: number): number {
   const own = labels[RETENTION_LABEL] ? parsePrometheusDuration(labels[RETENTION_LABEL]) : null;
   // Rejected pushes must not keep old values alive.
   return (pushedAtMs || refusedAtMs) + ((own?.ok ? own.ms : defaultRetentionMs) || Infinity);
 }
 
 /** Returns whichever of two versions of a group was pushed more recently. */
-export function laterGroup(a: PushedGroup | undefined, b: PushedGroup | undefined): PushedGroup | undefined {
+export function pickLaterGroup(a: PushedGroup | undefined, b: PushedGroup | undefined): PushedGroup | undefined {
   return a && b ? (changedAtMs(b) > changedAtMs(a) ? b : a) : (a ?? b);
 }
 
@@ -101,7 +101,7 @@ function changedAtMs({ pushedAtMs, refusedAtMs }: PushedGroup): number {
 }
 
 /** Returns a group's families, plus `push_time_seconds` and `push_failure_time_seconds`. */
-export function familiesOf(group: PushedGroup): PushedFamily[] {
+export function listFamilies(group: PushedGroup): PushedFamily[] {
   const timeOf = (name: string, result: string, timeMs: number): PushedFamily => ({
     name,
     type: 'GAUGE',
@@ -111,13 +111,13 @@ export function familiesOf(group: PushedGroup): PushedFamily[] {
   });
   return [
     timeOf(PUSH_TIME, 'succeeded', group.pushedAtMs),
-    timeOf(REFUSED_TIME, 'failed', group.refusedAtMs),
+    timeOf(PUSH_FAILURE_TIME, 'failed', group.refusedAtMs),
     ...group.families.values(),
   ];
 }
 
 /** Returns a family's type and help text in the form that the metadata API uses. */
-export function metadataOf({ type, help }: MetricFamily): MetadataEntry {
+export function toMetadataEntry({ type, help }: MetricFamily): MetadataEntry {
   const name = type === 'UNTYPED' ? 'unknown' : type.toLowerCase().replace('_', '');
   return { type: name, help, unit: '' };
 }
@@ -138,32 +138,32 @@ export interface KnownPushedGroup {
   readonly metrics: readonly GroupMetric[];
 }
 
-export function* metricsOf(group: PushedGroup | undefined): Sliced<GroupMetric[]> {
+export function* listGroupMetrics(group: PushedGroup | undefined): Sliced<GroupMetric[]> {
   const all: GroupMetric[] = [];
   if (group === undefined) return all;
-  for (const { name, type, metrics } of familiesOf(group)) {
+  for (const { name, type, metrics } of listFamilies(group)) {
     for (const metric of metrics) {
       yield;
-      const labels = labelsIn(group, metric);
-      all.push({ id: name + textOf(labels), name, type, labels, metric });
+      const labels = mergeGroupLabels(group, metric);
+      all.push({ id: name + toLabelsKey(labels), name, type, labels, metric });
     }
   }
   return all;
 }
 
 /** Merges a metric's labels with its group's, which take precedence. `instance` defaults to an empty value. */
-export function labelsIn(group: PushedGroup, metric: Metric): Labels {
+export function mergeGroupLabels(group: PushedGroup, metric: Metric): Labels {
   return { instance: '', ...metric.labels, ...group.labels };
 }
 
 /** Returns the hash that identifies a group. As everywhere in Prometheus, labels with an empty value are ignored. */
 export function groupId(labels: Labels): string {
   return createHash('sha256')
-    .update(textOf(withoutEmpty(labels)))
+    .update(toLabelsKey(withoutEmpty(labels)))
     .digest('base64url');
 }
 
-function textOf(labels: Labels): string {
+function toLabelsKey(labels: Labels): string {
   let text = '';
   for (const name of sortedNames(labels)) text += `,${name}=${labels[name]!.length}:${labels[name]}`;
   return text;

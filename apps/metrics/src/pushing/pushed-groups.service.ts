@@ -1,25 +1,25 @@
-import { type Log, onReasonChange, reasonOf } from '@tocsin/common/log/log';
+import { type Log, createFailureLog, describeError } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
-import { Repeated } from '@tocsin/common/time/repeated';
-import { runAtOnce, runInSlices, type Sliced } from '@tocsin/common/time/slices';
+import { PeriodicTask } from '@tocsin/common/time/periodic-task';
+import { runToCompletion, runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import type { SeriesSink } from '@tocsin/series-store/series-sink';
 import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import { MetricIndex } from './metric-index';
 import {
-  endOfGroupMs,
+  getGroupExpiryMs,
   groupId,
   type GroupMetric,
   type KnownPushedGroup,
-  laterGroup,
-  metadataOf,
-  metricsOf,
+  pickLaterGroup,
+  toMetadataEntry,
+  listGroupMetrics,
   type Push,
   type PushedGroup,
-  whyTooLarge,
-  withPush,
-  withRefusal,
+  checkGroupSize,
+  applyPush,
+  applyRejectedPush,
 } from './pushed-group';
 import { decodePushedGroup, encodePushedGroup } from './pushed-group-codec';
 import type { GroupWriteResult, PushedGroupRow, PushedGroupStore } from './pushed-group.store';
@@ -86,18 +86,18 @@ export class PushedGroupsService {
   private readonly inMemoryOnly = new Set<string>();
   private readonly unreadable: UnreadableRows;
   private readonly failure;
-  private readonly writes: Repeated;
-  private readonly reads: Repeated;
+  private readonly writes: PeriodicTask;
+  private readonly reads: PeriodicTask;
   private position: number | null = null;
 
   constructor(private readonly options: PushedGroupsOptions) {
     this.writer = new GroupWriter(options.sink, options.log);
     this.unreadable = new UnreadableRows(options.log);
-    this.failure = onReasonChange(options.log);
+    this.failure = createFailureLog(options.log);
     const { clock, log, intervalMs } = options;
     const report = { log, failed: 'Writing pushed metrics failed', recovered: 'Pushed metrics are written again' };
-    this.writes = new Repeated({ clock, delayMs: () => intervalMs, round: () => this.writeAll(), report });
-    this.reads = new Repeated({ clock, delayMs: () => FOLLOW_MS, round: () => this.follow() });
+    this.writes = new PeriodicTask({ clock, delayMs: () => intervalMs, round: () => this.writeAll(), report });
+    this.reads = new PeriodicTask({ clock, delayMs: () => FOLLOW_MS, round: () => this.follow() });
   }
 
   get groups(): PushedGroup[] {
@@ -133,15 +133,15 @@ export class PushedGroupsService {
   }
 
   private *checked(push: Push, before: PushedGroup | undefined, nowMs: number): Sliced<Change> {
-    const group = withPush(before, push, nowMs);
-    const tooLarge = yield* whyTooLarge(group, this.options.valueLimit?.() ?? 0);
-    const metrics = tooLarge === null ? yield* metricsOf(group) : [];
-    const reason = tooLarge ?? (yield* this.index.conflictOf(before, group, metrics));
+    const group = applyPush(before, push, nowMs);
+    const tooLarge = yield* checkGroupSize(group, this.options.valueLimit?.() ?? 0);
+    const metrics = tooLarge === null ? yield* listGroupMetrics(group) : [];
+    const reason = tooLarge ?? (yield* this.index.findConflict(before, group, metrics));
     if (reason === null) return { group, metrics, outcome: ACCEPTED };
     // Don't create a group just to record the rejection: its grouping labels may be what is too long.
     if (tooLarge !== null && before === undefined) return { ...REMOVED, outcome: { kind: 'inconsistent', reason } };
-    const refused = withRefusal(before, push, nowMs);
-    return { group: refused, metrics: yield* metricsOf(refused), outcome: { kind: 'inconsistent', reason } };
+    const refused = applyRejectedPush(before, push, nowMs);
+    return { group: refused, metrics: yield* listGroupMetrics(refused), outcome: { kind: 'inconsistent', reason } };
   }
 
   /** Removes a group. It need not exist. */
@@ -156,7 +156,7 @@ export class PushedGroupsService {
 
   /** Changes a group after all earlier changes of it. `decide` is called again if another instance has changed it. */
   private change(id: string, decide: (before: Known | undefined) => Change | Promise<Change>): Promise<PushOutcome> {
-    return this.inTurn(id, async () => {
+    return this.enqueue(id, async () => {
       for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
         const known = this.known.get(id);
         const { group, metrics, outcome } = await decide(known);
@@ -192,12 +192,12 @@ export class PushedGroupsService {
     try {
       return await this.options.store.write(id, revision, group ? encodePushedGroup(group) : null);
     } catch (error) {
-      return { kind: 'failed', problem: reasonOf(error) };
+      return { kind: 'failed', problem: describeError(error) };
     }
   }
 
   /** Runs `work` after all earlier work on the same group. */
-  private inTurn<T>(id: string, work: () => Promise<T>): Promise<T> {
+  private enqueue<T>(id: string, work: () => Promise<T>): Promise<T> {
     const turn = (this.turns.get(id) ?? Promise.resolve()).then(work);
     const ended = turn
       .catch(() => undefined)
@@ -213,8 +213,8 @@ export class PushedGroupsService {
     const { text = null, revision = 0 } = stored ?? {};
     if (text === null) return this.replace(id, undefined);
     const group = this.unreadable.read('pushed-groups', id, () => decodePushedGroup(text)) ?? undefined;
-    const metrics = runAtOnce(metricsOf(group));
-    const series = runAtOnce(findOrCreateSeries(metrics, this.options.sink));
+    const metrics = runToCompletion(listGroupMetrics(group));
+    const series = runToCompletion(findOrCreateSeries(metrics, this.options.sink));
     this.replace(id, { revision, group, metrics, series });
   }
 
@@ -226,7 +226,7 @@ export class PushedGroupsService {
     this.index.replace(before, after);
     this.watchEnd(id);
     for (const family of after?.group?.families.values() ?? []) {
-      this.options.metadata.add(family.name, metadataOf(family));
+      this.options.metadata.add(family.name, toMetadataEntry(family));
     }
   }
 
@@ -234,7 +234,7 @@ export class PushedGroupsService {
   private watchEnd(id: string): void {
     const { clock, intervalMs, retentionMs = 0 } = this.options;
     const leftMs = (known?: Known) =>
-      known?.group ? endOfGroupMs(known.group, retentionMs) - clock.nowMs() : Infinity;
+      known?.group ? getGroupExpiryMs(known.group, retentionMs) - clock.nowMs() : Infinity;
     const delayMs = leftMs(this.known.get(id));
     if (delayMs > intervalMs) return;
     clock.setTimer(Math.max(0, delayMs), () => {
@@ -248,7 +248,7 @@ export class PushedGroupsService {
     const { sink, clock } = this.options;
     const series: PushedSeries[] = [];
     for (const [id, known] of this.known) {
-      const found = hasAll(sink, known.series) ? known.series : runAtOnce(findOrCreateSeries(known.metrics, sink));
+      const found = hasAll(sink, known.series) ? known.series : runToCompletion(findOrCreateSeries(known.metrics, sink));
       if (found !== known.series) this.known.set(id, { ...known, series: found });
       series.push(found);
       this.watchEnd(id);
@@ -296,8 +296,8 @@ export class PushedGroupsService {
     const changes = ids.map((id) => {
       const own = this.known.get(id)?.group;
       return this.change(id, (stored) => {
-        const group = laterGroup(own, stored?.group);
-        return { group, metrics: runAtOnce(metricsOf(group)), outcome: ACCEPTED };
+        const group = pickLaterGroup(own, stored?.group);
+        return { group, metrics: runToCompletion(listGroupMetrics(group)), outcome: ACCEPTED };
       });
     });
     return (await Promise.all(changes)).every(({ kind }) => kind !== 'not_stored');

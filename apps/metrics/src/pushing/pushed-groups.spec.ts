@@ -291,9 +291,9 @@ x{__proto="b"} 1
     await push.service.start();
     await push.ask('PUT /metrics/job/a', 'x 1\n');
     const created: unknown[] = [];
-    const { seriesOf } = sink;
+    const { getOrCreateSeries: seriesOf } = sink;
     sink.has = () => false;
-    sink.seriesOf = (labels) => {
+    sink.getOrCreateSeries = (labels) => {
       created.push(labels['__name__']);
       return seriesOf.call(sink, labels);
     };

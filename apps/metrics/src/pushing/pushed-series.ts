@@ -1,7 +1,7 @@
-import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import { type Log, createFailureLog } from '@tocsin/common/log/log';
 import type { Sliced } from '@tocsin/common/time/slices';
-import { OUTCOME, type Outcome, SampleBatch, type SeriesSink } from '@tocsin/series-store/series-sink';
-import { labelsOfSample, samplesOf } from '../formats/metric-family';
+import { OUTCOME, type SampleOutcome, SampleBatch, type SeriesSink } from '@tocsin/series-store/series-sink';
+import { getSampleLabels, expandSamples } from '../formats/metric-family';
 import type { GroupMetric } from './pushed-group';
 
 /** The series of a group in the store, with their current values. */
@@ -17,9 +17,9 @@ export function* findOrCreateSeries(metrics: readonly GroupMetric[], sink: Serie
   const values = new Map<number, number>();
   let isComplete = true;
   for (const { name, type, labels, metric } of metrics) {
-    for (const sample of samplesOf(metric, type)) {
+    for (const sample of expandSamples(metric, type)) {
       yield;
-      const series = sink.seriesOf(labelsOfSample(name, labels, sample));
+      const series = sink.getOrCreateSeries(getSampleLabels(name, labels, sample));
       if (series === null) isComplete = false;
       // Metrics that differ only in empty labels are the same series. The first one wins.
       else if (!values.has(series)) values.set(series, sample.value);
@@ -44,7 +44,7 @@ export class GroupWriter {
     private readonly sink: SeriesSink,
     log: Log,
   ) {
-    this.failure = onReasonChange(log);
+    this.failure = createFailureLog(log);
   }
 
   /** Writes the values of a group that changed, and stale markers for the series that it no longer has. */
@@ -81,7 +81,7 @@ export class GroupWriter {
 /**
  * Returns the samples that collided with an earlier change in the same millisecond, shifted by 1 ms. Null if none did.
  */
-function laterDuplicates({ series, samples, length }: SampleBatch, outcomes: ArrayLike<Outcome>): SampleBatch | null {
+function laterDuplicates({ series, samples, length }: SampleBatch, outcomes: ArrayLike<SampleOutcome>): SampleBatch | null {
   let late: SampleBatch | null = null;
   for (let at = 0; at < length; at++) {
     if (outcomes[at] !== OUTCOME.duplicate) continue;

@@ -2,7 +2,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
 import { useRedis } from '@tocsin/state/testing/redis-fixture';
 import { describe, expect, it } from 'vitest';
-import { pushedGroupStoreContract, revisionOf } from './pushed-group-store.contract';
+import { pushedGroupStoreContract, parseRevision } from './pushed-group-store.contract';
 import { RedisPushedGroupStore } from './redis-pushed-group.store';
 import { PushInstance } from './testing/push-instance';
 
@@ -21,9 +21,9 @@ describe('RedisPushedGroupStore', () => {
     const ours = open();
     const theirs = open();
     const before = await theirs.read(null);
-    const kept = revisionOf(await ours.write('removed', 0, 'A'));
-    const revision = revisionOf(await ours.write('new', 0, 'B'));
-    const removal = revisionOf(await ours.write('removed', kept, null));
+    const kept = parseRevision(await ours.write('removed', 0, 'A'));
+    const revision = parseRevision(await ours.write('new', 0, 'B'));
+    const removal = parseRevision(await ours.write('removed', kept, null));
     const groups = [
       { id: 'removed', revision: removal, text: null },
       { id: 'new', revision, text: 'B' },
@@ -35,10 +35,10 @@ describe('RedisPushedGroupStore', () => {
 
   it('reads all groups if it missed more changes than are kept', async () => {
     const store = open(1);
-    const first = revisionOf(await store.write('a', 0, 'A'));
+    const first = parseRevision(await store.write('a', 0, 'A'));
     // Redis removes entries in blocks of 100.
     let revision = 0;
-    for (let count = 0; count < 250; count++) revision = revisionOf(await store.write('b', revision, `B ${count}`));
+    for (let count = 0; count < 250; count++) revision = parseRevision(await store.write('b', revision, `B ${count}`));
     const read = await store.read(first);
     expect(read.kind).toBe('all');
     expect(read.groups.map(({ text }) => text).toSorted()).toEqual(['A', 'B 249']);
@@ -46,12 +46,12 @@ describe('RedisPushedGroupStore', () => {
 
   it('notices that Redis lost its data, even if there are new groups', async () => {
     const store = open();
-    const first = revisionOf(await store.write('a', 0, 'A'));
-    revisionOf(await store.write('a', first, 'A 2'));
+    const first = parseRevision(await store.write('a', 0, 'A'));
+    parseRevision(await store.write('a', first, 'A 2'));
     const { position } = await store.read(null);
     await redis.admin.del(redis.keys.pushedGroups(), redis.keys.pushedGroupChanges());
     expect(await store.read(position)).toMatchObject({ kind: 'lost' });
-    revisionOf(await store.write('b', 0, 'B'));
+    parseRevision(await store.write('b', 0, 'B'));
     expect(await store.read(position)).toMatchObject({ kind: 'lost' });
   });
 });

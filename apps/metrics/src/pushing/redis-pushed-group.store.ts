@@ -7,7 +7,7 @@ import {
   type PushedGroupRow,
   type PushedGroupRows,
   type PushedGroupStore,
-  storedGroup,
+  parseGroupRow,
 } from './pushed-group.store';
 
 const writePushedGroup = luaCommand('writePushedGroup-2', writePushedGroupText);
@@ -36,15 +36,15 @@ export class RedisPushedGroupStore implements PushedGroupStore {
       commands.xrevrange(stream, '+', '-', 'COUNT', 1),
       position === null ? [] : commands.xrange(stream, `${position}-0`, '+'),
     ]);
-    const lastPosition = last === undefined ? 0 : revisionOf(last);
+    const lastPosition = last === undefined ? 0 : parseRevision(last);
     if (position !== null && lastPosition < position) return { kind: 'lost', groups: [], position: 0 };
-    const isComplete = position !== null && (position === 0 || (changes[0] && revisionOf(changes[0]) === position));
+    const isComplete = position !== null && (position === 0 || (changes[0] && parseRevision(changes[0]) === position));
     if (!isComplete) return { kind: 'all', groups: await this.readAll(), position: lastPosition };
-    const newer = changes.filter((change) => revisionOf(change) > position);
+    const newer = changes.filter((change) => parseRevision(change) > position);
     return {
       kind: 'changed',
       groups: await this.readGroups(newer),
-      position: Math.max(position, ...newer.map(revisionOf)),
+      position: Math.max(position, ...newer.map(parseRevision)),
     };
   }
 
@@ -58,23 +58,23 @@ export class RedisPushedGroupStore implements PushedGroupStore {
     ]);
     const [code, value] = reply as [number, number | string];
     if (code === WRITTEN) return { kind: 'written', revision: Number(value), problem: null };
-    return { kind: 'outdated', stored: value === '' ? null : storedGroup(id, String(value)) };
+    return { kind: 'outdated', stored: value === '' ? null : parseGroupRow(id, String(value)) };
   }
 
   private async readAll(): Promise<PushedGroupRow[]> {
     const rows = await this.redis.commands.hgetall(this.keys.pushedGroups());
-    return Object.entries(rows).map(([id, value]) => storedGroup(id, value));
+    return Object.entries(rows).map(([id, value]) => parseGroupRow(id, value));
   }
 
   private async readGroups(changes: readonly Change[]): Promise<PushedGroupRow[]> {
     if (changes.length === 0) return [];
     // The last change of each group.
-    const revisions = new Map(changes.map((change) => [change[1][1]!, revisionOf(change)]));
+    const revisions = new Map(changes.map((change) => [change[1][1]!, parseRevision(change)]));
     const ids = [...revisions.keys()];
     const values = await this.redis.commands.hmget(this.keys.pushedGroups(), ...ids);
     return ids.map((id, at) => {
       const value = values[at];
-      return value == null ? { id, revision: revisions.get(id)!, text: null } : storedGroup(id, value);
+      return value == null ? { id, revision: revisions.get(id)!, text: null } : parseGroupRow(id, value);
     });
   }
 }
@@ -82,6 +82,6 @@ export class RedisPushedGroupStore implements PushedGroupStore {
 /** An entry of the stream: `REVISION-0`, and its fields. */
 type Change = [id: string, fields: string[]];
 
-function revisionOf([id]: Change): number {
+function parseRevision([id]: Change): number {
   return Number.parseInt(id, 10);
 }

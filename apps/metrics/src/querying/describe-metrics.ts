@@ -1,10 +1,10 @@
-import { type Sliced, sortedInSlices } from '@tocsin/common/time/slices';
+import { type Sliced, sortInSlices } from '@tocsin/common/time/slices';
 import { byteLength } from '@tocsin/go/text/strings';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import type { RequestParameters } from '../requests/requests';
-import { type QueryResponse, badData, type Job, success } from './query-response';
-import { MAX_TIME_MS, MIN_TIME_MS, readInteger, readSelector, readTime, refuse } from './parameter-values';
+import { type QueryResponse, badData, type QueryJob, success } from './query-response';
+import { MAX_TIME_MS, MIN_TIME_MS, readInteger, readSelector, readTime, throwBadData } from './parameter-values';
 import type { QueryContext } from './query-context';
 
 /** Handles `/api/v1/metadata`, which returns the types and descriptions of metrics. */
@@ -43,7 +43,7 @@ export function targetMetadata(parameters: RequestParameters, { scraped, source 
 /** Handles `/api/v1/query_exemplars`. Tocsin stores no exemplars, so every valid request gets an empty list. */
 export function queryExemplars(parameters: RequestParameters, { features }: QueryContext): QueryResponse {
   if (readTime(parameters, 'start', MIN_TIME_MS) > readTime(parameters, 'end', MAX_TIME_MS))
-    refuse('end timestamp must not be before start timestamp');
+    throwBadData('end timestamp must not be before start timestamp');
   const parsed = parseExpression(parameters.text('query'), features);
   return parsed.ok ? success([]) : badData(parsed.error);
 }
@@ -54,10 +54,10 @@ const MAX_LIMIT = 10_000;
 const SERIES = 200;
 
 /** Handles `/api/v1/status/tsdb`, which returns cardinality statistics. */
-export function storeStatus(parameters: RequestParameters, context: QueryContext): Job {
+export function storeStatus(parameters: RequestParameters, context: QueryContext): QueryJob {
   const limit = readInteger(parameters, 'limit', 10, 'a positive number');
-  if (limit < 1) refuse('limit must be a positive number');
-  if (limit > MAX_LIMIT) refuse(`limit must not exceed ${MAX_LIMIT}`);
+  if (limit < 1) throwBadData('limit must be a positive number');
+  if (limit > MAX_LIMIT) throwBadData(`limit must not exceed ${MAX_LIMIT}`);
   return { ok: true, kind: 'search', work: () => countAll(context, limit) };
 }
 
@@ -95,7 +95,7 @@ class Counts {
   }
 
   *highest(limit: number): Sliced<readonly object[]> {
-    const names = yield* sortedInSlices([...this.counts.keys()], (a, b) => this.counts.get(b)! - this.counts.get(a)!);
+    const names = yield* sortInSlices([...this.counts.keys()], (a, b) => this.counts.get(b)! - this.counts.get(a)!);
     return names.slice(0, limit).map((name) => ({ name, value: this.counts.get(name) }));
   }
 }

@@ -5,33 +5,33 @@ import { type Evaluation, startInstant, startRange } from '@tocsin/promql-engine
 import type { FailureReason, QueryResult, QueryValue } from '@tocsin/promql-engine/query-result';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import type { RequestParameters } from '../requests/requests';
-import { type QueryResponse, badParameter, failure, type Failure, type Job } from './query-response';
-import { readDuration, readLimit, readTime, refuse } from './parameter-values';
+import { type QueryResponse, badParameter, failure, type QueryFailure, type QueryJob } from './query-response';
+import { readDuration, readLimit, readTime, throwBadData } from './parameter-values';
 import type { QueryContext } from './query-context';
-import { resultJson } from './result-json';
+import { serializeResult } from './result-json';
 
 export const TRUNCATED = 'results truncated due to limit';
 
 const MAX_POINTS = 11_000;
 
 /** Handles `/api/v1/query`. */
-export function instantQuery(parameters: RequestParameters, context: QueryContext): Job {
+export function instantQuery(parameters: RequestParameters, context: QueryContext): QueryJob {
   const limit = readLimit(parameters);
   const timeMs = readTime(parameters, 'time', context.nowMs);
   return queryJob(parameters, context, limit, (query, options) => startInstant(query, context.source, timeMs, options));
 }
 
 /** Handles `/api/v1/query_range`. */
-export function rangeQuery(parameters: RequestParameters, context: QueryContext): Job {
+export function rangeQuery(parameters: RequestParameters, context: QueryContext): QueryJob {
   const limit = readLimit(parameters);
   const [startMs, endMs] = [readTime(parameters, 'start'), readTime(parameters, 'end')];
-  if (endMs < startMs) refuse('end timestamp must not be before start time', 'end');
-  const stepMs = readDuration(parameters.text('step'), (error) => refuse(error, 'step'));
+  if (endMs < startMs) throwBadData('end timestamp must not be before start time', 'end');
+  const stepMs = readDuration(parameters.text('step'), (error) => throwBadData(error, 'step'));
   if (!(stepMs > 0))
-    refuse('zero or negative query resolution step widths are not accepted. Try a positive integer', 'step');
+    throwBadData('zero or negative query resolution step widths are not accepted. Try a positive integer', 'step');
   if (Math.floor((endMs - startMs) / stepMs) > MAX_POINTS) {
     const advice = 'Try decreasing the query resolution (?step=XX)';
-    refuse(`exceeded maximum resolution of 11,000 points per timeseries. ${advice}`);
+    throwBadData(`exceeded maximum resolution of 11,000 points per timeseries. ${advice}`);
   }
   const range = { startMs, endMs, stepMs: Math.max(1, Math.floor(stepMs)) };
   return queryJob(parameters, context, limit, (query, options) => startRange(query, context.source, range, options));
@@ -39,17 +39,17 @@ export function rangeQuery(parameters: RequestParameters, context: QueryContext)
 
 type Start = (query: Parameters<typeof startInstant>[0], options: QueryContext['options']) => Evaluation;
 
-function queryJob(parameters: RequestParameters, context: QueryContext, limit: number, start: Start): Job {
+function queryJob(parameters: RequestParameters, context: QueryContext, limit: number, start: Start): QueryJob {
   const [text, timeout] = [parameters.text('query'), parameters.text('timeout')];
-  const timeoutMs = timeout === '' ? null : readDuration(timeout, (error) => refuse(error, 'timeout'));
+  const timeoutMs = timeout === '' ? null : readDuration(timeout, (error) => throwBadData(error, 'timeout'));
   if (timeoutMs !== null && timeoutMs <= 0)
-    refuse(`timeout must be positive, got ${formatDuration(BigInt(Math.trunc(timeoutMs * 1e6)))}`, 'timeout');
-  const noLookback = (error: string) => refuse(`error parsing lookback delta duration: ${error}`);
+    throwBadData(`timeout must be positive, got ${formatDuration(BigInt(Math.trunc(timeoutMs * 1e6)))}`, 'timeout');
+  const noLookback = (error: string) => throwBadData(`error parsing lookback delta duration: ${error}`);
   const lookbackMs = Math.floor(readDuration(parameters.text('lookback_delta') || '0', noLookback));
   const parsed = parseExpression(text, context.features);
-  if (!parsed.ok) refuse(parsed.error, 'query');
+  if (!parsed.ok) throwBadData(parsed.error, 'query');
   const options = lookbackMs > 0 ? { ...context.options, lookbackMs } : context.options;
-  const work = () => answerOf(start({ text, expression: parsed.expression }, options), limit);
+  const work = () => buildQueryResponse(start({ text, expression: parsed.expression }, options), limit);
   return { ok: true, kind: 'query', timeoutMs: timeoutMs && Math.floor(timeoutMs), work };
 }
 
@@ -61,16 +61,16 @@ const ERROR_TYPES: Readonly<Record<FailureReason, PrometheusErrorType>> = {
 };
 
 /** Converts a failed evaluation into an API error with Prometheus's error type. */
-export function failureOf({ reason, error }: Extract<QueryResult, { ok: false }>): Failure {
+export function toFailure({ reason, error }: Extract<QueryResult, { ok: false }>): QueryFailure {
   return reason === 'invalid' ? badParameter('query', error) : failure(ERROR_TYPES[reason], error);
 }
 
-function* answerOf(evaluation: Evaluation, limit: number): Sliced<QueryResponse> {
+function* buildQueryResponse(evaluation: Evaluation, limit: number): Sliced<QueryResponse> {
   const result = yield* evaluation;
-  if (!result.ok) return failureOf(result);
+  if (!result.ok) return toFailure(result);
   const { warnings, infos } = result.annotations;
   const value = limit > 0 ? firstSeries(result.value, limit) : result.value;
-  const data = yield* resultJson(value);
+  const data = yield* serializeResult(value);
   return { ok: true, data, warnings: value === result.value ? warnings : [...warnings, TRUNCATED], infos };
 }
 

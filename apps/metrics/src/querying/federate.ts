@@ -1,11 +1,11 @@
-import { type Sliced, sortedInSlices } from '@tocsin/common/time/slices';
+import { type Sliced, sortInSlices } from '@tocsin/common/time/slices';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { compareBytes } from '@tocsin/go/text/strings';
-import { type Labels, labelsOf, sortedNames } from '@tocsin/labels/label-set';
+import { type Labels, createLabels, sortedNames } from '@tocsin/labels/label-set';
 import { DEFAULT_QUERY_OPTIONS } from '@tocsin/promql-engine/query-options';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { sortByLabels } from '@tocsin/promql-engine/vectors/series-labels';
-import { familyHeader, labelText, seriesText } from '../formats/metric-family';
+import { formatFamilyHeader, formatLabel, formatSeries } from '../formats/metric-family';
 import type { RequestParameters } from '../requests/requests';
 import { readSelector } from './parameter-values';
 import type { QueryContext } from './query-context';
@@ -48,7 +48,7 @@ export function federate(
       if (labels['__name__']) samples.push({ labels, timeMs: columns.timesMs[last]!, value: columns.values[last]! });
     }
     yield;
-    return yield* page(samples, escape({ instance: '', ...context.externalLabels }));
+    return yield* renderSamples(samples, escape({ instance: '', ...context.externalLabels }));
   };
   return { ok: true, value: find };
 }
@@ -57,19 +57,19 @@ export function federate(
  * Renders the samples, adding the `added` labels where a sample lacks them. These include an empty `instance`, because
  * the scraping server would otherwise set its own.
  */
-function* page(samples: readonly Sample[], added: Labels): Sliced<readonly Uint8Array[]> {
+function* renderSamples(samples: readonly Sample[], added: Labels): Sliced<readonly Uint8Array[]> {
   const text = new TextWriter();
   let lastName = '';
   for (const [at, { labels, timeMs, value }] of (yield* byName(samples)).entries()) {
     if (at % SERIES === 0) yield;
     const name = labels['__name__']!;
-    if (name !== lastName) text.write(familyHeader({ name, type: 'UNTYPED', help: '' }));
+    if (name !== lastName) text.write(formatFamilyHeader({ name, type: 'UNTYPED', help: '' }));
     lastName = name;
     const pairs = [
-      ...sortedNames(labels).flatMap((label) => (label === '__name__' ? [] : labelText(label, labels[label]!))),
-      ...sortedNames(added).flatMap((label) => (label in labels ? [] : labelText(label, added[label]!))),
+      ...sortedNames(labels).flatMap((label) => (label === '__name__' ? [] : formatLabel(label, labels[label]!))),
+      ...sortedNames(added).flatMap((label) => (label in labels ? [] : formatLabel(label, added[label]!))),
     ];
-    text.write(`${seriesText(name, pairs)} ${formatFloat(value)} ${timeMs}\n`);
+    text.write(`${formatSeries(name, pairs)} ${formatFloat(value)} ${timeMs}\n`);
   }
   return text.end();
 }
@@ -77,7 +77,7 @@ function* page(samples: readonly Sample[], added: Labels): Sliced<readonly Uint8
 /** Sorts samples by metric name. Sorting by labels isn't enough, because some label names sort before `__name__`. */
 function* byName(samples: readonly Sample[]): Sliced<readonly Sample[]> {
   const sorted = yield* sortByLabels(samples);
-  return yield* sortedInSlices(sorted, (a, b) => compareBytes(a.labels['__name__']!, b.labels['__name__']!));
+  return yield* sortInSlices(sorted, (a, b) => compareBytes(a.labels['__name__']!, b.labels['__name__']!));
 }
 
 /** Whether the reader understands names in quotes, as Prometheus does since version 3. */
@@ -90,7 +90,7 @@ function acceptsUtf8Names(accept = ''): boolean {
  * `model.EscapeName`.
  */
 function withClassicNames(labels: Labels): Labels {
-  return labelsOf(
+  return createLabels(
     Object.entries(labels).map(([name, value]) =>
       name === '__name__' ? [name, value.replace(/^\d|[^\w:]/gu, '_')] : [name.replace(/^\d|\W/gu, '_'), value],
     ),

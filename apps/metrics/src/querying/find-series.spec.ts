@@ -7,7 +7,7 @@ import { queried } from './testing/tested-api';
 
 describe('a search', () => {
   const series = new MemorySeries();
-  for (let at = 0; at < 3_100; at++) series.samplesOf({ __name__: 'x', at: `${at}` }).append(0, 1);
+  for (let at = 0; at < 3_100; at++) series.getOrCreateSamples({ __name__: 'x', at: `${at}` }).append(0, 1);
   const parameters = new RequestParameters({ method: 'GET', search: 'match[]=x', headers: {}, body: new Uint8Array() });
 
   it.each([

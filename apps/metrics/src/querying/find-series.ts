@@ -1,15 +1,15 @@
-import { type Sliced, sortedInSlices } from '@tocsin/common/time/slices';
+import { type Sliced, sortInSlices } from '@tocsin/common/time/slices';
 import { quote } from '@tocsin/go/text/quote';
 import { compareBytes } from '@tocsin/go/text/strings';
 import type { Labels } from '@tocsin/labels/label-set';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { compileSeriesMatcher, type SeriesSource } from '@tocsin/promql-engine/series-source';
 import type { RequestParameters } from '../requests/requests';
-import type { QueryResponse, Job } from './query-response';
+import type { QueryResponse, QueryJob } from './query-response';
 import { TRUNCATED } from './evaluate-request';
-import { MAX_TIME_MS, MIN_TIME_MS, readLimit, readSelector, readTime, refuse } from './parameter-values';
+import { MAX_TIME_MS, MIN_TIME_MS, readLimit, readSelector, readTime, throwBadData } from './parameter-values';
 import type { QueryContext } from './query-context';
-import { listJson } from './result-json';
+import { serializeList } from './result-json';
 
 /** The number of series to process between yields. */
 const SERIES = 500;
@@ -18,8 +18,8 @@ const SERIES = 500;
 const RECENT_MS = 5 * 60_000;
 
 /** Handles `/api/v1/series`, which returns the label sets of matching series. */
-export function findSeries(parameters: RequestParameters, context: QueryContext): Job {
-  if (parameters.all('match[]').length === 0) refuse('no match[] parameter provided');
+export function findSeries(parameters: RequestParameters, context: QueryContext): QueryJob {
+  if (parameters.all('match[]').length === 0) throwBadData('no match[] parameter provided');
   return searchJob(parameters, context, 'match[]', function* (found, limit) {
     const all: Labels[] = [];
     for (const series of found === 'all' ? [] : found) {
@@ -31,7 +31,7 @@ export function findSeries(parameters: RequestParameters, context: QueryContext)
 }
 
 /** Handles `/api/v1/labels`, which returns label names. */
-export function findLabelNames(parameters: RequestParameters, context: QueryContext): Job {
+export function findLabelNames(parameters: RequestParameters, context: QueryContext): QueryJob {
   const { source } = context;
   return searchJob(parameters, context, undefined, function* (found) {
     const names = new Set(found === 'all' ? source.labelNames() : []);
@@ -40,14 +40,14 @@ export function findLabelNames(parameters: RequestParameters, context: QueryCont
       for (const name in source.labels(series)) names.add(name);
       if (++count % SERIES === 0) yield;
     }
-    return yield* sortedInSlices([...names], compareBytes);
+    return yield* sortInSlices([...names], compareBytes);
   });
 }
 
 /** Handles `/api/v1/label/NAME/values`. */
-export function findLabelValues(written: string, parameters: RequestParameters, context: QueryContext): Job {
+export function findLabelValues(written: string, parameters: RequestParameters, context: QueryContext): QueryJob {
   const name = unescapeName(written);
-  if (name === '' || !name.isWellFormed()) refuse(`invalid label name: ${quote(name)}`);
+  if (name === '' || !name.isWellFormed()) throwBadData(`invalid label name: ${quote(name)}`);
   const { source } = context;
   return searchJob(parameters, context, undefined, function* (found) {
     const values = new Set(found === 'all' ? source.labelValues(name) : []);
@@ -57,7 +57,7 @@ export function findLabelValues(written: string, parameters: RequestParameters, 
       if (++count % SERIES === 0) yield;
     }
     values.delete('');
-    return yield* sortedInSlices([...values], compareBytes);
+    return yield* sortInSlices([...values], compareBytes);
   });
 }
 
@@ -75,12 +75,12 @@ function searchJob(
   { source, nowMs }: QueryContext,
   matchParameter: string | undefined,
   search: Search,
-): Job {
+): QueryJob {
   const limit = readLimit(parameters);
   const [startMs, endMs] = [readTime(parameters, 'start', MIN_TIME_MS), readTime(parameters, 'end', MAX_TIME_MS)];
   const selectors = parameters.all('match[]').map((text) => readSelector(text, matchParameter));
   if (selectors.some((matchers) => matchers.every((matcher) => compileSeriesMatcher(matcher)(''))))
-    refuse('match[] must contain at least one non-empty matcher', matchParameter);
+    throwBadData('match[] must contain at least one non-empty matcher', matchParameter);
   const work = function* (): Sliced<QueryResponse> {
     const found = new Set<number>();
     const hasSamples = sampleSearch(source, startMs, endMs, nowMs);
@@ -94,7 +94,7 @@ function searchJob(
     }
     const items = yield* search(selectors.length === 0 ? 'all' : found, limit);
     const isTruncated = limit > 0 && items.length > limit;
-    const data = yield* listJson(isTruncated ? items.slice(0, limit) : items);
+    const data = yield* serializeList(isTruncated ? items.slice(0, limit) : items);
     return { ok: true, data, warnings: isTruncated ? [TRUNCATED] : [], infos: [] };
   };
   return { ok: true, kind: 'search', work };

@@ -13,7 +13,7 @@ import type { RequestParameters } from '../requests/requests';
 export class BadData extends Error {}
 
 /** Throws a `BadData` error. If `parameter` is given, the message names it. */
-export function refuse(error: string, parameter?: string): never {
+export function throwBadData(error: string, parameter?: string): never {
   throw new BadData(parameter === undefined ? error : `invalid parameter "${parameter}": ${error}`);
 }
 
@@ -39,7 +39,7 @@ export function readTime(parameters: RequestParameters, name: string, missing?: 
   const time = parseTime(RFC3339_NANO, text);
   if (time.ok) return time.instant.epochSec * 1000 + Math.floor(time.instant.nanosecond / 1e6);
   const before = missing === undefined ? '' : `invalid time value for '${name}': `;
-  return TIME_LIMITS.get(text) ?? refuse(`${before}cannot parse ${quote(text)} to a valid timestamp`, name);
+  return TIME_LIMITS.get(text) ?? throwBadData(`${before}cannot parse ${quote(text)} to a valid timestamp`, name);
 }
 
 function clamp(ms: number): number {
@@ -62,18 +62,18 @@ export function readDuration(text: string, invalid: (error: string) => never): n
 /** Parses the `limit` parameter. 0 means no limit. */
 export function readLimit(parameters: RequestParameters): number {
   const read = parseInteger(parameters.text('limit') || '0');
-  if (!read.ok) refuse(read.error, 'limit');
-  return read.value < 0 ? refuse('limit must be non-negative', 'limit') : read.value;
+  if (!read.ok) throwBadData(read.error, 'limit');
+  return read.value < 0 ? throwBadData('limit must be non-negative', 'limit') : read.value;
 }
 
 /** Parses an integer parameter that defaults to `missing`. */
 export function readInteger(parameters: RequestParameters, name: string, missing: number, what = 'a number'): number {
   const read = parseInteger(parameters.text(name) || `${missing}`);
-  return read.ok ? read.value : refuse(`${name} must be ${what}`);
+  return read.ok ? read.value : throwBadData(`${name} must be ${what}`);
 }
 
 /** Parses a series selector into its matchers. Unlike in a query, the selector may match every series. */
 export function readSelector(text: string, parameter?: string): readonly LabelMatcher[] {
   const parsed = parseMetricSelector(text);
-  return parsed.ok ? parsed.matchers : refuse(parsed.error, parameter);
+  return parsed.ok ? parsed.matchers : throwBadData(parsed.error, parameter);
 }

@@ -1,21 +1,21 @@
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { Clock } from '@tocsin/common/time/clock';
-import { decodedIfValid } from '@tocsin/go/net/url';
+import { tryDecodeUriComponent } from '@tocsin/go/net/url';
 import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import { acceptsGzip } from '@tocsin/http/server/negotiation';
 import { oneStep, type QueryRunner } from '../requests/query-runner.service';
-import { plainAnswer, RequestParameters } from '../requests/requests';
-import { type QueryResponse, badData, bodyOf, type Failure, type Job, statusOf } from './query-response';
+import { createTextResponse, RequestParameters } from '../requests/requests';
+import { type QueryResponse, badData, serializeResponse, type QueryFailure, type QueryJob, getResponseStatus } from './query-response';
 import { metadata, queryExemplars, scrapePools, storeStatus, targetMetadata, targets } from './describe-metrics';
-import { failureOf, instantQuery, rangeQuery } from './evaluate-request';
+import { toFailure, instantQuery, rangeQuery } from './evaluate-request';
 import { federate } from './federate';
 import { findLabelNames, findLabelValues, findSeries } from './find-series';
 import { BadData } from './parameter-values';
 import type { QueryContext } from './query-context';
 import { formatQuery, parseQuery } from './syntax-tree';
 
-type Endpoint = (parameters: RequestParameters, context: QueryContext) => QueryResponse | Job;
+type Endpoint = (parameters: RequestParameters, context: QueryContext) => QueryResponse | QueryJob;
 
 /** Below `/api/v1/`. */
 const ENDPOINTS: Readonly<Record<string, Endpoint>> = {
@@ -51,28 +51,28 @@ export class QueryApiHandler {
   /** Handles a request. Resolves with null if the path is not part of the query API. */
   async handle(request: ApiRequest, signal: AbortSignal): Promise<ApiResponse | null> {
     if (request.path === '/federate') return this.federate(request, signal);
-    const endpoint = endpointOf(request.path);
+    const endpoint = findEndpoint(request.path);
     // Don't parse the parameters yet: this may be a large push, whose body `curl` labels as a form by default.
     if (endpoint === null) return null;
-    const answer = isMultipart(request)
+    const response = isMultipart(request)
       ? badData(NO_MULTIPART)
       : await this.run(() => endpoint(new RequestParameters(request), this.currentContext()), signal);
     return compressed(request, {
-      status: statusOf(answer),
+      status: getResponseStatus(response),
       headers: { 'Content-Type': 'application/json', 'Access-Control-Allow-Origin': '*' },
-      body: bodyOf(answer),
+      body: serializeResponse(response),
     });
   }
 
-  private async run(prepare: () => QueryResponse | Job, signal: AbortSignal): Promise<QueryResponse> {
+  private async run(prepare: () => QueryResponse | QueryJob, signal: AbortSignal): Promise<QueryResponse> {
     const prepared = await this.parse(prepare, signal);
-    if ('reason' in prepared) return failureOf(prepared);
+    if ('reason' in prepared) return toFailure(prepared);
     if (!('work' in prepared)) return prepared;
-    const answer =
+    const response =
       prepared.kind === 'query'
         ? await this.runner.run(prepared.work, prepared.timeoutMs ?? null, signal)
         : await this.runner.runSearch(prepared.work, signal);
-    return 'reason' in answer ? failureOf(answer) : answer;
+    return 'reason' in response ? toFailure(response) : response;
   }
 
   /** Runs a parser under the same limits as other client work, because parsing can be slow, too. */
@@ -87,10 +87,10 @@ export class QueryApiHandler {
 
   private async federate(request: ApiRequest, signal: AbortSignal): Promise<ApiResponse> {
     const prepare = () => federate(new RequestParameters(request), request.headers['accept'], this.currentContext());
-    const page = await this.parse(prepare, signal);
-    if (!page.ok) return plainAnswer(400, page.error);
-    const text = await this.runner.runSearch(page.value, signal);
-    if ('reason' in text) return plainAnswer(503, text.error);
+    const prepared = await this.parse(prepare, signal);
+    if (!prepared.ok) return createTextResponse(400, prepared.error);
+    const text = await this.runner.runSearch(prepared.value, signal);
+    if ('reason' in text) return createTextResponse(503, text.error);
     return compressed(request, {
       status: 200,
       headers: { 'Content-Type': 'text/plain; version=0.0.4; charset=utf-8' },
@@ -99,7 +99,7 @@ export class QueryApiHandler {
   }
 }
 
-function orBadData<T>(read: () => T): T | Failure {
+function orBadData<T>(read: () => T): T | QueryFailure {
   try {
     return read();
   } catch (error) {
@@ -115,7 +115,7 @@ function isMultipart({ headers }: ApiRequest): boolean {
   return /^multipart\/form-data\b/i.test(headers['content-type'] ?? '');
 }
 
-function endpointOf(path: string): Endpoint | null {
+function findEndpoint(path: string): Endpoint | null {
   const name = path.replace(/^\/api\/v1\//, '').replace(/\/$/, '');
   return Object.hasOwn(ENDPOINTS, name) ? ENDPOINTS[name]! : valuesEndpoint(name);
 }
@@ -123,7 +123,7 @@ function endpointOf(path: string): Endpoint | null {
 function valuesEndpoint(path: string): Endpoint | null {
   const [, name] = LABEL_VALUES.exec(path) ?? [];
   if (name === undefined) return null;
-  return (parameters, context) => findLabelValues(decodedIfValid(name), parameters, context);
+  return (parameters, context) => findLabelValues(tryDecodeUriComponent(name), parameters, context);
 }
 
 async function compressed(

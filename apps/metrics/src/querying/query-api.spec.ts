@@ -15,14 +15,14 @@ api.metadata.add('up', { type: 'gauge', help: 'Whether the target answers.', uni
 
 const data = async (url: string): Promise<unknown> => {
   const { status, text } = await api.get(url);
-  const answer = JSON.parse(text) as { status: string; data: unknown };
-  expect([status, answer.status]).toEqual([200, 'success']);
-  return answer.data;
+  const response = JSON.parse(text) as { status: string; data: unknown };
+  expect([status, response.status]).toEqual([200, 'success']);
+  return response.data;
 };
 const error = async (url: string): Promise<string> => {
   const { status, text } = await api.get(url);
-  const answer = JSON.parse(text) as { errorType: string; error: string };
-  return `${status} ${answer.errorType}: ${answer.error}`;
+  const response = JSON.parse(text) as { errorType: string; error: string };
+  return `${status} ${response.errorType}: ${response.error}`;
 };
 
 describe('query', () => {
@@ -55,10 +55,10 @@ describe('query', () => {
   });
 
   it('writes values as Prometheus does', async () => {
-    const answer = (await data('/api/v1/query?query=odd[10m]&time=360')) as {
+    const response = (await data('/api/v1/query?query=odd[10m]&time=360')) as {
       result: [{ values: [number, string][] }];
     };
-    const values = answer.result[0].values.map(([, value]) => value);
+    const values = response.result[0].values.map(([, value]) => value);
     expect(values).toEqual(['-0', 'NaN', '+Inf', '-Inf', '1e-07', '1e+21', '0.5']);
   });
 
@@ -124,13 +124,13 @@ describe('query', () => {
 
 describe('query_range', () => {
   it('answers with a value for each step', async () => {
-    const answer = await data('/api/v1/query_range?query=requests_total&start=0&end=120&step=1m');
+    const response = await data('/api/v1/query_range?query=requests_total&start=0&end=120&step=1m');
     const values = [
       [0, '0'],
       [60, '60'],
       [120, '120'],
     ];
-    expect(answer).toEqual({
+    expect(response).toEqual({
       resultType: 'matrix',
       result: [{ metric: { __name__: 'requests_total', job: 'api' }, values }],
     });

@@ -1,12 +1,12 @@
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { toMetricDocRow, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { describe, expect, it } from 'vitest';
 import { queryingMetrics, QueryRunner, registerQueryingMetrics } from '../requests/query-runner.service';
 
 describe('metrics of queries', () => {
   it('are documented in docs/reference/metrics.md', () => {
-    expect(documentedMetrics('Metrics source, queries')).toEqual(Object.values(queryingMetrics).map(documentedAs));
+    expect(documentedMetrics('Metrics source, queries')).toEqual(Object.values(queryingMetrics).map(toMetricDocRow));
   });
 
   it('count running and waiting queries', async () => {

@@ -6,7 +6,7 @@ import type { MatrixResult, QueryValue, VectorResult } from '@tocsin/promql-engi
 const SAMPLES = 1000;
 
 /** Serializes the `data` of a query response. Source: Prometheus's `web/api/v1/json_codec.go`. */
-export function* resultJson(value: QueryValue): Sliced<readonly Uint8Array[]> {
+export function* serializeResult(value: QueryValue): Sliced<readonly Uint8Array[]> {
   const json = new TextWriter();
   json.write(`{"resultType":"${value.type}","result":`);
   switch (value.type) {
@@ -14,7 +14,7 @@ export function* resultJson(value: QueryValue): Sliced<readonly Uint8Array[]> {
       json.write(`[${value.timeMs / 1000},"${formatFloat(value.value, 'f')}"]`);
       break;
     case 'string':
-      json.write(`[${value.timeMs / 1000},${jsonText(value.value)}]`);
+      json.write(`[${value.timeMs / 1000},${toJson(value.value)}]`);
       break;
     case 'vector':
       yield* writeVector(value, json);
@@ -27,12 +27,12 @@ export function* resultJson(value: QueryValue): Sliced<readonly Uint8Array[]> {
 }
 
 /** Serializes a list as JSON, yielding regularly. */
-export function* listJson(items: readonly unknown[]): Sliced<readonly Uint8Array[]> {
+export function* serializeList(items: readonly unknown[]): Sliced<readonly Uint8Array[]> {
   const json = new TextWriter();
   json.write('[');
   for (const [at, item] of items.entries()) {
     if (at % SAMPLES === SAMPLES - 1) yield;
-    json.write(`${at === 0 ? '' : ','}${jsonText(item)}`);
+    json.write(`${at === 0 ? '' : ','}${toJson(item)}`);
   }
   json.write(']');
   return json.end();
@@ -43,7 +43,7 @@ function* writeVector({ timeMs, labels, values }: VectorResult, json: TextWriter
   json.write('[');
   for (let at = 0; at < labels.length; at++) {
     if (at % SAMPLES === SAMPLES - 1) yield;
-    json.write(`${at === 0 ? '' : ','}{"metric":${jsonText(labels[at])},${time}${floatText(values[at]!)}"]}`);
+    json.write(`${at === 0 ? '' : ','}{"metric":${toJson(labels[at])},${time}${floatText(values[at]!)}"]}`);
   }
   json.write(']');
 }
@@ -51,7 +51,7 @@ function* writeVector({ timeMs, labels, values }: VectorResult, json: TextWriter
 function* writeMatrix({ series }: MatrixResult, json: TextWriter): Sliced<void> {
   json.write('[');
   for (const [row, { labels, timesMs, values }] of series.entries()) {
-    json.write(`${row === 0 ? '' : ','}{"metric":${jsonText(labels)},"values":[`);
+    json.write(`${row === 0 ? '' : ','}{"metric":${toJson(labels)},"values":[`);
     for (let from = 0; from < values.length; from += SAMPLES) {
       json.write(samplesJson(timesMs, values, from, Math.min(from + SAMPLES, values.length)));
       yield;
@@ -86,7 +86,7 @@ function withLongExponent(text: string): string {
  * Serializes a value as JSON. Invalid UTF-8, which we hold as lone surrogates, becomes U+FFFD as in Go; strict parsers
  * would otherwise reject the whole response.
  */
-export function jsonText(value: unknown): string {
+export function toJson(value: unknown): string {
   const json = JSON.stringify(value);
   return json.includes('\\ud') ? JSON.stringify(value, wellFormed) : json;
 }

@@ -1,4 +1,4 @@
-import { cached } from '@tocsin/common/collections';
+import { memoize } from '@tocsin/common/collections';
 import { ALL_FEATURES } from '@tocsin/promql/features';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { type Evaluation, startInstant } from '@tocsin/promql-engine/evaluate-query';
@@ -10,7 +10,7 @@ const MAX_PARSED = 20_000;
 /** Evaluates the expressions of rules, and remembers their syntax trees. */
 export class RuleExpressions {
   /** Rule files were checked when they were read, with the features that the operator allows. */
-  private readonly parse = cached(MAX_PARSED, (text: string) => parseExpression(text, ALL_FEATURES));
+  private readonly parse = memoize(MAX_PARSED, (text: string) => parseExpression(text, ALL_FEATURES));
 
   /** Evaluates an expression at `atMs`. Nothing runs, not even parsing, until the generator is first advanced. */
   *evaluate(

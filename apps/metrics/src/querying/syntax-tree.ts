@@ -7,7 +7,7 @@ import type {
   TimeSpan,
   VectorSelector,
 } from '@tocsin/promql/ast';
-import { isSetOperator, valueTypeOf } from '@tocsin/promql/expressions';
+import { isSetOperator, getValueType } from '@tocsin/promql/expressions';
 import { FUNCTIONS } from '@tocsin/promql/functions';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { formatExpression } from '@tocsin/promql/print-expression';
@@ -52,7 +52,7 @@ export function syntaxTree(expression: Expression): unknown {
       };
     }
     case 'call':
-      return { type: 'call', func: signatureOf(expression.name), args: expression.args.map(syntaxTree) };
+      return { type: 'call', func: describeSignature(expression.name), args: expression.args.map(syntaxTree) };
     case 'vectorSelector':
       return { type: 'vectorSelector', ...selectorFields(expression) };
     case 'matrixSelector': {
@@ -101,10 +101,10 @@ function binaryTree({ operator, left, right, matching, returnsBool }: BinaryOper
 }
 
 function isVector(expression: Expression): boolean {
-  return valueTypeOf(expression) === 'vector';
+  return getValueType(expression) === 'vector';
 }
 
-function signatureOf(name: string): unknown {
+function describeSignature(name: string): unknown {
   const { args, minArgs, maxArgs, returns } = FUNCTIONS.get(name)!;
   return { name, argTypes: args, variadic: maxArgs === Infinity ? -1 : maxArgs - minArgs, returnType: returns };
 }

@@ -1,10 +1,10 @@
 import { WireError } from '@tocsin/common/protobuf/wire-cursor';
 import type { WireMessage } from '@tocsin/common/protobuf/wire-message';
-import { type Labels, labelSetText, withoutEmpty } from '@tocsin/labels/label-set';
+import { type Labels, formatLabelSet, withoutEmpty } from '@tocsin/labels/label-set';
 import { STALE_HIGH, STALE_LOW } from '@tocsin/promql-engine/sample-columns';
 import type { SampleBatch, SeriesSink } from '@tocsin/series-store/series-sink';
-import { type ClassicBuckets, countOf, type NativeFields } from '../formats/classic-buckets';
-import { labelsOfSample, type MetricSample, samplesOf } from '../formats/metric-family';
+import { type ClassicBuckets, readCount, type NativeFields } from '../formats/classic-buckets';
+import { getSampleLabels, type MetricSample, expandSamples } from '../formats/metric-family';
 
 /** Source: `Histogram` of remote write, the same in 1.0 and 2.0. */
 export const WRITTEN_FIELDS: NativeFields = { schema: 4, zero: 5, negative: 8, positive: 11, customBounds: 16 };
@@ -13,13 +13,13 @@ export const WRITTEN_FIELDS: NativeFields = { schema: 4, zero: 5, negative: 8, p
 export function classicSamples(histogram: WireMessage, labels: Labels, buckets: ClassicBuckets): MetricSample[] {
   const sumBits = Buffer.from(histogram.fixed(3));
   if (sumBits.readUInt32LE(0) === STALE_LOW && sumBits.readUInt32LE(4) === STALE_HIGH) return [];
-  const [count, sum] = [countOf(histogram, 1, 2), histogram.double(3)];
-  const points = buckets.of(histogram, labels['__name__']!);
+  const [count, sum] = [readCount(histogram, 1, 2), histogram.double(3)];
+  const points = buckets.convert(histogram, labels['__name__']!);
   const [, observed] = points.pop()!;
   // Observations of NaN are in no bucket, and floats do not add up exactly. Source: Prometheus `histogram.Validate`.
   const isRight = histogram.has(2) ? count >= 0 : Number.isNaN(sum) ? observed <= count : observed === count;
   if (!isRight) throw new WireError(`its count is ${count}, but its buckets have ${observed} observations`);
-  return samplesOf({ labels, count, sum, points }, 'HISTOGRAM');
+  return expandSamples({ labels, count, sum, points }, 'HISTOGRAM');
 }
 
 /**
@@ -41,14 +41,14 @@ export class HistogramSeries {
    *  room for some. */
   add(labels: Labels, samples: readonly MetricSample[], timeMs: number, batch: SampleBatch): boolean {
     const { sink, known } = this;
-    const id = labelSetText(withoutEmpty(labels));
+    const id = formatLabelSet(withoutEmpty(labels));
     const before = known.get(id);
     const now = new Map<number | string, number>();
     for (const sample of samples) {
       const part = sample.point?.[1] ?? sample.suffix;
       const last = before?.get(part);
       const isKnown = last !== undefined && sink.has(last);
-      const series = isKnown ? last : sink.seriesOf(labelsOfSample(labels['__name__']!, labels, sample));
+      const series = isKnown ? last : sink.getOrCreateSeries(getSampleLabels(labels['__name__']!, labels, sample));
       if (series === null) continue;
       now.set(part, series);
       batch.add(series, timeMs, sample.value);

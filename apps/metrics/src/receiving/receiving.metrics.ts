@@ -1,6 +1,6 @@
 import { counter } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
-import { type Refusals, REFUSALS } from './sample-writer';
+import { type RejectedSamples, REJECTION_REASONS } from './sample-writer';
 
 export const remoteWriteReceiverMetrics = {
   stored: counter('tocsin_remote_write_samples_stored_total', 'Samples received by remote write and stored.'),
@@ -17,11 +17,11 @@ export class RemoteWriteReceiverMetrics {
 
   constructor(registry: MetricsRegistry) {
     this.metrics = registerMetrics(registry, remoteWriteReceiverMetrics);
-    for (const reason of REFUSALS) this.metrics.refused.inc({ reason }, 0);
+    for (const reason of REJECTION_REASONS) this.metrics.refused.inc({ reason }, 0);
   }
 
-  written(stored: number, refusals: Refusals): void {
+  written(stored: number, rejections: RejectedSamples): void {
     this.metrics.stored.inc(stored);
-    for (const [reason, count] of refusals.counts) this.metrics.refused.inc({ reason }, count);
+    for (const [reason, count] of rejections.counts) this.metrics.refused.inc({ reason }, count);
   }
 }

@@ -3,15 +3,15 @@ import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { type WireField, wireMessage } from '@tocsin/common/protobuf/testing/wire-bytes';
 import { compress } from '@tocsin/common/snappy/snappy';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
-import { labelSetText } from '@tocsin/labels/label-set';
+import { toMetricDocRow, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { formatLabelSet } from '@tocsin/labels/label-set';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
-import { OUTCOME, type Outcome, type SeriesSink } from '@tocsin/series-store/series-sink';
+import { OUTCOME, type SampleOutcome, type SeriesSink } from '@tocsin/series-store/series-sink';
 import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { doubles, side, signed } from '../formats/testing/native-histograms';
-import { NewMetadata } from '../ingesting/known-series';
+import { DeduplicatingMetadataSink } from '../ingesting/series-key-cache';
 import { RemoteWriteReceiverMetrics, remoteWriteReceiverMetrics } from './receiving.metrics';
 import { RemoteWriteHandler } from './remote-write.handler';
 import { packed, proto } from './testing/proto';
@@ -37,7 +37,7 @@ interface QueryResponse {
 /** Sends requests to one receiver. */
 function receiver(into: SeriesSink = sink) {
   const metrics = new RemoteWriteReceiverMetrics(new MetricsRegistry(false));
-  const { handle } = new RemoteWriteHandler(into, new NewMetadata(metadata), metrics, new FakeClock(0));
+  const { handle } = new RemoteWriteHandler(into, new DeduplicatingMetadataSink(metadata), metrics, new FakeClock(0));
   return async (body: Uint8Array, headers: Record<string, string> = {}, method = 'POST'): Promise<QueryResponse> => {
     const answer = await handle({ method, path: '/api/v1/write', search: '', headers, body });
     return { status: answer.status, text: `${answer.body}`.trimEnd(), headers: answer.headers };
@@ -79,11 +79,11 @@ function refs(
 /** What is stored, as `{labels}: time=value …`. */
 function stored(): string[] {
   return sink.series.select([]).map((number) => {
-    const samples = sink.series.samplesOf(sink.series.labels(number));
+    const samples = sink.series.getOrCreateSamples(sink.series.labels(number));
     const texts = Array.from({ length: samples.length }, (_, at) => {
       return `${samples.timesMs[at]}=${samples.isStale(at) ? 'stale' : samples.values[at]}`;
     });
-    return `${labelSetText(sink.series.labels(number))}: ${texts.join(' ')}`;
+    return `${formatLabelSet(sink.series.labels(number))}: ${texts.join(' ')}`;
   });
 }
 
@@ -204,7 +204,7 @@ describe('remote write receiver › 2.0', () => {
   it('finds series that 1.0 brought', async () => {
     const send = receiver();
     await send(compress(a({ 1: 1 })));
-    sink.seriesOf = () => expect.unreachable();
+    sink.getOrCreateSeries = () => expect.unreachable();
     const message = proto([4, ''], [4, '__name__'], [4, 'a'], [5, refs([1, 2], { 2: 2 })]);
     expect(await send(compress(message), { 'content-type': V2 })).toMatchObject({ status: 204 });
     expect(stored()).toEqual(['{__name__="a"}: 1=1 2=2']);
@@ -230,8 +230,8 @@ describe('remote write receiver › 2.0', () => {
     ],
     ['an older sample', refs([1, 4], { 0: 1 }), 'out of order sample, older than the last one: {__name__="x"}'],
   ])('refuses a series with %s, and keeps the rest', async (_, bad, text) => {
-    sink.series.samplesOf({ __name__: 'x' }).append(5, 5);
-    sink.seriesOf({ __name__: 'x' });
+    sink.series.getOrCreateSamples({ __name__: 'x' }).append(5, 5);
+    sink.getOrCreateSeries({ __name__: 'x' });
     expect(await sendV2(symbols, bad, refs([1, 2], { 1: 1 }))).toEqual({ status: 400, text, written: '1' });
     expect(stored()).toContain('{__name__="a"}: 1=1');
   });
@@ -368,7 +368,7 @@ describe('remote write receiver › answers', () => {
     expect(stored()).toContain('{__name__="a"}: 1=1 2=1');
   });
 
-  it.each<[Outcome, string]>([
+  it.each<[SampleOutcome, string]>([
     [OUTCOME.tooOld, 'too old sample, older than the store accepts: {__name__="a"}'],
     [OUTCOME.tooNew, 'out of bounds, too far in the future: {__name__="a"}'],
   ])('says what the store refuses: %s', async (outcome, text) => {
@@ -431,7 +431,7 @@ describe('limits of remote write', () => {
 
   it('takes longer labels if label_value_length_limit allows them', async () => {
     const metrics = new RemoteWriteReceiverMetrics(new MetricsRegistry(false));
-    const { handle } = new RemoteWriteHandler(sink, new NewMetadata(metadata), metrics, new FakeClock(0), () => 50_000);
+    const { handle } = new RemoteWriteHandler(sink, new DeduplicatingMetadataSink(metadata), metrics, new FakeClock(0), () => 50_000);
     const body = compress(labelled('x'.repeat(50_000)));
     expect(await handle({ method: 'POST', path: '', search: '', headers: {}, body })).toMatchObject({ status: 204 });
   });
@@ -439,14 +439,14 @@ describe('limits of remote write', () => {
 
 describe('remote write receiver metrics', () => {
   it('are documented in docs/reference/metrics.md', () => {
-    const rows = Object.values(remoteWriteReceiverMetrics).map(documentedAs);
+    const rows = Object.values(remoteWriteReceiverMetrics).map(toMetricDocRow);
     expect(documentedMetrics('Metrics source, remote write receiver')).toEqual(rows);
   });
 
   it('count stored and refused samples', async () => {
     const registry = new MetricsRegistry(false);
     const metrics = new RemoteWriteReceiverMetrics(registry);
-    const { handle } = new RemoteWriteHandler(sink, new NewMetadata(metadata), metrics, new FakeClock(0));
+    const { handle } = new RemoteWriteHandler(sink, new DeduplicatingMetadataSink(metadata), metrics, new FakeClock(0));
     const body = compress(Buffer.concat([a({ 1: 1, 2: 2, 0: 5 }), series([['x', 'y']], { 1: 1 })]));
     await handle({ method: 'POST', path: '/api/v1/write', search: '', headers: {}, body });
     const text = await registry.metrics();

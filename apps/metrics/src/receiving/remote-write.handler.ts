@@ -1,13 +1,13 @@
 import { WireError } from '@tocsin/common/protobuf/wire-cursor';
-import { uncompress, uncompressedLength } from '@tocsin/common/snappy/snappy';
+import { uncompress, readUncompressedLength } from '@tocsin/common/snappy/snappy';
 import type { Clock } from '@tocsin/common/time/clock';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import type { ApiHandler } from '@tocsin/http/server/api-handler';
 import type { SeriesSink } from '@tocsin/series-store/series-sink';
 import type { MetadataSink } from '../formats/exposition-parser';
-import { MAX_BODY_BYTES, plainAnswer, REPEAT_LATER } from '../requests/requests';
+import { MAX_BODY_BYTES, createTextResponse, RETRY_AFTER_HEADER } from '../requests/requests';
 import type { RemoteWriteReceiverMetrics } from './receiving.metrics';
-import { SampleWriter, type Written } from './sample-writer';
+import { SampleWriter, type WrittenCounts } from './sample-writer';
 import type { WriteRequest } from './write-request';
 import { WriteRequestV1 } from './write-request-v1';
 import { WriteRequestV2 } from './write-request-v2';
@@ -19,7 +19,7 @@ export const REMOTE_WRITE_PATHS = ['/api/v1/write', '/api/v1/prom/write', '/api/
 interface Outcome {
   readonly status: 204 | 400 | 413 | 503;
   readonly reason: string;
-  readonly written: Written;
+  readonly written: WrittenCounts;
 }
 
 /** Receives remote write 1.0 and 2.0. Senders retry a request after a 5xx, and drop it after a 4xx. */
@@ -39,50 +39,50 @@ export class RemoteWriteHandler {
   }
 
   readonly handle: ApiHandler = async ({ method, headers, body }) => {
-    if (method !== 'POST') return plainAnswer(405, 'remote write uses POST', { allow: 'POST' });
+    if (method !== 'POST') return createTextResponse(405, 'remote write uses POST', { allow: 'POST' });
     const type = messageType(headers);
-    if ('refused' in type) return plainAnswer(415, type.refused);
+    if ('refused' in type) return createTextResponse(415, type.refused);
     const outcome = this.last.then(() => runInSlices(this.receive(type.version, body)));
     this.last = outcome.catch(() => undefined);
     const { status, reason, written } = await outcome;
     const counts = type.version === 2 ? writtenHeaders(written) : {};
     if (status === 204) return { status, headers: counts, body: '' };
-    return plainAnswer(status, reason, { ...counts, ...(status === 503 && REPEAT_LATER) });
+    return createTextResponse(status, reason, { ...counts, ...(status === 503 && RETRY_AFTER_HEADER) });
   };
 
   private *receive(version: 1 | 2, body: Uint8Array): Sliced<Outcome> {
-    if (body.length > MAX_BODY_BYTES) return refused(413, `the request has more than ${MAX_BODY_BYTES} bytes`);
-    const length = uncompressedLength(body);
+    if (body.length > MAX_BODY_BYTES) return createErrorOutcome(413, `the request has more than ${MAX_BODY_BYTES} bytes`);
+    const length = readUncompressedLength(body);
     if (length !== null && length > MAX_BODY_BYTES) {
-      return refused(400, `the request has more than ${MAX_BODY_BYTES} bytes without compression`);
+      return createErrorOutcome(400, `the request has more than ${MAX_BODY_BYTES} bytes without compression`);
     }
     const message = length === null ? null : uncompress(body);
-    if (message === null) return refused(400, 'the request is not compressed with snappy (block format)');
+    if (message === null) return createErrorOutcome(400, 'the request is not compressed with snappy (block format)');
     try {
       return yield* this.write(
         version === 1 ? new WriteRequestV1(message, this.metadata) : new WriteRequestV2(message, MAX_BODY_BYTES),
       );
     } catch (error) {
-      if (error instanceof WireError) return refused(400, `the request is not protobuf: ${error.message}`);
+      if (error instanceof WireError) return createErrorOutcome(400, `the request is not protobuf: ${error.message}`);
       throw error;
     }
   }
 
   private *write(request: WriteRequest): Sliced<Outcome> {
     const result = yield* this.writer.write(request, this.clock.nowMs());
-    if (!result.ok) return refused(503, result.reason);
-    const { written, refusals } = result;
+    if (!result.ok) return createErrorOutcome(503, result.reason);
+    const { written, rejections: refusals } = result;
     this.metrics.written(written.samples + written.histograms, refusals);
     return { status: refusals.counts.size > 0 ? 400 : 204, reason: `${refusals}`, written };
   }
 }
 
-function refused(status: Outcome['status'], reason: string): Outcome {
+function createErrorOutcome(status: Outcome['status'], reason: string): Outcome {
   return { status, reason, written: { samples: 0, histograms: 0, exemplars: 0 } };
 }
 
 /** Senders of 2.0 compare these numbers with what they sent. */
-function writtenHeaders(written: Written): Record<string, string> {
+function writtenHeaders(written: WrittenCounts): Record<string, string> {
   const entries = Object.entries(written);
   return Object.fromEntries(entries.map(([kind, count]) => [`x-prometheus-remote-write-${kind}-written`, `${count}`]));
 }

@@ -1,11 +1,11 @@
 import { bytesTag, WireCursor, WireError } from '@tocsin/common/protobuf/wire-cursor';
 import { WireMessage } from '@tocsin/common/protobuf/wire-message';
 import { quote } from '@tocsin/go/text/quote';
-import { type Labels, labelsOf } from '@tocsin/labels/label-set';
+import { type Labels, createLabels } from '@tocsin/labels/label-set';
 import { STALE_HIGH, STALE_LOW } from '@tocsin/promql-engine/sample-columns';
 import type { MetadataEntry } from '@tocsin/series-store/metric-metadata';
 import type { ExpectedKeys } from '../formats/exposition-parser';
-import { textOf } from '../formats/tokens';
+import { decodeUtf8 } from '../formats/tokens';
 
 /** The field with labels in a series. */
 const LABELS = 1;
@@ -206,7 +206,7 @@ export function readLabels(bytes: Uint8Array, start: number, end: number): Serie
     if (tag === LABEL) pairs.push(readLabel(cursor, cursor.block(end)));
     else cursor.skip(tag, end);
   }
-  return { labels: labelsOf(pairs), error: findError(pairs) };
+  return { labels: createLabels(pairs), error: findError(pairs) };
 }
 
 function readLabel(cursor: WireCursor, end: number): readonly [name: string, value: string] {
@@ -223,7 +223,7 @@ function readLabel(cursor: WireCursor, end: number): readonly [name: string, val
 
 function readText(cursor: WireCursor, limit: number): string {
   const end = cursor.block(limit);
-  const text = textOf(cursor.bytes, cursor.at, end) ?? INVALID;
+  const text = decodeUtf8(cursor.bytes, cursor.at, end) ?? INVALID;
   cursor.at = end;
   return text;
 }

@@ -1,12 +1,12 @@
-import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import { type Log, createFailureLog } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
-import { Repeated } from '@tocsin/common/time/repeated';
-import { runAtOnce } from '@tocsin/common/time/slices';
-import type { RuleSample } from '@tocsin/promql-engine/metrics-source';
-import { encodeLabels, writeRequest } from '@tocsin/remote-write/write-request';
-import { type Outcome, SampleBatch, type SeriesSink } from '@tocsin/series-store/series-sink';
+import { PeriodicTask } from '@tocsin/common/time/periodic-task';
+import { runToCompletion } from '@tocsin/common/time/slices';
+import type { RuleSample } from '@tocsin/promql-engine/metrics-store';
+import { encodeLabels, encodeWriteRequest } from '@tocsin/remote-write/write-request';
+import { type SampleOutcome, SampleBatch, type SeriesSink } from '@tocsin/series-store/series-sink';
 import type { MetadataSink } from '../formats/exposition-parser';
-import { refusalOf, REFUSED_SAMPLES, STORE_IS_FULL } from '../ingesting/refused-samples';
+import { toSampleRejection, SAMPLE_REJECTION_MESSAGES, STORE_IS_FULL } from '../ingesting/rejected-samples';
 import { SampleWriter } from '../receiving/sample-writer';
 import { WriteRequestV1 } from '../receiving/write-request-v1';
 import type { RuleSeriesStream } from './redis-rule-series.store';
@@ -30,13 +30,13 @@ export class RecordingService {
   private readonly writer: SampleWriter;
   private readonly writing;
   private readonly reading;
-  private readonly reads: Repeated;
+  private readonly reads: PeriodicTask;
 
   constructor(private readonly options: RecordingOptions) {
     this.writer = new SampleWriter(options.sink, NO_METADATA, 'own');
-    this.writing = onReasonChange(options.log);
-    this.reading = onReasonChange(options.log);
-    this.reads = new Repeated({ clock: options.clock, delayMs: () => FOLLOW_MS, round: () => this.follow() });
+    this.writing = createFailureLog(options.log);
+    this.reading = createFailureLog(options.log);
+    this.reads = new PeriodicTask({ clock: options.clock, delayMs: () => FOLLOW_MS, round: () => this.follow() });
   }
 
   /** Reads what others have written. If that is impossible now, it is retried. */
@@ -61,7 +61,7 @@ export class RecordingService {
 
   private async share(samples: readonly RuleSample[], stream: RuleSeriesStream): Promise<void> {
     const requests = samples.map(({ labels, value, atMs }) => {
-      return writeRequest([{ labels: encodeLabels(labels), value }], atMs);
+      return encodeWriteRequest([{ labels: encodeLabels(labels), value }], atMs);
     });
     try {
       await stream.add(Buffer.concat(requests));
@@ -78,7 +78,7 @@ export class RecordingService {
       for (let requests = await stream?.next(); requests; requests = await stream?.next()) {
         if (this.reads.isStopped) return;
         for (const bytes of requests) {
-          runAtOnce(this.writer.write(new WriteRequestV1(bytes, NO_METADATA), this.options.clock.nowMs()));
+          runToCompletion(this.writer.write(new WriteRequestV1(bytes, NO_METADATA), this.options.clock.nowMs()));
         }
       }
       this.reading.recovered('Series of rules of other evaluators are read again');
@@ -94,14 +94,14 @@ export class RecordingService {
  * reported, because their series has newer samples or ended long ago.
  */
 export function storeRuleSamples(samples: readonly RuleSample[], sink: SeriesSink): ReadonlyMap<number, string> {
-  const refused = new Map<number, string>();
+  const rejected = new Map<number, string>();
   const batch = new SampleBatch();
   /** The index of each sample in the batch. */
   const places: number[] = [];
   for (const [at, { labels, value, atMs }] of samples.entries()) {
-    const series = sink.seriesOf(labels);
+    const series = sink.getOrCreateSeries(labels);
     if (series === null) {
-      if (value !== 'stale') refused.set(at, STORE_IS_FULL);
+      if (value !== 'stale') rejected.set(at, STORE_IS_FULL);
       continue;
     }
     places.push(at);
@@ -110,17 +110,17 @@ export function storeRuleSamples(samples: readonly RuleSample[], sink: SeriesSin
   }
   const result = sink.append(batch, 'own');
   for (const [place, at] of places.entries()) {
-    const reason = result.ok ? reasonOf(result.outcomes[place]!) : result.reason;
-    if (reason !== null && samples[at]!.value !== 'stale') refused.set(at, reason);
+    const reason = result.ok ? describeRejection(result.outcomes[place]!) : result.reason;
+    if (reason !== null && samples[at]!.value !== 'stale') rejected.set(at, reason);
   }
-  return refused;
+  return rejected;
 }
 
 /**
  * Returns the error to report for a sample, or null. Duplicates are not errors: an evaluation that is repeated after a
  * crash may have a different result, and the first one stays.
  */
-function reasonOf(outcome: Outcome): string | null {
-  const refusal = refusalOf(outcome);
-  return refusal === null || refusal === 'duplicate' ? null : REFUSED_SAMPLES[refusal];
+function describeRejection(outcome: SampleOutcome): string | null {
+  const rejection = toSampleRejection(outcome);
+  return rejection === null || rejection === 'duplicate' ? null : SAMPLE_REJECTION_MESSAGES[rejection];
 }

@@ -80,7 +80,7 @@ export class QueryRunner {
   ): Promise<Result | StoppedEvaluation> {
     const deadlineMs = this.clock.nowMs() + Math.min(timeoutMs ?? Infinity, this.limits.timeoutMs);
     while (this.running >= this.limits.maxConcurrency) {
-      const stopped = stoppedBecause('query queue', this.clock, deadlineMs, signal);
+      const stopped = checkStopped('query queue', this.clock, deadlineMs, signal);
       if (stopped !== null) return stopped;
       await this.untilFree(deadlineMs, signal);
     }
@@ -191,7 +191,7 @@ function* stoppable<Result>(
   signal: AbortSignal,
 ): Sliced<Result | StoppedEvaluation> {
   for (;;) {
-    const stopped = stoppedBecause('expression evaluation', clock, deadlineMs, signal);
+    const stopped = checkStopped('expression evaluation', clock, deadlineMs, signal);
     if (stopped !== null) return stopped;
     const step = evaluation.next();
     if (step.done === true) return step.value;
@@ -203,7 +203,7 @@ function* stoppable<Result>(
  * Returns the result for a canceled or timed-out evaluation, or null if it may continue. `phase` goes into the message.
  * Source: Prometheus's `promql/engine.go`.
  */
-function stoppedBecause(
+function checkStopped(
   phase: string,
   clock: Clock,
   deadlineMs: number,

@@ -5,10 +5,10 @@ import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 export const MAX_BODY_BYTES = 32 * 1024 * 1024;
 
 /** The header for 503 responses, which tells clients to retry after 5 seconds. */
-export const REPEAT_LATER = { 'retry-after': '5' } as const;
+export const RETRY_AFTER_HEADER = { 'retry-after': '5' } as const;
 
 /** Creates a plain-text response, for people who read logs or use `curl`. */
-export function plainAnswer(status: number, text: string, headers: ApiResponse['headers'] = {}): ApiResponse {
+export function createTextResponse(status: number, text: string, headers: ApiResponse['headers'] = {}): ApiResponse {
   return { status, headers: { 'content-type': 'text/plain; charset=utf-8', ...headers }, body: `${text}\n` };
 }
 

@@ -4,14 +4,14 @@ import { AdjustableClock } from '@tocsin/common/testing/adjustable-clock';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { evaluateInstant } from '@tocsin/promql-engine/evaluate-query';
-import { queryOf } from '@tocsin/promql-engine/testing/evaluate-text';
+import { parseTestQuery } from '@tocsin/promql-engine/testing/evaluate-text';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { openSeriesStore } from '@tocsin/series-store/series-store.service';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { RecordingService } from '../recording/recording.service';
 import { ScrapeService } from './scrape.service';
 import { FakeTargets } from './testing/fake-targets';
-import { scrapeConfigsIn } from './testing/scrape-configs';
+import { parseScrapeConfigs } from './testing/scrape-configs';
 
 const INTERVAL_MS = 5_000;
 const CONFIG = `scrape_configs: [{job_name: node, scrape_interval: 5s, scrape_timeout: 5s, static_configs: [{targets: [a]}]}]`;
@@ -24,7 +24,7 @@ async function start() {
   const log = { ...nullLog, warn, error: warn, child: () => log };
   const registry = new MetricsRegistry(false);
   const store = await openSeriesStore({
-    folder: testDirectory(),
+    directory: testDirectory(),
     windowMs: 86_400_000,
     limits: {},
     clock,
@@ -39,10 +39,10 @@ async function start() {
     await scraping.stop();
     await store.close();
   });
-  scraping.apply(scrapeConfigsIn(CONFIG));
+  scraping.apply(parseScrapeConfigs(CONFIG));
   const recording = new RecordingService({ sink: store, stream: null, clock, log });
   const valuesOf = (query: string): number[] => {
-    const result = evaluateInstant(queryOf(query), store.source, clock.nowMs());
+    const result = evaluateInstant(parseTestQuery(query), store.source, clock.nowMs());
     return result.ok && result.value.type === 'vector' ? [...result.value.values] : [];
   };
   return {

@@ -7,7 +7,7 @@ import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
 import { describe, expect, it } from 'vitest';
 import { ScrapeService } from './scrape.service';
 import { sampleTexts } from './testing/sample-texts';
-import { scrapeConfigsIn } from './testing/scrape-configs';
+import { parseScrapeConfigs } from './testing/scrape-configs';
 
 /** As Micrometer writes it: every label ends with a comma. */
 const PAGE = `# HELP nacos_monitor \x20
@@ -42,7 +42,7 @@ describe('Nacos', () => {
     const found = (selector: string) => Object.keys(sampleTexts(sink, selector, 0, ['instance'])).sort();
     try {
       service.apply(
-        scrapeConfigsIn(`
+        parseScrapeConfigs(`
 global: {scrape_interval: 100ms, scrape_timeout: 100ms}
 scrape_configs:
 - job_name: nacos

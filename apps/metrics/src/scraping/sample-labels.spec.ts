@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { storedLabels } from './sample-labels';
+import { buildStoredLabels } from './sample-labels';
 import { scrapeConfig } from './testing/scrape-configs';
 
 const TARGET = { instance: 'a:1', job: 'node' };
 
-describe('storedLabels', () => {
+describe('buildStoredLabels', () => {
   it.each([
     ['adds those of the target', '', { code: '200' }, { code: '200', ...TARGET }],
     ['renames those that the target has, too', '', { job: 'x' }, { ...TARGET, exported_job: 'x' }],
@@ -25,7 +25,7 @@ describe('storedLabels', () => {
     ],
   ])('%s', (_, settings, sample, expected) => {
     const labels = { __name__: 'up', ...sample };
-    expect(storedLabels(labels, TARGET, scrapeConfig(settings))).toEqual({
+    expect(buildStoredLabels(labels, TARGET, scrapeConfig(settings))).toEqual({
       kind: 'labels',
       labels: { __name__: 'up', ...expected },
     });
@@ -33,8 +33,8 @@ describe('storedLabels', () => {
 
   it('drops samples', () => {
     const config = scrapeConfig('metric_relabel_configs: [{source_labels: [__name__], regex: go_.*, action: drop}]');
-    expect(storedLabels({ __name__: 'go_threads' }, TARGET, config)).toEqual({ kind: 'dropped' });
-    expect(storedLabels({ __name__: 'up' }, TARGET, config).kind).toBe('labels');
+    expect(buildStoredLabels({ __name__: 'go_threads' }, TARGET, config)).toEqual({ kind: 'dropped' });
+    expect(buildStoredLabels({ __name__: 'up' }, TARGET, config).kind).toBe('labels');
   });
 
   it.each([
@@ -50,13 +50,13 @@ describe('storedLabels', () => {
   ])('fails for %s', (settings, reason) => {
     const sample = { __name__: 'requests', long_name: 'long value' };
     const error = { reason, limit: 'labels' };
-    expect(storedLabels(sample, TARGET, scrapeConfig(settings))).toEqual({ kind: 'invalid', error });
+    expect(buildStoredLabels(sample, TARGET, scrapeConfig(settings))).toEqual({ kind: 'invalid', error });
   });
 
   it('allows exactly as much as the limits', () => {
     const settings = 'label_limit: 4, label_name_length_limit: 9, label_value_length_limit: 10';
     const sample = { __name__: 'requests', long_name: 'long value' };
-    expect(storedLabels(sample, TARGET, scrapeConfig(settings)).kind).toBe('labels');
+    expect(buildStoredLabels(sample, TARGET, scrapeConfig(settings)).kind).toBe('labels');
   });
 
   it.each([
@@ -64,13 +64,13 @@ describe('storedLabels', () => {
     [{ __name__: 'a', 'b.c': 'd' }, 'invalid label name "b.c" of metric a'],
   ])('fails for names that are not valid in legacy mode: %j', (sample, reason) => {
     const legacy = scrapeConfig('metric_name_validation_scheme: legacy');
-    expect(storedLabels(sample, TARGET, legacy)).toEqual({ kind: 'invalid', error: { reason, limit: null } });
-    expect(storedLabels(sample, TARGET, scrapeConfig()).kind).toBe('labels');
+    expect(buildStoredLabels(sample, TARGET, legacy)).toEqual({ kind: 'invalid', error: { reason, limit: null } });
+    expect(buildStoredLabels(sample, TARGET, scrapeConfig()).kind).toBe('labels');
   });
 
   it('fails if relabelling removes the name', () => {
     const config = scrapeConfig('metric_relabel_configs: [{regex: __name__, action: labeldrop}]');
-    expect(storedLabels({ __name__: 'a' }, TARGET, config)).toMatchObject({
+    expect(buildStoredLabels({ __name__: 'a' }, TARGET, config)).toMatchObject({
       error: { reason: 'missing metric name (__name__ label)' },
     });
   });

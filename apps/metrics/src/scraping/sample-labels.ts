@@ -3,7 +3,7 @@ import {
   isValidLabelName,
   isValidMetricName,
   type Labels,
-  labelsOf,
+  createLabels,
   labelValue,
   withoutEmpty,
 } from '@tocsin/labels/label-set';
@@ -32,13 +32,13 @@ type Settings = Pick<
  * Applies target labels, `honor_labels`, relabeling, and label limits to a scraped sample. Source: Prometheus's
  * `scrape.mutateSampleLabels`.
  */
-export function storedLabels(sample: Labels, target: Labels, settings: Settings): StoredLabels {
+export function buildStoredLabels(sample: Labels, target: Labels, settings: Settings): StoredLabels {
   const own = settings.honorLabels ? { ...target, ...sample } : withTargetLabels(sample, target);
   const relabelled = relabel(own, settings.metricRelabelConfigs);
   if (relabelled === null) return { kind: 'dropped' };
   const labels = withoutEmpty(relabelled);
   if (Object.keys(labels).length === 0) return { kind: 'dropped' };
-  const error = problemOf(labels, settings);
+  const error = validateLabels(labels, settings);
   return error === null ? { kind: 'labels', labels } : { kind: 'invalid', error };
 }
 
@@ -54,10 +54,10 @@ function withTargetLabels(sample: Labels, target: Labels): Labels {
     while (merged.get(renamed)) renamed = EXPORTED + renamed;
     merged.set(renamed, sample[name]!);
   }
-  return labelsOf(merged);
+  return createLabels(merged);
 }
 
-function problemOf(labels: Labels, settings: Settings): ScrapeError | null {
+function validateLabels(labels: Labels, settings: Settings): ScrapeError | null {
   const metric = labelValue(labels, NAME);
   if (metric === undefined) return scrapeError(`missing metric name (${NAME} label)`);
   const names = Object.keys(labels);

@@ -1,12 +1,12 @@
 import { getOrAdd } from '@tocsin/common/collections';
-import { onReasonChange, type RepeatedFailure } from '@tocsin/common/log/log';
+import { createFailureLog, type FailureLog } from '@tocsin/common/log/log';
 import type { Clock, Timer } from '@tocsin/common/time/clock';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import type { TargetGroup } from '@tocsin/prometheus-config/discovery/target-group';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import type { ScrapeStore } from './scrape-store';
-import type { PageSource, ScrapeResponse } from './scrape.client';
-import { type JobTargets, type ScrapeTarget, targetsOf } from './target-labels';
+import type { ScrapeFetcher, ScrapeResponse } from './scrape.client';
+import { type JobTargets, type ScrapeTarget, buildTargets } from './target-labels';
 import { type JobScraping, type LoopContext, TargetLoop } from './target-loop.service';
 import { TargetSeries } from './target-series';
 
@@ -14,7 +14,7 @@ export interface JobContext extends LoopContext {
   readonly http: HttpClientOptions;
   readonly store: ScrapeStore;
   readonly ended: EndedTargets;
-  readonly openPages: (config: ScrapeConfig, http: HttpClientOptions) => PageSource;
+  readonly openFetcher: (config: ScrapeConfig, http: HttpClientOptions) => ScrapeFetcher;
 }
 
 /** A job keeps connections to as many hosts as it has targets, but to at least this many. */
@@ -23,19 +23,19 @@ const MIN_HOSTS = 32;
 /** Scrapes the targets of an entry of `scrape_configs`. */
 export class ScrapeJob implements JobScraping {
   /** The error for all of the job's targets while it exceeds `target_limit`. Null otherwise. */
-  refusal: string | null = null;
+  targetLimitError: string | null = null;
   found: JobTargets = { active: [], dropped: [], problems: [] };
-  private pages: PageSource;
+  private fetcher: ScrapeFetcher;
   private groups: readonly TargetGroup[] | null = null;
   private loopsById: ReadonlyMap<string, TargetLoop> = new Map();
-  private readonly invalid: RepeatedFailure;
+  private readonly invalid: FailureLog;
 
   constructor(
     public config: ScrapeConfig,
     private readonly context: JobContext,
   ) {
-    this.pages = this.open(config);
-    this.invalid = onReasonChange(context.log.child({ job: config.jobName }));
+    this.fetcher = this.open(config);
+    this.invalid = createFailureLog(context.log.child({ job: config.jobName }));
   }
 
   get loops(): Iterable<TargetLoop> {
@@ -43,15 +43,15 @@ export class ScrapeJob implements JobScraping {
   }
 
   scrape(target: ScrapeTarget, signal: AbortSignal): Promise<ScrapeResponse> {
-    return this.pages.scrape(target, signal);
+    return this.fetcher.scrape(target, signal);
   }
 
   /** Uses a changed entry of the configuration. */
   use(config: ScrapeConfig): void {
     if (config.revision === this.config.revision) return;
     this.config = config;
-    void this.pages.close();
-    this.pages = this.open(config);
+    void this.fetcher.close();
+    this.fetcher = this.open(config);
     this.groups = null;
   }
 
@@ -59,7 +59,7 @@ export class ScrapeJob implements JobScraping {
   follow(groups: readonly TargetGroup[]): void {
     if (this.groups !== null && isSameList(groups, this.groups)) return;
     this.groups = groups;
-    const found = targetsOf(groups, this.config);
+    const found = buildTargets(groups, this.config);
     this.found = found;
     this.replaceLoops(found.active);
     this.checkLimit(found.active.length);
@@ -70,18 +70,18 @@ export class ScrapeJob implements JobScraping {
   remove(): void {
     this.replaceLoops([]);
     this.context.metrics.jobRemoved(this.config.jobName);
-    void this.pages.close();
+    void this.fetcher.close();
   }
 
   /** Stops scraping for a shutdown. No series are marked stale, because scraping resumes after the restart. */
   async stop(): Promise<void> {
     for (const loop of this.loopsById.values()) loop.stop();
-    await this.pages.close();
+    await this.fetcher.close();
   }
 
-  private open(config: ScrapeConfig): PageSource {
+  private open(config: ScrapeConfig): ScrapeFetcher {
     const maxHosts = (): number => Math.max(MIN_HOSTS, this.loopsById.size);
-    return this.context.openPages(config, { ...this.context.http, maxHosts });
+    return this.context.openFetcher(config, { ...this.context.http, maxHosts });
   }
 
   private replaceLoops(targets: readonly ScrapeTarget[]): void {
@@ -109,7 +109,7 @@ export class ScrapeJob implements JobScraping {
   private checkLimit(count: number): void {
     const { targetLimit } = this.config;
     const isExceeded = targetLimit > 0 && count > targetLimit;
-    this.refusal = isExceeded ? `target_limit exceeded (number of targets: ${count}, limit: ${targetLimit})` : null;
+    this.targetLimitError = isExceeded ? `target_limit exceeded (number of targets: ${count}, limit: ${targetLimit})` : null;
     if (isExceeded) this.context.metrics.exceeded('targets');
   }
 

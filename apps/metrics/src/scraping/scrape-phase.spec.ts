@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { firstScrapeMs, nextScrapeMs, phaseOf, sampleTimeMs } from './scrape-phase';
+import { firstScrapeMs, nextScrapeMs, getScrapeOffsetMs, sampleTimeMs } from './scrape-phase';
 
 describe('the times of scrapes', () => {
   it('are spread over the interval, and differ between servers', () => {
-    const phases = Array.from({ length: 1_000 }, (_, at) => phaseOf(`target ${at}`, 15_000, 'a'));
+    const phases = Array.from({ length: 1_000 }, (_, at) => getScrapeOffsetMs(`target ${at}`, 15_000, 'a'));
     for (const third of [0, 1, 2]) {
       const count = phases.filter((phase) => Math.floor(phase / 5_000) === third).length;
       expect(count).toBeGreaterThan(250);
     }
-    expect(phaseOf('target', 15_000, 'a')).toBe(phaseOf('target', 15_000, 'a'));
-    expect(phaseOf('target', 15_000, 'a')).not.toBe(phaseOf('target', 15_000, 'b'));
+    expect(getScrapeOffsetMs('target', 15_000, 'a')).toBe(getScrapeOffsetMs('target', 15_000, 'a'));
+    expect(getScrapeOffsetMs('target', 15_000, 'a')).not.toBe(getScrapeOffsetMs('target', 15_000, 'b'));
   });
 
   it.each([

@@ -9,7 +9,7 @@ const TOLERANCE_MS = 2;
  * Returns a target's fixed offset within its interval, in ms, which spreads scrapes over time. `seed` identifies the
  * server, so that two servers scrape the same target at different times.
  */
-export function phaseOf(id: string, intervalMs: number, seed: string): number {
+export function getScrapeOffsetMs(id: string, intervalMs: number, seed: string): number {
   return Number(BigInt(`0x${fnv1a64Hex(seed + id)}`) % BigInt(intervalMs));
 }
 

@@ -69,7 +69,7 @@ export class ReportSeries {
     const { sink } = this.store;
     const known = this.series.get(name);
     if (known !== undefined && sink.has(known)) return known;
-    const series = sink.seriesOf({ ...labels, __name__: name }, true);
+    const series = sink.getOrCreateSeries({ ...labels, __name__: name }, true);
     if (series !== null) this.series.set(name, series);
     return series;
   }

@@ -11,7 +11,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { side } from '../formats/testing/native-histograms';
 import { ScrapeClient, type ScrapeResponse } from './scrape.client';
-import { targetsOf } from './target-labels';
+import { buildTargets } from './target-labels';
 import { scrapeConfig } from './testing/scrape-configs';
 
 const TEXT = 'text/plain; version=0.0.4; charset=utf-8';
@@ -32,7 +32,7 @@ afterEach(() => peer.stop());
 async function scrape(settings = '', clock = machineClock): Promise<ScrapeResponse> {
   const config = scrapeConfig(`static_configs: [{targets: ['127.0.0.1:${peer.port}']}], ${settings}`);
   const [discovery] = config.discoveries;
-  const [target] = targetsOf(discovery?.kind === 'static' ? discovery.groups : [], config).active;
+  const [target] = buildTargets(discovery?.kind === 'static' ? discovery.groups : [], config).active;
   const client = new ScrapeClient(config, { clock, userAgent: 'Tocsin/1', environment: {} });
   try {
     return await client.scrape(target!, new AbortController().signal);
@@ -170,20 +170,20 @@ describe('ScrapeClient', () => {
   });
 
   it('connects to a Unix socket instead of the address', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'scrape-'));
+    const directory = await mkdtemp(join(tmpdir(), 'scrape-'));
     const server = createServer(({ url }, response) =>
       response.writeHead(200, { 'content-type': TEXT }).end(`${url} 1`),
     );
-    await new Promise<void>((resolve) => server.listen(join(folder, 'app.sock'), resolve));
+    await new Promise<void>((resolve) => server.listen(join(directory, 'app.sock'), resolve));
     const over = (name: string) =>
-      scrape(`relabel_configs: [{target_label: __unix_socket__, replacement: ${join(folder, name)}}]`);
+      scrape(`relabel_configs: [{target_label: __unix_socket__, replacement: ${join(directory, name)}}]`);
     try {
       expect(textOf(await over('app.sock'))).toEqual(['text', '/metrics 1']);
-      expect(textOf(await over('other.sock'))).toBe(`no such socket: ${join(folder, 'other.sock')}`);
+      expect(textOf(await over('other.sock'))).toBe(`no such socket: ${join(directory, 'other.sock')}`);
       expect(peer.requests).toEqual([]);
     } finally {
       server.close();
-      await rm(folder, { recursive: true });
+      await rm(directory, { recursive: true });
     }
   });
 

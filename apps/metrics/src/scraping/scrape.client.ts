@@ -1,7 +1,7 @@
 import { STATUS_CODES } from 'node:http';
 import { promisify } from 'node:util';
 import { gunzip, gunzipSync } from 'node:zlib';
-import { reasonOf } from '@tocsin/common/log/log';
+import { describeError } from '@tocsin/common/log/log';
 import { runInSlices } from '@tocsin/common/time/slices';
 import type { CallMain } from '@tocsin/common/worker/channel.client';
 import { quote } from '@tocsin/go/text/quote';
@@ -9,7 +9,7 @@ import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-cli
 import { headerOf, type HttpResponse, statusText } from '@tocsin/http/client/http-result';
 import { SCRAPE_PROTOCOLS, type ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import type { ExpositionFormat } from '../formats/exposition-parser';
-import { protobufAsText } from '../formats/pushed-protobuf';
+import { convertProtobufToText } from '../formats/pushed-protobuf';
 import type { ScrapeTarget } from './target-labels';
 
 /** Why a scrape failed. */
@@ -29,24 +29,24 @@ export type ScrapeResponse =
   | { readonly ok: false; readonly error: ScrapeError };
 
 /** Fetches scrape responses for the targets of one job. */
-export interface PageSource {
+export interface ScrapeFetcher {
   /** Scrapes a target. Target and network errors are returned rather than thrown. */
   scrape(target: ScrapeTarget, signal: AbortSignal): Promise<ScrapeResponse>;
   close(): Promise<void>;
 }
 
 /** The size limit for a response if `body_size_limit` is not set. */
-const MAX_PAGE_BYTES = 512 * 1024 * 1024;
+const MAX_RESPONSE_BYTES = 512 * 1024 * 1024;
 
 /**
  * Larger responses, which can reach hundreds of megabytes, are decompressed in the thread pool. For smaller ones, the
  * handoff would cost more than the work.
  */
-const MAX_BYTES_AT_ONCE = 64 * 1024;
+const MAX_SYNC_GUNZIP_BYTES = 64 * 1024;
 
-const gunzipElsewhere = promisify(gunzip);
+const gunzipAsync = promisify(gunzip);
 
-export class ScrapeClient implements PageSource {
+export class ScrapeClient implements ScrapeFetcher {
   /** Created on the first scrape at which its TLS files are readable. */
   private client: HttpClient | null = null;
   private readonly headers: Readonly<Record<string, string>>;
@@ -65,9 +65,9 @@ export class ScrapeClient implements PageSource {
     try {
       this.client ??= new HttpClient(this.config.http, this.options);
     } catch (error) {
-      return failed(reasonOf(error));
+      return failed(describeError(error));
     }
-    const maxBytes = this.config.bodySizeLimit || MAX_PAGE_BYTES;
+    const maxBytes = this.config.bodySizeLimit || MAX_RESPONSE_BYTES;
     const response = await this.client.request('GET', url, {
       headers: { ...this.headers, 'x-prometheus-scrape-timeout-seconds': String(timeoutMs / 1_000) },
       timeoutMs,
@@ -81,29 +81,29 @@ export class ScrapeClient implements PageSource {
     if (response.status !== 200) {
       return failed(`server returned HTTP status ${statusText(response, STATUS_CODES[response.status])}`);
     }
-    return this.pageOf(response, maxBytes);
+    return this.toScrapeResponse(response, maxBytes);
   }
 
   async close(): Promise<void> {
     await this.client?.close();
   }
 
-  private async pageOf(response: HttpResponse, maxBytes: number): Promise<ScrapeResponse> {
+  private async toScrapeResponse(response: HttpResponse, maxBytes: number): Promise<ScrapeResponse> {
     const { bytes = new Uint8Array(), truncated } = response;
-    const page = headerOf(response, 'content-encoding') === 'gzip' ? await unpacked(bytes, maxBytes) : bytes;
-    if (truncated || page === 'too long') return failed('body size limit exceeded', 'body size');
-    if (typeof page === 'string') return failed(page);
+    const body = headerOf(response, 'content-encoding') === 'gzip' ? await unpacked(bytes, maxBytes) : bytes;
+    if (truncated || body === 'too long') return failed('body size limit exceeded', 'body size');
+    if (typeof body === 'string') return failed(body);
     // As in Prometheus, an empty page is a success in any format.
-    if (page.length === 0) return { ok: true, bytes: page, format: 'text' };
+    if (body.length === 0) return { ok: true, bytes: body, format: 'text' };
     const type = headerOf(response, 'content-type') ?? '';
     const { fallbackProtocol } = this.config;
-    const format = formatOf(type) ?? formatOf(fallbackProtocol ? SCRAPE_PROTOCOLS[fallbackProtocol] : '');
+    const format = detectFormat(type) ?? detectFormat(fallbackProtocol ? SCRAPE_PROTOCOLS[fallbackProtocol] : '');
     if (format === undefined) {
       const what = type === '' ? 'response without Content-Type' : `unsupported Content-Type ${quote(type)}`;
       return failed(`${what}: check metrics_path, or set fallback_scrape_protocol if the response contains metrics`);
     }
-    if (format !== 'protobuf') return { ok: true, bytes: page, format };
-    const text = await runInSlices(protobufAsText(page, MAX_PAGE_BYTES));
+    if (format !== 'protobuf') return { ok: true, bytes: body, format };
+    const text = await runInSlices(convertProtobufToText(body, MAX_RESPONSE_BYTES));
     return typeof text === 'string' ? failed(text) : { ok: true, bytes: text, format: 'text' };
   }
 }
@@ -115,10 +115,10 @@ function failed(reason: string, limit: ScrapeError['limit'] = null): ScrapeRespo
 async function unpacked(bytes: Uint8Array, maxBytes: number): Promise<Uint8Array | string> {
   const options = { maxOutputLength: maxBytes - 1, chunkSize: chunkSizeFor(bytes.length) };
   try {
-    return bytes.length > MAX_BYTES_AT_ONCE ? await gunzipElsewhere(bytes, options) : gunzipSync(bytes, options);
+    return bytes.length > MAX_SYNC_GUNZIP_BYTES ? await gunzipAsync(bytes, options) : gunzipSync(bytes, options);
   } catch (error) {
     const isTooLong = error instanceof Error && 'code' in error && error.code === 'ERR_BUFFER_TOO_LARGE';
-    return isTooLong ? 'too long' : `invalid gzip data: ${reasonOf(error)}`;
+    return isTooLong ? 'too long' : `invalid gzip data: ${describeError(error)}`;
   }
 }
 
@@ -134,7 +134,7 @@ const FORMATS: ReadonlyMap<string, ExpositionFormat | 'protobuf'> = new Map([
 ]);
 
 /** Returns the format for a `Content-Type`, or undefined if it is unsupported. Source: Prometheus's `textparse.New`. */
-function formatOf(contentType: string): ExpositionFormat | 'protobuf' | undefined {
+function detectFormat(contentType: string): ExpositionFormat | 'protobuf' | undefined {
   const format = FORMATS.get(contentType.split(';')[0]!.trim().toLowerCase());
   // Version 2.0 writes a histogram as one sample, which the reader of 1.0 does not know.
   return format === 'openmetrics' && /;\s*version="?2\./i.test(contentType) ? undefined : format;
@@ -152,14 +152,14 @@ function acceptHeader({ protocols, escaping }: Pick<ScrapeConfig, 'protocols' | 
 }
 
 /** Gets the metrics of this process from its main thread. So they need neither a password nor a certificate. */
-export function selfPages(callMain: CallMain): PageSource {
+export function createSelfFetcher(callMain: CallMain): ScrapeFetcher {
   return {
     scrape: async ({ url }) => {
       try {
         const text = String(await callMain('metricsAt', new URL(url).host));
         return { ok: true, bytes: Buffer.from(text), format: 'text' };
       } catch (error) {
-        return failed(reasonOf(error));
+        return failed(describeError(error));
       }
     },
     close: async () => {},

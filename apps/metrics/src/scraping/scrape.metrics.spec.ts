@@ -1,11 +1,11 @@
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { toMetricDocRow, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { describe, expect, it } from 'vitest';
 import { ScrapeMetrics, scrapeMetrics } from './scrape.metrics';
 
 describe('scrape metrics', () => {
   it('are documented in docs/reference/metrics.md', () => {
-    expect(documentedMetrics('Metrics source, scraping')).toEqual(Object.values(scrapeMetrics).map(documentedAs));
+    expect(documentedMetrics('Metrics source, scraping')).toEqual(Object.values(scrapeMetrics).map(toMetricDocRow));
   });
 
   it('exist while the job is configured', async () => {

@@ -8,7 +8,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { ScrapeService } from './scrape.service';
 import { FakeTargets } from './testing/fake-targets';
-import { scrapeConfigsIn } from './testing/scrape-configs';
+import { parseScrapeConfigs } from './testing/scrape-configs';
 import { sampleTexts } from './testing/sample-texts';
 
 const INTERVAL_MS = 10_000;
@@ -36,7 +36,7 @@ beforeEach(() => start());
 
 function apply(entry: string): void {
   const text = `global: {scrape_interval: 10s, scrape_timeout: 5s}\nscrape_configs: [${entry}]`;
-  service.apply(scrapeConfigsIn(text));
+  service.apply(parseScrapeConfigs(text));
 }
 
 const job = (settings = '', addresses = 'a'): string =>

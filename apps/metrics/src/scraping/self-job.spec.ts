@@ -1,12 +1,12 @@
-import { scrapeDefaultsOf } from '@tocsin/prometheus-config/scrape-defaults.schema';
+import { toScrapeDefaults } from '@tocsin/prometheus-config/scrape-defaults.schema';
 import { describe, expect, it } from 'vitest';
 import { withSelfJob } from './self-job';
-import { targetsOf } from './target-labels';
-import { scrapeConfigsIn } from './testing/scrape-configs';
+import { buildTargets } from './target-labels';
+import { parseScrapeConfigs } from './testing/scrape-configs';
 
-const defaults = scrapeDefaultsOf({ scrape_interval: 5_000 }, 'utf8');
+const defaults = toScrapeDefaults({ scrape_interval: 5_000 }, 'utf8');
 const urls = ['https://localhost:9095/alerts/metrics', 'http://[::1]:8881/metrics'];
-const node = scrapeConfigsIn('scrape_configs: [{job_name: node}]');
+const node = parseScrapeConfigs('scrape_configs: [{job_name: node}]');
 
 describe('withSelfJob', () => {
   it('adds a job with the interval of the configuration, whose targets have their real URLs', () => {
@@ -14,7 +14,7 @@ describe('withSelfJob', () => {
     expect([first, more]).toEqual([node[0], []]);
     if (job === undefined) throw new Error('there is no job');
     const groups = job.discoveries.flatMap((one) => (one.kind === 'static' ? one.groups : []));
-    const { active, problems } = targetsOf(groups, job);
+    const { active, problems } = buildTargets(groups, job);
     expect(problems).toEqual([]);
     expect(active.map(({ url, labels, intervalMs }) => [url, labels, intervalMs])).toEqual([
       [urls[0], { instance: 'localhost:9095', job: 'tocsin' }, 5_000],
@@ -23,7 +23,7 @@ describe('withSelfJob', () => {
   });
 
   it('leaves the job to the configuration if that has one of this name', () => {
-    const configs = scrapeConfigsIn('scrape_configs: [{job_name: tocsin}]');
+    const configs = parseScrapeConfigs('scrape_configs: [{job_name: tocsin}]');
     expect(withSelfJob({ configs, defaults }, urls)).toBe(configs);
   });
 

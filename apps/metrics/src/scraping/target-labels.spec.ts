@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { targetsOf } from './target-labels';
+import { buildTargets } from './target-labels';
 import { scrapeConfig } from './testing/scrape-configs';
 
 const group = (targets: readonly string[], labels = {}) => ({
@@ -7,7 +7,7 @@ const group = (targets: readonly string[], labels = {}) => ({
   labels,
 });
 
-describe('targetsOf', () => {
+describe('buildTargets', () => {
   it.each([
     ['gives a target its job and address', '', ['a:1'], {}, 'http://a:1/metrics', { instance: 'a:1', job: 'node' }],
     ['adds no port', '', ['a'], {}, 'http://a/metrics', { instance: 'a', job: 'node' }],
@@ -55,7 +55,7 @@ describe('targetsOf', () => {
       { instance: 'a:1', job: 'node', place: 'x;node' },
     ],
   ])('%s', (_, settings, addresses, labels, url, expected) => {
-    const { active, dropped, problems } = targetsOf([group(addresses, labels)], scrapeConfig(settings));
+    const { active, dropped, problems } = buildTargets([group(addresses, labels)], scrapeConfig(settings));
     expect(active.map((target) => [target.url, target.labels])).toEqual([[url, expected]]);
     expect([dropped, problems]).toEqual([[], []]);
   });
@@ -65,7 +65,7 @@ describe('targetsOf', () => {
       'scrape_interval: 90s, params: {module: [http]}, relabel_configs: [{source_labels: [zone], regex: x, action: drop}]',
     );
     const groups = [group(['a:1'], { zone: 'x', __meta_url: 'u' }), group(['b:1'])];
-    const { active, dropped } = targetsOf(groups, config);
+    const { active, dropped } = buildTargets(groups, config);
     const common = { job: 'node', __param_module: 'http', __metrics_path__: '/metrics', __scheme__: 'http' };
     const times = { __scrape_interval__: '1m30s', __scrape_timeout__: '10s' };
     expect(dropped).toEqual([{ ...common, ...times, __address__: 'a:1', zone: 'x', __meta_url: 'u' }]);
@@ -74,14 +74,14 @@ describe('targetsOf', () => {
 
   it('takes interval and timeout from labels', () => {
     const labels = { __scrape_interval__: '5s', __scrape_timeout__: '2s' };
-    expect(targetsOf([group(['a'], labels)], scrapeConfig()).active).toMatchObject([
+    expect(buildTargets([group(['a'], labels)], scrapeConfig()).active).toMatchObject([
       { intervalMs: 5_000, timeoutMs: 2_000 },
     ]);
   });
 
   it('takes the path of a Unix socket from a label', () => {
     const apps = ['one', 'two'].map((app) => group(['app'], { __unix_socket__: `/run/${app}.sock` }));
-    expect(targetsOf(apps, scrapeConfig()).active).toMatchObject([
+    expect(buildTargets(apps, scrapeConfig()).active).toMatchObject([
       { url: 'http://app/metrics', socketPath: '/run/one.sock', labels: { instance: 'app' } },
       { url: 'http://app/metrics', socketPath: '/run/two.sock' },
     ]);
@@ -89,7 +89,7 @@ describe('targetsOf', () => {
 
   it('treats targets with the same labels and URL as one', () => {
     const same = [group(['a', 'b', 'a']), group(['a'], { __meta_other: 'x' })];
-    expect(targetsOf(same, scrapeConfig()).active.map(({ url }) => url)).toEqual([
+    expect(buildTargets(same, scrapeConfig()).active.map(({ url }) => url)).toEqual([
       'http://a/metrics',
       'http://b/metrics',
     ]);
@@ -108,7 +108,7 @@ describe('targetsOf', () => {
     ['scrape timeout cannot be 0', { __scrape_timeout__: '0' }, ''],
     ['scrape timeout cannot be greater than scrape interval ("2m" > "1m")', { __scrape_timeout__: '2m' }, ''],
   ])('reports: %s', (problem, labels, settings) => {
-    const found = targetsOf([group(['a'], labels)], scrapeConfig(settings));
+    const found = buildTargets([group(['a'], labels)], scrapeConfig(settings));
     expect(found).toEqual({ active: [], dropped: [], problems: [problem] });
   });
 });

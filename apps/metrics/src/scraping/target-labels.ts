@@ -1,9 +1,9 @@
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { pathEscape, queryEscape } from '@tocsin/go/net/url';
 import { quote } from '@tocsin/go/text/quote';
-import { type Labels, labelsOf, labelValue, sortedNames } from '@tocsin/labels/label-set';
+import { type Labels, createLabels, labelValue, sortedNames } from '@tocsin/labels/label-set';
 import { relabel } from '@tocsin/labels/relabel/relabel';
-import { invalidAddress } from '@tocsin/prometheus-config/discovery/discovered-endpoints';
+import { describeInvalidAddress } from '@tocsin/prometheus-config/discovery/discovered-endpoints';
 import { ADDRESS, type TargetGroup } from '@tocsin/prometheus-config/discovery/target-group';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 
@@ -40,7 +40,7 @@ const PARAMETER = '__param_';
 const UNIX_SOCKET = '__unix_socket__';
 
 /** Relabels and validates a job's discovered targets. Source: Prometheus's `scrape.TargetsFromGroup`. */
-export function targetsOf(groups: readonly TargetGroup[], config: ScrapeConfig): JobTargets {
+export function buildTargets(groups: readonly TargetGroup[], config: ScrapeConfig): JobTargets {
   const active = new Map<string, ScrapeTarget>();
   const dropped: Labels[] = [];
   const problems = new Set<string>();
@@ -74,14 +74,14 @@ function withSettings(labels: Labels, config: ScrapeConfig): Labels {
   const missing = settings.flatMap(([name, value]) => {
     return value === undefined || labelValue(labels, name) ? [] : [[name, value] as const];
   });
-  return labelsOf([...Object.entries(labels), ...missing].filter(([, value]) => value !== ''));
+  return createLabels([...Object.entries(labels), ...missing].filter(([, value]) => value !== ''));
 }
 
 /** The target with these labels, or why it cannot be scraped. */
 function targetWith(labels: Labels, discoveredLabels: Labels, config: ScrapeConfig): ScrapeTarget | string {
   const address = labelValue(labels, ADDRESS) ?? '';
   if (address === '') return 'no address';
-  if (address.includes('/')) return invalidAddress(address, 'metrics_path');
+  if (address.includes('/')) return describeInvalidAddress(address, 'metrics_path');
   const intervalText = labelValue(labels, INTERVAL) ?? '';
   const interval = parsePrometheusDuration(intervalText);
   if (!interval.ok) return `error parsing scrape interval: ${interval.error}`;
@@ -97,8 +97,8 @@ function targetWith(labels: Labels, discoveredLabels: Labels, config: ScrapeConf
   const stored = sortedNames(labels).flatMap((name) => (name.startsWith('__') ? [] : [[name, labels[name]!] as const]));
   const invalid = stored.find(([, value]) => !value.isWellFormed());
   if (invalid !== undefined) return `invalid label value for ${quote(invalid[0])}: ${quote(invalid[1])}`;
-  const ownLabels = labelsOf(labelValue(labels, 'instance') ? stored : [...stored, ['instance', address]]);
-  const url = urlOf(address, labels, config);
+  const ownLabels = createLabels(labelValue(labels, 'instance') ? stored : [...stored, ['instance', address]]);
+  const url = buildScrapeUrl(address, labels, config);
   const socketPath = labelValue(labels, UNIX_SOCKET) ?? '';
   const [intervalMs, timeoutMs] = [interval.ms, timeout.ms];
   const seriesKey = JSON.stringify(ownLabels);
@@ -106,7 +106,7 @@ function targetWith(labels: Labels, discoveredLabels: Labels, config: ScrapeConf
   return { id, url, socketPath, labels: ownLabels, seriesKey, discoveredLabels, intervalMs, timeoutMs };
 }
 
-function urlOf(address: string, labels: Labels, { params }: ScrapeConfig): string {
+function buildScrapeUrl(address: string, labels: Labels, { params }: ScrapeConfig): string {
   const parameters = new Map(Object.entries(params));
   for (const [label, value] of Object.entries(labels)) {
     if (!label.startsWith(PARAMETER)) continue;

@@ -1,9 +1,9 @@
-import { type Log, onReasonChange, type RepeatedFailure } from '@tocsin/common/log/log';
+import { type Log, createFailureLog, type FailureLog } from '@tocsin/common/log/log';
 import type { Clock, Timer } from '@tocsin/common/time/clock';
 import { runInSlices } from '@tocsin/common/time/slices';
 import { hideUrlSecrets } from '@tocsin/config/secret';
-import { REFUSED_SAMPLES, STORE_IS_FULL } from '../ingesting/refused-samples';
-import { firstScrapeMs, nextScrapeMs, phaseOf, sampleTimeMs } from './scrape-phase';
+import { SAMPLE_REJECTION_MESSAGES, STORE_IS_FULL } from '../ingesting/rejected-samples';
+import { firstScrapeMs, nextScrapeMs, getScrapeOffsetMs, sampleTimeMs } from './scrape-phase';
 import { type ScrapeResponse, scrapeError } from './scrape.client';
 import type { ScrapeMetrics } from './scrape.metrics';
 import type { ScrapeTarget } from './target-labels';
@@ -25,7 +25,7 @@ export interface LastScrape {
 export interface JobScraping {
   scrape(target: ScrapeTarget, signal: AbortSignal): Promise<ScrapeResponse>;
   /** The error for all of the job's targets while it exceeds `target_limit`. Null otherwise. */
-  readonly refusal: string | null;
+  readonly targetLimitError: string | null;
 }
 
 export interface LoopContext {
@@ -48,9 +48,9 @@ export class TargetLoop {
   plannedMs: number;
   private timer: Timer | null = null;
   private readonly stopping = new AbortController();
-  private readonly failure: RepeatedFailure;
-  private readonly rejectedSeries: RepeatedFailure;
-  private readonly refusedSamples: RepeatedFailure;
+  private readonly failure: FailureLog;
+  private readonly rejectedSeries: FailureLog;
+  private readonly rejectedSamples: FailureLog;
 
   constructor(
     /** A reload can replace it, but only its discovered labels can differ. */
@@ -61,11 +61,11 @@ export class TargetLoop {
   ) {
     const { clock, log, seed } = context;
     const { id, intervalMs, url } = target;
-    this.plannedMs = firstScrapeMs(phaseOf(id, intervalMs, seed), intervalMs, clock.nowMs());
+    this.plannedMs = firstScrapeMs(getScrapeOffsetMs(id, intervalMs, seed), intervalMs, clock.nowMs());
     const ownLog = log.child({ target: hideUrlSecrets(url) });
-    this.failure = onReasonChange(ownLog);
-    this.rejectedSeries = onReasonChange(ownLog);
-    this.refusedSamples = onReasonChange(ownLog);
+    this.failure = createFailureLog(ownLog);
+    this.rejectedSeries = createFailureLog(ownLog);
+    this.rejectedSamples = createFailureLog(ownLog);
     this.wait();
   }
 
@@ -94,10 +94,10 @@ export class TargetLoop {
     const { clock } = this.context;
     const startMs = clock.nowMs();
     const timeMs = sampleTimeMs(this.plannedMs, this.target.intervalMs, startMs);
-    const page = await this.page();
+    const response = await this.fetchResponse();
     if (this.stopping.signal.aborted) return;
     const elapsedMs = (): number => Math.max(0, clock.nowMs() - startMs);
-    const outcome = await this.storePage(page, timeMs, elapsedMs);
+    const outcome = await this.storeResponse(response, timeMs, elapsedMs);
     if (outcome === null) return;
     const { error, rejectedSeries } = outcome;
     const problem =
@@ -109,20 +109,20 @@ export class TargetLoop {
   /**
    * Stores a response, creating its new series first if there are many. Returns null if the loop is stopped meanwhile.
    */
-  private async storePage(
-    page: ScrapeResponse,
+  private async storeResponse(
+    response: ScrapeResponse,
     timeMs: number,
     elapsedMs: () => number,
   ): Promise<ScrapeOutcome | null> {
-    const outcome = this.series.storePage(page, timeMs, elapsedMs, MAX_NEW);
-    if (outcome !== null || !page.ok) return outcome;
+    const outcome = this.series.storeResponse(response, timeMs, elapsedMs, MAX_NEW);
+    if (outcome !== null || !response.ok) return outcome;
     const { signal } = this.stopping;
-    await runInSlices(this.series.createSeries(page, timeMs, signal));
-    return signal.aborted ? null : this.series.storePage(page, timeMs, elapsedMs, Infinity);
+    await runInSlices(this.series.createSeries(response, timeMs, signal));
+    return signal.aborted ? null : this.series.storeResponse(response, timeMs, elapsedMs, Infinity);
   }
 
-  private async page(): Promise<ScrapeResponse> {
-    const { refusal } = this.job;
+  private async fetchResponse(): Promise<ScrapeResponse> {
+    const { targetLimitError: refusal } = this.job;
     if (refusal !== null) return { ok: false, error: scrapeError(refusal) };
     return this.job.scrape(this.target, this.stopping.signal);
   }
@@ -133,15 +133,15 @@ export class TargetLoop {
     if (storeError === null) this.failure.recovered('Scrapes are stored again');
     else this.failure.failed('Storing a scrape failed, its samples are lost', storeError);
     // After a failure, there were no samples that the store could have rejected.
-    if (error === null && storeError === null) this.reportRefused(outcome);
+    if (error === null && storeError === null) this.reportRejected(outcome);
   }
 
-  private reportRefused({ rejectedSeries, refused }: ScrapeOutcome): void {
+  private reportRejected({ rejectedSeries, rejected: refused }: ScrapeOutcome): void {
     if (rejectedSeries === 0) this.rejectedSeries.recovered('All series of the target are stored again');
     else
       this.rejectedSeries.failed('New series of the target are not stored', STORE_IS_FULL, { series: rejectedSeries });
-    const reason = Array.from(refused.keys(), (refusal) => REFUSED_SAMPLES[refusal]).join('; ');
-    if (reason === '') this.refusedSamples.recovered('All samples of the target are accepted again');
-    else this.refusedSamples.failed('Samples of the target were dropped', reason, Object.fromEntries(refused));
+    const reason = Array.from(refused.keys(), (rejection) => SAMPLE_REJECTION_MESSAGES[rejection]).join('; ');
+    if (reason === '') this.rejectedSamples.recovered('All samples of the target are accepted again');
+    else this.rejectedSamples.failed('Samples of the target were dropped', reason, Object.fromEntries(refused));
   }
 }

@@ -1,11 +1,11 @@
 import { randomRuns } from '@tocsin/common/testing/random-runs';
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { SampleBatch } from '@tocsin/series-store/series-sink';
 import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { NewMetadata } from '../ingesting/known-series';
+import { DeduplicatingMetadataSink } from '../ingesting/series-key-cache';
 import type { ScrapeTarget } from './target-labels';
 import { TargetSeries } from './target-series';
 import { sampleTexts } from './testing/sample-texts';
@@ -44,16 +44,16 @@ describe('TargetSeries', () => {
     const configs = [scrapeConfig(relabelling), scrapeConfig(`${relabelling}, label_limit: 9`)] as const;
     const check = fc.property(fc.array(page, { maxLength: 8 }), (pages) => {
       const sink = new MemorySink();
-      const store = { sink, batch: new SampleBatch(), metadata: new NewMetadata(new MetricMetadata()) };
+      const store = { sink, batch: new SampleBatch(), metadata: new DeduplicatingMetadataSink(new MetricMetadata()) };
       const series = new TargetSeries(TARGET, configs[0], store);
       pages.forEach(({ lines, isBroken, isReloaded }, at) => {
         // With other settings it forgets what lines mean.
         series.use(TARGET, configs[isReloaded ? 1 : 0]);
         const text = lines.map(({ name, value }) => `${name} ${value}\n`).join('') + (isBroken ? '{' : '');
         const read = { ok: true, bytes: Buffer.from(text), format: 'text' } as const;
-        if (series.storePage(read, at * 1_000, () => 0, 2) !== null) return;
-        runAtOnce(series.createSeries(read, at * 1_000, new AbortController().signal));
-        series.storePage(read, at * 1_000, () => 0, Infinity);
+        if (series.storeResponse(read, at * 1_000, () => 0, 2) !== null) return;
+        runToCompletion(series.createSeries(read, at * 1_000, new AbortController().signal));
+        series.storeResponse(read, at * 1_000, () => 0, Infinity);
       });
       expect(sampleTexts(sink, '{__name__=~"a|ab|b|dropped"}', 0, ['job'])).toEqual(expectedSamples(pages));
     });
@@ -63,14 +63,14 @@ describe('TargetSeries', () => {
   const pageOf = (text: string) => ({ ok: true, bytes: Buffer.from(text), format: 'text' }) as const;
 
   function seriesIn(sink: MemorySink, settings = ''): TargetSeries {
-    const store = { sink, batch: new SampleBatch(), metadata: new NewMetadata(new MetricMetadata()) };
+    const store = { sink, batch: new SampleBatch(), metadata: new DeduplicatingMetadataSink(new MetricMetadata()) };
     return new TargetSeries(TARGET, scrapeConfig(settings), store);
   }
 
   it.each(['a', 'dropped'])('stops reading a page that repeats the series %s without end', (name) => {
     const relabelling = 'metric_relabel_configs: [{source_labels: [__name__], regex: dropped, action: drop}]';
     const series = seriesIn(new MemorySink(), relabelling);
-    const errorOf = (lines: number) => series.storePage(pageOf(`${name} 1\n`.repeat(lines)), lines, () => 0, 2)?.error;
+    const errorOf = (lines: number) => series.storeResponse(pageOf(`${name} 1\n`.repeat(lines)), lines, () => 0, 2)?.error;
     expect(errorOf(100_000)).toBeNull();
     expect(errorOf(100_010)?.reason).toBe('the page repeats series more than 100000 times: write each of them once');
   });
@@ -86,14 +86,14 @@ describe('TargetSeries', () => {
       ['in slices', 2],
     ])('finds the series that the store knows after a restart, also behind new ones, %s', (_, maxNew) => {
       const sink = new MemorySink(3 + aboutScrapes);
-      seriesIn(sink).storePage(pageOf('a 1\nb 1\nc 1\n'), 0, () => 0, 500);
+      seriesIn(sink).storeResponse(pageOf('a 1\nb 1\nc 1\n'), 0, () => 0, 500);
       const restarted = seriesIn(sink, dropping);
       for (const timeMs of [1_000, 2_000]) {
         const page = pageOf(`new 1\na 2\n${dropped}other 1\nb 2\nc 2\n`);
-        let outcome = restarted.storePage(page, timeMs, () => 0, maxNew);
+        let outcome = restarted.storeResponse(page, timeMs, () => 0, maxNew);
         if (outcome === null) {
-          runAtOnce(restarted.createSeries(page, timeMs, new AbortController().signal));
-          outcome = restarted.storePage(page, timeMs, () => 0, Infinity);
+          runToCompletion(restarted.createSeries(page, timeMs, new AbortController().signal));
+          outcome = restarted.storeResponse(page, timeMs, () => 0, Infinity);
         }
         expect(outcome).toMatchObject({ error: null, rejectedSeries: 2 });
       }
@@ -112,16 +112,16 @@ describe('TargetSeries', () => {
     it('creates them in slices before it stores anything', () => {
       const sink = new MemorySink();
       const series = seriesIn(sink);
-      expect(series.storePage(many, 0, () => 0, 500)).toBeNull();
+      expect(series.storeResponse(many, 0, () => 0, 500)).toBeNull();
       expect(sampleTexts(sink, 'a', 0)).toEqual({});
       expect([...series.createSeries(many, 0, new AbortController().signal)]).toHaveLength(15);
-      expect(series.storePage(many, 0, () => 0, 0)).toMatchObject({ error: null });
+      expect(series.storeResponse(many, 0, () => 0, 0)).toMatchObject({ error: null });
       expect(Object.keys(sampleTexts(sink, 'a', 0))).toHaveLength(2_000);
     });
 
     it('creates no more than the limit, and none after it was stopped', () => {
       const limited = new MemorySink();
-      runAtOnce(seriesIn(limited, 'sample_limit: 300').createSeries(many, 0, new AbortController().signal));
+      runToCompletion(seriesIn(limited, 'sample_limit: 300').createSeries(many, 0, new AbortController().signal));
       expect(limited.series.select([])).toHaveLength(300);
       const stopped = new MemorySink();
       const stopping = new AbortController();

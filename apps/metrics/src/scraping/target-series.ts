@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
-import type { Outcome } from '@tocsin/series-store/series-sink';
+import type { SampleOutcome } from '@tocsin/series-store/series-sink';
 import type { ExpositionParser } from '../formats/exposition-parser';
 import { parseExposition } from '../formats/parse-exposition';
-import { DROPPED, KnownSeries, UNKNOWN } from '../ingesting/known-series';
-import { refusalOf, type SampleRefusal } from '../ingesting/refused-samples';
-import { storedLabels } from './sample-labels';
+import { DROPPED, SeriesKeyCache, UNKNOWN } from '../ingesting/series-key-cache';
+import { toSampleRejection, type SampleRejection } from '../ingesting/rejected-samples';
+import { buildStoredLabels } from './sample-labels';
 import { ReportSeries, type ScrapeStore } from './scrape-store';
 import { type ScrapeResponse, type ScrapeError, scrapeError } from './scrape.client';
 import type { ScrapeTarget } from './target-labels';
@@ -22,13 +22,13 @@ export interface ScrapeOutcome {
   /** Why nothing could be stored, not even `up`. Null if storing succeeded. */
   readonly storeError: string | null;
   /** The number of samples that the store rejected, by reason. Stale markers are not counted. */
-  readonly refused: ReadonlyMap<SampleRefusal, number>;
+  readonly rejected: ReadonlyMap<SampleRejection, number>;
 }
 
-type ReadablePage = ScrapeResponse & { readonly ok: true };
+type SuccessfulScrape = ScrapeResponse & { readonly ok: true };
 
 /** The counts from parsing one scrape response. */
-interface PageResult {
+interface ParsedScrape {
   readonly error: ScrapeError | null;
   readonly rejectedSeries: number;
   /** Number of samples in the batch. */
@@ -48,15 +48,15 @@ const LOOK_UP_ALL_MS = 10 * 60_000;
 const MAX_REPEATS = 100_000;
 const REPEATS = `the response repeats series more than ${MAX_REPEATS} times: write each of them once`;
 const NO_BYTES = new Uint8Array();
-const NO_PAGE = { rejectedSeries: 0, stored: 0, scraped: 0, kept: 0, added: 0 };
+const NO_SAMPLES = { rejectedSeries: 0, stored: 0, scraped: 0, kept: 0, added: 0 };
 
 /** Stores one target's scrapes, and tracks its series so that those that disappear get stale markers. */
 export class TargetSeries {
-  private known: KnownSeries;
+  private known: SeriesKeyCache;
   /** Series that get a stale marker when a scrape does not have them. */
   private present = NO_SERIES;
   /** All series of the last response that was parsed successfully. */
-  private page = NO_SERIES;
+  private lastScraped = NO_SERIES;
   private readonly reports: ReportSeries;
   /**
    * When to next look up all unknown keys, in epoch ms. Until then, if the store is full, every unknown key after the
@@ -69,7 +69,7 @@ export class TargetSeries {
     private settings: ScrapeConfig,
     private readonly store: ScrapeStore,
   ) {
-    this.known = new KnownSeries(store.sink);
+    this.known = new SeriesKeyCache(store.sink);
     this.reports = new ReportSeries(store);
   }
 
@@ -84,7 +84,7 @@ export class TargetSeries {
     if (settings.revision === this.settings.revision) return;
     this.settings = settings;
     // The same lines may mean other series now.
-    this.known = new KnownSeries(this.store.sink);
+    this.known = new SeriesKeyCache(this.store.sink);
     this.lookUpAllMs = -Infinity;
   }
 
@@ -92,11 +92,11 @@ export class TargetSeries {
    * Stores a scrape's samples, stale markers for missing series, and report series such as `up`. Returns null, and
    * stores nothing, if more than `maxNew` series are new; call `createSeries` and then try again.
    */
-  storePage(page: ScrapeResponse, timeMs: number, elapsedMs: () => number, maxNew: number): ScrapeOutcome | null {
+  storeResponse(response: ScrapeResponse, timeMs: number, elapsedMs: () => number, maxNew: number): ScrapeOutcome | null {
     const { batch } = this.store;
     batch.clear();
-    const before = { present: this.present, page: this.page };
-    const result = page.ok ? this.read(page, timeMs, maxNew) : { ...NO_PAGE, error: page.error };
+    const before = { present: this.present, page: this.lastScraped };
+    const result = response.ok ? this.read(response, timeMs, maxNew) : { ...NO_SAMPLES, error: response.error };
     if (result === null) return null;
     if (result.error !== null) {
       batch.clear();
@@ -104,28 +104,28 @@ export class TargetSeries {
     }
     // Release the response, which would otherwise stay in memory until the next scrape.
     this.known.readFrom(NO_BYTES, timeMs);
-    const bytes = page.ok ? page.bytes.length : page.error.limit === 'body size' ? -1 : 0;
+    const bytes = response.ok ? response.bytes.length : response.error.limit === 'body size' ? -1 : 0;
     const report = { ...result, isUp: result.error === null, durationMs: elapsedMs(), bytes };
     this.reports.add(report, this.target, this.settings, timeMs);
     const stored = this.store.sink.append(batch, 'own');
     const { error, rejectedSeries } = result;
     if (stored.ok)
-      return { error, rejectedSeries, storeError: null, refused: refusedOf(stored.outcomes, result.stored) };
+      return { error, rejectedSeries, storeError: null, rejected: countRejections(stored.outcomes, result.stored) };
     // The series are as they were.
     this.present = before.present;
-    this.page = before.page;
-    return { error, rejectedSeries, storeError: stored.reason, refused: refusedOf([], 0) };
+    this.lastScraped = before.page;
+    return { error, rejectedSeries, storeError: stored.reason, rejected: countRejections([], 0) };
   }
 
   /**
    * Creates a response's new series in slices, because each costs as much as dozens of known ones. Stops early if the
    * target is removed or reconfigured.
    */
-  *createSeries(page: ReadablePage, timeMs: number, signal: AbortSignal): Sliced<void> {
+  *createSeries(response: SuccessfulScrape, timeMs: number, signal: AbortSignal): Sliced<void> {
     const known = this.known;
     const limit = this.settings.sampleLimit || Infinity;
-    known.readFrom(page.bytes, timeMs);
-    const reader = parseExposition(page.bytes, page.format, undefined, known);
+    known.readFrom(response.bytes, timeMs);
+    const reader = parseExposition(response.bytes, response.format, undefined, known);
     let isFull = false;
     for (let [kept, created, found] = [0, 0, 0]; kept < limit && reader.next();) {
       let series: number | ScrapeError = known.find(reader.keyStart, reader.keyEnd);
@@ -151,14 +151,14 @@ export class TargetSeries {
     sink.append(batch, 'own');
   }
 
-  private read(page: ReadablePage, timeMs: number, maxNew: number): PageResult | null {
+  private read(response: SuccessfulScrape, timeMs: number, maxNew: number): ParsedScrape | null {
     const { batch, metadata } = this.store;
     const { honorTimestamps, trackTimestampsStaleness, metricRelabelConfigs } = this.settings;
     const limit = this.settings.sampleLimit || Infinity;
     const mayDrop = metricRelabelConfigs.length > 0;
     const known = this.known;
-    known.readFrom(page.bytes, timeMs);
-    const reader = parseExposition(page.bytes, page.format, metadata, known);
+    known.readFrom(response.bytes, timeMs);
+    const reader = parseExposition(response.bytes, response.format, metadata, known);
     let [scraped, kept, created, found, rejectedSeries] = [0, 0, 0, 0, 0];
     /** Positions of samples whose series do not get stale markers. */
     const untracked: number[] = [];
@@ -176,17 +176,17 @@ export class TargetSeries {
           rejectedSeries++;
           continue;
         }
-      } else if (++found > known.size + MAX_REPEATS) return { ...NO_PAGE, error: scrapeError(REPEATS), scraped, kept };
+      } else if (++found > known.size + MAX_REPEATS) return { ...NO_SAMPLES, error: scrapeError(REPEATS), scraped, kept };
       if (series === DROPPED) continue;
-      if (typeof series !== 'number') return { ...NO_PAGE, error: series, scraped, kept };
+      if (typeof series !== 'number') return { ...NO_SAMPLES, error: series, scraped, kept };
       // Samples beyond the limit are only counted.
       if (++kept > limit) continue;
       const hasOwnTime = reader.hasTime && honorTimestamps;
       if (hasOwnTime && !trackTimestampsStaleness) untracked.push(batch.length);
       batch.add(series, hasOwnTime ? reader.timeMs : timeMs, reader.value);
     }
-    if (reader.error !== null) return { ...NO_PAGE, error: scrapeError(reader.error), scraped, kept };
-    if (kept > limit) return { ...NO_PAGE, error: scrapeError('sample limit exceeded', 'samples'), scraped, kept };
+    if (reader.error !== null) return { ...NO_SAMPLES, error: scrapeError(reader.error), scraped, kept };
+    if (kept > limit) return { ...NO_SAMPLES, error: scrapeError('sample limit exceeded', 'samples'), scraped, kept };
     if (rejectedSeries > 0 && timeMs >= this.lookUpAllMs) this.lookUpAllMs = timeMs + LOOK_UP_ALL_MS;
     const stored = batch.length;
     const added = this.compare(untracked, timeMs);
@@ -200,10 +200,10 @@ export class TargetSeries {
   private findOrCreate(reader: ExpositionParser, mayCreate: boolean): number | ScrapeError {
     const labels = reader.labels();
     if (labels === null) return scrapeError(reader.error ?? 'invalid labels');
-    const stored = storedLabels(labels, this.target.labels, this.settings);
+    const stored = buildStoredLabels(labels, this.target.labels, this.settings);
     if (stored.kind === 'invalid') return stored.error;
     if (stored.kind === 'labels' && !mayCreate) return UNKNOWN;
-    const series = stored.kind === 'dropped' ? DROPPED : (this.store.sink.seriesOf(stored.labels) ?? UNKNOWN);
+    const series = stored.kind === 'dropped' ? DROPPED : (this.store.sink.getOrCreateSeries(stored.labels) ?? UNKNOWN);
     if (series !== UNKNOWN) this.known.remember(series);
     return series;
   }
@@ -213,12 +213,12 @@ export class TargetSeries {
   private compare(untracked: readonly number[], timeMs: number): number {
     const { batch } = this.store;
     const all = batch.series.subarray(0, batch.length);
-    const isSame = isDeepStrictEqual(all, this.page);
-    const page = isSame ? this.page : all.slice();
-    const added = isSame ? 0 : countOthers(page, this.page);
-    const present = untracked.length === 0 ? page : withoutPositions(page, untracked);
+    const isSame = isDeepStrictEqual(all, this.lastScraped);
+    const response = isSame ? this.lastScraped : all.slice();
+    const added = isSame ? 0 : countOthers(response, this.lastScraped);
+    const present = untracked.length === 0 ? response : withoutPositions(response, untracked);
     if (present !== this.present) this.endMissing(new Set(present), timeMs);
-    this.page = page;
+    this.lastScraped = response;
     this.present = present;
     return added;
   }
@@ -234,28 +234,28 @@ export class TargetSeries {
   }
 }
 
-function refusedOf(outcomes: ArrayLike<Outcome>, length: number): ScrapeOutcome['refused'] {
-  const counts = new Map<SampleRefusal, number>();
+function countRejections(outcomes: ArrayLike<SampleOutcome>, length: number): ScrapeOutcome['rejected'] {
+  const counts = new Map<SampleRejection, number>();
   for (let at = 0; at < length; at++) {
-    const refusal = refusalOf(outcomes[at]!);
-    if (refusal !== null) counts.set(refusal, (counts.get(refusal) ?? 0) + 1);
+    const rejection = toSampleRejection(outcomes[at]!);
+    if (rejection !== null) counts.set(rejection, (counts.get(rejection) ?? 0) + 1);
   }
   return counts;
 }
 
 /** The series IDs of a scrape response, in order. */
-type PageSeries = Uint32Array;
+type ScrapedSeriesIds = Uint32Array;
 
-const NO_SERIES: PageSeries = new Uint32Array();
+const NO_SERIES: ScrapedSeriesIds = new Uint32Array();
 
 /** How many of the series are not among the others. */
-function countOthers(series: PageSeries, others: PageSeries): number {
+function countOthers(series: ScrapedSeriesIds, others: ScrapedSeriesIds): number {
   const known = new Set(others);
   return new Set(series.filter((one) => !known.has(one))).size;
 }
 
 /** Returns the series without those at `positions`, which must be ascending. */
-function withoutPositions(series: PageSeries, positions: readonly number[]): PageSeries {
+function withoutPositions(series: ScrapedSeriesIds, positions: readonly number[]): ScrapedSeriesIds {
   if (positions.length === series.length) return NO_SERIES;
   const removed = new Set(positions);
   return series.filter((_, at) => !removed.has(at));

@@ -15,7 +15,7 @@ describe('targetMetadata', () => {
     ['temperature', B],
     ['unknown', B],
   ] as const) {
-    source.samplesOf({ ...target, __name__: name }).append(1_000, 1);
+    source.getOrCreateSamples({ ...target, __name__: name }).append(1_000, 1);
   }
   const metadata = new MetricMetadata();
   metadata.add('requests_total', { type: 'counter', help: 'old', unit: '' });

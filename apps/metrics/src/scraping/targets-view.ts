@@ -31,8 +31,8 @@ export function targetsView(jobs: Iterable<JobState>, { state, scrapePool, hostn
   const shown = all.filter(({ config }) => !scrapePool || config.jobName === scrapePool);
   const kind = state?.toLowerCase();
   return {
-    activeTargets: kind === 'dropped' ? [] : shown.flatMap((job) => activeTargetsOf(job, hostname)),
-    droppedTargets: kind === 'active' ? [] : shown.flatMap(droppedTargetsOf),
+    activeTargets: kind === 'dropped' ? [] : shown.flatMap((job) => listActiveTargets(job, hostname)),
+    droppedTargets: kind === 'active' ? [] : shown.flatMap(listDroppedTargets),
     droppedTargetCounts:
       kind === 'active'
         ? {}
@@ -40,7 +40,7 @@ export function targetsView(jobs: Iterable<JobState>, { state, scrapePool, hostn
   };
 }
 
-function activeTargetsOf({ config, loops }: JobState, hostname: string): ActiveTarget[] {
+function listActiveTargets({ config, loops }: JobState, hostname: string): ActiveTarget[] {
   return Array.from(loops, ({ target, last }) => {
     const scrapeUrl = hideUrlSecrets(target.url);
     return {
@@ -61,7 +61,7 @@ function activeTargetsOf({ config, loops }: JobState, hostname: string): ActiveT
 
 const LOCAL_HOST = /^(https?:\/\/)(?:localhost|127\.0\.0\.1|\[::1\])(?=[:/?]|$)/;
 
-function droppedTargetsOf({ config, found }: JobState): Targets['droppedTargets'] {
+function listDroppedTargets({ config, found }: JobState): Targets['droppedTargets'] {
   const kept = found.dropped.slice(0, config.keepDroppedTargets || undefined);
   return kept.map((labels) => ({ discoveredLabels: hideSecretValues(labels), scrapePool: config.jobName }));
 }
@@ -96,7 +96,7 @@ export function targetMetadata(
   for (const { labels } of targets) {
     if (found.length >= limit) break;
     if (!tests.every(({ name, matches }) => matches(labels[name] ?? ''))) continue;
-    for (const family of familiesOf(labels, source, metadata, nowMs)) {
+    for (const family of listTargetFamilies(labels, source, metadata, nowMs)) {
       const entry = metadata.entries.get(family)?.at(-1);
       if (entry === undefined || (metric !== '' && family !== metric)) continue;
       const { type, help, unit } = entry;
@@ -106,7 +106,7 @@ export function targetMetadata(
   return found.slice(0, limit);
 }
 
-function familiesOf(labels: Labels, source: SeriesSource, { entries }: MetricMetadata, nowMs: number): Set<string> {
+function listTargetFamilies(labels: Labels, source: SeriesSource, { entries }: MetricMetadata, nowMs: number): Set<string> {
   const ofTarget = Object.entries(labels).map(([name, value]): LabelMatcher => ({ name, operator: '=', value }));
   const families = new Set<string>();
   for (const series of Array.from(source.select(ofTarget, nowMs - RECENT_MS, nowMs))) {

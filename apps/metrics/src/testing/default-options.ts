@@ -7,7 +7,7 @@ import type { MetricsOptions } from '../thread/metrics-options';
 /** Options for tests. Each test gets its own data folder. */
 export function defaultOptions(): MetricsOptions {
   return {
-    folder: join(testDirectory(), 'metrics'),
+    directory: join(testDirectory(), 'metrics'),
     redis: null,
     configFile: null,
     scrapesSelf: false,

@@ -11,7 +11,7 @@ export interface MetricsOptions extends MetricsSettings {
 /** The metrics store's settings that come from command-line flags. */
 export interface MetricsSettings {
   /** The data directory. */
-  readonly folder: string;
+  readonly directory: string;
   /** The Redis through which instances share pushed metrics and rule series. Null without Redis. */
   readonly redis: { readonly url: string; readonly prefix: string; readonly tls?: TlsFiles } | null;
   /** Prometheus configuration file; null for defaults. */

@@ -1,5 +1,5 @@
 import { evaluateInstant } from '@tocsin/promql-engine/evaluate-query';
-import { minutely, queryOf } from '@tocsin/promql-engine/testing/evaluate-text';
+import { minutely, parseTestQuery } from '@tocsin/promql-engine/testing/evaluate-text';
 import { describe, expect, it } from 'vitest';
 import { packResult } from './start-thread.service';
 
@@ -16,7 +16,7 @@ describe('packResult', () => {
     ['quantile(2, up) > 1 unless up', 0, false],
     ['topk(NaN, up)', 0, false],
   ])('%s, after %i ms: found nothing: %s', (text, durationMs, isNothing) => {
-    const whole = { result: evaluateInstant(queryOf(text), series, 60_000), durationMs, isPartial: false };
+    const whole = { result: evaluateInstant(parseTestQuery(text), series, 60_000), durationMs, isPartial: false };
     expect(packResult(whole)).toEqual(isNothing ? null : whole);
     const partial = { ...whole, isPartial: true };
     expect(packResult(partial)).toEqual(partial);

@@ -9,15 +9,15 @@ import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import { DEFAULT_PROMETHEUS_CONFIG, type PrometheusConfig } from '@tocsin/prometheus-config/prometheus-config';
 import { type LoadedConfig, readPrometheusConfig } from '@tocsin/prometheus-config/prometheus-config.loader';
 import { withRemoteWriteUrls } from '@tocsin/prometheus-config/remote-write.schema';
-import { scrapeDefaultsOf } from '@tocsin/prometheus-config/scrape-defaults.schema';
-import type { RuleResult, RuleSample } from '@tocsin/promql-engine/metrics-source';
+import { toScrapeDefaults } from '@tocsin/prometheus-config/scrape-defaults.schema';
+import type { RuleResult, RuleSample } from '@tocsin/promql-engine/metrics-store';
 import { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { openSeriesStore, type SeriesStore } from '@tocsin/series-store/series-store.service';
 import { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { ForwardingService, LOG_POSITION } from '../forwarding/forwarding.service';
 import { MetadataForwardingService } from '../forwarding/metadata-forwarding.service';
-import { NewMetadata } from '../ingesting/known-series';
+import { DeduplicatingMetadataSink } from '../ingesting/series-key-cache';
 import { PushHandler } from '../pushing/push.handler';
 import { PushedGroupsService } from '../pushing/pushed-groups.service';
 import { PushingMetrics } from '../pushing/pushing.metrics';
@@ -28,7 +28,7 @@ import { RemoteWriteReceiverMetrics } from '../receiving/receiving.metrics';
 import { REMOTE_WRITE_PATHS, RemoteWriteHandler } from '../receiving/remote-write.handler';
 import { RecordingService } from '../recording/recording.service';
 import { QueryRunner, registerQueryingMetrics } from '../requests/query-runner.service';
-import { ScrapeClient, selfPages } from '../scraping/scrape.client';
+import { ScrapeClient, createSelfFetcher } from '../scraping/scrape.client';
 import { LISTED_TARGETS, ScrapeService } from '../scraping/scrape.service';
 import { withSelfJob } from '../scraping/self-job';
 import type { MetricsOptions } from './metrics-options';
@@ -62,7 +62,7 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
   if (!first.ok) throw new Error(first.errors.join('\n'));
   const config = { current: first.config };
   const [registry, metadata] = [new MetricsRegistry(false), new MetricMetadata()];
-  const state = await DiskStore.open(join(options.folder, 'state'), log);
+  const state = await DiskStore.open(join(options.directory, 'state'), log);
   const shared = await openSharedState(options, state, machineClock, log);
   const { clock } = shared;
   const store = await openStore(options, registry, clock, log);
@@ -71,23 +71,23 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
   const scraping = openScraping(parts);
   let selfUrls: readonly string[] = [];
   const scrape = (): void => {
-    const { configs = [], defaults = scrapeDefaultsOf({}, 'utf8') } = config.current.scraping ?? {};
+    const { configs = [], defaults = toScrapeDefaults({}, 'utf8') } = config.current.scraping ?? {};
     scraping.apply(withSelfJob({ configs, defaults }, selfUrls));
   };
   scrape();
   const targets = state.table('targets', LISTED_TARGETS);
   scraping.endRemoved(targets.get('listed') ?? []);
-  const { runner, context } = queriesOf(parts, scraping);
+  const { runner, context } = setUpQueries(parts, scraping);
   const pushing = await startPushing(parts, runner);
   const recording = new RecordingService({ sink: store, stream: shared.ruleSeries, clock, log });
   await recording.start();
   const api = new QueryApiHandler(context, runner, clock);
   const writes = new RemoteWriteHandler(
     store,
-    new NewMetadata(metadata),
+    new DeduplicatingMetadataSink(metadata),
     new RemoteWriteReceiverMetrics(registry),
     clock,
-    valueLimitOf(config),
+    createValueLimitGetter(config),
   );
   const writePaths: ReadonlySet<string> = new Set(REMOTE_WRITE_PATHS);
   const rules = new RuleExpressions();
@@ -144,7 +144,7 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
 }
 
 function openStore(
-  { folder, retentionMs, lateMs, maxSeries, maxMemoryBytes }: MetricsOptions,
+  { directory: folder, retentionMs, lateMs, maxSeries, maxMemoryBytes }: MetricsOptions,
   metrics: MetricsRegistry,
   clock: Clock,
   log: Log,
@@ -153,7 +153,7 @@ function openStore(
   // queries also copy them.
   const maxTextBytes = Math.min(maxMemoryBytes / 2, getHeapStatistics().heap_size_limit / 4);
   const limits = { lateMs, maxSeries, maxBytes: maxMemoryBytes, maxTextBytes };
-  return openSeriesStore({ folder: join(folder, 'series'), windowMs: retentionMs, limits, clock, log, metrics });
+  return openSeriesStore({ directory: join(folder, 'series'), windowMs: retentionMs, limits, clock, log, metrics });
 }
 
 interface Forwarding {
@@ -163,7 +163,7 @@ interface Forwarding {
 
 async function startForwarding(parts: Parts): Promise<Forwarding> {
   const { store, state, metadata, registry, log } = parts;
-  const http = httpOf(parts);
+  const http = createHttpOptions(parts);
   const samples = new ForwardingService({
     store,
     positions: state.table('forwarding', LOG_POSITION),
@@ -187,19 +187,19 @@ async function applyForwarding(
   await metadata.apply(targets);
 }
 
-function valueLimitOf(config: Parts['config']): () => number {
+function createValueLimitGetter(config: Parts['config']): () => number {
   return () => config.current.scraping?.defaults.labelValueLengthLimit ?? 0;
 }
 
-function httpOf({ options, clock }: Parts): HttpClientOptions {
+function createHttpOptions({ options, clock }: Parts): HttpClientOptions {
   return { userAgent: `Tocsin/${options.build.version}`, clock, environment: process.env };
 }
 
 function openScraping(parts: Parts): ScrapeService {
   const { options, store, metadata, registry, log, callMain } = parts;
-  const [http, seed] = [httpOf(parts), options.hostname];
+  const [http, seed] = [createHttpOptions(parts), options.hostname];
   return new ScrapeService({ sink: store, http, log, registry, metadata, seed }, (config, clientOptions) =>
-    config.isSelf ? selfPages(callMain) : new ScrapeClient(config, clientOptions),
+    config.isSelf ? createSelfFetcher(callMain) : new ScrapeClient(config, clientOptions),
   );
 }
 
@@ -218,7 +218,7 @@ async function startPushing(
     clock,
     log,
     intervalMs,
-    valueLimit: valueLimitOf(config),
+    valueLimit: createValueLimitGetter(config),
     retentionMs: options.pushedRetentionMs,
   });
   await service.start();
@@ -235,7 +235,7 @@ async function startPushing(
   return { handle: handler.handle, stop: () => service.stop() };
 }
 
-function queriesOf({ options, config, store, metadata, registry, clock }: Parts, scraped: ScrapeService) {
+function setUpQueries({ options, config, store, metadata, registry, clock }: Parts, scraped: ScrapeService) {
   const { lookbackMs, maxSamples, features, delayedNameRemoval = false } = options.queries;
   const context = (): Omit<QueryContext, 'nowMs'> => ({
     source: store.source,

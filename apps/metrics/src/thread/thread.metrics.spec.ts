@@ -1,9 +1,9 @@
-import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { toMetricDocRow, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { describe, expect, it } from 'vitest';
 import { THREAD_METRICS } from '../main';
 
 describe('THREAD_METRICS', () => {
   it('are documented in docs/reference/metrics.md', () => {
-    expect(documentedMetrics('Metrics source')).toEqual(Object.values(THREAD_METRICS).map(documentedAs));
+    expect(documentedMetrics('Metrics source')).toEqual(Object.values(THREAD_METRICS).map(toMetricDocRow));
   });
 });

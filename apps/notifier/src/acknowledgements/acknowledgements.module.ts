@@ -3,7 +3,7 @@ import { factory } from '@tocsin/common/lifecycle/factory.provider';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
-import { Repeated } from '@tocsin/common/time/repeated';
+import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { AlertQueriesModule } from '../alert-queries/alert-queries.module';
 import { AlertStore, type StoredAlert } from '../alerts/alert-store';
 import { EvaluatorModule } from '../evaluator/evaluator.module';
@@ -69,7 +69,7 @@ class InjectedLinkParts implements LinkedActionsParts {
 /** Deletes acknowledgements that no longer apply to any alert. */
 @Injectable()
 class OldAcknowledgementsService {
-  private readonly rounds: Repeated;
+  private readonly rounds: PeriodicTask;
 
   constructor(
     options: RetentionOptions,

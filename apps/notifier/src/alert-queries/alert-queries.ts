@@ -1,4 +1,4 @@
-import { sortedInSlices } from '@tocsin/common/time/slices';
+import { sortInSlices } from '@tocsin/common/time/slices';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { compareLabelSets, type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { LabelRegex } from '@tocsin/labels/matchers/label-regex';
@@ -85,7 +85,7 @@ export function* queryAlerts(source: AlertQuerySource, filter: AlertFilter, nowM
 export function* queryGroups(source: AlertQuerySource, filter: AlertFilter, nowMs: number): Found<GroupWithAlerts> {
   const matchesReceiver = receiverTest(source.receivers, filter);
   const groups = [...source.groups.groups()].filter(({ route }) => matchesReceiver?.(route.receiver) ?? true);
-  for (const group of yield* sortedInSlices(groups, compareGroups)) {
+  for (const group of yield* sortInSlices(groups, compareGroups)) {
     yield;
     const mutedBy = source.suppression.timeMute(group.route)?.names ?? [];
     if (mutedBy.length > 0 && !filter.muted) continue;
@@ -100,7 +100,7 @@ export function* queryGroups(source: AlertQuerySource, filter: AlertFilter, nowM
       alerts.push({ alert, receivers: named, status: statusOf(alert, source.suppression) });
     }
     if (alerts.length === 0) continue;
-    yield { group, mutedBy, alerts: yield* sortedInSlices(alerts, (a, b) => flushOrder(a.alert, b.alert)) };
+    yield { group, mutedBy, alerts: yield* sortInSlices(alerts, (a, b) => flushOrder(a.alert, b.alert)) };
   }
 }
 

@@ -1,4 +1,4 @@
-import { type Matcher, queryMatchers } from '@tocsin/labels/matchers/matcher';
+import { type Matcher, compileQueryMatchers } from '@tocsin/labels/matchers/matcher';
 import { lastOf, type MatcherParsing, parseBoolean, parseMatcherList, type Query } from '../requests/query.schema';
 import type { AlertFilter } from './alert-queries';
 
@@ -22,5 +22,5 @@ export function parseReceiverMatchers(query: Query, parsing: MatcherParsing): re
 function parseReceiver(value = ''): AlertFilter['receiver'] {
   return value === ''
     ? null
-    : queryMatchers([{ name: '', op: '=~', value }], 'failed to parse receiver param: ')[0]!.regex;
+    : compileQueryMatchers([{ name: '', op: '=~', value }], 'failed to parse receiver param: ')[0]!.regex;
 }

@@ -1,7 +1,7 @@
-import { cached } from '@tocsin/common/collections';
-import { escapeJson, stringMapJson } from '@tocsin/go/encoding/json';
+import { memoize } from '@tocsin/common/collections';
+import { escapeJson, encodeStringMap } from '@tocsin/go/encoding/json';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { publicTextsJson } from '@tocsin/labels/alert';
+import { serializePublicTexts } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { Receiver } from '../receivers/receiver.schema';
 import { htmlSafeJson, labelsJson, listJson } from '../requests/json-text';
@@ -9,7 +9,7 @@ import type { AlertStatus, AlertWithReceivers, Found, GroupWithAlerts } from './
 
 /** Labels as Go writes a map: sorted by the bytes of the names. */
 function mapJson(labels: Labels): string {
-  return escapeSeparators(stringMapJson(labels));
+  return escapeSeparators(encodeStringMap(labels));
 }
 
 function escapeSeparators(json: string): string {
@@ -51,7 +51,7 @@ function alertJson({ alert, receivers, status }: AlertWithReceivers, mutedBy: re
     `{"annotations":${labelsJson(alert.annotations)},"endsAt":"${timeText(alert.endsAtMs, alert.endsAtOffsetMin)}",` +
     `"fingerprint":"${fingerprint}","receivers":[${names.join(',')}],` +
     `"startsAt":"${timeText(alert.startsAtMs, alert.startsAtOffsetMin)}","status":${statusJson(status, mutedBy)},` +
-    `"updatedAt":"${timeText(alert.updatedAtMs, 0)}"${publicTextsJson(alert, 'omit empty', sharedTextJson)},` +
+    `"updatedAt":"${timeText(alert.updatedAtMs, 0)}"${serializePublicTexts(alert, 'omit empty', sharedTextJson)},` +
     `"labels":${labelsJson(alert.labels)}}`
   );
 }
@@ -73,9 +73,9 @@ export function* receiversJson(receivers: readonly Pick<Receiver, 'name' | 'labe
 /** Many alerts share texts, such as the URL of their rule and the names of receivers. */
 const MAX_CACHED = 1_000;
 
-const sharedTextJson = cached<string, string>(MAX_CACHED, htmlSafeJson);
+const sharedTextJson = memoize<string, string>(MAX_CACHED, htmlSafeJson);
 
-const utcText = cached(MAX_CACHED, (ms: number) => formatRfc3339Millis(ms));
+const utcText = memoize(MAX_CACHED, (ms: number) => formatRfc3339Millis(ms));
 
 function timeText(ms: number, offsetMin: number): string {
   return offsetMin === 0 ? utcText(ms) : formatRfc3339Millis(ms, offsetMin);

@@ -1,7 +1,7 @@
-import { type Log, loggedAttempts } from '@tocsin/common/log/log';
-import { type Clock, untilNextSecond } from '@tocsin/common/time/clock';
+import { type Log, createLoggedAttempt } from '@tocsin/common/log/log';
+import { type Clock, getMsUntilNextSecond } from '@tocsin/common/time/clock';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import { Repeated } from '@tocsin/common/time/repeated';
+import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { MAX_AHEAD_MS, type TimeAhead, wasSetAhead } from '@tocsin/common/time/set-back';
 import type { AlertStore, AlertWrite, StoredAlert } from './alert-store';
 import { type Liveness, OUTAGE_AFTER_MS } from './liveness.store';
@@ -20,7 +20,7 @@ export class DowntimeRecoveryService {
   private clearAtMs: number | null = null;
   /** The last heartbeat of any notifier before the last outage, epoch ms. Null: there was none since the start. */
   outageSinceMs: number | null = null;
-  private readonly heartbeats: Repeated;
+  private readonly heartbeats: PeriodicTask;
   /** Time of the last heartbeat. */
   private latestMs = Infinity;
   private latestMonotonicMs = 0;
@@ -42,8 +42,8 @@ export class DowntimeRecoveryService {
     private readonly onSetBack: (ahead: TimeAhead) => Promise<void> = async () => {},
     private readonly monotonicMs = () => performance.now(),
   ) {
-    this.attempt = loggedAttempts(log, 'Heartbeat could not be stored', 'Heartbeats are stored again');
-    this.heartbeats = new Repeated({ clock, delayMs: () => untilNextSecond(clock.nowMs()), round: () => this.beat() });
+    this.attempt = createLoggedAttempt(log, 'Heartbeat could not be stored', 'Heartbeats are stored again');
+    this.heartbeats = new PeriodicTask({ clock, delayMs: () => getMsUntilNextSecond(clock.nowMs()), round: () => this.beat() });
   }
 
   /** Resolves after the first heartbeat, and after alerts were restored if there was an outage. */

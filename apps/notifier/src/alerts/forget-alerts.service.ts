@@ -1,6 +1,6 @@
 import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
-import { Repeated } from '@tocsin/common/time/repeated';
+import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { pause } from '@tocsin/common/time/slices';
 import { isResolved } from '@tocsin/labels/alert';
 import type { AlertStore, AlertWrite } from './alert-store';
@@ -15,7 +15,7 @@ export const KEPT_MS = 20 * 60_000;
 
 /** Deletes resolved alerts that are settled in all their groups. */
 export class ForgetAlertsService {
-  private readonly rounds: Repeated;
+  private readonly rounds: PeriodicTask;
 
   constructor(
     private readonly alertStore: AlertStore,
@@ -26,7 +26,7 @@ export class ForgetAlertsService {
     private readonly isMember: (fingerprint: string) => boolean,
     private readonly keptMs = KEPT_MS,
   ) {
-    this.rounds = new Repeated({
+    this.rounds = new PeriodicTask({
       clock,
       delayMs: () => intervalMs,
       round: () => this.forgetResolved(),

@@ -1,5 +1,5 @@
 import { RESOLVED_TEXTS, type ResolvedBecause } from '@tocsin/api/timeline';
-import { type Alert, endedWithoutData, isResolved, type Resolution, whyUnknown } from '@tocsin/labels/alert';
+import { type Alert, hasTimedOutWithNoData, isResolved, type Resolution, getNoDataEndReason } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
 
 export interface WhyResolved {
@@ -15,7 +15,7 @@ type Ended = Pick<Alert, 'annotations' | 'endsAtMs' | 'updatedAtMs' | 'timeout' 
 /** Null: the alert is firing. */
 export function whyResolved(alert: Ended, nowMs: number): WhyResolved | null {
   if (!isResolved(alert, nowMs)) return null;
-  if (endedWithoutData(alert, nowMs)) return { because: 'no-data' };
+  if (hasTimedOutWithNoData(alert, nowMs)) return { because: 'no-data' };
   if (alert.timeout) return { because: 'resolve-timeout' };
   if (alert.endsAtMs - alert.updatedAtMs > CLOCK_DIFFERENCE_MS) return { because: 'not-sent-again' };
   return alert.resolution ?? { because: 'sender' };
@@ -28,7 +28,7 @@ const CLOCK_DIFFERENCE_MS = 10_000;
 export function resolvedText(alert: Ended, nowMs: number): string | null {
   const why = whyResolved(alert, nowMs);
   if (why === null) return null;
-  return whyUnknown(alert, nowMs) ?? why.value ?? RESOLVED_TEXTS[why.because];
+  return getNoDataEndReason(alert, nowMs) ?? why.value ?? RESOLVED_TEXTS[why.because];
 }
 
 /** The resolution of a firing alert that a message resolves. If the expression of its rule is a new one since the last message, that

@@ -1,6 +1,6 @@
 // cspell:ignore alise oncal peple
-import { runAtOnce } from '@tocsin/common/time/slices';
-import { findingText } from '@tocsin/config/yaml-document';
+import { runToCompletion } from '@tocsin/common/time/slices';
+import { formatFinding } from '@tocsin/config/yaml-document';
 import { describe, expect, it } from 'vitest';
 import { checkConfig } from './check-config';
 import { compileConfig } from './compile-config';
@@ -26,7 +26,7 @@ function read(onCall: string, extensions = '---\n# none') {
   const inFile = positionInFile(MAIN, added);
   return {
     text,
-    checked: runAtOnce(
+    checked: runToCompletion(
       checkConfig(text, 'fallback', { extensionsFile: 'tocsin.yml', onCallFile: 'oncall.yml', inFile }),
     ),
   };
@@ -34,7 +34,7 @@ function read(onCall: string, extensions = '---\n# none') {
 
 function errorsOf(onCall: string, extensions?: string): string[] {
   const { checked } = read(onCall, extensions);
-  return checked.ok ? [] : checked.findings.map((finding) => findingText('main.yml', finding));
+  return checked.ok ? [] : checked.findings.map((finding) => formatFinding('main.yml', finding));
 }
 
 function configOf(onCall: string, extensions?: string): NotifierConfig {
@@ -132,8 +132,8 @@ describe('the on-call file', () => {
 
   it('is part of the configuration that the status API shows, which can be read again', () => {
     const shown = configOf(FILE).printed();
-    const checked = runAtOnce(checkConfig(shown, 'fallback'));
-    if (!checked.ok) throw new Error(checked.findings.map((finding) => findingText('shown', finding)).join('\n'));
+    const checked = runToCompletion(checkConfig(shown, 'fallback'));
+    if (!checked.ok) throw new Error(checked.findings.map((finding) => formatFinding('shown', finding)).join('\n'));
     const again = compileConfig(checked.file, shown);
     expect(again.escalationPolicies).toEqual(configOf(FILE).escalationPolicies);
     expect(again.schedules).toEqual(configOf(FILE).schedules);

@@ -1,5 +1,5 @@
 import { machineClock } from '@tocsin/common/time/clock';
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_LIMITS } from '../notifications/delivery';
 import type { IntegrationRegistry } from '../receivers/configured.integration';
@@ -15,7 +15,7 @@ const context = {
 };
 
 function build(text: string): Promise<IntegrationRegistry> {
-  const checked = runAtOnce(checkConfig(text, 'fallback'));
+  const checked = runToCompletion(checkConfig(text, 'fallback'));
   if (!checked.ok) throw new Error(checked.findings.map(({ message }) => message).join());
   return buildIntegrations(compileConfig(checked.file, text), context);
 }

@@ -11,7 +11,7 @@ import {
   VARIABLE_NOT_REPLACED,
   type Variables,
 } from '@tocsin/config/variables';
-import { byPosition, type YamlDocument, type YamlFinding, type YamlPath } from '@tocsin/config/yaml-document';
+import { comparePositions, type YamlDocument, type YamlFinding, type YamlPath } from '@tocsin/config/yaml-document';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { addOnCall, explainContact, peopleIn, withResolvedForSteps } from './add-on-call';
 import { checkSections } from './check-sections';
@@ -50,7 +50,7 @@ export function* checkConfig(text: string, matcherMode: MatcherMode, form: Confi
       code: 'placeholder' as const,
     })),
   ];
-  return { ...read, lint: lint.sort(byPosition) };
+  return { ...read, lint: lint.sort(comparePositions) };
 }
 
 /** What a text contains in addition to an `alertmanager.yml`: see `withFiles`. */
@@ -135,10 +135,10 @@ function* readDocuments(
   const file = yield* decodeInSlices(configDecoder({ matcherMode, onWarning }), decoding);
   const invalid = [...misplaced, ...decoding.findings(), ...checkSections(decoding, people)];
   // A value without its variable, or with its quotes, is often invalid, too.
-  const others = invalid.filter((finding) => !ofVariables.some((one) => one.isCause && byPosition(one, finding) === 0));
+  const others = invalid.filter((finding) => !ofVariables.some((one) => one.isCause && comparePositions(one, finding) === 0));
   const explain = (finding: YamlFinding) => (onCall === null ? finding : explainContact(finding, onCall));
   if (invalid.length > 0 || ofVariables.some(({ isMissing }) => isMissing) || file === undefined) {
-    return { ok: false, findings: [...ofVariables, ...others.map(explain)].sort(byPosition) };
+    return { ok: false, findings: [...ofVariables, ...others.map(explain)].sort(comparePositions) };
   }
   warnings.push(...ofVariables);
   return { ok: true, file: withResolvedForSteps({ ...file, people: people ?? [] }, document), document, warnings };

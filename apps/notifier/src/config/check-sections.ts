@@ -1,7 +1,7 @@
 import { didYouMean } from '@tocsin/common/errors/input-errors';
-import { type DecodeContext, fieldsOf, list, object, withDefault } from '@tocsin/config/decode';
+import { type DecodeContext, getFieldDecoders, list, object, withDefault } from '@tocsin/config/decode';
 import { HIDDEN } from '@tocsin/config/secret';
-import { sourceText, type YamlDocument, type YamlFinding, type YamlPlace } from '@tocsin/config/yaml-document';
+import { getSourceText, type YamlDocument, type YamlFinding, type YamlLocation } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { isMap, isScalar, isSeq } from 'yaml';
 import { type Kind, settings, type Written } from '../receivers/integration-kinds';
@@ -37,7 +37,7 @@ export function checkSections(
 }
 
 /** `KEY` and `KEY_file` cannot be set together. */
-const exclusive = Object.keys(fieldsOf(globalConfig)).filter((key) => `${key}_file` in fieldsOf(globalConfig));
+const exclusive = Object.keys(getFieldDecoders(globalConfig)).filter((key) => `${key}_file` in getFieldDecoders(globalConfig));
 
 /** `slack_api_url` may repeat the URL of the app. A redacted URL could be the same. */
 function isSlackAppUrl(url: string, appUrl: string): boolean {
@@ -48,7 +48,7 @@ function isSlackAppUrl(url: string, appUrl: string): boolean {
 class SectionChecks {
   readonly findings: YamlFinding[] = [];
   private readonly intervalNames = new Set<string>();
-  private readonly receiverNames: readonly { name: string; place: YamlPlace }[];
+  private readonly receiverNames: readonly { name: string; place: YamlLocation }[];
 
   constructor(private readonly document: YamlDocument) {
     this.receiverNames = this.document.itemsAt(document.root, 'receivers').map((receiver) => {
@@ -57,11 +57,11 @@ class SectionChecks {
     });
   }
 
-  report(place: YamlPlace, message: string): void {
+  report(place: YamlLocation, message: string): void {
     this.findings.push({ ...this.document.position(place.offset), path: place.path, message });
   }
 
-  isTrue(place: YamlPlace, key: string): boolean {
+  isTrue(place: YamlLocation, key: string): boolean {
     const node = this.document.at(place, key)?.node;
     return isScalar(node) && node.value === true;
   }
@@ -104,7 +104,7 @@ class SectionChecks {
     const known = { person: receivers, receiver: receivers, schedule: schedules.map(({ key }) => key ?? '') };
     const check = (
       kind: keyof typeof known,
-      place: YamlPlace | undefined,
+      place: YamlLocation | undefined,
       name = this.document.textAt(place),
     ): void => {
       if (place === undefined) return;
@@ -139,9 +139,9 @@ class SectionChecks {
     }
   }
 
-  checkRoot(root: YamlPlace): void {
+  checkRoot(root: YamlLocation): void {
     const receiver = this.document.at(root, 'receiver')?.node ?? null;
-    if (receiver === null || (isScalar(receiver) && sourceText(receiver) === '')) {
+    if (receiver === null || (isScalar(receiver) && getSourceText(receiver) === '')) {
       this.report(root, 'root route must specify a default receiver');
     }
     const matchers = ['match', 'match_re', 'matchers'].map((key) => this.document.at(root, key));
@@ -156,7 +156,7 @@ class SectionChecks {
   }
 
   checkReceiversOf(
-    route: YamlPlace,
+    route: YamlLocation,
     known: ReadonlySet<string> = new Set(this.receiverNames.map(({ name }) => name)),
   ): void {
     for (const child of this.document.itemsAt(route, 'routes')) this.checkReceiversOf(child, known);
@@ -179,7 +179,7 @@ class SectionChecks {
     }
   }
 
-  checkIntervalsOf(route: YamlPlace): void {
+  checkIntervalsOf(route: YamlLocation): void {
     for (const child of this.document.itemsAt(route, 'routes')) this.checkIntervalsOf(child);
     for (const key of ['active_time_intervals', 'mute_time_intervals']) this.checkIntervalsIn(route, key, 'route');
   }
@@ -192,7 +192,7 @@ class SectionChecks {
     }
   }
 
-  private checkIntervalsIn(user: YamlPlace, key: string, kind: string): void {
+  private checkIntervalsIn(user: YamlLocation, key: string, kind: string): void {
     for (const place of this.document.itemsAt(user, key)) {
       const name = this.document.textAt(place);
       if (this.intervalNames.has(name) || (place.node !== null && !isScalar(place.node))) continue;

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { isOfShape, schemaValidator } from '@tocsin/config/testing/schema-validator';
-import { runAtOnce } from '@tocsin/common/time/slices';
-import { jsonSchemaOf } from '@tocsin/config/json-schema';
+import { isSchemaError, schemaValidator } from '@tocsin/config/testing/schema-validator';
+import { runToCompletion } from '@tocsin/common/time/slices';
+import { buildJsonSchema } from '@tocsin/config/json-schema';
 import { describe, expect, it } from 'vitest';
 import { onCallForm } from '../on-call/people.schema';
 import { descriptionOf } from '../receivers/testing/reference-pages';
@@ -12,7 +12,7 @@ import { configDecoder } from './notifier-config.schema';
 
 const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 const options = { matcherMode: 'fallback', onWarning: () => undefined } as const;
-const schema = jsonSchemaOf(configDecoder(options), 'alertmanager.yml, as Tocsin reads it', descriptionOf);
+const schema = buildJsonSchema(configDecoder(options), 'alertmanager.yml, as Tocsin reads it', descriptionOf);
 const verdict = schemaValidator(schema);
 
 function testFiles(kind: 'good' | 'bad'): [name: string, text: string][] {
@@ -37,8 +37,8 @@ describe('the JSON Schema of alertmanager.yml', () => {
 
   it('rejects all files with a wrong key or type', () => {
     const invalid = testFiles('bad').filter(([, text]) => {
-      const checked = runAtOnce(checkConfig(text, 'fallback'));
-      return !checked.ok && checked.findings.some(({ message }) => isOfShape(message));
+      const checked = runToCompletion(checkConfig(text, 'fallback'));
+      return !checked.ok && checked.findings.some(({ message }) => isSchemaError(message));
     });
     expect(invalid.length).toBeGreaterThan(10);
     expect(invalid.filter(([, text]) => verdict(text).length === 0).map(([name]) => name)).toEqual([]);
@@ -46,7 +46,7 @@ describe('the JSON Schema of alertmanager.yml', () => {
 });
 
 describe('the JSON Schema of the file with extensions', () => {
-  const extensions = jsonSchemaOf(
+  const extensions = buildJsonSchema(
     extensionsForm(options),
     "Tocsin's own settings, for --extensions.file",
     descriptionOf,
@@ -76,7 +76,7 @@ describe('the JSON Schema of the file with extensions', () => {
 });
 
 describe('the JSON Schema of the on-call file', () => {
-  const onCall = jsonSchemaOf(
+  const onCall = buildJsonSchema(
     onCallForm,
     'People, schedules and escalation policies, for --oncall.file',
     descriptionOf,

@@ -1,5 +1,5 @@
 import type { Log } from '@tocsin/common/log/log';
-import { findingLines } from '@tocsin/config/yaml-document';
+import { formatFindings } from '@tocsin/config/yaml-document';
 import { type IntegrationRegistry } from '../receivers/configured.integration';
 import type { OutgoingContext } from '../receivers/sending/sender';
 import { buildIntegrations } from './build-integrations.service';
@@ -24,7 +24,7 @@ export function configFileSource(
   return {
     load: async () => {
       const loaded = await loadConfig(file, options);
-      if (!loaded.ok) return { ok: false, error: findingLines(file, loaded.findings) };
+      if (!loaded.ok) return { ok: false, error: formatFindings(file, loaded.findings) };
       for (const { file: own = file, line, column, message } of loaded.warnings) {
         log.warn('Configuration has warnings', { file: own, line, column, finding: message });
       }

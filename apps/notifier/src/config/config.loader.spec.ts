@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { testDirectory } from '@tocsin/common/testing/test-directory';
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import type { Variables } from '@tocsin/config/variables';
-import { findingLines, type YamlFinding } from '@tocsin/config/yaml-document';
+import { formatFindings, type YamlFinding } from '@tocsin/config/yaml-document';
 import { describe, expect, it } from 'vitest';
 import type { Receiver } from '../receivers/receiver.schema';
 import type { WebhookConfig } from '../receivers/webhook/webhook.schema';
@@ -20,7 +20,7 @@ function texts(findings: readonly YamlFinding[]): string[] {
 
 async function good(name: string): Promise<NotifierConfig> {
   const loaded = await loadConfig(`${folder}/good/${name}.yml`, { matcherMode: 'fallback' });
-  if (!loaded.ok) throw new Error(findingLines(name, loaded.findings));
+  if (!loaded.ok) throw new Error(formatFindings(name, loaded.findings));
   return loaded.config;
 }
 
@@ -39,14 +39,14 @@ describe('loadConfig with invalid files', () => {
   });
 
   it('reports all syntax errors', () => {
-    const checked = runAtOnce(checkConfig('route:\n  receiver: default\n receivers: [\n', 'fallback'));
+    const checked = runToCompletion(checkConfig('route:\n  receiver: default\n receivers: [\n', 'fallback'));
     expect(checked.ok ? [] : checked.findings.map(({ line }) => line)).toEqual([3, 4]);
   });
 
   it('reports file, line and column', async () => {
     const file = `${folder}/bad/bad-matcher.yml`;
     const loaded = await loadConfig(file, { matcherMode: 'fallback' });
-    expect(loaded.ok ? '' : findingLines(file, loaded.findings)).toBe(`${file}:4:18: bad matcher format: severity`);
+    expect(loaded.ok ? '' : formatFindings(file, loaded.findings)).toBe(`${file}:4:18: bad matcher format: severity`);
   });
 
   it('reports a missing file', async () => {
@@ -170,7 +170,7 @@ escalation_policies: {a: {steps: [{notify: [schedule: db]}]}}`;
 
   it('has the same hash as in Alertmanager', () => {
     const text = 'route: {receiver: a}\nreceivers: [{name: a}]\n';
-    const checked = runAtOnce(checkConfig(text, 'fallback'));
+    const checked = runToCompletion(checkConfig(text, 'fallback'));
     // `alertmanager_config_hash` of Alertmanager 0.25.
     expect(checked.ok && compileConfig(checked.file, text).hash).toBe(184_816_797_860_636);
   });
@@ -188,7 +188,7 @@ receivers:
 
   it('replaces them, and hides them in secret settings', async () => {
     const loaded = await load({ TEAM: 'team', SLACK_URL: 'http://slack.example/canary' });
-    if (!loaded.ok) throw new Error(findingLines('', loaded.findings));
+    if (!loaded.ok) throw new Error(formatFindings('', loaded.findings));
     const { receivers, original, lint } = loaded.config;
     expect(receivers[0]?.integrations).toMatchObject([{ config: { channel: '#team' } }]);
     const shown = original() + JSON.stringify([lint, loaded.config]);
@@ -277,7 +277,7 @@ describe('checkConfig, matchers', () => {
     `route:\n  receiver: a\n  routes:\n  - matchers:\n    - '${matcher}'\nreceivers: [{name: a}]\n`;
 
   it('returns a warning for matchers that depend on the syntax', () => {
-    const checked = runAtOnce(checkConfig(withMatcher('foo=bar\\baz'), 'fallback'));
+    const checked = runToCompletion(checkConfig(withMatcher('foo=bar\\baz'), 'fallback'));
     expect(checked.ok ? texts(checked.warnings) : checked).toEqual([
       expect.stringMatching(
         /^5:7 matchers "foo=bar\\\\baz" are valid only in the classic grammar \(.*\); write ".*", which/,
@@ -286,7 +286,7 @@ describe('checkConfig, matchers', () => {
   });
 
   it('explains a comparison that has the form of another language', () => {
-    const checked = runAtOnce(checkConfig(withMatcher('severity == critical'), 'fallback'));
+    const checked = runToCompletion(checkConfig(withMatcher('severity == critical'), 'fallback'));
     expect(checked.ok ? texts(checked.warnings) : checked).toEqual([
       '5:7 matchers "severity == critical" compare with a text that begins with "=", write severity="critical"',
     ]);
@@ -298,13 +298,13 @@ describe('checkConfig, matchers', () => {
     ['utf8', 'foo=bar\\baz', false],
     ['fallback', 'foo=bar\\baz', true],
   ] as const)('in mode %s, %s is valid: %s', (mode, matcher, valid) => {
-    expect(runAtOnce(checkConfig(withMatcher(matcher), mode)).ok).toBe(valid);
+    expect(runToCompletion(checkConfig(withMatcher(matcher), mode)).ok).toBe(valid);
   });
 
   it('rejects UTF-8 label names in classic mode', () => {
     const text = 'route: {receiver: a, group_by: [a-b], labels: {c-d: e}}\nreceivers: [{name: a}]\n';
-    expect(runAtOnce(checkConfig(text, 'fallback')).ok).toBe(true);
-    const classic = runAtOnce(checkConfig(text, 'classic'));
+    expect(runToCompletion(checkConfig(text, 'fallback')).ok).toBe(true);
+    const classic = runToCompletion(checkConfig(text, 'classic'));
     expect(classic.ok ? [] : classic.findings.map(({ message }) => message)).toEqual([
       'invalid label name "a-b" in group_by list',
       'invalid label name "c-d" in route labels',

@@ -1,12 +1,12 @@
 import { dirname } from 'node:path';
-import { fileReason } from '@tocsin/common/errors/input-errors';
+import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { pause, runInSlices } from '@tocsin/common/time/slices';
-import { whyUnmatched } from '@tocsin/config/file-pattern.loader';
+import { diagnoseUnmatchedPattern } from '@tocsin/config/file-pattern.loader';
 import { EncodingError } from '@tocsin/config/file-text';
-import { textsInFile } from '@tocsin/config/manifests';
+import { extractTexts } from '@tocsin/config/manifests';
 import { readTextFile } from '@tocsin/config/text-file.loader';
-import { withValues } from '@tocsin/config/variables';
-import { byPosition, type Position, type YamlDocument, type YamlFinding } from '@tocsin/config/yaml-document';
+import { expandReferences } from '@tocsin/config/variables';
+import { comparePositions, type Position, type YamlDocument, type YamlFinding } from '@tocsin/config/yaml-document';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { shiftAt } from '../on-call/schedule';
 import { openTemplates, type TemplateFile } from '../receivers/templates/open-templates.loader';
@@ -48,7 +48,7 @@ export async function loadConfig(file: string, options: ConfigOptions): Promise<
 
 function unreadable(error: unknown, file?: string): LoadedConfig {
   const { line, column } = error instanceof EncodingError ? error : { line: 1, column: 1 };
-  const message = `cannot read the configuration: ${fileReason(error)}`;
+  const message = `cannot read the configuration: ${describeFileError(error)}`;
   return { ok: false, findings: [{ line, column, path: [], message, ...(file !== undefined && { file }) }] };
 }
 
@@ -88,7 +88,7 @@ export async function loadConfigs(
     return [{ name: '', loaded: unreadable(error) }];
   }
   const configs: ConfigInFile[] = [];
-  for (const found of await runInSlices(textsInFile(text, configsInManifest))) {
+  for (const found of await runInSlices(extractTexts(text, configsInManifest))) {
     const { name } = found;
     if (!found.ok) {
       configs.push({ name, loaded: found });
@@ -115,7 +115,7 @@ async function readTexts(text: string, folder: string, options: ConfigOptions): 
       findings: opened.errors.map(({ at, message }) => document.finding(['templates', at], message)),
     };
   }
-  const effective = variables === null ? text : withValues(text, variables);
+  const effective = variables === null ? text : expandReferences(text, variables);
   const config = compileConfig(file, effective, checked.lint, opened.templates, opened.files);
   const nowMs = Date.now();
   for (const schedule of config.schedules) {
@@ -123,7 +123,7 @@ async function readTexts(text: string, folder: string, options: ConfigOptions): 
     shiftAt(schedule, nowMs);
     await pause();
   }
-  const missing = await lintTemplateFiles(file.templates, opened.files, document, { folder, isForOtherMachine });
+  const missing = await lintTemplateFiles(file.templates, opened.files, document, { directory: folder, isForOtherMachine });
   const lint = [
     ...config.lint,
     ...missing.findings,
@@ -131,7 +131,7 @@ async function readTexts(text: string, folder: string, options: ConfigOptions): 
     ...lintAddresses(config, document),
     ...(isPart ? [] : lintNobodyNotified(config, document)),
     ...(await runInSlices(lintSchedules(config, document, nowMs))),
-  ].sort(byPosition);
+  ].sort(comparePositions);
   return { ok: true, config: { ...config, lint }, warnings };
 }
 
@@ -186,7 +186,7 @@ export async function lintTemplateFiles(
   patterns: readonly string[],
   files: readonly TemplateFile[],
   document: YamlDocument,
-  place: { readonly folder: string; readonly isForOtherMachine: boolean },
+  place: { readonly directory: string; readonly isForOtherMachine: boolean },
 ): Promise<MissingTemplates> {
   const matched = new Set(files.map(({ at }) => at));
   const except = new Set(files.map(({ path }) => path));
@@ -194,7 +194,7 @@ export async function lintTemplateFiles(
   let explainsUndefined = false;
   for (const [at, pattern] of patterns.entries()) {
     if (matched.has(at)) continue;
-    const reason = await whyUnmatched(pattern, { ...place, similar: SIMILAR, except });
+    const reason = await diagnoseUnmatchedPattern(pattern, { ...place, similar: SIMILAR, except });
     if (reason.kind !== 'may be intended') explainsUndefined = true;
     if (reason.kind !== 'mistake') continue;
     findings.push({ ...document.finding(['templates', at], reason.message), code: 'file-missing' });

@@ -1,6 +1,6 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
-import { textsInFile } from '@tocsin/config/manifests';
-import { findingText } from '@tocsin/config/yaml-document';
+import { runToCompletion } from '@tocsin/common/time/slices';
+import { extractTexts } from '@tocsin/config/manifests';
+import { formatFinding } from '@tocsin/config/yaml-document';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { loadConfigs } from './config.loader';
@@ -11,13 +11,13 @@ const load = (text: string, options = {}) =>
 
 async function errorsOf(text: string): Promise<string[]> {
   const configs = await load(text);
-  return configs.flatMap(({ loaded }) => (loaded.ok ? [] : loaded.findings.map((one) => findingText('f.yml', one))));
+  return configs.flatMap(({ loaded }) => (loaded.ok ? [] : loaded.findings.map((one) => formatFinding('f.yml', one))));
 }
 
 async function warningsOf(text: string): Promise<string[]> {
   const configs = await load(text);
   return configs.flatMap(({ loaded }) =>
-    loaded.ok ? [...loaded.warnings, ...loaded.config.lint].map((one) => findingText('f.yml', one)) : [],
+    loaded.ok ? [...loaded.warnings, ...loaded.config.lint].map((one) => formatFinding('f.yml', one)) : [],
   );
 }
 
@@ -81,7 +81,7 @@ data:
 
 describe('an AlertmanagerConfig', () => {
   it('is converted as by prometheus-operator', async () => {
-    const texts = textsInFile(
+    const texts = extractTexts(
       resource(`  route:
     receiver: chat
     groupBy: [alertname]
@@ -100,7 +100,7 @@ describe('an AlertmanagerConfig', () => {
 `),
       configsInManifest,
     );
-    const [config] = runAtOnce(texts);
+    const [config] = runToCompletion(texts);
     if (!config?.ok) throw new Error(JSON.stringify(config));
     const { global: _, ...sections } = parse(config.text) as Record<string, unknown>;
     const url = 'https://slack.com/api/chat.postMessage';

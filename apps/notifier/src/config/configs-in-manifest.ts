@@ -1,9 +1,9 @@
 import type { Decoder, Shape } from '@tocsin/config/decode';
-import { filesInManifest, type Manifest, resourceName, type TextInFile } from '@tocsin/config/manifests';
+import { extractManifestFiles, type Manifest, formatResourceName, type TextInFile } from '@tocsin/config/manifests';
 import {
-  entriesOf,
-  itemsOf,
-  placed,
+  getPlacedEntries,
+  getPlacedItems,
+  toPlacedValue,
   type PlacedEntry,
   type PlacedValue,
   printPlaced,
@@ -11,12 +11,12 @@ import {
 } from '@tocsin/config/placed-value';
 import {
   type Position,
-  sourceText,
+  getSourceText,
   type YamlDocument,
   type YamlFinding,
-  type YamlPlace,
+  type YamlLocation,
 } from '@tocsin/config/yaml-document';
-import { unknownField } from '@tocsin/config/yaml-mistakes';
+import { describeUnknownField } from '@tocsin/config/yaml-mistakes';
 import { quote } from '@tocsin/go/text/quote';
 import { isMap, isScalar, isSeq } from 'yaml';
 import { POST_MESSAGE } from '../receivers/slack/slack.schema';
@@ -26,7 +26,7 @@ import { configDecoder } from './notifier-config.schema';
 export function configsInManifest(manifest: Manifest): TextInFile[] {
   if (manifest.kind === 'AlertmanagerConfig') return [configOfResource(manifest)];
   const isHolder = manifest.kind === 'Secret' || manifest.kind === 'ConfigMap';
-  return isHolder ? filesInManifest(manifest, isConfig) : [];
+  return isHolder ? extractManifestFiles(manifest, isConfig) : [];
 }
 
 function isConfig(key: string, text: string): boolean {
@@ -63,27 +63,27 @@ function configOfResource(manifest: Manifest): TextInFile {
   const { offset } = spec;
   const conversion = new Conversion(document, `${namespace}/${name}/`);
   const converted = conversion.convert(spec, configDecoder({ matcherMode: 'fallback', onWarning: () => undefined }));
-  const section = (key: string): PlacedValue | undefined => entriesOf(converted).find((one) => one.key === key)?.value;
-  const constant = (value: unknown): PlacedValue => placed(value, offset);
+  const section = (key: string): PlacedValue | undefined => getPlacedEntries(converted).find((one) => one.key === key)?.value;
+  const constant = (value: unknown): PlacedValue => toPlacedValue(value, offset);
   const matchNamespace = (value: PlacedValue, key: string): PlacedValue => {
-    const matchers = itemsOf(entriesOf(value).find((entry) => entry.key === key)?.value);
+    const matchers = getPlacedItems(getPlacedEntries(value).find((entry) => entry.key === key)?.value);
     return withEntries(value, { [key]: { offset, items: [...matchers, constant(`namespace=${quote(namespace)}`)] } });
   };
 
   const route = section('route');
   const routes = route ? [withEntries(matchNamespace(route, 'matchers'), { continue: constant(true) })] : [];
-  const inhibitRules = itemsOf(section('inhibit_rules')).map((rule) =>
+  const inhibitRules = getPlacedItems(section('inhibit_rules')).map((rule) =>
     matchNamespace(matchNamespace(rule, 'source_matchers'), 'target_matchers'),
   );
   const config = withEntries(converted, {
     global: constant(GLOBAL),
     route: withEntries(constant({ receiver: 'default' }), { routes: { offset, items: routes } }),
-    receivers: { offset, items: [constant({ name: 'default' }), ...itemsOf(section('receivers'))] },
+    receivers: { offset, items: [constant({ name: 'default' }), ...getPlacedItems(section('receivers'))] },
     inhibit_rules: { offset, items: inhibitRules },
   });
-  const resource = `${manifest.kind} ${resourceName(manifest)}`;
+  const resource = `${manifest.kind} ${formatResourceName(manifest)}`;
   const { findings } = conversion;
-  if (route && !entriesOf(route).some(({ key, value }) => key === 'receiver' && 'scalar' in value && value.scalar)) {
+  if (route && !getPlacedEntries(route).some(({ key, value }) => key === 'receiver' && 'scalar' in value && value.scalar)) {
     findings.push({ ...document.position(route.offset), path: [], message: 'the first route must have a receiver' });
   }
   if (findings.length > 0) return { name: resource, ok: false, findings };
@@ -116,7 +116,7 @@ const NAMES =
 class Conversion {
   readonly findings: YamlFinding[] = [];
   /** Where values are that are in other resources, by `NAME/KEY`. */
-  private readonly references = new Map<string, YamlPlace>();
+  private readonly references = new Map<string, YamlLocation>();
 
   constructor(
     private readonly document: YamlDocument,
@@ -131,7 +131,7 @@ class Conversion {
   }
 
   /** `path`: keys from the root, without indexes. */
-  convert(place: YamlPlace, decoder: Decoder<unknown> | undefined, path = ''): PlacedValue {
+  convert(place: YamlLocation, decoder: Decoder<unknown> | undefined, path = ''): PlacedValue {
     const { node, offset } = place;
     const shape = shapeOf(decoder);
     if (isSeq(node)) {
@@ -146,16 +146,16 @@ class Conversion {
       const map = { offset, entries: this.entries(place, shape, path) };
       // Resources cannot name a time zone.
       return path.endsWith('time_intervals.time_intervals')
-        ? withEntries(map, { location: placed('UTC', offset) })
+        ? withEntries(map, { location: toPlacedValue('UTC', offset) })
         : map;
     }
     if (!isScalar(node)) return { offset, scalar: null };
-    const text = sourceText(node);
+    const text = getSourceText(node);
     if (NAMES.test(path) && text !== '') return { offset, scalar: this.prefix + text };
     return { offset, scalar: typeof node.value === 'string' ? text : (node.value as number | boolean) };
   }
 
-  private entries(place: YamlPlace, shape: Shape, path: string): PlacedEntry[] {
+  private entries(place: YamlLocation, shape: Shape, path: string): PlacedEntry[] {
     if (!isMap(place.node)) return [];
     return this.document.entries(place.node, place.path).flatMap(({ key, keyOffset, value }) => {
       if (key === null) return [];
@@ -167,7 +167,7 @@ class Conversion {
       }
       const name = fieldNamed(key, fields);
       if (name === undefined) {
-        const message = unknownField(key, Object.keys(fields).map(inCamelCase), []);
+        const message = describeUnknownField(key, Object.keys(fields).map(inCamelCase), []);
         this.findings.push({ ...this.document.position(keyOffset), path: value.path, message });
         return [];
       }
@@ -177,14 +177,14 @@ class Conversion {
   }
 
   /** An entry of a map, which is `{key: …, value: …}` in the resource. */
-  private keyAndValue(item: YamlPlace): PlacedEntry[] {
+  private keyAndValue(item: YamlLocation): PlacedEntry[] {
     const value = this.document.at(item, 'value');
     const key = this.document.textAt(item, 'key');
     return value ? [{ key, keyOffset: item.offset, value: this.convert(value, undefined) }] : [];
   }
 
   /** The text that `alertmanager.yml` has instead of an object. */
-  private textOf(place: YamlPlace, path: string): string {
+  private textOf(place: YamlLocation, path: string): string {
     const text = (key: string): string => this.document.textAt(place, key);
     if (path.endsWith('matchers')) {
       const operator = text('matchType') || (text('regex') === 'true' ? '=~' : '=');
@@ -196,7 +196,7 @@ class Conversion {
   }
 
   /** `place`: names a key of a Secret, or contains a map that names one of a Secret or ConfigMap. */
-  private noteReference(place: YamlPlace): void {
+  private noteReference(place: YamlLocation): void {
     const inside = ['secret', 'configMap'].map((kind) => this.document.at(place, kind));
     const reference = inside.find((found) => found !== undefined) ?? place;
     const name = `${this.document.textAt(reference, 'name')}/${this.document.textAt(reference, 'key')}`;

@@ -1,5 +1,5 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
-import { findingText } from '@tocsin/config/yaml-document';
+import { runToCompletion } from '@tocsin/common/time/slices';
+import { formatFinding } from '@tocsin/config/yaml-document';
 import { describe, expect, it } from 'vitest';
 import { checkConfig } from './check-config';
 import { positionInFile, withFiles } from './config.loader';
@@ -26,18 +26,18 @@ receivers:
 function read(extensions: string) {
   const added = [{ file: 'tocsin.yml', text: extensions }];
   const inFile = positionInFile(MAIN, added);
-  return runAtOnce(checkConfig(withFiles(MAIN, added), 'fallback', { extensionsFile: 'tocsin.yml', inFile }));
+  return runToCompletion(checkConfig(withFiles(MAIN, added), 'fallback', { extensionsFile: 'tocsin.yml', inFile }));
 }
 
 function fileOf(extensions: string): ConfigFile {
   const checked = read(extensions);
-  if (!checked.ok) throw new Error(checked.findings.map((finding) => findingText('main.yml', finding)).join('\n'));
+  if (!checked.ok) throw new Error(checked.findings.map((finding) => formatFinding('main.yml', finding)).join('\n'));
   return checked.file;
 }
 
 function errorsOf(extensions: string): string[] {
   const checked = read(extensions);
-  return checked.ok ? [] : checked.findings.map((finding) => findingText('main.yml', finding));
+  return checked.ok ? [] : checked.findings.map((finding) => formatFinding('main.yml', finding));
 }
 
 describe('the file with extensions', () => {

@@ -1,8 +1,8 @@
 import { didYouMean } from '@tocsin/common/errors/input-errors';
-import { type Decoder, fieldsOf, list, object, string, withDefault } from '@tocsin/config/decode';
-import { sourceText, startOf, type YamlDocument, type YamlFinding, type YamlPlace } from '@tocsin/config/yaml-document';
+import { type Decoder, getFieldDecoders, list, object, string, withDefault } from '@tocsin/config/decode';
+import { getSourceText, getStartOffset, type YamlDocument, type YamlFinding, type YamlLocation } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
-import { compareMatchers, type Matcher, matcherText } from '@tocsin/labels/matchers/matcher';
+import { compareMatchers, type Matcher, formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { type MatcherMode, parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { isMap, isScalar, isSeq, type Pair } from 'yaml';
 import { receiver as receiverDecoder } from '../receivers/receiver.schema';
@@ -30,7 +30,7 @@ export function addExtensions(main: YamlDocument, extensions: YamlDocument, matc
 }
 
 interface WrittenRoute {
-  readonly place: YamlPlace;
+  readonly place: YamlLocation;
   readonly receiver: string;
   readonly matchers: readonly Matcher[];
 }
@@ -43,7 +43,7 @@ class Merge {
     private readonly matcherMode: MatcherMode,
   ) {}
 
-  addToReceivers(list: YamlPlace | undefined): void {
+  addToReceivers(list: YamlLocation | undefined): void {
     const places = this.main.itemsAt(this.main.root, 'receivers');
     const receivers = new Map(places.map((place) => [this.main.textAt(place, 'name'), place]));
     for (const entry of this.main.itemsAt(list)) {
@@ -62,25 +62,25 @@ class Merge {
   }
 
   /** A map has settings for all integrations of a kind. Only kinds that Alertmanager does not have can be lists of new integrations. */
-  private addIntegrations(receiver: YamlPlace, setting: Pair, settings: YamlPlace | undefined): void {
+  private addIntegrations(receiver: YamlLocation, setting: Pair, settings: YamlLocation | undefined): void {
     const key = nameOf(setting);
     const integrations = this.main.itemsAt(receiver, key);
     if (settings === undefined) return;
-    if (integrations.length === 0 && fieldsOf(receiverDecoder)[key]?.isTocsinOnly && isSeq(settings.node))
+    if (integrations.length === 0 && getFieldDecoders(receiverDecoder)[key]?.isTocsinOnly && isSeq(settings.node))
       this.addSettings([receiver], [setting]);
     else if (integrations.length === 0) this.report(settings, `the receiver has no ${key}`);
     else if (isMap(settings.node)) this.addSettings(integrations, settingsOf(settings));
     else this.report(settings, `expected a map: its settings apply to all ${key} of the receiver`);
   }
 
-  addToRoutes(list: YamlPlace | undefined): void {
+  addToRoutes(list: YamlLocation | undefined): void {
     const routes = Map.groupBy(this.routesBelow(this.main.at(this.main.root, 'route')), ({ receiver }) => receiver);
     for (const entry of this.main.itemsAt(list)) {
       const { receiver, matchers } = this.written(entry);
       const hasMatchers = this.main.at(entry, 'matchers') !== undefined;
       const found = (routes.get(receiver) ?? []).filter((route) => !hasMatchers || isSame(route.matchers, matchers));
       if (found.length === 0) {
-        const suffix = hasMatchers ? ` and the matchers ${matchers.map(matcherText).join(', ')}` : '';
+        const suffix = hasMatchers ? ` and the matchers ${matchers.map(formatMatcher).join(', ')}` : '';
         this.report(entry, `no route has receiver ${quote(receiver)}${suffix}`);
       }
       const places = found.map(({ place }) => place);
@@ -89,7 +89,7 @@ class Merge {
   }
 
   /** A setting in both files is an error. */
-  addSettings(targets: readonly YamlPlace[], settings: readonly Pair[]): void {
+  addSettings(targets: readonly YamlLocation[], settings: readonly Pair[]): void {
     for (const target of targets) {
       if (!isMap(target.node)) continue;
       const present = new Map(this.main.entriesAt(target).map((entry) => [entry.key, entry.keyOffset]));
@@ -99,19 +99,19 @@ class Merge {
         else {
           const { line } = this.main.position(other);
           const message = `${quote(nameOf(setting))} is already set in line ${line} of the main file`;
-          this.findings.push({ ...this.main.position(startOf(setting.key)), path: target.path, message });
+          this.findings.push({ ...this.main.position(getStartOffset(setting.key)), path: target.path, message });
         }
       }
     }
   }
 
-  private *routesBelow(place: YamlPlace | undefined): Generator<WrittenRoute> {
+  private *routesBelow(place: YamlLocation | undefined): Generator<WrittenRoute> {
     if (place === undefined) return;
     yield this.written(place);
     for (const child of this.main.itemsAt(place, 'routes')) yield* this.routesBelow(child);
   }
 
-  private written(place: YamlPlace): WrittenRoute {
+  private written(place: YamlLocation): WrittenRoute {
     const pairs = (key: string) =>
       Object.fromEntries(this.main.entriesAt(place, key).map((entry) => [entry.key, this.main.textAt(entry.value)]));
     const lists = this.main
@@ -131,7 +131,7 @@ class Merge {
     }
   }
 
-  private report(place: YamlPlace, message: string): void {
+  private report(place: YamlLocation, message: string): void {
     this.findings.push({ ...this.main.position(place.offset), path: place.path, message });
   }
 }
@@ -141,24 +141,24 @@ function isSame(a: readonly Matcher[], b: readonly Matcher[]): boolean {
 }
 
 function nameOf({ key }: Pair): string {
-  return isScalar(key) ? sourceText(key) : '';
+  return isScalar(key) ? getSourceText(key) : '';
 }
 
-function settingsOf(place: YamlPlace | undefined, except: readonly string[] = []): Pair[] {
+function settingsOf(place: YamlLocation | undefined, except: readonly string[] = []): Pair[] {
   return isMap(place?.node) ? place.node.items.filter((setting) => !except.includes(nameOf(setting))) : [];
 }
 
 /** The form of the file with extensions, for its JSON Schema. `addExtensions` reads the file. */
 export function extensionsForm(options: MatcherOptions): Decoder<unknown> {
-  const { route, receivers, ...others } = fieldsOf(configDecoder(options));
-  const ofReceiver = Object.entries(fieldsOf(receivers)).map(([key, field]): [string, Decoder<unknown>] => {
+  const { route, receivers, ...others } = getFieldDecoders(configDecoder(options));
+  const ofReceiver = Object.entries(getFieldDecoders(receivers)).map(([key, field]): [string, Decoder<unknown>] => {
     if (!key.endsWith('_configs')) return [key, field];
     // Settings of integrations apply to all entries of the list.
-    const settings = withoutRequired(fieldsOf(field));
+    const settings = withoutRequired(getFieldDecoders(field));
     const orNew = withDefault({ ...settings, shape: { kind: 'one of', of: [settings, field] } }, null);
     return [key, field.isTocsinOnly ? orNew : settings];
   });
-  const ofRoute = Object.entries(fieldsOf(route)).filter(([key]) => !['match', 'match_re', 'routes'].includes(key));
+  const ofRoute = Object.entries(getFieldDecoders(route)).filter(([key]) => !['match', 'match_re', 'routes'].includes(key));
   return withoutRequired({
     ...others,
     receivers: list(object({ ...Object.fromEntries(ofReceiver), name: string })),
@@ -166,7 +166,7 @@ export function extensionsForm(options: MatcherOptions): Decoder<unknown> {
   });
 }
 
-function withoutRequired(fields: ReturnType<typeof fieldsOf>): Decoder<unknown> {
+function withoutRequired(fields: ReturnType<typeof getFieldDecoders>): Decoder<unknown> {
   const optional = Object.entries(fields).map(([key, field]) => [key, withDefault(field, null)] as const);
   return withDefault(object(Object.fromEntries(optional)), null);
 }

@@ -137,7 +137,7 @@ function isTemplate(text: string): boolean {
 /** The path of a value, or of the setting in `global` from which it is inherited. */
 function placeOf(document: YamlDocument, entry: YamlPath, field: YamlPath, prefix: string): YamlPath {
   const path = [...entry, ...field];
-  const isInherited = document.offsetOf(path) === document.offsetOf(entry);
+  const isInherited = document.findOffset(path) === document.findOffset(entry);
   return isInherited ? ['global', `${prefix}_${field.join('_')}`] : path;
 }
 

@@ -1,4 +1,4 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
 import { checkConfig } from './check-config';
 import { compileConfig } from './compile-config';
@@ -18,10 +18,10 @@ time_intervals:
 schedules: {db: {rotations: [${rotations}], overrides: [${overrides}]}, web: {rotations: [{people: [bob]}]}}
 escalation_policies: {a: {steps: [{notify: [schedule: ${schedule}, schedule: web]}]}}
 `;
-  const checked = runAtOnce(checkConfig(text, 'fallback'));
+  const checked = runToCompletion(checkConfig(text, 'fallback'));
   if (!checked.ok) throw new Error(checked.findings.map(({ message }) => message).join());
   const config = compileConfig(checked.file, text);
-  return runAtOnce(lintSchedules(config, checked.document, NOW_MS)).map(({ message }) => message);
+  return runToCompletion(lintSchedules(config, checked.document, NOW_MS)).map(({ message }) => message);
 }
 
 describe('lintSchedules', () => {

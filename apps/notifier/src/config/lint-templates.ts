@@ -1,5 +1,5 @@
 import { Secret } from '@tocsin/config/secret';
-import { sourceText, type YamlDocument, type YamlPlace } from '@tocsin/config/yaml-document';
+import { getSourceText, type YamlDocument, type YamlLocation } from '@tocsin/config/yaml-document';
 import { isScalar } from 'yaml';
 import type { IntegrationConfig } from '../receivers/integration-kinds';
 import { type Receiver, sectionOf } from '../receivers/receiver.schema';
@@ -20,7 +20,7 @@ export function lintTemplates(config: NotifierConfig, document: YamlDocument, fi
       for (const template of templatesOf(integration)) {
         const error = errorOf(template, receiver);
         if (error === null || (!findsUndefined && UNDEFINED.test(error))) continue;
-        const offset = findText(document, document.placeOf(path), template.source)?.offset ?? document.offsetOf(path);
+        const offset = findText(document, document.findClosest(path), template.source)?.offset ?? document.findOffset(path);
         const message = `template error, the fallback message would be sent: ${error}${functionAdvice(error)}`;
         findings.push({ ...document.position(offset), path, code: 'template-fails', message });
       }
@@ -32,8 +32,8 @@ export function lintTemplates(config: NotifierConfig, document: YamlDocument, fi
 /** Errors of both languages about the call of an unknown template. */
 const UNDEFINED = /template "[^"]*" not defined|partial \S+ could not be found/;
 
-function findText(document: YamlDocument, place: YamlPlace, text: string): YamlPlace | undefined {
-  if (isScalar(place.node)) return sourceText(place.node) === text ? place : undefined;
+function findText(document: YamlDocument, place: YamlLocation, text: string): YamlLocation | undefined {
+  if (isScalar(place.node)) return getSourceText(place.node) === text ? place : undefined;
   for (const child of [...document.entriesAt(place).map(({ value }) => value), ...document.itemsAt(place)]) {
     const found = findText(document, child, text);
     if (found !== undefined) return found;

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { checkConfig } from './check-config';
 import { compileConfig } from './compile-config';
 import { type ConfigFile } from './notifier-config.schema';
@@ -10,7 +10,7 @@ import { printConfig } from './print-config';
 const folder = fileURLToPath(new URL('testdata/good', import.meta.url));
 
 function read(text: string): ConfigFile {
-  const checked = runAtOnce(checkConfig(text, 'fallback'));
+  const checked = runToCompletion(checkConfig(text, 'fallback'));
   if (!checked.ok) throw new Error(checked.findings.map(({ message }) => message).join());
   return checked.file;
 }

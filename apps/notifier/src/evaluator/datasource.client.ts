@@ -1,10 +1,10 @@
 import { isLate, type LastPush } from '@tocsin/api/pushes';
 import type { InstantQueryData, RangeQueryData } from '@tocsin/api/queries';
-import { reasonOf } from '@tocsin/common/log/log';
+import { describeError } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
-import { conditionOf, onlySeries, seriesOfAlert } from '@tocsin/promql/condition';
+import { parseCondition, restrictToSeries, findAlertSeries } from '@tocsin/promql/condition';
 import { dataQueries, readRuleData, type RuleData, type Series } from './rule-data';
 import {
   type EvaluatedRule,
@@ -71,7 +71,7 @@ export class DatasourceClient {
       const results = new Map(await Promise.all(answers));
       return readRuleData(queries, (query) => results.get(query) ?? []);
     } catch (error) {
-      return { kind: 'failed', reason: reasonOf(error) };
+      return { kind: 'failed', reason: describeError(error) };
     }
   }
 
@@ -96,11 +96,11 @@ export class DatasourceClient {
       );
       const expr = findRuleAlert(readRules(rules, labels), labels)?.rule.query;
       if (expr === undefined) return null;
-      const { measured, thresholds } = conditionOf(expr);
-      const own = seriesOfAlert(await this.ask<InstantQueryData>('query', { query: expr }, GRAPH_TIMEOUT_MS), labels);
+      const { measured, thresholds } = parseCondition(expr);
+      const own = findAlertSeries(await this.ask<InstantQueryData>('query', { query: expr }, GRAPH_TIMEOUT_MS), labels);
       if (own === null) return null;
       const range = { start: `${startMs / 1_000}`, end: `${endMs / 1_000}`, step: `${stepMs / 1_000}` };
-      const params = { query: onlySeries(measured, own), ...range };
+      const params = { query: restrictToSeries(measured, own), ...range };
       const { result } = await this.ask<RangeQueryData>('query_range', params, GRAPH_TIMEOUT_MS);
       const all = (result[0]?.values ?? []).map(([time, value]) => [time * 1_000, Number(value)] as const);
       const points = all.filter(([, value]) => Number.isFinite(value));

@@ -1,10 +1,10 @@
 // What a rule finds in the datasource. An empty result looks the same whether a disk has space or its exporter is dead.
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { LabelMatcher, VectorSelector } from '@tocsin/promql/ast';
-import { comparedValue } from '@tocsin/promql/compared-value';
+import { findComparedValue } from '@tocsin/promql/compared-value';
 import { replaceSelectors } from '@tocsin/promql/expressions';
 import { ALL_FEATURES } from '@tocsin/promql/features';
-import { type Input, inputsOf } from '@tocsin/promql/inputs-of';
+import { type ExpressionInput, listInputs } from '@tocsin/promql/expression-inputs';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { printExpression } from '@tocsin/promql/print-expression';
 import type { EvaluatedRule } from './rule-lookup';
@@ -47,11 +47,11 @@ export function dataQueries(rule: EvaluatedRule, labels: Labels): DataQueries | 
   const parsed = parseExpression(rule.query, ALL_FEATURES);
   if (!parsed.ok) return null;
   const ofSeries = seriesLabels(rule, labels);
-  const narrowed = new Map(inputsOf(parsed.expression).map((input) => [input.selector, narrow(input, ofSeries)]));
+  const narrowed = new Map(listInputs(parsed.expression).map((input) => [input.selector, narrow(input, ofSeries)]));
   const inputs = [...new Map(Array.from(narrowed.values(), (one) => [printExpression(one), one]))].slice(0, MAX_INPUTS);
   if (inputs.length === 0) return null;
   const down = inputs.map(([text, selector]) => downTargets(text, selector)).join(' or ');
-  const compared = comparedValue(parsed.expression);
+  const compared = findComparedValue(parsed.expression);
   const value = compared && printExpression(replaceSelectors(compared.value, (one) => narrowed.get(one) ?? one));
   return {
     counts: new Map(inputs.map(([text]) => [text, `count(${text})`])),
@@ -68,7 +68,7 @@ function seriesLabels({ labels: own, sentLabels = {} }: EvaluatedRule, labels: L
     .map(([name, value]) => ({ name, operator: '=', value }));
 }
 
-function narrow({ selector, shares }: Input, labels: readonly LabelMatcher[]): VectorSelector {
+function narrow({ selector, shares }: ExpressionInput, labels: readonly LabelMatcher[]): VectorSelector {
   const isNew = ({ name, value }: LabelMatcher): boolean =>
     !selector.matchers.some((one) => one.name === name && one.operator === '=' && one.value === value);
   return { ...selector, matchers: [...labels.filter((one) => shares(one.name) && isNew(one)), ...selector.matchers] };

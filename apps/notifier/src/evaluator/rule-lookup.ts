@@ -1,5 +1,5 @@
 import type { AlertingRule, PrometheusResponse, RuleAlert, Rules } from '@tocsin/api/rules';
-import { type Labels, labelsOf, labelValue } from '@tocsin/labels/label-set';
+import { type Labels, createLabels, labelValue } from '@tocsin/labels/label-set';
 import { parseJsonObject } from '../receivers/sending/http-outcome';
 
 /** Answer of an evaluator to a `GET` request. */
@@ -48,7 +48,7 @@ export function rulesPath(alertname: string, labels: Labels): string {
     length += ownLength;
     return true;
   });
-  const alertLabels = JSON.stringify(labelsOf(sent));
+  const alertLabels = JSON.stringify(createLabels(sent));
   return `api/v1/rules?${new URLSearchParams({ type: 'alert', 'rule_name[]': alertname, alert_labels: alertLabels }).toString()}`;
 }
 

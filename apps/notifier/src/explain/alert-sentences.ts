@@ -1,10 +1,10 @@
-import { lastPushedText } from '@tocsin/api/pushes';
+import { describeLastPush } from '@tocsin/api/pushes';
 import { isUntilResolved } from '@tocsin/api/silences';
-import { unknownEndText } from '@tocsin/api/timeline';
+import { describeNoDataEnd } from '@tocsin/api/timeline';
 import { quote } from '@tocsin/go/text/quote';
-import { firingSinceMs, NO_DATA, whyUnknown } from '@tocsin/labels/alert';
+import { getFiringSinceMs, NO_DATA, getNoDataEndReason } from '@tocsin/labels/alert';
 import { fingerprint } from '@tocsin/labels/fingerprint';
-import { type Labels, labelSetText, labelValue } from '@tocsin/labels/label-set';
+import { type Labels, formatLabelSet, labelValue } from '@tocsin/labels/label-set';
 import type { StoredAlert } from '../alerts/alert-store';
 import { resolvedText, whyResolved } from '../alerts/why-resolved';
 import { type EvaluatedRule, findRuleAlert, firesAtMs, type RuleLookup } from '../evaluator/rule-lookup';
@@ -28,7 +28,7 @@ import type { GroupTrace, TimeMuteTrace } from './trace-group';
 export function firingSentence(explanation: Explanation): Sentence {
   const { latePush, nowMs } = explanation;
   const state = addRejection(stateText(explanation), explanation);
-  return latePush === null ? state : sentence`Its data is old, ${lastPushedText(latePush, nowMs)}. ${state}`;
+  return latePush === null ? state : sentence`Its data is old, ${describeLastPush(latePush, nowMs)}. ${state}`;
 }
 
 function addRejection(state: Sentence, { alert, rejection }: Explanation): Sentence {
@@ -44,7 +44,7 @@ function addRejection(state: Sentence, { alert, rejection }: Explanation): Sente
 function stateText(explanation: Explanation): Sentence {
   const { alert, isFiring, labels, rules } = explanation;
   const found = findRuleAlert(rules, labels);
-  const known = isFiring && alert !== null ? sentence`Firing since ${{ atMs: firingSinceMs(alert) }}` : null;
+  const known = isFiring && alert !== null ? sentence`Firing since ${{ atMs: getFiringSinceMs(alert) }}` : null;
   const failing = rules.kind === 'rules' ? rules.rules.find(({ health }) => health === 'err') : undefined;
   if (failing !== undefined)
     return sentence`${known === null ? 'Nobody knows whether it fires' : sentence`${known}, but this may have changed`}: ${failureText(failing)}.`;
@@ -78,13 +78,13 @@ function stateText(explanation: Explanation): Sentence {
 
 function endText(alert: StoredAlert, { nowMs, labels, data }: Explanation): Sentence {
   const at = { atMs: alert.endsAtMs };
-  const noData = whyUnknown(alert, nowMs);
+  const noData = getNoDataEndReason(alert, nowMs);
   const why = whyResolved(alert, nowMs);
   const missing = missingText(data);
   // With `on_no_data: resolve`, the evaluator says `no-result` also if the data was missing.
   const isSuspect = missing !== null && (noData !== undefined || why?.because === 'no-result');
   const now = isSuspect ? sentence` The rule has no data: ${missing}.${dataText(data)}` : '';
-  if (noData !== undefined) return sentence`Ended at ${at}. ${unknownEndText(noData)}.${now}`;
+  if (noData !== undefined) return sentence`Ended at ${at}. ${describeNoDataEnd(noData)}.${now}`;
   if (why?.continuedBy !== undefined) return successorText(labels, why.continuedBy, at);
   const reason = resolvedText(alert, nowMs) ?? '';
   if (why === null || why.because === 'sender' || why.because === 'no-result')
@@ -137,7 +137,7 @@ function whyNot(lookup: RuleLookup, labels: Labels): Sentence {
       const [rule] = lookup.rules;
       const [other] = lookup.others;
       if (rule === undefined && other !== undefined)
-        return sentence`: the rule ${name} has other labels, ${labelSetText(other.labels)}`;
+        return sentence`: the rule ${name} has other labels, ${formatLabelSet(other.labels)}`;
       if (rule === undefined) return sentence`: the evaluator has no rule ${name}`;
       if (rule.health === 'unknown') return sentence`: the rule ${name} has not been evaluated yet`;
       return sentence`: at ${{ atMs: Date.parse(rule.lastEvaluation) }}, the expression of the rule ${name} returned nothing with these labels`;
@@ -171,7 +171,7 @@ function silencedText(silence: Silence, nowMs: number): Sentence {
 }
 
 function inhibitedText({ rule, labels, equal, fingerprint }: InhibitionTrace, inhibited: Labels): Sentence {
-  const source = { text: labelValue(labels, 'alertname') ?? labelSetText(labels), alert: fingerprint };
+  const source = { text: labelValue(labels, 'alertname') ?? formatLabelSet(labels), alert: fingerprint };
   const same = equal.map((name) => `${name}=${quote(labelValue(labels, name) ?? '')}`).join(', ');
   // Otherwise it would read as if the alert inhibited itself.
   const isSameName = labelValue(labels, 'alertname') === labelValue(inhibited, 'alertname');

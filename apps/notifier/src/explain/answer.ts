@@ -1,5 +1,5 @@
 import { quote } from '@tocsin/go/text/quote';
-import { endedWithoutData, NO_DATA } from '@tocsin/labels/alert';
+import { hasTimedOutWithNoData, NO_DATA } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../alerts/alert-store';
 import { countRecentFirings } from '../alerts/recent-firings';
 import { findRuleAlert, firesAtMs } from '../evaluator/rule-lookup';
@@ -191,7 +191,7 @@ function answerForResolved(subject: Subject): DeliveryExplanation {
   const { alert, group, integration, suppression, nowMs } = subject;
   const { record, sendResolved, onMuted } = integration;
   const { lastNotified: last } = record;
-  const [ended, notification] = endedWithoutData(alert, nowMs)
+  const [ended, notification] = hasTimedOutWithNoData(alert, nowMs)
     ? ['ended without data', '"No data" notification']
     : ['resolved', 'Resolved notification'];
   const resolved = sentence`it ${ended} at ${{ atMs: alert.endsAtMs }}`;

@@ -6,7 +6,7 @@ import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import { NO_DATA } from '@tocsin/labels/alert';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import { labelValue } from '@tocsin/labels/label-set';
-import { matchersText } from '@tocsin/labels/matchers/matcher';
+import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import * as z from 'zod';
 import type { StoredAlert } from '../alerts/alert-store';
 import { resolvedText, whyResolved } from '../alerts/why-resolved';
@@ -71,9 +71,9 @@ function explanationJson(explanation: Explanation): api.Explanation {
   };
 }
 
-function answersOf(explanation: Explanation, trace: GroupTrace): api.ExplainedAnswer[] {
+function answersOf(explanation: Explanation, trace: GroupTrace): api.IntegrationSummary[] {
   const { group, integrations } = trace;
-  const view = (integration: string | null, { state, sentence }: DeliveryExplanation): api.ExplainedAnswer => ({
+  const view = (integration: string | null, { state, sentence }: DeliveryExplanation): api.IntegrationSummary => ({
     receiver: group.route.receiver,
     integration,
     group: group.id,
@@ -84,7 +84,7 @@ function answersOf(explanation: Explanation, trace: GroupTrace): api.ExplainedAn
   return integrations.map((integration) => view(integration.key, answerFor(explanation, trace, integration)));
 }
 
-function statementJson(sentence: Sentence, nowMs: number): api.Statement {
+function statementJson(sentence: Sentence, nowMs: number): api.ExplanationSentence {
   const errors = new Set<string>();
   const parts = sentence.flatMap((part): api.SentencePart[] => {
     if (typeof part === 'string' || 'text' in part) return [part];
@@ -107,7 +107,7 @@ function reasonJson(alert: StoredAlert, nowMs: number): Pick<api.ExplainedAlert,
 function silenceJson({ id, matcherSets, createdBy, comment, startsAtMs, endsAtMs }: Silence): api.ExplainedSilence {
   return {
     id,
-    matchers: matcherSets.map(matchersText),
+    matchers: matcherSets.map(formatMatchers),
     createdBy,
     comment,
     startsAt: formatRfc3339Millis(startsAtMs),

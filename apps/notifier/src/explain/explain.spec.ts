@@ -3,7 +3,7 @@ import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { SimulatedClock } from '@tocsin/common/time/simulated-clock';
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Labels } from '@tocsin/labels/label-set';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
@@ -66,7 +66,7 @@ let lookup: SilenceLookup;
 let service: ExplainService;
 
 beforeEach(() => {
-  const checked = runAtOnce(checkConfig(configText, 'fallback'));
+  const checked = runToCompletion(checkConfig(configText, 'fallback'));
   if (!checked.ok) throw new Error(checked.findings[0]?.message);
   const config = compileConfig(checked.file, configText);
   clock = new SimulatedClock(startMs);

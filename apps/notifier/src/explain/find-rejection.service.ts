@@ -1,5 +1,5 @@
 import { type Labels, labelSetsEqual } from '@tocsin/labels/label-set';
-import { queryMatchers } from '@tocsin/labels/matchers/matcher';
+import { compileQueryMatchers } from '@tocsin/labels/matchers/matcher';
 import type { RejectedAlertsService } from '../ingest/rejected-alerts.service';
 import { type DatedRejection, fromRejectedEvent } from '../timeline/rejection';
 import type { TimelineEvent } from '../timeline/timeline-event';
@@ -49,7 +49,7 @@ export async function findRejection(
   if (rejection === undefined) return null;
 
   // The alert may have been accepted, resolved and deleted since then.
-  const matchers = queryMatchers(Object.entries(typed).map(([name, value]) => ({ name, op: '=', value })));
+  const matchers = compileQueryMatchers(Object.entries(typed).map(([name, value]) => ({ name, op: '=', value })));
   const accepted = await queryEvents(history, {
     kinds: ['received'],
     matchers,

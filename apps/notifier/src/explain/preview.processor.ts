@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { inputErrorLines } from '@tocsin/common/errors/input-errors';
+import { formatInputErrors } from '@tocsin/common/errors/input-errors';
 import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { serveTasks } from '@tocsin/common/worker/serve.processor';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
@@ -40,7 +40,7 @@ serveTasks(tasks);
 
 async function simulate({ request, nowMs, running, matcherMode, build }: SimulationTask): Promise<SimulationAnswer> {
   const parsed = parseScenario(JSON.parse(request), nowMs);
-  if (!parsed.ok) return { ok: false, error: inputErrorLines(parsed.errors) };
+  if (!parsed.ok) return { ok: false, error: formatInputErrors(parsed.errors) };
   const service = new SimulateService(matcherMode, build);
   const read = await service.prepareConfig(parsed.config ?? running);
   if (!read.ok) return read;

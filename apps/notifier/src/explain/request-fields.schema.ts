@@ -1,6 +1,6 @@
 import { isRecord } from '@tocsin/common/json';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
-import { isValidLabelName, type Labels, labelsOf } from '@tocsin/labels/label-set';
+import { isValidLabelName, type Labels, createLabels } from '@tocsin/labels/label-set';
 import * as z from 'zod';
 
 /** An RFC 3339 time; becomes epoch ms. */
@@ -26,5 +26,5 @@ export const labelSet = stringMap.transform((labels, context): Labels => {
   for (const [name] of entries) {
     if (!isValidLabelName(name, 'utf8')) context.addIssue(`not a valid label name: '${name}'`);
   }
-  return labelsOf(entries);
+  return createLabels(entries);
 });

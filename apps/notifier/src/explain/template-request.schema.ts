@@ -1,4 +1,4 @@
-import { type Labels, labelsOf } from '@tocsin/labels/label-set';
+import { type Labels, createLabels } from '@tocsin/labels/label-set';
 import * as z from 'zod';
 import { labelSet, timestamp } from './request-fields.schema';
 import type { NotifyReason } from '../notifications/notification-record';
@@ -27,7 +27,7 @@ const reason = z.string().transform((text, context): NotifyReason => {
   return z.NEVER;
 });
 
-const labels = z.record(z.string(), z.string()).transform((record): Labels => labelsOf(Object.entries(record)));
+const labels = z.record(z.string(), z.string()).transform((record): Labels => createLabels(Object.entries(record)));
 
 const alert = z.strictObject({
   labels: labelSet,

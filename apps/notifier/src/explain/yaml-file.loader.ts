@@ -1,8 +1,8 @@
-import { fileReason, type InputError } from '@tocsin/common/errors/input-errors';
+import { describeFileError, type InputError } from '@tocsin/common/errors/input-errors';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { readTextFile } from '@tocsin/config/text-file.loader';
-import { byPosition, findingLines, type YamlFinding } from '@tocsin/config/yaml-document';
-import { yamlValues } from '@tocsin/config/yaml-values';
+import { comparePositions, formatFindings, type YamlFinding } from '@tocsin/config/yaml-document';
+import { toYamlValues } from '@tocsin/config/yaml-values';
 
 /** `error`: one line for each error, with file, line and column. */
 export type LoadedFile<Value> = { ok: true; value: Value } | { ok: false; error: string };
@@ -18,13 +18,13 @@ export async function loadYamlFile<Content extends Parsed>(
   try {
     text = await readTextFile(file);
   } catch (error) {
-    return { ok: false, error: `${file}: ${fileReason(error)}` };
+    return { ok: false, error: `${file}: ${describeFileError(error)}` };
   }
   const refuse = (findings: readonly YamlFinding[]) =>
-    ({ ok: false, error: findingLines(file, [...findings].sort(byPosition)) }) as const;
+    ({ ok: false, error: formatFindings(file, [...findings].sort(comparePositions)) }) as const;
   const parsed = parseYaml(text);
   if (!parsed.ok) return refuse(parsed.findings);
-  const values = yamlValues(parsed.document);
+  const values = toYamlValues(parsed.document);
   if (values.findings.length > 0) return refuse(values.findings);
   const content: Parsed = parse(values.value);
   if (content.ok) return { ok: true, value: content as Extract<Content, { ok: true }> };

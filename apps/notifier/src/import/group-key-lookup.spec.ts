@@ -1,4 +1,4 @@
-import { type Labels, labelSetText } from '@tocsin/labels/label-set';
+import { type Labels, formatLabelSet } from '@tocsin/labels/label-set';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -81,7 +81,7 @@ describe('parseLabelSet', () => {
     const labels = fc.dictionary(fc.stringMatching(/^[a-zA-Z_ü.:-]+$/), fc.string({ unit: 'grapheme' }));
     fc.assert(
       fc.property(labels, (set) => {
-        expect(parseLabelSet(labelSetText(set))).toEqual(set);
+        expect(parseLabelSet(formatLabelSet(set))).toEqual(set);
       }),
     );
   });

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Log, reasonOf } from '@tocsin/common/log/log';
+import { type Log, describeError } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { StoredText } from '@tocsin/state/values/stored-text.store';
 import type { NotificationLog } from '../notifications/notification-log';
@@ -71,7 +71,7 @@ export class ImportAlertmanagerService {
       // Files that could not be opened are tried again at the next start.
       if (files.faults.length === 0) await progress.write('done');
     } catch (error) {
-      log.warn('Import from Alertmanager failed; retrying at the next start', { folder, err: reasonOf(error) });
+      log.warn('Import from Alertmanager failed; retrying at the next start', { folder, err: describeError(error) });
     }
   }
 
@@ -164,7 +164,7 @@ async function loadSnapshotFiles(folder: string): Promise<SnapshotFiles> {
     try {
       return await readFile(join(folder, name));
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') faults.push(`${name}: ${reasonOf(error)}`);
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') faults.push(`${name}: ${describeError(error)}`);
       return null;
     }
   };

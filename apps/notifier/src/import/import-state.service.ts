@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { reasonOf } from '@tocsin/common/log/log';
+import { describeError } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
@@ -60,7 +60,7 @@ export class ImportNotifierService {
         await store.close();
       }
     } catch (error) {
-      log.warn('Import from an earlier notifier failed; retrying at the next start', { folder, err: reasonOf(error) });
+      log.warn('Import from an earlier notifier failed; retrying at the next start', { folder, err: describeError(error) });
     }
   }
 

@@ -1,6 +1,6 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import { unquote } from '@tocsin/go/text/quote';
-import { type Labels, labelsOf, NO_LABELS } from '@tocsin/labels/label-set';
+import { type Labels, createLabels, NO_LABELS } from '@tocsin/labels/label-set';
 import type { RecordChange } from '../notifications/notification-log';
 import { type DeliveredNotification, NO_RECORD } from '../notifications/notification-record';
 import { groupId, type Route, routesByKey, type RouteTree } from '../routing/route';
@@ -104,7 +104,7 @@ function isGrouping({ groupBy }: Route, labels: Labels): boolean {
   return groupBy === 'all' || Object.keys(labels).every((name) => groupBy.includes(name));
 }
 
-/** Parses `{name="value", …}` as written by `labelSetText`. Null: invalid. */
+/** Parses `{name="value", …}` as written by `formatLabelSet`. Null: invalid. */
 export function parseLabelSet(text: string): Labels | null {
   if (text === '{}') return NO_LABELS;
   if (!text.startsWith('{')) return null;
@@ -117,7 +117,7 @@ export function parseLabelSet(text: string): Labels | null {
     pairs.push([name, value]);
     at += whole.length;
   }
-  return text.endsWith('}') ? labelsOf(pairs) : null;
+  return text.endsWith('}') ? createLabels(pairs) : null;
 }
 
 /** A name of any characters and its quoted value, followed by a comma or the end. */

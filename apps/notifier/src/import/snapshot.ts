@@ -1,6 +1,6 @@
 import { WireError } from '@tocsin/common/protobuf/wire-cursor';
 import { splitMessages, WireMessage } from '@tocsin/common/protobuf/wire-message';
-import { labelsOf } from '@tocsin/labels/label-set';
+import { createLabels } from '@tocsin/labels/label-set';
 import { createMatcher, type MatchOp } from '@tocsin/labels/matchers/matcher';
 import type { Silence, SilenceMatcher } from '../silences/silence';
 
@@ -69,7 +69,7 @@ function readSilence(message: WireMessage): Silence {
     endsAtMs,
     updatedAtMs: message.has(5) ? timestampMs(message, 5, 'update') : startsAtMs,
     ...readAuthor(message),
-    annotations: labelsOf(message.messages(10).map((pair) => [pair.text(1), pair.text(2)])),
+    annotations: createLabels(message.messages(10).map((pair) => [pair.text(1), pair.text(2)])),
   };
 }
 

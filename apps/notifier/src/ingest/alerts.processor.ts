@@ -1,6 +1,6 @@
 import { tookEffect } from '@tocsin/common/errors/disk.errors';
 import type { Clock } from '@tocsin/common/time/clock';
-import { type Alert, endOnArrival, isResolved } from '@tocsin/labels/alert';
+import { type Alert, getEndOnArrivalMs, isResolved } from '@tocsin/labels/alert';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { AlertMessage, AlertsMessage } from '@tocsin/state/queue/alerts.queue';
 import { KEPT_MS } from '../alerts/forget-alerts.service';
@@ -52,7 +52,7 @@ export function alertOf(message: AlertMessage, slotMs: number, nowMs: number): A
   return {
     ...fields,
     fingerprint: fingerprint(message.labels),
-    endsAtMs: endOnArrival(message.endsAtMs, evaluatedAtMs, nowMs),
+    endsAtMs: getEndOnArrivalMs(message.endsAtMs, evaluatedAtMs, nowMs),
     updatedAtMs: evaluatedAtMs,
     timeout: false,
     startsAtOffsetMin: 0,

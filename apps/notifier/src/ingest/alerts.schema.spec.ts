@@ -1,4 +1,4 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import type { Problem } from '@tocsin/http/server/http.errors';
 import { parseJsonBody } from '@tocsin/http/server/json-body';
 import { describe, expect, it } from 'vitest';
@@ -8,7 +8,7 @@ const nowMs = Date.UTC(2026, 0, 1);
 const defaults: PostDefaults = { nowMs, resolveTimeoutMs: 300_000, labelNames: 'utf8' };
 
 const posted = (body: unknown, overrides: Partial<PostDefaults> = {}) =>
-  runAtOnce(
+  runToCompletion(
     parsePostedAlerts(parseJsonBody(typeof body === 'string' ? body : JSON.stringify(body)), {
       ...defaults,
       ...overrides,
@@ -173,7 +173,7 @@ describe('parsePostedAlerts with an invalid body', () => {
   ])('rejects %j', (body, problem) => expect(() => posted(body)).toThrow(refusedWith(problem)));
 
   it('rejects a request without a body', () => {
-    expect(() => runAtOnce(parsePostedAlerts(undefined, defaults))).toThrow(refusedWith(required('alerts in body')));
+    expect(() => runToCompletion(parsePostedAlerts(undefined, defaults))).toThrow(refusedWith(required('alerts in body')));
   });
 
   it('quotes an invalid time in the error', () => {

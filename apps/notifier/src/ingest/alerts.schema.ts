@@ -1,6 +1,6 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { quote } from '@tocsin/go/text/quote';
-import { GO_ZERO_TIME_MS, parseRfc3339, type TimestampRead } from '@tocsin/go/time/rfc3339';
+import { GO_ZERO_TIME_MS, parseRfc3339, type ParsedTimestamp } from '@tocsin/go/time/rfc3339';
 import { type Problem, ProblemError } from '@tocsin/http/server/http.errors';
 import { type JsonBody, TooLongElement } from '@tocsin/http/server/json-body';
 import { type Alert, type PublicTexts, publicTexts } from '@tocsin/labels/alert';
@@ -9,7 +9,7 @@ import {
   isValidLabelName,
   type LabelNameMode,
   type Labels,
-  labelsOf,
+  createLabels,
   NO_LABELS,
   withoutEmpty,
 } from '@tocsin/labels/label-set';
@@ -61,7 +61,7 @@ class PostReader {
   /** The first missing or invalid field. Wrong types anywhere in the body take precedence. */
   private problem: Problem | null = null;
   /** Parsed times, because alerts in a request share most of them. */
-  private readonly times = new Map<string, TimestampRead & { ok: true }>();
+  private readonly times = new Map<string, ParsedTimestamp & { ok: true }>();
   private lastUrl = '';
 
   constructor(private readonly defaults: PostDefaults) {}
@@ -220,7 +220,7 @@ function readTexts(value: unknown, field: string): Labels | null {
   }
   // Go reads null as an empty string.
   return hasNull
-    ? labelsOf(Object.entries(texts).map(([name, text]) => [name, (text as string | null) ?? '']))
+    ? createLabels(Object.entries(texts).map(([name, text]) => [name, (text as string | null) ?? '']))
     : (texts as Labels);
 }
 

@@ -1,6 +1,6 @@
 import { isRecord } from '@tocsin/common/json';
 import type { RejectionWatcher } from '@tocsin/http/server/rejected-request';
-import { type Labels, labelsOf } from '@tocsin/labels/label-set';
+import { type Labels, createLabels } from '@tocsin/labels/label-set';
 import { MAX_REJECTED_ALERTS, type Rejection } from '../timeline/rejection';
 
 /** The maximum number of labels that are read from one rejected alert. */
@@ -32,5 +32,5 @@ function readLabels(labels: Record<string, unknown>): Labels {
     const isScalar = typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean';
     return isScalar && value !== '' ? [[name, String(value)]] : [];
   });
-  return labelsOf(pairs);
+  return createLabels(pairs);
 }

@@ -1,7 +1,7 @@
 import { ALL_EVALUATED, type EvaluatorStatus } from '@tocsin/api/live-events';
 import type { EvaluationStatus } from '@tocsin/api/rules';
 import type { Clock } from '@tocsin/common/time/clock';
-import { Repeated } from '@tocsin/common/time/repeated';
+import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { INSTANCE_TTL_MS } from '@tocsin/state/instance/instance-registry';
@@ -34,13 +34,13 @@ export class EvaluatorStatusService {
   private missingSinceMs: number | null = null;
   private checkedAtMs = -Infinity;
   private refreshedAtMs = -Infinity;
-  private readonly checks: Repeated;
+  private readonly checks: PeriodicTask;
 
   constructor(private readonly parts: EvaluatorStatusParts) {
     const { clock } = parts;
     const round = () =>
       hasPassed(CHECK_INTERVAL_MS, this.checkedAtMs, clock.nowMs()) ? this.update(false) : undefined;
-    this.checks = new Repeated({ clock, delayMs: () => CHECK_INTERVAL_MS, round });
+    this.checks = new PeriodicTask({ clock, delayMs: () => CHECK_INTERVAL_MS, round });
   }
 
   start(): void {

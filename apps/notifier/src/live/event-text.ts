@@ -3,7 +3,7 @@
 import type * as api from '@tocsin/api/live-events';
 import { getOrAdd } from '@tocsin/common/collections';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { firingSinceMs, publicTextsJson } from '@tocsin/labels/alert';
+import { getFiringSinceMs, serializePublicTexts } from '@tocsin/labels/alert';
 import { acknowledgementJson } from '../acknowledgements/acknowledgement-json';
 import { labelsJson } from '../requests/json-text';
 import { silenceJson } from '../silences/silence-json';
@@ -88,8 +88,8 @@ function alertJson(item: LiveAlert): string {
   const { fingerprint, labels, annotations } = alert;
   return (
     `{"fingerprint":"${fingerprint}","labels":${labelsJson(labels)},"annotations":${labelsJson(annotations)},` +
-    `"startsAt":${firingSinceMs(alert)},"groups":${JSON.stringify(groups.map(({ id }) => id))}` +
-    publicTextsJson(alert, 'omit empty') +
+    `"startsAt":${getFiringSinceMs(alert)},"groups":${JSON.stringify(groups.map(({ id }) => id))}` +
+    serializePublicTexts(alert, 'omit empty') +
     (silencedBy.length === 0 ? '' : `,"silencedBy":${JSON.stringify(silencedBy)}`) +
     (inhibitedBy === null ? '' : `,"inhibitedBy":"${inhibitedBy}"`) +
     (isUndelivered ? ',"undelivered":true' : '') +

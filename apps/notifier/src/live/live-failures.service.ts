@@ -1,4 +1,4 @@
-import { integrationName } from '@tocsin/api/timeline';
+import { toIntegrationName } from '@tocsin/api/timeline';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
@@ -132,7 +132,7 @@ export class LiveFailuresService {
     const unreached = records.get(ESCALATION)?.lastFailed;
     // If no person is reached, the receiver of the group is still notified, if it has integrations.
     const mayArrive = ([key, { pending }]: [string, NotificationRecord]): boolean =>
-      pending !== null || integrationName(key).receiver === unreached?.receiver;
+      pending !== null || toIntegrationName(key).receiver === unreached?.receiver;
     const goesNowhere = Boolean(unreached) && ![...records].some(mayArrive);
     const isLasting = goesNowhere || integrations.length > 0 || this.clock.nowMs() >= retriedSinceMs + LASTING_MS;
     return { integrations, retrying, unreached: unreached?.error, isLasting, hasNotified: notifiedIn(records) };

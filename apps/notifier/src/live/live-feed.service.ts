@@ -1,4 +1,4 @@
-import { type Log, reasonOf } from '@tocsin/common/log/log';
+import { type Log, describeError } from '@tocsin/common/log/log';
 import { type Clock, sleep, type Timer } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { pause, runInSlices } from '@tocsin/common/time/slices';
@@ -163,7 +163,7 @@ export class LiveFeedService {
   /** Joins the update that is running, if any. */
   private update(): Promise<void> {
     this.updating ??= this.updateSnapshot()
-      .catch((error: unknown) => this.log.error('Live updates of the web page failed', { err: reasonOf(error) }))
+      .catch((error: unknown) => this.log.error('Live updates of the web page failed', { err: describeError(error) }))
       .finally(() => {
         this.updating = null;
         this.scheduleNext();

@@ -1,4 +1,4 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
 import { LiveItems } from './live-items';
 
@@ -7,8 +7,8 @@ describe('LiveItems', () => {
     const items = new LiveItems<number>((a, b) => a === b, 0);
     const removeMany = (version: number, count: number): void => {
       const added = Array.from({ length: count }, (_, index) => [`${version} ${index}`, index] as const);
-      runAtOnce(items.put(added, version - 1));
-      items.remove(runAtOnce(items.put([], version)), version);
+      runToCompletion(items.put(added, version - 1));
+      items.remove(runToCompletion(items.put([], version)), version);
     };
     removeMany(2, 30_000);
     removeMany(4, 60_000);

@@ -1,4 +1,4 @@
-import { matchersText } from '@tocsin/labels/matchers/matcher';
+import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { describe, expect, it } from 'vitest';
 import { type ActionLink, isLinkPath, readLink, receiverHash, signLink, silenceMatchers } from './action-links';
 
@@ -62,7 +62,7 @@ type Labels = Record<string, string>;
 
 const shown = (alerts: readonly Labels[], others: readonly Labels[] = []): string[] => {
   const labelled = alerts.map((labels) => ({ labels }));
-  return silenceMatchers(labelled, [...labelled, ...others.map((labels) => ({ labels }))]).map(matchersText);
+  return silenceMatchers(labelled, [...labelled, ...others.map((labels) => ({ labels }))]).map(formatMatchers);
 };
 
 describe('silenceMatchers', () => {

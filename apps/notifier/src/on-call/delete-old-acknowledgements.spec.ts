@@ -1,6 +1,6 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import type { Repeated } from '@tocsin/common/time/repeated';
+import type { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { StoredAlert } from '../alerts/alert-store';
@@ -15,7 +15,7 @@ const HOUR_MS = 3_600_000;
 let clock: FakeClock;
 let store: AcknowledgementStore;
 let members: StoredAlert[];
-let service: Repeated;
+let service: PeriodicTask;
 
 beforeEach(() => {
   clock = new FakeClock();

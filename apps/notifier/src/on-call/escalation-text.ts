@@ -1,6 +1,6 @@
 import type { ScheduleGap } from '@tocsin/api/live-events';
 import { formatTime } from '@tocsin/go/time/format-time';
-import { instantOfMs } from '@tocsin/go/time/instant';
+import { instantFromMs } from '@tocsin/go/time/instant';
 import { UTC, type Zone } from '@tocsin/go/time/zone';
 import type { Page, Escalation } from '../notifications/escalation';
 import { localMsAt } from '../time-intervals/time-interval';
@@ -137,6 +137,6 @@ export function scheduleGaps(policies: Iterable<EscalationPolicy>, nowMs: number
 }
 
 export function gapWarning({ schedule, until }: ScheduleGap): string {
-  const end = until === null ? '' : ` until ${formatTime(instantOfMs(until, UTC), 'Mon 15:04 MST')}`;
+  const end = until === null ? '' : ` until ${formatTime(instantFromMs(until, UTC), 'Mon 15:04 MST')}`;
   return `Nobody is on call in schedule ${schedule}${end}.`;
 }

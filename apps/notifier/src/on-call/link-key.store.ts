@@ -1,4 +1,4 @@
-import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import { type Log, createFailureLog } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { type DiskStore } from '@tocsin/state/disk/disk-store.client';
@@ -19,7 +19,7 @@ export class LinkKeyService {
     log: Log,
     private readonly newKey: () => string,
   ) {
-    this.failure = onReasonChange(log);
+    this.failure = createFailureLog(log);
   }
 
   /** Null: it could not be read since the start. */

@@ -1,5 +1,5 @@
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { toMetricDocRow, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { describe, expect, it } from 'vitest';
 import type { FailedNotificationEntry } from '../notifications/notification-log';
 import { ESCALATION } from '../notifications/notification-record';
@@ -8,7 +8,7 @@ import { aSchedule } from './testing/a-schedule';
 
 describe('onCallMetrics', () => {
   it('match docs/reference/metrics.md', () => {
-    expect(documentedMetrics('Notifier, on call')).toEqual(Object.values(onCallMetrics).map(documentedAs));
+    expect(documentedMetrics('Notifier, on call')).toEqual(Object.values(onCallMetrics).map(toMetricDocRow));
   });
 
   it('say in which schedules of the running configuration nobody is on call', async () => {
@@ -31,7 +31,7 @@ describe('onCallMetrics', () => {
 describe('acknowledgementsMetrics', () => {
   it('match docs/reference/metrics.md', () => {
     const documented = documentedMetrics('Notifier, acknowledgements');
-    expect(documented).toEqual(Object.values(acknowledgementsMetrics).map(documentedAs));
+    expect(documented).toEqual(Object.values(acknowledgementsMetrics).map(toMetricDocRow));
   });
 
   it('are exported from the start', async () => {

@@ -1,4 +1,4 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { decodeDocument } from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { describe, expect, it } from 'vitest';
@@ -26,7 +26,7 @@ const WEEKLY = 'location: Europe/Berlin\nrotations: [{people: [alice, bob, carol
 /** Shifts as `alice 01-05 09:00`, with the local time of their start. */
 function shifts(text: string, from: string, to: string): string[] {
   const read = scheduleOf(text);
-  const found = runAtOnce(shiftsBetween(read, Date.parse(from), Date.parse(to)));
+  const found = runToCompletion(shiftsBetween(read, Date.parse(from), Date.parse(to)));
   return found.map(({ person, startMs }) => `${person} ${localText(startMs, read.zone).slice(5)}`);
 }
 
@@ -107,7 +107,7 @@ rotations: [{people: [alice, bob, carol], start: 2024-01-01 09:00, shift: 5h, ac
         const text = `location: ${location}\nrotations: [{people: [alice, bob, carol], shift: 7h, start: ${month}-01 01:45}]`;
         const read = scheduleOf(text);
         const fromMs = Date.parse(`${month}-02T00:00:00Z`);
-        const found = runAtOnce(shiftsBetween(read, fromMs, fromMs + 28 * 24 * 3_600_000));
+        const found = runToCompletion(shiftsBetween(read, fromMs, fromMs + 28 * 24 * 3_600_000));
         for (const { person, startMs, endMs } of found) {
           for (const atMs of [startMs, startMs + 60_000, endMs - 60_000, endMs - 1]) {
             expect(onCallAt(read, atMs)).toBe(person);

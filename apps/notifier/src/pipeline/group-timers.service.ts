@@ -1,6 +1,6 @@
-import { type Log, loggedAttempts } from '@tocsin/common/log/log';
+import { type Log, createLoggedAttempt } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
-import { Repeated } from '@tocsin/common/time/repeated';
+import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { type Arm, type DueQueue, POISON_INTERVAL_MS } from '@tocsin/state/due-queue/due-queue';
 import type { AlertStore } from '../alerts/alert-store';
 import { firstFlushMs, type RouteTree } from '../routing/route';
@@ -17,7 +17,7 @@ const INTERVAL_MS = 30_000;
  * groups when they receive an alert, and flush groups with a longer `group_interval`.
  */
 export class GroupTimersService {
-  private readonly rounds: Repeated;
+  private readonly rounds: PeriodicTask;
   private readonly attempt;
 
   constructor(
@@ -27,8 +27,8 @@ export class GroupTimersService {
     private readonly clock: Clock,
     log: Log,
   ) {
-    this.attempt = loggedAttempts(log, 'Group timers could not be set', 'Group timers can be set again');
-    this.rounds = new Repeated({ clock, delayMs: () => INTERVAL_MS, round: () => this.setMissing() });
+    this.attempt = createLoggedAttempt(log, 'Group timers could not be set', 'Group timers can be set again');
+    this.rounds = new PeriodicTask({ clock, delayMs: () => INTERVAL_MS, round: () => this.setMissing() });
   }
 
   async start(): Promise<void> {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { toMetricDocRow, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { buildRouteTree } from '../routing/route';
 import { aNotifierConfig, aRoute } from '../testing/a-config';
@@ -37,7 +37,7 @@ async function scrape(): Promise<Record<string, number>> {
 
 describe('NotifierMetrics', () => {
   it('are documented with the same texts', () => {
-    expect(documentedMetrics('Notifier')).toEqual(Object.values(notifierMetrics).map(documentedAs));
+    expect(documentedMetrics('Notifier')).toEqual(Object.values(notifierMetrics).map(toMetricDocRow));
   });
 
   it('are all set', () => {

@@ -1,4 +1,4 @@
-import { type BuildInfo, buildInfoLabels } from '@tocsin/common/metrics/build-info';
+import { type BuildInfo, toBuildInfoLabels } from '@tocsin/common/metrics/build-info';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import type { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import type { NotifierConfig } from '../config/notifier-config';
@@ -57,7 +57,7 @@ export class NotifierMetrics {
     private readonly features: MetricFeatures = NO_FEATURES,
   ) {
     this.all = registerMetrics(registry, notifierMetrics);
-    this.all.buildInfo.set({ ...buildInfoLabels(build), version: alertmanagerVersion(build.version) }, 1);
+    this.all.buildInfo.set({ ...toBuildInfoLabels(build), version: alertmanagerVersion(build.version) }, 1);
     this.createSeries();
   }
 

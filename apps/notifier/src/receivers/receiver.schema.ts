@@ -1,4 +1,4 @@
-import { type Decoder, map, object, shapeOf, string, tocsinOnly, withDefault } from '@tocsin/config/decode';
+import { type Decoder, map, object, copyShape, string, tocsinOnly, withDefault } from '@tocsin/config/decode';
 import { quote } from '@tocsin/go/text/quote';
 import type { ConfigView } from '@tocsin/http/client/http-config-view';
 import { labelValue } from '@tocsin/labels/label-set';
@@ -42,7 +42,7 @@ const fields = object({
 
 /** Returns the receiver even if some of its entries have errors. Source: Alertmanager configuration, `receiver`. */
 export const receiver: Decoder<ReceiverFields> = {
-  ...shapeOf(fields),
+  ...copyShape(fields),
   decode: (place, context) => {
     const before = context.count;
     const raw = fields.decode(place, context);
@@ -52,7 +52,7 @@ export const receiver: Decoder<ReceiverFields> = {
     if (label !== undefined && label !== name) {
       const path = [...place.path, 'labels', 'name'];
       const message = `receiver label "name" must match receiver name ${quote(name)}, got ${quote(label)}`;
-      context.report(context.document.offsetOf(path), path, message);
+      context.report(context.document.findOffset(path), path, message);
     }
     return { name, labels, templateLanguage: language, entries: entriesOf(raw) };
   },

@@ -1,4 +1,4 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
 import { checkConfig } from '../config/check-config';
 import { kindPages, overviewPage } from './testing/reference-pages';
@@ -22,7 +22,7 @@ describe.each(pages)('the page about receivers of $kind', ({ file, text, rows })
       const receivers = /^receivers:/m.test(example)
         ? ''
         : 'receivers: [{ name: team, webhook_configs: [{ url: "https://example.com" }] }]\n';
-      const checked = runAtOnce(checkConfig(route + receivers + example, 'fallback'));
+      const checked = runToCompletion(checkConfig(route + receivers + example, 'fallback'));
       expect(checked.ok ? checked.lint : checked.findings, example).toEqual([]);
     }
   });

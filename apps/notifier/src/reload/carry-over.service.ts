@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { Log, reasonOf } from '@tocsin/common/log/log';
+import { Log, describeError } from '@tocsin/common/log/log';
 import { AlertStore } from '../alerts/alert-store';
 import { NotificationLog } from '../notifications/notification-log';
 import { AcknowledgementStore, carryOverAcknowledgements } from '../on-call/acknowledgement';
@@ -40,7 +40,7 @@ export class CarryOverService {
       }
     } catch (error) {
       this.log.warn('Cannot move escalations to the changed routes; people may be paged again', {
-        err: reasonOf(error),
+        err: describeError(error),
       });
     }
   }

@@ -1,4 +1,4 @@
-import { integrationName } from '@tocsin/api/timeline';
+import { toIntegrationName } from '@tocsin/api/timeline';
 import { getOrAdd } from '@tocsin/common/collections';
 import type { AlertView } from '../alerts/alert-store';
 import type { RecordChange } from '../notifications/notification-log';
@@ -66,7 +66,7 @@ export function carryOverRecords(move: Move, recordsByGroup: ReadonlyMap<string,
   const { id, route } = move.target;
   const selectOnCall = (groupId: string): GroupRecords => {
     const records = [...(recordsByGroup.get(groupId) ?? [])];
-    return new Map(records.filter(([key]) => key === ESCALATION || integrationName(key).receiver !== route.receiver));
+    return new Map(records.filter(([key]) => key === ESCALATION || toIntegrationName(key).receiver !== route.receiver));
   };
   const target = selectOnCall(id);
   const sources = Array.from(move.alertsBySource, ([groupId, alerts]) => ({ records: selectOnCall(groupId), alerts }));

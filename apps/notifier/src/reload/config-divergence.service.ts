@@ -1,6 +1,6 @@
 import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
-import { Repeated } from '@tocsin/common/time/repeated';
+import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import type { Instance } from '@tocsin/state/instance/instance-registry';
 import type { NotifierConfig } from '../config/notifier-config';
 import type { Timeline } from '../timeline/timeline-event';
@@ -17,7 +17,7 @@ export function comparisonOfConfigs(
   log: Log,
   timeline: Timeline,
   onOtherIds: () => Promise<void>,
-): Repeated {
+): PeriodicTask {
   /** Names of the instances with another configuration, as last reported. */
   let reported = '';
   const report = (divergent: string): void => {
@@ -43,5 +43,5 @@ export function comparisonOfConfigs(
   };
   const failed = 'Configurations of the notifiers could not be compared';
   const recovered = 'Configurations of the notifiers are compared again';
-  return new Repeated({ clock, delayMs: () => CHECK_INTERVAL_MS, round, report: { log, failed, recovered } });
+  return new PeriodicTask({ clock, delayMs: () => CHECK_INTERVAL_MS, round, report: { log, failed, recovered } });
 }

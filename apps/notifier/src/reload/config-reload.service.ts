@@ -1,5 +1,5 @@
-import { Reloads } from '@tocsin/common/lifecycle/reloads.service';
-import { type Log, reasonOf } from '@tocsin/common/log/log';
+import { ConfigReloader } from '@tocsin/common/lifecycle/config-reloader.service';
+import { type Log, describeError } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { copyMembers, type DueQueue } from '@tocsin/state/due-queue/due-queue';
@@ -47,11 +47,11 @@ const MAX_BATCH = 1_000;
  * `group_wait`.
  */
 export class ConfigReloadService {
-  private readonly reloads: Reloads<LoadResult>;
+  private readonly reloads: ConfigReloader<LoadResult>;
   private lastChange: Promise<unknown> = Promise.resolve();
 
   constructor(private readonly parts: ConfigReloadParts) {
-    this.reloads = new Reloads(() => this.reloadOnce(), parts.clock);
+    this.reloads = new ConfigReloader(() => this.reloadOnce(), parts.clock);
   }
 
   /** If there is any error, the running configuration stays. */
@@ -90,7 +90,7 @@ export class ConfigReloadService {
       }
     } catch (error) {
       void integrations.close();
-      return this.failed(`group timers could not be copied: ${reasonOf(error)}`);
+      return this.failed(`group timers could not be copied: ${describeError(error)}`);
     }
     void old.integrations.close();
     const replaced: ReplacedConfig = {
@@ -131,7 +131,7 @@ export class ConfigReloadService {
       if (!loaded.ok) return loaded;
       return { ...loaded, integrations: await source.buildIntegrations(loaded.config) };
     } catch (error) {
-      return { ok: false as const, error: reasonOf(error) };
+      return { ok: false as const, error: describeError(error) };
     }
   }
 }

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
-import { Repeated } from '@tocsin/common/time/repeated';
+import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { StateConnection } from '../cluster/state-connection';
 import { ActiveConfig } from '../pipeline/active-config';
 import { Timeline } from '../timeline/timeline-event';
@@ -13,7 +13,7 @@ import { UsedConfigsService } from './used-configs.service';
 /** Keeps the route IDs of the active configuration in line with those of earlier starts and of the other notifiers. */
 @Injectable()
 export class ConfigSyncService {
-  private readonly comparisons: Repeated;
+  private readonly comparisons: PeriodicTask;
 
   constructor(
     private readonly reloader: ConfigReloadService,

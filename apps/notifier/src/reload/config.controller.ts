@@ -1,12 +1,12 @@
 import { Controller, Get } from '@nestjs/common';
 import type * as api from '@tocsin/api/routes';
 import type { ConfigLint, RunningConfig } from '@tocsin/api/status';
-import { pathText } from '@tocsin/common/errors/input-errors';
+import { formatInputPath } from '@tocsin/common/errors/input-errors';
 import { Clock } from '@tocsin/common/time/clock';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { Operation } from '@tocsin/http/server/operation.decorator';
-import { matcherText } from '@tocsin/labels/matchers/matcher';
+import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import type { NotifierConfig } from '../config/notifier-config';
 import { ActiveConfig } from '../pipeline/active-config';
 import type { GroupIndex } from '../pipeline/groups';
@@ -39,7 +39,7 @@ export class ConfigController {
       ...(file !== undefined && { file }),
       line,
       column,
-      path: pathText(path),
+      path: formatInputPath(path),
       message,
     }));
     return { findings };
@@ -69,7 +69,7 @@ function routesJson(
   const routeJson = (route: Route): api.Route => ({
     id: route.id,
     receiver: route.receiver,
-    matchers: route.matchers.map(matcherText),
+    matchers: route.matchers.map(formatMatcher),
     continue: route.continue,
     groupBy: route.groupBy === 'all' ? ['...'] : route.groupBy,
     groupWait: formatPrometheusDuration(route.groupWaitMs),

@@ -1,4 +1,4 @@
-import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import { type Log, createFailureLog } from '@tocsin/common/log/log';
 import type { Clock, Timer } from '@tocsin/common/time/clock';
 import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
 import type { Instance } from '@tocsin/state/instance/instance-registry';
@@ -68,7 +68,7 @@ export class RemovedGroupsService {
   private readonly failure;
 
   constructor(private readonly parts: RemovedGroupsParts) {
-    this.failure = onReasonChange(parts.log);
+    this.failure = createFailureLog(parts.log);
   }
 
   /** Schedules the cleanup. Calls `removed.onDone` right away if nothing was removed. */

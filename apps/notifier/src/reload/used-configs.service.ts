@@ -1,4 +1,4 @@
-import { reasonOf } from '@tocsin/common/log/log';
+import { describeError } from '@tocsin/common/log/log';
 import type { NotifierConfig } from '../config/notifier-config';
 import { decodeRoutes, encodeRoutes, keepRouteIds } from '../routing/earlier-routes';
 import type { RouteTree } from '../routing/route';
@@ -48,7 +48,7 @@ export class UsedConfigsService {
       this.hasStarted = true;
     } catch (error) {
       log.warn('Cannot read the previous configurations; receivers of changed routes may be notified again', {
-        err: reasonOf(error),
+        err: describeError(error),
       });
     }
   }
@@ -139,7 +139,7 @@ export class UsedConfigsService {
   private warn(error: unknown): void {
     this.parts.log.warn(
       'Ids of routes cannot be read or stored: after the next change, receivers may be notified again',
-      { err: reasonOf(error) },
+      { err: describeError(error) },
     );
   }
 }

@@ -1,5 +1,5 @@
 import { getOrAdd } from '@tocsin/common/collections';
-import { escapeJson, stringMapJson } from '@tocsin/go/encoding/json';
+import { escapeJson, encodeStringMap } from '@tocsin/go/encoding/json';
 import type { Labels } from '@tocsin/labels/label-set';
 
 /** Label sets are immutable, so their JSON is cached. */
@@ -7,7 +7,7 @@ const labelsJsonCache = new WeakMap<Labels, string>();
 
 /** Labels or annotations as Go's `json.Marshal` writes them: sorted, and safe inside HTML. */
 export function labelsJson(labels: Labels): string {
-  return getOrAdd(labelsJsonCache, labels, () => escapeJson(stringMapJson(labels)));
+  return getOrAdd(labelsJsonCache, labels, () => escapeJson(encodeStringMap(labels)));
 }
 
 export function htmlSafeJson(value: unknown): string {

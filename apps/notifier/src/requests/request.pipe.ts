@@ -1,5 +1,5 @@
 import type { PipeTransform } from '@nestjs/common';
-import { inputErrorLines, inputErrors } from '@tocsin/common/errors/input-errors';
+import { formatInputErrors, toInputErrors } from '@tocsin/common/errors/input-errors';
 import { badRequest } from '@tocsin/http/server/http.errors';
 import type { JsonBody } from '@tocsin/http/server/json-body';
 import type * as z from 'zod';
@@ -17,7 +17,7 @@ export class BodyPipe<Schema extends z.ZodType> implements PipeTransform {
 
   transform(body: JsonBody | undefined): z.output<Schema> {
     const parsed = this.schema.safeParse(this.readValue(body));
-    if (!parsed.success) throw badRequest(inputErrorLines(inputErrors(parsed.error)));
+    if (!parsed.success) throw badRequest(formatInputErrors(toInputErrors(parsed.error)));
     return parsed.data;
   }
 

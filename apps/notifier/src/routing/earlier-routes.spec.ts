@@ -1,4 +1,4 @@
-import { createMatcher, type Matcher, matcherText } from '@tocsin/labels/matchers/matcher';
+import { createMatcher, type Matcher, formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { describe, expect, it } from 'vitest';
 import { aRoute } from '../testing/a-config';
 import { decodeRoutes, encodeRoutes, keepRouteIds } from './earlier-routes';
@@ -82,7 +82,7 @@ describe('decodeRoutes', () => {
     const decoded = decodeRoutes(encodeRoutes(tree));
     const plain = ({ matchers, children, ...route }: Route): unknown => ({
       ...route,
-      matchers: matchers.map(matcherText),
+      matchers: matchers.map(formatMatcher),
       children: children.map(plain),
     });
     expect(decoded && plain(decoded.root)).toEqual(plain(tree.root));

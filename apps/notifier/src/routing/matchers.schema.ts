@@ -1,4 +1,4 @@
-import { custom, type Decoder, list, map, optional, shapeOf, string, withDefault } from '@tocsin/config/decode';
+import { custom, type Decoder, list, map, optional, copyShape, string, withDefault } from '@tocsin/config/decode';
 import type { YamlPath } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { isValidLabelName, type LabelNameMode } from '@tocsin/labels/label-set';
@@ -7,7 +7,7 @@ import {
   compareMatchers,
   createMatcher,
   type Matcher,
-  matcherText,
+  formatMatcher,
   type MatchOp,
 } from '@tocsin/labels/matchers/matcher';
 import { type MatcherMode, type MatcherWarning, parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
@@ -57,7 +57,7 @@ export const regexes: Decoder<TextMap> = withDefault(
 export function matcherList({ matcherMode, onWarning }: MatcherOptions): Decoder<readonly Matcher[]> {
   const strings = list(string);
   return {
-    ...shapeOf(strings),
+    ...copyShape(strings),
     absent: () => [],
     decode: (place, context) => {
       const before = context.count;
@@ -67,7 +67,7 @@ export function matcherList({ matcherMode, onWarning }: MatcherOptions): Decoder
         if (text === undefined) continue;
         const path = [...place.path, at];
         const parsed = parseMatchers(text, matcherMode);
-        if (!parsed.ok) context.report(context.document.offsetOf(path), path, parsed.error + suggestionFor(text));
+        if (!parsed.ok) context.report(context.document.findOffset(path), path, parsed.error + suggestionFor(text));
         else {
           matchers.push(...parsed.matchers);
           if (parsed.warning) onWarning(path, warningText(text, parsed.warning));
@@ -82,7 +82,7 @@ export function matcherList({ matcherMode, onWarning }: MatcherOptions): Decoder
 function suggestionFor(text: string): string {
   const [, name, value] = /^([a-zA-Z_]\w*) *(?::|==)([^{}]*)$/.exec(text.trim()) ?? [];
   if (name === undefined || value === undefined) return '';
-  return `, write ${matcherText({ name, op: '=', value: value.trim().replace(/^["']|["']$/g, '') })}`;
+  return `, write ${formatMatcher({ name, op: '=', value: value.trim().replace(/^["']|["']$/g, '') })}`;
 }
 
 function warningText(matchers: string, warning: MatcherWarning): string {

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { getOrAdd } from '@tocsin/common/collections';
 import { compareBytes } from '@tocsin/go/text/strings';
-import { type Labels, labelSetText, sortedNames } from '@tocsin/labels/label-set';
-import { type Matcher, matchersText, matchesLabels } from '@tocsin/labels/matchers/matcher';
+import { type Labels, formatLabelSet, sortedNames } from '@tocsin/labels/label-set';
+import { type Matcher, formatMatchers, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { MatcherLookup } from '@tocsin/labels/matchers/matcher-lookup';
 
 /** One node of the routing tree. Inherited settings are filled in. */
@@ -134,7 +134,7 @@ interface Shape {
 function shapeOf(spec: RouteSpec): Shape {
   const groupBy = spec.groupBy === 'all' ? 'all' : [...spec.groupBy].sort(compareBytes);
   // The matchers have been sorted already, so their order in the file does not matter.
-  const own = JSON.stringify([matchersText(spec.matchers), spec.receiver, groupBy]);
+  const own = JSON.stringify([formatMatchers(spec.matchers), spec.receiver, groupBy]);
   const children = spec.children.map(shapeOf);
   return { spec, own, whole: digest(own, ...children.map(({ whole }) => whole).sort()), children };
 }
@@ -142,7 +142,7 @@ function shapeOf(spec: RouteSpec): Shape {
 function place({ spec, children }: Shape, hash: string, key: string, placed: Placed): Route {
   const hashes = childHashes(children, hash);
   const routes = children.map((child) =>
-    place(child, hashes.get(child)!, `${key}/${matchersText(child.spec.matchers)}`, placed),
+    place(child, hashes.get(child)!, `${key}/${formatMatchers(child.spec.matchers)}`, placed),
   );
   const id = placed.keptIds.get(hash) ?? hash;
   const route: Route = Object.freeze({ ...spec, id, key, children: Object.freeze(routes) });
@@ -195,7 +195,7 @@ export function groupId(route: Pick<Route, 'id'>, groupLabels: Labels): string {
 /** Alertmanager's group key: `{}/{severity="critical"}:{alertname="x"}`. Groups of equal sibling routes have the
  *  same. */
 export function groupKey(route: Pick<Route, 'key'>, groupLabels: Labels): string {
-  return `${route.key}:${labelSetText(groupLabels)}`;
+  return `${route.key}:${formatLabelSet(groupLabels)}`;
 }
 
 /** SHA-256 of a group key, hex: the deduplication key that receivers get. Source: Alertmanager, `notify.Key.Hash`. */

@@ -1,4 +1,4 @@
-import { type Log, onReasonChange } from '@tocsin/common/log/log';
+import { type Log, createFailureLog } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { dueSnippets } from '@tocsin/state/due-queue/redis-due-queue';
 import type { RedisClient } from '@tocsin/state/redis/lua-command.loader';
@@ -68,7 +68,7 @@ export class RedisStream {
 
   private async run(): Promise<void> {
     const { name, retryMs, clock, log, follow } = this.options;
-    const failure = onReasonChange(log);
+    const failure = createFailureLog(log);
     while (!this.isStopped) {
       try {
         this.connectionBroke = false;

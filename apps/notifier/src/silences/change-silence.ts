@@ -1,7 +1,7 @@
 import { describeAuthor, isUntilResolved } from '@tocsin/api/silences';
 import type { SilenceDetail } from '@tocsin/api/timeline';
 import type { TimeAhead } from '@tocsin/common/time/set-back';
-import { matchersText } from '@tocsin/labels/matchers/matcher';
+import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import type { TimelineEvent } from '../timeline/timeline-event';
 import { hasSameMatchers, type Silence, silenceState, type StoredSilence } from './silence';
 
@@ -157,5 +157,5 @@ function messageOf(action: SilenceAction, silence: Silence, matchers: string): s
 
 /** `{a="1"} or {b="2"}` for two sets. */
 function silenceText({ matcherSets }: Silence): string {
-  return matcherSets.map((set) => matchersText(set)).join(' or ');
+  return matcherSets.map((set) => formatMatchers(set)).join(' or ');
 }

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
-import { Repeated } from '@tocsin/common/time/repeated';
+import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { AlertStore } from '../alerts/alert-store';
 import { DowntimeRecoveryService } from '../alerts/downtime-recovery.service';
 import { silenceState } from './silence';
@@ -21,7 +21,7 @@ const INTERVAL_MS = 1_000;
 @Injectable()
 export class ResolvedSilencesService {
   private readonly untilResolved: UntilResolved;
-  private readonly rounds: Repeated;
+  private readonly rounds: PeriodicTask;
 
   constructor(
     private readonly silences: SilencesService,
@@ -32,7 +32,7 @@ export class ResolvedSilencesService {
     log: Log,
   ) {
     this.untilResolved = new UntilResolved(alertStore.alerts);
-    this.rounds = new Repeated({
+    this.rounds = new PeriodicTask({
       clock,
       delayMs: () => INTERVAL_MS,
       round: () => this.expireResolved(),

@@ -1,6 +1,6 @@
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { toMetricDocRow, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { describe, expect, it } from 'vitest';
 import { SilencesMetrics, silencesMetrics } from './silences.metrics';
 import { aStoredSilence } from './testing/a-silence';
@@ -12,7 +12,7 @@ async function scrape(registry: MetricsRegistry): Promise<Record<string, number>
 
 describe('silencesMetrics', () => {
   it('match docs/reference/metrics.md', () => {
-    expect(documentedMetrics('Notifier, silences')).toEqual(Object.values(silencesMetrics).map(documentedAs));
+    expect(documentedMetrics('Notifier, silences')).toEqual(Object.values(silencesMetrics).map(toMetricDocRow));
   });
 });
 

@@ -1,5 +1,5 @@
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { toMetricDocRow, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { describe, expect, it } from 'vitest';
 import { OutageMetrics, outageMetrics } from './outage.metrics';
 
@@ -7,7 +7,7 @@ const view = { sinceMs: 0, reachedAtMs: 0, epoch: '', replicaLag: 0 };
 
 describe('OutageMetrics', () => {
   it('are the ones in the documentation', () => {
-    expect(documentedMetrics('Notifier, shared state')).toEqual(Object.values(outageMetrics).map(documentedAs));
+    expect(documentedMetrics('Notifier, shared state')).toEqual(Object.values(outageMetrics).map(toMetricDocRow));
   });
 
   it.each<[string, (metrics: OutageMetrics) => void, number, number]>([

@@ -1,4 +1,4 @@
-import { redisProblem } from '@tocsin/common/errors/redis-unreachable';
+import { describeRedisProblem } from '@tocsin/common/errors/redis-unreachable';
 import { type Clock, sleep, type Timer } from '@tocsin/common/time/clock';
 import { wasSetAhead } from '@tocsin/common/time/set-back';
 import { ProblemError } from '@tocsin/http/server/http.errors';
@@ -54,7 +54,7 @@ export class StateSwitch {
       try {
         return await work(this.ports);
       } catch (error) {
-        const problem = redisProblem(error);
+        const problem = describeRedisProblem(error);
         if (problem !== null) throw new StateUnavailableError(problem, { cause: error });
         if (!isRefusedByGuard(error) || attempt === MAX_ATTEMPTS) throw error;
         await sleep(this.clock, RETRY_MS);

@@ -1,12 +1,12 @@
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { toMetricDocRow, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { describe, expect, it } from 'vitest';
 import { alwaysZeroMetrics, registerAlwaysZeroMetrics } from './always-zero.metrics';
 
 describe('Metrics without counterpart', () => {
   it('are the ones in the documentation', () => {
     expect(documentedMetrics('Notifier, kept for dashboards')).toEqual(
-      Object.values(alwaysZeroMetrics).map(documentedAs),
+      Object.values(alwaysZeroMetrics).map(toMetricDocRow),
     );
   });
 

@@ -4,11 +4,11 @@ import {
   RESOLVED_TEXTS,
   type ResolvedBecause,
   type SuppressionDetail,
-  unknownEndText,
+  describeNoDataEnd,
 } from '@tocsin/api/timeline';
-import { type Alert, isResolved, NO_DATA, shownAnnotations, whyUnknown } from '@tocsin/labels/alert';
+import { type Alert, isResolved, NO_DATA, getDisplayAnnotations, getNoDataEndReason } from '@tocsin/labels/alert';
 import { fingerprint as fingerprintOf } from '@tocsin/labels/fingerprint';
-import { type Labels, labelSetText, labelsOf, labelValue } from '@tocsin/labels/label-set';
+import { type Labels, formatLabelSet, createLabels, labelValue } from '@tocsin/labels/label-set';
 import type { AlertWrite } from '../alerts/alert-store';
 import { resolvedText, whyResolved } from '../alerts/why-resolved';
 import type { NotifyReason } from '../notifications/notification-record';
@@ -191,13 +191,13 @@ function messageOf(detail: ReceivedDetail, alerts: readonly Alert[]): string {
 /** The alert is deleted soon after its end. Then this is all that is known of it. */
 function endedAlert(alert: Alert, nowMs: number): EndedAlert {
   const { fingerprint, labels, startsAtMs, endsAtMs, generatorURL, resolution } = alert;
-  const noData = whyUnknown(alert, nowMs);
-  const reason = noData === undefined ? resolvedText(alert, nowMs) : unknownEndText(noData);
+  const noData = getNoDataEndReason(alert, nowMs);
+  const reason = noData === undefined ? resolvedText(alert, nowMs) : describeNoDataEnd(noData);
   const continuedBy = resolution?.continuedBy;
   return {
     fingerprint,
     labels,
-    annotations: shownAnnotations(alert, nowMs),
+    annotations: getDisplayAnnotations(alert, nowMs),
     startsAtMs,
     endsAtMs,
     ...(generatorURL !== '' && { generatorURL }),
@@ -219,7 +219,7 @@ export function reasonText(reason: NotifyReason, added: readonly Labelled[], all
     all.every(({ labels }) => labelValue(labels, name) === value);
   const shown = added.slice(0, MAX_SHOWN).map(({ labels }) => {
     const own = Object.entries(labels).filter(([name, value]) => !isShared(name, value));
-    return labelSetText(own.length === 0 ? labels : labelsOf(own));
+    return formatLabelSet(own.length === 0 ? labels : createLabels(own));
   });
   const more = added.length > MAX_SHOWN ? ` and ${added.length - MAX_SHOWN} more` : '';
   return `${reason}: ${shown.join(', ')}${more}`;

@@ -121,7 +121,7 @@ function isWanted({ alerts: [alert], events }: Trace, question: HistoryQuestion)
 
 function outcomeOf(alert: api.EndedAlert, events: readonly TimelineEvent[], startsAtMs: number, isFiring: boolean) {
   const noData = alert.annotations[NO_DATA];
-  if (!isFiring && noData !== undefined) return { state: 'no data', outcome: api.unknownEndText(noData) } as const;
+  if (!isFiring && noData !== undefined) return { state: 'no data', outcome: api.describeNoDataEnd(noData) } as const;
   const taken = events.find(({ kind }) => kind === 'acknowledgement');
   const { action, by } = (taken?.detail ?? {}) as Partial<api.AcknowledgementDetail>;
   if (taken !== undefined && action === 'acknowledged') {

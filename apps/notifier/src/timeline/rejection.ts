@@ -1,6 +1,6 @@
 import type { RejectedDetail } from '@tocsin/api/timeline';
 import { fingerprint } from '@tocsin/labels/fingerprint';
-import { type Labels, labelsOf, labelValue } from '@tocsin/labels/label-set';
+import { type Labels, createLabels, labelValue } from '@tocsin/labels/label-set';
 import type { TimelineEvent } from './timeline-event';
 
 /** Alerts of one sender that the notifier did not accept, all for the same reason. */
@@ -44,7 +44,7 @@ function sanitizeLabels(labels: Labels): Labels {
     if (length > MAX_LABEL_SET_LENGTH) break;
     pairs.push(pair);
   }
-  return labelsOf(pairs);
+  return createLabels(pairs);
 }
 
 function sanitizeText(text: string, maxLength: number): string {

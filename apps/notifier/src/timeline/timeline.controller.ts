@@ -4,7 +4,7 @@ import type { TimelineKind } from '@tocsin/api/timeline';
 import { Clock } from '@tocsin/common/time/clock';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
 import { Operation } from '@tocsin/http/server/operation.decorator';
-import { queryMatchers } from '@tocsin/labels/matchers/matcher';
+import { compileQueryMatchers } from '@tocsin/labels/matchers/matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import * as z from 'zod';
 import { checkFilterLength } from '../requests/query.schema';
@@ -83,7 +83,7 @@ export class TimelineController {
   @Operation({ id: 'listEvents', summary: 'What happened, newest first', response: 'TimelinePage' })
   async get(@Query(new QueryPipe(timelineQuery)) query: Parsed<typeof timelineQuery>): Promise<api.TimelinePage> {
     const { from, to, kind, filter, ...rest } = query;
-    const question = { ...rest, kinds: kind, matchers: queryMatchers(filter ?? []), fromMs: from, toMs: to };
+    const question = { ...rest, kinds: kind, matchers: compileQueryMatchers(filter ?? []), fromMs: from, toMs: to };
     return timelineJson(await this.queries.query(question));
   }
 
@@ -96,7 +96,7 @@ export class TimelineController {
   })
   history(@Query(new QueryPipe(historyQuery)) query: Parsed<typeof historyQuery>): Promise<api.History> {
     const { from, to, kind, filter, people, ...rest } = query;
-    const matchers = queryMatchers(filter ?? []);
+    const matchers = compileQueryMatchers(filter ?? []);
     const question = { ...rest, kinds: kind, matchers, fromMs: from, toMs: to, isPeopleOnly: !!people };
     return this.queries.history(question, this.clock.nowMs());
   }

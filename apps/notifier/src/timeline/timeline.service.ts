@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
-import { Log, onReasonChange } from '@tocsin/common/log/log';
+import { Log, createFailureLog } from '@tocsin/common/log/log';
 import { Clock, type Timer } from '@tocsin/common/time/clock';
 import type { Timeline, TimelineEvent } from './timeline-event';
 import { TimelineStore } from './timeline-store';
@@ -35,7 +35,7 @@ export class TimelineService implements Timeline {
     private readonly metrics: TimelineMetrics,
     log: Log,
   ) {
-    this.failure = onReasonChange(log);
+    this.failure = createFailureLog(log);
   }
 
   record(event: TimelineEvent): void {

@@ -20,7 +20,7 @@ import {
   TraceIdRatioBasedSampler,
   TracerProvider,
 } from '@opentelemetry/sdk-trace';
-import { type Log, onReasonChange, type RepeatedFailure } from '@tocsin/common/log/log';
+import { type Log, createFailureLog, type FailureLog } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import type { TracingConfig } from './tracing.schema';
@@ -166,7 +166,7 @@ const FAILED = 1;
 
 /** Exports batches of spans by OTLP. Repeated failures are logged only when the reason changes. */
 export class OtlpExporter implements SpanExporter {
-  private readonly failures: RepeatedFailure;
+  private readonly failures: FailureLog;
   private readonly stopping = new AbortController();
   private closed: Promise<void> | null = null;
 
@@ -175,7 +175,7 @@ export class OtlpExporter implements SpanExporter {
     private readonly clock: Clock,
     log: Log,
   ) {
-    this.failures = onReasonChange(log);
+    this.failures = createFailureLog(log);
   }
 
   export(spans: ReadableSpan[], done: ExportDone): void {

@@ -1,9 +1,9 @@
 import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from 'node:http2';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { reasonOf } from '@tocsin/common/log/log';
+import { describeError } from '@tocsin/common/log/log';
 import { lookupName } from '@tocsin/common/network/name-lookup.client';
-import { decodedIfValid } from '@tocsin/go/net/url';
+import { tryDecodeUriComponent } from '@tocsin/go/net/url';
 import { checkAddress, lookupWithin } from '@tocsin/http/client/egress.client';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, NO_PROXY_CONFIG, NO_TLS_CONFIG } from '@tocsin/http/client/http-config';
@@ -109,7 +109,7 @@ export class OtlpGrpcTransport implements OtlpTransport {
       const outcome = await this.call(headers, await this.frame(message), signal);
       return outcome.kind === 'sent' ? outcome : { ...outcome, reason: redact(outcome.reason, secrets) };
     } catch (error) {
-      return { kind: 'failed', reason: redact(reasonOf(error), secrets), isRetryable: true };
+      return { kind: 'failed', reason: redact(describeError(error), secrets), isRetryable: true };
     }
   }
 
@@ -200,6 +200,6 @@ function outcomeOf(headers: IncomingHttpHeaders): ExportOutcome {
   }
   const isRetryable = RETRYABLE_GRPC_CODES.has(Number(code));
   // The message should be percent-encoded, but some servers send plain text.
-  const message = decodedIfValid(String(headers['grpc-message'] ?? ''));
+  const message = tryDecodeUriComponent(String(headers['grpc-message'] ?? ''));
   return { kind: 'failed', reason: `gRPC status ${String(code)}: ${message}`, isRetryable };
 }

@@ -1,5 +1,5 @@
 import { AppError } from '@tocsin/common/errors/app-error';
-import { type Log, reasonOf } from '@tocsin/common/log/log';
+import { type Log, describeError } from '@tocsin/common/log/log';
 import { Secret } from '@tocsin/config/secret';
 import type { TracingConfig } from './tracing.schema';
 import type { Tracer, Tracing } from './tracer';
@@ -64,5 +64,5 @@ function keyOf(config: TracingConfig | null): string {
 }
 
 function cannotBuild(error: unknown): never {
-  throw new AppError('config.invalid', `failed to build a new tracer provider: ${reasonOf(error)}`);
+  throw new AppError('config.invalid', `failed to build a new tracer provider: ${describeError(error)}`);
 }

@@ -1,5 +1,5 @@
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { toMetricDocRow, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { HttpMetrics, httpMetrics } from './http.metrics';
 
@@ -14,7 +14,7 @@ beforeEach(() => {
 
 describe('HttpMetrics', () => {
   it('are the ones in the documentation', () => {
-    expect(documentedMetrics('Notifier, HTTP server')).toEqual(Object.values(httpMetrics).map(documentedAs));
+    expect(documentedMetrics('Notifier, HTTP server')).toEqual(Object.values(httpMetrics).map(toMetricDocRow));
   });
 
   it('count GET requests in progress and refused ones, starting at 0', async () => {

@@ -1,6 +1,6 @@
 import type { AcknowledgedGroup, NewAcknowledgement, Unacknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert } from '@tocsin/api/live-events';
-import { matcherText } from '@tocsin/labels/matchers/matcher';
+import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { inTurn, requestChange, RequestError } from '../api/request.client';
 import { rememberUserName, userName } from '../browser/local-storage.client';
 import type { Snapshot } from '../live/snapshot';
@@ -92,5 +92,5 @@ export function nameOf(ids: readonly string[], { alerts, groups }: Pick<Snapshot
       ? [{ name, op: '=' as const, value }]
       : [];
   });
-  return common.map((matcher) => (matcher.name === 'alertname' ? matcher.value : matcherText(matcher))).join(' ');
+  return common.map((matcher) => (matcher.name === 'alertname' ? matcher.value : formatMatcher(matcher))).join(' ');
 }

@@ -1,7 +1,7 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query';
-import type { ExplainedGroup, Explanation, Statement } from '@tocsin/api/explanation';
+import type { ExplainedGroup, Explanation, ExplanationSentence } from '@tocsin/api/explanation';
 import type { Alert } from '@tocsin/api/live-events';
-import { integrationName } from '@tocsin/api/timeline';
+import { toIntegrationName } from '@tocsin/api/timeline';
 import type { Labels } from '@tocsin/labels/label-set';
 import { useEffect } from 'react';
 import { request } from '../api/request.client';
@@ -104,7 +104,7 @@ function Receiver({ explanation, group }: { explanation: Explanation; group: Exp
 
 /** `webhook`, or `alice webhook` for a person whom the receiver escalates to. */
 function nameIn(groupReceiver: string, integration: string): string {
-  const { receiver, name } = integrationName(integration);
+  const { receiver, name } = toIntegrationName(integration);
   return receiver === groupReceiver ? name : `${receiver} ${name}`;
 }
 
@@ -130,7 +130,7 @@ function Silences({ silences }: { silences: Explanation['silencedBy'] }) {
 }
 
 /** A sentence of the notifier, with its times in the chosen time zone and links to the silences and alerts it names. Raw errors stand below it. */
-function Sentence({ parts, errors = [] }: Statement) {
+function Sentence({ parts, errors = [] }: ExplanationSentence) {
   const sentence = parts.map((part, index) => {
     if (typeof part === 'string') return <LinkedText key={index}>{part}</LinkedText>;
     if ('time' in part) return <ClockTime key={index} ms={Date.parse(part.time)} seconds />;

@@ -1,4 +1,4 @@
-import { createMatcher, matchersText } from '@tocsin/labels/matchers/matcher';
+import { createMatcher, formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { formatAddress, param, type Params, withParams } from '../browser/address';
 import { equalTerm, parseTerms, type Term, termText } from './term';
 
@@ -49,5 +49,5 @@ export function addressWith(page: 'alerts' | 'explain' | 'history', values: Read
 function filterValues(terms: readonly Term[]): readonly string[] {
   const matchers = terms.flatMap((term) => (term.kind === 'matcher' ? [term.matcher] : []));
   const others = terms.flatMap((term) => (term.kind === 'matcher' ? [] : [termText(term)]));
-  return matchers.length === 0 ? others : [matchersText(matchers), ...others];
+  return matchers.length === 0 ? others : [formatMatchers(matchers), ...others];
 }

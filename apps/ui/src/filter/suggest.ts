@@ -1,4 +1,4 @@
-import { matcherText } from '@tocsin/labels/matchers/matcher';
+import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import type { LabelIndex } from './facets';
 import { alertFields } from './term';
 
@@ -36,7 +36,7 @@ function valuesOf(name: string, op: string, typedValue: string, index: LabelInde
   const values = [...(index.get(name) ?? [])].filter(([value]) => value.toLowerCase().includes(wanted));
   values.sort((a, b) => b[1] - a[1]);
   return values.slice(0, MAX_SUGGESTIONS).map(([value, count]) => ({
-    text: matcherText({ name, op: op.startsWith('!') ? '!=' : '=', value }),
+    text: formatMatcher({ name, op: op.startsWith('!') ? '!=' : '=', value }),
     isComplete: true,
     count: op.startsWith('!') ? null : count,
   }));
@@ -55,7 +55,7 @@ function valuesOfAnyLabel(wanted: string, index: LabelIndex): Suggestion[] {
     }
   }
   return top.map(({ name, value, count }) => ({
-    text: matcherText({ name, op: '=', value }),
+    text: formatMatcher({ name, op: '=', value }),
     isComplete: true,
     count,
   }));

@@ -1,7 +1,7 @@
 import type { Alert, Group } from '@tocsin/api/live-events';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { Labels } from '@tocsin/labels/label-set';
-import { createMatcher, type Matcher, matcherText } from '@tocsin/labels/matchers/matcher';
+import { createMatcher, type Matcher, formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import {
   acknowledgementOf,
@@ -93,7 +93,7 @@ export function termText(term: Term): string {
   switch (term.kind) {
     case 'matcher': {
       const { name, op, value } = term.matcher;
-      return name.startsWith('@') && op === '!=' && value === '' ? name : matcherText(term.matcher);
+      return name.startsWith('@') && op === '!=' && value === '' ? name : formatMatcher(term.matcher);
     }
     case 'age':
       return `@age${term.isOver ? '>' : '<'}${term.text}`;

@@ -1,6 +1,6 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import type { Labels } from '@tocsin/api/labels';
-import { type Condition, conditionOf, onlySeries, seriesOfAlert } from '@tocsin/promql/condition';
+import { type Condition, parseCondition, restrictToSeries, findAlertSeries } from '@tocsin/promql/condition';
 import { useMemo } from 'react';
 import { formatAddress, type Params } from '../browser/address';
 import { navigate } from '../browser/use-address';
@@ -29,7 +29,7 @@ export interface ConditionGraphProps {
 /** The values that an alerting rule looks at, its threshold, and when it was firing. */
 export default function ConditionGraph({ expr, alert, firing }: ConditionGraphProps) {
   const nowMs = useNow(REFRESH_MS);
-  const condition = useMemo(() => conditionOf(expr), [expr]);
+  const condition = useMemo(() => parseCondition(expr), [expr]);
   const isOver = firing.length > 0 && firing.every(({ endMs }) => endMs !== null);
   const periodsAt = (ms: number): Period[] => firing.map(({ startMs, endMs }) => ({ startMs, endMs: endMs ?? ms }));
   const periods = periodsAt(nowMs);
@@ -102,8 +102,8 @@ async function queryFor(
 ): Promise<string | null> {
   if (alert !== null) {
     const answer = await queryAt(expr, atMs, signal);
-    const labels = answer && seriesOfAlert(answer.data, alert);
-    return answer && (labels === null ? expr : onlySeries(measured, labels));
+    const labels = answer && findAlertSeries(answer.data, alert);
+    return answer && (labels === null ? expr : restrictToSeries(measured, labels));
   }
   if (thresholds.length === 0) return expr;
   return ((await numberAt(`count(${measured}\n)`, atMs, signal)) ?? 0) > MAX_SERIES ? expr : measured;

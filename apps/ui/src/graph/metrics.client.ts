@@ -1,5 +1,5 @@
 import type { Labels } from '@tocsin/api/labels';
-import { type LastPush, lastPushedText, latePushOf } from '@tocsin/api/pushes';
+import { type LastPush, describeLastPush, findLatePush } from '@tocsin/api/pushes';
 import type { InstantQueryData, RangeQueryData } from '@tocsin/api/queries';
 import type { PrometheusResponse } from '@tocsin/api/rules';
 import { useMemo } from 'react';
@@ -61,7 +61,7 @@ export function useLastPushes(isEnabled = true): readonly LastPush[] {
 /** "last pushed 3 days ago" for an alert. Null: its series are not pushed, or as often as usual. */
 export function useLastPushed(labels: Labels): string | null {
   const pushes = useLastPushes(labels['job'] !== undefined);
-  const late = useMemo(() => latePushOf(labels, pushes), [labels, pushes]);
+  const late = useMemo(() => findLatePush(labels, pushes), [labels, pushes]);
   const nowMs = useNow(PUSHES_REFRESH_MS);
-  return late && lastPushedText(late, nowMs);
+  return late && describeLastPush(late, nowMs);
 }

@@ -1,6 +1,6 @@
 import type { History, HistoryRow } from '@tocsin/api/timeline';
 import { pickLabels } from '@tocsin/labels/label-set';
-import { type Matcher, matchersText } from '@tocsin/labels/matchers/matcher';
+import { type Matcher, formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { useState } from 'react';
 import { useApi } from '../api/request.client';
 import { alertAddress } from '../browser/address';
@@ -24,7 +24,7 @@ interface Props {
 }
 
 export function useHistory({ query, matchers = [] }: Props) {
-  const params = { limit: '300', ...query, filter: matchers.length === 0 ? '' : matchersText(matchers) };
+  const params = { limit: '300', ...query, filter: matchers.length === 0 ? '' : formatMatchers(matchers) };
   const search = new URLSearchParams(Object.entries(params).filter(([, value]) => value !== ''));
   return useApi<History>(`tocsin/v1/timeline/history?${search}`, { refetchInterval: REFRESH_MS });
 }

@@ -2,7 +2,7 @@ import { Button, TextInput } from '@mantine/core';
 import type { Alert } from '@tocsin/api/live-events';
 import { isUntilResolved } from '@tocsin/api/silences';
 import type { PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
-import { createMatcher, matchersText, matcherText, matchesLabels } from '@tocsin/labels/matchers/matcher';
+import { createMatcher, formatMatchers, formatMatcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { useMemo, useState } from 'react';
 import { formatAddress } from '../browser/address';
 import { userName, useSettings } from '../browser/local-storage.client';
@@ -62,12 +62,12 @@ export function SilenceDialog({ request, onClose }: { request: SilenceProposal; 
       <div className={classes.matchers} role="group" aria-label="Matchers">
         {matchers.map((matcher) => (
           <button
-            key={matcherText(matcher)}
+            key={formatMatcher(matcher)}
             type="button"
             aria-pressed={selected.includes(matcher)}
             onClick={() => toggle(matcher)}
           >
-            {matcherText(matcher)}
+            {formatMatcher(matcher)}
           </button>
         ))}
       </div>
@@ -154,7 +154,7 @@ function showCreated(id: string, text: string): void {
 
 function formParams(matchers: readonly PlainMatcher[], comment: string, author: string) {
   return [
-    ['filter', matchers.length === 0 ? '' : matchersText(matchers)],
+    ['filter', matchers.length === 0 ? '' : formatMatchers(matchers)],
     ['comment', comment],
     ['author', author],
   ] as const;

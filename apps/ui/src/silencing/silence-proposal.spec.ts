@@ -1,4 +1,4 @@
-import { matcherText } from '@tocsin/labels/matchers/matcher';
+import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { describe, expect, it } from 'vitest';
 import { parseTerms } from '../filter/term';
 import {
@@ -12,7 +12,7 @@ import {
 /** Selected matchers, then the others. */
 const textOf = ({ matchers, selected }: SilenceProposal): string =>
   [selected, matchers.filter((matcher) => !selected.includes(matcher))]
-    .map((some) => some.map(matcherText).join(' '))
+    .map((some) => some.map(formatMatcher).join(' '))
     .join(' | ');
 
 describe('proposalForAlert', () => {

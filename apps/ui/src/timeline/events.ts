@@ -1,4 +1,4 @@
-import { happenedAtMs, type TimelinePage } from '@tocsin/api/timeline';
+import { getEventTimeMs, type TimelinePage } from '@tocsin/api/timeline';
 
 /** New events that a page collects before its oldest ones are dropped. */
 const MAX_NEW = 100;
@@ -17,7 +17,7 @@ export function withNewer(known: TimelinePage, newer: TimelinePage, limit: numbe
 
 /** The events with the times at which they happened, newest first. */
 export function inOrder(events: TimelinePage['events']): TimelinePage['events'] {
-  const dated = events.map((event) => ({ ...event, at: new Date(happenedAtMs(event)).toISOString() }));
+  const dated = events.map((event) => ({ ...event, at: new Date(getEventTimeMs(event)).toISOString() }));
   return dated.sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
 }
 

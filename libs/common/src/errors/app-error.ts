@@ -12,4 +12,4 @@ export class AppError extends Error {
 }
 
 /** The error for a request whose matchers are invalid or too expensive. The client gets the message with status 400. */
-export class RefusedQuery extends Error {}
+export class InvalidQueryError extends Error {}

@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { didYouMean, fileReason, similarName } from './input-errors';
+import { didYouMean, describeFileError, findSimilarName } from './input-errors';
 
-describe('fileReason', () => {
+describe('describeFileError', () => {
   it.each([
     ['/nowhere/file', 'no such file'],
     [tmpdir(), 'it is a folder'],
@@ -15,14 +15,14 @@ describe('fileReason', () => {
       readFileSync(path);
       expect.unreachable();
     } catch (error) {
-      expect(fileReason(error)).toMatch(reason);
+      expect(describeFileError(error)).toMatch(reason);
     }
   });
 });
 
 const NAMES = ['receiver', 'status', 'commonLabels', 'annotations', 'upper', 'eq', 'startsAt'];
 
-describe('similarName', () => {
+describe('findSimilarName', () => {
   it.each([
     ['annotation', 'annotations'],
     ['stauts', 'status'],
@@ -33,7 +33,7 @@ describe('similarName', () => {
     ['foo', null],
     ['x', null],
     ['', null],
-  ])('finds for %j: %j', (written, name) => expect(similarName(written, NAMES)).toBe(name));
+  ])('finds for %j: %j', (written, name) => expect(findSimilarName(written, NAMES)).toBe(name));
 });
 
 describe('didYouMean', () => {

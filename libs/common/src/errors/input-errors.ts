@@ -1,6 +1,6 @@
 import { quote } from '@tocsin/go/text/quote';
 import type { z } from 'zod';
-import { reasonOf } from '../log/log';
+import { describeError } from '../log/log';
 
 /** An error in a JSON or YAML value. */
 export interface InputError {
@@ -10,16 +10,16 @@ export interface InputError {
 }
 
 /** Converts a zod error into one `InputError` per problem, with Tocsin's wording for wrong types and unknown fields. */
-export function inputErrors(error: z.ZodError): InputError[] {
+export function toInputErrors(error: z.ZodError): InputError[] {
   return error.issues.flatMap((issue): InputError[] => {
     const path = issue.path.map((step) => (typeof step === 'symbol' ? String(step) : step));
-    if (issue.code !== 'unrecognized_keys') return [{ path, message: typeMessage(issue.message) }];
+    if (issue.code !== 'unrecognized_keys') return [{ path, message: rewordTypeError(issue.message) }];
     return issue.keys.map((key) => ({ path: [...path, key], message: 'unknown field' }));
   });
 }
 
 /** Replaces zod's message for a value of the wrong type. */
-function typeMessage(message: string): string {
+function rewordTypeError(message: string): string {
   const [, expected, received] = /^Invalid input: expected (\w+), received (\w+)$/.exec(message) ?? [];
   if (expected === undefined || received === undefined) return message;
   return `expected ${TYPES[expected] ?? expected}, got ${TYPES[received] ?? received}`;
@@ -35,25 +35,25 @@ const TYPES: Readonly<Record<string, string>> = {
 };
 
 /** Formats an error with its path, such as `alerts[0].labels: expected an object, got a list`. */
-export function inputErrorText({ path, message }: InputError): string {
-  return path.length === 0 ? message : `${pathText(path)}: ${message}`;
+export function formatInputError({ path, message }: InputError): string {
+  return path.length === 0 ? message : `${formatInputPath(path)}: ${message}`;
 }
 
 /** Formats one error per line, up to the limit of `joinErrorLines`. */
-export function inputErrorLines(errors: readonly InputError[]): string {
-  return firstLines(errors.map(inputErrorText));
+export function formatInputErrors(errors: readonly InputError[]): string {
+  return joinErrorLines(errors.map(formatInputError));
 }
 
 const MAX_LINES = 100;
 
 /** Joins the first 100 errors with newlines, and adds a line that counts the rest. */
-export function firstLines(errors: readonly string[]): string {
+export function joinErrorLines(errors: readonly string[]): string {
   const more = errors.length - MAX_LINES;
   return more > 0 ? [...errors.slice(0, MAX_LINES), `and ${more} more errors`].join('\n') : errors.join('\n');
 }
 
 /** Formats a path such as `alerts[0].labels`. */
-export function pathText(path: InputError['path']): string {
+export function formatInputPath(path: InputError['path']): string {
   return path.reduce<string>((text, step) => {
     if (typeof step === 'number') return `${text}[${step}]`;
     return text === '' ? step : `${text}.${step}`;
@@ -68,23 +68,23 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 /** Returns why a file could not be read, such as `no such file`. Common reasons leave out the path. */
-export function fileReason(error: unknown): string {
+export function describeFileError(error: unknown): string {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
-  return REASONS[code] ?? reasonOf(error);
+  return REASONS[code] ?? describeError(error);
 }
 
 /** Returns a suffix for an error message, such as `, did you mean "receiver"?`. Empty if no known name is similar. */
 export function didYouMean(written: string, known: Iterable<string>): string {
-  const name = similarName(written, known);
+  const name = findSimilarName(written, known);
   return name === null ? '' : `, did you mean ${quote(name)}?`;
 }
 
 /** Returns the name that the user probably meant, or null if none is close. Ignores case, `_`, `-`, and spaces. */
-export function similarName(written: string, names: Iterable<string>): string | null {
-  const wanted = plain(written);
+export function findSimilarName(written: string, names: Iterable<string>): string | null {
+  const wanted = normalizeName(written);
   let best: { readonly name: string; readonly distance: number } | null = null;
   for (const name of names) {
-    const distance = distanceOf(wanted, plain(name));
+    const distance = getEditDistance(wanted, normalizeName(name));
     if (distance < (best?.distance ?? Infinity)) best = { name, distance };
   }
   return best !== null && best.distance <= Math.max(1, Math.floor(wanted.length / 4)) ? best.name : null;
@@ -93,7 +93,7 @@ export function similarName(written: string, names: Iterable<string>): string | 
 /** Longer names are truncated, because comparing them takes quadratic time. */
 const MAX_LENGTH = 50;
 
-function plain(name: string): string {
+function normalizeName(name: string): string {
   return name
     .toLowerCase()
     .replace(/[_\s-]/g, '')
@@ -104,7 +104,7 @@ function plain(name: string): string {
  * Returns the number of insertions, deletions, substitutions, and swaps that turn `a` into `b`. The distance is at most
  * 1 if one name contains the other.
  */
-function distanceOf(a: string, b: string): number {
+function getEditDistance(a: string, b: string): number {
   if (a.length > 3 && b.length > 3 && (a.includes(b) || b.includes(a)))
     return Math.min(1, Math.abs(a.length - b.length));
   let beforePrevious: number[] = [];

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { redisProblem, whyUnreachable } from './redis-unreachable';
+import { describeRedisProblem, describeConnectionError } from './redis-unreachable';
 
-describe('whyUnreachable', () => {
+describe('describeConnectionError', () => {
   it.each([
     ['connect ECONNREFUSED 127.0.0.1:6379', 'connect ECONNREFUSED 127.0.0.1:6379'],
     ["Socket timeout. Expecting data, but didn't receive any in 5000ms.", 'no response'],
@@ -15,18 +15,18 @@ describe('whyUnreachable', () => {
       'a sentinel is unavailable: no response',
     ],
   ])('%s', (message, reason) => {
-    expect(whyUnreachable(new Error(message))).toBe(reason);
+    expect(describeConnectionError(new Error(message))).toBe(reason);
   });
 
   it.each([
     ['NOAUTH Authentication required.', 'NOAUTH Authentication required.'],
     ['timeout', 'no response'],
   ])('of a cluster whose nodes fail with "%s"', (message, reason) => {
-    expect(whyUnreachable(new Error('Failed to refresh slots cache.', { cause: new Error(message) }))).toBe(reason);
+    expect(describeConnectionError(new Error('Failed to refresh slots cache.', { cause: new Error(message) }))).toBe(reason);
   });
 });
 
-describe('redisProblem', () => {
+describe('describeRedisProblem', () => {
   const [unavailable, refusing, forbidding] = [
     'Redis is unavailable',
     'Redis does not accept writes',
@@ -53,6 +53,6 @@ describe('redisProblem', () => {
     ['WRONGTYPE Operation against a key holding the wrong kind of value', null],
     ['UNKNOWNEPOCH this Redis is not the one that was known, or it lost data', null],
   ])('%s', (message, problem) => {
-    expect(redisProblem(new Error(message))).toBe(problem);
+    expect(describeRedisProblem(new Error(message))).toBe(problem);
   });
 });

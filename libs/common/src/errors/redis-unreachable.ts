@@ -1,4 +1,4 @@
-import { reasonOf } from '../log/log';
+import { describeError } from '../log/log';
 
 /** The messages that ioredis uses when there is no connection or no response. */
 const UNREACHABLE = [
@@ -15,28 +15,28 @@ const UNREACHABLE = [
  * space, or replicas, while it is loading or busy, or because a cluster has moved the slot. Older Redis versions embed
  * the code in a longer message if the error occurs in a Lua script.
  */
-const REFUSING =
+const TEMPORARY_ERRORS =
   /(^|: -)(READONLY|OOM|MISCONF|NOREPLICAS|MASTERDOWN|CLUSTERDOWN|LOADING|BUSY|MOVED|ASK|TRYAGAIN|CROSSSLOT) /;
 
 /** The messages for a command that an ACL denies, directly or in a Lua script, or that the server or a proxy lacks. */
-const FORBIDDING =
+const FORBIDDEN_ERRORS =
   /^NOPERM |^ERR The user executing the script can't |ACL failure in script|(unknown|unsupported) (redis )?command|command (is )?not (allowed|available|supported|permitted)/i;
 
 /** Returns whether Redis rejected a command for a temporary reason, such as `READONLY`, `OOM`, or `LOADING`. */
-export function isRedisRefusing(error: unknown): boolean {
-  return error instanceof Error && REFUSING.test(error.message);
+export function isRedisRejecting(error: unknown): boolean {
+  return error instanceof Error && TEMPORARY_ERRORS.test(error.message);
 }
 
 /** Returns whether a command failed because an ACL denies it or the server doesn't support it. */
-export function isRedisForbidding(error: unknown): boolean {
-  return error instanceof Error && !isRedisRefusing(error) && FORBIDDING.test(error.message);
+export function isRedisCommandDenied(error: unknown): boolean {
+  return error instanceof Error && !isRedisRejecting(error) && FORBIDDEN_ERRORS.test(error.message);
 }
 
 /** Returns a short explanation of why Redis cannot be used, or null if the error has another cause. */
-export function redisProblem(error: unknown): string | null {
+export function describeRedisProblem(error: unknown): string | null {
   if (isRedisUnreachable(error)) return 'Redis is unavailable';
-  if (isRedisRefusing(error)) return 'Redis does not accept writes';
-  return isRedisForbidding(error) ? 'Redis does not allow a command that is needed' : null;
+  if (isRedisRejecting(error)) return 'Redis does not accept writes';
+  return isRedisCommandDenied(error) ? 'Redis does not allow a command that is needed' : null;
 }
 
 /** Returns whether a command failed because there was no connection to Redis or no response. */
@@ -54,11 +54,11 @@ const NODES_TRIED = 'Failed to refresh slots cache.';
 const NO_RESPONSE = /^(Socket timeout|Command timed out|timeout$)/;
 
 /** Returns why connecting to Redis failed, or null if the ioredis error gives no reason. */
-export function whyUnreachable(error: unknown): string | null {
-  if (error instanceof Error && error.message === NODES_TRIED && error.cause) return whyUnreachable(error.cause);
-  const reason = reasonOf(error);
+export function describeConnectionError(error: unknown): string | null {
+  if (error instanceof Error && error.message === NODES_TRIED && error.cause) return describeConnectionError(error.cause);
+  const reason = describeError(error);
   if (NO_RESPONSE.test(reason)) return 'no response';
   const tried = SENTINELS_TRIED.exec(reason);
   if (tried === null) return reason;
-  return tried[1] === undefined ? null : `a sentinel is unavailable: ${whyUnreachable(tried[1])}`;
+  return tried[1] === undefined ? null : `a sentinel is unavailable: ${describeConnectionError(tried[1])}`;
 }

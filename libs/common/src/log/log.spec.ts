@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { nullLog, onReasonChange, reasonOf } from './log';
+import { nullLog, createFailureLog, describeError } from './log';
 import { createLogger, type LoggerOptions } from './logger';
 
 function lines(options: Partial<LoggerOptions>, use: (log: ReturnType<typeof createLogger>) => void): string[] {
@@ -66,7 +66,7 @@ describe('createLogger', () => {
   });
 });
 
-describe('reasonOf', () => {
+describe('describeError', () => {
   it.each([
     [new Error('a'), 'a'],
     [new Error('a', { cause: new Error('b', { cause: 'c' }) }), 'a: b: c'],
@@ -74,13 +74,13 @@ describe('reasonOf', () => {
     [new AggregateError([new Error('connect ECONNREFUSED ::1:1'), new Error('b')]), 'connect ECONNREFUSED ::1:1'],
     ['text', 'text'],
     [undefined, 'undefined'],
-  ])('reasonOf(%s)', (error, text) => expect(reasonOf(error)).toBe(text));
+  ])('describeError(%s)', (error, text) => expect(describeError(error)).toBe(text));
 });
 
-describe('onReasonChange', () => {
+describe('createFailureLog', () => {
   it('logs a failure when its reason changes, and its end', () => {
     const [error, info] = [vi.fn(), vi.fn()];
-    const failure = onReasonChange({ ...nullLog, error, info });
+    const failure = createFailureLog({ ...nullLog, error, info });
     failure.recovered('Works');
     for (const reason of ['offline', 'offline', 'full', 'full', 'offline'])
       failure.failed('Broken', new Error(reason), { n: 1 });

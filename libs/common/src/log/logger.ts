@@ -1,6 +1,6 @@
 import { pino } from 'pino';
 import { inspect } from 'node:util';
-import { type Log, type LogLevel, logTo, withReasons } from './log';
+import { type Log, type LogLevel, createLog, stringifyErrors } from './log';
 
 export interface LoggerOptions {
   readonly level: LogLevel;
@@ -25,27 +25,27 @@ export function createLogger({
       timestamp: () => `,"time":"${new Date().toISOString()}"`,
       formatters: { level: (label) => ({ level: label.toUpperCase() }) },
     },
-    { write: format === 'json' ? write : (line) => write(logfmtLine(line)) },
+    { write: format === 'json' ? write : (line) => write(toLogfmtLine(line)) },
   );
-  return logTo((at, message, fields) => {
-    if (logger.isLevelEnabled(at)) logger[at]({ source: callerOf(sourceOf), ...withReasons(fields) }, message);
+  return createLog((at, message, fields) => {
+    if (logger.isLevelEnabled(at)) logger[at]({ source: findCaller(sourceOf), ...stringifyErrors(fields) }, message);
   });
 }
 
 type SourceOf = NonNullable<LoggerOptions['sourceOf']>;
 
 /** Returns the `FILE:LINE` of the log statement, which is three stack frames above this function. */
-function callerOf(sourceOf: SourceOf): string {
+function findCaller(sourceOf: SourceOf): string {
   const traced = { stack: '' };
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 3;
-  Error.captureStackTrace(traced, callerOf);
+  Error.captureStackTrace(traced, findCaller);
   Error.stackTraceLimit = stackTraceLimit;
   const [, file = 'unknown', line = '0'] = /(?<![^/\\\s(])([^/\\\s(]+):(\d+):\d+\)?$/.exec(traced.stack) ?? [];
   return sourceOf(file, line) ?? `${file}:${line}`;
 }
 
-function logfmtLine(json: string): string {
+function toLogfmtLine(json: string): string {
   const { time, level, source, msg, ...fields } = JSON.parse(json) as Record<string, unknown>;
   const pairs = Object.entries({ time, level, source, msg, ...fields }).map(
     ([key, value]) => `${key}=${logfmtValue(value)}`,

@@ -18,7 +18,7 @@ export const BUILD_INFO_LABELS = ['version', 'revision', 'branch', 'goversion', 
 const goNames: Readonly<Record<string, string>> = { x64: 'amd64', ia32: '386', win32: 'windows' };
 
 /** Returns the label values for `*_build_info`. `goversion` holds the Node.js version. */
-export function buildInfoLabels(build: BuildInfo): Record<(typeof BUILD_INFO_LABELS)[number], string> {
+export function toBuildInfoLabels(build: BuildInfo): Record<(typeof BUILD_INFO_LABELS)[number], string> {
   const { version, revision, branch, runtime, platform, arch } = build;
   return {
     version,

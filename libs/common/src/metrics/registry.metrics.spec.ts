@@ -1,11 +1,11 @@
 import { Gauge } from 'prom-client';
 import { describe, expect, it } from 'vitest';
-import { documentedAs, documentedMetrics } from '../testing/metrics-doc';
+import { toMetricDocRow, documentedMetrics } from '../testing/metrics-doc';
 import { joinMetrics, MetricsRegistry, scrapeMetrics } from './registry.metrics';
 
 describe('scrapeMetrics', () => {
   it('are all documented, and no others', () => {
-    expect(documentedMetrics('Every application')).toEqual(Object.values(scrapeMetrics).map(documentedAs));
+    expect(documentedMetrics('Every application')).toEqual(Object.values(scrapeMetrics).map(toMetricDocRow));
   });
 
   it('count previous scrapes, as in Go', async () => {

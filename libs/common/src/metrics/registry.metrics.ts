@@ -12,9 +12,9 @@ export class MetricsRegistry extends Registry {
   private readonly others: { metrics(): Promise<string> }[] = [];
   private readonly scrapes: ReturnType<typeof registerMetrics<typeof scrapeMetrics>> | null = null;
 
-  constructor(ofProcess = true) {
+  constructor(includeProcessMetrics = true) {
     super();
-    if (!ofProcess) return;
+    if (!includeProcessMetrics) return;
     collectDefaultMetrics({ register: this, eventLoopMonitoringPrecision: LAG_INTERVAL_MS });
     for (const value of ['min', 'max', 'mean', 'p50', 'p90', 'p99']) {
       subtractInterval(this.getSingleMetric(`nodejs_eventloop_lag_${value}_seconds`) as Gauge);

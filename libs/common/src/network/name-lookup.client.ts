@@ -15,7 +15,7 @@ interface Lookup {
  */
 const MAX_LOOKUPS = 12;
 /** A name whose last lookup timed out is looked up only while fewer than this many lookups are running. */
-const MAX_FOR_UNANSWERED = 4;
+const MAX_LOOKUPS_AFTER_TIMEOUT = 4;
 
 /**
  * Wraps a DNS lookup function to limit concurrency and share lookups of the same name. A lookup that gets no response
@@ -24,12 +24,12 @@ const MAX_FOR_UNANSWERED = 4;
 export function limitLookups(lookup: LookupFunction): LookupFunction {
   const open = new Map<string, Lookup>();
   const waiting = new Set<Lookup>();
-  const unanswered = new Set<string>();
+  const timedOutHosts = new Set<string>();
   let running = 0;
   const startNext = (): void => {
     for (const next of waiting) {
       if (running >= MAX_LOOKUPS) return;
-      if (running >= MAX_FOR_UNANSWERED && unanswered.has(next.host)) continue;
+      if (running >= MAX_LOOKUPS_AFTER_TIMEOUT && timedOutHosts.has(next.host)) continue;
       waiting.delete(next);
       running++;
       next.start();
@@ -41,12 +41,12 @@ export function limitLookups(lookup: LookupFunction): LookupFunction {
     if (same !== undefined) return void same.callbacks.push(callback);
     const callbacks = [callback];
     const start = (): void =>
-      lookup(host, options, (error, ...answer) => {
+      lookup(host, options, (error, ...result) => {
         open.delete(key);
         running--;
-        if (error?.code === 'EAI_AGAIN') unanswered.add(host);
-        else unanswered.delete(host);
-        for (const answered of callbacks) answered(error, ...answer);
+        if (error?.code === 'EAI_AGAIN') timedOutHosts.add(host);
+        else timedOutHosts.delete(host);
+        for (const notify of callbacks) notify(error, ...result);
         startNext();
       });
     const added = { host, start, callbacks };

@@ -16,7 +16,7 @@ export class WireMessage {
       if (count > MAX_FIELDS) throw new WireError(`a message has more than ${MAX_FIELDS} fields`);
       const tag = reader.varint();
       const field = Math.floor(tag / 8);
-      getOrAdd(fields, field, () => []).push(valueAt(reader, tag));
+      getOrAdd(fields, field, () => []).push(readValue(reader, tag));
     }
     return new WireMessage(fields);
   }
@@ -58,7 +58,7 @@ export class WireMessage {
   }
 
   messages(field: number): WireMessage[] {
-    return (this.fields.get(field) ?? []).map((value) => WireMessage.parse(bytesOf(value, field)));
+    return (this.fields.get(field) ?? []).map((value) => WireMessage.parse(expectBytes(value, field)));
   }
 
   /** Returns a repeated integer field, whether it is packed or not. */
@@ -68,7 +68,7 @@ export class WireMessage {
 
   /** Returns a repeated double field, whether it is packed or not. */
   doubles(field: number): number[] {
-    const bytes = Buffer.concat((this.fields.get(field) ?? []).map((value) => bytesOf(value, field)));
+    const bytes = Buffer.concat((this.fields.get(field) ?? []).map((value) => expectBytes(value, field)));
     if (bytes.length % 8 !== 0) throw new WireError(`field ${field} is not a list of doubles`);
     return Array.from({ length: bytes.length / 8 }, (_, at) => bytes.readDoubleLE(8 * at));
   }
@@ -79,7 +79,7 @@ export class WireMessage {
 
   private bytes(field: number): Uint8Array | undefined {
     const value = this.fields.get(field)?.at(-1);
-    return value === undefined ? undefined : bytesOf(value, field);
+    return value === undefined ? undefined : expectBytes(value, field);
   }
 }
 
@@ -88,7 +88,7 @@ export function splitMessages(file: Uint8Array): { messages: Uint8Array[]; isCut
   const messages: Uint8Array[] = [];
   const reader = new WireCursor(file);
   try {
-    while (reader.at < file.length) messages.push(blockAt(reader));
+    while (reader.at < file.length) messages.push(readBlock(reader));
   } catch (error) {
     if (error instanceof WireError) return { messages, isCut: true };
     throw error;
@@ -101,7 +101,7 @@ type WireValue = bigint | Uint8Array;
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-function bytesOf(value: WireValue, field: number): Uint8Array {
+function expectBytes(value: WireValue, field: number): Uint8Array {
   if (typeof value !== 'bigint') return value;
   throw new WireError(`field ${field} is a number`);
 }
@@ -113,15 +113,15 @@ function unpack(bytes: Uint8Array): bigint[] {
   return values;
 }
 
-function valueAt(reader: WireCursor, tag: number): WireValue {
+function readValue(reader: WireCursor, tag: number): WireValue {
   if (tag % 8 === WIRE_TYPE.varint) return reader.uint64();
-  if (tag % 8 === WIRE_TYPE.bytes) return blockAt(reader);
+  if (tag % 8 === WIRE_TYPE.bytes) return readBlock(reader);
   const start = reader.at;
   reader.skip(tag, reader.bytes.length);
   return reader.bytes.subarray(start, reader.at);
 }
 
-function blockAt(reader: WireCursor): Uint8Array {
+function readBlock(reader: WireCursor): Uint8Array {
   const end = reader.block(reader.bytes.length);
   return reader.bytes.subarray(reader.at, (reader.at = end));
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { compress, uncompress, uncompressedLength } from './snappy';
+import { compress, uncompress, readUncompressedLength } from './snappy';
 
 /** Texts in which much is repeated, near and far. */
 const texts = fc
@@ -12,7 +12,7 @@ describe('snappy', () => {
     fc.assert(
       fc.property(texts, (text) => {
         const block = compress(text);
-        expect(uncompressedLength(block)).toBe(text.length);
+        expect(readUncompressedLength(block)).toBe(text.length);
         expect(Buffer.from(uncompress(block)!).equals(text)).toBe(true);
       }),
     );
@@ -24,7 +24,7 @@ describe('snappy', () => {
     ['nothing', []],
     ['a length without end', [255, 255]],
     ['a length of more than 32 bits', [255, 255, 255, 255, 127]],
-  ])('finds no length in %s', (_, block) => expect(uncompressedLength(Uint8Array.from(block))).toBeNull());
+  ])('finds no length in %s', (_, block) => expect(readUncompressedLength(Uint8Array.from(block))).toBeNull());
 
   it('refuses a block that is shorter than it says', () => {
     expect(uncompress(Uint8Array.of(100, 0, 1))).toBeNull();

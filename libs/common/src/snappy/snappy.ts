@@ -27,7 +27,7 @@ export function uncompress(block: Uint8Array): Uint8Array | null {
 }
 
 /** Returns the uncompressed size that a block declares, or null if it doesn't start with a varint of up to 32 bits. */
-export function uncompressedLength(block: Uint8Array): number | null {
+export function readUncompressedLength(block: Uint8Array): number | null {
   let length = 0;
   for (const [at, byte] of block.subarray(0, 5).entries()) {
     length += (byte & 127) * 128 ** at;

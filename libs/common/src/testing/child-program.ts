@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { afterAll, afterEach, beforeAll } from 'vitest';
-import { workerFile } from '../worker/worker-file';
+import { getWorkerUrl } from '../worker/worker-file';
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
 
@@ -76,7 +76,7 @@ export function useProgram(source: string): (args: readonly string[], shell?: st
       loader: { '.lua': 'text' },
       alias: Object.fromEntries(LIBRARIES.map((name) => [`@tocsin/${name}`, join(root, 'libs', name, 'src')])),
     });
-    if (source.includes('DiskStore')) copyFileSync(workerFile('disk-writer'), join(folder, 'disk-writer.cjs'));
+    if (source.includes('DiskStore')) copyFileSync(getWorkerUrl('disk-writer'), join(folder, 'disk-writer.cjs'));
   });
 
   afterEach(async () => {

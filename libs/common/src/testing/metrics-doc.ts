@@ -10,7 +10,7 @@ export function documentedMetrics(section: string): string[] {
 }
 
 /** The row of a metric in `docs/reference/metrics.md`. */
-export function documentedAs({ name, type, labels, help, quantiles = [] }: MetricDefinition): string {
+export function toMetricDocRow({ name, type, labels, help, quantiles = [] }: MetricDefinition): string {
   const names = labels.map((label) => `\`${label}\``);
   if (quantiles.length > 0) names.unshift(`\`quantile\` (${quantiles.join(', ')})`);
   return `| \`${name}\` | ${type} | ${names.join(', ') || '–'} | ${help} |`;

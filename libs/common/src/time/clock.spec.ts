@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeClock } from '../testing/fake-clock';
-import { MachineClock, sleep, untilNextSecond } from './clock';
+import { MachineClock, sleep, getMsUntilNextSecond } from './clock';
 
 describe('MachineClock', () => {
   let wallMs = 0;
@@ -143,13 +143,13 @@ describe('timers of MachineClock', () => {
   });
 });
 
-describe('untilNextSecond', () => {
+describe('getMsUntilNextSecond', () => {
   it.each([
     [5_000, 1_000],
     [5_001, 999],
     [5_999, 1],
   ])('of %i ms is %i ms', (nowMs, delayMs) => {
-    expect(untilNextSecond(nowMs)).toBe(delayMs);
+    expect(getMsUntilNextSecond(nowMs)).toBe(delayMs);
   });
 });
 

@@ -1,6 +1,6 @@
 import { quote } from '@tocsin/go/text/quote';
 
-export type PrometheusDurationRead = { ok: true; ms: number } | { ok: false; error: string };
+export type ParsedPrometheusDuration = { ok: true; ms: number } | { ok: false; error: string };
 
 const SECOND_MS = 1_000;
 const MINUTE_MS = 60 * SECOND_MS;
@@ -28,7 +28,7 @@ const MAX_MS = 9_223_372_036_854;
  * Parses a Prometheus duration such as `1h30m` into ms. Never throws; errors have Prometheus's text. Source:
  * Prometheus's `model.ParseDuration`.
  */
-export function parsePrometheusDuration(text: string): PrometheusDurationRead {
+export function parsePrometheusDuration(text: string): ParsedPrometheusDuration {
   if (text === '') return { ok: false, error: 'empty duration string' };
   if (text === '0') return { ok: true, ms: 0 };
   const invalid = { ok: false, error: `not a valid duration string: ${quote(text)}` } as const;
@@ -54,7 +54,7 @@ function isUint64(digits: string): boolean {
 }
 
 /** Parses a Prometheus duration that may be negative. Source: Prometheus's `model.ParseDurationAllowNegative`. */
-export function parseSignedPrometheusDuration(text: string): PrometheusDurationRead {
+export function parseSignedPrometheusDuration(text: string): ParsedPrometheusDuration {
   if (!text.startsWith('-')) return parsePrometheusDuration(text);
   const read = parsePrometheusDuration(text.slice(1));
   return read.ok ? { ok: true, ms: 0 - read.ms } : read;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { runAtOnce, runInSlices, type Sliced, sortedInSlices } from './slices';
+import { runToCompletion, runInSlices, type Sliced, sortInSlices } from './slices';
 
 /** Each step takes this long, ms. */
 function* work(steps: readonly number[], pass: (ms: number) => void = () => {}): Sliced<string> {
@@ -10,8 +10,8 @@ function* work(steps: readonly number[], pass: (ms: number) => void = () => {}):
   return 'done';
 }
 
-describe('runAtOnce', () => {
-  it('returns the result', () => expect(runAtOnce(work([1, 1]))).toBe('done'));
+describe('runToCompletion', () => {
+  it('returns the result', () => expect(runToCompletion(work([1, 1]))).toBe('done'));
 });
 
 describe('runInSlices', () => {
@@ -58,17 +58,17 @@ interface Item {
 
 const byKey = (a: Item, b: Item): number => a.key - b.key;
 
-describe('sortedInSlices', () => {
+describe('sortInSlices', () => {
   it.each([0, 1, 2, 511, 512, 513, 1_024, 5_000])('sorts %i items, and keeps the order of equal ones', (length) => {
     const items = Array.from({ length }, (_, at) => ({ key: (at * 7_919) % 97, at }));
-    expect(runAtOnce(sortedInSlices(items, byKey))).toEqual([...items].sort(byKey));
+    expect(runToCompletion(sortInSlices(items, byKey))).toEqual([...items].sort(byKey));
   });
 
   it('compares at most some thousand items without a pause', () => {
     const items = Array.from({ length: 20_000 }, (_, at) => ({ key: (at * 7_919) % 10_007, at }));
     let compared = 0;
     let most = 0;
-    const sorting = sortedInSlices(items, (a, b) => {
+    const sorting = sortInSlices(items, (a, b) => {
       compared++;
       return byKey(a, b);
     });

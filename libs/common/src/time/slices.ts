@@ -5,7 +5,7 @@
 export type Sliced<T> = Generator<void, T, void>;
 
 /** Runs the work synchronously. Use it where blocking the event loop is harmless, such as in tests and CLI commands. */
-export function runAtOnce<T>(work: Sliced<T>): T {
+export function runToCompletion<T>(work: Sliced<T>): T {
   let step = work.next();
   while (step.done !== true) step = work.next();
   return step.value;
@@ -47,7 +47,7 @@ export async function runInSlices<T>(work: Sliced<T>, pacing: Partial<Pacing> = 
  * A budget of steps for work that cannot yield, such as regex matching. It limits the work to about 10% of the time and
  * to 15 ms in one burst, assuming 25 ns per step.
  */
-export class StepReserve {
+export class StepBudget {
   steps = 0;
   private refilledMs = -Infinity;
 
@@ -65,7 +65,7 @@ const PART = 512;
 const STEPS = 256;
 
 /** Returns a sorted copy of a long list, using a stable merge sort that yields regularly. */
-export function* sortedInSlices<T>(items: readonly T[], compare: (a: T, b: T) => number): Sliced<T[]> {
+export function* sortInSlices<T>(items: readonly T[], compare: (a: T, b: T) => number): Sliced<T[]> {
   let parts: T[][] = [];
   for (let start = 0; start < items.length; start += PART) {
     if (start > 0) yield;

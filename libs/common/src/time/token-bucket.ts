@@ -22,12 +22,12 @@ export function refill(bucket: TokenBucket | null, { perSecond, burst }: RateLim
 }
 
 /** Returns how many requests the bucket allows right now. */
-export function wholeTokens({ tokens }: TokenBucket): number {
+export function countWholeTokens({ tokens }: TokenBucket): number {
   return Math.max(0, Math.floor(tokens + EPSILON));
 }
 
 /** Returns when the bucket will next have a whole token, in epoch ms. */
-export function nextTokenMs({ tokens, atMs }: TokenBucket, { perSecond }: RateLimit): number {
+export function getNextTokenMs({ tokens, atMs }: TokenBucket, { perSecond }: RateLimit): number {
   return atMs + Math.max(0, Math.ceil(((1 - EPSILON - tokens) / perSecond) * 1_000));
 }
 
@@ -38,6 +38,6 @@ export function takeToken(
   nowMs: number,
 ): { allowed: boolean; next: TokenBucket } {
   const next = refill(bucket, limit, nowMs);
-  if (wholeTokens(next) === 0) return { allowed: false, next };
+  if (countWholeTokens(next) === 0) return { allowed: false, next };
   return { allowed: true, next: { ...next, tokens: next.tokens - 1 } };
 }

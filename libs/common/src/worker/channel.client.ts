@@ -1,5 +1,5 @@
 import type { MessagePort, Worker } from 'node:worker_threads';
-import { reasonOf } from '../log/log';
+import { describeError } from '../log/log';
 
 /**
  * The methods that a thread serves, by name. Inputs and results are plain data. `signal` aborts if the caller cancels.
@@ -33,7 +33,7 @@ const NEVER_CANCELED = new AbortController();
 
 /** One end of the connection between two threads. Each can call the methods of the other, many at the same time. */
 export class Channel {
-  private readonly asked = new Map<number, PromiseWithResolvers<CallResult<unknown>>>();
+  private readonly pending = new Map<number, PromiseWithResolvers<CallResult<unknown>>>();
   private readonly cancelable = new Map<number, AbortController>();
   private lastCall = 0;
   /** Messages are batched per event loop turn, because waking the other thread costs more than most messages. */
@@ -52,7 +52,7 @@ export class Channel {
    */
   call(method: string, input?: unknown, signal?: AbortSignal): Promise<CallResult<unknown>> {
     const [call, result] = [++this.lastCall, Promise.withResolvers<CallResult<unknown>>()];
-    this.asked.set(call, result);
+    this.pending.set(call, result);
     this.post({ kind: 'call', call, method, value: input, isCancelable: signal !== undefined });
     if (signal === undefined) return result.promise;
     const cancel = (): void => this.post({ kind: 'cancel', call });
@@ -63,8 +63,8 @@ export class Channel {
 
   /** Resolves all pending calls as `unavailable`. Call it when the other thread has exited. */
   end(reason: string): void {
-    for (const { resolve } of this.asked.values()) resolve({ kind: 'unavailable', reason });
-    this.asked.clear();
+    for (const { resolve } of this.pending.values()) resolve({ kind: 'unavailable', reason });
+    this.pending.clear();
   }
 
   /** Sends the batched messages immediately. */
@@ -80,25 +80,25 @@ export class Channel {
 
   private send(messages: readonly Message[]): void {
     try {
-      this.port.postMessage(messages, messages.flatMap(buffersOf));
+      this.port.postMessage(messages, messages.flatMap(listTransferables));
     } catch (error) {
       // A message cannot be cloned. Send the messages one by one, so that only its call fails.
       if (messages.length > 1) return messages.forEach((message) => this.send([message]));
       const { kind, call } = messages[0]!;
-      this[kind === 'call' ? 'receive' : 'post']({ kind: 'failed', call, reason: reasonOf(error) });
+      this[kind === 'call' ? 'receive' : 'post']({ kind: 'failed', call, reason: describeError(error) });
     }
   }
 
   private receive(message: Message): void {
-    if (message.kind === 'call') return void this.answer(message);
+    if (message.kind === 'call') return void this.serve(message);
     if (message.kind === 'cancel') return this.cancelable.get(message.call)?.abort();
-    const result = this.asked.get(message.call);
-    this.asked.delete(message.call);
+    const result = this.pending.get(message.call);
+    this.pending.delete(message.call);
     if (message.kind === 'done') result?.resolve({ kind: 'done', value: message.value });
     else result?.reject(new Error(message.reason));
   }
 
-  private async answer({ call, method, value, isCancelable }: Extract<Message, { kind: 'call' }>): Promise<void> {
+  private async serve({ call, method, value, isCancelable }: Extract<Message, { kind: 'call' }>): Promise<void> {
     const canceling = isCancelable ? new AbortController() : NEVER_CANCELED;
     if (isCancelable) this.cancelable.set(call, canceling);
     try {
@@ -106,7 +106,7 @@ export class Channel {
       if (run === undefined) throw new Error(`unknown method ${method}`);
       this.post({ kind: 'done', call, value: await run(value as never, canceling.signal) });
     } catch (error) {
-      this.post({ kind: 'failed', call, reason: reasonOf(error) });
+      this.post({ kind: 'failed', call, reason: describeError(error) });
     } finally {
       this.cancelable.delete(call);
     }
@@ -117,7 +117,7 @@ export class Channel {
  * Returns the buffers to transfer instead of copying: those in the properties of an input or result. Small buffers
  * share pooled memory with others, so they are copied.
  */
-function buffersOf(message: Message): ArrayBuffer[] {
+function listTransferables(message: Message): ArrayBuffer[] {
   if (!('value' in message) || typeof message.value !== 'object' || message.value === null) return [];
   return Object.values(message.value).flatMap((value) => {
     const isOwner = value instanceof Uint8Array && value.byteLength === value.buffer.byteLength && value.length > 0;

@@ -1,5 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { type Log, type LogFields, logTo, withReasons } from '../log/log';
+import { type Log, type LogFields, createLog, stringifyErrors } from '../log/log';
 import { type CallMain, Channel, type Methods, type Tasks } from './channel.client';
 
 /**
@@ -11,15 +11,15 @@ export async function serveMethods<Data>(
 ): Promise<void> {
   if (parentPort === null) throw new Error('not in a worker thread');
   const channel = new Channel(parentPort);
-  const log = logTo((level, message, fields) => {
+  const log = createLog((level, message, fields) => {
     // The JSON round trip makes the fields cloneable and redacts secrets.
-    void channel.call('log', { level, message, fields: JSON.parse(JSON.stringify(withReasons(fields))) as LogFields });
+    void channel.call('log', { level, message, fields: JSON.parse(JSON.stringify(stringifyErrors(fields))) as LogFields });
     // The thread may be about to end.
     channel.flush();
   });
   const callMain: CallMain = async (name, ...args) => {
-    const answer = await channel.call('ask', { name, args });
-    return answer.kind === 'done' ? answer.value : undefined;
+    const result = await channel.call('ask', { name, args });
+    return result.kind === 'done' ? result.value : undefined;
   };
   channel.methods = await start(workerData as Data, log, callMain);
   await channel.call('started');

@@ -1,4 +1,4 @@
-import { type Log, reasonOf } from '../log/log';
+import { type Log, describeError } from '../log/log';
 import { type Clock, resultWithin, type Timer } from '../time/clock';
 import type { CallResult, Calls, Methods } from './channel.client';
 import { Thread } from './worker-thread.client';
@@ -44,7 +44,7 @@ export class ServiceThread<Served extends Methods> {
     const { name, data, calls, log, clock } = this.options;
     const startedAtMs = clock.nowMs();
     const thread = (this.thread = new Thread(name, { workerData: data() }, log, () => this.absence));
-    thread.answer = (asked, args) => calls?.[asked]?.(...args);
+    thread.handleCall = (asked, args) => calls?.[asked]?.(...args);
     const ended = thread.ended.then((error) => error ?? new Error(`the ${name} thread ended`));
     this.isServing = await thread.started;
     if (!this.isServing) throw await ended;
@@ -82,7 +82,7 @@ export class ServiceThread<Served extends Methods> {
     this.pauseMs = ranMs >= STABLE_MS ? 0 : Math.min(Math.max(this.pauseMs * 2, MIN_PAUSE_MS), MAX_PAUSE_MS);
     log.error('Thread ended unexpectedly, starting it again', {
       thread: name,
-      err: reasonOf(error),
+      err: describeError(error),
       waitMs: this.pauseMs,
     });
     this.restart = clock.setTimer(this.pauseMs, () => {

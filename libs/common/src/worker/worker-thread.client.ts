@@ -2,7 +2,7 @@ import { ConcurrencyLimit } from '../time/concurrency-limit';
 import { Worker, type WorkerOptions } from 'node:worker_threads';
 import { type Log, type LogFields, type LogLevel, nullLog } from '../log/log';
 import { type Calls, Channel, type Tasks } from './channel.client';
-import { workerFile } from './worker-file';
+import { getWorkerUrl } from './worker-file';
 
 /** The result of `WorkerThread.run`. */
 export type TaskResult<Value> =
@@ -68,7 +68,7 @@ export class WorkerThread<Served extends Tasks> {
         isOverdue = asked === 0;
         if (isOverdue) void thread.worker.terminate();
       }, deadlineMs);
-      thread.answer = async (name, args) => {
+      thread.handleCall = async (name, args) => {
         asked++;
         try {
           return await calls[name]?.(...args);
@@ -101,7 +101,7 @@ export class Thread {
   readonly ended: Promise<NodeJS.ErrnoException | null>;
   hasEnded = false;
   /** Handles the worker's calls to the main thread. */
-  answer: (name: string, args: never[]) => unknown = () => undefined;
+  handleCall: (name: string, args: never[]) => unknown = () => undefined;
 
   /** `log` receives the worker's log lines. `whyUnavailable` supplies the reason for calls that are pending on exit. */
   constructor(name: string, options: WorkerOptions, log: Log = nullLog, whyUnavailable = () => '') {
@@ -110,7 +110,7 @@ export class Thread {
     this.worker = startWorker(name, options);
     this.channel = new Channel(this.worker, {
       started: () => started.resolve(true),
-      ask: (asked: { name: string; args: never[] }) => this.answer(asked.name, asked.args),
+      ask: (asked: { name: string; args: never[] }) => this.handleCall(asked.name, asked.args),
       log: ({ level, message, fields }: { level: LogLevel; message: string; fields: LogFields }) =>
         log[level](message, { source: name, ...fields }),
     });
@@ -129,5 +129,5 @@ export class Thread {
 
 /** Starts the worker with this name; see `getWorkerUrl`. */
 export function startWorker(name: string, options: WorkerOptions = {}): Worker {
-  return new Worker(workerFile(name), { name, execArgv: [], ...options });
+  return new Worker(getWorkerUrl(name), { name, execArgv: [], ...options });
 }

@@ -15,6 +15,6 @@ export function schemaValidator(schema: JsonSchema): (text: string) => readonly 
 }
 
 /** Whether an error is about keys or types, which is all that a schema checks. */
-export function isOfShape(message: string): boolean {
+export function isSchemaError(message: string): boolean {
   return isUnknownField(message) || / got a (?:map|list)\b/.test(message);
 }

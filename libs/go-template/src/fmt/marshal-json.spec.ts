@@ -14,7 +14,7 @@ import {
   UINT8,
 } from '../basic-types';
 import { Budget, LimitExceeded } from '../budget';
-import { EntryMap, Failure, GoList, GoStruct, RecordMap, Scalar, type Value } from '../value';
+import { EntryMap, FunctionFailure, GoList, GoStruct, RecordMap, Scalar, type Value } from '../value';
 import { marshalJson } from './marshal-json';
 
 const plenty = { maxSteps: 10_000, maxDepth: 10, maxLength: 10_000 };
@@ -25,7 +25,7 @@ function marshal(value: Value): string {
 }
 
 const BYTES = listType(UINT8);
-const bytesOf = (text: string) =>
+const getBytes = (text: string) =>
   new GoList(
     BYTES,
     [...Buffer.from(text)].map((byte) => new Scalar(UINT8, BigInt(byte))),
@@ -35,12 +35,12 @@ const POINT = structType<{ x: bigint }>('*main.Point', {
   X: { type: INT, get: ({ x }) => x },
   Name: { type: STRING, get: () => 'p<' },
 });
-const CLOCK = structType('main.Clock', {}, { MarshalJSON: method(signature([], BYTES), () => bytesOf('"now"')) });
-const LEVEL = scalarType('main.Level', 'int', { MarshalText: method(signature([], BYTES), () => bytesOf('"high"')) });
+const CLOCK = structType('main.Clock', {}, { MarshalJSON: method(signature([], BYTES), () => getBytes('"now"')) });
+const LEVEL = scalarType('main.Level', 'int', { MarshalText: method(signature([], BYTES), () => getBytes('"high"')) });
 const BROKEN = structType(
   'main.Broken',
   {},
-  { MarshalJSON: method(signature([], BYTES), () => new Failure('out of order')) },
+  { MarshalJSON: method(signature([], BYTES), () => new FunctionFailure('out of order')) },
 );
 
 describe('marshalJson', () => {
@@ -63,7 +63,7 @@ describe('marshalJson', () => {
     ['an infinity within', new RecordMap(ANY_MAP, { a: -Infinity }), 'json: unsupported value: -Inf'],
     ['a list', new GoList(ANYS, [null, 'a', new GoList(STRINGS, [])]), '[null,"a",[]]'],
     ['a nil list', new GoList(STRINGS, [], true), 'null'],
-    ['bytes', bytesOf('hi?>~'), '"aGk/Pn4="'],
+    ['bytes', getBytes('hi?>~'), '"aGk/Pn4="'],
     [
       'a map, by the bytes of its keys',
       new RecordMap(ANY_MAP, { é: 1n, z: 2n, 'a<': 3n }),

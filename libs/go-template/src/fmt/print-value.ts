@@ -1,21 +1,21 @@
 // Prints one value for one verb, like Go's package fmt.
 import { getOrAdd } from '@tocsin/common/collections';
 import { fromBytes } from '@tocsin/go/text/strings';
-import { STRING, typeOf, UINT8 } from '../basic-types';
+import { STRING, getGoType, UINT8 } from '../basic-types';
 import { type Budget, LimitExceeded } from '../budget';
 import {
-  bytesOf,
-  Failure,
+  getBytes,
+  FunctionFailure,
   GoList,
   GoMap,
   GoStruct,
   type GoType,
   type Method,
-  receiverOf,
+  getReceiver,
   Scalar,
   sortedKeys,
   type StructType,
-  textOf,
+  getString,
   type TypedValue,
   type Value,
 } from '../value';
@@ -57,7 +57,7 @@ class Printer {
     const { verb, spec } = this;
     if (typeof value === 'string') return this.text(value);
     if (value === null) return verb === 'T' || verb === 'v' ? pad('<nil>', spec) : `%!${verb}(<nil>)`;
-    if (verb === 'T') return formatText(typeOf(value).name, spec);
+    if (verb === 'T') return formatText(getGoType(value).name, spec);
     if (verb === 'p') return this.pointer(value);
     if (isByteSlice(value)) return verb === 'v' && spec.sharpV ? this.byteSource(value) : this.value(value, 0);
     return this.byMethod(value) ?? this.value(value, 0);
@@ -110,7 +110,7 @@ class Printer {
     const { verb, spec } = this;
     switch (verb) {
       case 'v':
-        if (spec.sharpV && typeOf(whole) === UINT8) return formatInteger(value, 16, { ...spec, sharp: true }, 'x');
+        if (spec.sharpV && getGoType(whole) === UINT8) return formatInteger(value, 16, { ...spec, sharp: true }, 'x');
         return formatInteger(value, 10, spec);
       case 'd':
         return formatInteger(value, 10, spec);
@@ -166,7 +166,7 @@ class Printer {
 
   private list(list: GoList, depth: number): string {
     const { verb, spec } = this;
-    if (list.type.elem.kind === 'uint8' && /^[sqxX]$/.test(verb)) return this.text(fromBytes(bytesOf(list)), list);
+    if (list.type.elem.kind === 'uint8' && /^[sqxX]$/.test(verb)) return this.text(fromBytes(getBytes(list)), list);
     if (spec.sharpV && list.isNil) return `${list.type.name}(nil)`;
     const items = list.items.map((item) => this.nested(item, list.type.elem, depth + 1));
     return spec.sharpV ? `${list.type.name}{${this.joined(items)}}` : `[${this.joined(items)}]`;
@@ -204,7 +204,7 @@ class Printer {
 
   private pointer(value: Exclude<Value, null>): string {
     const { verb, spec } = this;
-    const type = typeOf(value);
+    const type = getGoType(value);
     const isReference = type.kind === 'map' || type.kind === 'slice' || (type.kind === 'struct' && type.isPointer);
     if (!isReference) return this.bad(value);
     if (verb === 'p') return formatInteger(ADDRESS, 16, { ...spec, sharp: !spec.sharp }, 'x');
@@ -217,7 +217,7 @@ class Printer {
     if (value === null) return `%!${this.verb}(<nil>)`;
     const inner = new Printer('v', this.spec, this.budget);
     inner.isErroring = true;
-    return `%!${this.verb}(${typeOf(value).name}=${inner.arg(value)})`;
+    return `%!${this.verb}(${getGoType(value).name}=${inner.arg(value)})`;
   }
 
   /** The result of the value's method `String`; null if there is none or the verb does not use it. */
@@ -231,15 +231,15 @@ class Printer {
     }
     if (!/^[vsxXq]$/.test(verb)) return null;
     const text = this.called(value, 'String');
-    if (text instanceof Failure) return `%!${verb}(PANIC=String method: ${text.message})`;
+    if (text instanceof FunctionFailure) return `%!${verb}(PANIC=String method: ${text.message})`;
     return text === null ? null : this.text(text);
   }
 
-  private called(value: TypedValue, name: string): string | Failure | null {
+  private called(value: TypedValue, name: string): string | FunctionFailure | null {
     const method: Method | undefined = value.type.methods.get(name);
     if (method === undefined || method.params.length > 0 || method.result !== STRING) return null;
-    const result = method.call(receiverOf(value), [], this.budget);
-    return result instanceof Failure ? result : textOf(result);
+    const result = method.call(getReceiver(value), [], this.budget);
+    return result instanceof FunctionFailure ? result : getString(result);
   }
 }
 

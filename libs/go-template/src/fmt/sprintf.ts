@@ -1,5 +1,5 @@
 import { joinBytes } from '@tocsin/go/text/strings';
-import { typeOf } from '../basic-types';
+import { getGoType } from '../basic-types';
 import type { Budget } from '../budget';
 import { Scalar, type Value } from '../value';
 import { PLAIN, type Spec } from './format-verbs';
@@ -163,7 +163,7 @@ class Formatting {
   private extra(): string {
     const rest = this.args.slice(this.arg).map((arg) => {
       if (arg === null) return '<nil>';
-      return `${typeOf(arg).name}=${printArg(arg, 'v', PLAIN, this.budget)}`;
+      return `${getGoType(arg).name}=${printArg(arg, 'v', PLAIN, this.budget)}`;
     });
     return `%!(EXTRA ${rest.join(', ')})`;
   }

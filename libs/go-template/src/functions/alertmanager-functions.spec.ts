@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { instantOfMs } from '@tocsin/go/time/instant';
+import { instantFromMs } from '@tocsin/go/time/instant';
 import { LOCAL } from '@tocsin/go/time/zone';
-import { Failure } from '../value';
-import { alertmanagerFunctions } from './alertmanager-functions';
+import { FunctionFailure } from '../value';
+import { createAlertmanagerFunctions } from './alertmanager-functions';
 import { render } from './testing/function-cases';
 
-const functions = alertmanagerFunctions({
-  now: () => instantOfMs(1_435_065_600_000, LOCAL),
-  routeLabel: (name) => (name === 'loop' ? new Failure('route label cycle detected: loop -> loop') : ''),
+const functions = createAlertmanagerFunctions({
+  now: () => instantFromMs(1_435_065_600_000, LOCAL),
+  routeLabel: (name) => (name === 'loop' ? new FunctionFailure('route label cycle detected: loop -> loop') : ''),
 });
 
 // Expected texts: printed by Alertmanager 0.35.
-describe('alertmanagerFunctions', () => {
+describe('createAlertmanagerFunctions', () => {
   it.each([
     [
       '{{ toUpper "aé ß" }}|{{ toLower "AÉ Σ" }}|{{ title "aa bB CC don\'t" }}|{{ trimSpace "\\t a b\\u00a0\\n" }}',

@@ -3,7 +3,7 @@ import {
   absDuration,
   formatDuration,
   HOUR,
-  inUnits,
+  convertDuration,
   MICROSECOND,
   MILLISECOND,
   MINUTE,
@@ -24,7 +24,7 @@ export function durationValue(ns: bigint): Scalar {
 }
 
 /** The ns of a duration or another integer; 0 for other values. */
-export function nsOf(value: Value | undefined): bigint {
+export function getNanoseconds(value: Value | undefined): bigint {
   const plain = value instanceof Scalar ? value.value : value;
   return typeof plain === 'bigint' ? plain : 0n;
 }
@@ -32,7 +32,7 @@ export function nsOf(value: Value | undefined): bigint {
 function add(name: string, of: Parameters<typeof method<Scalar>>[0], call: (ns: bigint, arg: bigint) => Value): void {
   methods.set(
     name,
-    method(of, (self: Scalar, [arg]) => call(nsOf(self), nsOf(arg))),
+    method(of, (self: Scalar, [arg]) => call(getNanoseconds(self), getNanoseconds(arg))),
   );
 }
 
@@ -42,9 +42,9 @@ const toWhole = signature([], INT64);
 const byMultiple = signature([DURATION], DURATION);
 
 add('String', toText, formatDuration);
-add('Hours', toFloat, (ns) => inUnits(ns, HOUR));
-add('Minutes', toFloat, (ns) => inUnits(ns, MINUTE));
-add('Seconds', toFloat, (ns) => inUnits(ns, SECOND));
+add('Hours', toFloat, (ns) => convertDuration(ns, HOUR));
+add('Minutes', toFloat, (ns) => convertDuration(ns, MINUTE));
+add('Seconds', toFloat, (ns) => convertDuration(ns, SECOND));
 add('Milliseconds', toWhole, (ns) => new Scalar(INT64, ns / MILLISECOND));
 add('Microseconds', toWhole, (ns) => new Scalar(INT64, ns / MICROSECOND));
 add('Nanoseconds', toWhole, (ns) => new Scalar(INT64, ns));

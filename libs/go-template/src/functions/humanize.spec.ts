@@ -5,7 +5,7 @@ import {
   humanizeDuration,
   humanizePercentage,
   humanizeTimestamp,
-  instantOfSeconds,
+  instantFromSeconds,
 } from './humanize';
 
 // Expected texts: printed by Prometheus.
@@ -72,6 +72,6 @@ describe('humanizeTimestamp', () => {
   it('rejects times outside the range of int64 ns', () => {
     const error = '1e+10 cannot be represented as a nanoseconds timestamp since it overflows int64';
     expect(humanizeTimestamp(1e10)).toEqual({ ok: false, error });
-    expect(instantOfSeconds(NaN)).toEqual({ ok: false, error: 'value is NaN or Inf' });
+    expect(instantFromSeconds(NaN)).toEqual({ ok: false, error: 'value is NaN or Inf' });
   });
 });

@@ -1,7 +1,7 @@
-import { type Instant, instantOfMs } from '@tocsin/go/time/instant';
+import { type Instant, instantFromMs } from '@tocsin/go/time/instant';
 import { floatToInt64 } from '@tocsin/go/time/duration';
 import { formatFloat } from '@tocsin/go/number/format-float';
-import { timeString } from '@tocsin/go/time/format-time';
+import { formatTimeString } from '@tocsin/go/time/format-time';
 
 /** Formats a number with four significant digits and a decimal prefix: `1.235M`, `120m`. Source: Prometheus' template `humanize`. */
 export function humanize(value: number): string {
@@ -44,14 +44,14 @@ export type HumanizeResult = { ok: true; text: string } | { ok: false; error: st
 /** Formats seconds since 1970 as `2015-06-23 13:19:44.128 +0000 UTC`. Source: prometheus/common `HumanizeTimestamp`. */
 export function humanizeTimestamp(seconds: number): HumanizeResult {
   if (!Number.isFinite(seconds)) return { ok: true, text: fourDigits(seconds) };
-  const read = instantOfSeconds(seconds);
-  return read.ok ? { ok: true, text: timeString(read.instant) } : read;
+  const read = instantFromSeconds(seconds);
+  return read.ok ? { ok: true, text: formatTimeString(read.instant) } : read;
 }
 
 export type InstantResult = { ok: true; instant: Instant } | { ok: false; error: string };
 
 /** Converts seconds since 1970 to an instant, rounded towards 1970 to whole ms. Source: prometheus/common `FloatToTime`. */
-export function instantOfSeconds(seconds: number): InstantResult {
+export function instantFromSeconds(seconds: number): InstantResult {
   if (!Number.isFinite(seconds)) return { ok: false, error: 'value is NaN or Inf' };
   const ns = seconds * 1e9;
   if (Math.abs(ns) > 2 ** 63) {
@@ -61,7 +61,7 @@ export function instantOfSeconds(seconds: number): InstantResult {
       error: `${value} cannot be represented as a nanoseconds timestamp since it overflows int64`,
     };
   }
-  return { ok: true, instant: instantOfMs(Number(floatToInt64(ns) / 1_000_000n)) };
+  return { ok: true, instant: instantFromMs(Number(floatToInt64(ns) / 1_000_000n)) };
 }
 
 const largePrefixes = ['k', 'M', 'G', 'T', 'P', 'E', 'Z', 'Y'];

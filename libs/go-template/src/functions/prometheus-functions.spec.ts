@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { Failure } from '../value';
-import { prometheusFunctions, type Sample, stripDomain, stripPort } from './prometheus-functions';
+import { FunctionFailure } from '../value';
+import { createPrometheusFunctions, type Sample, stripDomain, stripPort } from './prometheus-functions';
 import { render } from './testing/function-cases';
 
 const samples: readonly Sample[] = [
@@ -9,9 +9,9 @@ const samples: readonly Sample[] = [
   { labels: { __name__: 'up', instance: 'a', job: 'w' }, value: 2.5 },
 ];
 
-const functions = prometheusFunctions({
+const functions = createPrometheusFunctions({
   query: (expression) => {
-    if (expression === 'fail') return new Failure('query failed');
+    if (expression === 'fail') return new FunctionFailure('query failed');
     return expression === 'none' ? [] : samples;
   },
   nowSeconds: 1_353_755_652,
@@ -20,7 +20,7 @@ const functions = prometheusFunctions({
 });
 
 // Expected texts: printed by Prometheus 3.16.
-describe('prometheusFunctions', () => {
+describe('createPrometheusFunctions', () => {
   it.each([
     ['{{ range query "up" }}{{ .Labels.instance }}={{ .Value }} {{ end }}', 'b=1 a=0 a=2.5 '],
     [

@@ -5,10 +5,10 @@ import { compareBytes } from '@tocsin/go/text/strings';
 import { floatToInt64 } from '@tocsin/go/time/duration';
 import { ANY, ANY_MAP, FLOAT64, goFunc, listType, signature, STRING, STRING_MAP, structType } from '../basic-types';
 import type { Budget } from '../budget';
-import { EntryMap, Failure, GoList, GoStruct, itemsOf, RecordMap, textOf, type Value } from '../value';
+import { EntryMap, FunctionFailure, GoList, GoStruct, getItems, RecordMap, getString, type Value } from '../value';
 import { COMMON_FUNCTIONS, convertToFloat, type Functions, numberFunction, textFunction } from './common-functions';
 import { DURATION, durationValue } from './duration-type';
-import { humanize, humanize1024, humanizePercentage, humanizeTimestamp, instantOfSeconds } from './humanize';
+import { humanize, humanize1024, humanizePercentage, humanizeTimestamp, instantFromSeconds } from './humanize';
 import { TIME, timeValue } from './time-type';
 
 /** One sample of a query result. */
@@ -22,7 +22,7 @@ export interface Sample {
 /** Values that Prometheus' functions need from the caller. They are read at every call. */
 export interface PrometheusInputs {
   /** Runs an instant query at the evaluation time. */
-  query(expression: string): readonly Sample[] | Failure;
+  query(expression: string): readonly Sample[] | FunctionFailure;
   /** The evaluation time, in seconds since 1970. */
   readonly nowSeconds: number;
   readonly externalUrl: string;
@@ -37,13 +37,13 @@ const SAMPLE = structType<Sample>('*template.sample', {
 const QUERY_RESULT = listType(SAMPLE, 'template.queryResult');
 
 /** Creates the functions of Prometheus's rule templates. Source: Prometheus's `template.NewTemplateExpander`. */
-export function prometheusFunctions(inputs: PrometheusInputs): Functions {
+export function createPrometheusFunctions(inputs: PrometheusInputs): Functions {
   return {
     ...COMMON_FUNCTIONS,
     ...STATIC_FUNCTIONS,
     query: goFunc(signature([STRING], QUERY_RESULT), ([expression], budget) => {
-      const samples = inputs.query(textOf(expression));
-      return samples instanceof Failure ? samples : resultOf(samples, budget);
+      const samples = inputs.query(getString(expression));
+      return samples instanceof FunctionFailure ? samples : toQueryResult(samples, budget);
     }),
     now: goFunc(signature([], FLOAT64), () => inputs.nowSeconds),
     externalURL: goFunc(signature([], STRING), () => inputs.externalUrl),
@@ -54,12 +54,12 @@ export function prometheusFunctions(inputs: PrometheusInputs): Functions {
 const STATIC_FUNCTIONS: Functions = {
   first: goFunc(
     signature([QUERY_RESULT], SAMPLE),
-    ([list]) => itemsOf(list)[0] ?? new Failure('first() called on vector with no elements'),
+    ([list]) => getItems(list)[0] ?? new FunctionFailure('first() called on vector with no elements'),
   ),
-  label: goFunc(signature([STRING, SAMPLE], STRING), ([name, sample]) => labelOf(sample, textOf(name))),
-  strvalue: goFunc(signature([SAMPLE], STRING), ([sample]) => labelOf(sample, '__value__')),
+  label: goFunc(signature([STRING, SAMPLE], STRING), ([name, sample]) => getLabel(sample, getString(name))),
+  strvalue: goFunc(signature([SAMPLE], STRING), ([sample]) => getLabel(sample, '__value__')),
   value: goFunc(signature([SAMPLE], ANY), ([sample]) => {
-    const found = sampleOf(sample);
+    const found = getSample(sample);
     return found === null ? nilPointer() : found.value;
   }),
   sortByLabel: goFunc(signature([STRING, QUERY_RESULT], QUERY_RESULT), sortArgs),
@@ -78,26 +78,26 @@ const STATIC_FUNCTIONS: Functions = {
   humanizePercentage: numberFunction(humanizePercentage),
   humanizeTimestamp: numberFunction((seconds) => {
     const result = humanizeTimestamp(seconds);
-    return result.ok ? result.text : new Failure(result.error);
+    return result.ok ? result.text : new FunctionFailure(result.error);
   }),
   // Go returns pointers here. They print like the values they point to.
   toTime: goFunc(signature([ANY], TIME), ([value = null]) => {
     const seconds = convertToFloat(value);
-    if (seconds instanceof Failure) return seconds;
-    const result = instantOfSeconds(seconds);
-    return result.ok ? timeValue(result.instant) : new Failure(result.error);
+    if (seconds instanceof FunctionFailure) return seconds;
+    const result = instantFromSeconds(seconds);
+    return result.ok ? timeValue(result.instant) : new FunctionFailure(result.error);
   }),
   toDuration: goFunc(signature([ANY], DURATION), ([value = null]) => {
     const seconds = convertToFloat(value);
-    return seconds instanceof Failure ? seconds : durationValue(floatToInt64(seconds * 1e9));
+    return seconds instanceof FunctionFailure ? seconds : durationValue(floatToInt64(seconds * 1e9));
   }),
   parseDuration: goFunc(signature([STRING], FLOAT64), ([text]) => {
-    const read = parseSignedPrometheusDuration(textOf(text));
-    return read.ok ? read.ms / 1e3 : new Failure(read.error);
+    const read = parseSignedPrometheusDuration(getString(text));
+    return read.ok ? read.ms / 1e3 : new FunctionFailure(read.error);
   }),
 };
 
-function resultOf(samples: readonly Sample[], budget: Budget): GoList {
+function toQueryResult(samples: readonly Sample[], budget: Budget): GoList {
   budget.spend(samples.length);
   return new GoList(
     QUERY_RESULT,
@@ -105,16 +105,16 @@ function resultOf(samples: readonly Sample[], budget: Budget): GoList {
   );
 }
 
-function sampleOf(value: Value | undefined): Sample | null {
+function getSample(value: Value | undefined): Sample | null {
   return value instanceof GoStruct && value.type === SAMPLE ? (value.self as Sample) : null;
 }
 
-function nilPointer(): Failure {
-  return new Failure('runtime error: invalid memory address or nil pointer dereference');
+function nilPointer(): FunctionFailure {
+  return new FunctionFailure('runtime error: invalid memory address or nil pointer dereference');
 }
 
-function labelOf(value: Value | undefined, name: string): string | Failure {
-  const sample = sampleOf(value);
+function getLabel(value: Value | undefined, name: string): string | FunctionFailure {
+  const sample = getSample(value);
   return sample === null ? nilPointer() : sampleLabel(sample, name);
 }
 
@@ -123,9 +123,9 @@ function sampleLabel(sample: Sample | null, name: string): string {
 }
 
 function sortArgs([name, list]: readonly Value[], budget: Budget): GoList {
-  const items = itemsOf(list);
+  const items = getItems(list);
   budget.spend(items.length);
-  const keyed = items.map((item) => ({ item, key: sampleLabel(sampleOf(item), textOf(name)) }));
+  const keyed = items.map((item) => ({ item, key: sampleLabel(getSample(item), getString(name)) }));
   keyed.sort((left, right) => compareBytes(left.key, right.key));
   return new GoList(
     QUERY_RESULT,

@@ -2,35 +2,35 @@ import type { GoType } from '../value';
 import { BOOL, INT, INT64, listType, method, scalarType, signature, STRING, structType, UINT8 } from '../basic-types';
 import { toBytes } from '@tocsin/go/text/strings';
 import { monthNames, weekdayNames } from '@tocsin/go/time/civil';
-import { formatTime, RFC3339_NANO, timeGoString, timeString } from '@tocsin/go/time/format-time';
+import { formatTime, RFC3339_NANO, formatTimeGoString, formatTimeString } from '@tocsin/go/time/format-time';
 import {
   addDate,
   addDuration,
   compareInstants,
-  epochNsOf,
-  inZone,
+  toEpochNs,
+  withZone,
   type Instant,
   isZeroTime,
   roundInstant,
-  subtract,
+  subtractInstants,
   truncateInstant,
-  wallTimeOf,
+  toWallTime,
   type WallTime,
   ZERO_TIME,
 } from '@tocsin/go/time/instant';
 import { LOCAL, UTC, type Zone } from '@tocsin/go/time/zone';
 import {
-  Failure,
+  FunctionFailure,
   GoList,
   GoStruct,
   type Method,
-  numberOf,
+  getNumber,
   Scalar,
   type StructType,
-  textOf,
+  getString,
   type Value,
 } from '../value';
-import { DURATION, durationValue, nsOf } from './duration-type';
+import { DURATION, durationValue, getNanoseconds } from './duration-type';
 
 const methods = new Map<string, Method<Instant>>();
 
@@ -55,7 +55,7 @@ export function timeValue(instant: Instant): GoStruct<Instant> {
 }
 
 /** The instant of a `time.Time`; Go's zero time for other values. */
-export function instantOf(value: Value | undefined): Instant {
+export function getInstant(value: Value | undefined): Instant {
   return value instanceof GoStruct && value.type.methods === methods ? (value.self as Instant) : ZERO_TIME;
 }
 
@@ -79,11 +79,11 @@ function addText(name: string, textOfTime: (instant: Instant) => string): void {
 }
 
 function addWallNumber(name: string, of: (wall: WallTime) => number): void {
-  add(name, [], INT, (instant) => BigInt(of(wallTimeOf(instant))));
+  add(name, [], INT, (instant) => BigInt(of(toWallTime(instant))));
 }
 
 function addEpoch(name: string, unitNs: bigint): void {
-  add(name, [], INT64, (instant) => new Scalar(INT64, BigInt.asIntN(64, floorDivided(epochNsOf(instant), unitNs))));
+  add(name, [], INT64, (instant) => new Scalar(INT64, BigInt.asIntN(64, floorDivided(toEpochNs(instant), unitNs))));
 }
 
 export function floorDivided(value: bigint, by: bigint): bigint {
@@ -92,38 +92,38 @@ export function floorDivided(value: bigint, by: bigint): bigint {
 }
 
 function addComparison(name: string, holds: (order: -1 | 0 | 1) => boolean): void {
-  add(name, [TIME], BOOL, (instant, [other]) => holds(compareInstants(instant, instantOf(other))));
+  add(name, [TIME], BOOL, (instant, [other]) => holds(compareInstants(instant, getInstant(other))));
 }
 
 function addRounding(name: string, round: (instant: Instant, multipleNs: bigint) => Instant): void {
-  add(name, [DURATION], TIME, (instant, [multiple]) => timeValue(round(instant, nsOf(multiple))));
+  add(name, [DURATION], TIME, (instant, [multiple]) => timeValue(round(instant, getNanoseconds(multiple))));
 }
 
 function addInZone(name: string, zone: Zone): void {
-  add(name, [], TIME, (instant) => timeValue(inZone(instant, zone)));
+  add(name, [], TIME, (instant) => timeValue(withZone(instant, zone)));
 }
 
 /** Adds a method that exists but cannot be called from templates. */
 function addUncallable(name: string, why: string): void {
-  add(name, [], INT, () => new Failure(why));
+  add(name, [], INT, () => new FunctionFailure(why));
 }
 
-addText('String', timeString);
-addText('GoString', timeGoString);
+addText('String', formatTimeString);
+addText('GoString', formatTimeGoString);
 add('Format', [STRING], STRING, (instant, [layout], budget) => {
-  const text = formatTime(instant, textOf(layout));
+  const text = formatTime(instant, getString(layout));
   budget.allowLength(text.length);
   return text;
 });
 addWallNumber('Year', ({ year }) => year);
-add('Month', [], MONTH, (instant) => new Scalar(MONTH, BigInt(wallTimeOf(instant).month)));
+add('Month', [], MONTH, (instant) => new Scalar(MONTH, BigInt(toWallTime(instant).month)));
 addWallNumber('Day', ({ day }) => day);
 addWallNumber('Hour', ({ hour }) => hour);
 addWallNumber('Minute', ({ minute }) => minute);
 addWallNumber('Second', ({ second }) => second);
 addWallNumber('Nanosecond', ({ nanosecond }) => nanosecond);
 addWallNumber('YearDay', ({ yearDay }) => yearDay);
-add('Weekday', [], WEEKDAY, (instant) => new Scalar(WEEKDAY, BigInt(wallTimeOf(instant).weekday)));
+add('Weekday', [], WEEKDAY, (instant) => new Scalar(WEEKDAY, BigInt(toWallTime(instant).weekday)));
 addEpoch('Unix', 1_000_000_000n);
 addEpoch('UnixMilli', 1_000_000n);
 addEpoch('UnixMicro', 1_000n);
@@ -131,23 +131,23 @@ addEpoch('UnixNano', 1n);
 addComparison('After', (order) => order === 1);
 addComparison('Before', (order) => order === -1);
 addComparison('Equal', (order) => order === 0);
-add('Compare', [TIME], INT, (instant, [other]) => BigInt(compareInstants(instant, instantOf(other))));
+add('Compare', [TIME], INT, (instant, [other]) => BigInt(compareInstants(instant, getInstant(other))));
 add('IsZero', [], BOOL, isZeroTime);
-add('Add', [DURATION], TIME, (instant, [ns]) => timeValue(addDuration(instant, nsOf(ns))));
-add('Sub', [TIME], DURATION, (instant, [other]) => durationValue(subtract(instant, instantOf(other))));
+add('Add', [DURATION], TIME, (instant, [ns]) => timeValue(addDuration(instant, getNanoseconds(ns))));
+add('Sub', [TIME], DURATION, (instant, [other]) => durationValue(subtractInstants(instant, getInstant(other))));
 add('AddDate', [INT, INT, INT], TIME, (instant, [years, months, days]) =>
-  timeValue(addDate(instant, numberOf(years), numberOf(months), numberOf(days))),
+  timeValue(addDate(instant, getNumber(years), getNumber(months), getNumber(days))),
 );
 addRounding('Round', roundInstant);
 addRounding('Truncate', truncateInstant);
 addInZone('UTC', UTC);
 addInZone('Local', LOCAL);
 add('Location', [], LOCATION, ({ zone }) => new GoStruct(LOCATION, zone));
-add('In', [LOCATION], TIME, (instant, [location]) => timeValue(inZone(instant, zoneOf(location))));
+add('In', [LOCATION], TIME, (instant, [location]) => timeValue(withZone(instant, getZone(location))));
 for (const name of ['MarshalJSON', 'MarshalText']) {
   add(name, [], BYTES, (instant) => {
     const text = formatTime(instant, RFC3339_NANO);
-    if (!/^\d{4}-/.test(text)) return new Failure(`Time.${name}: year outside of range [0,9999]`);
+    if (!/^\d{4}-/.test(text)) return new FunctionFailure(`Time.${name}: year outside of range [0,9999]`);
     return new GoList(BYTES, byteValues(name === 'MarshalJSON' ? `"${text}"` : text));
   });
 }
@@ -167,6 +167,6 @@ function byteValues(text: string): Scalar[] {
   return Array.from(toBytes(text), (byte) => BYTE_VALUES[byte] as Scalar);
 }
 
-function zoneOf(value: Value | undefined): Zone {
+function getZone(value: Value | undefined): Zone {
   return value instanceof GoStruct && value.type.methods === LOCATION.methods ? (value.self as Zone) : UTC;
 }

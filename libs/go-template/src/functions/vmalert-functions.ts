@@ -1,11 +1,11 @@
 import { ANY, goFunc, signature, STRING } from '../basic-types';
 import { MILLISECOND } from '@tocsin/go/time/duration';
 import { formatTime } from '@tocsin/go/time/format-time';
-import { instantOfSeconds } from './humanize';
+import { instantFromSeconds } from './humanize';
 import { parseSignedPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { pathEscape, queryEscape } from '@tocsin/go/net/url';
-import { Failure, textOf } from '../value';
-import { allowed, type Functions, textFunction, convertToFloat } from './common-functions';
+import { FunctionFailure, getString } from '../value';
+import { chargeLength, type Functions, textFunction, convertToFloat } from './common-functions';
 import { DURATION, durationValue } from './duration-type';
 
 /** The functions that vmalert has in addition to Prometheus'. Source: vmalert documentation, "Template functions". */
@@ -17,14 +17,14 @@ export const VMALERT_FUNCTIONS: Functions = {
   jsonEscape: textFunction((text) => `"${escapeJson(text)}"`),
   crlfEscape: textFunction((text) => text.replaceAll('\n', '\\n').replaceAll('\r', '\\r')),
   parseDurationTime: goFunc(signature([STRING], DURATION), ([value]) => {
-    const read = parseSignedPrometheusDuration(textOf(value));
-    return read.ok ? durationValue(BigInt(read.ms) * MILLISECOND) : new Failure(read.error);
+    const read = parseSignedPrometheusDuration(getString(value));
+    return read.ok ? durationValue(BigInt(read.ms) * MILLISECOND) : new FunctionFailure(read.error);
   }),
   formatTime: goFunc(signature([STRING, ANY], STRING), ([layout, value = null], budget) => {
     const seconds = convertToFloat(value);
-    if (seconds instanceof Failure) return seconds;
-    const result = instantOfSeconds(seconds);
-    return result.ok ? allowed(formatTime(result.instant, textOf(layout)), budget) : new Failure(result.error);
+    if (seconds instanceof FunctionFailure) return seconds;
+    const result = instantFromSeconds(seconds);
+    return result.ok ? chargeLength(formatTime(result.instant, getString(layout)), budget) : new FunctionFailure(result.error);
   }),
 };
 

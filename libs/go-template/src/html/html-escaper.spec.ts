@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { ANY_MAP } from '../basic-types';
 import type { Escaper } from '../escaper';
-import { type Executed, TemplateSet } from '../template-set';
+import { type ExecutionResult, TemplateSet } from '../template-set';
 import { RecordMap, type Value } from '../value';
 import { htmlEscaper } from './html-escaper';
 import { caseFunctions, type Json, valueOf } from './testing/case-data';
@@ -30,7 +30,7 @@ function setWith(shared: string, escaper: Escaper = htmlEscaper): TemplateSet {
   return set;
 }
 
-function execute(set: TemplateSet, text: string, data: Value): Executed {
+function execute(set: TemplateSet, text: string, data: Value): ExecutionResult {
   const compiled = set.compile(text);
   return compiled.ok ? compiled.template.execute(data) : compiled;
 }

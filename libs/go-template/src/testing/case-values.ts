@@ -23,36 +23,36 @@ import {
 } from '../basic-types';
 import {
   EntryMap,
-  Failure,
+  FunctionFailure,
   type GoFunc,
   GoList,
   GoMap,
   GoStruct,
-  itemsOf,
-  numberOf,
+  getItems,
+  getNumber,
   RecordMap,
   Scalar,
   type ScalarType,
-  textOf,
+  getString,
   type Value,
 } from '../value';
 
 const LEVEL = scalarType('main.Level', 'int', {
   String: method(signature([], STRING), (level) => `level ${level.value}`),
-  Next: method(signature([], INT), (level) => BigInt(numberOf(level)) + 1n),
+  Next: method(signature([], INT), (level) => BigInt(getNumber(level)) + 1n),
 });
 const WORD = scalarType('main.Word', 'string');
 const FLAG = scalarType('main.Flag', 'bool');
 
 const LABELS = mapType(STRING, 'main.Labels', {
   Names: method(signature([], STRINGS), (labels) => new GoList(STRINGS, [...labels.keys()].map(String).sort())),
-  Get: method(signature([STRING], STRING), (labels, [key]) => labels.get(textOf(key)) ?? ''),
-  Fail: method(signature([], STRING), () => new Failure('no labels')),
+  Get: method(signature([STRING], STRING), (labels, [key]) => labels.get(getString(key)) ?? ''),
+  Fail: method(signature([], STRING), () => new FunctionFailure('no labels')),
 });
 
 const PAIRS = listType(STRING, 'main.Pairs', {
-  Join: method(signature([STRING], STRING), (pairs, [separator]) => pairs.items.map(textOf).join(textOf(separator))),
-  String: method(signature([], STRING), (pairs) => `<${pairs.items.map(textOf).join('|')}>`),
+  Join: method(signature([STRING], STRING), (pairs, [separator]) => pairs.items.map(getString).join(getString(separator))),
+  String: method(signature([], STRING), (pairs) => `<${pairs.items.map(getString).join('|')}>`),
 });
 
 interface Point {
@@ -73,13 +73,13 @@ const pointFields = {
 
 const pointMethods = {
   Sum: method<Point>(signature([], FLOAT64), ({ x, y }) => Number(x) + y),
-  Scale: method<Point>(signature([FLOAT64], FLOAT64), ({ y }, [by]) => y * numberOf(by)),
+  Scale: method<Point>(signature([FLOAT64], FLOAT64), ({ y }, [by]) => y * getNumber(by)),
   Greet: method<Point>(signature([STRING, INT], STRING), ({ name }, [greeting, times]) =>
-    Array.from({ length: numberOf(times) }, () => `${textOf(greeting)} ${name}`).join(','),
+    Array.from({ length: getNumber(times) }, () => `${getString(greeting)} ${name}`).join(','),
   ),
-  Fails: method<Point>(signature([], STRING), () => new Failure('point fails')),
+  Fails: method<Point>(signature([], STRING), () => new FunctionFailure('point fails')),
   Vary: method<Point>(signature([STRING, ANY], STRING, { isVariadic: true }), ({ name }, [text, ...rest]) => {
-    return `${name}:${textOf(text)}:${rest.length}`;
+    return `${name}:${getString(text)}:${rest.length}`;
   }),
   Any: method<Point>(signature([], ANY), ({ inner }) => inner),
   Labels: method<Point>(signature([], LABELS), ({ name }) => new RecordMap(LABELS, { name })),
@@ -105,7 +105,7 @@ const POINT_BY_NAME = mapType(POINT);
 const LIST_BY_NAME = mapType(STRINGS);
 
 const point: Point = { x: 3n, y: 0.5, name: 'pt', tags: ['a', 'b'], inner: 'in' };
-const addition = goFunc(signature([INT, INT], INT), ([a, b]) => BigInt(numberOf(a)) + BigInt(numberOf(b)));
+const addition = goFunc(signature([INT, INT], INT), ([a, b]) => BigInt(getNumber(a)) + BigInt(getNumber(b)));
 
 /** Values for cases with `{"$": "value", "v": NAME}`. */
 const named: ReadonlyMap<string, Value> = new Map<string, Value>([
@@ -144,21 +144,21 @@ const scalars: ReadonlyMap<string, ScalarType> = new Map([INT64, UINT8].map((typ
 /** Functions for the cases. */
 export const caseFunctions: Readonly<Record<string, GoFunc>> = {
   add: addition,
-  fails: goFunc(signature([], STRING), () => new Failure('it failed')),
+  fails: goFunc(signature([], STRING), () => new FunctionFailure('it failed')),
   panics: goFunc(signature([STRING], STRING), ([why]) => {
-    throw new Error(textOf(why));
+    throw new Error(getString(why));
   }),
   strs: goFunc(signature([STRING], STRINGS, { isVariadic: true }), (args) => new GoList(STRINGS, args)),
   list: goFunc(signature([ANY], ANYS, { isVariadic: true }), (args) => new GoList(ANYS, args)),
   dict: goFunc(signature([STRING, ANY], ANY_MAP), ([key, value = null]) => {
-    return new EntryMap(ANY_MAP, new Map([[textOf(key), value]]));
+    return new EntryMap(ANY_MAP, new Map([[getString(key), value]]));
   }),
   same: goFunc(signature([ANY], ANY), ([value = null]) => value),
-  join: goFunc(signature([STRING, STRINGS], STRING), ([by, items]) => itemsOf(items).map(textOf).join(textOf(by))),
+  join: goFunc(signature([STRING, STRINGS], STRING), ([by, items]) => getItems(items).map(getString).join(getString(by))),
   negate: goFunc(signature([BOOL], BOOL), ([value]) => value !== true),
   float: goFunc(signature([FLOAT64], FLOAT64), ([value = null]) => value),
   size: goFunc(signature([STRING_MAP], INT), ([map]) => BigInt(map instanceof GoMap ? map.size : 0)),
-  leveled: goFunc(signature([LEVEL], STRING), ([level]) => `at ${numberOf(level)}`),
+  leveled: goFunc(signature([LEVEL], STRING), ([level]) => `at ${getNumber(level)}`),
   nothing: goFunc(signature([], ANY), () => null),
 };
 

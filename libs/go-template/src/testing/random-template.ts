@@ -25,7 +25,7 @@ export interface Names {
 export function randomTemplate(random: Random, names: Names): string {
   const writer = new TemplateWriter(random, names);
   const text = writer.body(3);
-  return random() < 0.15 ? damaged(text, random) : text;
+  return random() < 0.15 ? mutateText(text, random) : text;
 }
 
 const TEXTS = ['', ' ', 'x', '\n', ' a b ', 'é😀', '"', '<b>', '}}', '{', '\t\n '];
@@ -295,7 +295,7 @@ const SCRAPS = [
 ];
 
 /** Removes, doubles or inserts something in a text. */
-function damaged(text: string, random: Random): string {
+function mutateText(text: string, random: Random): string {
   const at = Math.floor(random() * (text.length + 1));
   const length = Math.floor(random() * 5);
   const scrap = SCRAPS[Math.floor(random() * SCRAPS.length)] ?? '';

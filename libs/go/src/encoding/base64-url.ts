@@ -1,5 +1,5 @@
 import { fromBytes, toBytes } from '../text/strings';
-import type { TextRead } from '../net/url';
+import type { DecodedText } from '../net/url';
 
 /** Encodes a text with the URL-safe alphabet and padding. Source: Go `base64.URLEncoding`. */
 export function encodeBase64Url(text: string): string {
@@ -11,7 +11,7 @@ export function encodeBase64Url(text: string): string {
  * Decodes URL-safe base64, ignoring line breaks. Invalid input returns Go's error text. Source: Go's
  * `base64.URLEncoding`.
  */
-export function decodeBase64Url(text: string): TextRead {
+export function decodeBase64Url(text: string): DecodedText {
   const bytes = toBytes(text);
   const errorAt = errorPosition(bytes);
   if (errorAt !== null) return { ok: false, error: `illegal base64 data at input byte ${errorAt}` };

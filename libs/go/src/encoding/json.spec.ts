@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { encodeJson, omitEmpty, stringMapJson } from './json';
+import { encodeJson, omitEmpty, encodeStringMap } from './json';
 
 describe('encodeJson', () => {
   it.each<[what: string, value: unknown, json: string]>([
@@ -30,11 +30,11 @@ describe('omitEmpty', () => {
   it.each([['a'], [1], [true], [{}], [['']]])('keeps %j', (value) => expect(omitEmpty(value)).toBe(value));
 });
 
-describe('stringMapJson', () => {
+describe('encodeStringMap', () => {
   it('sorts keys by bytes', () => {
-    expect(stringMapJson({ job: 'node', alertname: 'Up' })).toBe('{"alertname":"Up","job":"node"}');
-    expect(stringMapJson({ alertname: 'Up', job: 'node' })).toBe('{"alertname":"Up","job":"node"}');
-    expect(stringMapJson({ b: '', '10': 'ten', a: '' })).toBe('{"10":"ten","a":"","b":""}');
+    expect(encodeStringMap({ job: 'node', alertname: 'Up' })).toBe('{"alertname":"Up","job":"node"}');
+    expect(encodeStringMap({ alertname: 'Up', job: 'node' })).toBe('{"alertname":"Up","job":"node"}');
+    expect(encodeStringMap({ b: '', '10': 'ten', a: '' })).toBe('{"10":"ten","a":"","b":""}');
   });
 
   it('escapes every character as JSON.stringify does, in sorted and unsorted maps', () => {
@@ -42,8 +42,8 @@ describe('stringMapJson', () => {
       // Of each block of 256 characters only those at its borders.
       if (unit > 0x200 && unit % 0x100 > 2 && unit % 0x100 < 0xfd) continue;
       const text = `<${String.fromCharCode(unit)}>`;
-      const json = stringMapJson({ b: text, a: '' });
-      if (json !== stringMapJson({ a: '', b: text })) expect.unreachable(`U+${unit.toString(16)}: ${json}`);
+      const json = encodeStringMap({ b: text, a: '' });
+      if (json !== encodeStringMap({ a: '', b: text })) expect.unreachable(`U+${unit.toString(16)}: ${json}`);
     }
   });
 });

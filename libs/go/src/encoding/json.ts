@@ -47,7 +47,7 @@ function escapeChar(char: string): string {
 /**
  * Serializes a `map[string]string` with sorted keys, faster than `encodeJson`. Pass the result through `escapeJson`.
  */
-export function stringMapJson(map: Readonly<Record<string, string>>): string {
+export function encodeStringMap(map: Readonly<Record<string, string>>): string {
   const keys = Object.keys(map);
   if (isSorted(keys)) return JSON.stringify(map);
   // An object cannot hold every order: JavaScript puts keys that are numbers first.

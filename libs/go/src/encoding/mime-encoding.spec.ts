@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { canonicalHeaderName, encodeHeader, encodePhrase, quotedPrintable } from './mime-encoding';
+import { toCanonicalHeaderName, encodeHeader, encodePhrase, encodeQuotedPrintable } from './mime-encoding';
 
-describe('quotedPrintable', () => {
+describe('encodeQuotedPrintable', () => {
   it.each([
     ['leaves printable ASCII', 'a b\tc', 'a b\tc'],
     ['ends lines with CRLF', 'a\nb\r\nc\rd\n', 'a\r\nb\r\nc\r\nd\r\n'],
@@ -13,10 +13,10 @@ describe('quotedPrintable', () => {
     ['breaks before an escape, not within it', `${'x'.repeat(74)}ä`, `${'x'.repeat(74)}=\r\n=C3=A4`],
     ['breaks before a space at the end of a line', `${'x'.repeat(74)} `, `${'x'.repeat(74)}=\r\n=20`],
     ['replaces an unpaired surrogate', 'a\ud800', 'a=EF=BF=BD'],
-  ])('%s', (_, text, expected) => expect(quotedPrintable(text)).toBe(expected));
+  ])('%s', (_, text, expected) => expect(encodeQuotedPrintable(text)).toBe(expected));
 
   it('keeps lines within 76 characters', () => {
-    const lines = quotedPrintable('😀ä=\t x'.repeat(1_000)).split('\r\n');
+    const lines = encodeQuotedPrintable('😀ä=\t x'.repeat(1_000)).split('\r\n');
     expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(76);
   });
 });
@@ -48,10 +48,10 @@ describe('encodePhrase', () => {
   ])('%s', (_, name, expected) => expect(encodePhrase(name)).toBe(expected));
 });
 
-describe('canonicalHeaderName', () => {
+describe('toCanonicalHeaderName', () => {
   it.each([
     ['x-a-b', 'X-A-B'],
     ['SUBJECT', 'Subject'],
     ['d e', 'd e'],
-  ])('turns %j into %j', (name, expected) => expect(canonicalHeaderName(name)).toBe(expected));
+  ])('turns %j into %j', (name, expected) => expect(toCanonicalHeaderName(name)).toBe(expected));
 });

@@ -6,7 +6,7 @@ const MAX_WORD_CONTENT = 75 - '=?utf-8?q?'.length - '?='.length;
 const MAX_HEADER = 900;
 
 /** Encodes text as quoted-printable UTF-8 with CRLF line endings. Source: RFC 2045, as in Go's `quotedprintable`. */
-export function quotedPrintable(text: string): string {
+export function encodeQuotedPrintable(text: string): string {
   const lines = text.toWellFormed().split(/\r\n|\r|\n/);
   return lines.map(quotedLine).join('\r\n');
 }
@@ -40,18 +40,18 @@ function quotedLine(line: string): string {
  * `mime.QEncoding`.
  */
 export function encodeHeader(value: string): string {
-  return isPlain(value) ? value : encodedWords(value, /[!-<>@-^`-~]/);
+  return isPlainHeaderValue(value) ? value : encodedWords(value, /[!-<>@-^`-~]/);
 }
 
 /** Quotes or encodes the display name of an email address. */
 export function encodePhrase(name: string): string {
   // The configured name is already encoded.
   if (/^=\?[!-~]+\?=$/.test(name)) return name;
-  return isPlain(name) ? `"${name.replace(/["\\]/g, '\\$&')}"` : encodedWords(name, /[A-Za-z0-9!*+\-/]/);
+  return isPlainHeaderValue(name) ? `"${name.replace(/["\\]/g, '\\$&')}"` : encodedWords(name, /[A-Za-z0-9!*+\-/]/);
 }
 
 /** Whether a header can hold the value without encoding. */
-export function isPlain(value: string): boolean {
+export function isPlainHeaderValue(value: string): boolean {
   return value.length <= MAX_HEADER && /^[\t -~]*$/.test(value);
 }
 
@@ -77,7 +77,7 @@ function hex(byte: number): string {
  * Capitalizes a header name, so `x-team` becomes `X-Team`. Invalid names are returned unchanged. Source: Go's
  * `textproto.CanonicalMIMEHeaderKey`.
  */
-export function canonicalHeaderName(name: string): string {
+export function toCanonicalHeaderName(name: string): string {
   if (!/^[\w!#$%&'*+\-.^`|~]+$/.test(name)) return name;
   return name.toLowerCase().replace(/(?:^|-)[a-z]/g, (start) => start.toUpperCase());
 }

@@ -36,17 +36,17 @@ export function isGoCurve(name: string): boolean {
 }
 
 /** Whether HTTP/2 works over TLS 1.2 with these ciphers. */
-export function sufficeForHttp2(names: readonly string[]): boolean {
+export function supportsHttp2(names: readonly string[]): boolean {
   return names.some((name) => HTTP2_CIPHERS.includes(name));
 }
 
 /** Converts Go names to an OpenSSL list; null for an empty list, which means the default. */
-export function opensslCiphers(names: readonly string[]): string | null {
+export function toOpensslCiphers(names: readonly string[]): string | null {
   if (names.length === 0) return null;
   return [...TLS13_CIPHERS, ...names.flatMap((name) => ciphers.get(name) ?? [])].join(':');
 }
 
 /** Converts Go names to an OpenSSL list; null for an empty list, which means the default. */
-export function opensslCurves(names: readonly string[]): string | null {
+export function toOpensslCurves(names: readonly string[]): string | null {
   return names.length === 0 ? null : names.flatMap((name) => curves.get(name) ?? []).join(':');
 }

@@ -1,5 +1,5 @@
 import { quote } from '../text/quote';
-import { fromBytes, toBytes, wellFormed } from '../text/strings';
+import { fromBytes, toBytes, toWellFormed } from '../text/strings';
 
 /**
  * Appends a path and query parameters to a URL, escaping characters such as `?` in the path. An invalid URL is returned
@@ -38,10 +38,10 @@ export function parseQuery(query: string): QueryParameters {
     const name = queryUnescape(at < 0 ? pair : pair.slice(0, at));
     const value = queryUnescape(at < 0 ? '' : pair.slice(at + 1));
     if (!name.ok || !value.ok) continue;
-    const key = wellFormed(name.text);
+    const key = toWellFormed(name.text);
     const values = found.get(key);
-    if (values) values.push(wellFormed(value.text));
-    else found.set(key, [wellFormed(value.text)]);
+    if (values) values.push(toWellFormed(value.text));
+    else found.set(key, [toWellFormed(value.text)]);
   }
   const entries = [...found].map(([name, values]) => [name, values.length === 1 ? values[0]! : values] as const);
   return Object.fromEntries(entries);
@@ -58,7 +58,7 @@ export function pathEscape(text: string): string {
 }
 
 /** Decodes percent escapes, or returns the text unchanged if they are malformed. */
-export function decodedIfValid(text: string): string {
+export function tryDecodeUriComponent(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
@@ -81,10 +81,10 @@ function hex(byte: number): string {
 }
 
 /** A decoded string, or Go's error text. */
-export type TextRead = { ok: true; text: string } | { ok: false; error: string };
+export type DecodedText = { ok: true; text: string } | { ok: false; error: string };
 
 /** Undoes `queryEscape`. Source: Go `url.QueryUnescape`. */
-export function queryUnescape(text: string): TextRead {
+export function queryUnescape(text: string): DecodedText {
   const spaced = text.replaceAll('+', ' ');
   if (!spaced.includes('%')) return { ok: true, text: spaced };
   const invalid = /%(?![0-9a-fA-F]{2})/.exec(text);

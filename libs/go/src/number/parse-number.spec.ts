@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { integerLiteral, parseFloat64, parseInteger } from './parse-number';
+import { parseIntegerLiteral, parseFloat64, parseInteger } from './parse-number';
 
 // Read by Go's strconv.ParseFloat.
 describe('parseFloat64', () => {
@@ -57,7 +57,7 @@ describe('parseInteger', () => {
 });
 
 // Read by Go's strconv.ParseInt with base 0.
-describe('integerLiteral', () => {
+describe('parseIntegerLiteral', () => {
   it.each<[string, bigint | null]>([
     ['0', 0n],
     ['-1_000', -1000n],
@@ -71,7 +71,7 @@ describe('integerLiteral', () => {
     ['1_', null],
     ['0x', null],
     ['1e3', null],
-  ])('%j is %s', (text, value) => expect(integerLiteral(text)).toBe(value));
+  ])('%j is %s', (text, value) => expect(parseIntegerLiteral(text)).toBe(value));
 
-  it('does not compute very long numbers', () => expect(integerLiteral('9'.repeat(10_000))).toBe(2n ** 64n));
+  it('does not compute very long numbers', () => expect(parseIntegerLiteral('9'.repeat(10_000))).toBe(2n ** 64n));
 });

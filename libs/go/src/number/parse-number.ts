@@ -1,10 +1,10 @@
 import { quote } from '../text/quote';
 
 /** A parsed number, or Go's error text. */
-export type NumberRead = { ok: true; value: number } | { ok: false; error: string };
+export type ParsedNumberResult = { ok: true; value: number } | { ok: false; error: string };
 
 /** Reads a float: decimal or hexadecimal, with underscores between digits, `Inf`, `NaN`. Source: Go `strconv.ParseFloat`. */
-export function parseFloat64(text: string): NumberRead {
+export function parseFloat64(text: string): ParsedNumberResult {
   const value = special(text) ?? decimalFloat(text) ?? hexFloat(text);
   if (value === null) return failed('ParseFloat', text, 'invalid syntax');
   if (!Number.isFinite(value) && /\d/.test(text)) return failed('ParseFloat', text, 'value out of range');
@@ -12,7 +12,7 @@ export function parseFloat64(text: string): NumberRead {
 }
 
 /** Reads a decimal integer. Source: Go `strconv.Atoi`, for numbers that are exact in JavaScript. */
-export function parseInteger(text: string): NumberRead {
+export function parseInteger(text: string): ParsedNumberResult {
   if (!/^[-+]?[0-9]+$/.test(text)) return failed('Atoi', text, 'invalid syntax');
   const value = Number(text);
   return Number.isSafeInteger(value) ? { ok: true, value } : failed('Atoi', text, 'value out of range');
@@ -24,7 +24,7 @@ const MAX_UINT64 = 2n ** 64n - 1n;
  * Parses an integer literal such as `-1_000`, `0x1f`, `0o17`, `017`, or `0b1`, or returns null if it is malformed. A
  * literal of more than 100 digits returns 2^64. Source: Go's `strconv.ParseInt` with base 0.
  */
-export function integerLiteral(text: string): bigint | null {
+export function parseIntegerLiteral(text: string): bigint | null {
   if (!hasValidUnderscores(text)) return null;
   const [, sign, body = ''] = /^([-+]?)(.*)$/s.exec(text.replaceAll('_', '')) ?? [];
   const digits = /^0[0-7]+$/.test(body) ? `0o${body.slice(1)}` : body.toLowerCase();
@@ -34,7 +34,7 @@ export function integerLiteral(text: string): bigint | null {
   return sign === '-' ? -BigInt(digits) : BigInt(digits);
 }
 
-function failed(caller: string, text: string, reason: string): NumberRead {
+function failed(caller: string, text: string, reason: string): ParsedNumberResult {
   return { ok: false, error: `strconv.${caller}: parsing ${quote(text)}: ${reason}` };
 }
 

@@ -30,7 +30,7 @@ interface State {
   readonly next: Map<number, State>;
 }
 
-const [MATCHED, FAILED] = [stateOf([], ''), stateOf([], '')];
+const [MATCHED, FAILED] = [createState([], ''), createState([], '')];
 
 /**
  * Cached transitions cost no steps for this many characters. Typical patterns soon have all their transitions cached.
@@ -86,7 +86,7 @@ class LimitedRegex {
   /** Computes the next state by advancing all of the current instructions over one character. */
   private follow(from: State, rune: number): State {
     const { program, ranIn } = this;
-    const [ways, next, after, round] = [[...from.ways], [] as number[], kindOf(rune), ++this.round];
+    const [ways, next, after, round] = [[...from.ways], [] as number[], classifyRune(rune), ++this.round];
     const boundaries = boundariesBetween(from.before, after);
     let end = FAILED;
     for (let way = ways.pop(); way !== undefined; way = ways.pop()) {
@@ -115,19 +115,19 @@ class LimitedRegex {
     }
     const key = before && before + Uint32Array.from(ways).sort().join();
     if (!this.known.has(key)) {
-      this.known.set(key, stateOf(ways, before));
+      this.known.set(key, createState(ways, before));
       this.room -= 8 + ways.length / 2;
     }
     return this.known.get(key)!;
   }
 }
 
-function stateOf(ways: readonly number[], before: string): State {
+function createState(ways: readonly number[], before: string): State {
   return { ways, before, next: new Map() };
 }
 
 /** Returns `''` beyond the ends of the text, `n` for a line break, `w` for a word character, and `-` otherwise. */
-function kindOf(rune: number): string {
+function classifyRune(rune: number): string {
   return rune < 0 ? '' : rune === 10 ? 'n' : /\w/.test(String.fromCodePoint(rune)) ? 'w' : '-';
 }
 

@@ -1,4 +1,4 @@
-import { byteChar, byteOf, joinBytes, runeCount, toBytes } from './strings';
+import { byteChar, getInvalidByte, joinBytes, runeCount, toBytes } from './strings';
 
 /**
  * Wraps a string in double quotes with Go's escapes. Which characters count as printable depends on the Unicode version
@@ -17,13 +17,13 @@ export function quoteToAscii(text: string): string {
 
 /** A code point between single quotes. Source: Go `strconv.QuoteRune`. */
 export function quoteRune(code: number): string {
-  const char = charOf(code);
+  const char = toChar(code);
   return `'${char === '"' ? char : char === "'" ? "\\'" : char.replace(unprintable, escapeChar)}'`;
 }
 
 /** Like `quoteRune`, with characters beyond ASCII escaped. Source: Go `strconv.QuoteRuneToASCII`. */
 export function quoteRuneToAscii(code: number): string {
-  const char = charOf(code);
+  const char = toChar(code);
   return `'${char === '"' ? char : char === "'" ? "\\'" : char.replace(beyondAscii, escapeChar)}'`;
 }
 
@@ -64,7 +64,7 @@ export function unquote(quoted: string): string | null {
 /** The code point of a Go literal in single quotes; null if it is invalid. Source: Go `strconv.UnquoteChar`. */
 export function unquoteRune(quoted: string): number | null {
   const char = quoted.startsWith("'") ? unquote(quoted) : null;
-  return char === null ? null : (byteOf(char) ?? char.codePointAt(0) ?? null);
+  return char === null ? null : (getInvalidByte(char) ?? char.codePointAt(0) ?? null);
 }
 
 /** Replaces the escapes in the text between two quotes; null if the text is not valid there. Bytes of `\x` and octal escapes
@@ -117,7 +117,7 @@ function escapeChar(char: string): string {
   if (char === '"') return '\\"';
   const short = shortEscapes.get(char);
   if (short !== undefined) return short;
-  const byte = byteOf(char);
+  const byte = getInvalidByte(char);
   if (byte !== null) return `\\x${hex(byte, 2)}`;
   const code = isReplaced(char) ? 0xfffd : (char.codePointAt(0) ?? 0);
   if (code < 0x20 || code === 0x7f) return `\\x${hex(code, 2)}`;
@@ -126,10 +126,10 @@ function escapeChar(char: string): string {
 
 /** Whether it is an unpaired surrogate that does not stand for a byte. */
 function isReplaced(char: string): boolean {
-  return !char.isWellFormed() && byteOf(char) === null;
+  return !char.isWellFormed() && getInvalidByte(char) === null;
 }
 
-function charOf(code: number): string {
+function toChar(code: number): string {
   return code >= 0 && code <= 0x10ffff && (code < 0xd800 || code > 0xdfff) ? String.fromCodePoint(code) : '\ufffd';
 }
 

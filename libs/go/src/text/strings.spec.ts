@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import {
   byteAt,
   byteLength,
-  byteOf,
+  getInvalidByte,
   compareBytes,
   firstRunes,
   fromBytes,
@@ -12,7 +12,7 @@ import {
   runeCount,
   sliceBytes,
   toBytes,
-  wellFormed,
+  toWellFormed,
 } from './strings';
 
 describe('toBytes and fromBytes', () => {
@@ -43,23 +43,23 @@ describe('toBytes and fromBytes', () => {
   it('take other unpaired surrogates for U+FFFD', () => expect([...toBytes('\ud800')]).toEqual([0xef, 0xbf, 0xbd]));
 });
 
-describe('byteOf', () => {
+describe('getInvalidByte', () => {
   it.each([
     ['\udc80', 0x80],
     ['\udcff', 0xff],
     ['\udc7f', null],
     ['a', null],
     ['', null],
-  ])('%j is %j', (char, byte) => expect(byteOf(char)).toBe(byte));
+  ])('%j is %j', (char, byte) => expect(getInvalidByte(char)).toBe(byte));
 });
 
 describe('joinBytes', () => {
   it('decodes bytes that form a character', () => expect(joinBytes('a\udcc3\udca9\udcc3')).toBe('aé\udcc3'));
 });
 
-describe('wellFormed', () => {
+describe('toWellFormed', () => {
   it('replaces invalid bytes and unpaired surrogates', () => {
-    expect(wellFormed('a\udcc3\udca9\udcff😀\ud800')).toBe('aé\ufffd😀\ufffd');
+    expect(toWellFormed('a\udcc3\udca9\udcff😀\ud800')).toBe('aé\ufffd😀\ufffd');
   });
 });
 

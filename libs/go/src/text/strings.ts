@@ -7,7 +7,7 @@ export function toBytes(text: string): Uint8Array {
   if (text.isWellFormed()) return encoder.encode(text);
   const bytes: number[] = [];
   for (const char of text) {
-    const byte = byteOf(char);
+    const byte = getInvalidByte(char);
     if (byte === null) bytes.push(...encoder.encode(char));
     else bytes.push(byte);
   }
@@ -47,7 +47,7 @@ function charLength(bytes: Uint8Array, at: number): number {
 }
 
 /** The byte represented by a lone surrogate; null for other characters. */
-export function byteOf(char: string): number | null {
+export function getInvalidByte(char: string): number | null {
   if (char.length !== 1) return null;
   const code = char.charCodeAt(0);
   return code >= 0xdc80 && code <= 0xdcff ? code - 0xdc00 : null;
@@ -64,7 +64,7 @@ export function joinBytes(text: string): string {
 }
 
 /** Replaces invalid bytes by U+FFFD. */
-export function wellFormed(text: string): string {
+export function toWellFormed(text: string): string {
   return text.isWellFormed() ? text : joinBytes(text).toWellFormed();
 }
 

@@ -39,12 +39,12 @@ export function civilFromDays(days: number): CivilDate {
 }
 
 /** Returns the weekday of a day since 1970-01-01, from 0 for Sunday to 6. */
-export function weekdayOf(days: number): number {
+export function getWeekday(days: number): number {
   return (((days + 4) % 7) + 7) % 7;
 }
 
 /** Returns the day of the year, from 1 to 366, of a day since 1970-01-01. */
-export function yearDayOf(days: number): number {
+export function getYearDay(days: number): number {
   return days - daysFromCivil(civilFromDays(days).year, 1, 1) + 1;
 }
 

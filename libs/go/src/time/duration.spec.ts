@@ -6,7 +6,7 @@ import {
   formatDuration,
   formatDurationMs,
   HOUR,
-  inUnits,
+  convertDuration,
   parseDuration,
   parseDurationMs,
   roundDuration,
@@ -35,8 +35,8 @@ describe('durations', () => {
     [-9223372036854775808n, '-2562047h47m16.854775808s', -2562047.7880152157, -9223372036.854776],
   ])('%d ns', (ns, text, hours, seconds) => {
     expect(formatDuration(ns)).toBe(text);
-    expect(inUnits(ns, HOUR)).toBe(hours);
-    expect(inUnits(ns, SECOND)).toBe(seconds);
+    expect(convertDuration(ns, HOUR)).toBe(hours);
+    expect(convertDuration(ns, SECOND)).toBe(seconds);
   });
 
   it.each<[bigint, bigint, bigint, bigint, bigint]>([

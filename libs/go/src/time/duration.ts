@@ -32,7 +32,7 @@ function withFraction(size: bigint, places: number): string {
 }
 
 /** Converts a duration to a fractional number of `unitNs`. Source: Go's `Duration.Hours`, `Minutes`, and `Seconds`. */
-export function inUnits(ns: bigint, unitNs: bigint): number {
+export function convertDuration(ns: bigint, unitNs: bigint): number {
   return Number(ns / unitNs) + Number(ns % unitNs) / Number(unitNs);
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { formatTime, timeGoString, timeString } from './format-time';
-import { type Instant, instantOfNs } from './instant';
+import { formatTime, formatTimeGoString, formatTimeString } from './format-time';
+import { type Instant, instantFromNs } from './instant';
 import { fixedZone, loadZone, type Zone } from './zone';
 
 function zone(name: string): Zone {
@@ -10,7 +10,7 @@ function zone(name: string): Zone {
 }
 
 /** 2026-07-05 04:03:09.128 UTC. */
-const july: Instant = instantOfNs(1_783_224_189_128_000_000n);
+const july: Instant = instantFromNs(1_783_224_189_128_000_000n);
 
 // Printed by Go's time.Time.
 describe('formatTime', () => {
@@ -120,7 +120,7 @@ describe('timeString and timeGoString', () => {
     ],
   ])('in %s, %s s %d ns', (name, epochSec, nanosecond, text, goText) => {
     const instant = { epochSec: Number(epochSec), nanosecond, zone: zone(name) };
-    expect(timeString(instant)).toBe(text);
-    expect(timeGoString(instant)).toBe(goText);
+    expect(formatTimeString(instant)).toBe(text);
+    expect(formatTimeGoString(instant)).toBe(goText);
   });
 });

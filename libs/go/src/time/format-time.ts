@@ -1,6 +1,6 @@
 import { quote } from '../text/quote';
 import { monthNames, weekdayNames } from './civil';
-import { type Instant, type WallTime, wallTimeOf } from './instant';
+import { type Instant, type WallTime, toWallTime } from './instant';
 import type { ZoneReading } from './zone';
 
 /** Source: Go `time.RFC3339Nano`. */
@@ -8,21 +8,21 @@ export const RFC3339_NANO = '2006-01-02T15:04:05.999999999Z07:00';
 
 /** Formats an instant in its time zone with a layout such as `Mon, 02 Jan 2006 15:04:05 MST`. Source: Go `Time.Format`. */
 export function formatTime(instant: Instant, layout: string): string {
-  const wall = wallTimeOf(instant);
+  const wall = toWallTime(instant);
   const zone = instant.zone.at(instant.epochSec);
   let text = '';
-  for (const { prefix, element } of layoutParts(layout)) text += prefix + elementText(element, wall, zone);
+  for (const { prefix, element } of splitLayout(layout)) text += prefix + elementText(element, wall, zone);
   return text;
 }
 
 /** Formats an instant as `2015-06-23 13:19:44.128 +0000 UTC`. Source: Go's `Time.String`. */
-export function timeString(instant: Instant): string {
+export function formatTimeString(instant: Instant): string {
   return formatTime(instant, '2006-01-02 15:04:05.999999999 -0700 MST');
 }
 
 /** Formats an instant as `time.Date(2015, time.June, 23, 13, 19, 44, 0, time.UTC)`. Source: Go's `Time.GoString`. */
-export function timeGoString(instant: Instant): string {
-  const { year, month, day, hour, minute, second, nanosecond } = wallTimeOf(instant);
+export function formatTimeGoString(instant: Instant): string {
+  const { year, month, day, hour, minute, second, nanosecond } = toWallTime(instant);
   const { name } = instant.zone;
   const zone = name === 'UTC' || name === 'Local' ? `time.${name}` : `time.Location(${quote(name)})`;
   const numbers = [day, hour, minute, second, nanosecond].join(', ');
@@ -100,7 +100,7 @@ const elements =
   /January|Jan(?![a-z])|Monday|Mon(?![a-z])|MST|0[1-6]|002|15|1|2006|2|_(?=2006)|_2|__2|3|4|5|PM|pm|[-Z]070000|[-Z]07:00:00|[-Z]0700|[-Z]07:00|[-Z]07|[.,](?:0+|9+)(?![0-9])/g;
 
 /** Splits a layout. Source: Go `time.Time.Format`. */
-export function layoutParts(layout: string): readonly LayoutPart[] {
+export function splitLayout(layout: string): readonly LayoutPart[] {
   const known = parsed.get(layout);
   if (known !== undefined) return known;
   const parts = split(layout);

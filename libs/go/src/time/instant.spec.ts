@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { timeString } from './format-time';
+import { formatTimeString } from './format-time';
 import {
   addDate,
   compareInstants,
-  epochNsOf,
+  toEpochNs,
   type Instant,
-  instantOfMs,
-  instantOfNs,
+  instantFromMs,
+  instantFromNs,
   isZeroTime,
   roundInstant,
-  subtract,
+  subtractInstants,
   truncateInstant,
-  wallTimeOf,
+  toWallTime,
   ZERO_TIME,
 } from './instant';
 import { parseTime } from './parse-time';
@@ -34,7 +34,7 @@ describe('addDate', () => {
     ['2026-03-15T00:00:00Z', 'UTC', 0, -15, -40, '2024-11-05 00:00:00 +0000 UTC'],
     ['2026-03-07T07:30:00Z', 'America/New_York', 0, 0, 1, '2026-03-08 01:30:00 -0500 EST'],
   ])('%s in %s, %d years, %d months, %d days', (text, zone, years, months, days, printed) => {
-    expect(timeString(addDate(at(text, zone), years, months, days))).toBe(printed);
+    expect(formatTimeString(addDate(at(text, zone), years, months, days))).toBe(printed);
   });
 });
 
@@ -48,34 +48,34 @@ describe('truncateInstant and roundInstant', () => {
     ['0000-12-30T12:34:56Z', 86400000000000n, '0000-12-30 00:00:00 +0000 UTC', '0000-12-31 00:00:00 +0000 UTC'],
     ['2026-01-31T12:34:56Z', 0n, '2026-01-31 12:34:56 +0000 UTC', '2026-01-31 12:34:56 +0000 UTC'],
   ])('%s by %d ns', (text, multiple, truncated, rounded) => {
-    expect(timeString(truncateInstant(at(text), multiple))).toBe(truncated);
-    expect(timeString(roundInstant(at(text), multiple))).toBe(rounded);
+    expect(formatTimeString(truncateInstant(at(text), multiple))).toBe(truncated);
+    expect(formatTimeString(roundInstant(at(text), multiple))).toBe(rounded);
   });
 });
 
 describe('instants', () => {
   it('support ns before 1970', () => {
-    const instant = instantOfNs(-1n);
+    const instant = instantFromNs(-1n);
     expect(instant).toEqual({ epochSec: -1, nanosecond: 999_999_999, zone: UTC });
-    expect(epochNsOf(instant)).toBe(-1n);
-    expect(instantOfMs(-1).nanosecond).toBe(999_000_000);
+    expect(toEpochNs(instant)).toBe(-1n);
+    expect(instantFromMs(-1).nanosecond).toBe(999_000_000);
   });
 
   it('have a difference limited to int64', () => {
-    expect(subtract(instantOfNs(5n), instantOfNs(7n))).toBe(-2n);
-    expect(subtract(instantOfMs(0), ZERO_TIME)).toBe(2n ** 63n - 1n);
-    expect(subtract(ZERO_TIME, instantOfMs(0))).toBe(-(2n ** 63n));
+    expect(subtractInstants(instantFromNs(5n), instantFromNs(7n))).toBe(-2n);
+    expect(subtractInstants(instantFromMs(0), ZERO_TIME)).toBe(2n ** 63n - 1n);
+    expect(subtractInstants(ZERO_TIME, instantFromMs(0))).toBe(-(2n ** 63n));
   });
 
   it('are compared with ns precision', () => {
-    expect(compareInstants(instantOfNs(1n), instantOfNs(2n))).toBe(-1);
-    expect(compareInstants(instantOfNs(2n), instantOfNs(2n))).toBe(0);
-    expect(compareInstants(instantOfNs(10n ** 9n), instantOfNs(2n))).toBe(1);
+    expect(compareInstants(instantFromNs(1n), instantFromNs(2n))).toBe(-1);
+    expect(compareInstants(instantFromNs(2n), instantFromNs(2n))).toBe(0);
+    expect(compareInstants(instantFromNs(10n ** 9n), instantFromNs(2n))).toBe(1);
   });
 
   it('include the zero time of Go', () => {
     expect(isZeroTime(ZERO_TIME)).toBe(true);
-    expect(isZeroTime(instantOfMs(0))).toBe(false);
-    expect(wallTimeOf(ZERO_TIME)).toMatchObject({ year: 1, month: 1, day: 1, hour: 0, weekday: 1, yearDay: 1 });
+    expect(isZeroTime(instantFromMs(0))).toBe(false);
+    expect(toWallTime(ZERO_TIME)).toMatchObject({ year: 1, month: 1, day: 1, hour: 0, weekday: 1, yearDay: 1 });
   });
 });

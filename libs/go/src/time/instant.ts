@@ -1,4 +1,4 @@
-import { civilFromDays, type CivilDate, daysFromCivil, daySec, weekdayOf } from './civil';
+import { civilFromDays, type CivilDate, daysFromCivil, daySec, getWeekday } from './civil';
 import { clampDuration } from './duration';
 import { UTC, type Zone } from './zone';
 
@@ -18,23 +18,23 @@ const zeroEpochSec = -62_135_596_800;
 export const ZERO_TIME: Instant = { epochSec: zeroEpochSec, nanosecond: 0, zone: UTC };
 
 /** Creates an instant from epoch ms, dropping any fraction. Source: Go's `time.UnixMilli`. */
-export function instantOfMs(epochMs: number, zone: Zone = UTC): Instant {
-  return instantOfNs(BigInt(Math.floor(epochMs)) * 1_000_000n, zone);
+export function instantFromMs(epochMs: number, zone: Zone = UTC): Instant {
+  return instantFromNs(BigInt(Math.floor(epochMs)) * 1_000_000n, zone);
 }
 
 /** Creates an instant from nanoseconds since 1970. Source: Go's `time.Unix`. */
-export function instantOfNs(epochNs: bigint, zone: Zone = UTC): Instant {
+export function instantFromNs(epochNs: bigint, zone: Zone = UTC): Instant {
   const nanosecond = ((epochNs % nsPerSec) + nsPerSec) % nsPerSec;
   return { epochSec: Number((epochNs - nanosecond) / nsPerSec), nanosecond: Number(nanosecond), zone };
 }
 
 /** Returns an instant as nanoseconds since 1970. */
-export function epochNsOf({ epochSec, nanosecond }: Instant): bigint {
+export function toEpochNs({ epochSec, nanosecond }: Instant): bigint {
   return BigInt(epochSec) * nsPerSec + BigInt(nanosecond);
 }
 
 /** The same instant in another time zone. Source: Go `Time.In`. */
-export function inZone({ epochSec, nanosecond }: Instant, zone: Zone): Instant {
+export function withZone({ epochSec, nanosecond }: Instant, zone: Zone): Instant {
   return { epochSec, nanosecond, zone };
 }
 
@@ -51,7 +51,7 @@ export interface WallTime extends CivilDate {
 }
 
 /** Returns the calendar date and time of day that an instant has in its time zone. */
-export function wallTimeOf({ epochSec, nanosecond, zone }: Instant): WallTime {
+export function toWallTime({ epochSec, nanosecond, zone }: Instant): WallTime {
   const wallSec = epochSec + zone.at(epochSec).offsetSec;
   const days = Math.floor(wallSec / daySec);
   const ofDay = wallSec - days * daySec;
@@ -64,7 +64,7 @@ export function wallTimeOf({ epochSec, nanosecond, zone }: Instant): WallTime {
     minute: Math.floor(ofDay / 60) % 60,
     second: ofDay % 60,
     nanosecond,
-    weekday: weekdayOf(days),
+    weekday: getWeekday(days),
     yearDay: days - daysFromCivil(year, 1, 1) + 1,
   };
 }
@@ -72,7 +72,7 @@ export function wallTimeOf({ epochSec, nanosecond, zone }: Instant): WallTime {
 type WallFields = Omit<WallTime, 'weekday' | 'yearDay'>;
 
 /** The instant of a wall time. Fields can be out of range. Skipped and repeated hours are resolved as in Go. Source: Go `time.Date`. */
-export function instantOfWall(fields: WallFields, zone: Zone): Instant {
+export function instantFromWallTime(fields: WallFields, zone: Zone): Instant {
   const { year, month, day, hour, minute, second, nanosecond } = fields;
   const wallSec = daysFromCivil(year, month, day) * daySec + hour * 3600 + minute * 60 + second;
   // The offset depends on the instant, so the first guess is corrected once.
@@ -83,19 +83,19 @@ export function instantOfWall(fields: WallFields, zone: Zone): Instant {
 
 /** Adds nanoseconds to an instant. Source: Go's `Time.Add`. */
 export function addDuration(instant: Instant, ns: bigint): Instant {
-  return instantOfNs(epochNsOf(instant) + ns, instant.zone);
+  return instantFromNs(toEpochNs(instant) + ns, instant.zone);
 }
 
 /** Adds calendar units: 31 January plus a month is 2 or 3 March. Source: Go `Time.AddDate`. */
 export function addDate(instant: Instant, years: number, months: number, days: number): Instant {
-  const wall = wallTimeOf(instant);
+  const wall = toWallTime(instant);
   const moved = { ...wall, year: wall.year + years, month: wall.month + months, day: wall.day + days };
-  return instantOfWall(moved, instant.zone);
+  return instantFromWallTime(moved, instant.zone);
 }
 
 /** The difference in ns, limited to `int64`. Source: Go `Time.Sub`. */
-export function subtract(instant: Instant, earlier: Instant): bigint {
-  return clampDuration(epochNsOf(instant) - epochNsOf(earlier));
+export function subtractInstants(instant: Instant, earlier: Instant): bigint {
+  return clampDuration(toEpochNs(instant) - toEpochNs(earlier));
 }
 
 /** Compares two instants, ignoring their time zones. Source: Go's `Time.Compare`. */
@@ -111,17 +111,17 @@ export function isZeroTime({ epochSec, nanosecond }: Instant): boolean {
 
 /** Rounds down to a multiple of a duration since the zero time. Source: Go `Time.Truncate`. */
 export function truncateInstant(instant: Instant, multipleNs: bigint): Instant {
-  return multipleNs <= 0n ? instant : addDuration(instant, -restOf(instant, multipleNs));
+  return multipleNs <= 0n ? instant : addDuration(instant, -getRemainderNs(instant, multipleNs));
 }
 
 /** Rounds to the nearest multiple of a duration since the zero time, ties up. Source: Go `Time.Round`. */
 export function roundInstant(instant: Instant, multipleNs: bigint): Instant {
   if (multipleNs <= 0n) return instant;
-  const rest = restOf(instant, multipleNs);
+  const rest = getRemainderNs(instant, multipleNs);
   return addDuration(instant, rest + rest < multipleNs ? -rest : multipleNs - rest);
 }
 
-function restOf(instant: Instant, multipleNs: bigint): bigint {
-  const sinceZero = epochNsOf(instant) - BigInt(zeroEpochSec) * nsPerSec;
+function getRemainderNs(instant: Instant, multipleNs: bigint): bigint {
+  const sinceZero = toEpochNs(instant) - BigInt(zeroEpochSec) * nsPerSec;
   return ((sinceZero % multipleNs) + multipleNs) % multipleNs;
 }

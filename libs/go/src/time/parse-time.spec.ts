@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { timeString } from './format-time';
+import { formatTimeString } from './format-time';
 import { parseTime } from './parse-time';
 
 // Read by Go's time.ParseInLocation with UTC.
@@ -30,7 +30,7 @@ describe('parseTime', () => {
     ['a b', 'a    b', '0000-01-01 00:00:00 +0000 UTC'],
   ])('by %j reads %j', (layout, text, printed) => {
     const read = parseTime(layout, text);
-    expect(read.ok && timeString(read.instant)).toBe(printed);
+    expect(read.ok && formatTimeString(read.instant)).toBe(printed);
   });
 
   it.each([

@@ -1,14 +1,14 @@
 import { quoteTime } from '../text/quote';
 import { daysInMonth, isLeapYear, monthNames, weekdayNames } from './civil';
-import { isFraction, layoutParts } from './format-time';
-import { type Instant, instantOfWall, type WallTime } from './instant';
+import { isFraction, splitLayout } from './format-time';
+import { type Instant, instantFromWallTime, type WallTime } from './instant';
 import { fixedZone, UTC, type Zone } from './zone';
 
-export type TimeRead = { ok: true; instant: Instant } | { ok: false; error: string };
+export type ParsedTime = { ok: true; instant: Instant } | { ok: false; error: string };
 
 /** Parses a time with a layout. Without a zone it is UTC. Errors read as in Go. Source: Go `time.ParseInLocation`. */
-export function parseTime(layout: string, text: string): TimeRead {
-  const parts = layoutParts(layout);
+export function parseTime(layout: string, text: string): ParsedTime {
+  const parts = splitLayout(layout);
   let fields: TimeFields = {};
   let rest = text;
   for (const [place, part] of parts.entries()) {
@@ -18,21 +18,21 @@ export function parseTime(layout: string, text: string): TimeRead {
     if (part.element === '') break;
     const read = readElement(part.element, rest, parts[place + 1]?.element ?? '');
     if (read === null) return cannotParse(text, layout, rest, part.element);
-    if ('outOfRange' in read) return refused(text, `${read.outOfRange} out of range`);
+    if ('outOfRange' in read) return createParseError(text, `${read.outOfRange} out of range`);
     fields = { ...fields, ...read.fields };
     rest = read.rest;
   }
-  if (rest !== '') return refused(text, `extra text: ${quoteTime(rest)}`);
-  const made = instantOfFields(fields);
-  return 'error' in made ? refused(text, made.error) : { ok: true, instant: made.instant };
+  if (rest !== '') return createParseError(text, `extra text: ${quoteTime(rest)}`);
+  const made = instantFromFields(fields);
+  return 'error' in made ? createParseError(text, made.error) : { ok: true, instant: made.instant };
 }
 
-function cannotParse(text: string, layout: string, at: string, element: string): TimeRead {
+function cannotParse(text: string, layout: string, at: string, element: string): ParsedTime {
   const what = `parsing time ${quoteTime(text)} as ${quoteTime(layout)}`;
   return { ok: false, error: `${what}: cannot parse ${quoteTime(at)} as ${quoteTime(element)}` };
 }
 
-function refused(text: string, why: string): TimeRead {
+function createParseError(text: string, why: string): ParsedTime {
   return { ok: false, error: `parsing time ${quoteTime(text)}: ${why}` };
 }
 
@@ -164,7 +164,7 @@ function readOffset(text: string, element: string): ElementRead {
   if (written.length < element.length) return null;
   const digits = [...written].filter((_, place) => place > 0 && element.charAt(place) !== ':').join('');
   if ([...element].some((char, place) => char === ':' && written.charAt(place) !== ':')) return null;
-  const [hours = 0, minutes = 0, seconds = 0] = pairsOf(digits);
+  const [hours = 0, minutes = 0, seconds = 0] = parseDigitPairs(digits);
   // Go checks ranges before it checks for invalid digits.
   if (hours > 24) return { outOfRange: 'time zone offset hour' };
   if (minutes > 60) return { outOfRange: 'time zone offset minute' };
@@ -176,7 +176,7 @@ function readOffset(text: string, element: string): ElementRead {
 }
 
 /** Pairs of digits up to the first invalid one. */
-function pairsOf(digits: string): number[] {
+function parseDigitPairs(digits: string): number[] {
   const read: number[] = [];
   for (const [pair] of digits.matchAll(/../gs)) {
     if (!/^\d\d$/.test(pair)) break;
@@ -222,19 +222,19 @@ interface TimeFields extends Partial<Omit<WallTime, 'weekday'>> {
 }
 
 /** The instant of parsed fields, or why they contradict each other. Missing fields are those of 0000-01-01 00:00:00 UTC. */
-function instantOfFields(fields: TimeFields): { instant: Instant } | { error: string } {
+function instantFromFields(fields: TimeFields): { instant: Instant } | { error: string } {
   const { year = 0, minute = 0, second = 0, nanosecond = 0 } = fields;
   const date = fields.yearDay === undefined ? fields : monthAndDay(fields, year, fields.yearDay);
   if ('error' in date) return date;
   const { month = 1, day = 1 } = date;
   if (day < 1 || day > daysInMonth(year, month)) return { error: 'day out of range' };
-  const { zone, offsetSec } = zoneOf(fields);
-  const wall = { year, month, day, hour: hourOf(fields), minute, second, nanosecond };
-  const instant = instantOfWall(wall, UTC);
+  const { zone, offsetSec } = resolveZone(fields);
+  const wall = { year, month, day, hour: resolveHour(fields), minute, second, nanosecond };
+  const instant = instantFromWallTime(wall, UTC);
   return { instant: { ...instant, epochSec: instant.epochSec - offsetSec, zone } };
 }
 
-function hourOf({ hour = 0, isAfternoon }: TimeFields): number {
+function resolveHour({ hour = 0, isAfternoon }: TimeFields): number {
   if (isAfternoon === undefined) return hour;
   return isAfternoon ? (hour < 12 ? hour + 12 : hour) : hour === 12 ? 0 : hour;
 }
@@ -254,7 +254,7 @@ function monthAndDay(
 }
 
 /** The time zone, and the offset of the parsed wall time. */
-function zoneOf({ isUtc, offsetSec, zoneName }: TimeFields): { zone: Zone; offsetSec: number } {
+function resolveZone({ isUtc, offsetSec, zoneName }: TimeFields): { zone: Zone; offsetSec: number } {
   if (isUtc === true) return { zone: UTC, offsetSec: 0 };
   if (offsetSec !== undefined) {
     const isKnown = offsetSec === 0 && (zoneName === undefined || zoneName === 'UTC');

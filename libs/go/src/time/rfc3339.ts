@@ -1,7 +1,7 @@
 import { daysFromCivil, daysInMonth } from './civil';
 import { parseTime } from './parse-time';
 
-export type TimestampRead =
+export type ParsedTimestamp =
   /** `offsetMin` is the UTC offset that the time was written with. API responses use the same offset. */
   { ok: true; ms: number; offsetMin: number } | { ok: false; error: string };
 
@@ -20,7 +20,7 @@ const isoTime =
 
 /** Reads a date-time as the Alertmanager API does: RFC 3339 with any fraction, the ISO forms without zone (UTC), seconds or
  *  time; '' is the Unix epoch. Source: go-openapi `strfmt.ParseDateTime`. */
-export function parseRfc3339(text: string): TimestampRead {
+export function parseRfc3339(text: string): ParsedTimestamp {
   if (commonForm.test(text)) return { ok: true, ms: Date.parse(text), offsetMin: 0 };
   if (text === '') return { ok: true, ms: 0, offsetMin: 0 };
   const parts = isoTime.exec(text);
@@ -49,7 +49,7 @@ export function parseRfc3339(text: string): TimestampRead {
 }
 
 /** Returns the error of the last format that go-openapi tries, which is a date without a time. */
-function invalidTime(text: string): TimestampRead {
+function invalidTime(text: string): ParsedTimestamp {
   const read = parseTime('2006-01-02', text);
   return { ok: false, error: read.ok ? 'invalid time' : read.error };
 }

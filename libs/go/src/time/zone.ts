@@ -42,10 +42,10 @@ export function loadZone(name: string): LoadedZone {
 /** Creates the process's time zone, which Go calls `Local`. Without an IANA name, its abbreviations are numeric. */
 export function localZone(ianaName: string | undefined): Zone {
   const zone = ianaName === undefined ? null : loadZone(ianaName);
-  return { name: 'Local', at: zone?.ok ? (epochSec) => zone.zone.at(epochSec) : readOfProcess };
+  return { name: 'Local', at: zone?.ok ? (epochSec) => zone.zone.at(epochSec) : readProcessZone };
 }
 
-function readOfProcess(epochSec: number): ZoneReading {
+function readProcessZone(epochSec: number): ZoneReading {
   const inRange = Math.min(Math.max(epochSec, -maxDateSec), maxDateSec);
   const offsetSec = -60 * new Date(inRange * 1000).getTimezoneOffset();
   return offsetSec === 0 ? utcReading : { offsetSec, abbreviation: numericAbbreviation(offsetSec) };
@@ -99,7 +99,7 @@ class IanaZone implements Zone {
 
   private read(epochSec: number): ZoneReading {
     const date = new Date(Math.min(Math.max(epochSec, -maxDateSec), maxDateSec) * 1000);
-    const offsetSec = offsetOf(this.offsets.format(date));
+    const offsetSec = parseOffset(this.offsets.format(date));
     const find = (): string => this.abbreviationAt(date, offsetSec);
     let found: string | undefined;
     return {
@@ -115,12 +115,12 @@ class IanaZone implements Zone {
     // For Intl, the zone GMT is UTC.
     if (offsetSec === 0 && /GMT|Greenwich/.test(this.name)) return 'GMT';
     this.longNames ??= new Intl.DateTimeFormat('en-US', { timeZone: this.name, timeZoneName: 'long' });
-    return abbreviationOf(this.longNames.format(date).split(', ')[1] ?? '') ?? numericAbbreviation(offsetSec);
+    return findAbbreviation(this.longNames.format(date).split(', ')[1] ?? '') ?? numericAbbreviation(offsetSec);
   }
 }
 
 /** The offset at the end of `1/31/2024, GMT-04:56:02`, in seconds. */
-function offsetOf(text: string): number {
+function parseOffset(text: string): number {
   const [, sign, hours = '0', minutes = '0', seconds = '0'] =
     /GMT(?:([+-])(\d+)(?::(\d+))?(?::(\d+))?)?$/.exec(text) ?? [];
   const size = Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds);
@@ -141,14 +141,14 @@ export const LOCAL: Zone = {
   name: 'Local',
   at: (epochSec) => {
     // Load lazily: time zone data takes a tenth of the startup time, and many commands don't need it.
-    local ??= localZone(nameOfProcess());
+    local ??= localZone(getProcessZoneName());
     return local.at(epochSec);
   },
 };
 let local: Zone | null = null;
 
 /** Returns the process's IANA zone name. Despite Intl's types, it is undefined for a `TZ` such as `CST-8`. */
-function nameOfProcess(): string | undefined {
+function getProcessZoneName(): string | undefined {
   return new Intl.DateTimeFormat().resolvedOptions().timeZone;
 }
 
@@ -174,6 +174,6 @@ const ABBREVIATIONS = new Map(
 );
 
 /** `CEST` for `Central European Summer Time`. */
-function abbreviationOf(longName: string): string | undefined {
+function findAbbreviation(longName: string): string | undefined {
   return ABBREVIATIONS.get(longName.replace(/(?: Standard)? Time$/, ''));
 }

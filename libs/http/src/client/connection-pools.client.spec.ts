@@ -1,4 +1,4 @@
-import { processorMs } from '@tocsin/common/testing/processor-time';
+import { measureCpuMs } from '@tocsin/common/testing/cpu-time';
 import { describe, expect, it } from 'vitest';
 import { ResponseHead } from './undici.client';
 
@@ -66,7 +66,7 @@ describe('ResponseHead', () => {
 
   it('does not collect an endless head', () => {
     const line = `X: ${'x'.repeat(65_536)}`;
-    expect(processorMs(() => received('HTTP/1.1 200 OK\r\n', ...Array.from({ length: 20 }, () => line)))).toBeLessThan(
+    expect(measureCpuMs(() => received('HTTP/1.1 200 OK\r\n', ...Array.from({ length: 20 }, () => line)))).toBeLessThan(
       500,
     );
     expect(received('HTTP/1.1 200 OK\r\n', ...Array.from({ length: 20 }, () => line))?.length).toBeGreaterThan(

@@ -13,7 +13,7 @@ import {
   withDefault,
 } from '@tocsin/config/decode';
 import { Secret } from '@tocsin/config/secret';
-import { canonicalHeaderName } from '@tocsin/go/encoding/mime-encoding';
+import { toCanonicalHeaderName } from '@tocsin/go/encoding/mime-encoding';
 import { quote } from '@tocsin/go/text/quote';
 import {
   type Authorization,
@@ -250,7 +250,7 @@ export const RESERVED_HEADERS: ReadonlySet<string> = new Set([
 function headerProblems(raw: Fields): string[] {
   return Object.keys(raw.http_headers)
     .filter((name) => RESERVED_HEADERS.has(name.toLowerCase()))
-    .map((name) => `setting header ${quote(canonicalHeaderName(name))} is not allowed`);
+    .map((name) => `setting header ${quote(toCanonicalHeaderName(name))} is not allowed`);
 }
 
 function toHttpConfig(raw: Fields): HttpConfig {

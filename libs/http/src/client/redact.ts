@@ -1,4 +1,4 @@
-import { decodedIfValid } from '@tocsin/go/net/url';
+import { tryDecodeUriComponent } from '@tocsin/go/net/url';
 import { quoteMeta } from '@tocsin/go/text/quote';
 
 const HIDDEN = '<redacted>';
@@ -61,5 +61,5 @@ export function redirectTarget(url: URL, first: URL): string {
 
 /** Decodes percent-encoded characters. Other `%` stay unchanged: passwords can contain them. */
 export function percentDecoded(text: string): string {
-  return text.replace(/(?:%[0-9a-f]{2})+/gi, decodedIfValid);
+  return text.replace(/(?:%[0-9a-f]{2})+/gi, tryDecodeUriComponent);
 }

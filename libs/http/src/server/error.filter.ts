@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import { type ArgumentsHost, Catch, type ExceptionFilter, HttpException } from '@nestjs/common';
 import { tookEffect } from '@tocsin/common/errors/disk.errors';
-import { redisProblem } from '@tocsin/common/errors/redis-unreachable';
-import { RefusedQuery } from '@tocsin/common/errors/app-error';
-import { type Log, reasonOf } from '@tocsin/common/log/log';
+import { describeRedisProblem } from '@tocsin/common/errors/redis-unreachable';
+import { InvalidQueryError } from '@tocsin/common/errors/app-error';
+import { type Log, describeError } from '@tocsin/common/log/log';
 import { quote } from '@tocsin/go/text/quote';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type Problem, ProblemError } from './http.errors';
@@ -36,7 +36,7 @@ export class ErrorFilter implements ExceptionFilter {
     const reply = host.switchToHttp().getResponse<FastifyReply>();
     const refusal = this.refusalOf(error, request);
     if (refusal.kind === 'failed') {
-      this.log.error('Request failed', { method: request.method, path: pathOf(request), err: reasonOf(error) });
+      this.log.error('Request failed', { method: request.method, path: pathOf(request), err: describeError(error) });
     }
     this.reportRejection(refusal, request);
     // The response may have been sent already, for example at the time limit.
@@ -66,9 +66,9 @@ export class ErrorFilter implements ExceptionFilter {
 
   private refusalOf(error: unknown, request: FastifyRequest): RejectionReason {
     if (error instanceof ProblemError) return error.problem;
-    if (error instanceof RefusedQuery) return { kind: 'bad-request', message: error.message };
+    if (error instanceof InvalidQueryError) return { kind: 'bad-request', message: error.message };
     // The state is temporarily unavailable, which its store has already logged.
-    const unavailable = redisProblem(error) ?? (tookEffect(error) ? error.message : null);
+    const unavailable = describeRedisProblem(error) ?? (tookEffect(error) ? error.message : null);
     if (unavailable !== null) return { kind: 'unavailable', message: unavailable };
     if (isTimeout(error))
       return { kind: 'overloaded', message: `Exceeded configured timeout of ${this.style.timeout}.` };

@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { createSecureContext, DEFAULT_CIPHERS, type SecureContextOptions } from 'node:tls';
 import { AppError } from '@tocsin/common/errors/app-error';
-import { fileReason } from '@tocsin/common/errors/input-errors';
+import { describeFileError } from '@tocsin/common/errors/input-errors';
 import type { Log } from '@tocsin/common/log/log';
 import { decodeDocument } from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { readTextFileSync } from '@tocsin/config/text-file.loader';
-import { findingLines, type YamlFinding } from '@tocsin/config/yaml-document';
+import { formatFindings, type YamlFinding } from '@tocsin/config/yaml-document';
 import { secureVersions, stateOfFiles } from '../client/tls-options.client';
 import { WEB_CONFIG_INVALID } from './http.errors';
 import type { ClientAuth, PemSource, ServerTlsConfig, WebConfig } from './web-config';
@@ -71,13 +71,13 @@ export class WebConfigFile {
   private readFiles(): LoadedWebConfig {
     const failed = (...findings: readonly YamlFinding[]): Result<never> => ({
       ok: false,
-      error: findingLines(this.path, findings),
+      error: formatFindings(this.path, findings),
     });
     let text: string;
     try {
       text = readTextFileSync(this.path);
     } catch (error) {
-      const refused: Result<never> = { ok: false, error: `${this.path}: ${fileReason(error)}` };
+      const refused: Result<never> = { ok: false, error: `${this.path}: ${describeFileError(error)}` };
       return { config: refused, tls: refused };
     }
     const parsed = parseYaml(text);
@@ -112,7 +112,7 @@ export class WebConfigFile {
       try {
         return readFileSync(file, 'utf8');
       } catch (error) {
-        return refuse(key, `failed to read ${key} (${file}): ${fileReason(error)}`);
+        return refuse(key, `failed to read ${key} (${file}): ${describeFileError(error)}`);
       }
     };
     const cert = pem(tls.cert, 'cert_file');

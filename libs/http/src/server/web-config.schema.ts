@@ -16,7 +16,7 @@ import {
   withDefault,
 } from '@tocsin/config/decode';
 import { Secret } from '@tocsin/config/secret';
-import { isGoCipher, isGoCurve, opensslCiphers, opensslCurves, sufficeForHttp2 } from '@tocsin/go/net/tls-names';
+import { isGoCipher, isGoCurve, toOpensslCiphers, toOpensslCurves, supportsHttp2 } from '@tocsin/go/net/tls-names';
 import { quote } from '@tocsin/go/text/quote';
 import { tlsVersion } from '../client/tls-config.schema';
 import { bcryptHashProblem, type ClientAuth, type PemSource, type ServerTlsConfig, type WebConfig } from './web-config';
@@ -145,13 +145,13 @@ function checkedTls(raw: TlsFields, report: Report): TlsSection | undefined {
       clientCa,
       clientAuth,
       clientAllowedSans: raw.client_allowed_sans ?? null,
-      ciphers: opensslCiphers(ciphers),
-      curves: opensslCurves(raw.curve_preferences),
+      ciphers: toOpensslCiphers(ciphers),
+      curves: toOpensslCurves(raw.curve_preferences),
       minVersion: raw.min_version,
       maxVersion: raw.max_version,
       preferServerCiphers: raw.prefer_server_cipher_suites,
     },
-    suitsHttp2: ciphers.length === 0 || raw.min_version === 'TLS13' || sufficeForHttp2(ciphers),
+    suitsHttp2: ciphers.length === 0 || raw.min_version === 'TLS13' || supportsHttp2(ciphers),
   };
 }
 

@@ -6,10 +6,10 @@ import {
   checkPattern,
   compileLabelRegex,
   type LabelRegex,
-  nativePattern,
+  compileNativePattern,
   type PatternSource,
   regexShape,
-  whyTooLarge,
+  checkMatcherSize,
 } from './label-regex';
 
 function compiled(pattern: string, source?: PatternSource): LabelRegex {
@@ -237,7 +237,7 @@ describe('compileRegex', () => {
   });
 });
 
-describe('whyTooLarge', () => {
+describe('checkMatcherSize', () => {
   it.each([
     ['(?i)node-[a-f0-9]{8}(-[a-f0-9]{4}){3}', false],
     [`${'a|'.repeat(50_000)}`, false],
@@ -250,14 +250,14 @@ describe('whyTooLarge', () => {
     ['\\pL'.repeat(20), true],
     ['(?i)[B-𞥂]'.repeat(20), true],
   ])('%.40s: %j', (pattern, isTooLarge) =>
-    expect(whyTooLarge([{ op: '=~', value: pattern }]) !== null).toBe(isTooLarge),
+    expect(checkMatcherSize([{ op: '=~', value: pattern }]) !== null).toBe(isTooLarge),
   );
 
   it.each([
     ['=', 256],
     ['!~', 32],
   ])('counts all matchers together: %s %i times', (op, most) => {
-    const whyNot = (length: number) => whyTooLarge(Array.from({ length }, () => ({ op, value: 'a.*' })));
+    const whyNot = (length: number) => checkMatcherSize(Array.from({ length }, () => ({ op, value: 'a.*' })));
     expect([whyNot(most), whyNot(most + 1)]).toEqual([null, expect.stringContaining('too many')]);
   });
 
@@ -266,7 +266,7 @@ describe('whyTooLarge', () => {
   });
 });
 
-describe('nativePattern', () => {
+describe('compileNativePattern', () => {
   it.each([
     ['node-[0-9]+\\.example', true],
     ['eu-central-[1-4]', true],
@@ -287,5 +287,5 @@ describe('nativePattern', () => {
     ['[[:alpha:]]', false],
     ['\\d', false],
     ['a]', false],
-  ])('%j is translated: %j', (pattern, isTranslated) => expect(nativePattern(pattern) !== null).toBe(isTranslated));
+  ])('%j is translated: %j', (pattern, isTranslated) => expect(compileNativePattern(pattern) !== null).toBe(isTranslated));
 });

@@ -1,6 +1,6 @@
-import { cached } from '@tocsin/common/collections';
-import { RefusedQuery } from '@tocsin/common/errors/app-error';
-import { StepReserve } from '@tocsin/common/time/slices';
+import { memoize } from '@tocsin/common/collections';
+import { InvalidQueryError } from '@tocsin/common/errors/app-error';
+import { StepBudget } from '@tocsin/common/time/slices';
 import { compileLimited } from '@tocsin/go/text/limited-regex';
 import { compileRegex } from '@tocsin/go/text/regex';
 
@@ -18,7 +18,7 @@ export interface RegexShape {
 export interface LabelRegex extends RegexShape {
   /**
    * Returns whether the whole value matches. If matching takes too long, a silence's regex returns `otherwise` (false
-   * by default), and a query's regex throws a `RefusedQuery`.
+   * by default), and a query's regex throws a `InvalidQueryError`.
    */
   test(value: string, otherwise?: boolean): boolean;
 }
@@ -40,9 +40,9 @@ export function compileLabelRegex(pattern: string, source: PatternSource = 'file
   const shape = regexShape(pattern);
   const { literals, prefix, suffix } = shape;
   if (literals !== null) return { ok: true, regex: { ...shape, test: (value) => literals.has(value) } };
-  const native = source === 'silence' ? nativeOfSilence(pattern) : nativePattern(pattern);
+  const native = source === 'silence' ? nativeOfSilence(pattern) : compileNativePattern(pattern);
   const parts = pattern.split('.*');
-  const texts = parts.every((part) => PLAIN_TEXTS.test(part) && !part.includes('|')) ? parts.map(textOf) : null;
+  const texts = parts.every((part) => PLAIN_TEXTS.test(part) && !part.includes('|')) ? parts.map(unescapeText) : null;
   let re2 = native === null ? compileWithRe2(pattern, source) : null;
   if (re2?.ok === false) return re2;
   const maxNative = source === 'file' ? MAX_NATIVE : Math.min(MAX_NATIVE, MAX_NATIVE_STEPS / pattern.length);
@@ -53,7 +53,7 @@ export function compileLabelRegex(pattern: string, source: PatternSource = 'file
     if (texts !== null && (source === 'silence' || !value.includes('\n'))) return hasTexts(value, texts);
     re2 ??= compileWithRe2(pattern, source);
     const isMatch = re2.ok && re2.test(value);
-    if (isMatch === null && source === 'query') throw new RefusedQuery(TOO_SLOW);
+    if (isMatch === null && source === 'query') throw new InvalidQueryError(TOO_SLOW);
     return isMatch ?? otherwise;
   };
   return { ok: true, regex: { ...shape, test } };
@@ -68,7 +68,7 @@ function hasTexts(value: string, [first = '', ...others]: readonly string[]): bo
 }
 
 /** The step budgets for expensive matches. Queries have their own, so that they can't use up the budget of silences. */
-const RESERVES = { silence: new StepReserve(), query: new StepReserve() };
+const RESERVES = { silence: new StepBudget(), query: new StepBudget() };
 
 function compileWithRe2(
   pattern: string,
@@ -109,16 +109,16 @@ const TOO_LARGE =
   'the matchers are too many or their regular expressions too large: use fewer, or lists of plain texts such as a|b\\.c, which may be much longer';
 
 /** Returns an error message if the matchers of a silence or query are too expensive to compile or run, or else null. */
-export function whyTooLarge(matchers: readonly { readonly op: string; readonly value: string }[]): string | null {
+export function checkMatcherSize(matchers: readonly { readonly op: string; readonly value: string }[]): string | null {
   let size = 0;
   for (const { op, value } of matchers) {
-    size += Math.max(64, op.endsWith('~') ? sizeOf(value) : value.length / 128);
+    size += Math.max(64, op.endsWith('~') ? estimatePatternCost(value) : value.length / 128);
     if (size > MAX_SIZE) return TOO_LARGE;
   }
   return null;
 }
 
-function sizeOf(pattern: string): number {
+function estimatePatternCost(pattern: string): number {
   const ofList = pattern.length / 32;
   if (ofList > MAX_SIZE || regexShape(pattern).literals !== null) return ofList;
   // Classes with thousands of characters, such as `\pL`.
@@ -137,7 +137,7 @@ function sizeOf(pattern: string): number {
 /**
  * Returns the `RegexShape` of a valid pattern without compiling it. Cached, because a new silence needs it four times.
  */
-export const regexShape = cached(8, findShape);
+export const regexShape = memoize(8, findShape);
 
 function findShape(pattern: string): RegexShape {
   // Anchors at the ends change nothing.
@@ -145,7 +145,7 @@ function findShape(pattern: string): RegexShape {
   const [, inner = whole] = /^\((?:\?:)?([^()]*)\)$/.exec(whole) ?? [];
   if (PLAIN_TEXTS.test(inner)) {
     const texts = `|${inner}`.match(/\|(?:\\.|[^|\\])*/gs) ?? [];
-    return { ...NO_SHAPE, literals: new Set(texts.map((text) => textOf(text.slice(1)))) };
+    return { ...NO_SHAPE, literals: new Set(texts.map((text) => unescapeText(text.slice(1)))) };
   }
   if (whole.length > 4_096 || UNUSUAL.test(whole)) return NO_SHAPE;
   const tokens = whole.match(/\\[^]|\[[^[\]]*\]|[^]/gu) ?? [];
@@ -159,8 +159,8 @@ function findShape(pattern: string): RegexShape {
   const isRepeated = /^[*+?{]/.test(tokens[first] ?? '');
   return {
     literals: null,
-    prefix: textOf(tokens.slice(0, isRepeated ? first - 1 : first).join('')),
-    suffix: textOf(tokens.slice(tokens.findLastIndex(isOperator) + 1).join('')),
+    prefix: unescapeText(tokens.slice(0, isRepeated ? first - 1 : first).join('')),
+    suffix: unescapeText(tokens.slice(tokens.findLastIndex(isOperator) + 1).join('')),
   };
 }
 
@@ -172,7 +172,7 @@ const PLAIN_TEXTS = /^(?:[^\\.+*?()[\]{}^$]|\\[!-/:-@[-`{-~ ])*$/;
 /** Flags, escapes that stand for other characters, and classes with brackets or escapes. */
 const UNUSUAL = /\(\?(?!:|P?<)|\\[^\WdDsSwW]|\[(?:\^?\]|[^[\]]*[[\\])/;
 
-function textOf(literal: string): string {
+function unescapeText(literal: string): string {
   return literal.replace(/\\(.)/g, '$1');
 }
 
@@ -183,7 +183,7 @@ function textOf(literal: string): string {
  * Only supports syntax that has the same meaning in both, and at most two repetitions or choices, which limits backtracking. Null for
  * other patterns and for invalid ones.
  */
-export function nativePattern(pattern: string, isDotAll = false): RegExp | null {
+export function compileNativePattern(pattern: string, isDotAll = false): RegExp | null {
   if (pattern.length > MAX_NATIVE) return null;
   let source = '';
   let repetitions = 0;
@@ -202,7 +202,7 @@ export function nativePattern(pattern: string, isDotAll = false): RegExp | null 
   return new RegExp(`^${source}$`, 'u');
 }
 
-const nativeOfSilence = cached(8, (pattern: string) => nativePattern(pattern, true));
+const nativeOfSilence = memoize(8, (pattern: string) => compileNativePattern(pattern, true));
 
 /** A choice of words; or a literal character, `.` or a class, with an optional quantifier that is not followed by another one. */
 const atom =

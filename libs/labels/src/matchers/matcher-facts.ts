@@ -1,5 +1,5 @@
 import { getOrAdd } from '@tocsin/common/collections';
-import { type Labels, labelsOf } from '../label-set';
+import { type Labels, createLabels } from '../label-set';
 import type { Matcher } from './matcher';
 import { MatcherLookup } from './matcher-lookup';
 
@@ -43,7 +43,7 @@ export class MatcherFacts {
 
   /** Returns sample labels, with one possible value for each label whose values can be listed. */
   example(): Labels {
-    return labelsOf(Array.from(this.labels, ([name, { possible }]) => [name, possible?.[0] ?? '']));
+    return createLabels(Array.from(this.labels, ([name, { possible }]) => [name, possible?.[0] ?? '']));
   }
 }
 
@@ -51,7 +51,7 @@ export class MatcherFacts {
  * Returns a function that finds the index of the first matcher list that the given facts imply and that `isWanted`
  * accepts. The facts must not contradict each other.
  */
-export function impliedFinder(lists: readonly (readonly Matcher[])[]) {
+export function createImpliedListFinder(lists: readonly (readonly Matcher[])[]) {
   const lookup = new MatcherLookup(lists);
   return (facts: MatcherFacts, isWanted: (at: number) => boolean): number | undefined =>
     lookup.candidates(facts.example()).find((at) => isWanted(at) && facts.imply(lists[at]!));

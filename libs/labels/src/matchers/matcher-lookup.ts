@@ -44,7 +44,7 @@ interface Condition {
   readonly values: readonly string[];
 }
 
-function conditionOf({ name, op, value, regex }: Matcher): Condition | null {
+function toCondition({ name, op, value, regex }: Matcher): Condition | null {
   if (op === '=') return { name, values: [value] };
   return op === '=~' && regex?.literals ? { name, values: [...regex.literals] } : null;
 }
@@ -53,7 +53,7 @@ function conditionOf({ name, op, value, regex }: Matcher): Condition | null {
 function countUses(lists: readonly (readonly Matcher[])[]): ReadonlyMap<string, number> {
   const uses = new Map<string, number>();
   for (const matcher of lists.flat()) {
-    const condition = conditionOf(matcher);
+    const condition = toCondition(matcher);
     for (const value of condition?.values ?? []) {
       const use = useKey(matcher.name, value);
       uses.set(use, (uses.get(use) ?? 0) + 1);
@@ -66,7 +66,7 @@ function mostSelective(list: readonly Matcher[], uses: ReadonlyMap<string, numbe
   let best: Condition | null = null;
   let fewest = Infinity;
   for (const matcher of list) {
-    const condition = conditionOf(matcher);
+    const condition = toCondition(matcher);
     if (condition === null) continue;
     // The empty value matches all alerts without the label.
     const cost = condition.values.includes('')

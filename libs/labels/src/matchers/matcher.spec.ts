@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { labelsOf } from '../label-set';
-import { compareMatchers, createMatcher, matchersText, matcherText, matchesLabels, type MatchOp } from './matcher';
+import { createLabels } from '../label-set';
+import { compareMatchers, createMatcher, formatMatchers, formatMatcher, matchesLabels, type MatchOp } from './matcher';
 
 function matcher(name: string, op: MatchOp, value: string) {
   const created = createMatcher(name, op, value);
@@ -34,7 +34,7 @@ describe('matchers', () => {
     ['a negative matcher holds for an absent label', [matcher('a', '!=', 'x')], {}, true],
     ['all must hold', [matcher('a', '=', '1'), matcher('b', '=', '2')], { a: '1', b: '3' }, false],
     ['no matchers always hold', [], { a: '1' }, true],
-    ['a label named __proto__', [matcher('__proto__', '=', 'x')], labelsOf([['__proto__', 'x']]), true],
+    ['a label named __proto__', [matcher('__proto__', '=', 'x')], createLabels([['__proto__', 'x']]), true],
   ])('on labels: %s', (_, matchers, labels, holds) => expect(matchesLabels(matchers, labels)).toBe(holds));
 
   it.each([
@@ -44,11 +44,11 @@ describe('matchers', () => {
     [matcher('foo bar', '=', 'a\tb'), '"foo bar"="a\\tb"'],
     [matcher('a"b', '=~', 'x'), '"a\\"b"=~"x"'],
     [matcher('nbsp\u00a0', '=', 'x'), '"nbsp\\u00a0"="x"'],
-  ])('prints %#', (printed, text) => expect(matcherText(printed)).toBe(text));
+  ])('prints %#', (printed, text) => expect(formatMatcher(printed)).toBe(text));
 
   it('prints lists without spaces', () => {
-    expect(matchersText([])).toBe('{}');
-    expect(matchersText([matcher('a', '=', '1'), matcher('b', '!=', '2')])).toBe('{a="1",b!="2"}');
+    expect(formatMatchers([])).toBe('{}');
+    expect(formatMatchers([matcher('a', '=', '1'), matcher('b', '!=', '2')])).toBe('{a="1",b!="2"}');
   });
 
   it('sorts by name, value and operator', () => {

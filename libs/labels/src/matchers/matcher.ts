@@ -1,8 +1,8 @@
-import { RefusedQuery } from '@tocsin/common/errors/app-error';
+import { InvalidQueryError } from '@tocsin/common/errors/app-error';
 import { quote } from '@tocsin/go/text/quote';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { type Labels, labelValue, sortedNames } from '../label-set';
-import { compileLabelRegex, type LabelRegex, type PatternSource, whyTooLarge } from './label-regex';
+import { compileLabelRegex, type LabelRegex, type PatternSource, checkMatcherSize } from './label-regex';
 
 export type MatchOp = '=' | '!=' | '=~' | '!~';
 
@@ -48,15 +48,15 @@ export function createMatcher(name: string, op: MatchOp, value: string, source?:
 }
 
 /**
- * Compiles the matchers of a client's query. Throws a `RefusedQuery`, whose message starts with `prefix`, if they are
+ * Compiles the matchers of a client's query. Throws a `InvalidQueryError`, whose message starts with `prefix`, if they are
  * invalid or too large.
  */
-export function queryMatchers(written: readonly Pick<Matcher, 'name' | 'op' | 'value'>[], prefix = ''): Matcher[] {
-  const tooLarge = whyTooLarge(written);
-  if (tooLarge !== null) throw new RefusedQuery(prefix + tooLarge);
+export function compileQueryMatchers(written: readonly Pick<Matcher, 'name' | 'op' | 'value'>[], prefix = ''): Matcher[] {
+  const tooLarge = checkMatcherSize(written);
+  if (tooLarge !== null) throw new InvalidQueryError(prefix + tooLarge);
   return written.map(({ name, op, value }) => {
     const created = createMatcher(name, op, value, 'query');
-    if (!created.ok) throw new RefusedQuery(prefix + created.error);
+    if (!created.ok) throw new InvalidQueryError(prefix + created.error);
     return created.matcher;
   });
 }
@@ -70,23 +70,23 @@ export function matchesLabels(matchers: readonly Matcher[], labels: Labels): boo
 }
 
 /** Formats a matcher as `name="value"`. If the name needs quotes, both sides are quoted as in Go. */
-export function matcherText(matcher: Pick<Matcher, 'name' | 'op' | 'value'>): string {
+export function formatMatcher(matcher: Pick<Matcher, 'name' | 'op' | 'value'>): string {
   const { name, op, value } = matcher;
   if (reservedChar.test(name)) return `${quote(name)}${op}${quote(value)}`;
   return `${name}${op}"${value.replace(/[\\\n"]/g, (char) => (char === '\n' ? '\\n' : `\\${char}`))}"`;
 }
 
 /** Formats matchers as `{a="1",b="2"}`, keeping their order. */
-export function matchersText(matchers: readonly Pick<Matcher, 'name' | 'op' | 'value'>[]): string {
-  return `{${matchers.map(matcherText).join(',')}}`;
+export function formatMatchers(matchers: readonly Pick<Matcher, 'name' | 'op' | 'value'>[]): string {
+  return `{${matchers.map(formatMatcher).join(',')}}`;
 }
 
 /**
  * Formats labels as equality matchers, such as `{alertname="DiskFull",team="storage"}`. Empty if there are no labels.
  */
-export function labelMatchersText(labels: Labels): string {
+export function formatLabelMatchers(labels: Labels): string {
   const matchers = sortedNames(labels).map((name) => ({ name, op: '=' as const, value: labels[name] ?? '' }));
-  return matchers.length === 0 ? '' : matchersText(matchers);
+  return matchers.length === 0 ? '' : formatMatchers(matchers);
 }
 
 /** Orders the matchers of a route or rule by name, value and operator. */

@@ -1,7 +1,7 @@
 import { anyCharacter } from '@tocsin/go/testing/any-character';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { createMatcher, type Matcher, matchersText, matcherText } from './matcher';
+import { createMatcher, type Matcher, formatMatchers, formatMatcher } from './matcher';
 import {
   type MatcherMode,
   parseMatcher,
@@ -12,7 +12,7 @@ import {
 
 function shown(parsed: ParsedMatchers | ParsedMatcher): string {
   if (!parsed.ok) return parsed.error;
-  return 'matchers' in parsed ? matchersText(parsed.matchers) : matcherText(parsed.matcher);
+  return 'matchers' in parsed ? formatMatchers(parsed.matchers) : formatMatcher(parsed.matcher);
 }
 
 const list = (mode: MatcherMode) => (text: string) => shown(parseMatchers(text, mode));
@@ -169,7 +169,7 @@ describe('what is printed is read again', () => {
   it.each(['classic', 'utf8', 'fallback'] as const)('in %s mode where the name is classic', (mode) => {
     fc.assert(
       fc.property(matchers(classicName), (written) => {
-        const parsed = parseMatchers(matchersText(written), mode);
+        const parsed = parseMatchers(formatMatchers(written), mode);
         expect(parsed.ok && plain(parsed.matchers)).toEqual(plain(written));
         expect(parsed).not.toHaveProperty('warning');
       }),
@@ -179,7 +179,7 @@ describe('what is printed is read again', () => {
   it('by the UTF-8 grammar if the name needs quotes', () => {
     fc.assert(
       fc.property(matchers(text.map((name) => `${name} `)), (written) => {
-        const parsed = parseMatchers(matchersText(written), 'utf8');
+        const parsed = parseMatchers(formatMatchers(written), 'utf8');
         expect(parsed.ok && plain(parsed.matchers)).toEqual(plain(written));
       }),
     );

@@ -1,5 +1,5 @@
 import { parseClassicMatcher, parseClassicMatchers, type ParsedList } from './classic-parser';
-import { compareMatchers, type Matcher, type MatcherSource, matcherText } from './matcher';
+import { compareMatchers, type Matcher, type MatcherSource, formatMatcher } from './matcher';
 import { parseUtf8Matchers } from './utf8-parser';
 
 /**
@@ -42,7 +42,7 @@ export function parseMatcher(text: string, mode: MatcherMode, source?: MatcherSo
 /** If both grammars accept a text, but read it differently, the classic one wins. Source: Alertmanager `matcher/compat`. */
 function preferUtf8(utf8: ParsedList, classic: ParsedList): ParsedMatchers {
   if (!classic.ok) return utf8.ok ? utf8 : classic;
-  const suggestion = classic.matchers.map(matcherText).join(',');
+  const suggestion = classic.matchers.map(formatMatcher).join(',');
   if (!utf8.ok) return { ...classic, warning: { kind: 'classic-only', suggestion, reason: utf8.error } };
   if (sameMatchers(utf8.matchers, classic.matchers)) return utf8;
   return { ...classic, warning: { kind: 'disagreement', suggestion } };

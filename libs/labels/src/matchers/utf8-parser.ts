@@ -103,9 +103,9 @@ class Parser {
   }
 
   private matcher(): Matcher {
-    const name = textOf(this.expect(['quoted', 'unquoted'], 'expected label name'));
+    const name = unescapeText(this.expect(['quoted', 'unquoted'], 'expected label name'));
     const op = this.expect(['op'], "expected an operator such as '=', '!=', '=~' or '!~'").text;
-    const value = textOf(this.expect(['quoted', 'unquoted'], 'expected label value'));
+    const value = unescapeText(this.expect(['quoted', 'unquoted'], 'expected label value'));
     const created = createMatcher(name, op as MatchOp, value, this.source);
     if (!created.ok) throw new MatcherSyntaxError(`failed to create matcher: ${created.error}`);
     return created.matcher;
@@ -145,7 +145,7 @@ function at(word: Word): string {
   return `${word.start}:${word.end}`;
 }
 
-function textOf(word: Word): string {
+function unescapeText(word: Word): string {
   if (word.kind !== 'quoted') return word.text;
   const text = unquote(word.text);
   if (text === null || !text.isWellFormed()) throw new MatcherSyntaxError(`${at(word)}: ${word.text}: invalid input`);

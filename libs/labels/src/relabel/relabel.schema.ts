@@ -46,7 +46,7 @@ type Fields = Decoded<typeof fields>;
  */
 export function relabelConfigs(mode: LabelNameMode): Decoder<RelabelConfig[]> {
   const config = custom(fields, (raw, report): RelabelConfig | undefined => {
-    const problem = problemOf(raw, mode);
+    const problem = findProblem(raw, mode);
     return problem === null ? toConfig(raw, mode) : report(problem.message, [problem.field]);
   });
   return withDefault(list(config), []);
@@ -62,7 +62,7 @@ const WITHOUT_REPLACEMENT: ReadonlySet<Action> = new Set(['lowercase', 'uppercas
 const TARGETED: ReadonlySet<Action> = new Set([...(['replace', 'hashmod'] as const), ...WITHOUT_REPLACEMENT]);
 
 /** The first violated rule. Source: Prometheus `relabel.Config.Validate`. */
-function problemOf(raw: Fields, mode: LabelNameMode): Problem | null {
+function findProblem(raw: Fields, mode: LabelNameMode): Problem | null {
   const { action, target_label: target, replacement, separator } = raw;
   const isDefault = replacement === '$1' && separator === ';' && raw.modulus === 0;
   const rules: readonly (readonly [isViolated: boolean, field: keyof Fields, message: string])[] = [

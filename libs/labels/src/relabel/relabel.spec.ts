@@ -1,7 +1,7 @@
 import { decodeDocument } from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { describe, expect, it } from 'vitest';
-import { type LabelNameMode, labelSetText } from '../label-set';
+import { type LabelNameMode, formatLabelSet } from '../label-set';
 import { relabel, type RelabelConfig } from './relabel';
 import { relabelConfigs } from './relabel.schema';
 
@@ -82,7 +82,7 @@ describe('relabel', () => {
       if (part.startsWith('+')) wanted.set(name, value);
       else wanted.delete(name);
     }
-    expect(labelSetText(after)).toBe(labelSetText(Object.fromEntries(wanted)));
+    expect(formatLabelSet(after)).toBe(formatLabelSet(Object.fromEntries(wanted)));
   });
 
   it('applies rules in order until one drops the labels', () => {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { toLower, toUpper } from '@tocsin/go/text/letter-case';
-import { isValidLabelName, type LabelNameMode, type Labels, labelsOf } from '../label-set';
+import { isValidLabelName, type LabelNameMode, type Labels, createLabels } from '../label-set';
 import type { RelabelRegex, RelabelTemplate } from './relabel-regex';
 
 export const ACTIONS = [
@@ -30,7 +30,7 @@ export interface RelabelConfig {
 export function relabel(labels: Labels, configs: readonly RelabelConfig[]): Labels | null {
   if (configs.length === 0) return labels;
   const values = new Map(Object.entries(labels).filter(([, value]) => value !== ''));
-  return configs.every((config) => apply(config, values)) ? labelsOf(values) : null;
+  return configs.every((config) => apply(config, values)) ? createLabels(values) : null;
 }
 
 /** Applies one rule. False if it drops the target or sample. */
@@ -40,21 +40,21 @@ function apply(config: RelabelConfig, values: Map<string, string>): boolean {
       replace(config, values);
       return true;
     case 'keep':
-      return config.regex.test(sourceOf(config, values));
+      return config.regex.test(joinSourceLabels(config, values));
     case 'drop':
-      return !config.regex.test(sourceOf(config, values));
+      return !config.regex.test(joinSourceLabels(config, values));
     case 'keepequal':
-      return (values.get(config.targetLabel) ?? '') === sourceOf(config, values);
+      return (values.get(config.targetLabel) ?? '') === joinSourceLabels(config, values);
     case 'dropequal':
-      return (values.get(config.targetLabel) ?? '') !== sourceOf(config, values);
+      return (values.get(config.targetLabel) ?? '') !== joinSourceLabels(config, values);
     case 'lowercase':
-      set(values, config.targetLabel, toLower(sourceOf(config, values)));
+      set(values, config.targetLabel, toLower(joinSourceLabels(config, values)));
       return true;
     case 'uppercase':
-      set(values, config.targetLabel, toUpper(sourceOf(config, values)));
+      set(values, config.targetLabel, toUpper(joinSourceLabels(config, values)));
       return true;
     case 'hashmod':
-      set(values, config.targetLabel, hashMod(sourceOf(config, values), config.modulus));
+      set(values, config.targetLabel, hashMod(joinSourceLabels(config, values), config.modulus));
       return true;
     case 'labelmap':
       for (const [name, value] of [...values]) {
@@ -72,12 +72,12 @@ function apply(config: RelabelConfig, values: Map<string, string>): boolean {
 }
 
 function replace(config: RelabelConfig, values: Map<string, string>): void {
-  const expanded = config.regex.expand(sourceOf(config, values), [config.target, config.replacement]);
+  const expanded = config.regex.expand(joinSourceLabels(config, values), [config.target, config.replacement]);
   const [target = '', value = ''] = expanded ?? [];
   if (isValidLabelName(target, config.nameMode)) set(values, target, value);
 }
 
-function sourceOf({ sourceLabels, separator }: RelabelConfig, values: ReadonlyMap<string, string>): string {
+function joinSourceLabels({ sourceLabels, separator }: RelabelConfig, values: ReadonlyMap<string, string>): string {
   return sourceLabels.map((name) => values.get(name) ?? '').join(separator);
 }
 

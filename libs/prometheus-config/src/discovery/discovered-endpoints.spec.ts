@@ -2,7 +2,7 @@ import { decodeDocument } from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { relabelConfigs } from '@tocsin/labels/relabel/relabel.schema';
 import { describe, expect, it } from 'vitest';
-import { alertsPathBelow, endpointsOf } from './discovered-endpoints';
+import { getAlertsPath, buildEndpoints } from './discovered-endpoints';
 import type { TargetGroup } from './target-group';
 
 function group(addresses: readonly string[], labels = {}): TargetGroup {
@@ -13,10 +13,10 @@ function found(groups: readonly TargetGroup[], relabelling = '') {
   const parsed = parseYaml(relabelling);
   const decoded = parsed.ok ? decodeDocument(parsed.document, relabelConfigs('utf8')) : parsed;
   if (!decoded.ok) throw new Error('invalid relabelling');
-  return endpointsOf(groups, { scheme: 'http', alertsPath: '/api/v2/alerts', relabelConfigs: decoded.value });
+  return buildEndpoints(groups, { scheme: 'http', alertsPath: '/api/v2/alerts', relabelConfigs: decoded.value });
 }
 
-describe('endpointsOf', () => {
+describe('buildEndpoints', () => {
   it('removes duplicates', () => {
     expect(found([group(['a:9093', 'b']), group(['a:9093', '[::1]:9093'])])).toEqual({
       active: ['http://a:9093/api/v2/alerts', 'http://b/api/v2/alerts', 'http://[::1]:9093/api/v2/alerts'],
@@ -66,5 +66,5 @@ describe('endpointsOf', () => {
     ['', '/api/v2/alerts'],
     ['am/', '/am/api/v2/alerts'],
     ['//a//b', '/a/b/api/v2/alerts'],
-  ])('posts below the prefix %j to %s', (prefix, path) => expect(alertsPathBelow(prefix)).toBe(path));
+  ])('posts below the prefix %j to %s', (prefix, path) => expect(getAlertsPath(prefix)).toBe(path));
 });

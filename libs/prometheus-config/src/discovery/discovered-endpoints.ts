@@ -31,7 +31,7 @@ const ALERTS_PATH = '__alerts_path__';
  * Relabels discovered targets and builds their Alertmanager URLs. Source: Prometheus's
  * `notifier.AlertmanagerFromGroup`.
  */
-export function endpointsOf(groups: readonly TargetGroup[], options: EndpointOptions): DiscoveredEndpoints {
+export function buildEndpoints(groups: readonly TargetGroup[], options: EndpointOptions): DiscoveredEndpoints {
   const active = new Set<string>();
   const dropped: string[] = [];
   const problems: string[] = [];
@@ -39,8 +39,8 @@ export function endpointsOf(groups: readonly TargetGroup[], options: EndpointOpt
     for (const target of group.targets) {
       const own = { [SCHEME]: options.scheme, [ALERTS_PATH]: options.alertsPath, ...group.labels, ...target };
       const labels = relabel(own, options.relabelConfigs);
-      const url = urlOf(labels ?? own);
-      if (url === null) problems.push(invalidAddress(labelValue(labels ?? own, ADDRESS) ?? ''));
+      const url = buildAlertsUrl(labels ?? own);
+      if (url === null) problems.push(describeInvalidAddress(labelValue(labels ?? own, ADDRESS) ?? ''));
       else if (labels === null) dropped.push(url);
       else active.add(url);
     }
@@ -57,7 +57,7 @@ export function isTargetAddress(address: string): boolean {
  * Returns the error for an invalid target address, with the settings to write instead. `pathSetting` names the setting
  * for a URL's path.
  */
-export function invalidAddress(address: string, pathSetting = 'path_prefix'): string {
+export function describeInvalidAddress(address: string, pathSetting = 'path_prefix'): string {
   const url = URL.parse(address.includes('://') ? address : `http://${address}`);
   const invalid = `${quote(hideUrlSecrets(address))} is not a valid hostname: write`;
   if (url === null || url.host === '')
@@ -83,17 +83,17 @@ export function checkTargets(
 ): void {
   for (const [at, { targets }] of groups.entries()) {
     for (const [index, { [ADDRESS]: address = '' }] of targets.entries()) {
-      if (!isValid(address)) report(invalidAddress(address, pathSetting), ['static_configs', at, 'targets', index]);
+      if (!isValid(address)) report(describeInvalidAddress(address, pathSetting), ['static_configs', at, 'targets', index]);
     }
   }
 }
 
 /** Returns the path for posting alerts to an Alertmanager with this path prefix. */
-export function alertsPathBelow(prefix: string): string {
+export function getAlertsPath(prefix: string): string {
   return posix.join('/', prefix, '/api/v2/alerts');
 }
 
-function urlOf(labels: Labels): string | null {
+function buildAlertsUrl(labels: Labels): string | null {
   const address = labelValue(labels, ADDRESS) ?? '';
   const scheme = labelValue(labels, SCHEME) ?? '';
   if (!isTargetAddress(address) || !/^https?$/.test(scheme)) return null;
@@ -101,13 +101,13 @@ function urlOf(labels: Labels): string | null {
 }
 
 /** Creates the configuration for a single Alertmanager from its base URL, which may contain credentials. */
-export function alertmanagerAt(address: string, http: HttpConfig = DEFAULT_HTTP_CONFIG): AlertmanagerConfig {
+export function createAlertmanagerConfig(address: string, http: HttpConfig = DEFAULT_HTTP_CONFIG): AlertmanagerConfig {
   const { protocol, username, password, host, pathname } = new URL(address);
   const user = username === '' ? '' : `${username}${password === '' ? '' : `:${password}`}@`;
   return {
     discoveries: [{ kind: 'static', groups: [{ targets: [{ [ADDRESS]: user + host }], labels: {} }] }],
     scheme: protocol === 'https:' ? 'https' : 'http',
-    alertsPath: alertsPathBelow(pathname),
+    alertsPath: getAlertsPath(pathname),
     timeoutMs: 10_000,
     http,
     relabelConfigs: [],

@@ -13,7 +13,7 @@ import {
 import type { YamlFinding } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { checkHttpUrl } from '@tocsin/http/client/url.schema';
-import { isValidLabelName, labelsOf } from '@tocsin/labels/label-set';
+import { isValidLabelName, createLabels } from '@tocsin/labels/label-set';
 import { unsupported, withInlineHttp, withRevision } from '../decoders';
 import {
   ADDRESS,
@@ -29,7 +29,7 @@ export const labelSet = custom(map(string), (labels, report) => {
   for (const name of Object.keys(labels)) {
     if (!isValidLabelName(name, 'utf8')) report(`${quote(name)} is not a valid label name`, [name]);
   }
-  return labelsOf(Object.entries(labels));
+  return createLabels(Object.entries(labels));
 });
 
 const targetGroup: Decoder<TargetGroup> = custom(
@@ -105,7 +105,7 @@ export const discoveryFields = {
   dns_sd_configs: withDefault(list(dnsDiscovery), []),
 };
 
-export function discoveriesOf(raw: {
+export function listDiscoveries(raw: {
   [Name in keyof typeof discoveryFields]: Decoded<(typeof discoveryFields)[Name]>;
 }) {
   const groups: Discovery = { kind: 'static', groups: raw.static_configs };
@@ -127,6 +127,6 @@ export function unknownDiscoveries(consequence?: string): object {
   return Object.fromEntries(UNKNOWN.map((name) => [name, unsupported(name, consequence)]));
 }
 
-export function discoveryWarnings(raw: object): YamlFinding[] {
+export function collectDiscoveryWarnings(raw: object): YamlFinding[] {
   return UNKNOWN.flatMap((name) => (raw as Record<string, readonly YamlFinding[]>)[name]!);
 }

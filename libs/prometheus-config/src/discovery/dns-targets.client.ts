@@ -1,6 +1,6 @@
 import { Resolver } from 'node:dns/promises';
 import { readFile } from 'node:fs/promises';
-import { type Log, onReasonChange, type RepeatedFailure } from '@tocsin/common/log/log';
+import { type Log, createFailureLog, type FailureLog } from '@tocsin/common/log/log';
 import type { Labels } from '@tocsin/labels/label-set';
 import { ADDRESS, type DnsDiscovery, type TargetGroup, type TargetSource } from './target-group';
 
@@ -12,14 +12,14 @@ export class DnsTargets implements TargetSource {
   hasFailed = false;
   private readonly known = new Map<string, TargetGroup>();
   private lookup: DnsLookup | null = null;
-  private readonly failures: ReadonlyMap<string, RepeatedFailure>;
+  private readonly failures: ReadonlyMap<string, FailureLog>;
 
   constructor(
     private readonly discovery: DnsDiscovery,
     log: Log,
     private readonly open: () => DnsLookup = () => new Resolver(),
   ) {
-    this.failures = new Map(discovery.names.map((name) => [name, onReasonChange(log.child({ name }))]));
+    this.failures = new Map(discovery.names.map((name) => [name, createFailureLog(log.child({ name }))]));
   }
 
   async find(): Promise<readonly TargetGroup[]> {
@@ -42,7 +42,7 @@ export class DnsTargets implements TargetSource {
     let targets: readonly Labels[] = [];
     for (const candidate of candidates) {
       try {
-        targets = await this.targetsOf(candidate, lookup);
+        targets = await this.resolveTargets(candidate, lookup);
         problem = null;
         break;
       } catch (error) {
@@ -64,7 +64,7 @@ export class DnsTargets implements TargetSource {
     return true;
   }
 
-  private async targetsOf(name: string, lookup: DnsLookup): Promise<Labels[]> {
+  private async resolveTargets(name: string, lookup: DnsLookup): Promise<Labels[]> {
     const { type, port } = this.discovery;
     switch (type) {
       case 'SRV':

@@ -1,21 +1,21 @@
 import { type FSWatcher, statSync, watch } from 'node:fs';
 import { dirname } from 'node:path';
-import { fileReason } from '@tocsin/common/errors/input-errors';
-import { type Log, onReasonChange, type RepeatedFailure } from '@tocsin/common/log/log';
+import { describeFileError } from '@tocsin/common/errors/input-errors';
+import { type Log, createFailureLog, type FailureLog } from '@tocsin/common/log/log';
 import { decodeDocument } from '@tocsin/config/decode';
-import { filesMatching } from '@tocsin/config/file-pattern.loader';
+import { globFiles } from '@tocsin/config/file-pattern.loader';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { readTextFile } from '@tocsin/config/text-file.loader';
-import { findingLines } from '@tocsin/config/yaml-document';
+import { formatFindings } from '@tocsin/config/yaml-document';
 import { targetGroups } from './discovery.schema';
 import type { FileDiscovery, TargetGroup, TargetSource } from './target-group';
-import { targetGroupsIn } from './target-list.schema';
+import { parseTargetGroups } from './target-list.schema';
 
 /** Reads target groups from JSON or YAML files. If a file cannot be read, its last groups are kept. */
 export class FileTargets implements TargetSource {
   hasFailed = false;
   private known: ReadonlyMap<string, KnownFile> = new Map();
-  private readonly watched = new Map<string, WatchedFolder>();
+  private readonly watched = new Map<string, WatchedDirectory>();
   /** Null while no one is watching for changes. */
   private onChange: (() => void) | null = null;
 
@@ -26,12 +26,12 @@ export class FileTargets implements TargetSource {
 
   async find(): Promise<readonly TargetGroup[]> {
     // Start watching before reading, so that no change is missed.
-    if (this.onChange !== null) this.watchFolders(this.onChange);
-    const files = new Set((await Promise.all(this.discovery.files.map(filesMatching))).flat());
+    if (this.onChange !== null) this.watchDirectories(this.onChange);
+    const files = new Set((await Promise.all(this.discovery.files.map(globFiles))).flat());
     const found = new Map<string, KnownFile>();
     let hasFailed = false;
     for (const file of files) {
-      const known = this.known.get(file) ?? { groups: [], failure: onReasonChange(this.log.child({ file })) };
+      const known = this.known.get(file) ?? { groups: [], failure: createFailureLog(this.log.child({ file })) };
       try {
         found.set(file, { ...known, groups: await readTargetFile(file) });
         known.failure.recovered('File with targets can be read again');
@@ -58,21 +58,21 @@ export class FileTargets implements TargetSource {
    * Watches the parent directories, because files are often replaced rather than rewritten. The directories themselves
    * can also be replaced, or created later.
    */
-  private watchFolders(onChange: () => void): void {
-    for (const folder of new Set(this.discovery.files.map((file) => dirname(file)))) {
-      const known = this.watched.get(folder);
-      const identity = identityOf(folder);
+  private watchDirectories(onChange: () => void): void {
+    for (const directory of new Set(this.discovery.files.map((file) => dirname(file)))) {
+      const known = this.watched.get(directory);
+      const identity = getDirectoryIdentity(directory);
       if (known?.identity === identity) continue;
       known?.watcher?.close();
-      this.watched.set(folder, { identity, watcher: this.watcherOf(folder, onChange) });
+      this.watched.set(directory, { identity, watcher: this.createWatcher(directory, onChange) });
     }
   }
 
-  private watcherOf(folder: string, onChange: () => void): FSWatcher | null {
+  private createWatcher(directory: string, onChange: () => void): FSWatcher | null {
     try {
-      return watch(folder, { persistent: false }, onChange).on('error', () => undefined);
+      return watch(directory, { persistent: false }, onChange).on('error', () => undefined);
     } catch (error) {
-      this.log.warn('Cannot watch directory; its files are polled instead', { directory: folder, err: fileReason(error) });
+      this.log.warn('Cannot watch directory; its files are polled instead', { directory, err: describeFileError(error) });
       return null;
     }
   }
@@ -80,19 +80,19 @@ export class FileTargets implements TargetSource {
 
 interface KnownFile {
   readonly groups: readonly TargetGroup[];
-  readonly failure: RepeatedFailure;
+  readonly failure: FailureLog;
 }
 
-interface WatchedFolder {
+interface WatchedDirectory {
   readonly identity: string;
   /** Null: it cannot be watched. */
   readonly watcher: FSWatcher | null;
 }
 
 /** Returns a key that changes when a directory is replaced by another with the same path. */
-function identityOf(folder: string): string {
+function getDirectoryIdentity(directory: string): string {
   try {
-    const { dev, ino, birthtimeMs } = statSync(folder);
+    const { dev, ino, birthtimeMs } = statSync(directory);
     return `${dev} ${ino} ${birthtimeMs}`;
   } catch {
     return '';
@@ -105,12 +105,12 @@ async function readTargetFile(file: string): Promise<readonly TargetGroup[]> {
   let text: string;
   try {
     text = await readTextFile(file);
-    if (/\.json$/i.test(file)) return targetGroupsIn(text, own);
+    if (/\.json$/i.test(file)) return parseTargetGroups(text, own);
   } catch (error) {
-    throw new Error(`${file}: ${fileReason(error)}`);
+    throw new Error(`${file}: ${describeFileError(error)}`);
   }
   const parsed = parseYaml(text);
   const decoded = parsed.ok ? decodeDocument(parsed.document, targetGroups) : parsed;
-  if (!decoded.ok) throw new Error(findingLines(file, decoded.findings));
+  if (!decoded.ok) throw new Error(formatFindings(file, decoded.findings));
   return decoded.value.map((group) => ({ ...group, labels: { ...group.labels, ...own } }));
 }

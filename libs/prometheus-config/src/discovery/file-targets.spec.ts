@@ -7,17 +7,17 @@ import { FileTargets } from './file-targets.loader';
 
 const ONE = '[{"targets": ["a:1"]}]';
 
-let folder: string;
+let directory: string;
 let errors: string[];
 const log: Log = { ...nullLog, error: (_, fields) => void errors.push(String(fields?.['err'])), child: () => log };
 
 beforeEach(() => {
-  folder = testDirectory();
+  directory = testDirectory();
   errors = [];
 });
 
 function targetsIn(name: string): FileTargets {
-  return new FileTargets({ kind: 'file', files: [join(folder, name)], refreshIntervalMs: 3_600_000 }, log);
+  return new FileTargets({ kind: 'file', files: [join(directory, name)], refreshIntervalMs: 3_600_000 }, log);
 }
 
 describe('FileTargets', () => {
@@ -28,13 +28,13 @@ describe('FileTargets', () => {
     ['null as a group, in YAML', 'a.yml', '[null]', /a\.yml:1:1: empty or null target group/],
   ])('keeps the last targets while there is %s', async (_, name, text, error) => {
     const targets = targetsIn(name);
-    writeFileSync(join(folder, name), ONE);
+    writeFileSync(join(directory, name), ONE);
     const before = await targets.find();
     expect(before).toMatchObject([{ targets: [{ __address__: 'a:1' }] }]);
-    writeFileSync(join(folder, name), text);
+    writeFileSync(join(directory, name), text);
     expect(await targets.find()).toEqual(before);
     expect(targets.hasFailed).toBe(true);
-    rmSync(join(folder, name));
+    rmSync(join(directory, name));
     await targets.find();
     expect(targets.hasFailed).toBe(false);
     expect(errors).toEqual([typeof error === 'string' ? expect.stringContaining(error) : expect.stringMatching(error)]);
@@ -42,7 +42,7 @@ describe('FileTargets', () => {
 
   it('reports the error of a file again if the file was removed meanwhile', async () => {
     const targets = targetsIn('*.json');
-    const file = join(folder, 'a.json');
+    const file = join(directory, 'a.json');
     for (let times = 0; times < 2; times++) {
       writeFileSync(file, '');
       await targets.find();
@@ -55,32 +55,32 @@ describe('FileTargets', () => {
 
   it('removes the targets of an empty YAML file, as Prometheus does', async () => {
     const targets = targetsIn('a.yml');
-    writeFileSync(join(folder, 'a.yml'), ONE);
+    writeFileSync(join(directory, 'a.yml'), ONE);
     expect(await targets.find()).toHaveLength(1);
-    writeFileSync(join(folder, 'a.yml'), '');
+    writeFileSync(join(directory, 'a.yml'), '');
     expect(await targets.find()).toEqual([]);
   });
 
   it.each<[string, () => void, () => void]>([
     [
       'a link that leads elsewhere',
-      () => symlinkSync('release-1', join(folder, 'current')),
+      () => symlinkSync('release-1', join(directory, 'current')),
       () => {
-        rmSync(join(folder, 'current'));
-        symlinkSync('release-2', join(folder, 'current'));
+        rmSync(join(directory, 'current'));
+        symlinkSync('release-2', join(directory, 'current'));
       },
     ],
-    ['created later', () => undefined, () => mkdirSync(join(folder, 'current'))],
+    ['created later', () => undefined, () => mkdirSync(join(directory, 'current'))],
     [
       'created again',
-      () => mkdirSync(join(folder, 'current')),
+      () => mkdirSync(join(directory, 'current')),
       () => {
-        rmSync(join(folder, 'current'), { recursive: true });
-        mkdirSync(join(folder, 'current'));
+        rmSync(join(directory, 'current'), { recursive: true });
+        mkdirSync(join(directory, 'current'));
       },
     ],
   ])('notices changes in a folder that is %s', async (_, create, replace) => {
-    for (const release of ['release-1', 'release-2']) mkdirSync(join(folder, release));
+    for (const release of ['release-1', 'release-2']) mkdirSync(join(directory, release));
     create();
     const targets = targetsIn('current/*.json');
     let changes = 0;
@@ -92,7 +92,7 @@ describe('FileTargets', () => {
     await expect
       .poll(async () => {
         const before = changes;
-        writeFileSync(join(folder, 'current/a.json'), ONE);
+        writeFileSync(join(directory, 'current/a.json'), ONE);
         await new Promise((resolve) => setTimeout(resolve, 10));
         return changes > before;
       })

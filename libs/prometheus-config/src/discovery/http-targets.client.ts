@@ -1,10 +1,10 @@
-import { type Log, onReasonChange, type RepeatedFailure } from '@tocsin/common/log/log';
+import { type Log, createFailureLog, type FailureLog } from '@tocsin/common/log/log';
 import { hideUrlSecrets } from '@tocsin/config/secret';
 import { quote } from '@tocsin/go/text/quote';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { headerOf, statusText } from '@tocsin/http/client/http-result';
 import type { HttpDiscovery, TargetGroup, TargetSource } from './target-group';
-import { targetGroupsIn } from './target-list.schema';
+import { parseTargetGroups } from './target-list.schema';
 
 const MAX_BODY_BYTES = 64 * 1024 * 1024;
 
@@ -14,7 +14,7 @@ export class HttpTargets implements TargetSource {
   private known: readonly TargetGroup[] = [];
   /** Created on the first request at which its TLS files are readable. */
   private client: HttpClient | null = null;
-  private readonly failure: RepeatedFailure;
+  private readonly failure: FailureLog;
   private readonly stopping = new AbortController();
 
   constructor(
@@ -22,7 +22,7 @@ export class HttpTargets implements TargetSource {
     private readonly options: HttpClientOptions,
     log: Log,
   ) {
-    this.failure = onReasonChange(log.child({ url: hideUrlSecrets(discovery.url) }));
+    this.failure = createFailureLog(log.child({ url: hideUrlSecrets(discovery.url) }));
   }
 
   async find(): Promise<readonly TargetGroup[]> {
@@ -63,7 +63,7 @@ export class HttpTargets implements TargetSource {
     const type = headerOf(response, 'content-type') ?? '';
     if (!JSON_TYPE.test(type.trim())) throw new Error(`unsupported content type ${quote(type)}`);
     if (response.truncated) throw new Error('the response is larger than 64 MiB');
-    return targetGroupsIn(response.body, { __meta_url: url });
+    return parseTargetGroups(response.body, { __meta_url: url });
   }
 }
 

@@ -1,9 +1,9 @@
-import { type Sliced, sortedInSlices } from '@tocsin/common/time/slices';
+import { type Sliced, sortInSlices } from '@tocsin/common/time/slices';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { quote } from '@tocsin/go/text/quote';
 import { isValidLabelName } from '@tocsin/labels/label-set';
 import type { Aggregation, AggregationOperator } from '@tocsin/promql/ast';
-import { inParts, LABELS_COST, SAMPLES_BETWEEN_PAUSES } from '../budget';
+import { runInBatches, LABELS_COST, SAMPLES_BETWEEN_PAUSES } from '../budget';
 import {
   type Accumulator,
   Count,
@@ -121,7 +121,7 @@ function* groupSeries(series: SeriesList, grouping: Grouping): Sliced<readonly G
       group.rows.push(row);
     }
   };
-  yield* inParts(series.budget, series.length, addPart, LABELS_COST);
+  yield* runInBatches(series.budget, series.length, addPart, LABELS_COST);
   return [...groups.values()];
 }
 
@@ -144,7 +144,7 @@ export function* countValues(vector: StepVector, { grouping, labels }: Aggregati
   const counts = new VectorBuilder(vector.budget, vector.steps, 1);
   const count = (row: number, step: number, value: number): void => {
     const written = formatFloat(value, 'f');
-    const to = counts.rowOf(groupLabels(vector.list.get(row).with(name, written), withValue));
+    const to = counts.getOrAddRow(groupLabels(vector.list.get(row).with(name, written), withValue));
     counts.vector.set(to, step, counts.vector.has(to, step) ? counts.vector.get(to, step) + 1 : 1);
   };
   yield* vector.forEach(count, LABELS_COST);
@@ -221,7 +221,7 @@ class Selection {
 
   /** Keeps the best `count` rows, and returns them, the best one first. */
   *cut(): Sliced<readonly number[]> {
-    if (this.sign !== 0) this.rows = yield* sortedInSlices(this.rows, (a, b) => this.compare(a, b));
+    if (this.sign !== 0) this.rows = yield* sortInSlices(this.rows, (a, b) => this.compare(a, b));
     this.rows.length = Math.min(this.rows.length, this.count);
     if (this.rows.length === this.count) this.worst = this.rows.at(-1)!;
     return this.rows;

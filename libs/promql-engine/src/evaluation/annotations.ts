@@ -1,19 +1,19 @@
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { quote } from '@tocsin/go/text/quote';
 import { formatRfc3339Nano } from '@tocsin/go/time/rfc3339';
-import type { Place } from '@tocsin/promql/ast';
+import type { SourceRange } from '@tocsin/promql/ast';
 import { lineAndColumn } from '@tocsin/promql/parse-error';
 import type { Correction } from '../functions/histograms';
 import type { Annotations } from '../query-result';
 
 interface Annotation {
   readonly kind: 'warning' | 'info';
-  readonly place: Place;
+  readonly place: SourceRange;
 }
 
 /** Corrections of histograms that are reported in one annotation. */
 interface Corrections extends Correction {
-  readonly place: Place;
+  readonly place: SourceRange;
   readonly count: number;
   readonly firstMs: number;
   readonly lastMs: number;
@@ -32,11 +32,11 @@ export class AnnotationList {
   private readonly annotations = new Map<string, Annotation>();
   private readonly corrections = new Map<string, Corrections>();
 
-  warn(message: string, place: Place): void {
+  warn(message: string, place: SourceRange): void {
     this.add(message, { kind: 'warning', place });
   }
 
-  info(message: string, place: Place): void {
+  info(message: string, place: SourceRange): void {
     this.add(message, { kind: 'info', place });
   }
 
@@ -45,7 +45,7 @@ export class AnnotationList {
   }
 
   /** Notes that the buckets of a histogram were corrected. `metric`: see `forMetric`. */
-  addCorrection(correction: Correction, timeMs: number, metric: string, place: Place): void {
+  addCorrection(correction: Correction, timeMs: number, metric: string, place: SourceRange): void {
     const known = this.corrections.get(metric);
     this.corrections.set(metric, {
       place: known?.place ?? place,

@@ -1,8 +1,8 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { quote } from '@tocsin/go/text/quote';
-import type { Call, Expression, Place } from '@tocsin/promql/ast';
-import { valueTypeOf, withoutParentheses } from '@tocsin/promql/expressions';
-import { inParts } from '../budget';
+import type { Call, Expression, SourceRange } from '@tocsin/promql/ast';
+import { getValueType, withoutParentheses } from '@tocsin/promql/expressions';
+import { runInBatches } from '../budget';
 import { EXTENDED_FUNCTIONS } from '../functions/extended-rates';
 import type { RangeFunction } from '../functions/over-range';
 import { KEEPS_NAME, RANGE_FUNCTIONS } from '../functions/range-functions';
@@ -11,9 +11,9 @@ import { DATE_FUNCTIONS, mapValues, MATH_FUNCTIONS, type ValueFunction } from '.
 import { EvaluationError } from '../query-result';
 import { METRIC_NAME } from '../vectors/series-labels';
 import { StepVector, vectorOfScalar } from '../vectors/step-vector';
-import { secondsOf, type Steps } from '../vectors/steps';
+import { computeStepSeconds, type Steps } from '../vectors/steps';
 import { dropMetadata } from '../vectors/vector-builder';
-import { type Context, INTEGRAL_STRATEGY, QUANTILE, warnOfParameters } from './context';
+import { type Context, INTEGRAL_STRATEGY, QUANTILE, warnAboutParameters } from './context';
 import { histogramFraction, histogramQuantile, histogramQuantiles } from './histograms';
 import { evaluateInfo } from './info';
 import { evaluateWindows, selectInstant } from './selectors';
@@ -47,9 +47,9 @@ export function* evaluateCall(context: Context, call: Call, steps: Steps): Slice
     case 'info':
       return yield* evaluateInfo(context, first!, second, steps);
     case 'label_join':
-      return yield* joinLabels(yield* context.vector(first!, steps), textsOf(call.args.slice(1)));
+      return yield* joinLabels(yield* context.vector(first!, steps), getStringArgs(call.args.slice(1)));
     case 'label_replace':
-      return yield* replaceLabel(yield* context.vector(first!, steps), textsOf(call.args.slice(1)));
+      return yield* replaceLabel(yield* context.vector(first!, steps), getStringArgs(call.args.slice(1)));
     case 'sort':
     case 'sort_by_label':
     case 'sort_by_label_desc':
@@ -64,7 +64,7 @@ export function* evaluateCall(context: Context, call: Call, steps: Steps): Slice
   }
 }
 
-function textsOf(args: readonly Expression[]): string[] {
+function getStringArgs(args: readonly Expression[]): string[] {
   return args.map(withoutParentheses).map((arg) => (arg.kind === 'string' ? arg.value : ''));
 }
 
@@ -74,9 +74,9 @@ const DEFAULT_ARGUMENTS: ReadonlyMap<string, number> = new Map([
   ['round', 1],
 ]);
 
-function* scalarsOf(context: Context, call: Call, steps: Steps): Sliced<Float64Array[]> {
+function* evaluateScalarArgs(context: Context, call: Call, steps: Steps): Sliced<Float64Array[]> {
   const scalars: Float64Array[] = [];
-  for (const arg of call.args) if (valueTypeOf(arg) === 'scalar') scalars.push(yield* context.scalar(arg, steps));
+  for (const arg of call.args) if (getValueType(arg) === 'scalar') scalars.push(yield* context.scalar(arg, steps));
   const preset = DEFAULT_ARGUMENTS.get(call.name);
   if (preset !== undefined && scalars.length === 0) scalars.push(new Float64Array(steps.count).fill(preset));
   return scalars;
@@ -90,16 +90,16 @@ const PARAMETERS = new Map([
 
 /** Functions such as `rate(x[5m])`. */
 function* callOverRange(context: Context, call: Call, compute: RangeFunction, steps: Steps): Sliced<StepVector> {
-  const scalars = yield* scalarsOf(context, call, steps);
-  const argument = withoutParentheses(call.args.find((arg) => valueTypeOf(arg) === 'matrix')!);
+  const scalars = yield* evaluateScalarArgs(context, call, steps);
+  const argument = withoutParentheses(call.args.find((arg) => getValueType(arg) === 'matrix')!);
   const range = yield* context.range(argument, steps);
   const vector = yield* evaluateWindows(context, range, steps, extendedFunction(call, argument) ?? compute, scalars);
   if (call.name === 'rate' || call.name === 'increase') yield* noteGauges(context, vector, argument);
   const parameter = PARAMETERS.get(call.name);
-  const place = call.args.find((arg) => valueTypeOf(arg) === 'scalar');
+  const place = call.args.find((arg) => getValueType(arg) === 'scalar');
   if (parameter !== undefined && place !== undefined) {
     const usedSteps = yield* vector.usedSteps();
-    yield* warnOfParameters(context, parameter, scalars[0]!, withoutParentheses(place), usedSteps);
+    yield* warnAboutParameters(context, parameter, scalars[0]!, withoutParentheses(place), usedSteps);
   }
   return KEEPS_NAME.has(call.name) ? vector : yield* dropMetadata(vector, context.removal);
 }
@@ -126,7 +126,7 @@ const COUNTER_NAME = /_(?:total|sum|count|bucket)$/;
 /** Adds Prometheus's "metric might not be a counter" note for names without a counter suffix. Use it with `yield*`. */
 function noteGauges(context: Context, vector: StepVector, argument: Expression): Iterable<void> {
   let checked = '';
-  return inParts(context, vector.length, (from, to) => {
+  return runInBatches(context, vector.length, (from, to) => {
     for (let row = from; row < to; row++) {
       const name = vector.list.label(row, METRIC_NAME);
       if (name === checked) continue;
@@ -139,7 +139,7 @@ function noteGauges(context: Context, vector: StepVector, argument: Expression):
 }
 
 /** As in Prometheus, the position of a subquery is that of the whole expression. */
-function placeOfRange(argument: Expression): Place {
+function placeOfRange(argument: Expression): SourceRange {
   return argument.kind === 'subquery' ? { start: 0, end: 0 } : argument;
 }
 
@@ -147,12 +147,12 @@ function placeOfRange(argument: Expression): Place {
 function* callOverValues(context: Context, call: Call, compute: ValueFunction, steps: Steps): Sliced<StepVector> {
   const [argument] = call.args;
   if (argument === undefined) {
-    const times = vectorOfScalar(context, yield* secondsOf(context, steps));
+    const times = vectorOfScalar(context, yield* computeStepSeconds(context, steps));
     yield* mapValues(times, compute);
     return times;
   }
   const vector = yield* context.vector(argument, steps);
-  const scalars = yield* scalarsOf(context, call, steps);
+  const scalars = yield* evaluateScalarArgs(context, call, steps);
   yield* mapValues(vector, compute, ...scalars);
   return yield* dropMetadata(vector, context.removal);
 }
@@ -163,7 +163,7 @@ function* timestamp(context: Context, argument: Expression, steps: Steps): Slice
     return yield* dropMetadata(yield* selectInstant(context, argument, steps, 'time'), context.removal);
   }
   const vector = yield* context.vector(argument, steps);
-  yield* mapValues(vector, (_, seconds) => seconds, yield* secondsOf(context, steps));
+  yield* mapValues(vector, (_, seconds) => seconds, yield* computeStepSeconds(context, steps));
   return yield* dropMetadata(vector, context.removal);
 }
 
@@ -176,5 +176,5 @@ function* sort(context: Context, call: Call, steps: Steps): Sliced<StepVector> {
   }
   const direction = call.name.endsWith('_desc') ? 'descending' : 'ascending';
   if (!call.name.startsWith('sort_by_label')) return yield* sortByValue(vector, direction);
-  return yield* sortByLabelValues(vector, textsOf(call.args.slice(1)), direction);
+  return yield* sortByLabelValues(vector, getStringArgs(call.args.slice(1)), direction);
 }

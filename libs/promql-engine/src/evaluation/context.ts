@@ -1,7 +1,7 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { formatFloat } from '@tocsin/go/number/format-float';
-import type { Expression, Place } from '@tocsin/promql/ast';
-import { type Budget, inParts } from '../budget';
+import type { Expression, SourceRange } from '@tocsin/promql/ast';
+import { type Budget, runInBatches } from '../budget';
 import type { QueryOptions } from '../query-options';
 import type { SampleColumns } from '../sample-columns';
 import type { RangeVector } from '../selectors/range-vector';
@@ -47,15 +47,15 @@ export const INTEGRAL_STRATEGY: ParameterKind = {
  * Adds a warning at `place` for invalid parameter values. `usedSteps` is 1 for each step to check, or null to check
  * all.
  */
-export function* warnOfParameters(
+export function* warnAboutParameters(
   context: Context,
   { isValid, problem }: ParameterKind,
   values: Float64Array,
-  place: Place,
+  place: SourceRange,
   usedSteps: Uint8Array | null = null,
 ): Sliced<void> {
   let last = 0;
-  yield* inParts(context, values.length, (from, to) => {
+  yield* runInBatches(context, values.length, (from, to) => {
     for (let step = from; step < to; step++) {
       const value = values[step]!;
       if (isValid(value) || Object.is(value, last) || usedSteps?.[step] === 0) continue;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { startInstant, startRange } from '../evaluate-query';
 import { MemorySeries } from '../memory-series';
 import { DEFAULT_QUERY_OPTIONS } from '../query-options';
-import { queryOf } from '../testing/evaluate-text';
+import { parseTestQuery } from '../testing/evaluate-text';
 import { stepsBetween } from '../vectors/steps';
 import { Evaluator } from './evaluator';
 
@@ -10,9 +10,9 @@ const source = new MemorySeries();
 for (let at = 0; at < 600; at++) {
   for (const name of ['x', 'y']) {
     const labels = { __name__: name, at: `${at}`, group: `${at % 10}`, le: `${at % 10}`, instance: `${at}`, job: 'j' };
-    source.samplesOf(labels).append(0, at);
+    source.getOrCreateSamples(labels).append(0, at);
   }
-  source.samplesOf({ __name__: 'target_info', instance: `${at}`, job: 'j', version: '1' }).append(0, 1);
+  source.getOrCreateSamples({ __name__: 'target_info', instance: `${at}`, job: 'j', version: '1' }).append(0, 1);
 }
 
 const times = { startMs: 0, endMs: 40_000, stepMs: 1_000 };
@@ -26,7 +26,7 @@ function countPauses(work: Generator<void, unknown, void>): number {
 /** Without those that turn the vector into a result. */
 function pausesOf(text: string, { startMs, endMs, stepMs } = times): number {
   const evaluator = new Evaluator(source, { startMs, endMs, stepMs }, DEFAULT_QUERY_OPTIONS);
-  return countPauses(evaluator.vector(queryOf(text).expression, stepsBetween(startMs, endMs, stepMs)));
+  return countPauses(evaluator.vector(parseTestQuery(text).expression, stepsBetween(startMs, endMs, stepMs)));
 }
 
 describe('an evaluation', () => {
@@ -67,8 +67,8 @@ describe('an evaluation', () => {
   });
 
   it('pauses while it creates the result', () => {
-    expect(countPauses(startRange(queryOf('x'), source, times))).toBeGreaterThan(pausesOf('x') + 1);
-    expect(countPauses(startInstant(queryOf('x'), source, 0))).toBeGreaterThan(0);
-    expect(countPauses(startInstant(queryOf('x[5m]'), source, 0))).toBeGreaterThan(0);
+    expect(countPauses(startRange(parseTestQuery('x'), source, times))).toBeGreaterThan(pausesOf('x') + 1);
+    expect(countPauses(startInstant(parseTestQuery('x'), source, 0))).toBeGreaterThan(0);
+    expect(countPauses(startInstant(parseTestQuery('x[5m]'), source, 0))).toBeGreaterThan(0);
   });
 });

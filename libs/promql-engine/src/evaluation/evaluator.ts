@@ -1,6 +1,6 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { Aggregation, Call, Expression } from '@tocsin/promql/ast';
-import { operandsOf, withoutParentheses } from '@tocsin/promql/expressions';
+import { listOperands, withoutParentheses } from '@tocsin/promql/expressions';
 import { aggregate, countValues, selectTop } from '../aggregation/aggregate';
 import { SAMPLES_BETWEEN_PAUSES } from '../budget';
 import { mapValues } from '../functions/value-functions';
@@ -11,11 +11,11 @@ import type { RangeVector } from '../selectors/range-vector';
 import type { QueryTimes } from '../selectors/time-spans';
 import type { SeriesSource } from '../series-source';
 import { repeatStep, StepVector } from '../vectors/step-vector';
-import { halvesOf, type Steps } from '../vectors/steps';
+import { splitSteps, type Steps } from '../vectors/steps';
 import { dropMetadata, joinSteps, type NameRemoval } from '../vectors/vector-builder';
 import { AnnotationList } from './annotations';
 import { evaluateCall } from './calls';
-import { type Context, QUANTILE, warnOfParameters } from './context';
+import { type Context, QUANTILE, warnAboutParameters } from './context';
 import { infoTime } from './info';
 import { evaluateBinary, evaluateScalar } from './operations';
 import { selectInstant, selectRange } from './selectors';
@@ -94,7 +94,7 @@ export class Evaluator implements Context {
       if (!(error instanceof TooManySamples) || steps.count === 1) throw error;
     }
     this.held = heldBefore;
-    const [first, second] = halvesOf(steps);
+    const [first, second] = splitSteps(steps);
     return yield* joinSteps(yield* this.vector(aggregation, first), yield* this.vector(aggregation, second));
   }
 
@@ -153,7 +153,7 @@ function isStepInvariant(expression: Expression, times: QueryTimes): boolean {
     case 'call':
       return isInvariantCall(expression, times);
     default:
-      return operandsOf(expression).every((operand) => isStepInvariant(operand, times));
+      return listOperands(expression).every((operand) => isStepInvariant(operand, times));
   }
 }
 
@@ -182,6 +182,6 @@ function* evaluateAggregation(context: Context, aggregation: Aggregation, steps:
   const vector = yield* context.vector(aggregation.body, steps);
   if (parameter === null || parameters === null) return yield* aggregate(vector, aggregation, null);
   if (operator !== 'quantile') return yield* selectTop(vector, aggregation, parameters);
-  yield* warnOfParameters(context, QUANTILE, parameters, parameter);
+  yield* warnAboutParameters(context, QUANTILE, parameters, parameter);
   return yield* aggregate(vector, aggregation, parameters);
 }

@@ -6,10 +6,10 @@ import { LABELS_COST } from '../budget';
 import { bucketFraction, bucketQuantile, makeMonotonic, overHistograms } from '../functions/histograms';
 import { METRIC_NAME, type SeriesLabels } from '../vectors/series-labels';
 import type { StepVector } from '../vectors/step-vector';
-import { type Steps, timeOf } from '../vectors/steps';
+import { type Steps, getStepTimeMs } from '../vectors/steps';
 import { dropMetadata, VectorBuilder } from '../vectors/vector-builder';
 import { forMetric } from './annotations';
-import { type Context, QUANTILE, warnOfParameters } from './context';
+import { type Context, QUANTILE, warnAboutParameters } from './context';
 
 /** `histogram_quantile(phi, buckets)`: see `bucketQuantile`. */
 export function* histogramQuantile(
@@ -20,8 +20,8 @@ export function* histogramQuantile(
 ): Sliced<StepVector> {
   const phis = yield* context.scalar(quantile, steps);
   const vector = yield* context.vector(argument, steps);
-  yield* warnOfParameters(context, QUANTILE, phis, quantile);
-  return yield* dropMetadata(yield* quantilesOf(context, vector, phis, argument, steps), context.removal);
+  yield* warnAboutParameters(context, QUANTILE, phis, quantile);
+  return yield* dropMetadata(yield* computeQuantiles(context, vector, phis, argument, steps), context.removal);
 }
 
 /** `histogram_quantiles(buckets, "label", phi…)`: several quantiles, each with its phi in a label. */
@@ -32,11 +32,11 @@ export function* histogramQuantiles(context: Context, { args }: Call, steps: Ste
   const builder = new VectorBuilder(context, steps.count, quantiles.length);
   for (const quantile of quantiles) {
     const phis = yield* context.scalar(quantile, steps);
-    yield* warnOfParameters(context, QUANTILE, phis, quantile);
-    const result = yield* quantilesOf(context, vector, phis, argument!, steps);
+    yield* warnAboutParameters(context, QUANTILE, phis, quantile);
+    const result = yield* computeQuantiles(context, vector, phis, argument!, steps);
     const add = (row: number, step: number, value: number): void => {
       const labels = result.list.get(row).with(name, floatLabel(phis[step]!));
-      builder.set(builder.rowOf(labels), step, value);
+      builder.set(builder.getOrAddRow(labels), step, value);
     };
     yield* result.forEach(add, LABELS_COST);
   }
@@ -49,7 +49,7 @@ function floatLabel(value: number): string {
   return /^-?[0-9]+$/.test(written) ? `${written}.0` : written;
 }
 
-function quantilesOf(
+function computeQuantiles(
   context: Context,
   vector: StepVector,
   phis: Float64Array,
@@ -62,12 +62,12 @@ function quantilesOf(
       const phi = phis[step]!;
       if (phi >= 0 && phi <= 1 && buckets.bounds.at(-1) === Infinity) {
         const correction = makeMonotonic(buckets);
-        const metric = metricOf(context, labels);
-        if (correction !== null) context.annotations.addCorrection(correction, timeOf(steps, step), metric, argument);
+        const metric = describeMetric(context, labels);
+        if (correction !== null) context.annotations.addCorrection(correction, getStepTimeMs(steps, step), metric, argument);
       }
       return bucketQuantile(phi, buckets);
     },
-    (message, labels) => context.annotations.warn(message + metricOf(context, labels), argument),
+    (message, labels) => context.annotations.warn(message + describeMetric(context, labels), argument),
   );
 }
 
@@ -84,12 +84,12 @@ export function* histogramFraction(
   const result = yield* overHistograms(
     yield* context.vector(argument, steps),
     (buckets, step) => bucketFraction(lowers[step]!, uppers[step]!, buckets),
-    (message, labels) => context.annotations.warn(message + metricOf(context, labels), argument),
+    (message, labels) => context.annotations.warn(message + describeMetric(context, labels), argument),
   );
   return yield* dropMetadata(result, context.removal);
 }
 
 /** As in Prometheus, messages about histograms only name the metric if names are removed at the end. */
-function metricOf({ removal }: Context, labels: SeriesLabels): string {
+function describeMetric({ removal }: Context, labels: SeriesLabels): string {
   return removal === 'at the end' ? forMetric(labels.get(METRIC_NAME)) : '';
 }

@@ -1,8 +1,8 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { quoteMeta } from '@tocsin/go/text/quote';
 import type { Expression, LabelMatcher, VectorSelector } from '@tocsin/promql/ast';
-import { operandsOf, valueTypeOf } from '@tocsin/promql/expressions';
-import { inParts, LABELS_COST } from '../budget';
+import { listOperands, getValueType } from '@tocsin/promql/expressions';
+import { runInBatches, LABELS_COST } from '../budget';
 import { addInfoLabels, IDENTIFYING_LABELS, identifyingKey } from '../functions/info-labels';
 import { fixedTime, offsetMs, type QueryTimes } from '../selectors/time-spans';
 import { compileSeriesMatcher } from '../series-source';
@@ -57,7 +57,7 @@ function* identifyingLabels(
       if (values.some((value) => value !== '')) found.set(identifyingKey(series), values);
     }
   };
-  yield* inParts(budget, list.length, addPart, LABELS_COST);
+  yield* runInBatches(budget, list.length, addPart, LABELS_COST);
   return found;
 }
 
@@ -96,12 +96,12 @@ export function infoTime(argument: Expression, times: QueryTimes): ReadTime {
 
 /** The times of all selectors whose series are part of the result; null for each part without a selector. */
 function readTimes(expression: Expression, times: QueryTimes): readonly (ReadTime | null)[] {
-  const type = valueTypeOf(expression);
+  const type = getValueType(expression);
   if (type === 'scalar' || type === 'string') return [];
   if (expression.kind === 'vectorSelector') return [shifted(EVALUATION_TIME, expression, times)];
   // The second argument of `info` only names labels.
   const operands =
-    expression.kind === 'call' && expression.name === 'info' ? [expression.args[0]!] : operandsOf(expression);
+    expression.kind === 'call' && expression.name === 'info' ? [expression.args[0]!] : listOperands(expression);
   const found = operands.flatMap((operand) => readTimes(operand, times));
   if (expression.kind === 'subquery') return found.map((inner) => inner && shifted(inner, expression, times));
   return found.length === 0 ? [null] : found;

@@ -1,22 +1,22 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { BinaryOperation, Call, Expression } from '@tocsin/promql/ast';
-import { isComparison, isSetOperator, valueTypeOf } from '@tocsin/promql/expressions';
+import { isComparison, isSetOperator, getValueType } from '@tocsin/promql/expressions';
 import { mapValues } from '../functions/value-functions';
 import { larger, smaller } from '../numbers/arithmetic';
 import { combineVectors, isArithmetic, type PairFunction, pairFunction } from '../operators/match-vectors';
 import { combineSets } from '../operators/matching';
 import { EvaluationError } from '../query-result';
 import type { StepVector } from '../vectors/step-vector';
-import { computeScalar, secondsOf, type Steps } from '../vectors/steps';
+import { computeScalar, computeStepSeconds, type Steps } from '../vectors/steps';
 import { dropMetadata } from '../vectors/vector-builder';
 import type { Context } from './context';
 
 /** Evaluates an operator with at least one instant vector. */
 export function* evaluateBinary(context: Context, operation: BinaryOperation, steps: Steps): Sliced<StepVector> {
   const { left, right, operator, returnsBool } = operation;
-  if (valueTypeOf(left) === 'scalar') {
+  if (getValueType(left) === 'scalar') {
     const scalar = yield* context.scalar(left, steps);
-    const compute = functionOf(context, operation);
+    const compute = getOperatorFunction(context, operation);
     // A comparison returns the vector's value, even if the vector is on the right.
     const keepsValue = isComparison(operator) && !returnsBool;
     const swapped: PairFunction = (value, number) => {
@@ -28,21 +28,21 @@ export function* evaluateBinary(context: Context, operation: BinaryOperation, st
     return losesName(operation) ? yield* dropMetadata(vector, context.removal) : vector;
   }
   const vector = yield* context.vector(left, steps);
-  if (valueTypeOf(right) === 'scalar') {
+  if (getValueType(right) === 'scalar') {
     const scalar = yield* context.scalar(right, steps);
-    yield* mapValues(vector, functionOf(context, operation), scalar);
+    yield* mapValues(vector, getOperatorFunction(context, operation), scalar);
     return losesName(operation) ? yield* dropMetadata(vector, context.removal) : vector;
   }
   const other = yield* context.vector(right, steps);
   if (isSetOperator(operator)) return yield* combineSets(vector, other, operation);
-  return yield* combineVectors(vector, other, operation, functionOf(context, operation), context.removal);
+  return yield* combineVectors(vector, other, operation, getOperatorFunction(context, operation), context.removal);
 }
 
 function losesName({ operator, returnsBool }: BinaryOperation): boolean {
   return isArithmetic(operator) || returnsBool;
 }
 
-function functionOf({ annotations }: Context, operation: BinaryOperation): PairFunction {
+function getOperatorFunction({ annotations }: Context, operation: BinaryOperation): PairFunction {
   const { operator, returnsBool } = operation;
   if (isArithmetic(operator) || isComparison(operator)) return pairFunction(operator, returnsBool);
   // `</` and `>/` trim native histograms.
@@ -117,7 +117,7 @@ function* evaluateScalarCall(context: Context, { name, args }: Call, steps: Step
     case 'step':
       return constant(context, stepMs / 1000, steps);
     case 'time':
-      return yield* secondsOf(context, steps);
+      return yield* computeStepSeconds(context, steps);
     default:
       throw new EvaluationError(`function ${name}() is not supported`);
   }

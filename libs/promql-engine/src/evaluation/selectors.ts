@@ -8,13 +8,13 @@ import {
   rangeOfSubquery,
   type RangeVector,
   type SampleField,
-  samplesOfWindows,
+  getSampleTimeRange,
   windowEnd,
   type WindowTimes,
 } from '../selectors/range-vector';
 import { fixedTime, lengthMs, offsetMs } from '../selectors/time-spans';
 import { StepVector } from '../vectors/step-vector';
-import { type Steps, stepsBetween, timeOf } from '../vectors/steps';
+import { type Steps, stepsBetween, getStepTimeMs } from '../vectors/steps';
 import type { Context } from './context';
 
 /** Evaluates an instant selector. */
@@ -28,7 +28,7 @@ export function* selectInstant(
   if (selector.edges === 'smoothed') {
     return yield* evaluateWindows(context, selectSamples(context, selector, 0, steps), steps, smoothedValue);
   }
-  const window = windowOf(context, selector, options.lookbackMs);
+  const window = createWindow(context, selector, options.lookbackMs);
   const numbers = matchingSeries(context, selector, window, steps);
   const vector = new StepVector(context, steps.count, numbers.length, source);
   for (let at = 0; at < numbers.length; at++) {
@@ -55,7 +55,7 @@ export function* selectRange(context: Context, expression: Expression, steps: St
 function selectSamples(context: Context, selector: VectorSelector, rangeMs: number, steps: Steps): RangeVector {
   const { lookbackMs } = context.options;
   const window = {
-    ...windowOf(context, selector, rangeMs),
+    ...createWindow(context, selector, rangeMs),
     beforeMs: selector.edges === null ? 0 : lookbackMs,
     afterMs: selector.edges === 'smoothed' ? lookbackMs : 0,
   };
@@ -64,16 +64,16 @@ function selectSamples(context: Context, selector: VectorSelector, rangeMs: numb
 
 /** Evaluates the inner expression once, at all multiples of the subquery's step that a window contains. */
 function* evaluateSubquery(context: Context, subquery: Subquery, steps: Steps): Sliced<RangeVector> {
-  const window = windowOf(context, subquery, lengthMs(subquery.range, context.times));
+  const window = createWindow(context, subquery, lengthMs(subquery.range, context.times));
   const stepMs = subquery.step === null ? context.options.subqueryStepMs : lengthMs(subquery.step, context.times);
   const afterMs = windowEnd(window, steps.startMs) - window.rangeMs;
   const firstMs = Math.floor(afterMs / stepMs) * stepMs + stepMs;
-  const innerSteps = stepsBetween(firstMs, windowEnd(window, timeOf(steps, steps.count - 1)), stepMs);
+  const innerSteps = stepsBetween(firstMs, windowEnd(window, getStepTimeMs(steps, steps.count - 1)), stepMs);
   context.hold(innerSteps.count);
   return rangeOfSubquery(yield* context.vector(subquery.inner, innerSteps), innerSteps, window);
 }
 
-function windowOf(
+function createWindow(
   { times }: Context,
   { at, offset }: Pick<VectorSelector, 'at' | 'offset'>,
   rangeMs: number,
@@ -87,7 +87,7 @@ function matchingSeries(
   window: WindowTimes,
   steps: Steps,
 ): ArrayLike<number> {
-  const { fromMs, toMs } = samplesOfWindows(window, steps);
+  const { fromMs, toMs } = getSampleTimeRange(window, steps);
   return source.select(matchers, fromMs, toMs);
 }
 

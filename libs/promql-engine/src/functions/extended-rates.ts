@@ -39,7 +39,7 @@ function sinceAnchor(window: Window, count: (window: Window) => number): number 
  *  Source: Prometheus `extendedRate`. */
 function growthBetweenEnds(window: Window, edges: Edges, isCounter: boolean): number | null {
   const { timesMs, values, from, endMs } = window;
-  const ends = endsOf(window, edges, isCounter);
+  const ends = findEnds(window, edges, isCounter);
   if (ends === null || timesMs[from]! > endMs) return null;
   const { start, end, first, last } = ends;
   if (!isCounter) return end - start;
@@ -62,7 +62,7 @@ interface Ends {
 }
 
 /** Returns the values at both ends of the range, or null if all samples are before it. */
-function endsOf(window: Window, edges: Edges, isCounter: boolean): Ends | null {
+function findEnds(window: Window, edges: Edges, isCounter: boolean): Ends | null {
   const { timesMs, values, to, startMs, endMs } = window;
   const isSmoothed = edges === 'smoothed';
   const first = Math.max(window.from, Math.min(firstAfter(window, startMs), to - 1) - 1);
@@ -87,7 +87,7 @@ export function appendWithEnds(
   const { timesMs, values, length } = samples;
   if (length === 0) return;
   const window = { timesMs, values, from: 0, to: length, startMs, endMs, evaluationMs: endMs };
-  const ends = endsOf(window, edges, false);
+  const ends = findEnds(window, edges, false);
   if (ends === null) return;
   into.append(startMs, ends.start);
   if (ends.first <= ends.last) into.appendFrom(samples, ends.first, ends.last + 1);

@@ -1,7 +1,7 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import { parseFloat64 } from '@tocsin/go/number/parse-number';
 import { quote } from '@tocsin/go/text/quote';
-import { inParts, LABELS_COST } from '../budget';
+import { runInBatches, LABELS_COST } from '../budget';
 import { compareNumbers } from '../numbers/arithmetic';
 import type { SeriesLabels } from '../vectors/series-labels';
 import { StepVector } from '../vectors/step-vector';
@@ -125,7 +125,7 @@ export function* overHistograms(
     }
   };
   const bucketsOfEach = Math.ceil(vector.length / Math.max(1, histograms.length));
-  yield* inParts(budget, histograms.length * steps, computePart, 10 * bucketsOfEach);
+  yield* runInBatches(budget, histograms.length * steps, computePart, 10 * bucketsOfEach);
   return result;
 }
 
@@ -150,12 +150,12 @@ function* findHistograms(
       byKey.set(labels.key, histogram);
     }
   };
-  yield* inParts(budget, list.length, addPart, LABELS_COST);
+  yield* runInBatches(budget, list.length, addPart, LABELS_COST);
   const histograms = [...byKey.values()];
   const sortPart = (from: number, to: number): void => {
     for (const { buckets } of histograms.slice(from, to)) buckets.sort((a, b) => compareNumbers(a.bound, b.bound, 1));
   };
-  yield* inParts(budget, histograms.length, sortPart, LABELS_COST);
+  yield* runInBatches(budget, histograms.length, sortPart, LABELS_COST);
   return histograms;
 }
 

@@ -1,10 +1,10 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { LabelMatcher } from '@tocsin/promql/ast';
-import { inParts, LABELS_COST } from '../budget';
+import { runInBatches, LABELS_COST } from '../budget';
 import { EvaluationError } from '../query-result';
 import { compileSeriesMatcher } from '../series-source';
-import { keyOfValues, labelsText, METADATA, METRIC_NAME, type SeriesLabels } from '../vectors/series-labels';
+import { keyOfValues, formatSeriesLabels, METADATA, METRIC_NAME, type SeriesLabels } from '../vectors/series-labels';
 import type { StepVector } from '../vectors/step-vector';
 import { VectorBuilder } from '../vectors/vector-builder';
 
@@ -51,10 +51,10 @@ export function* addInfoLabels(
         if (!vector.has(row, step)) continue;
         const series = all[row]!;
         const labels = isInfo(series) ? series : withInfo(series, infoOf(series), names, requiresLabel);
-        if (labels !== null) builder.set(builder.rowOf(labels), step, vector.get(row, step));
+        if (labels !== null) builder.set(builder.getOrAddRow(labels), step, vector.get(row, step));
       }
     };
-    yield* inParts(budget, length, addPart, LABELS_COST);
+    yield* runInBatches(budget, length, addPart, LABELS_COST);
   }
   return builder.vector;
 }
@@ -85,12 +85,12 @@ function* newestInfo(
       ofName.set(key, row);
     }
   };
-  yield* inParts(times.budget, times.length, addPart, LABELS_COST);
+  yield* runInBatches(times.budget, times.length, addPart, LABELS_COST);
   return rows;
 }
 
 function conflict(times: StepVector, existing: number, added: number, step: number): EvaluationError {
-  const shown = (row: number): string => `${labelsText(times.list.get(row))} @ ${times.get(row, step) * 1000}`;
+  const shown = (row: number): string => `${formatSeriesLabels(times.list.get(row))} @ ${times.get(row, step) * 1000}`;
   return new EvaluationError(
     `found duplicate series for info metric: existing ${shown(existing)}, new ${shown(added)}`,
   );

@@ -1,7 +1,7 @@
 import type { SampleColumns } from '../sample-columns';
 import { type RangeVector, windowEnd } from '../selectors/range-vector';
 import type { StepVector } from '../vectors/step-vector';
-import { type Steps, timeOf } from '../vectors/steps';
+import { type Steps, getStepTimeMs } from '../vectors/steps';
 
 /** The samples of one series that a function over a range vector gets, at one step. */
 export interface Window {
@@ -66,7 +66,7 @@ export function addOverRange(
       progress.step = step;
       return false;
     }
-    window.evaluationMs = timeOf(steps, step);
+    window.evaluationMs = getStepTimeMs(steps, step);
     window.endMs = windowEnd(range.window, window.evaluationMs);
     window.startMs = window.endMs - rangeMs;
     while (window.to < length && timesMs[window.to]! <= window.endMs + afterMs) window.to++;

@@ -4,7 +4,7 @@ import type { Window } from './over-range';
  *  samples. */
 export function rate(window: Window): number | null {
   if (window.to - window.from < 2) return null;
-  const growth = growthOf(window);
+  const growth = getCounterGrowth(window);
   const seconds = (window.endMs - window.startMs) / 1000;
   return growth * (extrapolation(window, growth, true) / seconds);
 }
@@ -12,7 +12,7 @@ export function rate(window: Window): number | null {
 /** `increase`: how much a counter grew in the range. */
 export function increase(window: Window): number | null {
   if (window.to - window.from < 2) return null;
-  const growth = growthOf(window);
+  const growth = getCounterGrowth(window);
   return growth * extrapolation(window, growth, true);
 }
 
@@ -25,7 +25,7 @@ export function delta(window: Window): number | null {
 }
 
 /** How much a counter grew between its first and its last sample. When its value falls, it started again from 0. */
-function growthOf({ values, from, to }: Window): number {
+function getCounterGrowth({ values, from, to }: Window): number {
   let growth = values[to - 1]! - values[from]!;
   let previous = values[from]!;
   for (let at = from + 1; at < to; at++) {

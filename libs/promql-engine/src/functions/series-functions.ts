@@ -1,9 +1,9 @@
-import { type Sliced, sortedInSlices } from '@tocsin/common/time/slices';
+import { type Sliced, sortInSlices } from '@tocsin/common/time/slices';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { compareSeriesLabels, isValidLabelName } from '@tocsin/labels/label-set';
 import { compileRelabelRegex } from '@tocsin/labels/relabel/relabel-regex';
 import type { Expression, LabelMatcher } from '@tocsin/promql/ast';
-import { inParts } from '../budget';
+import { runInBatches } from '../budget';
 import { compareNumbers } from '../numbers/arithmetic';
 import { EvaluationError } from '../query-result';
 import { compileSeriesMatcher } from '../series-source';
@@ -54,7 +54,7 @@ export function* absent(vector: StepVector, argument: Expression): Sliced<StepVe
   const used = yield* vector.usedSteps();
   const result = new StepVector(budget, steps, 1);
   result.add(labelsOfAbsent(argument));
-  yield* inParts(budget, steps, (from, to) => {
+  yield* runInBatches(budget, steps, (from, to) => {
     for (let step = from; step < to; step++) if (used[step] === 0) result.set(0, step, 1);
   });
   return result;
@@ -62,7 +62,7 @@ export function* absent(vector: StepVector, argument: Expression): Sliced<StepVe
 
 /** The labels that the selector requires with `=`. A label with several matchers is left out, and so is the metadata. */
 function labelsOfAbsent(argument: Expression): SeriesLabels {
-  const matchers = matchersOf(argument).filter(({ name }) => !METADATA.includes(name));
+  const matchers = getMatchers(argument).filter(({ name }) => !METADATA.includes(name));
   // Prometheus' store moves matchers that only exclude series to the end.
   matchers.sort((a, b) => Number(isExclusion(a)) - Number(isExclusion(b)));
   const seen = new Set<string>();
@@ -82,7 +82,7 @@ function isExclusion(matcher: LabelMatcher): boolean {
   return matcher.operator.startsWith('!') && compileSeriesMatcher(matcher)('');
 }
 
-function matchersOf(argument: Expression): readonly LabelMatcher[] {
+function getMatchers(argument: Expression): readonly LabelMatcher[] {
   if (argument.kind === 'vectorSelector') return argument.matchers;
   return argument.kind === 'matrixSelector' ? argument.selector.matchers : [];
 }
@@ -93,7 +93,7 @@ export function* sortByValue(vector: StepVector, direction: 'ascending' | 'desce
   const rows: number[] = [];
   yield* vector.forEach((row) => rows.push(row));
   const compare = (a: number, b: number): number => compareNumbers(vector.get(a, 0), vector.get(b, 0), sign);
-  return yield* pickRows(vector, yield* sortedInSlices(rows, compare));
+  return yield* pickRows(vector, yield* sortInSlices(rows, compare));
 }
 
 /** `sort_by_label`, `sort_by_label_desc`: orders the series of an instant query by the values of these labels, then by
@@ -112,7 +112,7 @@ export function* sortByLabelValues(
     return compareSeriesLabels(a.toLabels(), b.toLabels());
   };
   const series = yield* vector.list.toArray();
-  const rows = yield* sortedInSlices([...series.keys()], (a, b) => sign * compare(series[a]!, series[b]!));
+  const rows = yield* sortInSlices([...series.keys()], (a, b) => sign * compare(series[a]!, series[b]!));
   return yield* pickRows(vector, rows);
 }
 

@@ -1,5 +1,5 @@
-import { civilFromDays, daysInMonth, weekdayOf, yearDayOf } from '@tocsin/go/time/civil';
-import { inParts } from '../budget';
+import { civilFromDays, daysInMonth, getWeekday, getYearDay } from '@tocsin/go/time/civil';
+import { runInBatches } from '../budget';
 import { larger, smaller } from '../numbers/arithmetic';
 import type { StepVector } from '../vectors/step-vector';
 
@@ -56,8 +56,8 @@ const SECONDS_PER_DAY = 86_400;
  *  of the evaluation. */
 export const DATE_FUNCTIONS: ReadonlyMap<string, ValueFunction> = new Map<string, ValueFunction>([
   ['day_of_month', ofDay((days) => civilFromDays(days).day)],
-  ['day_of_week', ofDay(weekdayOf)],
-  ['day_of_year', ofDay(yearDayOf)],
+  ['day_of_week', ofDay(getWeekday)],
+  ['day_of_year', ofDay(getYearDay)],
   ['days_in_month', ofDay((days) => daysInMonth(civilFromDays(days).year, civilFromDays(days).month))],
   ['hour', ofSecond((second) => Math.floor(second / 3600))],
   ['minute', ofSecond((second) => Math.floor(second / 60) % 60)],
@@ -105,5 +105,5 @@ export function mapValues(
       if (++step === steps) step = 0;
     }
   };
-  return inParts(vector.budget, length * steps, mapPart);
+  return runInBatches(vector.budget, length * steps, mapPart);
 }

@@ -4,10 +4,10 @@ import { COMPARISONS } from '@tocsin/promql/expressions';
 import { LABELS_COST } from '../budget';
 import { ARITHMETIC } from '../numbers/arithmetic';
 import { EvaluationError } from '../query-result';
-import { labelsText, type SeriesLabels } from '../vectors/series-labels';
+import { formatSeriesLabels, type SeriesLabels } from '../vectors/series-labels';
 import type { StepVector } from '../vectors/step-vector';
 import { type NameRemoval, VectorBuilder } from '../vectors/vector-builder';
-import { matchedLabels, type MatchingLabels, matchingLabels, signaturesOf } from './matching';
+import { matchedLabels, type MatchingLabels, matchingLabels, computeSignatures } from './matching';
 
 export function isArithmetic(operator: BinaryOperator): operator is ArithmeticOperator {
   return Object.hasOwn(ARITHMETIC, operator);
@@ -41,7 +41,7 @@ export function* combineVectors(
   removal: NameRemoval,
 ): Sliced<StepVector> {
   const labels = matchingLabels(operation);
-  const signatures = yield* signaturesOf(left.list, right.list, labels);
+  const signatures = yield* computeSignatures(left.list, right.list, labels);
   const { group = null, fillLeft = null, fillRight = null } = operation.matching ?? {};
   const leftSide = { vector: left, signatures: signatures.left, fill: fillLeft };
   const rightSide = { vector: right, signatures: signatures.right, fill: fillRight };
@@ -148,8 +148,8 @@ class PairMatcher {
   }
 
   private manyToMany(series: SeriesLabels, other: SeriesLabels): EvaluationError {
-    const group = labelsText(matchedLabels(series, this.matching));
-    const duplicates = [labelsText(series), labelsText(other)].sort().join(', ');
+    const group = formatSeriesLabels(matchedLabels(series, this.matching));
+    const duplicates = [formatSeriesLabels(series), formatSeriesLabels(other)].sort().join(', ');
     return new EvaluationError(
       `found duplicate series for the match group ${group} on the ${this.oneName} hand-side of the operation: [${duplicates}]` +
         ';many-to-many matching not allowed: matching labels must be unique on one side',
@@ -162,7 +162,7 @@ class PairMatcher {
     const signature = signatures[row]!;
     if (this.matchedAt[signature] === step) return false;
     const series = vector.list.get(row);
-    const to = this.result.rowOf(this.labelsOf(matchedLabels(series, this.matching), series));
+    const to = this.result.getOrAddRow(this.buildResultLabels(matchedLabels(series, this.matching), series));
     this.add(to, signature, step, fill, vector.get(row, step));
     return true;
   }
@@ -176,11 +176,11 @@ class PairMatcher {
   private addResult(manyRow: number, oneRow: number): void {
     const series = this.many.vector.list.get(manyRow);
     const other = oneRow === NONE ? matchedLabels(series, this.matching) : this.one.vector.list.get(oneRow);
-    this.resultRows[manyRow] = this.result.rowOf(this.labelsOf(series, other));
+    this.resultRows[manyRow] = this.result.getOrAddRow(this.buildResultLabels(series, other));
     this.resultOnes[manyRow] = oneRow;
   }
 
-  private labelsOf(many: SeriesLabels, one: SeriesLabels): SeriesLabels {
+  private buildResultLabels(many: SeriesLabels, one: SeriesLabels): SeriesLabels {
     const named = this.removeName(many);
     const { by, labels } = this.matching;
     if (this.include !== null) return this.include.reduce((all, name) => all.with(name, one.get(name)), named);

@@ -1,6 +1,6 @@
 import type { Sliced } from '@tocsin/common/time/slices';
 import type { BinaryOperation } from '@tocsin/promql/ast';
-import { inParts, LABELS_COST } from '../budget';
+import { runInBatches, LABELS_COST } from '../budget';
 import { keyOfValues, keyWithout, METADATA, type SeriesLabels } from '../vectors/series-labels';
 import type { SeriesList } from '../vectors/series-list';
 import { StepVector } from '../vectors/step-vector';
@@ -23,26 +23,26 @@ export interface Signatures {
   readonly count: number;
 }
 
-export function* signaturesOf(left: SeriesList, right: SeriesList, matching: MatchingLabels): Sliced<Signatures> {
+export function* computeSignatures(left: SeriesList, right: SeriesList, matching: MatchingLabels): Sliced<Signatures> {
   const numbers = new Map<string, number>();
   const numberAll = function* (list: SeriesList): Sliced<Int32Array> {
     const series = yield* list.toArray();
     const signatures = new Int32Array(series.length);
     const numberPart = (from: number, to: number): void => {
       for (let row = from; row < to; row++) {
-        const key = keyOf(series[row]!, matching);
+        const key = toMatchKey(series[row]!, matching);
         const known = numbers.get(key);
         signatures[row] = known ?? numbers.size;
         if (known === undefined) numbers.set(key, numbers.size);
       }
     };
-    yield* inParts(list.budget, series.length, numberPart, LABELS_COST);
+    yield* runInBatches(list.budget, series.length, numberPart, LABELS_COST);
     return signatures;
   };
   return { left: yield* numberAll(left), right: yield* numberAll(right), count: numbers.size };
 }
 
-function keyOf(series: SeriesLabels, { by, labels }: MatchingLabels): string {
+function toMatchKey(series: SeriesLabels, { by, labels }: MatchingLabels): string {
   return by === 'on' ? keyOfValues(series, labels) : keyWithout(series, [...METADATA, ...labels]);
 }
 
@@ -54,7 +54,7 @@ export function matchedLabels(series: SeriesLabels, { by, labels }: MatchingLabe
 /** `and` keeps the series on the left that have a match on the right, `unless` the others. `or` adds the series on the
  *  right that have no match on the left. */
 export function* combineSets(left: StepVector, right: StepVector, operation: BinaryOperation): Sliced<StepVector> {
-  const signatures = yield* signaturesOf(left.list, right.list, matchingLabels(operation));
+  const signatures = yield* computeSignatures(left.list, right.list, matchingLabels(operation));
   if (operation.operator !== 'or') {
     const isMatched = operation.operator === 'unless';
     yield* removeWhere(left, signatures.left, right, signatures.right, signatures.count, isMatched);
@@ -104,7 +104,7 @@ function* append(first: StepVector, second: StepVector): Sliced<StepVector> {
         result.list.addFrom(vector.list, row);
       }
     };
-    yield* inParts(budget, vector.length, copyPart, 10 + steps);
+    yield* runInBatches(budget, vector.length, copyPart, 10 + steps);
   }
   return result;
 }

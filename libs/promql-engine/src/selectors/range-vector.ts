@@ -3,7 +3,7 @@ import type { SampleColumns } from '../sample-columns';
 import type { SeriesSource } from '../series-source';
 import { SeriesList } from '../vectors/series-list';
 import type { StepVector } from '../vectors/step-vector';
-import { type Steps, timeOf } from '../vectors/steps';
+import { type Steps, getStepTimeMs } from '../vectors/steps';
 
 /** The series of a range selector or a subquery. */
 export interface RangeVector {
@@ -32,10 +32,10 @@ export function windowEnd({ offsetMs, atMs }: WindowTimes, timeMs: number): numb
 }
 
 /** The times of the samples that the windows of all steps contain, both ends included. */
-export function samplesOfWindows(window: WindowTimes, steps: Steps): { fromMs: number; toMs: number } {
+export function getSampleTimeRange(window: WindowTimes, steps: Steps): { fromMs: number; toMs: number } {
   return {
     fromMs: windowEnd(window, steps.startMs) - window.rangeMs - window.beforeMs + 1,
-    toMs: windowEnd(window, timeOf(steps, steps.count - 1)) + window.afterMs,
+    toMs: windowEnd(window, getStepTimeMs(steps, steps.count - 1)) + window.afterMs,
   };
 }
 
@@ -47,7 +47,7 @@ export function rangeOfSeries(
   window: WindowTimes,
   steps: Steps,
 ): RangeVector {
-  const { fromMs, toMs } = samplesOfWindows(window, steps);
+  const { fromMs, toMs } = getSampleTimeRange(window, steps);
   const series = new SeriesList(budget, source);
   for (let at = 0; at < numbers.length; at++) series.addNumber(numbers[at]!);
   return {
@@ -82,7 +82,7 @@ export function rangeOfSubquery(results: StepVector, innerSteps: Steps, window: 
     window,
     read(row, into) {
       for (let step = 0; step < innerSteps.count; step++) {
-        if (results.has(row, step)) into.append(timeOf(innerSteps, step), results.get(row, step));
+        if (results.has(row, step)) into.append(getStepTimeMs(innerSteps, step), results.get(row, step));
       }
     },
   };
@@ -105,14 +105,14 @@ export function addNewest(
   samples: SampleColumns,
 ): void {
   samples.clear();
-  const { fromMs, toMs } = samplesOfWindows(window, steps);
+  const { fromMs, toMs } = getSampleTimeRange(window, steps);
   source.read(series, fromMs, toMs, samples);
   const { timesMs, values, length } = samples;
   const start = vector.length * steps.count;
   let newest = -1;
   let found = false;
   for (let step = 0; step < steps.count; step++) {
-    const endMs = windowEnd(window, timeOf(steps, step));
+    const endMs = windowEnd(window, getStepTimeMs(steps, step));
     while (newest + 1 < length && timesMs[newest + 1]! <= endMs) newest++;
     if (newest === -1 || timesMs[newest]! <= endMs - window.rangeMs || samples.isStale(newest)) continue;
     vector.values[start + step] = field === 'value' ? values[newest]! : timesMs[newest]! / 1000;

@@ -30,7 +30,7 @@ export function lengthMs(span: TimeSpan, times: QueryTimes): number {
 }
 
 function computeSpan(span: Exclude<TimeSpan, number>, times: QueryTimes): number {
-  const seconds = secondsIn(span, times);
+  const seconds = evaluateSeconds(span, times);
   if (!Number.isFinite(seconds)) throw spanError(span, 'duration is NaN or infinite');
   if (Math.abs(seconds) > 2 ** 63 / 1e9) throw spanError(span, 'duration is out of range');
   return Math.trunc(seconds * 1000);
@@ -40,22 +40,22 @@ function spanError({ start, end }: DurationOperand, problem: string): Evaluation
   return new EvaluationError(`${start}:${end}: ${problem}`);
 }
 
-function secondsIn(span: DurationOperand, times: QueryTimes): number {
+function evaluateSeconds(span: DurationOperand, times: QueryTimes): number {
   switch (span.kind) {
     case 'number':
       return span.value;
     case 'durationParentheses':
-      return secondsIn(span.inner, times);
+      return evaluateSeconds(span.inner, times);
     case 'durationNegation':
-      return -secondsIn(span.operand, times);
+      return -evaluateSeconds(span.operand, times);
     case 'queryDuration':
       return (span.name === 'step' ? times.stepMs : times.endMs - times.startMs) / 1000;
     case 'durationExtreme': {
-      const [left, right] = [secondsIn(span.left, times), secondsIn(span.right, times)];
+      const [left, right] = [evaluateSeconds(span.left, times), evaluateSeconds(span.right, times)];
       return span.name === 'max_of' ? larger(left, right) : smaller(left, right);
     }
     case 'durationArithmetic': {
-      const [left, right] = [secondsIn(span.left, times), secondsIn(span.right, times)];
+      const [left, right] = [evaluateSeconds(span.left, times), evaluateSeconds(span.right, times)];
       if (right === 0 && span.operator === '/') throw spanError(span, 'division by zero');
       if (right === 0 && span.operator === '%') throw spanError(span, 'modulo by zero');
       return ARITHMETIC[span.operator](left, right);

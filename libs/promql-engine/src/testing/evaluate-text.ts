@@ -1,4 +1,4 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import type { Labels } from '@tocsin/labels/label-set';
 import { ALL_FEATURES } from '@tocsin/promql/features';
 import { parseExpression } from '@tocsin/promql/parse-expression';
@@ -9,7 +9,7 @@ import type { QueryOptions } from '../query-options';
 import type { QueryResult, QueryValue } from '../query-result';
 import type { QueryTimes } from '../selectors/time-spans';
 import type { SeriesSource } from '../series-source';
-import { labelsText, METRIC_NAME, SeriesLabels } from '../vectors/series-labels';
+import { formatSeriesLabels, METRIC_NAME, SeriesLabels } from '../vectors/series-labels';
 
 /** Series from descriptions such as `up{job="a"} 1+2x5 _ stale`. Their values are a minute apart, from time 0. */
 export function minutely(...descriptions: readonly string[]): MemorySeries {
@@ -17,7 +17,7 @@ export function minutely(...descriptions: readonly string[]): MemorySeries {
   for (const description of descriptions) {
     const parsed = parseSeries(description);
     if (!parsed.ok) throw new Error(`${description}: ${parsed.error}`);
-    const samples = series.samplesOf(parsed.labels);
+    const samples = series.getOrCreateSamples(parsed.labels);
     for (const [at, value] of parsed.values.entries()) {
       if (value === 'stale') samples.appendStale(at * 60_000);
       else if (typeof value === 'number') samples.append(at * 60_000, value);
@@ -27,7 +27,7 @@ export function minutely(...descriptions: readonly string[]): MemorySeries {
 }
 
 /** With all features enabled. */
-export function queryOf(text: string): Query {
+export function parseTestQuery(text: string): Query {
   const parsed = parseExpression(text, ALL_FEATURES);
   if (!parsed.ok) throw new Error(parsed.error);
   return { text, expression: parsed.expression };
@@ -40,7 +40,7 @@ export function resultAt(
   minute: number,
   options: Partial<QueryOptions> = {},
 ): readonly string[] {
-  return describe(evaluateInstant(queryOf(text), source, minute * 60_000, options));
+  return describe(evaluateInstant(parseTestQuery(text), source, minute * 60_000, options));
 }
 
 /** The result of a range query as text: `up{job="a"} 1@0 3@1` for each series, or the error. All times are minutes. */
@@ -51,7 +51,7 @@ export function resultOver(
   options: Partial<QueryOptions> = {},
 ): readonly string[] {
   const range = { startMs: from * 60_000, endMs: to * 60_000, stepMs: step * 60_000 };
-  return describe(evaluateRange(queryOf(text), source, range, options));
+  return describe(evaluateRange(parseTestQuery(text), source, range, options));
 }
 
 function describe(result: QueryResult): readonly string[] {
@@ -73,7 +73,7 @@ function describeValue(value: QueryValue): readonly string[] {
 }
 
 function metricText({ [METRIC_NAME]: name = '', ...labels }: Labels): string {
-  return name + (Object.keys(labels).length === 0 && name !== '' ? '' : labelsText(SeriesLabels.of(labels)));
+  return name + (Object.keys(labels).length === 0 && name !== '' ? '' : formatSeriesLabels(SeriesLabels.of(labels)));
 }
 
 /** Like `startRange`, without pauses. */
@@ -83,5 +83,5 @@ export function evaluateRange(
   range: QueryTimes,
   options: Partial<QueryOptions> = {},
 ): QueryResult {
-  return runAtOnce(startRange(query, source, range, options));
+  return runToCompletion(startRange(query, source, range, options));
 }

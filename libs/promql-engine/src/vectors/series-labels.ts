@@ -1,10 +1,10 @@
-import { type Sliced, sortedInSlices } from '@tocsin/common/time/slices';
+import { type Sliced, sortInSlices } from '@tocsin/common/time/slices';
 import { quote } from '@tocsin/go/text/quote';
 import {
-  compareLabelTexts,
+  compareFlattenedLabels,
   isValidLabelName,
   type Labels,
-  labelTexts,
+  flattenLabels,
   labelValue,
   sortedNames,
 } from '@tocsin/labels/label-set';
@@ -153,7 +153,7 @@ function keyOfTexts(texts: readonly string[]): string {
 }
 
 /** `{name="value", …}`; unusual names are quoted. Source: Prometheus `Labels.String`. */
-export function labelsText(series: SeriesLabels): string {
+export function formatSeriesLabels(series: SeriesLabels): string {
   const labels = series.toLabels();
   const pairs = sortedNames(labels).map((name) => {
     return `${isValidLabelName(name, 'classic') ? name : quote(name)}=${quote(labels[name]!)}`;
@@ -167,7 +167,7 @@ const SERIES = 500;
 /** Sorts series in the order of `compareSeriesLabels`, and sorts the names of each label set only once. */
 export function* sortByLabels<T extends { readonly labels: Labels }>(series: readonly T[]): Sliced<T[]> {
   const entries: { readonly entry: T; readonly texts: readonly string[] }[] = [];
-  for (const entry of series) if (entries.push({ entry, texts: labelTexts(entry.labels) }) % SERIES === 0) yield;
-  const sorted = yield* sortedInSlices(entries, (a, b) => compareLabelTexts(a.texts, b.texts));
+  for (const entry of series) if (entries.push({ entry, texts: flattenLabels(entry.labels) }) % SERIES === 0) yield;
+  const sorted = yield* sortInSlices(entries, (a, b) => compareFlattenedLabels(a.texts, b.texts));
   return sorted.map(({ entry }) => entry);
 }

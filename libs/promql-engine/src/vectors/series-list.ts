@@ -1,5 +1,5 @@
 import type { Sliced } from '@tocsin/common/time/slices';
-import { type Budget, inParts, LABELS_COST } from '../budget';
+import { type Budget, runInBatches, LABELS_COST } from '../budget';
 import type { SeriesSource } from '../series-source';
 import { SeriesLabels } from './series-labels';
 
@@ -77,7 +77,7 @@ export class SeriesList {
     const changePart = (from: number, to: number): void => {
       for (let row = from; row < to; row++) changed.push(change(this.get(row)));
     };
-    yield* inParts(this.budget, this.length, changePart, LABELS_COST);
+    yield* runInBatches(this.budget, this.length, changePart, LABELS_COST);
     this.labels = changed;
   }
 

@@ -1,5 +1,5 @@
 import type { Sliced } from '@tocsin/common/time/slices';
-import { type Budget, inParts } from '../budget';
+import { type Budget, runInBatches } from '../budget';
 import type { SeriesSource } from '../series-source';
 import { NO_SERIES_LABELS, type SeriesLabels } from './series-labels';
 import { SeriesList } from './series-list';
@@ -76,7 +76,7 @@ export class StepVector {
         row++;
       }
     };
-    return inParts(this.budget, this.length * steps, visitPart, cost);
+    return runInBatches(this.budget, this.length * steps, visitPart, cost);
   }
 
   /** For each step 1 if any series has a value there, otherwise 0. */
@@ -93,7 +93,7 @@ export class StepVector {
         if (++step === steps) step = 0;
       }
     };
-    yield* inParts(this.budget, this.length * steps, usePart);
+    yield* runInBatches(this.budget, this.length * steps, usePart);
     return used;
   }
 }
@@ -119,7 +119,7 @@ export function* repeatStep(vector: StepVector, steps: number): Sliced<StepVecto
       repeated.present.fill(1, row * steps, (row + 1) * steps);
     }
   };
-  yield* inParts(budget, vector.length, repeatPart, steps);
+  yield* runInBatches(budget, vector.length, repeatPart, steps);
   return repeated;
 }
 
@@ -133,6 +133,6 @@ export function* pickRows(vector: StepVector, rows: readonly number[]): Sliced<S
       if (vector.has(rows[row]!, 0)) picked.set(row, 0, vector.get(rows[row]!, 0));
     }
   };
-  yield* inParts(budget, rows.length, pickPart);
+  yield* runInBatches(budget, rows.length, pickPart);
   return picked;
 }

@@ -1,5 +1,5 @@
 import type { Sliced } from '@tocsin/common/time/slices';
-import { type Budget, inParts } from '../budget';
+import { type Budget, runInBatches } from '../budget';
 
 /** The times at which an expression is evaluated: `count` times from `startMs` on, `stepMs` apart. */
 export interface Steps {
@@ -16,16 +16,16 @@ export function stepsBetween(startMs: number, endMs: number, stepMs: number): St
 }
 
 /** The time of a step, epoch ms. */
-export function timeOf(steps: Steps, step: number): number {
+export function getStepTimeMs(steps: Steps, step: number): number {
   return steps.startMs + step * steps.stepMs;
 }
 
 /** Splits two or more steps into a first and a second half. */
-export function halvesOf(steps: Steps): readonly [Steps, Steps] {
+export function splitSteps(steps: Steps): readonly [Steps, Steps] {
   const count = Math.ceil(steps.count / 2);
   return [
     { ...steps, count },
-    { ...steps, startMs: timeOf(steps, count), count: steps.count - count },
+    { ...steps, startMs: getStepTimeMs(steps, count), count: steps.count - count },
   ];
 }
 
@@ -37,13 +37,13 @@ export function* computeScalar(
 ): Sliced<Float64Array> {
   budget.hold(count);
   const values = new Float64Array(count);
-  yield* inParts(budget, count, (from, to) => {
+  yield* runInBatches(budget, count, (from, to) => {
     for (let step = from; step < to; step++) values[step] = compute(step);
   });
   return values;
 }
 
 /** `time`: the evaluation time in seconds. */
-export function secondsOf(budget: Budget, steps: Steps): Sliced<Float64Array> {
-  return computeScalar(budget, steps, (step) => timeOf(steps, step) / 1000);
+export function computeStepSeconds(budget: Budget, steps: Steps): Sliced<Float64Array> {
+  return computeScalar(budget, steps, (step) => getStepTimeMs(steps, step) / 1000);
 }

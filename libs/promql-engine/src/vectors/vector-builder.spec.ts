@@ -12,7 +12,7 @@ describe('VectorBuilder', () => {
     };
     const budget: Budget = { hold, needsPause: () => false };
     const builder = new VectorBuilder(budget, 2, 1);
-    const add = (x: string): number => builder.rowOf(SeriesLabels.of({ x }));
+    const add = (x: string): number => builder.getOrAddRow(SeriesLabels.of({ x }));
     expect([add('1'), add('2'), add('1')]).toEqual([0, 1, 0]);
     expect(() => add('3')).toThrow('too many values');
     expect(builder.vector.values).toHaveLength(4);

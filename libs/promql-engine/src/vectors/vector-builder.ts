@@ -1,5 +1,5 @@
 import type { Sliced } from '@tocsin/common/time/slices';
-import { type Budget, inParts, LABELS_COST } from '../budget';
+import { type Budget, runInBatches, LABELS_COST } from '../budget';
 import { EvaluationError } from '../query-result';
 import { METADATA, type SeriesLabels } from './series-labels';
 import { StepVector } from './step-vector';
@@ -16,7 +16,7 @@ export class VectorBuilder {
   }
 
   /** The row of the series with these labels, which is added if necessary. */
-  rowOf(labels: SeriesLabels): number {
+  getOrAddRow(labels: SeriesLabels): number {
     const known = this.rows.get(labels.key);
     if (known !== undefined) return known;
     const row = this.vector.add(labels);
@@ -37,9 +37,9 @@ export function* mergeDuplicates(vector: StepVector): Sliced<StepVector> {
   const builder = new VectorBuilder(budget, steps, length);
   const rows = new Int32Array(length);
   const addPart = (from: number, to: number): void => {
-    for (let row = from; row < to; row++) rows[row] = builder.rowOf(list.get(row));
+    for (let row = from; row < to; row++) rows[row] = builder.getOrAddRow(list.get(row));
   };
-  yield* inParts(budget, length, addPart, LABELS_COST);
+  yield* runInBatches(budget, length, addPart, LABELS_COST);
   yield* vector.forEach((row, step, value) => builder.set(rows[row]!, step, value));
   return builder.vector;
 }
@@ -51,7 +51,7 @@ function* hasDuplicates({ list, budget }: StepVector): Sliced<boolean> {
   const addPart = (from: number, to: number): void => {
     for (let row = from; row < to; row++) keys.add(series[row]!.key);
   };
-  yield* inParts(budget, series.length, addPart, LABELS_COST);
+  yield* runInBatches(budget, series.length, addPart, LABELS_COST);
   return keys.size < series.length;
 }
 
@@ -63,7 +63,7 @@ export function* joinSteps(first: StepVector, second: StepVector): Sliced<StepVe
     { vector: second, before: first.steps },
   ]) {
     const labels = yield* vector.list.toArray();
-    yield* vector.forEach((row, step, value) => builder.set(builder.rowOf(labels[row]!), before + step, value));
+    yield* vector.forEach((row, step, value) => builder.set(builder.getOrAddRow(labels[row]!), before + step, value));
   }
   return builder.vector;
 }
@@ -87,7 +87,7 @@ export function* dropMetadata(vector: StepVector, removal: NameRemoval): Sliced<
       for (let row = from; row < to && !canBecomeEqual; row++) canBecomeEqual = list.label(row, name) !== first;
     }
   };
-  yield* inParts(budget, list.length, comparePart, METADATA.length);
+  yield* runInBatches(budget, list.length, comparePart, METADATA.length);
   yield* list.dropMetadata();
   return canBecomeEqual ? yield* mergeDuplicates(vector) : vector;
 }

@@ -43,7 +43,7 @@ export function decodeChunk({ firstMs, count, bytes }: Chunk, into: SampleColumn
 /** Writes samples as in `encodeChunk` to `bytes`, which must have room for `maxChunkBytes`. Returns the end. */
 export function writeChunk(samples: SampleColumns, from: number, to: number, bytes: Uint8Array, at: number): number {
   const { timesMs, values, halves } = samples;
-  const decimals = decimalsOf(values, from, to);
+  const decimals = countDecimals(values, from, to);
   bytes[at] = decimals ?? BITS;
   const writer = new WholeNumberWriter(bytes, at + 1);
   writeDifferences(writer, timesMs, from, to);
@@ -93,7 +93,7 @@ const POWERS_OF_TEN = Float64Array.from({ length: MAX_DECIMALS + 1 }, (_, expone
 const MAX_WHOLE = 2 ** 49;
 
 /** How many decimals are enough for all these values. Null if a value has too many digits, or is −0, infinite or NaN. */
-function decimalsOf(values: Float64Array, from: number, to: number): number | null {
+function countDecimals(values: Float64Array, from: number, to: number): number | null {
   let decimals = 0;
   for (let at = from; at < to; at++) {
     while (!isWhole(values[at]!, decimals)) if (++decimals > MAX_DECIMALS) return null;

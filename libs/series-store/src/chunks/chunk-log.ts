@@ -1,6 +1,6 @@
 import type { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { type Chunk, maxChunkBytes, readChunk, writeChunk } from './chunk-codec';
-import { WholeNumberReader, withoutSign, withSign, writeVarint } from './whole-numbers';
+import { WholeNumberReader, encodeZigzag, decodeZigzag, writeVarint } from './whole-numbers';
 
 const BLOCK_BYTES = 1 << 20;
 const MAX_HEADER_BYTES = 24;
@@ -77,7 +77,7 @@ export class ChunkLog {
     const start = into.length;
     while (count > 0) {
       const at = this.readHeader(places[--count]!);
-      readChunk(this.blockOf(places[count]!).bytes, at, header.firstMs, header.count, into);
+      readChunk(this.getBlock(places[count]!).bytes, at, header.firstMs, header.count, into);
     }
     removeOutside(into, start, fromMs, toMs);
   }
@@ -115,7 +115,7 @@ export class ChunkLog {
     return place >= this.removedBlocks * BLOCK_BYTES;
   }
 
-  private blockOf(place: ChunkPlace): Block {
+  private getBlock(place: ChunkPlace): Block {
     return this.blocks[Math.floor(place / BLOCK_BYTES) - this.removedBlocks]!;
   }
 
@@ -137,18 +137,18 @@ export class ChunkLog {
   private writeHeader(block: Block, { previous, firstMs, count }: Header): ChunkPlace {
     const place = (this.removedBlocks + this.blocks.length - 1) * BLOCK_BYTES + this.used;
     let end = writeVarint(block.bytes, this.used, previous === NO_CHUNK ? 0 : place - previous);
-    end = writeVarint(block.bytes, end, withoutSign(firstMs - block.firstMs));
+    end = writeVarint(block.bytes, end, encodeZigzag(firstMs - block.firstMs));
     this.used = writeVarint(block.bytes, end, count);
     return place;
   }
 
   /** Reads a chunk's header into `this.header`, and returns the offset of the chunk's data in its block. */
   private readHeader(place: ChunkPlace): number {
-    const block = this.blockOf(place);
+    const block = this.getBlock(place);
     const reader = new WholeNumberReader(block.bytes, place % BLOCK_BYTES);
     const distance = reader.readVarint();
     this.header.previous = distance === 0 ? NO_CHUNK : place - distance;
-    this.header.firstMs = block.firstMs + withSign(reader.readVarint());
+    this.header.firstMs = block.firstMs + decodeZigzag(reader.readVarint());
     this.header.count = reader.readVarint();
     return reader.at;
   }

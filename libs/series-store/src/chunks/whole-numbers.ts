@@ -18,7 +18,7 @@ export class WholeNumberWriter {
       return;
     }
     this.finish();
-    this.at = writeVarint(this.bytes, this.at, withoutSign(number) - 1 + ZERO_CODES);
+    this.at = writeVarint(this.bytes, this.at, encodeZigzag(number) - 1 + ZERO_CODES);
   }
 
   /** Call it after the last number. */
@@ -47,7 +47,7 @@ export class WholeNumberReader {
       return 0;
     }
     const code = this.readVarint();
-    if (code >= ZERO_CODES) return withSign(code + 1 - ZERO_CODES);
+    if (code >= ZERO_CODES) return decodeZigzag(code + 1 - ZERO_CODES);
     this.zeros = code === ZERO_CODES - 1 ? code + this.readVarint() : code;
     return 0;
   }
@@ -77,11 +77,11 @@ export function writeVarint(bytes: Uint8Array, at: number, number: number): numb
 }
 
 /** Maps 0, −1, 1, −2, 2 … to 0, 1, 2, 3, 4 …, so that small negative numbers take few bytes, too. */
-export function withoutSign(number: number): number {
+export function encodeZigzag(number: number): number {
   return number < 0 ? -2 * number - 1 : 2 * number;
 }
 
 /** Undoes `encodeZigzag`. */
-export function withSign(number: number): number {
+export function decodeZigzag(number: number): number {
   return number % 2 === 0 ? number / 2 : -(number + 1) / 2;
 }

@@ -1,4 +1,4 @@
-import { withLength } from '../columns';
+import { ensureLength } from '../columns';
 import type { SampleBatch } from '../series-sink';
 import type { ByteReader, ByteWriter } from './records';
 import type { SeriesTable } from './series-table';
@@ -37,9 +37,9 @@ export class LastValues {
   /** Makes room for series up to this number. */
   reserve(series: number): void {
     if (series < this.values.length) return;
-    this.values = withLength(this.values, series + 1);
+    this.values = ensureLength(this.values, series + 1);
     this.halves = new Uint32Array(this.values.buffer);
-    this.decimals = withLength(this.decimals, series + 1, UNKNOWN);
+    this.decimals = ensureLength(this.decimals, series + 1, UNKNOWN);
   }
 
   /** Forgets all last values, so that the next value of each series is written in full. */
@@ -105,7 +105,7 @@ export class LastValues {
         return DIFFERENCE;
       }
     }
-    this.decimals[series] = decimalsOf(value);
+    this.decimals[series] = countDecimals(value);
     into.uint32(low);
     into.uint32(high);
     return ALL_BITS;
@@ -115,7 +115,7 @@ export class LastValues {
     if (code === ALL_BITS) {
       this.halves[2 * series] = from.uint32();
       this.halves[2 * series + 1] = from.uint32();
-      this.decimals[series] = decimalsOf(this.values[series]!);
+      this.decimals[series] = countDecimals(this.values[series]!);
       return;
     }
     const difference = code === BYTE_DIFFERENCE ? (from.byte() << 24) >> 24 : from.signed();
@@ -127,7 +127,7 @@ export class LastValues {
 }
 
 /** The fewest decimals that give exactly this value; 0 if there are too many. */
-function decimalsOf(value: number): number {
+function countDecimals(value: number): number {
   for (let decimals = 0; decimals < FACTORS.length; decimals++) {
     const factor = FACTORS[decimals]!;
     const scaled = value * factor;

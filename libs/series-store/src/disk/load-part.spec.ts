@@ -1,4 +1,4 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
 import { MemorySeriesStore } from '../memory-series-store';
 import { OUTCOME } from '../series-sink';
@@ -17,7 +17,7 @@ function chunkFile(timeMs: number): Buffer {
   const writer = new LogWriter(new LabelList([{ __name__: 'metric', series: 'a' }]));
   const log = writer.records(batchOf([{ series: 0, timeMs, value: 1 }]), [OUTCOME.stored], timeMs);
   const written: Buffer[] = [];
-  runAtOnce(packLog(Buffer.from(log), (bytes) => written.push(Buffer.from(bytes))));
+  runToCompletion(packLog(Buffer.from(log), (bytes) => written.push(Buffer.from(bytes))));
   return Buffer.concat(written);
 }
 
@@ -25,10 +25,10 @@ describe('loadChunks', () => {
   it('creates series again that the store removed after the file before', () => {
     const store = new MemorySeriesStore();
     const tables = new KnownTables();
-    runAtOnce(loadChunks(chunkFile(START_MS), store, tables));
-    runAtOnce(store.removeBefore(START_MS + HOUR_MS));
+    runToCompletion(loadChunks(chunkFile(START_MS), store, tables));
+    runToCompletion(store.removeBefore(START_MS + HOUR_MS));
     expect(store.seriesCount).toBe(0);
-    runAtOnce(loadChunks(chunkFile(START_MS + HOUR_MS), store, tables));
+    runToCompletion(loadChunks(chunkFile(START_MS + HOUR_MS), store, tables));
     expect(storedSamples(store)).toEqual({ a: { [START_MS + HOUR_MS]: 1 } });
   });
 });

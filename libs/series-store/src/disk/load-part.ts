@@ -4,9 +4,9 @@ import type { MemorySeriesStore } from '../memory-series-store';
 import type { SampleBatch } from '../series-sink';
 import { LocalNumbers } from './local-numbers';
 import { readLog } from './log-reader';
-import { firstOf, type LogState } from './log-writer';
-import { readChunks, readTable, tableIn } from './pack-log';
-import { type FilePart, readRecord, RECORD_OF } from './records';
+import { getRangeStart, type LogState } from './log-writer';
+import { readChunks, readTable, getTableBytes } from './pack-log';
+import { type FilePart, readRecord, RECORD_MARKERS } from './records';
 import type { SeriesTable } from './series-table';
 
 /** The result of loading a data file. Times are in epoch ms, or -Infinity if the file has no samples. */
@@ -16,19 +16,19 @@ export interface LoadedFile {
   /** The time of the newest sample. */
   readonly lastMs: number;
   /** The corrupt byte ranges. */
-  readonly damage: readonly FilePart[];
+  readonly corruptParts: readonly FilePart[];
   /** The state needed to keep appending to a log. Null for a chunk file or a corrupt log. */
   readonly state: LogState | null;
 }
 
 /** Adds a log's series to the store. Their samples are decoded on first use, so that startup doesn't wait for them. */
 export function* loadLog(file: Buffer, store: MemorySeriesStore): Sliced<LoadedFile> {
-  const { reader, ranges, damage, startMs } = yield* readLog(file);
+  const { reader, ranges, corruptParts: damage, startMs } = yield* readLog(file);
   const found = new FoundSeries(reader.table, store);
   let newestMs = -Infinity;
   for (const [range, records] of ranges) {
     const lastMs = records.reduce((newest, record) => Math.max(newest, record?.lastMs ?? -Infinity), -Infinity);
-    const series = found.numbers.subarray(firstOf(range), firstOf(range + 1));
+    const series = found.numbers.subarray(getRangeStart(range), getRangeStart(range + 1));
     store.addSamplesWhenUsed(series, lastMs, () => {
       for (const record of records) {
         if (record !== null && reader.readSamples(record)) store.addSamples(found.renamed(reader.batch));
@@ -38,20 +38,20 @@ export function* loadLog(file: Buffer, store: MemorySeriesStore): Sliced<LoadedF
     newestMs = Math.max(newestMs, lastMs);
     yield;
   }
-  return { startMs, lastMs: newestMs, damage, state: damage.length > 0 ? null : found.state() };
+  return { startMs, lastMs: newestMs, corruptParts: damage, state: damage.length > 0 ? null : found.state() };
 }
 
 /** Adds a chunk file's chunks to the store. Pass the same `tables` for all files. */
 export function* loadChunks(file: Buffer, store: MemorySeriesStore, tables: KnownTables): Sliced<LoadedFile> {
-  const damage: FilePart[] = [];
+  const corruptParts: FilePart[] = [];
   let lastMs = -Infinity;
   tables.startFile();
-  for (let part = readRecord(file, RECORD_OF.chunks, 0); part; part = readRecord(file, RECORD_OF.chunks, part.end)) {
+  for (let part = readRecord(file, RECORD_MARKERS.chunks, 0); part; part = readRecord(file, RECORD_MARKERS.chunks, part.end)) {
     if (part.content === null) {
-      damage.push(part);
+      corruptParts.push(part);
       continue;
     }
-    const found = tables.find(tableIn(part.content), store);
+    const found = tables.find(getTableBytes(part.content), store);
     readChunks(part.content, (series, chunk) => {
       const number = found.numbers[series]!;
       if (number !== NONE) store.addChunk(number, chunk);
@@ -59,7 +59,7 @@ export function* loadChunks(file: Buffer, store: MemorySeriesStore, tables: Know
     });
     yield;
   }
-  return { startMs: lastMs, lastMs, damage, state: null };
+  return { startMs: lastMs, lastMs, corruptParts, state: null };
 }
 
 /**
@@ -107,14 +107,14 @@ class FoundSeries {
     const found: number[] = [];
     for (let series = 0; series < table.seriesCount; series++) {
       if (!table.has(series)) continue;
-      const pairs = table.pairsOf(series);
+      const pairs = table.getPairs(series);
       // Assigning `length` is slow even if it doesn't change.
       if (found.length !== pairs.length) found.length = pairs.length;
       for (let at = 0; at < pairs.length; at++) {
         const pair = pairs[at]!;
         found[at] = (this.pairs[pair] ||= store.pairNumber(table.pairName(pair), table.pairValue(pair)) + 1) - 1;
       }
-      this.numbers[series] = store.seriesOfPairs(found);
+      this.numbers[series] = store.getOrCreateSeriesByPairs(found);
     }
   }
 

@@ -1,4 +1,4 @@
-import { withLength } from '../columns';
+import { ensureLength } from '../columns';
 
 /** The base-2 logarithm of the number of IDs per page. */
 const PAGE_BITS = 8;
@@ -22,29 +22,29 @@ export class LocalNumbers {
   }
 
   /** Returns the local ID for a store ID, or -1 if it has none. */
-  localOf(global: number): number {
-    return this.locals[this.placeOf(global)]! - 1;
+  toLocal(global: number): number {
+    return this.locals[this.getSlot(global)]! - 1;
   }
 
-  globalOf(local: number): number {
+  toGlobal(local: number): number {
     return this.globals[local]!;
   }
 
   add(global: number): number {
     const at = global >>> PAGE_BITS;
-    this.pages = withLength(this.pages, at + 1);
+    this.pages = ensureLength(this.pages, at + 1);
     const page = (this.pages[at] ||= ++this.lastPage);
-    this.locals = withLength(this.locals, (page + 1) * PAGE_NUMBERS);
-    this.locals[this.placeOf(global)] = this.globals.push(global);
+    this.locals = ensureLength(this.locals, (page + 1) * PAGE_NUMBERS);
+    this.locals[this.getSlot(global)] = this.globals.push(global);
     return this.globals.length - 1;
   }
 
   clear(): void {
-    for (const global of this.globals) this.locals[this.placeOf(global)] = 0;
+    for (const global of this.globals) this.locals[this.getSlot(global)] = 0;
     this.globals.length = 0;
   }
 
-  private placeOf(global: number): number {
+  private getSlot(global: number): number {
     const page = this.pages[global >>> PAGE_BITS] ?? 0;
     return page * PAGE_NUMBERS + (global & (PAGE_NUMBERS - 1));
   }

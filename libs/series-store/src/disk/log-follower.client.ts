@@ -1,9 +1,9 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
-import { type Labels, labelsOf } from '@tocsin/labels/label-set';
+import { type Labels, createLabels } from '@tocsin/labels/label-set';
 import type { SampleBatch } from '../series-sink';
 import { LogReader } from './log-reader';
-import { type FilePart, readRecord, RECORD_OF } from './records';
+import { type FilePart, readRecord, RECORD_MARKERS } from './records';
 import type { StoredParts } from './stored-parts.store';
 
 /** A position in the write-ahead log that stays valid across restarts. */
@@ -86,7 +86,7 @@ export class LogFollower {
       const end = { part: log.part, offset: log.offset };
       this.position = end;
       const { batch, table } = log.reader;
-      if (batch.length > 0) return { end, samples: batch, labels: (series) => labelsIn(table, series) };
+      if (batch.length > 0) return { end, samples: batch, labels: (series) => readLabels(table, series) };
     }
   }
 
@@ -100,7 +100,7 @@ export class LogFollower {
       if (this.position.part > 0) this.events.missed(next.number - this.position.part);
       this.position = { part: next.number, offset: 0 };
     }
-    return new FollowedLog(next.number, this.parts.files.pathOf(next.number, 'log'));
+    return new FollowedLog(next.number, this.parts.files.getPath(next.number, 'log'));
   }
 
   private leave(): void {
@@ -144,7 +144,7 @@ class FollowedLog {
 
   private nextRecord(isFull: boolean): FilePart | null {
     for (;;) {
-      const record = readRecord(this.bytes, RECORD_OF.log, 0);
+      const record = readRecord(this.bytes, RECORD_MARKERS.log, 0);
       // A record that has only been partly read looks corrupt.
       const isComplete = record !== null && (record.content !== null || record.end < this.bytes.length);
       if (isComplete) return record;
@@ -160,6 +160,6 @@ class FollowedLog {
   }
 }
 
-function labelsIn(table: LogReader['table'], series: number): Labels {
-  return labelsOf(Array.from(table.pairsOf(series), (pair) => [table.pairName(pair), table.pairValue(pair)] as const));
+function readLabels(table: LogReader['table'], series: number): Labels {
+  return createLabels(Array.from(table.getPairs(series), (pair) => [table.pairName(pair), table.pairValue(pair)] as const));
 }

@@ -3,8 +3,8 @@ import type { Sliced } from '@tocsin/common/time/slices';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { SampleBatch } from '../series-sink';
 import { LastValues } from './last-values';
-import { firstOf, rangeOf, REPLACES_NEWER } from './log-writer';
-import { ByteReader, type FilePart, readRecord, RECORD_OF } from './records';
+import { getRangeStart, getSeriesRange, REPLACES_NEWER } from './log-writer';
+import { ByteReader, type FilePart, readRecord, RECORD_MARKERS } from './records';
 import { SeriesTable } from './series-table';
 
 /** A record whose new series were read, but not its samples yet. */
@@ -42,7 +42,7 @@ export class LogReader {
     this.table.read(from);
     const start = from.at;
     let range = 0;
-    const count = readRuns(from, this.table.seriesCount, (first) => (range = rangeOf(first)));
+    const count = readRuns(from, this.table.seriesCount, (first) => (range = getSeriesRange(first)));
     if (count === null) return null;
     const lastMs = readNewestTime(from, count, nowMs);
     return from.isOverrun ? null : { nowMs, range, lastMs, content, start };
@@ -128,7 +128,7 @@ interface LogContent {
   readonly reader: LogReader;
   /** The records of each range of series, in order. Null for one that cannot be read: its range is not known. */
   readonly ranges: ReadonlyMap<number, readonly (LogRecord | null)[]>;
-  readonly damage: readonly FilePart[];
+  readonly corruptParts: readonly FilePart[];
   /** When its first record was written, epoch ms; -Infinity if it has none. */
   readonly startMs: number;
 }
@@ -137,12 +137,12 @@ interface LogContent {
 export function* readLog(log: Buffer): Sliced<LogContent> {
   const reader = new LogReader();
   const ranges = new Map<number, (LogRecord | null)[]>();
-  const damage: FilePart[] = [];
+  const corruptParts: FilePart[] = [];
   let startMs = -Infinity;
-  for (let part = readRecord(log, RECORD_OF.log, 0); part !== null; part = readRecord(log, RECORD_OF.log, part.end)) {
+  for (let part = readRecord(log, RECORD_MARKERS.log, 0); part !== null; part = readRecord(log, RECORD_MARKERS.log, part.end)) {
     const record = part.content && reader.readSeries(part.content);
     if (record === null) {
-      damage.push(part);
+      corruptParts.push(part);
       for (const records of ranges.values()) records.push(null);
     } else {
       if (startMs === -Infinity) startMs = record.nowMs;
@@ -150,7 +150,7 @@ export function* readLog(log: Buffer): Sliced<LogContent> {
     }
     yield;
   }
-  return { reader, ranges, damage, startMs };
+  return { reader, ranges, corruptParts, startMs };
 }
 
 /**
@@ -160,11 +160,11 @@ export function* readLog(log: Buffer): Sliced<LogContent> {
 type UseSamples = (series: number, samples: SampleColumns, from: number, to: number) => void;
 
 /** Gives all samples of a log to `use`, series by series. */
-export function* seriesOfLog({ reader, ranges }: LogContent, use: UseSamples): Sliced<void> {
+export function* readLogSeries({ reader, ranges }: LogContent, use: UseSamples): Sliced<void> {
   const samples = new SampleColumns();
   for (const [range, records] of ranges) {
-    const first = firstOf(range);
-    const counts = new Uint32Array(Math.min(firstOf(range + 1), reader.table.seriesCount) - first);
+    const first = getRangeStart(range);
+    const counts = new Uint32Array(Math.min(getRangeStart(range + 1), reader.table.seriesCount) - first);
     for (const record of records) {
       if (record === null) continue;
       reader.seriesIn(record, (from, end) => {
@@ -223,7 +223,7 @@ class SeriesOfRange {
     for (const [place, start] of this.starts.entries()) {
       // After corruption, there are fewer samples than were counted.
       const end = this.ends[place]!;
-      const sorted = inOrder(this.samples, start, end);
+      const sorted = sortIfNeeded(this.samples, start, end);
       if (sorted !== null) use(this.first + place, sorted, 0, sorted.length);
       else if (end > start) use(this.first + place, this.samples, start, end);
       if (place % 64 === 0) yield;
@@ -235,7 +235,7 @@ class SeriesOfRange {
  * Returns a time-sorted copy of a range of samples, or null if it is already sorted. Of two samples with the same time,
  * the first wins.
  */
-function inOrder(samples: SampleColumns, from: number, to: number): SampleColumns | null {
+function sortIfNeeded(samples: SampleColumns, from: number, to: number): SampleColumns | null {
   const { timesMs } = samples;
   let at = from + 1;
   while (at < to && timesMs[at]! > timesMs[at - 1]!) at++;

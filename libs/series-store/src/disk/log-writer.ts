@@ -1,8 +1,8 @@
-import { withLength } from '../columns';
+import { ensureLength } from '../columns';
 import { OUTCOME, type SampleBatch } from '../series-sink';
 import { LastValues } from './last-values';
 import { LocalNumbers } from './local-numbers';
-import { ByteWriter, RECORD_OF, writeRecord } from './records';
+import { ByteWriter, RECORD_MARKERS, writeRecord } from './records';
 import { type LabelPairs, writeSeries } from './series-table';
 
 /** The series and label pairs that a log has defined so far, which its later records refer to. */
@@ -27,12 +27,12 @@ const RANGE_BITS = 11;
  * Returns the range that a series belongs to. Each record holds samples of only one range, so that readers can work
  * range by range: the state for 2,048 series fits in the CPU cache, but that of all series does not.
  */
-export function rangeOf(series: number): number {
+export function getSeriesRange(series: number): number {
   return series >>> RANGE_BITS;
 }
 
 /** The first series of a range. */
-export function firstOf(range: number): number {
+export function getRangeStart(range: number): number {
   return range << RANGE_BITS;
 }
 
@@ -59,24 +59,24 @@ export class LogWriter {
     const count = this.choose(batch, outcomes);
     this.recordWriter.clear();
     for (let start = 0, end = 0; start < count; start = end) {
-      const range = rangeOf(this.series[start]!);
-      while (end < count && rangeOf(this.series[end]!) === range) end++;
+      const range = getSeriesRange(this.series[start]!);
+      while (end < count && getSeriesRange(this.series[end]!) === range) end++;
       this.write(batch, start, end, nowMs);
     }
     return this.recordWriter.written();
   }
 
   private choose(batch: SampleBatch, outcomes: ArrayLike<number>): number {
-    this.series = withLength(this.series, batch.length);
-    this.which = withLength(this.which, batch.length);
+    this.series = ensureLength(this.series, batch.length);
+    this.which = ensureLength(this.which, batch.length);
     const numbers = this.state.series;
     let count = 0;
     let isOrdered = true;
     for (let at = 0; at < batch.length; at++) {
       if (outcomes[at] !== OUTCOME.stored) continue;
-      const known = numbers.localOf(batch.series[at]!);
+      const known = numbers.toLocal(batch.series[at]!);
       const number = known >= 0 ? known : numbers.add(batch.series[at]!);
-      if (count > 0 && rangeOf(number) < rangeOf(this.series[count - 1]!)) isOrdered = false;
+      if (count > 0 && getSeriesRange(number) < getSeriesRange(this.series[count - 1]!)) isOrdered = false;
       this.series[count] = number;
       this.which[count++] = at;
     }
@@ -87,9 +87,9 @@ export class LogWriter {
 
   /** Orders the samples by range, and within a range as in the batch. */
   private order({ series }: SampleBatch, count: number): void {
-    const numberOf = (at: number): number => this.state.series.localOf(series[at]!);
+    const numberOf = (at: number): number => this.state.series.toLocal(series[at]!);
     const which = this.which.subarray(0, count);
-    which.sort((a, b) => rangeOf(numberOf(a)) - rangeOf(numberOf(b)) || a - b);
+    which.sort((a, b) => getSeriesRange(numberOf(a)) - getSeriesRange(numberOf(b)) || a - b);
     for (let at = 0; at < count; at++) this.series[at] = numberOf(which[at]!);
   }
 
@@ -101,8 +101,8 @@ export class LogWriter {
     const numbers = this.series.subarray(start, end);
     const which = this.which.subarray(start, end);
     // New series of later ranges are in the next records.
-    const known = Math.max(this.known, Math.min(series.length, firstOf(rangeOf(numbers[0]!) + 1)));
-    writeRecord(into, RECORD_OF.log, () => {
+    const known = Math.max(this.known, Math.min(series.length, getRangeStart(getSeriesRange(numbers[0]!) + 1)));
+    writeRecord(into, RECORD_MARKERS.log, () => {
       into.varint(nowMs);
       writeSeries(into, this.labels, series, pairs, this.known, known);
       into.varint(numbers.length);

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { OUTCOME } from '../series-sink';
 import { LogReader } from './log-reader';
 import { LogWriter } from './log-writer';
-import { readRecord, RECORD_OF } from './records';
+import { readRecord, RECORD_MARKERS } from './records';
 import { LabelList } from './testing/label-list';
 import { batchOf, randomBatches, type Sample, samplesIn } from './testing/random-batches';
 
@@ -37,14 +37,14 @@ function write(batches: readonly (readonly Sample[])[]): Buffer[] {
 function read(log: Buffer): Named[][] {
   const reader = new LogReader();
   const batches: Named[][] = [];
-  for (let part = readRecord(log, RECORD_OF.log, 0); part; part = readRecord(log, RECORD_OF.log, part.end)) {
+  for (let part = readRecord(log, RECORD_MARKERS.log, 0); part; part = readRecord(log, RECORD_MARKERS.log, part.end)) {
     if (part.content === null || !reader.read(part.content)) {
       reader.forgetValues();
       continue;
     }
     const { table, batch } = reader;
     const labelsOf = (series: number): Labels =>
-      Object.fromEntries(Array.from(table.pairsOf(series), (pair) => [table.pairName(pair), table.pairValue(pair)]));
+      Object.fromEntries(Array.from(table.getPairs(series), (pair) => [table.pairName(pair), table.pairValue(pair)]));
     batches.push(samplesIn(batch).map(({ series, ...rest }) => ({ ...rest, labels: labelsOf(series) })));
   }
   return batches;

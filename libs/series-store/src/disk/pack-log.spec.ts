@@ -1,12 +1,12 @@
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeChunk } from '../chunks/chunk-codec';
 import { OUTCOME } from '../series-sink';
 import { LogWriter } from './log-writer';
-import { packLog, readChunks, readTable, tableIn } from './pack-log';
-import { readRecord, RECORD_OF } from './records';
+import { packLog, readChunks, readTable, getTableBytes } from './pack-log';
+import { readRecord, RECORD_MARKERS } from './records';
 import { LabelList } from './testing/label-list';
 import { batchOf, randomBatches, type Sample } from './testing/random-batches';
 
@@ -28,20 +28,20 @@ function logOf(batches: readonly (readonly Sample[])[]): Buffer {
 
 function pack(log: Buffer): Buffer {
   const written: Buffer[] = [];
-  runAtOnce(packLog(log, (bytes) => written.push(Buffer.from(bytes))));
+  runToCompletion(packLog(log, (bytes) => written.push(Buffer.from(bytes))));
   return Buffer.concat(written);
 }
 
 /** The samples of a chunk file, by series and time. */
 function unpack(file: Buffer): Map<string, number | null> {
   const samples = new Map<string, number | null>();
-  for (let part = readRecord(file, RECORD_OF.chunks, 0); part; part = readRecord(file, RECORD_OF.chunks, part.end)) {
+  for (let part = readRecord(file, RECORD_MARKERS.chunks, 0); part; part = readRecord(file, RECORD_MARKERS.chunks, part.end)) {
     if (part.content === null) continue;
-    const table = readTable(tableIn(part.content));
+    const table = readTable(getTableBytes(part.content));
     readChunks(part.content, (series, chunk) => {
       const columns = new SampleColumns();
       decodeChunk(chunk, columns);
-      const name = table.pairValue(table.pairsOf(series)[1]!);
+      const name = table.pairValue(table.getPairs(series)[1]!);
       for (let at = 0; at < columns.length; at++) {
         samples.set(`${name} ${columns.timesMs[at]}`, columns.isStale(at) ? null : columns.values[at]!);
       }
@@ -82,7 +82,7 @@ describe('packLog', () => {
     pack(logOf([series.map((each) => ({ series: each, timeMs: START_MS, value: each }))]));
   const blocksOf = (file: Buffer): Buffer[] => {
     const blocks: Buffer[] = [];
-    for (let part = readRecord(file, RECORD_OF.chunks, 0); part; part = readRecord(file, RECORD_OF.chunks, part.end)) {
+    for (let part = readRecord(file, RECORD_MARKERS.chunks, 0); part; part = readRecord(file, RECORD_MARKERS.chunks, part.end)) {
       blocks.push(part.content!);
     }
     return blocks;
@@ -90,7 +90,7 @@ describe('packLog', () => {
 
   it('makes blocks with the same series, although one is missing and they come in another order', () => {
     const tables = (series: readonly number[]) =>
-      blocksOf(oneOfEach(series)).map((block) => tableIn(block).toString('hex'));
+      blocksOf(oneOfEach(series)).map((block) => getTableBytes(block).toString('hex'));
     const all = SERIES.map((_, series) => series);
     const before = tables(all);
     expect(before.length).toBeGreaterThan(10);
@@ -100,7 +100,7 @@ describe('packLog', () => {
 
   it('loses only the series of a damaged block', () => {
     const file = oneOfEach(SERIES.map((_, series) => series));
-    const lengths = blocksOf(file).map((block) => readTable(tableIn(block)).seriesCount);
+    const lengths = blocksOf(file).map((block) => readTable(getTableBytes(block)).seriesCount);
     file[20]! ^= 1;
     expect(unpack(file).size).toBe(SERIES.length - lengths[0]!);
   });

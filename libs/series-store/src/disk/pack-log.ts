@@ -2,8 +2,8 @@ import { crc32 } from 'node:zlib';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { type Chunk, encodeChunk } from '../chunks/chunk-codec';
 import { LocalNumbers } from './local-numbers';
-import { readLog, seriesOfLog } from './log-reader';
-import { ByteReader, ByteWriter, RECORD_OF, writeRecord } from './records';
+import { readLog, readLogSeries } from './log-reader';
+import { ByteReader, ByteWriter, RECORD_MARKERS, writeRecord } from './records';
 import { type LabelPairs, SeriesTable, writeSeries } from './series-table';
 
 /** The most samples per chunk. Chunks are kept small because a query decodes whole chunks. */
@@ -26,7 +26,7 @@ export function* packLog(log: Buffer, write: (bytes: Buffer) => void): Sliced<vo
     write(file.written());
   };
   let before = -1;
-  yield* seriesOfLog(content, (series, samples, from, to) => {
+  yield* readLogSeries(content, (series, samples, from, to) => {
     if (before !== -1 && (block.seriesCount >= MAX_BLOCK || ends.has(before))) writeBlock();
     for (let start = from; start < to; start += SAMPLES_OF_CHUNK) {
       block.add(series, encodeChunk(samples, start, Math.min(start + SAMPLES_OF_CHUNK, to)));
@@ -47,7 +47,7 @@ class BlockEnds {
   constructor(private readonly labels: LabelPairs) {}
 
   has(series: number): boolean {
-    const pairs = this.labels.pairsOf(series);
+    const pairs = this.labels.getPairs(series);
     let hash = 0;
     for (let at = 0; at < pairs.length; at++) hash = Math.imul(hash ^ this.hashOf(pairs[at]!), 0x9e3779b1);
     return (hash >>> 16) % MEAN_BLOCK === 0;
@@ -74,7 +74,7 @@ class BlockWriter {
   /** Adds a chunk. Those of a series must follow each other. */
   add(series: number, { firstMs, lastMs, count, bytes }: Chunk): void {
     const into = this.chunks;
-    const isNew = this.series.localOf(series) < 0;
+    const isNew = this.series.toLocal(series) < 0;
     if (isNew) this.series.add(series);
     into.byte(isNew ? 1 : 0);
     into.signed(firstMs - this.beforeMs);
@@ -87,7 +87,7 @@ class BlockWriter {
 
   /** Writes the block and begins the next one. */
   write(into: ByteWriter): void {
-    writeRecord(into, RECORD_OF.chunks, () => {
+    writeRecord(into, RECORD_MARKERS.chunks, () => {
       into.uint32(0);
       const start = into.length;
       writeSeries(into, this.labels, this.series, this.pairs, 0, this.seriesCount);
@@ -102,7 +102,7 @@ class BlockWriter {
 }
 
 /** The bytes of the table with a block's series. Equal bytes mean equal series. */
-export function tableIn(content: Buffer): Buffer {
+export function getTableBytes(content: Buffer): Buffer {
   return content.subarray(4, 4 + content.readUInt32LE(0));
 }
 

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { withoutSign, withSign, writeVarint } from '../chunks/whole-numbers';
+import { encodeZigzag, decodeZigzag, writeVarint } from '../chunks/whole-numbers';
 
 /** Writes numbers and texts into a buffer that grows and is used again. */
 export class ByteWriter {
@@ -45,7 +45,7 @@ export class ByteWriter {
 
   /** A whole number. Small ones take one byte, negative or not. */
   signed(value: number): void {
-    this.varint(withoutSign(value));
+    this.varint(encodeZigzag(value));
   }
 
   text(value: string): void {
@@ -107,7 +107,7 @@ export class ByteReader {
   }
 
   signed(): number {
-    return withSign(this.varint());
+    return decodeZigzag(this.varint());
   }
 
   text(): string {
@@ -127,7 +127,7 @@ export class ByteReader {
 /**
  * The four-byte marker that starts each record, giving the file type and format version. 0xff never occurs in UTF-8.
  */
-export const RECORD_OF = {
+export const RECORD_MARKERS = {
   log: Buffer.from([0xff, 0x54, 0x4c, 2]),
   chunks: Buffer.from([0xff, 0x54, 0x43, 1]),
 } as const;

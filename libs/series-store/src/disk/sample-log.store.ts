@@ -1,4 +1,4 @@
-import { type Log, onReasonChange, reasonOf } from '@tocsin/common/log/log';
+import { type Log, createFailureLog, describeError } from '@tocsin/common/log/log';
 import type { Clock, Timer } from '@tocsin/common/time/clock';
 import { MAX_AHEAD_MS, OUTCOME, type SampleBatch } from '../series-sink';
 import type { LogPosition } from './log-follower.client';
@@ -47,8 +47,8 @@ export class SampleLog {
     private readonly parts: StoredParts,
     private readonly options: SampleLogOptions,
   ) {
-    this.failure = onReasonChange(options.log);
-    this.syncFailure = onReasonChange(options.log);
+    this.failure = createFailureLog(options.log);
+    this.syncFailure = createFailureLog(options.log);
   }
 
   get part(): Part | null {
@@ -66,7 +66,7 @@ export class SampleLog {
    * Writes the samples whose outcome is `stored`. Returns null on success, or else the error, having written nothing.
    */
   append(batch: SampleBatch, outcomes: ArrayLike<number>, nowMs: number): string | null {
-    const newestMs = newestOf(batch, outcomes);
+    const newestMs = findNewestStoredMs(batch, outcomes);
     if (newestMs === -Infinity) return null;
     if (this.options.isReadOnly) return this.failed(READ_ONLY);
     try {
@@ -84,7 +84,7 @@ export class SampleLog {
       // The writer now assumes that the lost record's series are defined, so start a new file, which may also work
       // better.
       this.startPart();
-      return this.failed(isFullError(error) ? FULL : `writing to --storage.path failed: ${reasonOf(error)}`);
+      return this.failed(isFullError(error) ? FULL : `writing to --storage.path failed: ${describeError(error)}`);
     }
     this.failure.recovered('Samples are written to disk again');
     return null;
@@ -116,7 +116,7 @@ export class SampleLog {
   /** Whether all series of the part still exist. Otherwise the numbers of their pairs may be used for others. */
   refersTo(has: (series: number) => boolean): boolean {
     const series = this.open?.writer.state.series;
-    for (let at = 0; at < (series?.length ?? 0); at++) if (!has(series!.globalOf(at))) return false;
+    for (let at = 0; at < (series?.length ?? 0); at++) if (!has(series!.toGlobal(at))) return false;
     return true;
   }
 
@@ -147,7 +147,7 @@ export class SampleLog {
   }
 }
 
-function newestOf({ samples, length }: SampleBatch, outcomes: ArrayLike<number>): number {
+function findNewestStoredMs({ samples, length }: SampleBatch, outcomes: ArrayLike<number>): number {
   let newestMs = -Infinity;
   for (let at = 0; at < length; at++) {
     if (outcomes[at] === OUTCOME.stored && samples.timesMs[at]! > newestMs) newestMs = samples.timesMs[at]!;

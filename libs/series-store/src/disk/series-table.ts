@@ -1,11 +1,11 @@
-import { withLength } from '../columns';
+import { ensureLength } from '../columns';
 import type { LocalNumbers } from './local-numbers';
 import type { ByteReader, ByteWriter } from './records';
 
 /** The labels of series, each a list of pairs of name and value. */
 export interface LabelPairs {
   /** Ordered by name. */
-  pairsOf(series: number): ArrayLike<number>;
+  getPairs(series: number): ArrayLike<number>;
   pairName(pair: number): string;
   pairValue(pair: number): string;
 }
@@ -22,8 +22,8 @@ export function writeSeries(
 ): void {
   const knownPairs = pairs.length;
   for (let number = first; number < end; number++) {
-    const own = labels.pairsOf(series.globalOf(number));
-    for (let at = 0; at < own.length; at++) if (pairs.localOf(own[at]!) < 0) pairs.add(own[at]!);
+    const own = labels.getPairs(series.toGlobal(number));
+    for (let at = 0; at < own.length; at++) if (pairs.toLocal(own[at]!) < 0) pairs.add(own[at]!);
   }
   writePairs(into, labels, pairs, knownPairs);
   into.varint(first);
@@ -31,7 +31,7 @@ export function writeSeries(
   let before: number[] = [];
   let newest = 0;
   for (let number = first; number < end; number++) {
-    const own = Array.from(labels.pairsOf(series.globalOf(number)), (pair) => pairs.localOf(pair));
+    const own = Array.from(labels.getPairs(series.toGlobal(number)), (pair) => pairs.toLocal(pair));
     newest = writePairNumbers(into, own, before, newest);
     before = own;
   }
@@ -42,14 +42,14 @@ function writePairs(into: ByteWriter, labels: LabelPairs, pairs: LocalNumbers, k
   into.varint(pairs.length - known);
   const names = new Map<string, number>();
   for (let pair = known; pair < pairs.length; pair++) {
-    const name = labels.pairName(pairs.globalOf(pair));
+    const name = labels.pairName(pairs.toGlobal(pair));
     const place = names.get(name);
     into.varint(place ?? 0);
     if (place === undefined) {
       into.text(name);
       names.set(name, names.size + 1);
     }
-    into.text(labels.pairValue(pairs.globalOf(pair)));
+    into.text(labels.pairValue(pairs.toGlobal(pair)));
   }
 }
 
@@ -99,7 +99,7 @@ export class SeriesTable implements LabelPairs {
     return this.lengths[series]! > 0;
   }
 
-  pairsOf(series: number): Uint32Array {
+  getPairs(series: number): Uint32Array {
     const start = this.starts[series]!;
     return this.pairs.subarray(start, start + this.lengths[series]! - 1);
   }
@@ -118,15 +118,15 @@ export class SeriesTable implements LabelPairs {
     const first = from.varint();
     const count = from.varint();
     this.count = first + count;
-    this.starts = withLength(this.starts, this.count);
-    this.lengths = withLength(this.lengths, this.count);
+    this.starts = ensureLength(this.starts, this.count);
+    this.lengths = ensureLength(this.lengths, this.count);
     let before = this.pairsEnd;
     let newest = 0;
     for (let series = first; series < first + count && !from.isOverrun; series++) {
       const start = this.pairsEnd;
       const length = from.varint();
       this.pairsEnd += length;
-      this.pairs = withLength(this.pairs, this.pairsEnd);
+      this.pairs = ensureLength(this.pairs, this.pairsEnd);
       let isKnown = true;
       for (let at = 0, mask = 0; at < length; at++) {
         if ((at & 7) === 0) mask = from.byte();

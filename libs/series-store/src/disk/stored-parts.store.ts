@@ -59,9 +59,9 @@ export class StoredParts {
   }
 
   /** Bytes on disk. */
-  sizeOf(kind: PartKind): number {
+  getSize(kind: PartKind): number {
     const parts = this.parts.filter(({ kinds }) => kinds.has(kind));
-    return parts.reduce((sum, { number }) => sum + this.files.sizeOf(number, kind), 0);
+    return parts.reduce((sum, { number }) => sum + this.files.getSize(number, kind), 0);
   }
 
   /** Writes the chunk files of full parts. Logs from `neededPart` on stay for their followers. Rejects if one of them
@@ -129,11 +129,11 @@ const FILE = /^(\d{8,})\.(log|chunks)$/;
 
 /** The data files in the folder of a store. Each part has a log, which a chunk file replaces once the part is full. */
 export class PartFiles {
-  constructor(private readonly folder: string) {}
+  constructor(private readonly directory: string) {}
 
   /** The files of all parts, in their order. */
   list(): { readonly number: number; readonly kind: PartKind }[] {
-    return readdirSync(this.folder)
+    return readdirSync(this.directory)
       .flatMap((name) => {
         const [, number, kind] = FILE.exec(name) ?? [];
         return number === undefined ? [] : [{ number: Number(number), kind: kind as PartKind }];
@@ -141,35 +141,35 @@ export class PartFiles {
       .sort((a, b) => a.number - b.number);
   }
 
-  pathOf(number: number, kind: PartKind): string {
-    return join(this.folder, `${String(number).padStart(8, '0')}.${kind}`);
+  getPath(number: number, kind: PartKind): string {
+    return join(this.directory, `${String(number).padStart(8, '0')}.${kind}`);
   }
 
   read(number: number, kind: PartKind): Promise<Buffer> {
-    return readFile(this.pathOf(number, kind));
+    return readFile(this.getPath(number, kind));
   }
 
-  sizeOf(number: number, kind: PartKind): number {
-    return statSync(this.pathOf(number, kind)).size;
+  getSize(number: number, kind: PartKind): number {
+    return statSync(this.getPath(number, kind)).size;
   }
 
   /** Epoch ms of the last change. */
   changedMs(number: number, kind: PartKind): number {
-    return statSync(this.pathOf(number, kind)).mtimeMs;
+    return statSync(this.getPath(number, kind)).mtimeMs;
   }
 
   remove(number: number, kind: PartKind): void {
-    rmSync(this.pathOf(number, kind), { force: true });
+    rmSync(this.getPath(number, kind), { force: true });
   }
 
   /** Opens a log for appending. */
   openLog(number: number): AppendedFile {
-    return new AppendedFile(this.pathOf(number, 'log'));
+    return new AppendedFile(this.getPath(number, 'log'));
   }
 
   /** Writes a chunk file, which exists only if all of it is on disk. */
   async writeChunks(number: number, write: (append: (bytes: Buffer) => void) => Promise<void>): Promise<void> {
-    const path = this.pathOf(number, 'chunks');
+    const path = this.getPath(number, 'chunks');
     const unfinished = `${path}.unfinished`;
     rmSync(unfinished, { force: true });
     const file = new AppendedFile(unfinished);
@@ -177,7 +177,7 @@ export class PartFiles {
       await write((bytes) => file.append(bytes));
       await file.sync();
       renameSync(unfinished, path);
-      this.syncFolder();
+      this.syncDirectory();
     } catch (error) {
       rmSync(unfinished, { force: true });
       throw error;
@@ -188,24 +188,24 @@ export class PartFiles {
 
   /** Removes the temporary files of an interrupted compaction. */
   removeUnfinished(): void {
-    for (const name of readdirSync(this.folder)) {
-      if (name.endsWith('.unfinished')) rmSync(join(this.folder, name), { force: true });
+    for (const name of readdirSync(this.directory)) {
+      if (name.endsWith('.unfinished')) rmSync(join(this.directory, name), { force: true });
     }
   }
 
-  private syncFolder(): void {
-    const folder = openSync(this.folder, 'r');
+  private syncDirectory(): void {
+    const directory = openSync(this.directory, 'r');
     try {
-      fsyncSync(folder);
+      fsyncSync(directory);
     } finally {
-      closeSync(folder);
+      closeSync(directory);
     }
   }
 }
 
 /** Returns the free space, in bytes, on the file system that holds this directory. */
-export function freeBytesOf(folder: string): number {
-  const { bavail, bsize } = statfsSync(folder);
+export function getFreeBytes(directory: string): number {
+  const { bavail, bsize } = statfsSync(directory);
   return bavail * bsize;
 }
 

@@ -45,11 +45,11 @@ export class LabelPairs {
     return (this.last = entry.pairs.get(value) ?? this.add(entry, value));
   }
 
-  nameOf(pair: number): LabelName {
+  getName(pair: number): LabelName {
     return this.nameByPair[pair]!;
   }
 
-  valueOf(pair: number): string {
+  getValue(pair: number): string {
     return this.values[pair]!;
   }
 
@@ -57,7 +57,7 @@ export class LabelPairs {
     const { name, pairs } = this.nameByPair[pair]!;
     pairs.delete(this.values[pair]!);
     if (pairs.size === 0) this.byName.delete(name);
-    this.bytes -= bytesOf(name, this.values[pair]!);
+    this.bytes -= estimateBytes(name, this.values[pair]!);
     this.values[pair] = '';
     this.removed.push(pair);
   }
@@ -72,7 +72,7 @@ export class LabelPairs {
     entry.pairs.set(value, pair);
     this.nameByPair[pair] = entry;
     this.values[pair] = value;
-    this.bytes += bytesOf(entry.name, value);
+    this.bytes += estimateBytes(entry.name, value);
     return pair;
   }
 
@@ -84,7 +84,7 @@ export class LabelPairs {
 }
 
 /** An estimate, with the entries that find the pair. */
-function bytesOf(name: string, value: string): number {
+function estimateBytes(name: string, value: string): number {
   return name.length + value.length + 64;
 }
 

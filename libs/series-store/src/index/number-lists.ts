@@ -1,4 +1,4 @@
-import { withLength } from '../columns';
+import { ensureLength } from '../columns';
 
 /**
  * Many lists of numbers in one array, which takes far less memory than an array for each. Lists have numbers from 0 on. A
@@ -20,7 +20,7 @@ export class NumberLists {
   }
 
   push(list: number, number: number): void {
-    const hasRoom = this.lengths[list]! < roomOf(this.sizes[list]!);
+    const hasRoom = this.lengths[list]! < getCapacity(this.sizes[list]!);
     if (!hasRoom) this.reserve(list, 1);
     this.numbers[this.starts[list]! + this.lengths[list]!++] = number;
   }
@@ -51,11 +51,11 @@ export class NumberLists {
 
   /** Makes room for more numbers. */
   private reserve(list: number, count: number): void {
-    this.starts = withLength(this.starts, list + 1);
-    this.lengths = withLength(this.lengths, list + 1);
-    this.sizes = withLength(this.sizes, list + 1);
+    this.starts = ensureLength(this.starts, list + 1);
+    this.lengths = ensureLength(this.lengths, list + 1);
+    this.sizes = ensureLength(this.sizes, list + 1);
     const needed = this.lengths[list]! + count;
-    if (needed > roomOf(this.sizes[list]!)) this.resize(list, sizeFor(needed));
+    if (needed > getCapacity(this.sizes[list]!)) this.resize(list, sizeFor(needed));
   }
 
   private resize(list: number, size: number): void {
@@ -71,13 +71,13 @@ export class NumberLists {
     const free = this.free[size]!.pop();
     if (free !== undefined) return free;
     const start = this.end;
-    this.end += roomOf(size);
-    this.numbers = withLength(this.numbers, this.end);
+    this.end += getCapacity(size);
+    this.numbers = ensureLength(this.numbers, this.end);
     return start;
   }
 }
 
-function roomOf(size: number): number {
+function getCapacity(size: number): number {
   return size === 0 ? 0 : 1 << (size - 1);
 }
 

@@ -1,4 +1,4 @@
-import { compileSeriesMatcher, namedValues } from '@tocsin/promql-engine/series-source';
+import { compileSeriesMatcher, getLiteralValues } from '@tocsin/promql-engine/series-source';
 import type { LabelMatcher } from '@tocsin/promql/ast';
 import type { NumberLists } from './number-lists';
 import { NO_PAIR, type SeriesIndex } from './series-index';
@@ -34,7 +34,7 @@ interface Start {
 function findStart(index: SeriesIndex, matchers: readonly LabelMatcher[]): Start | null {
   let best: Start | null = null;
   for (const matcher of matchers) {
-    const values = namedValues(matcher);
+    const values = getLiteralValues(matcher);
     if (values === null || values.has('')) continue;
     const pairs = [...values].flatMap((value) => index.pairs.find(matcher.name, value) ?? []);
     const series = countSeries(index.postings, pairs);
@@ -67,7 +67,7 @@ function seriesWith({ numbers, postings }: SeriesIndex, pairs: readonly number[]
     const end = start + postings.lengths[pair]!;
     for (let at = start; at < end; at++) {
       const series = postings.numbers[at]!;
-      const row = numbers.rowOf(series);
+      const row = numbers.getRow(series);
       if (row !== NO_ROW && passes(row)) found[count++] = series;
     }
   }
@@ -94,9 +94,9 @@ function compileRowTest(index: SeriesIndex, matcher: LabelMatcher, place: number
     if (pair === undefined) return () => operator === '!=';
     return (row) => index.hasPair(row, pair) === (operator === '=');
   }
-  const accepts = index.verdictsOf(place).remember(index.pairs.end, (pair) => matches(index.pairs.valueOf(pair)));
+  const accepts = index.getMatchCache(place).remember(index.pairs.end, (pair) => matches(index.pairs.getValue(pair)));
   return (row) => {
-    const pair = index.pairOf(row, name);
+    const pair = index.findPair(row, name);
     return pair === NO_PAIR ? matchesMissing : accepts(pair);
   };
 }

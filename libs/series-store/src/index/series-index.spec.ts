@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { PairVerdicts } from './series-index';
+import { PairMatchCache } from './series-index';
 
-describe('PairVerdicts', () => {
+describe('PairMatchCache', () => {
   it('tests each pair once for each matcher', () => {
-    const verdicts = new PairVerdicts();
+    const verdicts = new PairMatchCache();
     const tested: string[] = [];
     for (const [matcher, divisor] of [['even', 2] as const, ['third', 3] as const]) {
       const accepts = verdicts.remember(7, (pair) => {

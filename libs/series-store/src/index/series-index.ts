@@ -1,6 +1,6 @@
 import type { Sliced } from '@tocsin/common/time/slices';
-import { type Labels, labelsOf, sortedNames } from '@tocsin/labels/label-set';
-import { withLength } from '../columns';
+import { type Labels, createLabels, sortedNames } from '@tocsin/labels/label-set';
+import { ensureLength } from '../columns';
 import { copyText, type LabelName, LabelPairs } from './label-pairs';
 import { NumberLists } from './number-lists';
 import { IdentityTable, NO_ROW, SeriesNumbers } from './series-rows';
@@ -22,7 +22,7 @@ export class SeriesIndex {
   /** The series with each pair. Removed ones stay until `clean`. */
   readonly postings = new NumberLists();
   /** One match cache per matcher position in a selector. */
-  private readonly verdicts: PairVerdicts[] = [];
+  private readonly verdicts: PairMatchCache[] = [];
   private readonly identities = new IdentityTable(this.labels);
   /** The number of the series in each row. */
   private series = new Uint32Array(64);
@@ -77,7 +77,7 @@ export class SeriesIndex {
   add(pairs: ArrayLike<number>): number {
     const row = this.freeRows.pop() ?? this.rows++;
     const series = this.numbers.add(row);
-    this.series = withLength(this.series, row + 1);
+    this.series = ensureLength(this.series, row + 1);
     this.series[row] = series;
     this.labels.pushAll(row, pairs);
     for (let at = 0; at < pairs.length; at++) this.postings.push(pairs[at]!, series);
@@ -90,25 +90,25 @@ export class SeriesIndex {
   }
 
   isUsed(row: number): boolean {
-    return this.numbers.rowOf(this.series[row]!) === row;
+    return this.numbers.getRow(this.series[row]!) === row;
   }
 
   /** Returns a row's pair IDs, ordered by name. The result is valid until the index changes. */
-  pairsOf(row: number): Uint32Array {
+  getPairs(row: number): Uint32Array {
     const start = this.labels.starts[row]!;
     return this.labels.numbers.subarray(start, start + this.labels.lengths[row]!);
   }
 
-  labelsOf(row: number): Labels {
-    return labelsOf(Array.from(this.pairsOf(row), (pair) => [this.pairs.nameOf(pair).name, this.pairs.valueOf(pair)]));
+  getLabels(row: number): Labels {
+    return createLabels(Array.from(this.getPairs(row), (pair) => [this.pairs.getName(pair).name, this.pairs.getValue(pair)]));
   }
 
   /** The pair of a series with this name, or `NO_PAIR`. */
-  pairOf(row: number, name: LabelName): number {
+  findPair(row: number, name: LabelName): number {
     const { numbers, starts, lengths } = this.labels;
     const start = starts[row]!;
     const end = start + lengths[row]!;
-    for (let at = start; at < end; at++) if (this.pairs.nameOf(numbers[at]!) === name) return numbers[at]!;
+    for (let at = start; at < end; at++) if (this.pairs.getName(numbers[at]!) === name) return numbers[at]!;
     return NO_PAIR;
   }
 
@@ -121,13 +121,13 @@ export class SeriesIndex {
   }
 
   /** Returns the match cache for the matcher at this position of a selector. */
-  verdictsOf(place: number): PairVerdicts {
-    return (this.verdicts[place] ??= new PairVerdicts());
+  getMatchCache(place: number): PairMatchCache {
+    return (this.verdicts[place] ??= new PairMatchCache());
   }
 
   /** Removes a series. Its row can be used by the next one. */
   remove(row: number): void {
-    for (const pair of this.pairsOf(row)) this.uncleaned.add(pair);
+    for (const pair of this.getPairs(row)) this.uncleaned.add(pair);
     this.identities.remove(row);
     this.numbers.remove(this.series[row]!);
     this.labels.clear(row);
@@ -142,7 +142,7 @@ export class SeriesIndex {
     for (const pair of this.uncleaned) {
       this.uncleaned.delete(pair);
       cleaned += this.postings.lengths[pair]!;
-      this.postings.filter(pair, (series) => this.numbers.rowOf(series) !== NO_ROW);
+      this.postings.filter(pair, (series) => this.numbers.getRow(series) !== NO_ROW);
       if (this.postings.lengths[pair] === 0) this.pairs.remove(pair);
       if (cleaned < CLEANED_NUMBERS) continue;
       cleaned = 0;
@@ -155,14 +155,14 @@ const MAX_ROUND = 2 ** 31 - 1;
 
 /** Remembers for a while which label pairs a matcher accepts. Many series have the same pair, and a `Map` would take longer
  *  than most regexes. */
-export class PairVerdicts {
+export class PairMatchCache {
   /** For each pair twice the round of the last test, plus 1 if it was accepted. */
   private marks = new Uint32Array(0);
   private round = 0;
 
   /** Returns the test for pairs below `pairCount`, which calls `test` once for each. It is valid until the next call. */
   remember(pairCount: number, test: (pair: number) => boolean): (pair: number) => boolean {
-    const marks = (this.marks = withLength(this.marks, pairCount));
+    const marks = (this.marks = ensureLength(this.marks, pairCount));
     if (this.round === MAX_ROUND) marks.fill((this.round = 0));
     const round = ++this.round;
     return (pair) => {

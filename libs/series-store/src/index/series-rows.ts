@@ -1,4 +1,4 @@
-import { withLength } from '../columns';
+import { ensureLength } from '../columns';
 import type { NumberLists } from './number-lists';
 
 /** Finds the row of a series by its label pairs: a hash table with open addressing. */
@@ -17,7 +17,7 @@ export class IdentityTable {
   }
 
   find(pairs: ArrayLike<number>): number {
-    const hash = hashOf(pairs);
+    const hash = hashPairs(pairs);
     const mask = this.places.length - 1;
     for (let place = hash & mask; this.places[place] !== 0; place = (place + 1) & mask) {
       const row = this.places[place]! - 1;
@@ -28,8 +28,8 @@ export class IdentityTable {
 
   /** Adds a row with these pairs, which must be new. */
   add(row: number, pairs: ArrayLike<number>): void {
-    this.hashes = withLength(this.hashes, row + 1);
-    this.hashes[row] = hashOf(pairs);
+    this.hashes = ensureLength(this.hashes, row + 1);
+    this.hashes[row] = hashPairs(pairs);
     if (2 * ++this.count > this.places.length) this.grow();
     this.insert(row);
   }
@@ -70,7 +70,7 @@ export class IdentityTable {
   }
 }
 
-function hashOf(pairs: ArrayLike<number>): number {
+function hashPairs(pairs: ArrayLike<number>): number {
   let hash = pairs.length;
   for (let at = 0; at < pairs.length; at++) {
     hash = Math.imul(hash ^ pairs[at]!, 0x9e3779b1);
@@ -107,7 +107,7 @@ export class SeriesNumbers {
   }
 
   /** `NO_ROW` if the series does not exist. */
-  rowOf(series: number): number {
+  getRow(series: number): number {
     const page = this.pages[series >>> PAGE_BITS];
     return page === undefined ? NO_ROW : page.rows[series % PAGE_SERIES]! - 1;
   }

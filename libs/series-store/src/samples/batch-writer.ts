@@ -1,8 +1,8 @@
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
-import { withLength } from '../columns';
+import { ensureLength } from '../columns';
 import type { SeriesIndex } from '../index/series-index';
 import { NO_ROW } from '../index/series-rows';
-import { MAX_AHEAD_MS, type Origin, OUTCOME, type Outcome, type SampleBatch } from '../series-sink';
+import { MAX_AHEAD_MS, type SampleOrigin, OUTCOME, type SampleOutcome, type SampleBatch } from '../series-sink';
 import type { SeriesSamples } from './series-samples';
 
 /** How much older than the newest sample of all series the next sample of a series may be. Source: Prometheus
@@ -34,14 +34,14 @@ export class BatchWriter {
     private readonly lateMs: number,
   ) {}
 
-  judge(batch: SampleBatch, nowMs: number, origin: Origin): Uint8Array {
+  validate(batch: SampleBatch, nowMs: number, origin: SampleOrigin): Uint8Array {
     const { length } = batch;
-    this.outcomes = withLength(this.outcomes, length);
-    this.accepted = withLength(this.accepted, this.index.rows);
+    this.outcomes = ensureLength(this.outcomes, length);
+    this.accepted = ensureLength(this.accepted, this.index.rows);
     this.latestMs = nowMs + MAX_AHEAD_MS;
     this.ownLatestMs = origin === 'own' ? nowMs : Infinity;
     batch.replacesNewer = false;
-    for (let at = 0; at < length; at++) this.outcomes[at] = this.judgeSample(batch, at);
+    for (let at = 0; at < length; at++) this.outcomes[at] = this.validateSample(batch, at);
     return this.outcomes.subarray(0, length);
   }
 
@@ -49,7 +49,7 @@ export class BatchWriter {
     let newestMs = this.newestMs;
     for (let at = 0; at < length; at++) {
       if (outcomes[at] !== OUTCOME.stored) continue;
-      const row = this.index.numbers.rowOf(series[at]!);
+      const row = this.index.numbers.getRow(series[at]!);
       const timeMs = samples.timesMs[at]!;
       if (timeMs > this.samples.lastMs(row)) this.samples.append(row, samples, at);
       else outcomes[at] = this.storeOlder(row, samples, at);
@@ -62,7 +62,7 @@ export class BatchWriter {
   add({ series, samples, length, replacesNewer }: SampleBatch): void {
     let newestMs = this.newestMs;
     for (let at = 0; at < length; at++) {
-      const row = this.index.numbers.rowOf(series[at]!);
+      const row = this.index.numbers.getRow(series[at]!);
       if (row === NO_ROW) continue;
       const timeMs = samples.timesMs[at]!;
       if (replacesNewer && timeMs < this.samples.lastMs(row)) this.samples.removeAfter(row, timeMs - 1);
@@ -72,10 +72,10 @@ export class BatchWriter {
     this.newestMs = newestMs;
   }
 
-  private judgeSample(batch: SampleBatch, at: number): Outcome {
+  private validateSample(batch: SampleBatch, at: number): SampleOutcome {
     const { series, samples } = batch;
     const number = series[at]!;
-    const row = this.index.numbers.rowOf(number);
+    const row = this.index.numbers.getRow(number);
     if (row === NO_ROW) throw new Error(`series ${number} does not exist`);
     const timeMs = samples.timesMs[at]!;
     if (timeMs > this.latestMs) return OUTCOME.tooNew;
@@ -96,7 +96,7 @@ export class BatchWriter {
     if (isRecent && timeMs === lastMs && timeMs === acceptedMs) {
       return haveSameBits(samples, accepted, samples, at) ? OUTCOME.same : OUTCOME.duplicate;
     }
-    return this.judgeOlder(row, samples, at, lastMs);
+    return this.validateOlder(row, samples, at, lastMs);
   }
 
   /**
@@ -107,7 +107,7 @@ export class BatchWriter {
   }
 
   /** Returns the outcome for a sample that is not newer than the last one of its series. */
-  private judgeOlder(row: number, samples: SampleColumns, at: number, lastMs: number): Outcome {
+  private validateOlder(row: number, samples: SampleColumns, at: number, lastMs: number): SampleOutcome {
     const timeMs = samples.timesMs[at]!;
     const isRecent = timeMs >= this.oldestAccepted(MAX_AGE_MS);
     // The clock was ahead when the last sample came. `store` removes it.
@@ -119,7 +119,7 @@ export class BatchWriter {
     return isRecent && this.lateMs === 0 ? OUTCOME.outOfOrder : OUTCOME.tooOld;
   }
 
-  private storeOlder(row: number, samples: SampleColumns, at: number): Outcome {
+  private storeOlder(row: number, samples: SampleColumns, at: number): SampleOutcome {
     const timeMs = samples.timesMs[at]!;
     const lastMs = this.samples.lastMs(row);
     if (this.replacesNewer(timeMs, lastMs)) this.samples.removeAfter(row, timeMs - 1);
@@ -128,12 +128,12 @@ export class BatchWriter {
       this.samples.append(row, samples, at);
       return OUTCOME.stored;
     }
-    const outcome = this.judgeOlder(row, samples, at, this.samples.lastMs(row));
+    const outcome = this.validateOlder(row, samples, at, this.samples.lastMs(row));
     if (outcome === OUTCOME.stored) this.samples.insert(row, samples, at);
     return outcome;
   }
 
-  private compare(row: number, samples: SampleColumns, at: number): Outcome {
+  private compare(row: number, samples: SampleColumns, at: number): SampleOutcome {
     const found = this.found;
     found.clear();
     this.samples.read(row, samples.timesMs[at]!, samples.timesMs[at]!, found);

@@ -1,5 +1,5 @@
 import type { SampleColumns } from '@tocsin/promql-engine/sample-columns';
-import { withLength } from '../columns';
+import { ensureLength } from '../columns';
 
 /** Samples that a head has room for. */
 export const HEAD_SAMPLES = 80;
@@ -29,8 +29,8 @@ export class Heads {
 
   /** Makes room for a head. */
   reserve(head: number): void {
-    this.lengths = withLength(this.lengths, head + 1);
-    this.startsMs = withLength(this.startsMs, head + 1);
+    this.lengths = ensureLength(this.lengths, head + 1);
+    this.startsMs = ensureLength(this.startsMs, head + 1);
     while (this.pages.length * PAGE_HEADS <= head) this.pages.push(createPage());
   }
 

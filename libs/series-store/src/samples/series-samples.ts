@@ -2,7 +2,7 @@ import type { Sliced } from '@tocsin/common/time/slices';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { type Chunk, decodeChunk } from '../chunks/chunk-codec';
 import { ChunkLog, type ChunkPlace, NO_CHUNK } from '../chunks/chunk-log';
-import { withLength } from '../columns';
+import { ensureLength } from '../columns';
 import { HEAD_SAMPLES, Heads } from './heads';
 
 /** The newest samples stay in the head, so that most rules need no chunk: 5 minutes of samples every 15 seconds. */
@@ -55,10 +55,10 @@ export class SeriesSamples {
   /** Prepares a row for a new series. */
   create(row: number): void {
     this.heads.reserve(row);
-    this.lastMsOf = withLength(this.lastMsOf, row + 1);
-    this.lastChunks = withLength(this.lastChunks, row + 1);
-    this.chunkSizes = withLength(this.chunkSizes, row + 1);
-    this.waitingOf = withLength(this.waitingOf, row + 1);
+    this.lastMsOf = ensureLength(this.lastMsOf, row + 1);
+    this.lastChunks = ensureLength(this.lastChunks, row + 1);
+    this.chunkSizes = ensureLength(this.chunkSizes, row + 1);
+    this.waitingOf = ensureLength(this.waitingOf, row + 1);
     this.reset(row);
     // A target's series get their samples together. Varying the first chunk's size keeps their heads from all filling
     // up at the same time.

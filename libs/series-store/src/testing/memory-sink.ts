@@ -1,7 +1,7 @@
 import type { Labels } from '@tocsin/labels/label-set';
 import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import type { SampleColumns } from '@tocsin/promql-engine/sample-columns';
-import { type AppendResult, OUTCOME, type Outcome, type SampleBatch, type SeriesSink } from '../series-sink';
+import { type AppendResult, OUTCOME, type SampleOutcome, type SampleBatch, type SeriesSink } from '../series-sink';
 
 /** Keeps samples in memory, for tests of what writes them. Read them from `series`. */
 export class MemorySink implements SeriesSink {
@@ -11,8 +11,8 @@ export class MemorySink implements SeriesSink {
   /** `maxSeries`: default unlimited. */
   constructor(public maxSeries = Infinity) {}
 
-  seriesOf(labels: Labels, isEssential = false): number | null {
-    const samples = this.series.samplesOf(labels);
+  getOrCreateSeries(labels: Labels, isEssential = false): number | null {
+    const samples = this.series.getOrCreateSamples(labels);
     const known = this.samples.indexOf(samples);
     if (known >= 0) return known;
     return isEssential || this.samples.length < this.maxSeries ? this.samples.push(samples) - 1 : null;
@@ -27,7 +27,7 @@ export class MemorySink implements SeriesSink {
     return { ok: true, outcomes };
   }
 
-  private appendOne({ series, samples }: SampleBatch, at: number): Outcome {
+  private appendOne({ series, samples }: SampleBatch, at: number): SampleOutcome {
     const into = this.samples[series[at]!]!;
     const last = into.length - 1;
     const timeMs = samples.timesMs[at]!;

@@ -1,5 +1,5 @@
 import type { SampleColumns } from '@tocsin/promql-engine/sample-columns';
-import { OUTCOME, type Outcome, type SampleBatch } from '../series-sink';
+import { OUTCOME, type SampleOutcome, type SampleBatch } from '../series-sink';
 
 const MINUTE_MS = 60_000;
 
@@ -15,13 +15,13 @@ export class ModelStore {
   constructor(private readonly lateMs: number) {}
 
   /** `names`: the series of each sample. */
-  append(names: readonly string[], { samples }: SampleBatch, nowMs: number): Outcome[] {
+  append(names: readonly string[], { samples }: SampleBatch, nowMs: number): SampleOutcome[] {
     const newestMs = Math.min(nowMs + 10 * MINUTE_MS, this.newestMs);
     return names.map((name, at) => {
       const stored = this.series.get(name) ?? new Map<number, string>();
       this.series.set(name, stored);
       const [timeMs, value] = [samples.timesMs[at]!, bitsOf(samples, at)];
-      const outcome = this.judge(stored, timeMs, value, newestMs, nowMs);
+      const outcome = this.validate(stored, timeMs, value, newestMs, nowMs);
       if (outcome === OUTCOME.stored) {
         stored.set(timeMs, value);
         this.newestMs = Math.max(this.newestMs, timeMs);
@@ -36,7 +36,7 @@ export class ModelStore {
       .sort(([a], [b]) => a - b);
   }
 
-  private judge(stored: Map<number, string>, timeMs: number, value: string, newestMs: number, nowMs: number): Outcome {
+  private validate(stored: Map<number, string>, timeMs: number, value: string, newestMs: number, nowMs: number): SampleOutcome {
     const lastMs = Math.max(...stored.keys());
     const isInOrder = timeMs >= lastMs && timeMs >= newestMs - 60 * MINUTE_MS;
     const isLate = this.lateMs > 0 && timeMs >= newestMs - this.lateMs;

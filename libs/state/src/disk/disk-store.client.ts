@@ -2,7 +2,7 @@ import { appendFileSync, existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_FULL, STORAGE_UNUSABLE, STORAGE_WRITE_FAILED } from '@tocsin/common/errors/disk.errors';
-import { type Log, type LogFields, nullLog, onReasonChange, reasonOf } from '@tocsin/common/log/log';
+import { type Log, type LogFields, nullLog, createFailureLog, describeError } from '@tocsin/common/log/log';
 import { committedIfPossible, DEFERRED_MS, type LargeTable, MemoryStore, rowId, type Write } from './disk-table';
 import { type DirectoryLock, isReadOnlyError, lockDirectory, makeDirectory } from './directory-lock.client';
 import { type LoadedState, loadState } from './load-state.service';
@@ -73,7 +73,7 @@ export class DiskStore extends MemoryStore {
   ) {
     super(tables, log);
     this.unreadable.addLost(lost);
-    this.failure = onReasonChange(log);
+    this.failure = createFailureLog(log);
     if (lock !== null) return;
     this.phase = { kind: 'stopped', reason: READ_ONLY };
     this.failure.failed('Storage is read-only, state is kept in memory only', READ_ONLY);
@@ -89,7 +89,7 @@ export class DiskStore extends MemoryStore {
         // Without writers it needs no lock.
         if (!isReadOnlyError(error)) throw error;
         log.error('No file can be created below --storage.path: is the disk read-only, or out of inodes?', {
-          err: reasonOf(error),
+          err: describeError(error),
         });
         return null;
       });
@@ -142,7 +142,7 @@ export class DiskStore extends MemoryStore {
     const closed = this.writer.close(this.takeWaiting());
     this.next?.resolve(closed);
     await closed.catch((error: unknown) =>
-      this.log.error('The last changes of the state are lost', { err: reasonOf(error) }),
+      this.log.error('The last changes of the state are lost', { err: describeError(error) }),
     );
     await this.lock?.release();
   }
@@ -158,7 +158,7 @@ export class DiskStore extends MemoryStore {
   /** Also appends the row to a file. */
   protected override report(table: string, key: string, error: unknown, text: string): void {
     const file = join(this.path, UNREADABLE_ROWS);
-    const isKept = this.lock !== null && keep(file, { table, key, text, err: reasonOf(error) });
+    const isKept = this.lock !== null && keep(file, { table, key, text, err: describeError(error) });
     this.unreadable.add(table, key, error, isKept ? { kept: file } : {});
   }
 
@@ -198,7 +198,7 @@ export class DiskStore extends MemoryStore {
         if (this.phase.kind === 'blocked') this.unblock();
         resolve();
       } catch (error) {
-        this.block(reasonOf(error), reject);
+        this.block(describeError(error), reject);
         await new Promise((resolve) => setTimeout(resolve, RETRY_MS).unref());
         // The writer has kept the writes, and adds them to the next transaction.
         this.commitSoon();

@@ -1,5 +1,5 @@
 import { isMainThread, MessageChannel, type MessagePort, type Worker } from 'node:worker_threads';
-import { reasonOf } from '@tocsin/common/log/log';
+import { describeError } from '@tocsin/common/log/log';
 import { startWorker } from '@tocsin/common/worker/worker-thread.client';
 import type { Write } from './disk-table';
 
@@ -30,7 +30,7 @@ export function startWriterThread(): Worker {
   thread.on('error', (error) => {
     // The metrics thread ends with it, because it is started again. The process goes on, and fails its health check.
     if (!isMainThread) throw error;
-    endedBecause = `: ${reasonOf(error)}`;
+    endedBecause = `: ${describeError(error)}`;
   });
   thread.on('exit', () => (thread = null));
   thread.unref();

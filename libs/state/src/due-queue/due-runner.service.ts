@@ -1,5 +1,5 @@
-import { type Log, loggedAttempts, onReasonChange } from '@tocsin/common/log/log';
-import { type Clock, type Timer, untilNextSecond } from '@tocsin/common/time/clock';
+import { type Log, createLoggedAttempt, createFailureLog } from '@tocsin/common/log/log';
+import { type Clock, type Timer, getMsUntilNextSecond } from '@tocsin/common/time/clock';
 import { MAX_AHEAD_MS } from '@tocsin/common/time/set-back';
 import {
   type Claim,
@@ -68,8 +68,8 @@ export class DueRunner {
   constructor(private readonly options: DueRunnerOptions) {
     const { log } = options;
     this.active = new ActiveLeases(options);
-    this.claimFailure = onReasonChange(log);
-    this.attempt = loggedAttempts(log, 'Due work failed and will be retried', 'Due work succeeds again');
+    this.claimFailure = createFailureLog(log);
+    this.attempt = createLoggedAttempt(log, 'Due work failed and will be retried', 'Due work succeeds again');
   }
 
   start(): void {
@@ -127,7 +127,7 @@ export class DueRunner {
       if (isAllowed) this.claimFailure.recovered('Due work is claimed again');
       // Claim at least once a second, in case a notification about new work was lost.
       const nowMs = clock.nowMs();
-      return Math.min(nextDueMs, nowMs + untilNextSecond(nowMs));
+      return Math.min(nextDueMs, nowMs + getMsUntilNextSecond(nowMs));
     } catch (error) {
       this.claimFailure.failed('Could not claim due work', error);
       return clock.nowMs() + Math.min(FIRST_RETRY_MS * 2 ** this.failures++, MAX_RETRY_MS);
@@ -302,7 +302,7 @@ class ActiveLeases {
   private readonly attempt;
 
   constructor(private readonly options: DueRunnerOptions) {
-    this.attempt = loggedAttempts(options.log, 'Could not renew leases', 'Leases are renewed again');
+    this.attempt = createLoggedAttempt(options.log, 'Could not renew leases', 'Leases are renewed again');
   }
 
   get size(): number {

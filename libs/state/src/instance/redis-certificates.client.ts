@@ -1,5 +1,5 @@
 import { AppError } from '@tocsin/common/errors/app-error';
-import { reasonOf } from '@tocsin/common/log/log';
+import { describeError } from '@tocsin/common/log/log';
 import { NO_TLS_CONFIG, type TlsFiles } from '@tocsin/http/client/http-config';
 import { TlsOptions } from '@tocsin/http/client/tls-options.client';
 
@@ -8,7 +8,7 @@ export function redisCertificates(files: TlsFiles | undefined): TlsOptions {
   try {
     return new TlsOptions({ ...NO_TLS_CONFIG, ...files });
   } catch (error) {
-    const reason = reasonOf(error instanceof Error ? (error.cause ?? error) : error);
+    const reason = describeError(error instanceof Error ? (error.cause ?? error) : error);
     throw new AppError('ERR_REDIS_TLS', `cannot use the certificates for Redis (--redis.tls-…): ${reason}`, {
       cause: error,
     });

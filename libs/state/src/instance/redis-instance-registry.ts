@@ -1,6 +1,6 @@
 import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
-import { Repeated } from '@tocsin/common/time/repeated';
+import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import type { RedisConnection } from '../redis/redis-connection.client';
 import type { RedisKeys } from '../redis/redis-keys';
 import { type Instance, INSTANCE_TTL_MS, type InstanceRegistry } from './instance-registry';
@@ -24,12 +24,12 @@ export interface RedisInstanceRegistryOptions {
 /** Keeps the time of each instance's last heartbeat in a Redis sorted set. */
 export class RedisInstanceRegistry implements InstanceRegistry {
   private others: readonly Instance[] = [];
-  private readonly heartbeats: Repeated;
+  private readonly heartbeats: PeriodicTask;
 
   constructor(private readonly options: RedisInstanceRegistryOptions) {
     const { clock, log } = options;
     const report = { log, failed: 'Heartbeat failed', recovered: 'Heartbeats succeed again' };
-    this.heartbeats = new Repeated({ clock, delayMs: () => HEARTBEAT_MS, round: () => this.sendHeartbeat(), report });
+    this.heartbeats = new PeriodicTask({ clock, delayMs: () => HEARTBEAT_MS, round: () => this.sendHeartbeat(), report });
   }
 
   get self(): Instance {

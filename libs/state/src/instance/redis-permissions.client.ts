@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { isRedisForbidding, isRedisRefusing, isRedisUnreachable } from '@tocsin/common/errors/redis-unreachable';
+import { isRedisCommandDenied, isRedisRejecting, isRedisUnreachable } from '@tocsin/common/errors/redis-unreachable';
 import type { Log } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
@@ -79,7 +79,7 @@ export class RedisPermissions {
     const replies = (await pipeline.exec()) ?? [];
     // A client for clusters would have followed this redirection.
     if (replies.some(([error]) => error?.message.startsWith('MOVED '))) return NEEDS_CLUSTER_URL;
-    for (const [error] of replies) if (isRedisUnreachable(error) || isRedisRefusing(error)) throw error;
+    for (const [error] of replies) if (isRedisUnreachable(error) || isRedisRejecting(error)) throw error;
     const missing = replies.flatMap(([error], index) => this.missingRules(commands[index]?.[0] ?? '', error));
     const ignore = (): void => undefined;
     await redis
@@ -93,7 +93,7 @@ export class RedisPermissions {
   }
 
   private missingRules(command: string, error: unknown): string[] {
-    if (!isRedisForbidding(error)) return [];
+    if (!isRedisCommandDenied(error)) return [];
     // The client may have sent another command before.
     const { command: refused, message } = error as Error & { command?: { name: string } };
     return [missingRule(refused?.name ?? command, message, this.options.prefix)];

@@ -1,7 +1,7 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { toMetricDocRow, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { describe, expect, it } from 'vitest';
 import { useRedis } from '../testing/redis-fixture';
 import { alertsQueue } from './alerts.queue';
@@ -29,7 +29,7 @@ function setUp() {
 
 describe('the metrics of the alerts queue', () => {
   it('are documented in docs/reference/metrics.md', () => {
-    expect(documentedMetrics('Alerts queue')).toEqual(Object.values(queueMetrics).map(documentedAs));
+    expect(documentedMetrics('Alerts queue')).toEqual(Object.values(queueMetrics).map(toMetricDocRow));
   });
 
   it('show how long jobs have waited, even if they were replaced, and have no samples without Redis', async () => {

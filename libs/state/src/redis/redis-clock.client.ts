@@ -1,6 +1,6 @@
-import { type Log, onReasonChange } from '@tocsin/common/log/log';
-import { type Clock, FollowingTime, type Timer } from '@tocsin/common/time/clock';
-import { Repeated } from '@tocsin/common/time/repeated';
+import { type Log, createFailureLog } from '@tocsin/common/log/log';
+import { type Clock, SmoothedTime, type Timer } from '@tocsin/common/time/clock';
+import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import type { RedisConnection } from './redis-connection.client';
 
 /** Interval between measurements, ms. */
@@ -45,16 +45,16 @@ export class RedisClock implements Clock {
   private machineOffsetMs = 0;
   /** Monotonic time of the last check for a jump, ms. */
   private checkedAtMs = -Infinity;
-  private time = new FollowingTime();
+  private time = new SmoothedTime();
   /** Whether the time of Redis is known. */
   isMeasured = false;
   private isMeasuring = false;
-  private readonly measurements: Repeated;
+  private readonly measurements: PeriodicTask;
 
   constructor(private readonly options: RedisClockOptions) {
     this.monotonicMs = options.monotonicMs ?? (() => performance.now());
-    this.failure = onReasonChange(options.log);
-    this.measurements = new Repeated({ clock: options.clock, delayMs: () => MEASURE_MS, round: () => this.measure() });
+    this.failure = createFailureLog(options.log);
+    this.measurements = new PeriodicTask({ clock: options.clock, delayMs: () => MEASURE_MS, round: () => this.measure() });
     this.offsetMs = this.machineOffsetMs = this.machineAheadMs();
   }
 
@@ -119,7 +119,7 @@ export class RedisClock implements Clock {
   /** Forgets the time of this machine, which may have been hours ahead. */
   private begin({ minOffsetMs, tookMs }: RoundTrip): void {
     this.offsetMs = minOffsetMs + tookMs / 2;
-    this.time = new FollowingTime();
+    this.time = new SmoothedTime();
     this.isMeasured = true;
   }
 

@@ -1,5 +1,5 @@
 import { getOrAdd } from '@tocsin/common/collections';
-import { isRedisForbidding, whyUnreachable } from '@tocsin/common/errors/redis-unreachable';
+import { isRedisCommandDenied, describeConnectionError } from '@tocsin/common/errors/redis-unreachable';
 import type { Log } from '@tocsin/common/log/log';
 import type { RedisClient } from './lua-command.loader';
 import { openRedis, type RedisClientOptions, type RedisPlace } from './open-redis.client';
@@ -124,7 +124,7 @@ export class RedisConnection {
   private errorHandler(): (error: Error) => 2 | false {
     let searchedAtMs = -Infinity;
     return (error) => {
-      if (isRedisForbidding(error)) for (const listener of this.forbiddenListeners) listener();
+      if (isRedisCommandDenied(error)) for (const listener of this.forbiddenListeners) listener();
       // After a failover the old master may still be reachable, but read-only.
       const nowMs = performance.now();
       if (!error.message.startsWith('READONLY') || nowMs < searchedAtMs + MASTER_SEARCH_MS) return false;
@@ -136,7 +136,7 @@ export class RedisConnection {
   /** Each client reports an outage, sometimes with different reasons. Each reason is logged once. */
   private failed(client: RedisClient, error: unknown): void {
     this.disconnected.add(client);
-    const reason = whyUnreachable(error);
+    const reason = describeConnectionError(error);
     if (reason === null || this.reasons.has(reason)) return;
     this.reasons.add(reason);
     this.options.log.error('Redis unavailable', { err: reason });

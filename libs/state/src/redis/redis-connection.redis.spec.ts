@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, createConnection, createServer } from 'node:net';
-import { type Log, nullLog, reasonOf } from '@tocsin/common/log/log';
+import { type Log, nullLog, describeError } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { Redis } from 'ioredis';
 import { afterEach, describe, expect, it, vi } from 'vitest';
@@ -250,7 +250,7 @@ describe('RedisConnection', () => {
   it('fails writes on a read-only replica, and does not connect again for each', async () => {
     const server = await startServer(['replicaof 127.0.0.1 1']);
     const connection = connect(server.url);
-    const write = () => connection.commands.set('x', 1).catch(reasonOf);
+    const write = () => connection.commands.set('x', 1).catch(describeError);
     for (let count = 0; count < 100; count++) expect(await write()).not.toBe('OK');
     await expect.poll(write).toMatch(/^READONLY/);
     const admin = new Redis(server.url);

@@ -1,10 +1,10 @@
-import { isRedisForbidding } from '@tocsin/common/errors/redis-unreachable';
+import { isRedisCommandDenied } from '@tocsin/common/errors/redis-unreachable';
 import type { RedisConnection } from './redis-connection.client';
 
 /** Returns warnings about settings of Redis that can cause a loss of state. */
 export async function checkRedisServer({ commands }: Pick<RedisConnection, 'commands'>): Promise<string[]> {
   const info = await commands.info().catch((error: unknown) => {
-    if (isRedisForbidding(error)) return null;
+    if (isRedisCommandDenied(error)) return null;
     throw error;
   });
   if (info === null) return ['its settings are unknown, because INFO is not allowed'];

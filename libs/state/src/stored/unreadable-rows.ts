@@ -1,4 +1,4 @@
-import { type Log, reasonOf } from '@tocsin/common/log/log';
+import { type Log, describeError } from '@tocsin/common/log/log';
 import { gauge } from '@tocsin/common/metrics/metric-definition';
 
 /** Number of rows that are logged one by one. Further ones are only counted. */
@@ -22,7 +22,7 @@ export class UnreadableRows {
     if (this.known.size < REMEMBERED_ROWS) this.known.add(row);
     this.count++;
     if (this.count <= LOGGED_ROWS) {
-      this.log.error('Skipped an unreadable row of the state', { table, key, err: reasonOf(error), ...fields });
+      this.log.error('Skipped an unreadable row of the state', { table, key, err: describeError(error), ...fields });
     } else if (this.count === LOGGED_ROWS + 1) {
       this.log.error('More rows of the state are unreadable', { metric: 'tocsin_state_unreadable_rows', ...fields });
     }

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
-import { Repeated } from '@tocsin/common/time/repeated';
+import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { retryConflicts } from '@tocsin/notifier/shared-rows/change-rows.service';
 import { type Note, NoteStore } from './note';
 
@@ -12,14 +12,14 @@ const RETENTION_MS = 3_600_000;
 /** Stores notes, and deletes each one an hour after its last change. */
 @Injectable()
 export class NotesService {
-  private readonly cleanup: Repeated;
+  private readonly cleanup: PeriodicTask;
 
   constructor(
     private readonly store: NoteStore,
     private readonly clock: Clock,
     log: Log,
   ) {
-    this.cleanup = new Repeated({
+    this.cleanup = new PeriodicTask({
       clock,
       delayMs: () => CLEANUP_INTERVAL_MS,
       round: () => this.deleteOld(),

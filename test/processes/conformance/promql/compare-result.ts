@@ -1,5 +1,5 @@
 import { compareBytes } from '@tocsin/go/text/strings';
-import { type Labels, labelSetText, sortedNames } from '@tocsin/labels/label-set';
+import { type Labels, formatLabelSet, sortedNames } from '@tocsin/labels/label-set';
 import type { MatrixSeries, QueryResult, QueryValue } from '@tocsin/promql-engine/query-result';
 import type { SeriesDescription, SeriesValue } from '@tocsin/promql/parse-series';
 import type { QueryTimes } from '@tocsin/promql-engine/selectors/time-spans';
@@ -68,9 +68,9 @@ function seriesDifference(
   range: QueryTimes,
   isOrdered: boolean,
 ): string | null {
-  const wanted = new Map(expected.map((series, at) => [labelSetText(series.labels), { at, ...series }]));
+  const wanted = new Map(expected.map((series, at) => [formatLabelSet(series.labels), { at, ...series }]));
   for (const [at, { labels, timesMs, values }] of actual.entries()) {
-    const name = labelSetText(labels);
+    const name = formatLabelSet(labels);
     const one = wanted.get(name);
     const got = `got ${pointsText(timesMs, values)}`;
     if (one === undefined) return `unexpected series ${name}: ${got}`;
@@ -119,10 +119,10 @@ function valueText(value: QueryValue): string {
     case 'string':
       return `${value.type} ${value.value}`;
     case 'vector':
-      return value.labels.map((labels, at) => `${labelSetText(labels)} ${value.values[at]}`).join(', ') || 'nothing';
+      return value.labels.map((labels, at) => `${formatLabelSet(labels)} ${value.values[at]}`).join(', ') || 'nothing';
     case 'matrix':
       return value.series
-        .map(({ labels, timesMs, values }) => `${labelSetText(labels)} ${pointsText(timesMs, values)}`)
+        .map(({ labels, timesMs, values }) => `${formatLabelSet(labels)} ${pointsText(timesMs, values)}`)
         .join(', ');
   }
 }

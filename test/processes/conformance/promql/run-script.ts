@@ -1,4 +1,4 @@
-import { type Labels, labelSetText, labelsOf, labelValue } from '@tocsin/labels/label-set';
+import { type Labels, formatLabelSet, createLabels, labelValue } from '@tocsin/labels/label-set';
 import { evaluateInstant, type Query } from '@tocsin/promql-engine/evaluate-query';
 import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import type { QueryOptions } from '@tocsin/promql-engine/query-options';
@@ -6,7 +6,7 @@ import type { QueryResult } from '@tocsin/promql-engine/query-result';
 import { compileSeriesMatcher } from '@tocsin/promql-engine/series-source';
 import { evaluateRange } from '@tocsin/promql-engine/testing/evaluate-text';
 import type { Expression } from '@tocsin/promql/ast';
-import { selectorsOf } from '@tocsin/promql/expressions';
+import { listSelectors } from '@tocsin/promql/expressions';
 import { ALL_FEATURES } from '@tocsin/promql/features';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import type { SeriesValue } from '@tocsin/promql/parse-series';
@@ -139,7 +139,7 @@ class Storage {
 
   load({ series, stepMs, addsNativeHistograms, withStartTimes }: Load): void {
     // If a series is listed twice, the second one counts.
-    const unique = new Map(series.map((one) => [labelSetText(one.labels), one]));
+    const unique = new Map(series.map((one) => [formatLabelSet(one.labels), one]));
     for (const { labels, values } of unique.values()) {
       if (values.includes('histogram')) this.unreadable.push({ labels, reason: 'native histogram' });
       this.append(labels, values, stepMs);
@@ -152,7 +152,7 @@ class Storage {
   /** Why an expression cannot be evaluated: it may select a series that the engine cannot read. */
   reasonToSkip(expression: Expression): SkipReason | null {
     if (this.unreadable.length === 0) return null;
-    for (const { matchers } of selectorsOf(expression)) {
+    for (const { matchers } of listSelectors(expression)) {
       const tests = matchers.map((matcher) => ({ name: matcher.name, matches: compileSeriesMatcher(matcher) }));
       const found = this.unreadable.find(({ labels }) => {
         return tests.every(({ name, matches }) => matches(labelValue(labels, name) ?? ''));
@@ -163,7 +163,7 @@ class Storage {
   }
 
   private append(labels: Labels, values: readonly SeriesValue[], stepMs: number): void {
-    const samples = this.series.samplesOf(labels);
+    const samples = this.series.getOrCreateSamples(labels);
     for (const [at, value] of values.entries()) {
       const timeMs = at * stepMs;
       // A script may load a series again, with more samples.
@@ -179,5 +179,5 @@ class Storage {
 function nativeOf(labels: Labels): Labels | null {
   const [, name] = /^(.*)_(?:bucket|count|sum)$/.exec(labels['__name__'] ?? '') ?? [];
   if (name === undefined) return null;
-  return labelsOf(Object.entries({ ...labels, __name__: name }).filter(([label]) => label !== 'le'));
+  return createLabels(Object.entries({ ...labels, __name__: name }).filter(([label]) => label !== 'le'));
 }

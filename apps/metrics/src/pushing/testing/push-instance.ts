@@ -3,7 +3,7 @@ import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
-import { type Labels, labelSetText } from '@tocsin/labels/label-set';
+import { type Labels, formatLabelSet } from '@tocsin/labels/label-set';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { MemorySink } from '@tocsin/series-store/testing/memory-sink';
@@ -88,7 +88,7 @@ export class PushInstance {
       const texts = Array.from({ length: samples.length }, (_, at) => {
         return `${samples.isStale(at) ? 'stale' : samples.values[at]}@${samples.timesMs[at]! / 1000}`;
       });
-      return `${labelSetText(withoutName(series.labels(number)))} ${texts.join(' ')}`;
+      return `${formatLabelSet(withoutName(series.labels(number)))} ${texts.join(' ')}`;
     });
   }
 

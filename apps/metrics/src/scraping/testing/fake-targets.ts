@@ -1,6 +1,6 @@
 import type { Clock } from '@tocsin/common/time/clock';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
-import { type PageSource, type ScrapeResponse, scrapeError } from '../scrape.client';
+import { type ScrapeFetcher, type ScrapeResponse, scrapeError } from '../scrape.client';
 
 /** Targets of a test, by URL. */
 export class FakeTargets {
@@ -16,16 +16,16 @@ export class FakeTargets {
     this.startMs = clock.nowMs();
   }
 
-  readonly open = ({ bodySizeLimit }: ScrapeConfig): PageSource => ({
+  readonly open = ({ bodySizeLimit }: ScrapeConfig): ScrapeFetcher => ({
     scrape: async ({ url }) => {
       this.scrapes.push([this.clock.nowMs() - this.startMs, url]);
       if (this.delayMs > 0) await new Promise<void>((resolve) => this.clock.setTimer(this.delayMs, resolve));
-      return this.pageOf(url, bodySizeLimit);
+      return this.toScrapeResponse(url, bodySizeLimit);
     },
     close: async () => undefined,
   });
 
-  private pageOf(url: string, limit: number): ScrapeResponse {
+  private toScrapeResponse(url: string, limit: number): ScrapeResponse {
     const page = this.pages.get(url) ?? new Error('connection refused');
     if (page instanceof Error) return { ok: false, error: scrapeError(page.message) };
     const bytes = Buffer.from(page);

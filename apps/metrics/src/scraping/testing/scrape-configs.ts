@@ -4,7 +4,7 @@ import { prometheusConfig } from '@tocsin/prometheus-config/prometheus-config.sc
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 
 /** The entries of `scrape_configs` in the text of a `prometheus.yml`. */
-export function scrapeConfigsIn(text: string): readonly ScrapeConfig[] {
+export function parseScrapeConfigs(text: string): readonly ScrapeConfig[] {
   const parsed = parseYaml(text);
   const decoded = parsed.ok ? decodeDocument(parsed.document, prometheusConfig({}, 'scrapes')) : parsed;
   if (!decoded.ok) throw new Error(decoded.findings.map(({ message }) => message).join('\n'));
@@ -13,7 +13,7 @@ export function scrapeConfigsIn(text: string): readonly ScrapeConfig[] {
 
 /** An entry with these settings, in YAML's flow style. */
 export function scrapeConfig(settings = ''): ScrapeConfig {
-  const [config] = scrapeConfigsIn(`scrape_configs: [{job_name: node, ${settings}}]`);
+  const [config] = parseScrapeConfigs(`scrape_configs: [{job_name: node, ${settings}}]`);
   if (config === undefined) throw new Error('there is no entry');
   return config;
 }

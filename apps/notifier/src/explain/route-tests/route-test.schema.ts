@@ -1,4 +1,4 @@
-import { type InputError, inputErrors } from '@tocsin/common/errors/input-errors';
+import { type InputError, toInputErrors } from '@tocsin/common/errors/input-errors';
 import type { Labels } from '@tocsin/labels/label-set';
 import * as z from 'zod';
 import { timestamp } from '../request-fields.schema';
@@ -73,7 +73,7 @@ export type ParsedRouteTests =
 /** Parses the content of a file for `tocsin test routes`. */
 export function parseRouteTests(content: unknown): ParsedRouteTests {
   const parsed = testFile.safeParse(content);
-  if (!parsed.success) return { ok: false, errors: inputErrors(parsed.error) };
+  if (!parsed.success) return { ok: false, errors: toInputErrors(parsed.error) };
   const errors: InputError[] = [];
   const tests = parsed.data.tests.flatMap((fields, index): RouteTest[] => {
     const startMs = fields.at ?? DEFAULT_START_MS;

@@ -1,4 +1,4 @@
-import { inputErrorText } from '@tocsin/common/errors/input-errors';
+import { formatInputError } from '@tocsin/common/errors/input-errors';
 import { describe, expect, it } from 'vitest';
 import { type ActualNotification, findDifferences, hasDifferences, type RouteTestOutcome } from './route-test';
 import { parseRouteTests, type RouteTest } from './route-test.schema';
@@ -9,7 +9,7 @@ function testThatExpects(expected: unknown): RouteTest {
   const parsed = parseRouteTests({
     tests: [{ name: 'x', alerts: [{ labels: { alertname: 'a' } }], expect: expected }],
   });
-  if (!parsed.ok) throw new Error(parsed.errors.map(inputErrorText).join('\n'));
+  if (!parsed.ok) throw new Error(parsed.errors.map(formatInputError).join('\n'));
   return parsed.tests[0] as RouteTest;
 }
 
@@ -101,6 +101,6 @@ describe('parseRouteTests', () => {
     ],
   ])('rejects %s', (_, content, error) => {
     const parsed = parseRouteTests(content);
-    expect(parsed.ok ? [] : parsed.errors.map(inputErrorText)).toEqual([error]);
+    expect(parsed.ok ? [] : parsed.errors.map(formatInputError)).toEqual([error]);
   });
 });

@@ -1,13 +1,13 @@
-import { inputErrors, inputErrorText } from '@tocsin/common/errors/input-errors';
+import { toInputErrors, formatInputError } from '@tocsin/common/errors/input-errors';
 import { describe, expect, it } from 'vitest';
 import * as z from 'zod';
 import { buildScenario, scenarioFields } from './scenario.schema';
 
 function errorsIn(fields: unknown): string[] {
   const parsed = z.strictObject(scenarioFields).safeParse(fields);
-  if (!parsed.success) return inputErrors(parsed.error).map(inputErrorText);
+  if (!parsed.success) return toInputErrors(parsed.error).map(formatInputError);
   const built = buildScenario(parsed.data, Date.UTC(2026, 0, 5, 12));
-  return built.ok ? [] : built.errors.map(inputErrorText);
+  return built.ok ? [] : built.errors.map(formatInputError);
 }
 
 const labels = { alertname: 'a' };

@@ -1,4 +1,4 @@
-import { type InputError, inputErrors } from '@tocsin/common/errors/input-errors';
+import { type InputError, toInputErrors } from '@tocsin/common/errors/input-errors';
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
 import { fingerprint } from '@tocsin/labels/fingerprint';
@@ -171,7 +171,7 @@ export type ParsedScenario =
 /** Parses the content of a file for `tocsin simulate`, or the body of a request. */
 export function parseScenario(content: unknown, nowMs: number): ParsedScenario {
   const parsed = scenarioFile.safeParse(content);
-  if (!parsed.success) return { ok: false, errors: inputErrors(parsed.error) };
+  if (!parsed.success) return { ok: false, errors: toInputErrors(parsed.error) };
   const { config = null, ...input } = parsed.data;
   const built = buildScenario(input, nowMs);
   return built.ok ? { ok: true, config, scenario: built.scenario } : built;

@@ -1,8 +1,8 @@
-import { firstLines } from '@tocsin/common/errors/input-errors';
+import { joinErrorLines } from '@tocsin/common/errors/input-errors';
 import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { runInSlices } from '@tocsin/common/time/slices';
-import { findingText } from '@tocsin/config/yaml-document';
+import { formatFinding } from '@tocsin/config/yaml-document';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { decodeConfig } from '../../config/check-config';
 import { compileConfig } from '../../config/compile-config';
@@ -28,7 +28,7 @@ export class SimulateService {
   async prepareConfig(text: string): Promise<SimulatedConfig> {
     const read = await runInSlices(decodeConfig(text, this.matcherMode));
     if (read.ok) return { ok: true, config: compileConfig(read.file, text) };
-    return { ok: false, error: firstLines(read.findings.map((finding) => findingText('config', finding))) };
+    return { ok: false, error: joinErrorLines(read.findings.map((finding) => formatFinding('config', finding))) };
   }
 
   simulate(config: NotifierConfig, scenario: Scenario): Promise<Simulation> {

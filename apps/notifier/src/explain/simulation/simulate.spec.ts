@@ -1,4 +1,4 @@
-import { inputErrorText } from '@tocsin/common/errors/input-errors';
+import { formatInputError } from '@tocsin/common/errors/input-errors';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { describe, expect, it } from 'vitest';
 import * as z from 'zod';
@@ -12,7 +12,7 @@ const service = new SimulateService('fallback', NO_BUILD);
 
 function parseScenario(fields: unknown): Scenario {
   const built = buildScenario(z.strictObject(scenarioFields).parse(fields), startMs);
-  if (!built.ok) throw new Error(built.errors.map(inputErrorText).join('\n'));
+  if (!built.ok) throw new Error(built.errors.map(formatInputError).join('\n'));
   return built.scenario;
 }
 

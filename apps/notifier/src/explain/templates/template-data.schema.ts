@@ -1,9 +1,9 @@
-import { inputErrorLines, inputErrors } from '@tocsin/common/errors/input-errors';
+import { formatInputErrors, toInputErrors } from '@tocsin/common/errors/input-errors';
 import { isRecord } from '@tocsin/common/json';
 import { RFC3339_NANO } from '@tocsin/go/time/format-time';
 import { type Instant, ZERO_TIME } from '@tocsin/go/time/instant';
 import { parseTime } from '@tocsin/go/time/parse-time';
-import { type Labels, labelsOf } from '@tocsin/labels/label-set';
+import { type Labels, createLabels } from '@tocsin/labels/label-set';
 import * as z from 'zod';
 import type { TemplateData } from '../../receivers/templates/go-template-data';
 
@@ -25,7 +25,7 @@ const text = z.string().default('');
 const labels = z
   .record(z.string(), z.string())
   .default({})
-  .transform((record): Labels => labelsOf(Object.entries(record)));
+  .transform((record): Labels => createLabels(Object.entries(record)));
 
 const time = z
   .string()
@@ -71,7 +71,7 @@ export function parseTemplateData(json: string): ParsedTemplateData {
     return { ok: false, error: `not JSON: ${(error as Error).message}` };
   }
   const parsed = templateData.safeParse(value);
-  if (!parsed.success) return { ok: false, error: inputErrorLines(inputErrors(parsed.error)) };
+  if (!parsed.success) return { ok: false, error: formatInputErrors(toInputErrors(parsed.error)) };
   const { notification_reason: reason, externalURL: externalUrl, ...rest } = parsed.data;
   return { ok: true, data: { ...rest, reason, externalUrl } };
 }

@@ -1,4 +1,4 @@
-import { type Labels, labelSetText, labelsOf, labelValue } from '@tocsin/labels/label-set';
+import { type Labels, formatLabelSet, createLabels, labelValue } from '@tocsin/labels/label-set';
 import type { Notification } from '../../notifications/integration';
 import type { ReceiverData } from '../../notifications/notification-record';
 import { opensIncidents } from '../../receivers/integration-kinds';
@@ -29,7 +29,7 @@ const FIRING_TIME_MS = 60_000;
  *  with the same labels updates or resolves the incident that this one opens. */
 export function buildTestNotification(request: TestRequest, receiver: string, nowMs: number): Notification {
   const alertname = labelValue(request.labels, 'alertname') ?? 'TocsinTest';
-  const labels = labelsOf([['alertname', alertname], ...Object.entries(request.labels), [MARK, MARK_VALUE]]);
+  const labels = createLabels([['alertname', alertname], ...Object.entries(request.labels), [MARK, MARK_VALUE]]);
   const isResolved = request.status === 'resolved';
   const alert = madeUpAlert({
     labels,
@@ -39,7 +39,7 @@ export function buildTestNotification(request: TestRequest, receiver: string, no
   });
   return madeUpNotification({
     sequence: nowMs,
-    groupKey: `{}:${labelSetText({ [MARK]: `${receiver}/${alert.fingerprint}` })}`,
+    groupKey: `{}:${formatLabelSet({ [MARK]: `${receiver}/${alert.fingerprint}` })}`,
     groupLabels: { alertname, [MARK]: MARK_VALUE },
     alerts: [alert],
   });
@@ -48,7 +48,7 @@ export function buildTestNotification(request: TestRequest, receiver: string, no
 function withMark(annotations: Labels, receiver: string): Labels {
   const summary = labelValue(annotations, 'summary') ?? `Test of receiver ${receiver}`;
   const marked = summary.startsWith(SUMMARY_PREFIX) ? summary : `${SUMMARY_PREFIX} ${summary}`;
-  return labelsOf([...Object.entries(annotations), ['summary', marked], [MARK, EXPLANATION]]);
+  return createLabels([...Object.entries(annotations), ['summary', marked], [MARK, EXPLANATION]]);
 }
 
 /** Whether a resolved notification follows the test notification. `kind`: of the integration, such as `slack`. */

@@ -1,7 +1,7 @@
-import { integrationText } from '@tocsin/api/timeline';
-import { type Log, reasonOf } from '@tocsin/common/log/log';
+import { describeIntegration } from '@tocsin/api/timeline';
+import { type Log, describeError } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
-import { nextTokenMs, refill, type TokenBucket, wholeTokens } from '@tocsin/common/time/token-bucket';
+import { getNextTokenMs, refill, type TokenBucket, countWholeTokens } from '@tocsin/common/time/token-bucket';
 import { excerpt } from '@tocsin/http/client/http-result';
 import type { DeliveryOutcome } from '../../notifications/delivery';
 import type { Integration, Notification, OnResponse, ReceiverResponse } from '../../notifications/integration';
@@ -89,7 +89,7 @@ export class TestNotificationsService {
   private takeToken(receiver: string): number | null {
     const nowMs = this.clock.nowMs();
     const bucket = refill(this.buckets.get(receiver) ?? null, RATE, nowMs);
-    if (wholeTokens(bucket) === 0) return nextTokenMs(bucket, RATE) - nowMs;
+    if (countWholeTokens(bucket) === 0) return getNextTokenMs(bucket, RATE) - nowMs;
     this.buckets.set(receiver, { ...bucket, tokens: bucket.tokens - 1 });
     return null;
   }
@@ -141,7 +141,7 @@ export class TestNotificationsService {
       return { outcome, response };
     } catch (error) {
       // `notify` should never throw. If it does, the results of the other integrations are still returned.
-      this.log.error('Test notification failed', { integration: integration.key, err: reasonOf(error) });
+      this.log.error('Test notification failed', { integration: integration.key, err: describeError(error) });
       return { outcome: { kind: 'rejected', reason: 'other', message: 'internal error, see the log' } };
     }
   }
@@ -160,7 +160,7 @@ export class TestNotificationsService {
       groupKey,
       receiver,
       integration,
-      message: `test notification to ${integrationText(integration)} ${outcomeText(outcome)}`,
+      message: `test notification to ${describeIntegration(integration)} ${outcomeText(outcome)}`,
       // `drill` marks events of test notifications since version 0.1.0.
       detail: { drill: true, durationMs, ...(degraded !== null && { degraded }) },
     });

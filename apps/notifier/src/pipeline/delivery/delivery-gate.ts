@@ -1,6 +1,6 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import { hasPassed, wasSetAhead } from '@tocsin/common/time/set-back';
-import { nextTokenMs, refill, type TokenBucket, wholeTokens } from '@tocsin/common/time/token-bucket';
+import { getNextTokenMs, refill, type TokenBucket, countWholeTokens } from '@tocsin/common/time/token-bucket';
 import type { PartitionCapacity } from '@tocsin/state/due-queue/due-queue';
 import {
   asksToWait,
@@ -97,7 +97,7 @@ export class DeliveryGate {
   state({ rate }: Pick<DeliveryLimits, 'rate'>, nowMs: number): GateState {
     const { inFlight, waitUntilMs, heldBackUntilMs, last } = this;
     const bucket = rate && refill(this.bucket, rate, nowMs);
-    const rateLimitedUntilMs = bucket && wholeTokens(bucket) === 0 ? nextTokenMs(bucket, rate) : null;
+    const rateLimitedUntilMs = bucket && countWholeTokens(bucket) === 0 ? getNextTokenMs(bucket, rate) : null;
     const currentWaitMs = waitUntilMs > nowMs ? waitUntilMs : null;
     return { inFlight, waitUntilMs: currentWaitMs, rateLimitedUntilMs, heldBackUntilMs, last };
   }
@@ -105,7 +105,7 @@ export class DeliveryGate {
   capacity(limits: DeliveryLimits, nowMs: number): Capacity {
     this.shiftWaits(nowMs);
     const found = this.find(limits, nowMs);
-    const isEmpty = this.bucket !== null && wholeTokens(this.bucket) === 0;
+    const isEmpty = this.bucket !== null && countWholeTokens(this.bucket) === 0;
     const isRateLimited = isEmpty && !this.wasEmpty;
     this.wasEmpty = isEmpty;
     this.isCallerWaiting ||= found.max === 0;
@@ -192,9 +192,9 @@ export class DeliveryGate {
       return { max: places, retryAtMs: null };
     }
     this.bucket = refill(this.bucket, rate, nowMs);
-    const tokens = wholeTokens(this.bucket);
+    const tokens = countWholeTokens(this.bucket);
     if (tokens > 0) return { max: Math.min(places, tokens), retryAtMs: null };
-    const retryAtMs = nextTokenMs(this.bucket, rate);
+    const retryAtMs = getNextTokenMs(this.bucket, rate);
     this.limitedUntilMs = Math.max(this.limitedUntilMs, retryAtMs);
     return { max: 0, retryAtMs };
   }

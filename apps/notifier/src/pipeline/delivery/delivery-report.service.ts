@@ -1,4 +1,4 @@
-import { integrationText } from '@tocsin/api/timeline';
+import { describeIntegration } from '@tocsin/api/timeline';
 import type { Log } from '@tocsin/common/log/log';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { asksToWait, type DeliveryOutcome, type FailureReason } from '../../notifications/delivery';
@@ -51,7 +51,7 @@ export class DeliveryReportService {
     this.permanentFailures.delete(integration.key);
     this.log[wasFailing ? 'info' : 'debug']('Notify success', fieldsOf(delivery, attempts));
     const reason = reasonText(pending.reason, addedAlerts(previous, firing), alerts);
-    const message = `notified ${integrationText(integration.key)} (${reason}): ${countsText(firing.length, resolved.length, noData.length)}`;
+    const message = `notified ${describeIntegration(integration.key)} (${reason}): ${countsText(firing.length, resolved.length, noData.length)}`;
     const sent = { ...delivery, pending: { ...pending, alerts } };
     const detail = { attempts, ...(resolved.length > 0 && { resolved }), ...(noData.length > 0 && { noData }) };
     if (degraded === null) {
@@ -77,7 +77,7 @@ export class DeliveryReportService {
       { ...fieldsOf(delivery, attempts), err: outcome.message },
     );
     if (pending.lastError === outcome.message) return;
-    const message = `attempt to notify ${integrationText(integration.key)} failed: ${outcome.message}`;
+    const message = `attempt to notify ${describeIntegration(integration.key)} failed: ${outcome.message}`;
     this.record(delivery, nowMs, 'attempt', message, { attempts, failure: outcome.reason });
   }
 
@@ -88,7 +88,7 @@ export class DeliveryReportService {
     const level = isNew(this.attemptFailures, integration, 'wait') ? 'warn' : 'debug';
     this.log[level]('Receiver limits the rate of messages', { ...fieldsOf(delivery, pending.attempts), err: message });
     if (pending.lastError === message) return;
-    const text = `notification to ${integrationText(integration.key)} waits for the receiver's rate limit: ${message}`;
+    const text = `notification to ${describeIntegration(integration.key)} waits for the receiver's rate limit: ${message}`;
     this.record(delivery, nowMs, 'system', text, {});
   }
 
@@ -97,7 +97,7 @@ export class DeliveryReportService {
     const { integration, pending } = delivery;
     this.log.info('Notification was interrupted by a stop of the notifier', fieldsOf(delivery, pending.attempts));
     const message =
-      `notification to ${integrationText(integration.key)} interrupted (${pending.reason}): the notifier stopped before its outcome was known. ` +
+      `notification to ${describeIntegration(integration.key)} interrupted (${pending.reason}): the notifier stopped before its outcome was known. ` +
       `It is sent again${next === 'sent again' ? '' : ' if it is still due'}`;
     this.record(delivery, nowMs, 'attempt', message, { interrupted: true });
   }
@@ -110,7 +110,7 @@ export class DeliveryReportService {
     this.metrics.failedPermanently(integration, reason);
     const level = isNew(this.permanentFailures, integration, reason) ? 'error' : 'debug';
     this.log[level]('Notify for alerts failed', { ...fieldsOf(delivery, attempts), err: error });
-    const message = `notification to ${integrationText(integration.key)} failed (${pending.reason}): ${error}`;
+    const message = `notification to ${describeIntegration(integration.key)} failed (${pending.reason}): ${error}`;
     this.record(delivery, nowMs, 'dead-letter', message, { attempts, failure: reason });
   }
 
@@ -125,7 +125,7 @@ export class DeliveryReportService {
       redirectedTo,
     });
     const message =
-      `notification to ${integrationText(key)} may be lost: the receiver redirected it to ${redirectedTo}, ` +
+      `notification to ${describeIntegration(key)} may be lost: the receiver redirected it to ${redirectedTo}, ` +
       'which got a GET request without the alerts';
     this.record(delivery, nowMs, 'system', message, {});
   }

@@ -1,4 +1,4 @@
-import { type Log, loggedAttempts } from '@tocsin/common/log/log';
+import { type Log, createLoggedAttempt } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { pause } from '@tocsin/common/time/slices';
 import { hasNoData, isResolved } from '@tocsin/labels/alert';
@@ -54,7 +54,7 @@ export class EarlyFlushesService {
   private readonly attempt;
 
   constructor(private readonly parts: EarlyFlushesParts) {
-    this.attempt = loggedAttempts(parts.log, 'Early flushes could not be armed', 'Early flushes can be armed again');
+    this.attempt = createLoggedAttempt(parts.log, 'Early flushes could not be armed', 'Early flushes can be armed again');
   }
 
   /** Call it with the result of each flush. */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { setNewest } from '@tocsin/common/collections';
 import { hasPassed } from '@tocsin/common/time/set-back';
-import { encodeHeader, encodePhrase, isPlain, quotedPrintable } from '@tocsin/go/encoding/mime-encoding';
+import { encodeHeader, encodePhrase, isPlainHeaderValue, encodeQuotedPrintable } from '@tocsin/go/encoding/mime-encoding';
 import type { NotificationFacts } from '../templates/notification-facts';
 import type { Rendering } from '../templates/rendering';
 import { type MailAddresses, parseAddresses, parseExactly } from './email-addresses';
@@ -86,7 +86,7 @@ export function emailMessage(
       'Content-Transfer-Encoding: quoted-printable',
       `Content-Type: ${type}; charset=UTF-8`,
       '',
-      quotedPrintable(body),
+      encodeQuotedPrintable(body),
     ]),
     `--${boundary}--`,
     '',
@@ -150,7 +150,7 @@ function threadRoot({ threading, headers }: EmailConfig, facts: NotificationFact
 }
 
 function headerLine(name: string, value: string): string {
-  const needsEncoding = !isPlain(value) || !parseExactly(value).ok;
+  const needsEncoding = !isPlainHeaderValue(value) || !parseExactly(value).ok;
   const addresses = ADDRESS_HEADERS.has(name) && needsEncoding ? parseAddresses(value) : null;
   if (!addresses?.ok) return `${name}: ${encodeHeader(value)}`;
   // Only the display names are encoded, so that the addresses stay readable.

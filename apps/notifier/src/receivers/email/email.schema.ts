@@ -1,4 +1,4 @@
-import { canonicalHeaderName } from '@tocsin/go/encoding/mime-encoding';
+import { toCanonicalHeaderName } from '@tocsin/go/encoding/mime-encoding';
 import { quote } from '@tocsin/go/text/quote';
 import { NO_TLS_CONFIG } from '@tocsin/http/client/http-config';
 import { type Checks, firstSet, hasEither, isSet, ownOrGlobal } from '../settings/checks';
@@ -49,7 +49,7 @@ export const email = integrationSettings({
     [!isSet(to), 'missing to address in email config'],
     ...repeatedHeaders(headers),
     ...(threading?.enabled
-      ? threadingChecks(Object.keys(headers).map(canonicalHeaderName), threading.threadByDate)
+      ? threadingChecks(Object.keys(headers).map(toCanonicalHeaderName), threading.threadByDate)
       : []),
   ],
   inherit: (own, global) => ({
@@ -65,7 +65,7 @@ export const email = integrationSettings({
     smarthost: firstSet(own.smarthost, global.smtp_smarthost),
     authUsername: firstSet(own.authUsername, global.smtp_auth_username),
     authIdentity: firstSet(own.authIdentity, global.smtp_auth_identity),
-    headers: Object.fromEntries(Object.entries(own.headers).map(([name, value]) => [canonicalHeaderName(name), value])),
+    headers: Object.fromEntries(Object.entries(own.headers).map(([name, value]) => [toCanonicalHeaderName(name), value])),
     requireTls: own.requireTls ?? global.smtp_require_tls,
     tls: own.tls ?? global.smtp_tls_config ?? NO_TLS_CONFIG,
     forceImplicitTls: own.forceImplicitTls ?? global.smtp_force_implicit_tls ?? null,
@@ -79,7 +79,7 @@ export const email = integrationSettings({
 export type EmailConfig = ConfigOf<typeof email>;
 
 function repeatedHeaders(headers: Readonly<Record<string, string>>): Checks {
-  const names = Object.keys(headers).map(canonicalHeaderName);
+  const names = Object.keys(headers).map(toCanonicalHeaderName);
   const repeated = new Set(names.filter((name, index) => names.indexOf(name) !== index));
   return [...repeated].map((name) => [true, `duplicate header ${quote(name)} in email config`]);
 }

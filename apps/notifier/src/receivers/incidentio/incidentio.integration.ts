@@ -1,4 +1,4 @@
-import { type Labels, labelsOf } from '@tocsin/labels/label-set';
+import { type Labels, createLabels } from '@tocsin/labels/label-set';
 import type { DeliveryOutcome } from '../../notifications/delivery';
 import { isNotifiedAsUnknown } from '../../notifications/notification-record';
 import { errorMembers, RETRY_429 } from '../sending/http-outcome';
@@ -61,14 +61,14 @@ export function incidentioMessage(
 function metadataOf({ metadata }: Pick<IncidentioConfig, 'metadata'>, rendering: Rendering): Labels {
   const entries = Object.entries(metadata);
   const max = Math.floor(MAX_METADATA / entries.length);
-  return labelsOf(entries.map(([key, source]) => [key, renderField(rendering, source, { max })]));
+  return createLabels(entries.map(([key, source]) => [key, renderField(rendering, source, { max })]));
 }
 
 function withShortAnnotations(facts: NotificationFacts): NotificationFacts {
   const alerts = facts.alerts.map((alert) => {
     const annotations = Object.entries(alert.annotations);
     const max = Math.floor(MAX_ANNOTATIONS / annotations.length);
-    return { ...alert, annotations: labelsOf(annotations.map(([name, text]) => [name, truncateRunes(text, max)])) };
+    return { ...alert, annotations: createLabels(annotations.map(([name, text]) => [name, truncateRunes(text, max)])) };
   });
   return facts.withAlerts(alerts);
 }

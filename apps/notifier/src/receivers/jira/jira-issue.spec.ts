@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { fakeTemplates } from '../templates/testing/fake-templates';
 import { encodeJson } from '@tocsin/go/encoding/json';
-import { processorMs } from '@tocsin/common/testing/processor-time';
+import { measureCpuMs } from '@tocsin/common/testing/cpu-time';
 import { configOf, rendered } from '../testing/built-integration';
 import { jiraIssue } from './jira-issue';
 
@@ -76,7 +76,7 @@ describe('jiraIssue', () => {
 
   it('needs little time for a summary with a long run of blanks', () => {
     const templates = fakeTemplates({ spaced: `disk${' '.repeat(100_000)}full` });
-    expect(processorMs(() => fieldsOf({ summary: '{{ spaced }}' }, templates))).toBeLessThan(1_000);
+    expect(measureCpuMs(() => fieldsOf({ summary: '{{ spaced }}' }, templates))).toBeLessThan(1_000);
   });
 
   describe('with version 3 of the API', () => {

@@ -1,4 +1,4 @@
-import { fileReason } from '@tocsin/common/errors/input-errors';
+import { describeFileError } from '@tocsin/common/errors/input-errors';
 import type { Secret } from '@tocsin/config/secret';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import { keyOf } from '../settings/checks';
@@ -29,7 +29,7 @@ export async function readSetting(
 ): Promise<string> {
   if (file === '') return typeof value === 'string' ? value : value.reveal();
   const unreadable = (reason: string): NotSent => new NotSent(retryable(`read ${field} ${file}: ${reason}`));
-  const text = await readTextFile(file).catch((error: unknown) => Promise.reject(unreadable(fileReason(error))));
+  const text = await readTextFile(file).catch((error: unknown) => Promise.reject(unreadable(describeFileError(error))));
   // Possibly another process is just writing it.
   if (text.trim() === '') throw unreadable('it is empty');
   return whiteSpace === 'trim' ? text.trim() : text;

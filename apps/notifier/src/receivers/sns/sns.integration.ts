@@ -1,5 +1,5 @@
 import type { SNSClient } from '@aws-sdk/client-sns';
-import { reasonOf } from '@tocsin/common/log/log';
+import { describeError } from '@tocsin/common/log/log';
 import { HttpClient } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
 import { isSuccess } from '@tocsin/http/client/http-result';
@@ -112,7 +112,7 @@ export class SnsSender implements Sender {
       const outcome = httpOutcome(response, nowMs, new Set([status]));
       return outcome.kind === 'delivered' ? outcome : { ...outcome, reason: 'rateLimited' };
     }
-    const message = reasonOf(error);
+    const message = describeError(error);
     if (!/region is missing/i.test(message)) return retryable(message);
     return retryable('region not configured in sns.sigv4.region or in default credentials chain');
   }

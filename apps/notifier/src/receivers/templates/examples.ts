@@ -1,4 +1,4 @@
-import { epochNsOf, type Instant, instantOfMs, isZeroTime } from '@tocsin/go/time/instant';
+import { toEpochNs, type Instant, instantFromMs, isZeroTime } from '@tocsin/go/time/instant';
 import { LOCAL } from '@tocsin/go/time/zone';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Labels } from '@tocsin/labels/label-set';
@@ -64,7 +64,7 @@ export function exampleNotification(group: ExampleGroup, nowMs: number): Notific
 
 /** A notification with the alerts of a file, for Handlebars templates, whose data have more fields. */
 export function notificationFactsOf(data: TemplateData): NotificationFacts {
-  const msOf = (instant: Instant): number => Number(epochNsOf(instant) / 1_000_000n);
+  const msOf = (instant: Instant): number => Number(toEpochNs(instant) / 1_000_000n);
   const alerts = data.alerts.map(({ status, startsAt, endsAt, ...fields }) => {
     const endsAtMs = status === 'resolved' ? msOf(isZeroTime(endsAt) ? startsAt : endsAt) : 0;
     return madeUpAlert({ ...fields, startsAtMs: msOf(startsAt), endsAtMs });
@@ -140,8 +140,8 @@ export function amtoolSample(nowMs: number): TemplateData {
     status: STATUS,
     labels: { ...labels, ...commonLabels },
     annotations: { ...annotations, ...commonAnnotations },
-    startsAt: instantOfMs(nowMs - minutes * 60_000, LOCAL),
-    endsAt: instantOfMs(nowMs, LOCAL),
+    startsAt: instantFromMs(nowMs - minutes * 60_000, LOCAL),
+    endsAt: instantFromMs(nowMs, LOCAL),
     generatorURL: 'https://generatorurl.com',
     fingerprint: `fingerprint${at}`,
   });

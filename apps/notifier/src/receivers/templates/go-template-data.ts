@@ -2,10 +2,10 @@ import { listType, method, signature, STRING, structType } from '@tocsin/go-temp
 import { TIME, timeValue } from '@tocsin/go-template/functions/time-type';
 import { GoList, GoStruct, type ListType, type Value } from '@tocsin/go-template/value';
 import { quoteMeta } from '@tocsin/go/text/quote';
-import { type Instant, instantOfMs, ZERO_TIME } from '@tocsin/go/time/instant';
+import { type Instant, instantFromMs, ZERO_TIME } from '@tocsin/go/time/instant';
 import { fixedZone, UTC, type Zone } from '@tocsin/go/time/zone';
 import type { Labels } from '@tocsin/labels/label-set';
-import { labelMatchersText } from '@tocsin/labels/matchers/matcher';
+import { formatLabelMatchers } from '@tocsin/labels/matchers/matcher';
 import { isNotifiedAsFiring, type NotifiedAlert } from '../../notifications/notification-record';
 import { noteOf, notesOf } from './alert-texts';
 import { KV, kvValue } from './kv-value';
@@ -89,7 +89,7 @@ const FIELDS: Parameters<typeof structType<TemplateData>>[1] = {
 /** Tocsin only. Methods, because fields would be in the JSON of the data. */
 const METHODS: Parameters<typeof structType<TemplateData>>[2] = {
   GroupReceiver: textMethod(({ facts, receiver }) => (facts ? quoteMeta(facts.groupReceiver) : receiver)),
-  GroupFilter: textMethod(({ groupLabels }) => labelMatchersText(groupLabels)),
+  GroupFilter: textMethod(({ groupLabels }) => formatLabelMatchers(groupLabels)),
   State: textMethod(({ facts, status }) => facts?.state ?? status),
   News: textMethod(({ facts, status }) => facts?.news ?? (status === 'resolved' ? status : 'call')),
   Suppression: textMethod(({ facts }) => facts?.suppression),
@@ -122,8 +122,8 @@ export function notificationData(facts: NotificationFacts): TemplateData {
 
 function alertData(notified: NotifiedAlert, status: string): TemplateAlert {
   const { labels, annotations, generatorURL, fingerprint, endsAtMs, endsAtOffsetMin } = notified;
-  const startsAt = instantOfMs(notified.startsAtMs, zoneOf(notified.startsAtOffsetMin));
-  const endsAt = isNotifiedAsFiring(notified) ? ZERO_TIME : instantOfMs(endsAtMs, zoneOf(endsAtOffsetMin));
+  const startsAt = instantFromMs(notified.startsAtMs, zoneOf(notified.startsAtOffsetMin));
+  const endsAt = isNotifiedAsFiring(notified) ? ZERO_TIME : instantFromMs(endsAtMs, zoneOf(endsAtOffsetMin));
   return { status, labels, annotations, startsAt, endsAt, generatorURL, fingerprint, notified };
 }
 

@@ -1,4 +1,4 @@
-import { processorMs } from '@tocsin/common/testing/processor-time';
+import { measureCpuMs } from '@tocsin/common/testing/cpu-time';
 import { describe, expect, it } from 'vitest';
 import type { Notification } from '../../notifications/integration';
 import { aNotification, aNotifiedAlert } from '../../notifications/integration.contract';
@@ -126,7 +126,7 @@ describe('GoTemplates.once', () => {
     const source = `<script>${'"</"'.repeat(50_000)}</script>`;
     const run = new GoTemplates(() => NOW).once(facts);
     // Quadratic time would be minutes.
-    expect(processorMs(() => expect(run.html(source).ok).toBe(true))).toBeLessThan(5_000);
+    expect(measureCpuMs(() => expect(run.html(source).ok).toBe(true))).toBeLessThan(5_000);
   });
 });
 

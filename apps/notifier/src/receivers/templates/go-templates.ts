@@ -1,12 +1,12 @@
-import { cached } from '@tocsin/common/collections';
+import { memoize } from '@tocsin/common/collections';
 import { machineClock } from '@tocsin/common/time/clock';
-import { nodeText } from '@tocsin/go-template/ast';
+import { printNode } from '@tocsin/go-template/ast';
 import { Budget, type Limits } from '@tocsin/go-template/budget';
-import { alertmanagerFunctions } from '@tocsin/go-template/functions/alertmanager-functions';
+import { createAlertmanagerFunctions } from '@tocsin/go-template/functions/alertmanager-functions';
 import { htmlEscaper } from '@tocsin/go-template/html/html-escaper';
-import { type Compiled, DEFAULT_LIMITS, TemplateSet, type TemplateSetOptions } from '@tocsin/go-template/template-set';
-import { Failure, type Value } from '@tocsin/go-template/value';
-import { instantOfMs } from '@tocsin/go/time/instant';
+import { type CompileResult, DEFAULT_LIMITS, TemplateSet, type TemplateSetOptions } from '@tocsin/go-template/template-set';
+import { FunctionFailure, type Value } from '@tocsin/go-template/value';
+import { instantFromMs } from '@tocsin/go/time/instant';
 import { LOCAL } from '@tocsin/go/time/zone';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { DEFAULT_TEMPLATES } from './default-templates';
@@ -28,11 +28,11 @@ export class GoTemplates implements Templates {
   private routeLabel: RouteLabelOf = () => NO_LABEL;
 
   constructor(nowMs: () => number) {
-    const functions = alertmanagerFunctions({
-      now: () => instantOfMs(nowMs(), LOCAL),
+    const functions = createAlertmanagerFunctions({
+      now: () => instantFromMs(nowMs(), LOCAL),
       routeLabel: (name) => {
         const rendered = this.routeLabel(name);
-        return rendered.ok ? rendered.text : new Failure(rendered.error);
+        return rendered.ok ? rendered.text : new FunctionFailure(rendered.error);
       },
     });
     this.text = new CompiledTemplates({ functions, missingKey: 'zero' });
@@ -63,10 +63,10 @@ export class GoTemplates implements Templates {
 
   ownText(name: string): string | undefined {
     const tree = this.text.set.tree(name);
-    return tree === undefined || tree.source.text === DEFAULT_TEMPLATES ? undefined : nodeText(tree.root);
+    return tree === undefined || tree.source.text === DEFAULT_TEMPLATES ? undefined : printNode(tree.root);
   }
 
-  private render(compiled: Compiled, data: Value, routeLabel: RouteLabelOf, budget?: Budget): Rendered {
+  private render(compiled: CompileResult, data: Value, routeLabel: RouteLabelOf, budget?: Budget): Rendered {
     if (!compiled.ok) return { ok: false, error: compiled.error.message };
     // Route labels can be templates, which are rendered while another template is.
     const previous = this.routeLabel;
@@ -81,7 +81,7 @@ export class GoTemplates implements Templates {
 }
 
 class CompiledTemplates {
-  readonly get = cached(MAX_COMPILED, (source: string) => this.set.compile(source));
+  readonly get = memoize(MAX_COMPILED, (source: string) => this.set.compile(source));
   private opened: TemplateSet | null = null;
 
   constructor(private readonly options: TemplateSetOptions) {}

@@ -15,11 +15,11 @@ import {
   type ListType,
   type MapType,
   RecordMap,
-  textOf,
+  getString,
   type Value,
 } from '@tocsin/go-template/value';
 import { compareBytes } from '@tocsin/go/text/strings';
-import { type Labels, labelsOf } from '@tocsin/labels/label-set';
+import { type Labels, createLabels } from '@tocsin/labels/label-set';
 
 interface NamedValue {
   readonly name: string;
@@ -29,9 +29,9 @@ interface NamedValue {
 /** Source: Alertmanager, `template.Strings`. */
 const STRINGS_TYPE: ListType = listType(STRING, 'template.Strings', {
   Join: method(signature([STRING], STRING), (self, [separator], budget) => {
-    const texts = self.items.map(textOf);
-    budget.allowLength(texts.reduce((sum, text) => sum + text.length + textOf(separator).length, 0));
-    return texts.join(textOf(separator));
+    const texts = self.items.map(getString);
+    budget.allowLength(texts.reduce((sum, text) => sum + text.length + getString(separator).length, 0));
+    return texts.join(getString(separator));
   }),
 });
 
@@ -80,13 +80,13 @@ function sortedNames(map: GoMap): string[] {
 }
 
 function pairsOf(map: GoMap): NamedValue[] {
-  return sortedNames(map).map((name) => ({ name, value: textOf(map.get(name)) }));
+  return sortedNames(map).map((name) => ({ name, value: getString(map.get(name)) }));
 }
 
 function without(map: GoMap, names: Value | undefined): GoMap {
-  const removed = new Set(names instanceof GoList ? names.items.map(textOf) : []);
+  const removed = new Set(names instanceof GoList ? names.items.map(getString) : []);
   const kept = [...map.keys()].map(String).filter((name) => !removed.has(name));
-  return kvValue(labelsOf(kept.map((name) => [name, textOf(map.get(name))])));
+  return kvValue(createLabels(kept.map((name) => [name, getString(map.get(name))])));
 }
 
 function strings(texts: readonly string[]): GoList {

@@ -1,5 +1,5 @@
 import { quoteMeta } from '@tocsin/go/text/quote';
-import { labelMatchersText } from '@tocsin/labels/matchers/matcher';
+import { formatLabelMatchers } from '@tocsin/labels/matchers/matcher';
 import type { NotificationFacts } from './notification-facts';
 
 /** Links to the web page. */
@@ -17,7 +17,7 @@ export function groupLinks({
 }: Pick<NotificationFacts, 'externalUrl' | 'groupReceiver' | 'notification'>): GroupLinks {
   // As in Alertmanager's links, the receiver is a regular expression.
   const alerts = `${externalUrl}/#/alerts?receiver=${urlPart(quoteMeta(groupReceiver))}`;
-  const filter = labelMatchersText(notification.groupLabels);
+  const filter = formatLabelMatchers(notification.groupLabels);
   const only = notification.alerts.length === 1 ? `&alert=${notification.alerts[0]!.fingerprint}` : '';
   return { alerts, group: `${alerts}${filter === '' ? '' : `&filter=${urlPart(filter)}`}${only}` };
 }

@@ -1,4 +1,4 @@
-import { type Labels, labelsOf, labelValue, NO_LABELS } from '@tocsin/labels/label-set';
+import { type Labels, createLabels, labelValue, NO_LABELS } from '@tocsin/labels/label-set';
 import type { Notification } from '../../notifications/integration';
 import {
   isNotifiedAsFiring,
@@ -175,7 +175,7 @@ export function commonPairs(sets: readonly Labels[]): Labels {
     const value = labelValue(first, name);
     if (value !== undefined && others.every((set) => labelValue(set, name) === value)) common.push([name, value]);
   }
-  return labelsOf(common);
+  return createLabels(common);
 }
 
 /** `2026-02-03 14:30 UTC` */

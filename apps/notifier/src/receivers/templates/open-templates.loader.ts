@@ -1,9 +1,9 @@
 import { basename } from 'node:path';
 import { getOrAdd } from '@tocsin/common/collections';
-import { fileReason } from '@tocsin/common/errors/input-errors';
+import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { machineClock } from '@tocsin/common/time/clock';
 import { isBadPattern } from '@tocsin/config/file-pattern';
-import { filesMatching } from '@tocsin/config/file-pattern.loader';
+import { globFiles } from '@tocsin/config/file-pattern.loader';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import { GoTemplates, NO_HANDLEBARS } from './go-templates';
 import type { TemplateLibrary } from './templates';
@@ -39,11 +39,11 @@ export async function openTemplates(patterns: readonly string[], usesHandlebars:
       errors.push({ at, message: 'syntax error in pattern' });
       continue;
     }
-    for (const path of await filesMatching(pattern)) {
+    for (const path of await globFiles(pattern)) {
       try {
         files.push({ path, name: basename(path), text: await readTextFile(path), at });
       } catch (error) {
-        errors.push({ at, message: `${path}: ${fileReason(error)}` });
+        errors.push({ at, message: `${path}: ${describeFileError(error)}` });
       }
     }
   }

@@ -1,4 +1,4 @@
-import { type Labels, labelsOf, labelValue } from '@tocsin/labels/label-set';
+import { type Labels, createLabels, labelValue } from '@tocsin/labels/label-set';
 import type { NotificationFacts } from './notification-facts';
 import type { Rendered, Templates } from './templates';
 
@@ -28,7 +28,7 @@ export function renderRouteLabels(labels: Labels, facts: NotificationFacts, temp
   };
   const rendered = Object.keys(labels).map((name) => ({ name, result: render(name) }));
   return {
-    labels: labelsOf(rendered.flatMap(({ name, result }) => (result.ok ? [[name, result.text] as const] : []))),
+    labels: createLabels(rendered.flatMap(({ name, result }) => (result.ok ? [[name, result.text] as const] : []))),
     failed: rendered.flatMap(({ name, result }) => (result.ok ? [] : [{ name, error: result.error }])),
   };
 }

@@ -1,4 +1,4 @@
-import { reasonOf } from '@tocsin/common/log/log';
+import { describeError } from '@tocsin/common/log/log';
 import { escapeHtml } from '@tocsin/go/text/escape';
 import { fallbackMessage, type FallbackMessage } from './fallback-message';
 import type { NotificationFacts } from './notification-facts';
@@ -34,7 +34,7 @@ export function renderMessage<T>(
     try {
       return { ok: true, message: make(new Rendering(facts, fallback, run)), degraded };
     } catch (error) {
-      return { ok: false, error: reasonOf(error) };
+      return { ok: false, error: describeError(error) };
     }
   };
   const fallBack = (reason: string): RenderResult<T> => makeWith(fallbackMessage(facts, reason), reason);
@@ -49,7 +49,7 @@ function runOrFailing(templates: Templates, facts: NotificationFacts): TemplateR
   try {
     return templates.of(facts);
   } catch (error) {
-    const fail = (): Rendered => ({ ok: false, error: `cannot create the template data: ${reasonOf(error)}` });
+    const fail = (): Rendered => ({ ok: false, error: `cannot create the template data: ${describeError(error)}` });
     return { text: fail, html: fail };
   }
 }

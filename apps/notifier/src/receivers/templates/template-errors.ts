@@ -1,8 +1,8 @@
-import { similarName } from '@tocsin/common/errors/input-errors';
-import { alertmanagerFunctions } from '@tocsin/go-template/functions/alertmanager-functions';
+import { findSimilarName } from '@tocsin/common/errors/input-errors';
+import { createAlertmanagerFunctions } from '@tocsin/go-template/functions/alertmanager-functions';
 import { TemplateSet } from '@tocsin/go-template/template-set';
 import { quote } from '@tocsin/go/text/quote';
-import { instantOfMs } from '@tocsin/go/time/instant';
+import { instantFromMs } from '@tocsin/go/time/instant';
 import { UTC } from '@tocsin/go/time/zone';
 
 const goFunctionsOnly = new TemplateSet();
@@ -24,13 +24,13 @@ export function functionAdvice(error: string): string {
   if (name !== undefined && FUNCTIONS.has(name)) {
     return ': URLs of webhooks can only use it in a template of a file, called by {{ template "NAME" . }}';
   }
-  const similar = name === undefined ? null : similarName(name, FUNCTIONS);
+  const similar = name === undefined ? null : findSimilarName(name, FUNCTIONS);
   if (similar !== null) return `, did you mean ${quote(similar)}?`;
   return `: for a label, write .CommonLabels.${name ?? 'NAME'}; templates of Ansible or Helm must be rendered before`;
 }
 
 const FUNCTIONS: ReadonlySet<string> = new Set(
-  Object.keys(alertmanagerFunctions({ now: () => instantOfMs(0, UTC), routeLabel: () => '' })),
+  Object.keys(createAlertmanagerFunctions({ now: () => instantFromMs(0, UTC), routeLabel: () => '' })),
 );
 
 /** What follows `did you mean` is a name of ours. */

@@ -1,5 +1,5 @@
 import { machineClock } from '@tocsin/common/time/clock';
-import { runAtOnce } from '@tocsin/common/time/slices';
+import { runToCompletion } from '@tocsin/common/time/slices';
 import { onTestFinished } from 'vitest';
 import { checkConfig } from '../../config/check-config';
 import { compileConfig } from '../../config/compile-config';
@@ -39,7 +39,7 @@ function integrationConfigOf(kind: Kind, entry: object, global: object): Integra
     route: { receiver: 'team' },
     receivers: [{ name: 'team', [`${kind}_configs`]: [entry] }],
   });
-  const checked = runAtOnce(checkConfig(text, 'fallback'));
+  const checked = runToCompletion(checkConfig(text, 'fallback'));
   if (!checked.ok) throw new Error(checked.findings.map(({ message }) => message).join('; '));
   return compileConfig(checked.file, text).receivers[0]!.integrations[0]!;
 }

@@ -2,7 +2,7 @@ import type { Explanation } from '@tocsin/api/explanation';
 import type { Silence } from '@tocsin/api/silences';
 import {
   type AcknowledgementDetail,
-  integrationName,
+  toIntegrationName,
   isFailedNotification,
   type SilenceDetail,
   type SuppressionDetail,
@@ -188,9 +188,9 @@ function notificationRows(history: AlertHistory, { startMs, endMs }: Period): Ch
   const past = pastNotifications(history.events);
   const integrations = [...new Set([...scheduled.keys(), ...past.keys()])];
   return integrations.map((integration) => {
-    const { receiver, name } = integrationName(integration);
+    const { receiver, name } = toIntegrationName(integration);
     const isOnlyOne = integrations.every(
-      (other) => other === integration || integrationName(other).receiver !== receiver,
+      (other) => other === integration || toIntegrationName(other).receiver !== receiver,
     );
     const next = scheduled.get(integration) ?? null;
     const notifications = [

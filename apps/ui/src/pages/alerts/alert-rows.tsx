@@ -1,6 +1,6 @@
 import { type Alert, NOBODY_ON_CALL } from '@tocsin/api/live-events';
 import { isUntilResolved } from '@tocsin/api/silences';
-import { integrationName } from '@tocsin/api/timeline';
+import { toIntegrationName } from '@tocsin/api/timeline';
 import { type ComponentProps, memo, useMemo } from 'react';
 import { acknowledge } from '../../acknowledging/acknowledging';
 import { AcknowledgeIcon, ChevronIcon, NoDataIcon, SuppressedIcon, WarningIcon } from '../../components/icons';
@@ -152,7 +152,7 @@ function States({ section, alerts, inactivity }: StatesProps) {
   const own = ids.filter((id) => alerts.length > 1 || first.groups.includes(id)).map((id) => all.get(id));
   const groups = own.filter(hasFailure);
   const failed = groups.flatMap((group) => group.failed ?? []);
-  const unreached = new Set(failed.map((key) => integrationName(key).receiver));
+  const unreached = new Set(failed.map((key) => toIntegrationName(key).receiver));
   const failure = failed.length > 0 ? `${[...unreached].join(', ')} not reached` : 'not delivered yet';
   const isInGap = groups.some((group) => group.unreached === NOBODY_ON_CALL);
   const doubts = alerts.flatMap((alert) => getNoDataReason(alert) ?? []);

@@ -1,4 +1,4 @@
-import { happenedAtMs, type ReceivedDetail, type SilenceDetail, type TimelineEvent } from '@tocsin/api/timeline';
+import { getEventTimeMs, type ReceivedDetail, type SilenceDetail, type TimelineEvent } from '@tocsin/api/timeline';
 import type { Labels } from '@tocsin/labels/label-set';
 import { matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
@@ -26,7 +26,7 @@ export function firingPeriods(events: readonly ReceivedEvent[]): FiringPeriod[] 
   let ended: FiringPeriod | null = null;
   for (const event of events) {
     const { change, alerts: [alert] = [] } = event.detail;
-    const atMs = happenedAtMs(event);
+    const atMs = getEventTimeMs(event);
     if (change === 'started') {
       periods.push({ startMs: ended?.startMs ?? atMs, endMs: ended?.endMs ?? null });
       ended = null;

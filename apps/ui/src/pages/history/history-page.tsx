@@ -1,6 +1,6 @@
 import { Box, Button } from '@mantine/core';
 import type { History } from '@tocsin/api/timeline';
-import { matchersText } from '@tocsin/labels/matchers/matcher';
+import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { Fragment, useState } from 'react';
 import { param, timeParam } from '../../browser/address';
 import { useSettings } from '../../browser/local-storage.client';
@@ -68,7 +68,7 @@ export default function HistoryPage() {
   const { data } = useHistory({ query, matchers });
   // Rejected alerts have labels, but no receivers or notifications.
   const showsRejected = !people && terms.every(isOnLabel);
-  const filter = matchers.length === 0 ? '' : matchersText(matchers);
+  const filter = matchers.length === 0 ? '' : formatMatchers(matchers);
   return (
     <ListPage title="History" toolbar={toolbar}>
       <div className="scrolling">

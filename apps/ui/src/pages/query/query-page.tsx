@@ -1,9 +1,9 @@
 import { Button, SegmentedControl } from '@mantine/core';
 import { useQuery, useQueryClient, type UseQueryResult } from '@tanstack/react-query';
 import type { Labels } from '@tocsin/api/labels';
-import { lastPushedText, latePushOf } from '@tocsin/api/pushes';
+import { describeLastPush, findLatePush } from '@tocsin/api/pushes';
 import type { InstantQueryData, SampleText } from '@tocsin/api/queries';
-import { labelSetText } from '@tocsin/labels/label-set';
+import { formatLabelSet } from '@tocsin/labels/label-set';
 import { type ReactNode, useMemo } from 'react';
 import { formatAddress, param, withParams } from '../../browser/address';
 import { navigate, useAddress } from '../../browser/use-address';
@@ -224,14 +224,14 @@ function LatePushes({ data }: { data: InstantQueryData }) {
   const nowMs = useNow(REFRESH_MS);
   const late = useMemo(() => {
     const series = data.resultType === 'vector' || data.resultType === 'matrix' ? data.result : [];
-    return [...new Set(series.flatMap(({ metric }) => latePushOf(metric, pushes) ?? []))];
+    return [...new Set(series.flatMap(({ metric }) => findLatePush(metric, pushes) ?? []))];
   }, [data, pushes]);
   if (late.length === 0) return null;
   return (
     <div className={classes.warning}>
       {late.slice(0, MAX_LATE_GROUPS).map((push) => (
-        <div key={labelSetText(push.labels)}>
-          {labelSetText(push.labels)}: {lastPushedText(push, nowMs)}
+        <div key={formatLabelSet(push.labels)}>
+          {formatLabelSet(push.labels)}: {describeLastPush(push, nowMs)}
         </div>
       ))}
       {late.length > MAX_LATE_GROUPS && <a href="#/targets">and {late.length - MAX_LATE_GROUPS} more</a>}

@@ -1,7 +1,7 @@
-import { similarName } from '@tocsin/common/errors/input-errors';
+import { findSimilarName } from '@tocsin/common/errors/input-errors';
 import type { VectorSelector } from '@tocsin/promql/ast';
 import { ALL_FEATURES } from '@tocsin/promql/features';
-import { inputsOf } from '@tocsin/promql/inputs-of';
+import { listInputs } from '@tocsin/promql/expression-inputs';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { printExpression } from '@tocsin/promql/print-expression';
 import { request } from '../../api/request.client';
@@ -13,7 +13,7 @@ const MAX_SHOWN = 5;
 /** Why an expression has no result at a time: a misspelt name, a label value that no series has, or series that have ended. */
 export async function whyEmpty(expr: string, atMs: number, signal: AbortSignal): Promise<string> {
   const parsed = parseExpression(expr, ALL_FEATURES);
-  const inputs = parsed.ok ? inputsOf(parsed.expression).slice(0, MAX_SHOWN) : [];
+  const inputs = parsed.ok ? listInputs(parsed.expression).slice(0, MAX_SHOWN) : [];
   for (const { selector } of inputs) {
     const text = printExpression(selector);
     if ((await numberAt(`count(${text})`, atMs, signal)) !== null) continue;
@@ -41,7 +41,7 @@ async function mistakeIn(selector: VectorSelector, atMs: number, signal: AbortSi
     return (await request<{ data: string[] | null }>(path, { signal })).data ?? [];
   };
   if (name && (await valuesOf('__name__', first(0))).length === 0) {
-    const meant = similarName(name, await valuesOf('__name__'));
+    const meant = findSimilarName(name, await valuesOf('__name__'));
     return `No metric ${name}.${meant === null ? '' : ` Did you mean ${meant}?`}`;
   }
   for (const [index, { name: label, operator, value }] of matchers.entries()) {
@@ -59,7 +59,7 @@ async function mistakeIn(selector: VectorSelector, atMs: number, signal: AbortSi
 /** `there are payments-api and payments-db`: the values that are like the wanted one, or else any. */
 function othersText(label: string, wanted: string, values: readonly string[]): string {
   if (values.length === 0) return `there is no label ${label}`;
-  const similar = values.filter((one) => one.includes(wanted) || similarName(wanted, [one]) !== null);
+  const similar = values.filter((one) => one.includes(wanted) || findSimilarName(wanted, [one]) !== null);
   const all = similar.length > 0 ? similar : values;
   const shown = all.length > MAX_SHOWN ? [...all.slice(0, MAX_SHOWN), `${all.length - MAX_SHOWN} more`] : all;
   return `there ${all.length > 1 ? 'are' : 'is'} ${new Intl.ListFormat('en').format(shown)}`;

@@ -7,7 +7,7 @@ import {
   type Receiver,
   type ReceiverTest,
 } from '@tocsin/api/receivers';
-import { type IntegrationHistory, integrationName } from '@tocsin/api/timeline';
+import { type IntegrationHistory, toIntegrationName } from '@tocsin/api/timeline';
 import { useState } from 'react';
 import { request } from '../../api/request.client';
 import { addressWith } from '../../filter/filter-params';
@@ -72,7 +72,7 @@ export function ReceiverRow({ receiver: { name, integrations, escalation }, hist
             <IntegrationRow
               key={integration.integration}
               receiver={name}
-              name={integrationName(integration.integration).name}
+              name={toIntegrationName(integration.integration).name}
               integration={integration}
               history={history?.find((one) => one.integration === integration.integration)}
             />

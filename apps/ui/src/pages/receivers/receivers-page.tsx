@@ -1,7 +1,7 @@
 import { Button } from '@mantine/core';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import type { FailedNotification, FailedNotifications, Receivers } from '@tocsin/api/receivers';
-import { integrationName, type NotificationHistory } from '@tocsin/api/timeline';
+import { toIntegrationName, type NotificationHistory } from '@tocsin/api/timeline';
 import { useMemo } from 'react';
 import { requestChange, useApi } from '../../api/request.client';
 import { LabelList } from '../../components/label-list';
@@ -116,7 +116,7 @@ function FailedRow({ notification, isOver }: { notification: FailedNotification;
       <p className={classes.reason}>
         Failed at <ClockTime ms={Date.parse(givenUpAt)} />
         {/* An escalation policy that reaches nobody is listed, too. It is no integration, and makes no attempts. */}
-        {integrationName(integration).receiver === '' ? '' : ` ${how}`}: {error}
+        {toIntegrationName(integration).receiver === '' ? '' : ` ${how}`}: {error}
       </p>
       {mutation.error && (
         <p className={classes.error} role="alert">

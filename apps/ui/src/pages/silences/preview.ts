@@ -1,7 +1,7 @@
 import type { Alert, Group } from '@tocsin/api/live-events';
 import { labelValue } from '@tocsin/labels/label-set';
 import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
-import { type Ineffective, type LabelsInUse, whyNoneMatches } from '@tocsin/labels/matchers/why-none-matches';
+import { type IneffectiveReason, type LabelsInUse, findIneffectiveReasons } from '@tocsin/labels/matchers/ineffective-reasons';
 import { suppressionOf } from '../../live/alert-properties';
 
 /** What a silence would do to the alerts that are firing. */
@@ -40,7 +40,7 @@ export function warningsOf(
   alerts: readonly Alert[],
   durationMs: number | null,
 ): string[] {
-  const warnings = alerts.length === 0 ? [] : whyNoneMatches(matchers, labelsOf(alerts)).map(sentence);
+  const warnings = alerts.length === 0 ? [] : findIneffectiveReasons(matchers, labelsOf(alerts)).map(sentence);
   const alertCount = alerts.length;
   if (matchers.length > 0 && matchers.every((matcher) => matcher.matches(''))) {
     warnings.push('This also silences alerts that do not have these labels at all.');
@@ -59,7 +59,7 @@ function labelsOf(alerts: readonly Alert[]): LabelsInUse {
   };
 }
 
-function sentence({ message }: Ineffective): string {
+function sentence({ message }: IneffectiveReason): string {
   return message.replace(/^./, (first) => first.toUpperCase()).replace(/(?<![?])$/, '.');
 }
 

@@ -1,6 +1,6 @@
 import { isUntilResolved, type Silence, UNTIL_RESOLVED } from '@tocsin/api/silences';
 import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
-import { matcherText, type MatchOp } from '@tocsin/labels/matchers/matcher';
+import { formatMatcher, type MatchOp } from '@tocsin/labels/matchers/matcher';
 import { parseMatcher } from '@tocsin/labels/matchers/parse-matchers';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -97,7 +97,7 @@ describe('rowFromMatcher', () => {
   it('keeps any valid matcher unchanged in a link to the form', () => {
     fc.assert(
       fc.property(anyMatcher, (matcher) => {
-        fc.pre(parseMatcher(matcherText(matcher), 'fallback').ok);
+        fc.pre(parseMatcher(formatMatcher(matcher), 'fallback').ok);
         const draft = { ...draftFromLink([], 'me'), rows: [rowFromMatcher(matcher)] };
         expect(draftFromLink(draftLink(draft), 'me').rows.map(matcherFromRow)).toEqual([matcher]);
       }),

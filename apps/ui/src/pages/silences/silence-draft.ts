@@ -2,7 +2,7 @@ import { isUntilResolved, type PostableSilence, type Silence, UNTIL_RESOLVED } f
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { Labels } from '@tocsin/labels/label-set';
 import { matcherFromApi, matcherToApi, type PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
-import { createMatcher, type Matcher, matchersText, matcherText, type MatchOp } from '@tocsin/labels/matchers/matcher';
+import { createMatcher, type Matcher, formatMatchers, formatMatcher, type MatchOp } from '@tocsin/labels/matchers/matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { param, type Params, timeParam } from '../../browser/address';
 import { alternativesRegex, parseAlternatives } from '../../filter/facets';
@@ -193,7 +193,7 @@ export function silenceBody(draft: Draft, nowMs: number): PostableSilence {
 export function draftLink(draft: Draft): Params {
   const { rows, startsAt, end, comment } = draft;
   return [
-    ['filter', matchersText(rows.map(matcherFromRow))],
+    ['filter', formatMatchers(rows.map(matcherFromRow))],
     ['start', startsAt === null ? '' : new Date(startsAt).toISOString()],
     end.kind === 'at' ? ['end', new Date(end.ms).toISOString()] : ['duration', end.text],
     ['until', isUntilResolved(draft) ? 'resolved' : ''],
@@ -203,5 +203,5 @@ export function draftLink(draft: Draft): Params {
 
 /** Its matchers: `node="db-3", job=~"a|b"`. */
 export function silenceText({ matchers }: Silence): string {
-  return matchers.map((matcher) => matcherText(matcherFromApi(matcher))).join(', ');
+  return matchers.map((matcher) => formatMatcher(matcherFromApi(matcher))).join(', ');
 }

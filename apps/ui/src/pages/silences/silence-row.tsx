@@ -2,7 +2,7 @@ import { Button, Checkbox } from '@mantine/core';
 import { useQueryClient } from '@tanstack/react-query';
 import { describeAuthor, isUntilResolved, type Silence } from '@tocsin/api/silences';
 import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
-import { matcherText } from '@tocsin/labels/matchers/matcher';
+import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { memo, useState } from 'react';
 import { errorText } from '../../api/request.client';
 import { formatAddress } from '../../browser/address';
@@ -46,7 +46,7 @@ export const SilenceRow = memo(function SilenceRow(props: Props) {
       <div className={classes.text}>
         <a className={classes.matchers} href={href} aria-expanded={isOpen}>
           {matchers.map((matcher, at) => (
-            <code key={at}>{matcherText(matcherFromApi(matcher))}</code>
+            <code key={at}>{formatMatcher(matcherFromApi(matcher))}</code>
           ))}
         </a>
         <p>

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
-import { isLate, lastPushedText, type LatePush } from '@tocsin/api/pushes';
+import { isLate, describeLastPush, type LatePush } from '@tocsin/api/pushes';
 import type { ActiveTarget, Targets } from '@tocsin/api/targets';
-import { labelSetText } from '@tocsin/labels/label-set';
+import { formatLabelSet } from '@tocsin/labels/label-set';
 import { useApi } from '../../api/request.client';
 import { choiceParam, formatAddress, param } from '../../browser/address';
 import { useSettings } from '../../browser/local-storage.client';
@@ -33,7 +33,7 @@ export default function TargetsPage() {
   const filter = choiceParam(params, 'health', healthFilters) ?? 'all';
   const targets = filterTargets(data, filter, text);
   const isListed = ({ labels }: LatePush): boolean =>
-    filter === 'all' && labelSetText(labels).toLowerCase().includes(text.trim().toLowerCase());
+    filter === 'all' && formatLabelSet(labels).toLowerCase().includes(text.trim().toLowerCase());
   const down = targets.filter((target) => target.health === 'down');
   const rows = [...down, ...pushes.filter(isLate).filter(isListed), ...targets.slice(down.length)];
   const openKey = param(params, 'target');
@@ -88,14 +88,14 @@ interface RowProps {
 
 function LatePushRow({ push, ...props }: RowProps & { push: LatePush }) {
   const { labels, lateAtMs } = push;
-  const status = lastPushedText(push, useNow(60_000));
+  const status = describeLastPush(push, useNow(60_000));
   return (
     <ExpandableRow
       title={labels['job'] ?? ''}
       status={status}
       level="warning"
       note=""
-      summary={labelSetText(labels)}
+      summary={formatLabelSet(labels)}
       aside=""
       asideTitle=""
       {...props}
@@ -125,7 +125,7 @@ function useStatus(target: ActiveTarget): string {
 }
 
 function upSeries({ labels }: ActiveTarget): string {
-  return `up${labelSetText(labels)}`;
+  return `up${formatLabelSet(labels)}`;
 }
 
 function TargetRow({ target, isOpen, onToggle }: RowProps & { target: ActiveTarget }) {

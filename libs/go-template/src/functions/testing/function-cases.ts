@@ -1,5 +1,5 @@
 // What the cases of the functions are run on; the expected texts were printed by the peers' packages with the same data.
-import { instantOfMs, ZERO_TIME } from '@tocsin/go/time/instant';
+import { instantFromMs, ZERO_TIME } from '@tocsin/go/time/instant';
 import { ANY_MAP, ANYS, INT64, STRING_MAP, STRINGS } from '../../basic-types';
 import { TemplateSet } from '../../template-set';
 import { GoList, RecordMap, Scalar, type Value } from '../../value';
@@ -8,7 +8,7 @@ import { durationValue } from '../duration-type';
 import { timeValue } from '../time-type';
 
 const data: Readonly<Record<string, Value>> = {
-  T: timeValue(instantOfMs(1_435_065_584_128)),
+  T: timeValue(instantFromMs(1_435_065_584_128)),
   Z: timeValue(ZERO_TIME),
   D: durationValue(90_000_000_000n),
   I: 5n,

@@ -1,8 +1,8 @@
 // The data of the cases in testdata/: JSON, in which {"$type": NAME, "value": …} is a value of a type that JSON has not.
 // The expected texts were made by Go's html/template with types of the same names.
 import { fromBytes } from '@tocsin/go/text/strings';
-import { formatDuration, inUnits, parseDuration, SECOND } from '@tocsin/go/time/duration';
-import { formatTime, RFC3339_NANO, timeString } from '@tocsin/go/time/format-time';
+import { formatDuration, convertDuration, parseDuration, SECOND } from '@tocsin/go/time/duration';
+import { formatTime, RFC3339_NANO, formatTimeString } from '@tocsin/go/time/format-time';
 import type { Instant } from '@tocsin/go/time/instant';
 import { parseTime } from '@tocsin/go/time/parse-time';
 import {
@@ -26,12 +26,12 @@ import {
   type GoFunc,
   GoList,
   GoStruct,
-  itemsOf,
+  getItems,
   RecordMap,
   Scalar,
   type ScalarType,
   sortedKeys,
-  textOf,
+  getString,
   type Value,
 } from '../../value';
 
@@ -41,22 +41,22 @@ export type Json = null | boolean | number | string | readonly Json[] | { readon
 const KV = mapType(STRING, 'main.KV', {
   String: method(signature([], STRING), (kv) =>
     sortedKeys(kv)
-      .map((key) => `${String(key)}=${textOf(kv.get(key))}`)
+      .map((key) => `${String(key)}=${getString(kv.get(key))}`)
       .join(', '),
   ),
 });
 
 const DURATION: ScalarType = scalarType('time.Duration', 'int64', {
   String: method(signature([], STRING), ({ value }) => formatDuration(BigInt(value))),
-  Seconds: method(signature([], FLOAT64), ({ value }) => inUnits(BigInt(value), SECOND)),
+  Seconds: method(signature([], FLOAT64), ({ value }) => convertDuration(BigInt(value), SECOND)),
 });
 
 const TIME = structType<Instant>(
   'time.Time',
   {},
   {
-    String: method(signature([], STRING), timeString),
-    Format: method(signature([STRING], STRING), (time, [layout]) => formatTime(time, textOf(layout))),
+    String: method(signature([], STRING), formatTimeString),
+    Format: method(signature([STRING], STRING), (time, [layout]) => formatTime(time, getString(layout))),
     MarshalJSON: method(signature([], STRING), (time) => `"${formatTime(time, RFC3339_NANO)}"`),
   },
 );
@@ -143,10 +143,10 @@ function alertOf(json: Json): Alert {
 
 /** Functions the cases call. */
 export const caseFunctions: Readonly<Record<string, GoFunc>> = {
-  safeHtml: goFunc(signature([STRING], HTML), ([text]) => new Scalar(HTML, textOf(text))),
-  safeUrl: goFunc(signature([STRING], URL), ([text]) => new Scalar(URL, textOf(text))),
-  toUpper: goFunc(signature([STRING], STRING), ([text]) => textOf(text).toUpperCase()),
+  safeHtml: goFunc(signature([STRING], HTML), ([text]) => new Scalar(HTML, getString(text))),
+  safeUrl: goFunc(signature([STRING], URL), ([text]) => new Scalar(URL, getString(text))),
+  toUpper: goFunc(signature([STRING], STRING), ([text]) => getString(text).toUpperCase()),
   join: goFunc(signature([STRING, STRINGS], STRING), ([separator, texts]) =>
-    itemsOf(texts).map(textOf).join(textOf(separator)),
+    getItems(texts).map(getString).join(getString(separator)),
   ),
 };

@@ -8,7 +8,7 @@ export class LabelList implements LabelPairs {
 
   constructor(private readonly series: readonly Labels[]) {}
 
-  pairsOf(series: number): number[] {
+  getPairs(series: number): number[] {
     const labels = this.series[series]!;
     return sortedNames(labels).map((name) => this.numberOf(name, labels[name]!));
   }

@@ -1,16 +1,16 @@
-import { cached } from '@tocsin/common/collections';
+import { memoize } from '@tocsin/common/collections';
 import { formatTime } from '@tocsin/go/time/format-time';
-import { type Instant, instantOfMs } from '@tocsin/go/time/instant';
+import { type Instant, instantFromMs } from '@tocsin/go/time/instant';
 import { fixedZone, loadZone, type Zone } from '@tocsin/go/time/zone';
 
 /** Formats a time in a zone: an IANA name, or an offset such as `+02:00`. For formats see `formatDate`. Throws for an unknown zone. */
 export function formatInZone(ms: number, format: string, zone: string): string {
-  return formatDate(instantOfMs(ms, zoneOf(zone)), format);
+  return formatDate(instantFromMs(ms, zoneOf(zone)), format);
 }
 
 /** There are about 600 zones, but upper and lower case do not matter, and names can come from alerts. */
 const MAX_ZONES = 1_000;
-const zoneOf = cached(MAX_ZONES, (name: string): Zone => {
+const zoneOf = memoize(MAX_ZONES, (name: string): Zone => {
   const loaded = loadZone(name);
   const found = loaded.ok ? loaded : loadZone(canonicalName(name));
   const zone = found.ok ? found.zone : offsetZone(name);

@@ -1,4 +1,4 @@
-import { similarName } from '@tocsin/common/errors/input-errors';
+import { findSimilarName } from '@tocsin/common/errors/input-errors';
 import Handlebars from 'handlebars';
 import { type Helper, OPTIONS } from './hbs-helpers';
 import { hasName, isEmpty, textOf } from './hbs-values';
@@ -42,7 +42,7 @@ export class HbsExecution {
 }
 
 export function unknownName(kind: '' | 'helper ' | 'option ', name: string, known: readonly string[]): string {
-  const similar = similarName(name, known);
+  const similar = findSimilarName(name, known);
   return `there is no ${kind}"${name}"${similar === null ? '' : `; did you mean "${similar}"?`}`;
 }
 

@@ -1,4 +1,4 @@
-import { cached } from '@tocsin/common/collections';
+import { memoize } from '@tocsin/common/collections';
 import Handlebars from 'handlebars';
 import { notificationFactsOf } from '../examples';
 import type { TemplateData } from '../go-template-data';
@@ -28,8 +28,8 @@ export class HbsTemplates implements Templates {
   /** Separate engines, because partials are compiled either with or without escaping. */
   private readonly engines: Readonly<Record<TemplateForm, Engine>>;
   private readonly compiled = {
-    text: cached(MAX_COMPILED, (source: string) => this.compile(source, 'text')),
-    html: cached(MAX_COMPILED, (source: string) => this.compile(source, 'html')),
+    text: memoize(MAX_COMPILED, (source: string) => this.compile(source, 'text')),
+    html: memoize(MAX_COMPILED, (source: string) => this.compile(source, 'html')),
   };
   private readonly execution = new HbsExecution();
 

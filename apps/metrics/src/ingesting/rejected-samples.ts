@@ -1,12 +1,12 @@
 import { quote } from '@tocsin/go/text/quote';
 import type { Labels } from '@tocsin/labels/label-set';
-import { OUTCOME, type Outcome } from '@tocsin/series-store/series-sink';
+import { OUTCOME, type SampleOutcome } from '@tocsin/series-store/series-sink';
 
 /**
  * The messages for rejected samples, for senders and logs. Each starts with Prometheus's wording, because senders match
  * on it: Grafana, for example, ignores duplicates.
  */
-export const REFUSED_SAMPLES = {
+export const SAMPLE_REJECTION_MESSAGES = {
   duplicate: 'duplicate sample for timestamp, with another value',
   out_of_order: 'out of order sample, older than the last one',
   too_old: 'too old sample, older than the store accepts',
@@ -14,9 +14,9 @@ export const REFUSED_SAMPLES = {
 } as const;
 
 /** A reason why the store rejects a sample. */
-export type SampleRefusal = keyof typeof REFUSED_SAMPLES;
+export type SampleRejection = keyof typeof SAMPLE_REJECTION_MESSAGES;
 
-const BY_OUTCOME: Readonly<Partial<Record<Outcome, SampleRefusal>>> = {
+const BY_OUTCOME: Readonly<Partial<Record<SampleOutcome, SampleRejection>>> = {
   [OUTCOME.duplicate]: 'duplicate',
   [OUTCOME.outOfOrder]: 'out_of_order',
   [OUTCOME.tooOld]: 'too_old',
@@ -24,7 +24,7 @@ const BY_OUTCOME: Readonly<Partial<Record<Outcome, SampleRefusal>>> = {
 };
 
 /** Returns why the store rejected a sample, or null if it accepted it. */
-export function refusalOf(outcome: Outcome): SampleRefusal | null {
+export function toSampleRejection(outcome: SampleOutcome): SampleRejection | null {
   return outcome === OUTCOME.stored ? null : (BY_OUTCOME[outcome] ?? null);
 }
 
@@ -37,7 +37,7 @@ const MAX_LABELS = 1_000;
  * Returns an error if a pushed or remotely written series has too many or too long labels, or else null. `configured`
  * is the global `label_value_length_limit` in bytes, or 0 for the default of 16,384.
  */
-export function whyTooLong(metric: string, labels: Labels, configured: number): string | null {
+export function checkLabelLimits(metric: string, labels: Labels, configured: number): string | null {
   const limit = configured || 16_384;
   const names = Object.keys(labels);
   const isLong = (text: string): boolean => text.length * 3 > limit && Buffer.byteLength(text) > limit;

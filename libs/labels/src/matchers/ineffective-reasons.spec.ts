@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseMatchers } from './parse-matchers';
-import { whyNoneMatches } from './why-none-matches';
+import { findIneffectiveReasons } from './ineffective-reasons';
 
 const names = new Set(['alertname', 'instance', 'team']);
 const labels = { has: (name: string) => names.has(name), names: () => names };
@@ -8,10 +8,10 @@ const labels = { has: (name: string) => names.has(name), names: () => names };
 function why(text: string): string[] {
   const parsed = parseMatchers(text, 'fallback');
   if (!parsed.ok) throw new Error(parsed.error);
-  return whyNoneMatches(parsed.matchers, labels).map(({ kind, message }) => `${kind}: ${message}`);
+  return findIneffectiveReasons(parsed.matchers, labels).map(({ kind, message }) => `${kind}: ${message}`);
 }
 
-describe('whyNoneMatches', () => {
+describe('findIneffectiveReasons', () => {
   it.each([
     ['{team="a",team="b"}', 'contradiction: no alert can match: {team="a",team="b"} contradict each other'],
     ['{team="a",team=~"b|c"}', 'contradiction: no alert can match: {team="a",team=~"b|c"} contradict each other'],

@@ -8,7 +8,7 @@ const STEADY_MS = 900_000;
  * The retention window. It moves with the clock, but holds still for a while after the clock jumps, so that a clock
  * that is wrong for a few minutes can't empty the store.
  */
-export class Window {
+export class RetentionWindow {
   private steadyMs = 0;
   private currentStartMs: number;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Window } from './window';
+import { RetentionWindow } from './retention-window';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
@@ -7,7 +7,7 @@ const HOUR_MS = 60 * MINUTE_MS;
 describe('Window', () => {
   /** Where the window starts after each of these times, in hours before the first one. */
   const starts = (timesMs: readonly number[]): number[] => {
-    const window = new Window(24 * HOUR_MS, 0);
+    const window = new RetentionWindow(24 * HOUR_MS, 0);
     return timesMs.map((nowMs) => {
       window.move(nowMs, 10 * MINUTE_MS);
       return window.startMs / HOUR_MS;
@@ -28,7 +28,7 @@ describe('Window', () => {
   });
 
   it('ends now, or at the earlier time after a jump of the clock', () => {
-    const window = new Window(24 * HOUR_MS, 0);
+    const window = new RetentionWindow(24 * HOUR_MS, 0);
     const ends = [10, 20, 6_000, 5, 15, 25].map((minute) => {
       window.move(minute * MINUTE_MS, 10 * MINUTE_MS);
       return window.endMs / MINUTE_MS;

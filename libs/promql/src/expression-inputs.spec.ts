@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Expression } from './ast';
-import { comparedValue } from './compared-value';
-import { inputsOf, lookbackOf } from './inputs-of';
+import { findComparedValue } from './compared-value';
+import { listInputs, getLookbackMs } from './expression-inputs';
 import { parseExpression } from './parse-expression';
 import { printExpression } from './print-expression';
 
@@ -11,7 +11,7 @@ function parsed(text: string): Expression {
   return result.expression;
 }
 
-describe('inputsOf', () => {
+describe('listInputs', () => {
   /** Each input as its name, `?` if it is optional, its range in minutes, and which of the labels a, b and c it shares. */
   it.each<[string, string[]]>([
     ['x > 5', ['x 0 abc']],
@@ -28,14 +28,14 @@ describe('inputsOf', () => {
     ['x < x offset 1h', ['x 0 abc']],
     ['absent(x) or vector(1)', []],
   ])('finds those of %s', (text, expected) => {
-    const inputs = inputsOf(parsed(text)).map(({ selector, isOptional, rangeMs, shares }) => {
+    const inputs = listInputs(parsed(text)).map(({ selector, isOptional, rangeMs, shares }) => {
       return `${selector.name}${isOptional ? '?' : ''} ${rangeMs / 60_000} ${['a', 'b', 'c'].filter(shares).join('')}`;
     });
     expect(inputs).toEqual(expected);
   });
 });
 
-describe('comparedValue', () => {
+describe('findComparedValue', () => {
   /** The value, the threshold, and which of 1, 5 and 9 are normal. */
   it.each<[string, [string, number | null, number[]] | null]>([
     ['x > 5', ['x', 5, [1, 5]]],
@@ -46,7 +46,7 @@ describe('comparedValue', () => {
     ['x > bool 5', null],
     ['x > 5 or y > 5', null],
   ])('reads %s', (text, expected) => {
-    const found = comparedValue(parsed(text));
+    const found = findComparedValue(parsed(text));
     expect(found && [printExpression(found.value), found.threshold, [1, 5, 9].filter(found.isNormal)]).toEqual(
       expected,
     );
@@ -55,7 +55,7 @@ describe('comparedValue', () => {
 
 const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
 
-describe('lookbackOf', () => {
+describe('getLookbackMs', () => {
   it.each([
     ['up == 0', 0],
     ['rate(a[1h])', HOUR],
@@ -74,6 +74,6 @@ describe('lookbackOf', () => {
     ['rate(a[1h] @ end())', HOUR],
   ])('%s: %d ms', (text, expected) => {
     const parsed = parseExpression(text);
-    expect(parsed.ok && lookbackOf(parsed.expression)).toBe(expected);
+    expect(parsed.ok && getLookbackMs(parsed.expression)).toBe(expected);
   });
 });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { parseExposition } from '../formats/parse-exposition';
-import { DROPPED, KnownSeries, UNKNOWN } from './known-series';
+import { DROPPED, SeriesKeyCache, UNKNOWN } from './series-key-cache';
 
 const MINUTE = 60_000;
 
@@ -15,7 +15,7 @@ beforeEach(() => {
 class Names {
   asked = 0;
 
-  constructor(private readonly known: KnownSeries) {}
+  constructor(private readonly known: SeriesKeyCache) {}
 
   find(names: readonly string[], nowMs = 0): number[] {
     const text = Buffer.from(names.join('\n'));
@@ -38,10 +38,10 @@ class Names {
 }
 
 function knownNames(maxBytes?: number): Names {
-  return new Names(new KnownSeries({ has: (series) => stored.has(series) }, maxBytes));
+  return new Names(new SeriesKeyCache({ has: (series) => stored.has(series) }, maxBytes));
 }
 
-describe('KnownSeries', () => {
+describe('SeriesKeyCache', () => {
   it('knows names again, in any order', () => {
     const names = knownNames();
     expect(names.find(['a', 'abcd', 'abcde', 'abcd-'])).toEqual([1, 2, 3, 4]);
@@ -57,7 +57,7 @@ describe('KnownSeries', () => {
   });
 
   it('knows what relabelling dropped', () => {
-    const known = new KnownSeries({ has: () => false });
+    const known = new SeriesKeyCache({ has: () => false });
     known.readFrom(Buffer.from('abc'), 0);
     expect(known.find(0, 3)).toBe(UNKNOWN);
     known.remember(DROPPED);
@@ -113,7 +113,7 @@ describe('KnownSeries', () => {
     );
     fc.assert(
       fc.property(fc.array(fc.array(line, { maxLength: 5 }), { maxLength: 5 }), (pages) => {
-        const known = new KnownSeries({ has: () => true });
+        const known = new SeriesKeyCache({ has: () => true });
         for (const text of pages.map((lines) => Buffer.from(lines.join('\n')))) {
           known.readFrom(text, 0);
           const reader = parseExposition(text, 'text', undefined, known);

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { FakeClock } from '../testing/fake-clock';
-import { Reloads } from './reloads.service';
+import { ConfigReloader } from './config-reloader.service';
 
 /** Each reload returns its number once `finish` is called. */
 function someReloads() {
   const finish: (() => void)[] = [];
-  const reloads = new Reloads(
+  const reloads = new ConfigReloader(
     () =>
       new Promise<{ ok: true; number: number }>((resolve) => {
         finish.push(() => resolve({ ok: true, number: finish.length }));
@@ -15,7 +15,7 @@ function someReloads() {
   return { reloads, finish };
 }
 
-describe('Reloads', () => {
+describe('ConfigReloader', () => {
   it('runs once more for all calls during a reload', async () => {
     const { reloads, finish } = someReloads();
     const first = reloads.reload();
@@ -46,7 +46,7 @@ describe('Reloads', () => {
   /** `isUsable`: whether a reload succeeds. */
   function someFiles() {
     const state = { isUsable: false, times: [] as number[], clock: new FakeClock(0) };
-    const reloads = new Reloads(async () => {
+    const reloads = new ConfigReloader(async () => {
       state.times.push(state.clock.nowMs() / 1_000);
       if (state.times.length === 2) throw new Error('no disk');
       return { ok: state.isUsable };

@@ -11,7 +11,7 @@ import type { Discovery, TargetGroup, TargetSource } from './target-group';
 const BATCH_MS = 100;
 
 /** Keeps the targets of discoveries up to date, and reports changes. */
-export class FollowTargetsService {
+export class TargetDiscoveryService {
   private followed: ReadonlyMap<string, FollowedTargets> = new Map();
   /** The configurations that use each discovery, under the same keys as `followed`. */
   private uses: ReadonlyMap<string, readonly DiscoveryUse[]> = new Map();
@@ -49,7 +49,7 @@ export class FollowTargetsService {
   }
 
   /** Returns the most recently discovered target groups. */
-  groupsOf(discovery: Discovery): readonly TargetGroup[] {
+  getGroups(discovery: Discovery): readonly TargetGroup[] {
     if (discovery.kind === 'static') return discovery.groups;
     return this.followed.get(JSON.stringify(discovery))?.groups ?? [];
   }

@@ -1,4 +1,4 @@
-import { reasonOf } from '../log/log';
+import { describeError } from '../log/log';
 import type { Clock, Timer } from '../time/clock';
 
 /** The result of a failed configuration reload. `error` is a message for the operator. */
@@ -9,7 +9,7 @@ const FIRST_PAUSE_MS = 5_000;
 const MAX_PAUSE_MS = 5 * 60_000;
 
 /** Runs configuration reloads one at a time, and retries failed ones with exponential backoff on request. */
-export class Reloads<Result extends { readonly ok: boolean }> {
+export class ConfigReloader<Result extends { readonly ok: boolean }> {
   private running: Promise<Result> | null = null;
   private next: Promise<Result | ReloadFailure> | null = null;
   private repetition: Timer | null = null;
@@ -60,7 +60,7 @@ export class Reloads<Result extends { readonly ok: boolean }> {
   }
 
   private async reloadOrRepeat(pauseMs: number): Promise<Result | ReloadFailure> {
-    const result = await this.reload().catch((error: unknown) => ({ ok: false as const, error: reasonOf(error) }));
+    const result = await this.reload().catch((error: unknown) => ({ ok: false as const, error: describeError(error) }));
     if (!result.ok) this.repeatLater(pauseMs);
     return result;
   }

@@ -7,7 +7,7 @@ import type { QueryResult } from './query-result';
  * The built-in metrics store, which stores scraped, pushed, and remotely written samples and evaluates queries over
  * them. It runs in another thread; an `unavailable` result means that the thread is restarting.
  */
-export interface MetricsSource {
+export interface MetricsStore {
   /** Since when the stored data has had no gap, in epoch ms. */
   readonly completeSinceMs: number;
   /** How long samples are kept, ms. */

@@ -2,7 +2,7 @@ import { hasPassed } from '@tocsin/common/time/set-back';
 import type { MetadataEntry, MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import type { SeriesSink } from '@tocsin/series-store/series-sink';
 import type { ExpectedKeys, MetadataSink } from '../formats/exposition-parser';
-import { hashOf, ROOT, SeriesKeyTable } from './series-key-table';
+import { hashBytes, ROOT, SeriesKeyTable } from './series-key-table';
 
 /**
  * The result of `find` for an unknown key. The caller then parses the labels, gets the series, and calls `remember`.
@@ -22,7 +22,7 @@ const UNUSED_MS = 10 * 60_000;
  * Use one instance per scrape target, and replace it when the target's labels or relabeling change: the same bytes must
  * always mean the same series.
  */
-export class KnownSeries implements ExpectedKeys {
+export class SeriesKeyCache implements ExpectedKeys {
   private keys = new SeriesKeyTable(64, 8192);
   private bytes: DataView = new DataView(new ArrayBuffer(0));
   private nowMs = 0;
@@ -136,13 +136,13 @@ const MAX_KNOWN = 100_000;
  * Collects metric metadata, skipping lines that it has already seen, because most of them repeat in every scrape. All
  * targets can share one instance.
  */
-export class NewMetadata implements MetadataSink {
+export class DeduplicatingMetadataSink implements MetadataSink {
   private readonly known = new Set<number>();
 
   constructor(private readonly metadata: MetricMetadata) {}
 
   isKnown(bytes: Uint8Array, start: number, end: number): boolean {
-    const hash = hashOf(new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength), start, end);
+    const hash = hashBytes(new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength), start, end);
     if (this.known.has(hash)) return true;
     if (this.known.size >= MAX_KNOWN) this.known.clear();
     this.known.add(hash);

@@ -4,20 +4,20 @@ import { join } from 'node:path';
 import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { FakeClock, settle } from '@tocsin/common/testing/fake-clock';
-import { documentedAs, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
+import { toMetricDocRow, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { type Clock, MachineClock } from '@tocsin/common/time/clock';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { DiscoveryMetrics, discoveryMetrics } from './discovery.metrics';
-import { FollowTargetsService } from './follow-targets.service';
+import { TargetDiscoveryService } from './target-discovery.service';
 import type { Discovery, TargetGroup } from './target-group';
 
-let folder: string;
+let directory: string;
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'targets-'));
+  directory = await mkdtemp(join(tmpdir(), 'targets-'));
 });
 
-afterEach(() => rm(folder, { recursive: true }));
+afterEach(() => rm(directory, { recursive: true }));
 
 const noMetrics = () => new DiscoveryMetrics(new MetricsRegistry(false));
 const httpWith = (clock: Clock) => ({ clock, userAgent: 'test', environment: {} });
@@ -26,23 +26,23 @@ function addressesOf(groups: readonly TargetGroup[]): (string | undefined)[] {
   return groups.flatMap(({ targets }) => targets.map((target) => target['__address__']));
 }
 
-describe('FollowTargetsService', () => {
+describe('TargetDiscoveryService', () => {
   it('notices at once when a file is written, replaced, broken or deleted', async () => {
-    const discovery: Discovery = { kind: 'file', files: [join(folder, '*.json')], refreshIntervalMs: 3_600_000 };
-    const service = new FollowTargetsService(() => undefined, httpWith(new MachineClock()), nullLog, noMetrics());
-    const found = () => addressesOf(service.groupsOf(discovery));
+    const discovery: Discovery = { kind: 'file', files: [join(directory, '*.json')], refreshIntervalMs: 3_600_000 };
+    const service = new TargetDiscoveryService(() => undefined, httpWith(new MachineClock()), nullLog, noMetrics());
+    const found = () => addressesOf(service.getGroups(discovery));
     service.follow(new Map([['job', [discovery]]]));
     try {
-      await writeFile(join(folder, 'a.json'), '[\n\t{"targets": ["a:1"], "labels": {"zone": "eu"}}\n]');
+      await writeFile(join(directory, 'a.json'), '[\n\t{"targets": ["a:1"], "labels": {"zone": "eu"}}\n]');
       await expect.poll(found).toEqual(['a:1']);
-      expect(service.groupsOf(discovery)[0]?.labels).toEqual({ zone: 'eu', __meta_filepath: join(folder, 'a.json') });
-      await writeFile(join(folder, 'new'), '[{"targets": ["a:2", "a:3"]}]');
-      await rename(join(folder, 'new'), join(folder, 'a.json'));
+      expect(service.getGroups(discovery)[0]?.labels).toEqual({ zone: 'eu', __meta_filepath: join(directory, 'a.json') });
+      await writeFile(join(directory, 'new'), '[{"targets": ["a:2", "a:3"]}]');
+      await rename(join(directory, 'new'), join(directory, 'a.json'));
       await expect.poll(found).toEqual(['a:2', 'a:3']);
-      await writeFile(join(folder, 'a.json'), '[{"tragets": []}]');
-      await writeFile(join(folder, 'b.json'), '[{"targets": ["b"]}]');
+      await writeFile(join(directory, 'a.json'), '[{"tragets": []}]');
+      await writeFile(join(directory, 'b.json'), '[{"targets": ["b"]}]');
       await expect.poll(found).toEqual(['a:2', 'a:3', 'b']);
-      await rm(join(folder, 'a.json'));
+      await rm(join(directory, 'a.json'));
       await expect.poll(found).toEqual(['b']);
     } finally {
       service.stop();
@@ -60,16 +60,16 @@ describe('FollowTargetsService', () => {
       find: async () => [{ targets: (answers[reads++] ?? ['b']).map((one) => ({ __address__: one })), labels: {} }],
       watch: () => () => void stopped++,
     });
-    const service = new FollowTargetsService(() => void changes++, httpWith(clock), nullLog, noMetrics(), open);
+    const service = new TargetDiscoveryService(() => void changes++, httpWith(clock), nullLog, noMetrics(), open);
     const discovery: Discovery = { kind: 'dns', names: ['x'], type: 'SRV', port: 0, refreshIntervalMs: 1_000 };
     service.follow(new Map([['job', [discovery, discovery]]]));
     await settle();
-    expect([reads, changes, addressesOf(service.groupsOf(discovery))]).toEqual([1, 1, ['a']]);
+    expect([reads, changes, addressesOf(service.getGroups(discovery))]).toEqual([1, 1, ['a']]);
     await clock.advance(1_000);
     expect([reads, changes]).toEqual([2, 1]);
     service.follow(new Map([['job', [{ ...discovery }]]]));
     await clock.advance(1_000);
-    expect([reads, changes, addressesOf(service.groupsOf(discovery))]).toEqual([3, 2, ['b']]);
+    expect([reads, changes, addressesOf(service.getGroups(discovery))]).toEqual([3, 2, ['b']]);
     service.stop();
     await clock.advance(10_000);
     expect([reads, stopped]).toEqual([3, 1]);
@@ -80,7 +80,7 @@ describe('FollowTargetsService', () => {
     const registry = new MetricsRegistry(false);
     const source = { hasFailed: false, find: async () => [], watch: () => () => undefined };
     const metrics = new DiscoveryMetrics(registry);
-    const service = new FollowTargetsService(
+    const service = new TargetDiscoveryService(
       () => undefined,
       httpWith(clock),
       nullLog,
@@ -110,7 +110,7 @@ describe('FollowTargetsService', () => {
 describe('metrics of discovery', () => {
   it('are documented in docs/reference/metrics.md', () => {
     expect(documentedMetrics('Evaluator, service discovery')).toEqual(
-      Object.values(discoveryMetrics).map(documentedAs),
+      Object.values(discoveryMetrics).map(toMetricDocRow),
     );
   });
 });

@@ -1,5 +1,5 @@
 /** Returns the CPU time that a function uses, in ms. Unlike elapsed time, it doesn't depend on the machine's load. */
-export function processorMs(run: () => void): number {
+export function measureCpuMs(run: () => void): number {
   const before = process.cpuUsage();
   run();
   const { user, system } = process.cpuUsage(before);

@@ -1,7 +1,7 @@
-import { type Log, loggedAttempts, nullLog } from '../log/log';
+import { type Log, createLoggedAttempt, nullLog } from '../log/log';
 import type { Clock, Timer } from './clock';
 
-export interface RepeatedOptions {
+export interface PeriodicTaskOptions {
   readonly clock: Clock;
   /** Returns the time from the end of one round to the start of the next. */
   readonly delayMs: () => number;
@@ -11,16 +11,16 @@ export interface RepeatedOptions {
 }
 
 /** Repeats work in the background until it is stopped, even if a round throws. */
-export class Repeated {
+export class PeriodicTask {
   /** A long round should check this and end early. */
   isStopped = false;
   private timer: Timer | null = null;
   private running: Promise<void> = Promise.resolve();
   private readonly attempt;
 
-  constructor(private readonly options: RepeatedOptions) {
+  constructor(private readonly options: PeriodicTaskOptions) {
     const { log = nullLog, failed = '', recovered = '' } = options.report ?? {};
-    this.attempt = loggedAttempts(log, failed, recovered);
+    this.attempt = createLoggedAttempt(log, failed, recovered);
   }
 
   /** Schedules the first round, which runs after one delay. */

@@ -1,18 +1,18 @@
 import { describe, expect, it, vi } from 'vitest';
 import { nullLog } from '../log/log';
 import { FakeClock } from '../testing/fake-clock';
-import { Repeated } from './repeated';
+import { PeriodicTask } from './periodic-task';
 
 function begin(round: () => void | Promise<void>) {
   const clock = new FakeClock(0);
   const log = { ...nullLog, error: vi.fn(), info: vi.fn() };
   const report = { log, failed: 'broken', recovered: 'works again' };
-  const repeated = new Repeated({ clock, delayMs: () => 1_000, round, report });
+  const repeated = new PeriodicTask({ clock, delayMs: () => 1_000, round, report });
   repeated.start();
   return { clock, log, repeated };
 }
 
-describe('Repeated', () => {
+describe('PeriodicTask', () => {
   it('repeats the work after the delay, also if it throws', async () => {
     const round = vi.fn<() => void>().mockImplementationOnce(() => {
       throw new Error('no');

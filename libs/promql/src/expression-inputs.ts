@@ -1,8 +1,8 @@
 import type { Expression, TimeSpan, VectorMatching, VectorSelector } from './ast';
-import { operandsOf, valueTypeOf } from './expressions';
+import { listOperands, getValueType } from './expressions';
 
 /** A selector that the values of an expression's result come from. */
-export interface Input {
+export interface ExpressionInput {
   readonly selector: VectorSelector;
   /** How far back the expression reads the series. 0 if it reads only the newest sample. */
   readonly rangeMs: number;
@@ -18,21 +18,21 @@ const CHOOSING: ReadonlySet<string> = new Set(['topk', 'bottomk', 'limitk', 'lim
  * Returns the selectors that must have data for an expression's result to be trusted. It leaves out selectors for other
  * times (`offset`, `@`) and those whose absence is tested (`absent`, the right side of `unless`).
  */
-export function inputsOf(expression: Expression): readonly Input[] {
-  return inputsIn(expression, OUTERMOST).filter(({ selector }) => isOfNow(selector));
+export function listInputs(expression: Expression): readonly ExpressionInput[] {
+  return collectInputs(expression, OUTERMOST).filter(({ selector }) => isAtQueryTime(selector));
 }
 
 const OUTERMOST = { shares: () => true, rangeMs: 0, isOptional: false };
 
 /** Whether a selector or subquery is for the time of the query. */
-export function isOfNow({ offset, at }: Pick<VectorSelector, 'offset' | 'at'>): boolean {
+export function isAtQueryTime({ offset, at }: Pick<VectorSelector, 'offset' | 'at'>): boolean {
   return offset === 0 && at === null;
 }
 
-function inputsIn(node: Expression, context: Omit<Input, 'selector'>): readonly Input[] {
-  const of = (inner: Expression, also: Input['shares'] = () => true, rangeMs = 0): readonly Input[] => {
+function collectInputs(node: Expression, context: Omit<ExpressionInput, 'selector'>): readonly ExpressionInput[] {
+  const of = (inner: Expression, also: ExpressionInput['shares'] = () => true, rangeMs = 0): readonly ExpressionInput[] => {
     const shares = (label: string) => context.shares(label) && also(label);
-    return inputsIn(inner, { ...context, shares, rangeMs: context.rangeMs + rangeMs });
+    return collectInputs(inner, { ...context, shares, rangeMs: context.rangeMs + rangeMs });
   };
   switch (node.kind) {
     case 'number':
@@ -41,9 +41,9 @@ function inputsIn(node: Expression, context: Omit<Input, 'selector'>): readonly 
     case 'vectorSelector':
       return [{ ...context, selector: node }];
     case 'matrixSelector':
-      return of(node.selector, undefined, lengthOf(node.range));
+      return of(node.selector, undefined, getSpanMs(node.range));
     case 'subquery':
-      return isOfNow(node) ? of(node.inner, undefined, lengthOf(node.range)) : [];
+      return isAtQueryTime(node) ? of(node.inner, undefined, getSpanMs(node.range)) : [];
     case 'parentheses':
       return of(node.inner);
     case 'unary':
@@ -65,7 +65,7 @@ function inputsIn(node: Expression, context: Omit<Input, 'selector'>): readonly 
       const { operator, left, right, matching } = node;
       if (operator === 'unless') return of(left);
       if (operator === 'or') return [...of(left), ...of(right)].map((input) => ({ ...input, isOptional: true }));
-      const [isLeftScalar, isRightScalar] = [valueTypeOf(left) === 'scalar', valueTypeOf(right) === 'scalar'];
+      const [isLeftScalar, isRightScalar] = [getValueType(left) === 'scalar', getValueType(right) === 'scalar'];
       if (isLeftScalar || isRightScalar) return [...of(left, () => !isLeftScalar), ...of(right, () => !isRightScalar)];
       if (operator === 'and') return [...of(left), ...of(right, matchedBy(matching))];
       return [...of(left, sharedWith('left', matching)), ...of(right, sharedWith('right', matching))];
@@ -74,7 +74,7 @@ function inputsIn(node: Expression, context: Omit<Input, 'selector'>): readonly 
 }
 
 /** The labels that one side of an operation has in common with the result. */
-function sharedWith(side: 'left' | 'right', matching: VectorMatching | null): Input['shares'] {
+function sharedWith(side: 'left' | 'right', matching: VectorMatching | null): ExpressionInput['shares'] {
   const matched = matchedBy(matching);
   const group = matching?.group ?? null;
   if (group === null) return matched;
@@ -83,12 +83,12 @@ function sharedWith(side: 'left' | 'right', matching: VectorMatching | null): In
   return group.many === side ? (label) => !isCopied(label) : (label) => matched(label) || isCopied(label);
 }
 
-function matchedBy(matching: VectorMatching | null): Input['shares'] {
+function matchedBy(matching: VectorMatching | null): ExpressionInput['shares'] {
   return (label) => matching === null || matching.labels.includes(label) === (matching.by === 'on');
 }
 
 /** Returns a time span in ms, or 0 if it is a duration expression. */
-export function lengthOf(span: TimeSpan): number {
+export function getSpanMs(span: TimeSpan): number {
   return typeof span === 'number' ? span : 0;
 }
 
@@ -102,20 +102,20 @@ export const DEFAULT_LOOKBACK_MS = 300_000;
  * Ranges inside a subquery are not added to the subquery's range, because only its first points would be incomplete.
  * `subqueryMs` is the longest range of the enclosing subqueries.
  */
-export function lookbackOf(expression: Expression, subqueryMs = 0): number {
+export function getLookbackMs(expression: Expression, subqueryMs = 0): number {
   switch (expression.kind) {
     case 'vectorSelector':
       // Without an offset, it usually needs only the newest sample.
-      return offsetOf(expression) + Math.max(subqueryMs, expression.offset === 0 ? 0 : DEFAULT_LOOKBACK_MS);
+      return getOffsetMs(expression) + Math.max(subqueryMs, expression.offset === 0 ? 0 : DEFAULT_LOOKBACK_MS);
     case 'matrixSelector':
-      return offsetOf(expression.selector) + Math.max(subqueryMs, lengthOf(expression.range));
+      return getOffsetMs(expression.selector) + Math.max(subqueryMs, getSpanMs(expression.range));
     case 'subquery':
-      return offsetOf(expression) + lookbackOf(expression.inner, Math.max(subqueryMs, lengthOf(expression.range)));
+      return getOffsetMs(expression) + getLookbackMs(expression.inner, Math.max(subqueryMs, getSpanMs(expression.range)));
     default:
-      return Math.max(...operandsOf(expression).map((operand) => lookbackOf(operand, subqueryMs)));
+      return Math.max(...listOperands(expression).map((operand) => getLookbackMs(operand, subqueryMs)));
   }
 }
 
-function offsetOf({ at, offset }: Pick<VectorSelector, 'at' | 'offset'>): number {
-  return typeof at === 'object' && at !== null ? -Infinity : lengthOf(offset);
+function getOffsetMs({ at, offset }: Pick<VectorSelector, 'at' | 'offset'>): number {
+  return typeof at === 'object' && at !== null ? -Infinity : getSpanMs(offset);
 }
