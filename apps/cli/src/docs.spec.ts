@@ -110,8 +110,8 @@ describe('examples/monitoring/rules.yml', () => {
   const { groups } = parse(read('examples/monitoring/rules.yml')) as { groups: { rules: AlertingRule[] }[] };
   const alerts = groups.flatMap(({ rules }) => rules);
 
-  it('has the alerts of docs/monitoring.md, in the same order', () => {
-    const [section = ''] = read('docs/monitoring.md').split('## Alerts about rules');
+  it('has the alerts of docs/reference/alerts.md, in the same order', () => {
+    const [section = ''] = read('docs/reference/alerts.md').split('## Alerts about rules');
     const documented = section.matchAll(/^\| `(Tocsin\w+)`/gm);
     expect(alerts.map(({ alert }) => alert)).toEqual(Array.from(documented, ([, name]) => name));
   });

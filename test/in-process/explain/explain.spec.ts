@@ -309,8 +309,8 @@ describe('the alert that is meant', () => {
   });
 });
 
-describe('docs/explain.md', () => {
-  const page = readFileSync('docs/explain.md', 'utf8');
+describe('docs/reference/explanations.md', () => {
+  const page = readFileSync('docs/reference/explanations.md', 'utf8');
 
   // If it fails, copy the expected table to the page.
   it('shows these answers', () => {
