@@ -21,7 +21,7 @@ const icon = encodeURIComponent(readFileSync(`${root}apps/ui/src/app/bell.svg`, 
 
 export default defineConfig({
   title: 'Tocsin',
-  description: 'Alertmanager that remembers, explains and escalates',
+  description: 'An Alertmanager that remembers, explains, and escalates',
   head: [
     ['link', { rel: 'icon', href: `data:image/svg+xml,${icon}` }],
     ['style', {}, readFileSync(`${root}docs/.vitepress/settings.css`, 'utf8')],
@@ -79,8 +79,8 @@ export default defineConfig({
 function hero() {
   const [, text, rest] = /^\*\*(.*?)\*\*(.*?)\n\n/ms.exec(readFileSync(`${root}README.md`, 'utf8'));
   const actions = [
-    { text: 'Start from nothing', link: '/docs/first-alert.html' },
-    { text: 'Replace your Alertmanager', link: '/docs/migrating.html', theme: 'alt' },
+    { text: 'Your first alert', link: '/docs/first-alert.html' },
+    { text: 'Migrate from Alertmanager', link: '/docs/migrating.html', theme: 'alt' },
     { text: 'Documentation', link: '/docs/', theme: 'alt' },
   ];
   return { name: 'Tocsin', text, tagline: rest.trim().replaceAll('`', '').replaceAll('\n', ' '), actions };

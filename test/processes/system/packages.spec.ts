@@ -53,7 +53,7 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
       ${quickStart('./tocsin')}`);
     expect(output).toContain('[FIRING]  1 firing  to console (first notification)');
     expect(output).toContain('  ./tocsin alert add HelloTocsin');
-    expect(output).toMatch(/documentation: https:\/\/\S+\w\/docs\/operations\.html#processes/);
+    expect(output).toMatch(/documentation: https:\/\/\S+\w\/docs\/running\.html/);
   });
 
   it("the archive notifies receivers whose certificate authority is among the machine's", async () => {
@@ -183,7 +183,7 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
 
   it('the commands of docs/install.md work', async () => {
     const section = (heading: string) => `cd /downloads\n${asRoot(commandsOf('docs/install.md', heading))}`;
-    const checks = commandsOf('docs/install.md', 'Check a download').filter((command) => !/gh |cosign /.test(command));
+    const checks = commandsOf('docs/install.md', 'Verify a download').filter((command) => !/gh |cosign /.test(command));
     const output = await system.boot(`
       mkdir /downloads /etc/alertmanager
       echo '{ route: { receiver: a }, receivers: [{ name: a }] }' > /etc/alertmanager/alertmanager.yml
