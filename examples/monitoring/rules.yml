@@ -10,7 +10,7 @@ groups:
         annotations:
           summary: Tocsin on {{ $labels.instance }} is down
           description: It has not answered for two minutes. Look at its log, and at that of systemd or Kubernetes.
-          documentation: docs/operations.md#processes
+          documentation: docs/running.md
 
       - alert: TocsinConfigurationInvalid
         expr: >-
@@ -21,7 +21,7 @@ groups:
         annotations:
           summary: The configuration files of {{ $labels.instance }} have errors
           description: It still uses the previous configuration. The log has all errors, as have "tocsin check config" and "tocsin check rules".
-          documentation: docs/operations.md#failures
+          documentation: docs/reference/failures.md
 
       - alert: TocsinStateUnavailable
         # Without Redis, TocsinWorksAlone fires.
@@ -31,7 +31,7 @@ groups:
         annotations:
           summary: The notifier {{ $labels.instance }} cannot store its state
           description: Its disk is full or read-only, or Redis is not ready. /-/ready names the reason.
-          documentation: docs/operations.md#failures
+          documentation: docs/reference/failures.md
 
       - alert: TocsinStateDamaged
         expr: tocsin_state_unreadable_rows{job=~".*tocsin.*"} > 0
@@ -49,7 +49,7 @@ groups:
         annotations:
           summary: The clock of {{ $labels.instance }} was ahead and has been set back
           description: Alerts may have resolved too early meanwhile. Check how the machine gets its time.
-          documentation: docs/operations.md#failures
+          documentation: docs/reference/failures.md
 
   - name: tocsin-notifier
     rules:
@@ -59,7 +59,7 @@ groups:
         annotations:
           summary: Notifications to {{ $labels.integration }} fail ({{ $labels.reason }})
           description: '"tocsin failed-notifications" lists them with their errors. Once the receiver works, "tocsin failed-notifications retry ID" retries them.'
-          documentation: docs/operations.md#failed-notifications
+          documentation: docs/receivers.md#handle-failed-notifications
 
       - alert: TocsinReceiverUnavailable
         expr: tocsin_delivery_circuit_open{job=~".*tocsin.*"} > 0
@@ -68,7 +68,7 @@ groups:
         annotations:
           summary: '{{ $value }} receivers of the kind {{ $labels.integration }} have been unavailable for ten minutes'
           description: The page Receivers shows which ones, and the last error. "tocsin receivers test NAME" sends a test notification.
-          documentation: docs/operations.md#failed-notifications
+          documentation: docs/receivers.md#handle-failed-notifications
 
       - alert: TocsinTemplateFailing
         expr: increase(tocsin_degraded_notifications_total{job=~".*tocsin.*"}[15m]) > 0
@@ -76,7 +76,7 @@ groups:
         annotations:
           summary: A template for {{ $labels.integration }} fails, and fallback messages are sent
           description: The page Receivers shows the error. "tocsin template render" tries a template.
-          documentation: docs/operations.md#test-receivers-and-templates
+          documentation: docs/receivers.md#send-a-test-notification
 
       - alert: TocsinNotificationsLate
         expr: histogram_quantile(0.99, rate(tocsin_flush_lateness_seconds_bucket{job=~".*tocsin.*"}[5m])) > 1
@@ -93,7 +93,7 @@ groups:
         annotations:
           summary: A notification or a group on {{ $labels.instance }} crashes again and again
           description: Log and timeline name it. It is retried once a minute. Please report the error.
-          documentation: docs/operations.md#failed-notifications
+          documentation: docs/receivers.md#handle-failed-notifications
 
       - alert: TocsinOnCallUnreached
         expr: max by (job) (tocsin_oncall_unreached{job=~".*tocsin.*"}) == 1
@@ -101,7 +101,7 @@ groups:
         annotations:
           summary: Nobody on call can be reached for an alert
           description: The list of failed notifications names the group. "tocsin receivers test" shows which contacts work.
-          documentation: docs/reference/oncall-yml.md#who-is-paged
+          documentation: docs/reference/oncall-yml.md#escalation-details
 
       - alert: TocsinNobodyOnCall
         expr: max by (job, schedule) (tocsin_oncall_uncovered{job=~".*tocsin.*"}) == 1
@@ -117,7 +117,7 @@ groups:
         annotations:
           summary: The timeline of {{ $labels.instance }} is incomplete
           description: Events could not be written for too long. Notifications are not affected.
-          documentation: docs/explain.md#the-timeline
+          documentation: docs/reference/explanations.md#the-timeline
 
   - name: tocsin-cluster
     rules:
@@ -147,7 +147,7 @@ groups:
         annotations:
           summary: Alerts have been waiting for a notifier for {{ $value | humanizeDuration }}
           description: No one is notified of these alerts yet. Check that a notifier is running and has the same REDIS_URL and --redis.prefix as the evaluators.
-          documentation: docs/operations.md#the-alerts-queue
+          documentation: docs/reference/failures.md#the-alerts-queue
 
       - alert: TocsinAlertsQueueFailing
         expr: max by (job) (tocsin_alerts_queue_failed_jobs{job=~".*tocsin.*"}) > 0
@@ -155,7 +155,7 @@ groups:
         annotations:
           summary: Notifiers failed to process {{ $value }} jobs with alerts in the past hour
           description: Evaluators send these alerts again, so notifications may have been late. Search the notifiers' logs for "Message failed permanently".
-          documentation: docs/operations.md#the-alerts-queue
+          documentation: docs/reference/failures.md#the-alerts-queue
 
       - alert: TocsinConfigurationsDiffer
         expr: tocsin_cluster_config_divergent_instances{job=~".*tocsin.*"} > 0
@@ -164,7 +164,7 @@ groups:
         annotations:
           summary: '{{ $value }} notifiers have another configuration than {{ $labels.instance }}'
           description: Deploy the same alertmanager.yml to all.
-          documentation: docs/operations.md#one-configuration-for-all-notifiers
+          documentation: docs/reference/failures.md#configuration-in-a-cluster
 
       - alert: TocsinClockSkewed
         expr: abs(tocsin_clock_skew_seconds{job=~".*tocsin.*"}) > 5
@@ -190,7 +190,7 @@ groups:
         annotations:
           summary: '{{ $value }} rule groups of {{ $labels.job }} are not evaluated'
           description: New problems are not noticed, and firing alerts time out. The log of the evaluators has the reason.
-          documentation: docs/operations.md#failures
+          documentation: docs/reference/failures.md
 
       - alert: TocsinAlertsNotSent
         expr: >-
@@ -210,7 +210,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot read the targets of {{ $labels.config }}'
           description: Known targets stay in use, but new ones are missing. The log has the reason. Check the file, URL or DNS name of the service discovery, and its password.
-          documentation: docs/scraping.md#finding-targets
+          documentation: docs/scraping.md#use-service-discovery
 
       - alert: TocsinSamplesNotForwarded
         expr: rate(prometheus_remote_storage_samples_retried_total{job=~".*tocsin.*"}[5m]) > 0
@@ -260,7 +260,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} refuses new series'
           description: Rules do not see them. Scrape less, or increase --metrics.max-series and --metrics.max-memory-bytes.
-          documentation: docs/metrics-storage.md#limits
+          documentation: docs/reference/metrics-store.md#storage-limits
 
       - alert: TocsinMetricsNotOnDisk
         expr: increase(tocsin_store_unwritten_samples_total{job=~".*tocsin.*"}[15m]) > 0
@@ -268,7 +268,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot write metrics to its disk'
           description: They are lost with the next restart. Free at least 128 MiB below --storage.path.
-          documentation: docs/metrics-storage.md#when-something-fails
+          documentation: docs/reference/metrics-store.md#when-something-fails
 
       - alert: TocsinMetricsDamaged
         expr: >-
@@ -278,7 +278,7 @@ groups:
         annotations:
           summary: Stored metrics of {{ $labels.instance }} were damaged
           description: Samples or pushed groups are missing. The log names the files. Check the disk. The alert resolves at the next start.
-          documentation: docs/metrics-storage.md#when-something-fails
+          documentation: docs/reference/metrics-store.md#when-something-fails
 
       - alert: TocsinMetricsThreadCrashed
         expr: increase(tocsin_metrics_thread_crashes_total{job=~".*tocsin.*"}[15m]) > 0

@@ -64,7 +64,7 @@ tests:
             exp_annotations:
               summary: Tocsin on a is down
               description: It has not answered for two minutes. Look at its log, and at that of systemd or Kubernetes.
-              documentation: docs/operations.md#processes
+              documentation: docs/running.md
 
   - name: notifications that fail
     interval: 1m
@@ -167,7 +167,7 @@ tests:
             exp_annotations:
               summary: 1 rule groups of tocsin are not evaluated
               description: New problems are not noticed, and firing alerts time out. The log of the evaluators has the reason.
-              documentation: docs/operations.md#failures
+              documentation: docs/reference/failures.md
 
   - name: service discovery that fails, and one that failed for a moment
     interval: 1m

@@ -123,7 +123,13 @@ export class Reader {
       command: 'bash',
       args: ['-eo', 'pipefail', '-c', this.adapt(script)],
       cwd: this.folder,
-      env: { HOME: this.home.path, PATH: `${ROOT}bin:${process.env['PATH']}`, REDIS_URL: '', TZ: 'Europe/Berlin', ...env },
+      env: {
+        HOME: this.home.path,
+        PATH: `${ROOT}bin:${process.env['PATH']}`,
+        REDIS_URL: '',
+        TZ: 'Europe/Berlin',
+        ...env,
+      },
     });
   }
 
