@@ -23,6 +23,16 @@ groups:
           description: It still uses the previous configuration. The log has all errors, as have "tocsin check config" and "tocsin check rules".
           documentation: docs/reference/failures.md
 
+      - alert: TocsinSettingsIgnored
+        # It matches any job, because prometheus-operator names the job after Alertmanager.
+        expr: tocsin_config_ignored_settings > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} ignores {{ $value }} settings of the on-call file or the extensions'
+          description: They refer to a receiver, route, or time interval that alertmanager.yml no longer has, so people may not be paged. Search the log for "setting-ignored".
+          documentation: docs/kubernetes.md#when-a-team-deletes-its-alertmanagerconfig
+
       - alert: TocsinStateUnavailable
         # Without Redis, TocsinWorksAlone fires.
         expr: tocsin_state_available{job=~".*tocsin.*"} == 0 unless tocsin_outage_mode == 1
@@ -238,7 +248,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has not reached the Kubernetes API for 15 minutes'
           description: It still evaluates the last rules that it read. The log has the reason, such as missing access.
-          documentation: docs/kubernetes.md#rules
+          documentation: docs/kubernetes.md#evaluate-prometheusrule-resources
 
       - alert: TocsinResourceInvalid
         expr: tocsin_kubernetes_rule_errors{job=~".*tocsin.*"} > 0
@@ -247,7 +257,7 @@ groups:
         annotations:
           summary: PrometheusRule resources have {{ $value }} errors
           description: Their last valid rules stay in use, if there are any. The log of {{ $labels.instance }} has the errors.
-          documentation: docs/kubernetes.md#rules
+          documentation: docs/kubernetes.md#evaluate-prometheusrule-resources
 
   - name: tocsin-metrics-source
     rules:

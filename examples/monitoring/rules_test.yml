@@ -7,6 +7,7 @@ tests:
     input_series:
       - { series: 'up{job="tocsin", instance="a"}', values: 1x30 }
       - { series: 'alertmanager_config_last_reload_successful{job="tocsin", instance="a"}', values: 1x30 }
+      - { series: 'tocsin_config_ignored_settings{job="tocsin", instance="a"}', values: 0x30 }
       - { series: 'prometheus_config_last_reload_successful{job="tocsin", instance="a"}', values: 1x30 }
       - { series: 'tocsin_state_available{job="tocsin", instance="a"}', values: 1x30 }
       - { series: 'tocsin_outage_mode{job="tocsin", instance="a"}', values: 0x30 }
@@ -106,6 +107,7 @@ tests:
       - { series: 'prometheus_config_last_reload_successful{job="tocsin", instance="b"}', values: 0x30 }
       - { series: 'tocsin_state_available{job="tocsin", instance="a"}', values: 0x30 }
       - { series: 'tocsin_outage_mode{job="tocsin", instance="a"}', values: 0x30 }
+      - { series: 'tocsin_config_ignored_settings{job="alertmanager-main", instance="a"}', values: 2x30 }
       - { series: 'tocsin_state_unreadable_rows{job="tocsin", instance="a"}', values: 3x30 }
       - { series: 'tocsin_due_times_corrected_total{job="tocsin", instance="a", queue="groups"}', values: 0x9 1x30 }
       - series: 'tocsin_rule_group_times_corrected_total{job="tocsin", instance="b", rule_group="rules.yml;disks"}'
@@ -115,6 +117,7 @@ tests:
         expr: count by (alertname) (ALERTS{alertstate="firing"})
         exp_samples:
           - { labels: '{alertname="TocsinConfigurationInvalid"}', value: 2 }
+          - { labels: '{alertname="TocsinSettingsIgnored"}', value: 1 }
           - { labels: '{alertname="TocsinStateUnavailable"}', value: 1 }
           - { labels: '{alertname="TocsinStateDamaged"}', value: 1 }
           - { labels: '{alertname="TocsinClockSetBack"}', value: 2 }

@@ -94,7 +94,7 @@ describe('API of the web page', () => {
     });
     await new Promise<void>((resolve) => evaluator.listen(0, '127.0.0.1', resolve));
     const url = `http://127.0.0.1:${portOf(evaluator.address())}`;
-    const client = new EvaluatorClient(() => url, {
+    const client = new EvaluatorClient(() => [url], {
       userAgent: 'test',
       clock: machineClock,
       environment: {},

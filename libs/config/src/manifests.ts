@@ -32,6 +32,8 @@ export interface ReadableText {
   readonly notes?: readonly YamlFinding[];
   /** Whether other resources add to the text, such as templates. Default false. */
   readonly isPart?: boolean;
+  /** The texts of all files in the same Secret or ConfigMap, by key. Default: none. */
+  readonly siblings?: ReadonlyMap<string, string>;
 }
 
 /**
@@ -86,8 +88,21 @@ export function formatResourceName({ namespace, name }: Manifest): string {
   return namespace === '' ? name : `${namespace}/${name}`;
 }
 
+/** Returns the texts of the files in a ConfigMap or Secret, by key. Binary files are left out. */
+export function readFilesInManifest(manifest: Manifest): Map<string, string> {
+  const textsByKey = new Map<string, string>();
+  const keyStart = `${manifest.kind} ${formatResourceName(manifest)}, `.length;
+  for (const file of extractManifestFiles(manifest, () => true)) {
+    if (file.ok) textsByKey.set(file.name.slice(keyStart), file.text);
+  }
+  return textsByKey;
+}
+
 /** Returns the wanted files in a ConfigMap or Secret, decoding base64 and gzip where needed. */
-export function extractManifestFiles(manifest: Manifest, isWanted: (key: string, text: string) => boolean): TextInFile[] {
+export function extractManifestFiles(
+  manifest: Manifest,
+  isWanted: (key: string, text: string) => boolean,
+): TextInFile[] {
   const { document, place } = manifest;
   return ['data', 'stringData', 'binaryData'].flatMap((section) => {
     const files = document.at(place, section);
@@ -101,7 +116,9 @@ export function extractManifestFiles(manifest: Manifest, isWanted: (key: string,
       if (!isWanted(key, text ?? written)) return [];
       const name = `${manifest.kind} ${formatResourceName(manifest)}, ${key}`;
       if (text === null) return { name, ok: false, findings: [document.finding(value.path, notEncoded(key, written))] };
-      const inFile = isEncoded ? mapEncodedPositions(document, value, key) : mapPlainPositions(document, value, key, text);
+      const inFile = isEncoded
+        ? mapEncodedPositions(document, value, key)
+        : mapPlainPositions(document, value, key, text);
       return { name, ok: true, text, inFile };
     });
   });
@@ -165,7 +182,8 @@ function mapEncodedPositions(document: YamlDocument, { offset }: YamlLocation, k
 function mapPlainPositions(document: YamlDocument, value: YamlLocation, key: string, text: string): InFile {
   const { node, offset } = value;
   const written = document.writtenAt(value);
-  if (isScalar(node) && node.type === 'BLOCK_LITERAL') return mapBlockPositions(document.position(offset).line, written, text);
+  if (isScalar(node) && node.type === 'BLOCK_LITERAL')
+    return mapBlockPositions(document.position(offset).line, written, text);
   const offsets = isScalar(node) && node.type === 'QUOTE_DOUBLE' ? quotedOffsets(written) : [];
   if (offsets.length !== text.length) return mapEncodedPositions(document, value, key);
   const lineStarts = [0, ...Array.from(text.matchAll(/\n/g), ({ index }) => index + 1)];

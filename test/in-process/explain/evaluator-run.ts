@@ -31,7 +31,7 @@ export class EvaluatorRun {
   ): Promise<EvaluatorRun> {
     const evaluator = (): KnownEvaluator => {
       if (run.reach === 'in this process') return { get: (path) => run.askEvaluator(path) };
-      return run.reach === 'unavailable' ? 'http://127.0.0.1:1' : null;
+      return run.reach === 'unavailable' ? ['http://127.0.0.1:1'] : null;
     };
     const notifier = await NotifierRun.start(started, typeof config === 'function' ? config : configOf(config), {
       evaluator,

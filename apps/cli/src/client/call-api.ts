@@ -86,6 +86,7 @@ export async function callApi(baseUrl: string, call: CliRequest, options: CallOp
     ...(hasBody && { body: JSON.stringify(call.body) }),
     timeoutMs: options.timeoutMs,
     maxBodyBytes: MAX_RESPONSE_BYTES,
+    baseUrl,
   });
   await client.close();
   if (response.kind === 'error') throw new UnreachableError(`cannot reach ${url.origin}: ${response.message}`);

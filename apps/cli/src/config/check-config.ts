@@ -10,8 +10,19 @@ import { checkPrometheusConfig, isPrometheusConfig } from './check-prometheus-co
 /** Output of `amtool check-config`, but with all errors; for a `prometheus.yml` that of `promtool check config`. */
 export const checkConfig: RunCommand = async (flags, files, console) => {
   const { loadConfigs } = await import('@tocsin/notifier/config/config.loader');
+  const { readChartParts } = await import('./check-chart');
   const { matcherMode } = enabledFeatures(flags);
   const options = { matcherMode, ...configOptions(flags), isForOtherMachine: true };
+  const lints = new Set(['duplicate-rules'] as const);
+  const checks = {
+    language: 'promql',
+    ignoresUnknownFields: false,
+    lints,
+    datasource: null,
+    console,
+    retentionMs: flags.durationMs('metrics.retention'),
+    lookbackMs: flags.durationMs('query.lookback-delta'),
+  } as const;
   let invalid = 0;
   for (const file of files) {
     const name = inputName(file);
@@ -19,16 +30,6 @@ export const checkConfig: RunCommand = async (flags, files, console) => {
     const reading = readInput(file);
     const text = await reading.catch(() => '');
     if (isPrometheusConfig(text)) {
-      const lints = new Set(['duplicate-rules'] as const);
-      const checks = {
-        language: 'promql',
-        ignoresUnknownFields: false,
-        lints,
-        datasource: null,
-        console,
-        retentionMs: flags.durationMs('metrics.retention'),
-        lookbackMs: flags.durationMs('query.lookback-delta'),
-      } as const;
       if ((await checkPrometheusConfig(name, text, checks)) === 'invalid') invalid++;
       continue;
     }
@@ -39,12 +40,19 @@ export const checkConfig: RunCommand = async (flags, files, console) => {
       continue;
     }
     const configs = await loadConfigs(() => reading, dirname(file), options);
-    if (configs.length === 0) {
+    const { flagErrors, prometheusConfigs } = await readChartParts(text);
+    const isEmpty = configs.length + prometheusConfigs.length === 0;
+    if (isEmpty) {
       console.out(`Checking '${name}'  FAILED\n\n`);
       console.err(`${name}: no manifest in this file contains a configuration: ${EXPECTED}\n`);
     }
     for (const config of configs) printResult(name, config.name, config.loaded, flags.isOn('lint'), console);
-    if (configs.length === 0 || configs.some(({ loaded }) => !loaded.ok)) invalid++;
+    let isValid = !isEmpty && flagErrors.length === 0 && configs.every(({ loaded }) => loaded.ok);
+    for (const error of flagErrors) console.err(`${name}: ${error}\n`);
+    for (const config of prometheusConfigs) {
+      if ((await checkPrometheusConfig('prometheus.yaml', config, checks)) === 'invalid') isValid = false;
+    }
+    if (!isValid) invalid++;
   }
   if (invalid > 0) console.err(`tocsin: error: failed to validate ${invalid} file(s)\n`);
   return invalid > 0 ? 1 : 0;

@@ -102,3 +102,45 @@ describe('tocsin check rules', () => {
     });
   });
 });
+
+describe("tocsin check config, with the manifests of Tocsin's chart", () => {
+  const metadata = { name: 'tocsin', labels: { 'app.kubernetes.io/name': 'tocsin' } };
+  const toOnCall = (person: string) => `people: { carol: { contacts: [{ ntfy: carol-7f3a }] } }
+escalation_policies: { a: { steps: [{ notify: [person: ${person}] }] } }`;
+  const VALID = {
+    'alertmanager.yml': `${CONFIG}templates: [/etc/tocsin/*.tmpl]`,
+    'oncall.yml': toOnCall('carol'),
+    'extensions.yml': '',
+    'a.tmpl': '{{ define "a" }}{{ end }}',
+    'prometheus.yaml': 'scrape_configs: [{ job_name: a }]',
+  };
+
+  function check(changed: Readonly<Record<string, string>>, flag = '--log.level=debug') {
+    const files = Object.entries({ ...VALID, ...changed });
+    const data = Object.fromEntries(files.map(([name, text]) => [name, Buffer.from(text).toString('base64')]));
+    const spec = { template: { spec: { containers: [{ args: ['notifier', flag] }] } } };
+    const items = [
+      { kind: 'Secret', metadata, data },
+      { kind: 'StatefulSet', metadata, spec },
+    ];
+    return tocsin('check', 'config', write(JSON.stringify({ apiVersion: 'v1', kind: 'List', items })));
+  }
+
+  it('reads all files of a Secret together', async () => {
+    expect(await check({})).toMatchObject({ code: 0, out: expect.stringContaining('1 escalation policies') });
+  });
+
+  it.each([
+    ['oncall.yml', toOnCall('carl'), /oncall\.yml:2:\d+: .*"carl"/],
+    ['extensions.yml', 'receivers: [{ name: b }]', /extensions\.yml:1:\d+: .*"b"/],
+    ['a.tmpl', '{{ define "a" }}', /a\.tmpl/],
+    ['prometheus.yaml', 'scrape_configs: [{ job: a }]', /prometheus\.yaml:1:\d+: /],
+  ])('finds a mistake in %s', async (name, text, error) => {
+    expect(await check({ [name]: text })).toMatchObject({ code: 1, err: expect.stringMatching(error) });
+  });
+
+  it('finds a mistake in the flags', async () => {
+    const { code, err } = await check({}, '--log.levels=debug');
+    expect([code, err]).toEqual([1, expect.stringMatching(/StatefulSet tocsin: .*log\.levels/)]);
+  });
+});

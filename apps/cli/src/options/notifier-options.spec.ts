@@ -116,7 +116,7 @@ describe('notifierOptions', () => {
     notifier('--cluster.peer=a:9094', '--cluster.allow-independent');
     expect(warnings).toBe('');
     notifier('--cluster.peer=a:9094', '--redis.url=redis://r');
-    expect(warnings).toContain('--cluster.peer has no effect');
+    expect(warnings).toContain('--cluster.peer is only used to import silences');
   });
 
   it.each([

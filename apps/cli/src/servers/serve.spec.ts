@@ -16,7 +16,10 @@ function serving(servers: Stops, { startRest = atOnce as Start, stopLimitMs = 5_
           return stop();
         },
         onStopSignal: (signal) => void log.push(`${name} ${signal}`),
-        reload: async () => void log.push(`reload ${name}`),
+        reload: async () => {
+          log.push(`reload ${name}`);
+          return { ok: true };
+        },
       });
     }
     await startRest(onStarted, stopping);
@@ -56,7 +59,11 @@ describe('serve', () => {
     let completeStart = () => {};
     const startRest: Start = async (onStarted) => {
       await new Promise<void>((resolve) => (completeStart = resolve));
-      onStarted({ stop: atOnce, reload: async () => void log.push('reload late') });
+      const reload = async () => {
+        log.push('reload late');
+        return { ok: true };
+      };
+      onStarted({ stop: atOnce, reload });
     };
     const { signals, log, exitCode } = serving({ one: atOnce }, { startRest });
     signals.emit('SIGHUP');

@@ -7,7 +7,7 @@ export interface RunningServer {
   /** Called before any server is stopped. */
   onStopSignal?(signal: string): void;
   /** Reloads files, and logs errors in them. */
-  reload?(): Promise<unknown>;
+  reload?(): Promise<{ readonly ok: boolean }>;
 }
 
 /**

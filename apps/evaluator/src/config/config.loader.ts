@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { Log } from '@tocsin/common/log/log';
 import { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import type { HttpConfig } from '@tocsin/http/client/http-config';
 import { createAlertmanagerConfig } from '@tocsin/prometheus-config/discovery/discovered-endpoints';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 import { withRemoteWriteUrls } from '@tocsin/prometheus-config/remote-write.schema';
@@ -22,6 +23,8 @@ import {
 export abstract class ConfigOptions extends RuleSources {
   /** Base URLs of Alertmanagers, in addition to those of the configuration. */
   abstract readonly notifierUrls: readonly string[];
+  /** Credentials and TLS settings for `notifierUrls`. Default: none. Source: `--notifier.http-config-file`. */
+  abstract readonly notifierHttp?: HttpConfig;
   /** URLs of remote write targets, in addition to those of the configuration. */
   abstract readonly remoteWriteUrls: readonly string[];
 }
@@ -69,7 +72,7 @@ export class ConfigLoader {
       ...this.options,
       http: this.http,
       files: this.ruleFiles,
-      alertmanagers: this.options.notifierUrls.map((url) => createAlertmanagerConfig(url)),
+      alertmanagers: this.options.notifierUrls.map((url) => createAlertmanagerConfig(url, this.options.notifierHttp)),
       scraping: metricsSource ? 'scrapes' : 'does not scrape',
       lookbackMs: metricsSource?.lookbackMs ?? Infinity,
       lateMs: metricsSource?.lateMs ?? Infinity,

@@ -2,6 +2,10 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net';
 import type { Resource } from './resource-event';
 
+/** The message of a real API server. It repeats the words of the request's path. */
+export const FORBIDDEN =
+  'prometheusrules.monitoring.coreos.com is forbidden: User "a" cannot list resource "prometheusrules" in API group "monitoring.coreos.com"';
+
 interface Change {
   readonly type: 'ADDED' | 'MODIFIED' | 'DELETED';
   readonly version: number;
@@ -79,6 +83,12 @@ export class FakeKubernetesApi {
     this.forgotten = this.version;
   }
 
+  /** Loses all resources without an event, as when etcd is restored from an empty snapshot. */
+  restoreEmptySnapshot(): void {
+    this.objects.clear();
+    this.changes.length = 0;
+  }
+
   sendBookmarks(): void {
     this.version++;
     for (const { response } of this.watchers) {
@@ -121,6 +131,7 @@ export class FakeKubernetesApi {
   private answer({ url = '' }: IncomingMessage, response: ServerResponse): void {
     this.requests.push(url);
     const { pathname: path, searchParams: parameters } = new URL(url, 'http://api');
+    if (this.failure === 403) return sendStatus(response, 403, FORBIDDEN);
     if (this.failure !== null) return sendStatus(response, this.failure, 'the server is unavailable');
     const selector = parameters.get('labelSelector') ?? '';
     if (parameters.get('watch') === null) return this.list(path, selector, parameters.get('continue'), response);

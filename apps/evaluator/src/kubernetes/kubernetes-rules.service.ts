@@ -116,7 +116,8 @@ export class KubernetesRulesService {
     return new ResourceWatch({
       http: this.client,
       clock,
-      url: this.options.url + path,
+      baseUrl: this.options.url,
+      path,
       labelSelector,
       onChange: () => {
         this.hasChanged = true;

@@ -2,7 +2,7 @@ import { type Log, nullLog } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
 import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { FakeKubernetesApi } from './fake-kubernetes-api';
+import { FakeKubernetesApi, FORBIDDEN } from './fake-kubernetes-api';
 import type { KubernetesOptions } from './kubernetes-options';
 import { KubernetesRulesService } from './kubernetes-rules.service';
 
@@ -106,12 +106,9 @@ describe('KubernetesRulesService', () => {
     api.apply('n', 'b', 1);
     await start();
     await untilWatching();
-    api.failure = 503;
     api.endWatches(true);
-    await vi.waitFor(() => expect(service.isCurrent).toBe(false));
     api.delete('n', 'a');
     api.forget();
-    api.failure = null;
     await untilRules(['n/b: 1']);
     expect(lists()).toBe(2);
   });
@@ -153,8 +150,20 @@ describe('KubernetesRulesService', () => {
     await vi.waitFor(() => expect(service.isCurrent).toBe(true));
   });
 
+  it('lists again after a downtime, because etcd may have been restored', async () => {
+    api.apply('n', 'a', 1);
+    await start();
+    await untilWatching();
+    api.failure = 503;
+    api.endWatches(false);
+    await vi.waitFor(() => expect(errors).toContain('status 503: the server is unavailable'));
+    api.restoreEmptySnapshot();
+    api.failure = null;
+    await untilRules([]);
+  });
+
   it.each([
-    [403, 'status 403: the server is unavailable'],
+    [403, `status 403: ${FORBIDDEN}`],
     [404, 'the cluster has no such resources: install their definition, or prometheus-operator'],
   ])('says why there is no list in time: %i', async (status, reason) => {
     api.failure = status;

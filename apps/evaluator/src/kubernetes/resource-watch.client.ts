@@ -24,8 +24,10 @@ const MAX_PAUSE_MS = 30_000;
 export interface WatchOptions {
   readonly http: Pick<HttpClient, 'request' | 'stream'>;
   readonly clock: Clock;
-  /** URL of the collection, such as `…/apis/monitoring.coreos.com/v1/prometheusrules`. */
-  readonly url: string;
+  /** The URL of the API, without a trailing slash. */
+  readonly baseUrl: string;
+  /** The path of the collection, such as `/apis/monitoring.coreos.com/v1/prometheusrules`. */
+  readonly path: string;
   /** Empty: all resources. */
   readonly labelSelector: string;
   /** Called after each list and each change. */
@@ -79,9 +81,9 @@ export class ResourceWatch {
     let next = '';
     for (;;) {
       const parameters = { limit: String(PAGE_SIZE), ...(next !== '' && { continue: next }) };
-      const { http } = this.options;
+      const { http, baseUrl } = this.options;
       const limits = { timeoutMs: LIST_TIMEOUT_MS, maxBodyBytes: MAX_PAGE_BYTES, signal: this.stopping.signal };
-      const response = await http.request('GET', this.urlWith(parameters), limits);
+      const response = await http.request('GET', this.urlWith(parameters), { ...limits, baseUrl });
       if (response.kind === 'error') return this.failed(response.message);
       // The next part has expired: the whole list is needed again.
       if (response.status === 410 && next !== '') return null;
@@ -99,15 +101,16 @@ export class ResourceWatch {
 
   /** Follows changes until the watch ends. Returns the version to continue with; null if a list is needed. */
   private async watch(since: string): Promise<string | null> {
-    const { http, clock } = this.options;
+    const { http, clock, baseUrl } = this.options;
     const { signal } = this.stopping;
     const parameters = { watch: '1', allowWatchBookmarks: 'true', resourceVersion: since };
     const url = this.urlWith({ ...parameters, timeoutSeconds: String(WATCH_SECONDS) });
-    const response = await http.stream('GET', url, { timeoutMs: LIST_TIMEOUT_MS, signal });
-    if (response.kind === 'error') return (await this.failed(response.message)) ?? since;
+    const response = await http.stream('GET', url, { timeoutMs: LIST_TIMEOUT_MS, signal, baseUrl });
+    // After a downtime, etcd may have been restored from a snapshot. A watch would not report what that undid.
+    if (response.kind === 'error') return this.failed(response.message);
     if (response.kind === 'response') {
       if (response.status === 410) return null;
-      return (await this.failed(statusReason(response.status, response.body))) ?? since;
+      return this.failed(statusReason(response.status, response.body));
     }
     this.succeeded();
     const { body } = response;
@@ -166,9 +169,9 @@ export class ResourceWatch {
   }
 
   private urlWith(parameters: Readonly<Record<string, string>>): string {
-    const { url, labelSelector } = this.options;
+    const { baseUrl, path, labelSelector } = this.options;
     const all = { ...parameters, ...(labelSelector !== '' && { labelSelector }) };
-    return `${url}?${new URLSearchParams(all).toString()}`;
+    return `${baseUrl}${path}?${new URLSearchParams(all).toString()}`;
   }
 }
 

@@ -16,6 +16,7 @@ import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { addOnCall, explainContact, peopleIn, withResolvedForSteps } from './add-on-call';
 import { checkSections } from './check-sections';
 import { addExtensions } from './extensions';
+import { type ConfigError, dropMissingReferences } from './ignored-settings';
 import { lintConfig } from './lint-config';
 import type { LintFinding } from './notifier-config';
 import { configDecoder, type ConfigFile } from './notifier-config.schema';
@@ -26,6 +27,8 @@ interface ValidConfig {
   readonly document: YamlDocument;
   /** For example matchers that the older syntax reads differently. */
   readonly warnings: readonly YamlFinding[];
+  /** The errors that `ignoresConflicts` let pass. `file` does not contain their settings. */
+  readonly ignored: readonly LintFinding[];
 }
 
 interface InvalidConfig {
@@ -44,6 +47,7 @@ export function* checkConfig(text: string, matcherMode: MatcherMode, form: Confi
   const decoder = configDecoder({ matcherMode, onWarning: () => undefined });
   const placeholders = yield* findPlaceholders(decoder, document, form.variables ? 'nowhere' : 'everywhere');
   const lint = [
+    ...read.ignored,
     ...(yield* lintConfig(file, document)),
     ...placeholders.map((finding) => ({
       ...explained(finding, Boolean(form.variables)),
@@ -60,6 +64,8 @@ export interface ConfigForm {
   readonly onCallFile?: string | null;
   /** Values for references such as `${NAME}`. Null: they are ordinary text. */
   readonly variables?: Variables | null;
+  /** Whether to leave out the settings that are ignorable (see `ConfigError`) instead of failing. Default false. */
+  readonly ignoresConflicts?: boolean;
   /** See `ParseOptions`. */
   readonly inFile?: ParseOptions['inFile'];
 }
@@ -68,7 +74,7 @@ export interface ConfigForm {
 export function* decodeConfig(
   text: string,
   matcherMode: MatcherMode,
-  { extensionsFile = null, onCallFile = null, variables = null, inFile }: ConfigForm = {},
+  { extensionsFile = null, onCallFile = null, variables = null, ignoresConflicts = false, inFile }: ConfigForm = {},
 ): Sliced<ValidConfig | InvalidConfig> {
   const masked = variables === null ? text : maskReferences(text);
   const [main, ...others] = yield* parseYamlDocuments(masked, { ...(inFile && { inFile }) });
@@ -78,7 +84,11 @@ export function* decodeConfig(
   const read =
     !main.ok || invalid.length > 0
       ? { ok: false as const, findings: invalid }
-      : yield* readDocuments(main.document, extensions.document, onCall.document, matcherMode, variables);
+      : yield* readDocuments(main.document, extensions.document, onCall.document, {
+          matcherMode,
+          variables,
+          ignoresConflicts,
+        });
   if (read.ok) return read;
   const errors = blameVariables(read.findings, masked, inFile);
   return { ok: false, findings: errors.map((error) => explained(error, variables !== null)) };
@@ -114,12 +124,15 @@ function explained(finding: YamlFinding, isReplacing: boolean): YamlFinding {
   return { ...finding, message: `${message}${reason} without --config.expand-env` };
 }
 
+interface ReadOptions extends Required<Pick<ConfigForm, 'variables' | 'ignoresConflicts'>> {
+  readonly matcherMode: MatcherMode;
+}
+
 function* readDocuments(
   document: YamlDocument,
   extensions: YamlDocument | null,
   onCall: YamlDocument | null,
-  matcherMode: MatcherMode,
-  variables: Variables | null,
+  { matcherMode, variables, ignoresConflicts }: ReadOptions,
 ): Sliced<ValidConfig | InvalidConfig> {
   const documents = [document, extensions, onCall].filter((one) => one !== null);
   const ofVariables = variables === null ? [] : documents.flatMap((one) => replaceVariables(one, variables));
@@ -133,13 +146,24 @@ function* readDocuments(
   const decoding = new DecodeContext(document);
   const people = onCall === null ? null : peopleIn(onCall);
   const file = yield* decodeInSlices(configDecoder({ matcherMode, onWarning }), decoding);
-  const invalid = [...misplaced, ...decoding.findings(), ...checkSections(decoding, people)];
+  const errors: ConfigError[] = [...misplaced, ...decoding.findings(), ...checkSections(decoding, people)];
+  const isIgnored = ({ isIgnorable = false }: ConfigError): boolean => ignoresConflicts && isIgnorable;
+  const invalid = errors.filter((error) => !isIgnored(error));
   // A value without its variable, or with its quotes, is often invalid, too.
-  const others = invalid.filter((finding) => !ofVariables.some((one) => one.isCause && comparePositions(one, finding) === 0));
+  const others = invalid.filter(
+    (finding) => !ofVariables.some((one) => one.isCause && comparePositions(one, finding) === 0),
+  );
   const explain = (finding: YamlFinding) => (onCall === null ? finding : explainContact(finding, onCall));
   if (invalid.length > 0 || ofVariables.some(({ isMissing }) => isMissing) || file === undefined) {
     return { ok: false, findings: [...ofVariables, ...others.map(explain)].sort(comparePositions) };
   }
   warnings.push(...ofVariables);
-  return { ok: true, file: withResolvedForSteps({ ...file, people: people ?? [] }, document), document, warnings };
+  const ignored = errors.filter(isIgnored).map(toIgnoredSetting);
+  const written = { ...file, people: people ?? [] };
+  const usable = ignored.length === 0 ? written : dropMissingReferences(written);
+  return { ok: true, file: withResolvedForSteps(usable, document), document, warnings, ignored };
+}
+
+function toIgnoredSetting({ isIgnorable: _, ...error }: ConfigError): LintFinding {
+  return { ...error, code: 'setting-ignored', message: `this setting is ignored: ${error.message}` };
 }

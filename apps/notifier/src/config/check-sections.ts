@@ -8,6 +8,7 @@ import { type Kind, settings, type Written } from '../receivers/integration-kind
 import { globalFor, receiver, type ReceiverFields, sectionOf, usedKinds } from '../receivers/receiver.schema';
 import { globalConfig, type GlobalConfig, NEWER_DEFAULTS } from '../receivers/settings/global.schema';
 import { isIncomingWebhook } from '../receivers/slack/slack.schema';
+import type { ConfigError } from './ignored-settings';
 
 /** Checks that concern several sections. They use the document instead of decoded values, so an invalid field does not hide
  *  other errors. */
@@ -15,7 +16,7 @@ export function checkSections(
   decoding: DecodeContext,
   /** The receivers that are people. Null: unknown, because the file was written by `printConfig`. */
   people: readonly string[] | null = null,
-): YamlFinding[] {
+): ConfigError[] {
   const { document } = decoding;
   if (document.root.node === null) return [document.finding([], 'no route provided in config')];
   const checks = new SectionChecks(document);
@@ -37,7 +38,9 @@ export function checkSections(
 }
 
 /** `KEY` and `KEY_file` cannot be set together. */
-const exclusive = Object.keys(getFieldDecoders(globalConfig)).filter((key) => `${key}_file` in getFieldDecoders(globalConfig));
+const exclusive = Object.keys(getFieldDecoders(globalConfig)).filter(
+  (key) => `${key}_file` in getFieldDecoders(globalConfig),
+);
 
 /** `slack_api_url` may repeat the URL of the app. A redacted URL could be the same. */
 function isSlackAppUrl(url: string, appUrl: string): boolean {
@@ -46,7 +49,7 @@ function isSlackAppUrl(url: string, appUrl: string): boolean {
 
 /** Ignores values of a wrong type, which are reported elsewhere. */
 class SectionChecks {
-  readonly findings: YamlFinding[] = [];
+  readonly findings: ConfigError[] = [];
   private readonly intervalNames = new Set<string>();
   private readonly receiverNames: readonly { name: string; place: YamlLocation }[];
 
@@ -57,8 +60,9 @@ class SectionChecks {
     });
   }
 
-  report(place: YamlLocation, message: string): void {
-    this.findings.push({ ...this.document.position(place.offset), path: place.path, message });
+  report(place: YamlLocation, message: string, { isIgnorable = false } = {}): void {
+    const finding = { ...this.document.position(place.offset), path: place.path, message };
+    this.findings.push(isIgnorable ? { ...finding, isIgnorable } : finding);
   }
 
   isTrue(place: YamlLocation, key: string): boolean {
@@ -109,7 +113,8 @@ class SectionChecks {
     ): void => {
       if (place === undefined) return;
       if (!known[kind].includes(name)) {
-        return this.report(place, `no ${kind} is called ${quote(name)}${didYouMean(name, known[kind])}`);
+        const message = `no ${kind} is called ${quote(name)}${didYouMean(name, known[kind])}`;
+        return this.report(place, message, { isIgnorable: kind === 'receiver' });
       }
       const actual = people?.includes(name) ? 'person' : 'receiver';
       if (people === null || kind === 'schedule' || actual === kind) return;
@@ -196,7 +201,8 @@ class SectionChecks {
     for (const place of this.document.itemsAt(user, key)) {
       const name = this.document.textAt(place);
       if (this.intervalNames.has(name) || (place.node !== null && !isScalar(place.node))) continue;
-      this.report(place, `undefined time interval ${quote(name)} used in ${kind}`);
+      const isInAddedFile = this.document.position(place.offset).file !== undefined;
+      this.report(place, `undefined time interval ${quote(name)} used in ${kind}`, { isIgnorable: isInAddedFile });
     }
   }
 }

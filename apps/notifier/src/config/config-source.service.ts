@@ -23,7 +23,7 @@ export function configFileSource(
 ): ConfigSource {
   return {
     load: async () => {
-      const loaded = await loadConfig(file, options);
+      const loaded = await loadConfig(file, { ...options, ignoresConflicts: true });
       if (!loaded.ok) return { ok: false, error: formatFindings(file, loaded.findings) };
       for (const { file: own = file, line, column, message } of loaded.warnings) {
         log.warn('Configuration has warnings', { file: own, line, column, finding: message });

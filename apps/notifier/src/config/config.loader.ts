@@ -33,6 +33,11 @@ export interface ConfigOptions extends ConfigForm {
   readonly isForOtherMachine?: boolean;
   /** See `ReadableText`: then receivers may use templates that are defined elsewhere. Default false. */
   readonly isPart?: boolean;
+  /**
+   * The files that are deployed together with the configuration, by name. They provide its templates, and its on-call
+   * file and extensions unless the options name those. Default: none.
+   */
+  readonly siblings?: ReadonlyMap<string, string>;
 }
 
 /** Reads and checks an `alertmanager.yml`. */
@@ -54,18 +59,23 @@ function unreadable(error: unknown, file?: string): LoadedConfig {
 
 /** Checks the text of an `alertmanager.yml` and its template files. `folder`: see `resolvePaths`. */
 export async function readConfig(text: string, folder: string, options: ConfigOptions): Promise<LoadedConfig> {
+  const siblings = options.siblings ?? new Map<string, string>();
+  const findSibling = (pattern: RegExp) => [...siblings.keys()].find((name) => pattern.test(name)) ?? null;
+  const extensionsFile = options.extensionsFile ?? findSibling(/^extensions\.ya?ml$/);
+  const onCallFile = options.onCallFile ?? findSibling(/^oncall\.ya?ml$/);
   const added: AddedFile[] = [];
-  for (const file of [options.extensionsFile, options.onCallFile]) {
+  for (const file of [extensionsFile, onCallFile]) {
     if (!file) continue;
+    const isNamedByFlag = file === options.extensionsFile || file === options.onCallFile;
     try {
-      added.push({ file, text: await readTextFile(file) });
+      added.push({ file, text: isNamedByFlag ? await readTextFile(file) : (siblings.get(file) ?? '') });
     } catch (error) {
       return unreadable(error, file);
     }
   }
   const inFile = positionInFile(text, added, options.inFile);
   const { editConfig = (all: string) => all } = options;
-  return readTexts(editConfig(withFiles(text, added)), folder, { ...options, inFile });
+  return readTexts(editConfig(withFiles(text, added)), folder, { ...options, extensionsFile, onCallFile, inFile });
 }
 
 /** A configuration in a file. */
@@ -94,8 +104,8 @@ export async function loadConfigs(
       configs.push({ name, loaded: found });
       continue;
     }
-    const { inFile, notes = [], isPart = false } = found;
-    const loaded = await readConfig(found.text, folder, { ...options, isPart, ...(inFile && { inFile }) });
+    const { inFile, notes = [], isPart = false, siblings = new Map() } = found;
+    const loaded = await readConfig(found.text, folder, { ...options, isPart, siblings, ...(inFile && { inFile }) });
     configs.push({ name, loaded: loaded.ok ? { ...loaded, warnings: [...notes, ...loaded.warnings] } : loaded });
   }
   return configs;
@@ -108,7 +118,7 @@ async function readTexts(text: string, folder: string, options: ConfigOptions): 
   if (!checked.ok) return checked;
   const { document, warnings } = checked;
   const file = resolvePaths(checked.file, folder);
-  const opened = await openTemplates(file.templates, usesHandlebars(file));
+  const opened = await openTemplates(file.templates, usesHandlebars(file), options.siblings);
   if (!opened.ok) {
     return {
       ok: false,
@@ -123,7 +133,10 @@ async function readTexts(text: string, folder: string, options: ConfigOptions): 
     shiftAt(schedule, nowMs);
     await pause();
   }
-  const missing = await lintTemplateFiles(file.templates, opened.files, document, { directory: folder, isForOtherMachine });
+  const missing = await lintTemplateFiles(file.templates, opened.files, document, {
+    directory: folder,
+    isForOtherMachine,
+  });
   const lint = [
     ...config.lint,
     ...missing.findings,

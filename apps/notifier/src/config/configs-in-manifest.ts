@@ -1,5 +1,11 @@
 import type { Decoder, Shape } from '@tocsin/config/decode';
-import { extractManifestFiles, type Manifest, formatResourceName, type TextInFile } from '@tocsin/config/manifests';
+import {
+  extractManifestFiles,
+  type Manifest,
+  readFilesInManifest,
+  formatResourceName,
+  type TextInFile,
+} from '@tocsin/config/manifests';
 import {
   getPlacedEntries,
   getPlacedItems,
@@ -26,7 +32,8 @@ import { configDecoder } from './notifier-config.schema';
 export function configsInManifest(manifest: Manifest): TextInFile[] {
   if (manifest.kind === 'AlertmanagerConfig') return [configOfResource(manifest)];
   const isHolder = manifest.kind === 'Secret' || manifest.kind === 'ConfigMap';
-  return isHolder ? extractManifestFiles(manifest, isConfig) : [];
+  const configs = isHolder ? extractManifestFiles(manifest, isConfig) : [];
+  return configs.map((config) => (config.ok ? { ...config, siblings: readFilesInManifest(manifest) } : config));
 }
 
 function isConfig(key: string, text: string): boolean {
@@ -63,7 +70,8 @@ function configOfResource(manifest: Manifest): TextInFile {
   const { offset } = spec;
   const conversion = new Conversion(document, `${namespace}/${name}/`);
   const converted = conversion.convert(spec, configDecoder({ matcherMode: 'fallback', onWarning: () => undefined }));
-  const section = (key: string): PlacedValue | undefined => getPlacedEntries(converted).find((one) => one.key === key)?.value;
+  const section = (key: string): PlacedValue | undefined =>
+    getPlacedEntries(converted).find((one) => one.key === key)?.value;
   const constant = (value: unknown): PlacedValue => toPlacedValue(value, offset);
   const matchNamespace = (value: PlacedValue, key: string): PlacedValue => {
     const matchers = getPlacedItems(getPlacedEntries(value).find((entry) => entry.key === key)?.value);
@@ -83,7 +91,10 @@ function configOfResource(manifest: Manifest): TextInFile {
   });
   const resource = `${manifest.kind} ${formatResourceName(manifest)}`;
   const { findings } = conversion;
-  if (route && !getPlacedEntries(route).some(({ key, value }) => key === 'receiver' && 'scalar' in value && value.scalar)) {
+  if (
+    route &&
+    !getPlacedEntries(route).some(({ key, value }) => key === 'receiver' && 'scalar' in value && value.scalar)
+  ) {
     findings.push({ ...document.position(route.offset), path: [], message: 'the first route must have a receiver' });
   }
   if (findings.length > 0) return { name: resource, ok: false, findings };

@@ -1,17 +1,18 @@
 import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { type Decoder, getFieldDecoders, list, object, string, withDefault } from '@tocsin/config/decode';
-import { getSourceText, getStartOffset, type YamlDocument, type YamlFinding, type YamlLocation } from '@tocsin/config/yaml-document';
+import { getSourceText, getStartOffset, type YamlDocument, type YamlLocation } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { compareMatchers, type Matcher, formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { type MatcherMode, parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { isMap, isScalar, isSeq, type Pair } from 'yaml';
 import { receiver as receiverDecoder } from '../receivers/receiver.schema';
 import { allMatchers, type MatcherOptions } from '../routing/matchers.schema';
+import type { ConfigError } from './ignored-settings';
 import { configDecoder } from './notifier-config.schema';
 
 /** Adds the settings of the file with extensions to `alertmanager.yml`, as if they were written there. So they are decoded,
  *  checked and shown like all others. */
-export function addExtensions(main: YamlDocument, extensions: YamlDocument, matcherMode: MatcherMode): YamlFinding[] {
+export function addExtensions(main: YamlDocument, extensions: YamlDocument, matcherMode: MatcherMode): ConfigError[] {
   const { node } = extensions.root;
   if (node === null || !isMap(main.root.node)) return [];
   if (!isMap(node)) return [extensions.finding([], 'expected global, receivers or routes')];
@@ -36,7 +37,7 @@ interface WrittenRoute {
 }
 
 class Merge {
-  readonly findings: YamlFinding[] = [];
+  readonly findings: ConfigError[] = [];
 
   constructor(
     private readonly main: YamlDocument,
@@ -50,7 +51,7 @@ class Merge {
       const name = this.main.textAt(entry, 'name');
       const receiver = receivers.get(name);
       if (receiver === undefined) {
-        this.report(entry, `no receiver is called ${quote(name)}${didYouMean(name, receivers.keys())}`);
+        this.reportIgnorable(entry, `no receiver is called ${quote(name)}${didYouMean(name, receivers.keys())}`);
         continue;
       }
       for (const setting of settingsOf(entry, ['name'])) {
@@ -68,7 +69,7 @@ class Merge {
     if (settings === undefined) return;
     if (integrations.length === 0 && getFieldDecoders(receiverDecoder)[key]?.isTocsinOnly && isSeq(settings.node))
       this.addSettings([receiver], [setting]);
-    else if (integrations.length === 0) this.report(settings, `the receiver has no ${key}`);
+    else if (integrations.length === 0) this.reportIgnorable(settings, `the receiver has no ${key}`);
     else if (isMap(settings.node)) this.addSettings(integrations, settingsOf(settings));
     else this.report(settings, `expected a map: its settings apply to all ${key} of the receiver`);
   }
@@ -81,7 +82,7 @@ class Merge {
       const found = (routes.get(receiver) ?? []).filter((route) => !hasMatchers || isSame(route.matchers, matchers));
       if (found.length === 0) {
         const suffix = hasMatchers ? ` and the matchers ${matchers.map(formatMatcher).join(', ')}` : '';
-        this.report(entry, `no route has receiver ${quote(receiver)}${suffix}`);
+        this.reportIgnorable(entry, `no route has receiver ${quote(receiver)}${suffix}`);
       }
       const places = found.map(({ place }) => place);
       this.addSettings(places, settingsOf(entry, ['receiver', 'matchers']));
@@ -99,7 +100,7 @@ class Merge {
         else {
           const { line } = this.main.position(other);
           const message = `${quote(nameOf(setting))} is already set in line ${line} of the main file`;
-          this.findings.push({ ...this.main.position(getStartOffset(setting.key)), path: target.path, message });
+          this.reportIgnorable({ ...target, offset: getStartOffset(setting.key) }, message);
         }
       }
     }
@@ -131,6 +132,11 @@ class Merge {
     }
   }
 
+  /** Reports a setting that does not fit the main file, and that was therefore not added. */
+  private reportIgnorable(place: YamlLocation, message: string): void {
+    this.findings.push({ ...this.main.position(place.offset), path: place.path, message, isIgnorable: true });
+  }
+
   private report(place: YamlLocation, message: string): void {
     this.findings.push({ ...this.main.position(place.offset), path: place.path, message });
   }
@@ -158,7 +164,9 @@ export function extensionsForm(options: MatcherOptions): Decoder<unknown> {
     const orNew = withDefault({ ...settings, shape: { kind: 'one of', of: [settings, field] } }, null);
     return [key, field.isTocsinOnly ? orNew : settings];
   });
-  const ofRoute = Object.entries(getFieldDecoders(route)).filter(([key]) => !['match', 'match_re', 'routes'].includes(key));
+  const ofRoute = Object.entries(getFieldDecoders(route)).filter(
+    ([key]) => !['match', 'match_re', 'routes'].includes(key),
+  );
   return withoutRequired({
     ...others,
     receivers: list(object({ ...Object.fromEntries(ofReceiver), name: string })),

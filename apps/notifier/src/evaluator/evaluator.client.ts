@@ -1,10 +1,13 @@
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
-import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
+import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
 import type { EvaluatorResponse } from './rule-lookup';
 
-/** The base URL of an evaluator, or the evaluator of this process, which is called directly. Null: none is configured. With
- *  several evaluators any of them will do: each knows the state of all rules. */
-export type KnownEvaluator = string | { get(path: string): Promise<{ status: number; body: string }> } | null;
+/**
+ * The base URLs of one or more evaluators, or the evaluator of this process, which is called directly. Null if none is
+ * configured. Any evaluator of a cluster will do, because each knows the state of all rules.
+ */
+export type KnownEvaluator =
+  readonly string[] | { get(path: string): Promise<{ status: number; body: string }> } | null;
 
 /** Enough for slow queries. */
 const TIMEOUT_MS = 60_000;
@@ -13,29 +16,49 @@ const MAX_BYTES = 64 * 1024 * 1024;
 /** Requests rules and metrics from an evaluator for the web page. */
 export class EvaluatorClient {
   private readonly http: HttpClient;
+  /** The base URL that responded last. It is tried first, so that a stopped evaluator delays only one request. */
+  private preferredUrl: string | null = null;
 
   constructor(
     private readonly evaluator: () => KnownEvaluator,
     options: HttpClientOptions,
+    config: HttpConfig = DEFAULT_HTTP_CONFIG,
   ) {
-    this.http = new HttpClient(DEFAULT_HTTP_CONFIG, options);
+    this.http = new HttpClient(config, options);
   }
 
   /** `path` is relative to the evaluator's URL, such as `api/v1/rules?type=alert`. */
   async get(path: string, timeoutMs = TIMEOUT_MS): Promise<EvaluatorResponse> {
     const evaluator = this.evaluator();
     if (evaluator === null) return { kind: 'no evaluator' };
-    return typeof evaluator === 'string'
-      ? this.request(`${evaluator.replace(/(?<!\/)\/+$/, '')}/${path}`, timeoutMs)
-      : { kind: 'response', ...(await evaluator.get(`/${path}`)) };
+    if ('get' in evaluator) return { kind: 'response', ...(await evaluator.get(`/${path}`)) };
+    return this.requestWithFailover(evaluator, path, timeoutMs);
   }
 
   close(): Promise<void> {
     return this.http.close();
   }
 
-  private async request(url: string, timeoutMs: number): Promise<EvaluatorResponse> {
-    const request = { headers: { accept: 'application/json' }, timeoutMs, maxBodyBytes: MAX_BYTES };
+  /** Returns the first response other than 503, or else the last failure. */
+  private async requestWithFailover(
+    urls: readonly string[],
+    path: string,
+    timeoutMs: number,
+  ): Promise<EvaluatorResponse> {
+    const preferred = urls.filter((url) => url === this.preferredUrl);
+    let response: EvaluatorResponse = { kind: 'no evaluator' };
+    for (const baseUrl of new Set([...preferred, ...urls])) {
+      response = await this.request(baseUrl, path, timeoutMs);
+      if (response.kind !== 'response' || response.status === 503) continue;
+      this.preferredUrl = baseUrl;
+      break;
+    }
+    return response;
+  }
+
+  private async request(baseUrl: string, path: string, timeoutMs: number): Promise<EvaluatorResponse> {
+    const url = `${baseUrl.replace(/(?<!\/)\/+$/, '')}/${path}`;
+    const request = { headers: { accept: 'application/json' }, timeoutMs, maxBodyBytes: MAX_BYTES, baseUrl };
     const result = await this.http.request('GET', url, request);
     if (result.kind === 'error') return { kind: 'failed', reason: `evaluator unavailable: ${result.message}` };
     if (result.truncated) return { kind: 'failed', reason: `response of the evaluator exceeds ${MAX_BYTES} bytes` };

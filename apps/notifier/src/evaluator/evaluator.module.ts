@@ -3,6 +3,7 @@ import { factory } from '@tocsin/common/lifecycle/factory.provider';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Clock } from '@tocsin/common/time/clock';
 import { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import type { HttpConfig } from '@tocsin/http/client/http-config';
 import { DatasourceClient } from './datasource.client';
 import { EvaluatorClient, type KnownEvaluator } from './evaluator.client';
 import { EvaluatorController } from './evaluator.controller';
@@ -10,6 +11,8 @@ import { EvaluatorController } from './evaluator.controller';
 export abstract class EvaluatorOptions {
   /** Returns the evaluator whose rules the web UI shows: the one in this process, or that of `--evaluator.url`. */
   abstract readonly evaluator: () => KnownEvaluator;
+  /** Credentials and TLS settings for the evaluators. Default: none. Source: `--evaluator.http-config-file`. */
+  abstract readonly evaluatorHttp?: HttpConfig;
 }
 
 /** Requests rules and metrics from an evaluator. */
@@ -20,7 +23,7 @@ export abstract class EvaluatorOptions {
     factory({
       provide: EvaluatorClient,
       inject: [EvaluatorOptions, HttpClientOptions],
-      useFactory: ({ evaluator }, client) => new EvaluatorClient(evaluator, client),
+      useFactory: ({ evaluator, evaluatorHttp }, client) => new EvaluatorClient(evaluator, client, evaluatorHttp),
     }),
     factory({
       provide: DatasourceClient,

@@ -8,12 +8,15 @@ import type { RouteTree } from '../routing/route';
 import type { Silence } from '../silences/silence';
 import type { SilenceStore } from '../silences/silence-store';
 import type { Timeline } from '../timeline/timeline-event';
+import type { PeerSilencesClient } from './peer-silences.client';
 import { planRecords, unexpiredSilences } from './plan-import';
 import { readNflogSnapshot, readSilenceSnapshot } from './snapshot';
 
 export interface ImportOptions {
-  /** Folder that may contain the files of an Alertmanager. Source: `--storage.path`. */
-  readonly folder: string;
+  /** Folder that may contain the files of an Alertmanager. Null if there is none. Source: `--storage.path`. */
+  readonly folder: string | null;
+  /** Where the silences come from if there are no such files. Default: nowhere. */
+  readonly peers?: Pick<PeerSilencesClient, 'hasPeers' | 'read'>;
   /** `begun` or `done`. An import that was interrupted can be repeated safely. */
   readonly progress: StoredText;
   /** Whether the installation has no alerts and silences yet. */
@@ -57,11 +60,15 @@ export class ImportAlertmanagerService {
   /** Never throws: the notifier also works without the imported state. */
   async run(): Promise<void> {
     const { progress, folder, log } = this.options;
+    if (folder === null && !this.options.peers?.hasPeers) return;
     try {
       const before = await progress.read();
       if (before === 'done') return;
       const files = await loadSnapshotFiles(folder);
-      if (files.silences === null && files.nflog === null && files.faults.length === 0) return;
+      if (files.silences === null && files.nflog === null && files.faults.length === 0) {
+        if (before === 'begun' || this.options.isUnused()) await this.importFromPeers();
+        return;
+      }
       if (before === null && !this.options.isUnused()) {
         log.warn('Alertmanager files not imported: there are alerts or silences already', { folder });
       } else {
@@ -73,6 +80,28 @@ export class ImportAlertmanagerService {
     } catch (error) {
       log.warn('Import from Alertmanager failed; retrying at the next start', { folder, err: describeError(error) });
     }
+  }
+
+  /** Imports silences only, because Alertmanager's API does not expose the notification log. */
+  private async importFromPeers(): Promise<void> {
+    const { peers, progress, silences, clock, log, timeline } = this.options;
+    if (!peers?.hasPeers) return;
+    await progress.write('begun');
+    const result = await peers.read();
+    if (!result.ok) {
+      log.warn('Cannot import silences from any --cluster.peer; silenced alerts may be notified', {
+        err: result.reasons.join('; '),
+        hint: 'the next start tries again; if you exported the silences, run "tocsin silence import"',
+      });
+      return;
+    }
+    const nowMs = clock.nowMs();
+    const missing = result.silences.filter(({ id, endsAtMs }) => endsAtMs > nowMs && silences.get(id) === undefined);
+    const count = await this.writeInBatches(missing);
+    await progress.write('done');
+    log.info('Imported silences from --cluster.peer', { silences: count });
+    const message = `Imported from a running Alertmanager: ${countOf(count, 'silence', 'silences')}`;
+    timeline.record({ atMs: nowMs, kind: 'system', message, detail: { silences: count } });
   }
 
   private async importFiles(files: SnapshotFiles): Promise<ImportReport> {
@@ -87,12 +116,19 @@ export class ImportAlertmanagerService {
     const { items, faults } = readSilenceSnapshot(file);
     const unexpired = unexpiredSilences(items, this.options.clock.nowMs());
     const missing = unexpired.filter(({ id }) => this.options.silences.get(id) === undefined);
-    for (let start = 0; start < missing.length; start += MAX_WRITES) {
-      report.silences += await this.writeSilences(missing.slice(start, start + MAX_WRITES));
-    }
+    report.silences += await this.writeInBatches(missing);
     report.expired += items.length - unexpired.length;
     report.known += unexpired.length - report.silences;
     report.faults.push(...faults.map((fault) => `silences: ${fault}`));
+  }
+
+  /** Returns the number of written silences. */
+  private async writeInBatches(silences: readonly Silence[]): Promise<number> {
+    let written = 0;
+    for (let start = 0; start < silences.length; start += MAX_WRITES) {
+      written += await this.writeSilences(silences.slice(start, start + MAX_WRITES));
+    }
+    return written;
   }
 
   /** Without a limit, as Alertmanager loads its silences. Returns the number of written silences. Those that another instance
@@ -158,9 +194,10 @@ interface SnapshotFiles {
   readonly faults: readonly string[];
 }
 
-async function loadSnapshotFiles(folder: string): Promise<SnapshotFiles> {
+async function loadSnapshotFiles(folder: string | null): Promise<SnapshotFiles> {
   const faults: string[] = [];
   const load = async (name: string): Promise<Uint8Array | null> => {
+    if (folder === null) return null;
     try {
       return await readFile(join(folder, name));
     } catch (error) {

@@ -23,6 +23,7 @@ import { NotificationReplica, ReplicatedNotificationLog } from '../state/replica
 import { knownGroups, StatePorts } from '../state/state-ports';
 import { Timeline } from '../timeline/timeline-event';
 import { ImportAlertmanagerService } from './import-alertmanager.service';
+import { PeerSilencesClient } from './peer-silences.client';
 
 export abstract class StorageOptions extends RetentionOptions {
   /** The directory that may contain the state of an Alertmanager, or of a notifier without Redis. Null if there is none. Source:
@@ -60,7 +61,10 @@ export class ImportNotifierService {
         await store.close();
       }
     } catch (error) {
-      log.warn('Import from an earlier notifier failed; retrying at the next start', { folder, err: describeError(error) });
+      log.warn('Import from an earlier notifier failed; retrying at the next start', {
+        folder,
+        err: describeError(error),
+      });
     }
   }
 
@@ -133,22 +137,24 @@ export class ImportStateService {
     private readonly target: StatePorts,
     private readonly active: ActiveConfig,
     private readonly timeline: Timeline,
+    private readonly peers: PeerSilencesClient,
   ) {}
 
   async run(): Promise<void> {
     const { storagePath } = this.options;
-    if (storagePath === null) return;
+    if (storagePath === null) return this.importAlertmanager(null);
     // The notifier without Redis has already imported the files of the Alertmanager.
     const isFromNotifier = this.platform.backend.kind === 'redis' && hasState(storagePath);
     await (isFromNotifier ? this.importNotifier.run(storagePath) : this.importAlertmanager(storagePath));
   }
 
-  private async importAlertmanager(folder: string): Promise<void> {
+  private async importAlertmanager(folder: string | null): Promise<void> {
     const { backend, log } = this.platform;
     const { alertStore, silences, records } = this.target;
     const { config, integrations } = this.active;
     const service = new ImportAlertmanagerService({
       folder,
+      peers: this.peers,
       progress: openProgress(backend),
       isUnused: () => alertStore.alerts.size === 0 && silences.size === 0,
       silences,

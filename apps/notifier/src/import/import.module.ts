@@ -1,13 +1,15 @@
 import { Module } from '@nestjs/common';
 import { OnCallModule } from '../on-call/on-call.module';
 import { ReloadModule } from '../reload/reload.module';
+import { ServerUrlsModule } from '../server-urls/server-urls.module';
 import { TimelineModule } from '../timeline/timeline.module';
 import { ImportNotifierService, ImportStateService } from './import-state.service';
+import { PeerSilencesClient } from './peer-silences.client';
 
 /** Takes over the state of an Alertmanager, or of a notifier that ran without Redis. */
 @Module({
-  imports: [OnCallModule, ReloadModule, TimelineModule],
-  providers: [ImportStateService, ImportNotifierService],
+  imports: [OnCallModule, ReloadModule, ServerUrlsModule, TimelineModule],
+  providers: [ImportStateService, ImportNotifierService, PeerSilencesClient],
   exports: [ImportStateService],
 })
 export class ImportModule {}

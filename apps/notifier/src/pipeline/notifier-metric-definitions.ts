@@ -60,6 +60,10 @@ export const notifierMetrics = {
     'Whether the last reload of the configuration succeeded.',
   ),
   reloadedAt: gauge('alertmanager_config_last_reload_success_timestamp_seconds', 'Time of the last successful reload.'),
+  ignoredSettings: gauge(
+    'tocsin_config_ignored_settings',
+    'Settings of the on-call file and the extensions that are ignored because they do not fit alertmanager.yml.',
+  ),
   receivers: gauge('alertmanager_receivers', 'Receivers used by routes.'),
   integrations: gauge('alertmanager_integrations', 'Integrations of those receivers.'),
   inhibitionRules: gauge('alertmanager_inhibition_rules', 'Inhibition rules.'),

@@ -147,6 +147,7 @@ export class NotifierMetrics {
       for (const { name, integrations } of receivers)
         for (const { kind } of integrations) this.createAttemptSeries(this.labelsOf({ kind, receiver: name }));
     }
+    metrics.ignoredSettings.set(config.lint.filter(({ code }) => code === 'setting-ignored').length);
     metrics.configHash.set(config.hash);
     metrics.reloadOk.set(1);
     metrics.reloadedAt.set(nowMs / 1000);

@@ -25,6 +25,11 @@ export interface HttpRequest {
   readonly redirectsAsGet?: boolean | undefined;
   /** Secrets in headers and body. They are removed from the result if the server repeats them. */
   readonly secrets?: readonly string[] | undefined;
+  /**
+   * The part of the URL that the user configured, if Tocsin appended a path or parameters to it. Only this part can be
+   * secret, so the rest stays readable in errors. Default: the whole URL.
+   */
+  readonly baseUrl?: string | undefined;
   /** Whether to remove secrets also from successful responses. Default: only from errors. */
   readonly hidesSuccess?: boolean | undefined;
 }

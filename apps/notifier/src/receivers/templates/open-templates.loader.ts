@@ -1,4 +1,4 @@
-import { basename } from 'node:path';
+import { basename, dirname, join, matchesGlob } from 'node:path';
 import { getOrAdd } from '@tocsin/common/collections';
 import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { machineClock } from '@tocsin/common/time/clock';
@@ -30,8 +30,13 @@ export type OpenedTemplates =
   | { readonly ok: false; readonly errors: readonly TemplateFileError[] };
 
 /** Loads the built-in templates and those in files. A pattern may match no file. `usesHandlebars`: see `buildTemplates`.
+ *  `siblings` holds the texts of files that are not on this machine, by name; a pattern that matches one of them skips the disk.
  *  Source: Alertmanager, `template.FromGlobs`. */
-export async function openTemplates(patterns: readonly string[], usesHandlebars: boolean): Promise<OpenedTemplates> {
+export async function openTemplates(
+  patterns: readonly string[],
+  usesHandlebars: boolean,
+  siblings: ReadonlyMap<string, string> = new Map(),
+): Promise<OpenedTemplates> {
   const files: TemplateFile[] = [];
   const errors: TemplateFileError[] = [];
   for (const [at, pattern] of patterns.entries()) {
@@ -39,6 +44,9 @@ export async function openTemplates(patterns: readonly string[], usesHandlebars:
       errors.push({ at, message: 'syntax error in pattern' });
       continue;
     }
+    const matching = [...siblings].filter(([name]) => matchesGlob(name, basename(pattern)));
+    for (const [name, text] of matching) files.push({ path: join(dirname(pattern), name), name, text, at });
+    if (matching.length > 0) continue;
     for (const path of await globFiles(pattern)) {
       try {
         files.push({ path, name: basename(path), text: await readTextFile(path), at });
