@@ -3,6 +3,7 @@
 #   Start:              docker compose up --build
 #   See notifications:  docker compose logs -f webhook
 # Stop one notifier and one evaluator: no notification is lost or sent twice.
+# Links in notifications lead to the published ports on localhost. To open them from another machine, replace that name.
 
 x-tocsin: &tocsin
   image: tocsin
@@ -12,11 +13,20 @@ x-tocsin: &tocsin
   # It finishes running work within 25 seconds. Docker's default is 10.
   stop_grace_period: 30s
 
+x-notifier-environment: &notifier-environment
+  REDIS_URL: redis://redis:6379
+
+x-evaluator-environment: &evaluator-environment
+  REDIS_URL: redis://redis:6379
+  HEALTH_URL: http://127.0.0.1:8880/-/healthy
+
 x-notifier: &notifier
   <<: *tocsin
-  command: [notifier, --config.file=/etc/tocsin/alertmanager.yml, '--evaluator.url=http://evaluator-1:8880']
-  environment:
-    REDIS_URL: redis://redis:6379
+  command:
+    - notifier
+    - --config.file=/etc/tocsin/alertmanager.yml
+    - --evaluator.url=http://evaluator-1:8880
+    - --evaluator.url=http://evaluator-2:8880
   volumes:
     - ./examples/cluster/alertmanager.yml:/etc/tocsin/alertmanager.yml:ro
   depends_on:
@@ -32,9 +42,8 @@ x-evaluator: &evaluator
     # Alerts go through the queue in Redis. These URLs are the fallback while Redis is unavailable.
     - --notifier.url=http://notifier-1:9093
     - --notifier.url=http://notifier-2:9093
-  environment:
-    REDIS_URL: redis://redis:6379
-    HEALTH_URL: http://127.0.0.1:8880/-/healthy
+    - --notifier.public-url=http://localhost:9093
+    - --datasource.public-url=http://localhost:9090
   volumes:
     - ./examples/quickstart/rules.yml:/etc/tocsin/rules.yml:ro
   depends_on:
@@ -46,18 +55,30 @@ services:
     build: .
     pull_policy: build
     ports: ['9093:9093']
+    environment:
+      <<: *notifier-environment
+      TOCSIN_WEB_EXTERNAL_URL: http://localhost:9093
 
   notifier-2:
     <<: *notifier
     ports: ['9094:9093']
+    environment:
+      <<: *notifier-environment
+      TOCSIN_WEB_EXTERNAL_URL: http://localhost:9094
 
   evaluator-1:
     <<: *evaluator
     ports: ['8880:8880']
+    environment:
+      <<: *evaluator-environment
+      TOCSIN_WEB_EXTERNAL_URL: http://localhost:8880
 
   evaluator-2:
     <<: *evaluator
     ports: ['8881:8880']
+    environment:
+      <<: *evaluator-environment
+      TOCSIN_WEB_EXTERNAL_URL: http://localhost:8881
 
   redis:
     image: redis:7-bookworm

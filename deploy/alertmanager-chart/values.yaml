@@ -11,7 +11,7 @@ readinessProbe:
   httpGet: { path: /-/ready, port: http }
 
 # The volume of this chart has 50 MiB, which is little for the history of alerts and notifications. Kubernetes refuses another
-# `persistence.size` for an existing release: docs/kubernetes.md#volumes says how to enlarge it.
+# `persistence.size` for an existing release: docs/reference/kubernetes.md#resize-a-volume says how to enlarge it.
 
 # More than one replica needs a Redis:
 # replicaCount: 2

@@ -10,6 +10,10 @@ alertmanager:
       tag: 0.3.0
     # The Alertmanager whose flags and settings Tocsin has. Without it, the operator takes the tag for that version.
     version: v0.35.1
+    # Tocsin needs more memory than Alertmanager. This is enough for thousands of alerts: docs/sizing.md.
+    resources:
+      requests: { cpu: 50m, memory: 192Mi }
+      limits: { memory: 1Gi }
     # More than one replica needs a Redis. People and escalation policies, and settings that only Tocsin has, come from files, here
     # in a Secret `tocsin`.
     # replicas: 2

@@ -75,6 +75,7 @@ export const SECTIONS: readonly Section[] = [
       'reference/test-files': 'Test files',
       'reference/api': 'HTTP API',
       'reference/promql': 'PromQL',
+      'reference/kubernetes': 'Kubernetes details',
       'reference/metrics': "Tocsin's own metrics",
       'reference/alerts': 'Alerts about Tocsin',
       'reference/explanations': 'Explanations',

@@ -1,7 +1,7 @@
 # Settings of the Tocsin chart. values.schema.json has their types; `helm install` checks them.
 
 image:
-  # Where your cluster finds the image. It is not published yet: build and push it, see docs/install.md.
+  # The published chart names the published image here. To install from a checkout, build and push your own: docs/install.md.
   repository: tocsin
   # Default: the version of the chart.
   tag: ''
@@ -18,7 +18,7 @@ podSecurityContext:
   seccompProfile: { type: RuntimeDefault }
 
 # With a Redis, all notifiers are one cluster, and so are all evaluators. Without it, there is one of each, with its
-# state on a volume. You can add the Redis later: docs/kubernetes.md#a-cluster. It must store its data and evict nothing:
+# state on a volume. You can add the Redis later: docs/kubernetes.md#run-several-replicas. It must store its data and evict nothing:
 # docs/operations.md. With Sentinel, set its `down-after-milliseconds` to 5000: a failover must take less than 30 seconds.
 redis:
   # redis://HOST:6379, rediss://…, redis+sentinel://… or redis+cluster://…
@@ -34,7 +34,8 @@ notifier:
   image:
     # Default: that of the common image. Set it to replace only the notifiers, or only the evaluators.
     tag: ''
-  # The alertmanager.yml.
+  # The alertmanager.yml, as YAML or as text: --set-file notifier.config=alertmanager.yml. The same goes for all other files.
+  # Tocsin reloads them when they change.
   config:
     route:
       receiver: default
@@ -45,21 +46,23 @@ notifier:
   onCall: {}
   # Settings that only Tocsin has: docs/reference/alertmanager-yml.md#a-separate-file-for-tocsins-own-settings. `config` can have them, too.
   extensions: {}
-  # A Secret with the key alertmanager.yml instead. Restart the notifier, or call /-/reload, after changing it.
+  # A Secret with the key alertmanager.yml instead. The notifier reloads it when it changes.
   existingConfigSecret: ''
   # Template files by name. Add `templates: [/etc/tocsin/*.tmpl]` to the configuration.
   templates: {}
-  # The URL at which people open the web page. Links in notifications begin with it. A proxy must remove its path, if it has one.
+  # The URL at which people open the web UI. Links in notifications begin with it. A proxy must remove its path, if it has one.
+  # Set it if you have an Ingress. Default: localhost:9093, for `kubectl port-forward`.
   externalUrl: ''
   # Other flags, such as { log.format: json }. They replace those of the chart. A list repeats its flag.
   flags: {}
   # Environment variables: [{ name: …, value: … }]
   env: []
-  # For the health checks, if `web.config.file` sets TLS or a password: docs/kubernetes.md#passwords-and-tls.
+  # Set { scheme: HTTPS } if `web.config.file` turns on TLS. The probes and the evaluator then use it:
+  # docs/kubernetes.md#passwords-and-tls.
   probeRequest: {}
   # Such as { eks.amazonaws.com/role-arn: … }, a role that may publish to SNS.
   serviceAccountAnnotations: {}
-  # A volume for the state. Kubernetes refuses to change this later: docs/kubernetes.md#volumes.
+  # A volume for the state. Kubernetes refuses to change this later: docs/reference/kubernetes.md#resize-a-volume.
   storage:
     # If it is off and there is no Redis, a new pod starts without silences, and sends notifications again.
     enabled: true
@@ -113,7 +116,8 @@ evaluator:
     className: ''
   resources:
     requests: { cpu: 50m, memory: 256Mi }
-    limits: { memory: 2Gi }
+    # The built-in metrics store alone may use 2 GiB (--metrics.max-memory-bytes).
+    limits: { memory: 3Gi }
   podAnnotations: {}
   podLabels: {}
   nodeSelector: {}

@@ -87,7 +87,7 @@ async function prepareCompose(sink: WebhookSink, datasource: FakeQueryApi) {
       .replace('/etc/tocsin', folder.path)
       .replace('http://prometheus:9090/api/v1/write', store.url)
       .replace('http://prometheus:9090', datasource.url)
-      .replace(/\/\/([a-z][\w-]*):\d+/, (_, name: string) => `//${toAddress(name)}`);
+      .replace(/\/\/(?!localhost)([a-z][\w-]*):\d+/, (_, name: string) => `//${toAddress(name)}`);
 
   const start = (name: string): Promise<RunningProcess> => {
     const { command = [], environment = {} } = services[name] ?? {};

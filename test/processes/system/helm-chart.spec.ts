@@ -113,9 +113,13 @@ describe.skipIf(missing !== '' && !process.env['CI'])(`the Helm chart${missing &
   const argsOf = (values: string, component: string) =>
     workloadOf(values, component).spec.template.spec.containers[0].args;
 
-  /** The files of a Secret. */
-  const stringDataOf = (manifests: readonly Manifest[], name: string) =>
-    (find(manifests, 'Secret', name) as Manifest & { stringData: Record<string, string> }).stringData;
+  /** Returns the texts of the files in a Secret, by name. */
+  function readSecret(manifests: readonly Manifest[], name: string): Record<string, string> {
+    const { data } = find(manifests, 'Secret', `${name}-files`) as Manifest & { data: Record<string, string> };
+    return Object.fromEntries(
+      Object.entries(data).map(([file, text]) => [file, Buffer.from(text, 'base64').toString()]),
+    );
+  }
 
   describe.each(Object.entries(VALUES))('with %s', (_, values) => {
     it('passes lint without warnings', () => {
@@ -204,6 +208,31 @@ describe.skipIf(missing !== '' && !process.env['CI'])(`the Helm chart${missing &
     }
   });
 
+  it('keeps the pod templates the same when files are added, changed, or removed', () => {
+    const listTemplates = (values: string) => workloadsIn(render(values)).map(({ spec }) => spec.template);
+    const withFiles = `${EVALUATOR}  config: { scrape_configs: [] }
+notifier: { config: a, onCall: { people: {} }, extensions: { routes: [] }, templates: { a.tmpl: a } }`;
+    expect(listTemplates(withFiles)).toEqual(listTemplates('evaluator: { enabled: true }'));
+  });
+
+  it('passes on a file that is given as text unchanged', () => {
+    const text = 'route: { receiver: no }\nreceivers: [{ name: no }] # 0123\n';
+    const { status, out } = helm(
+      ['template', 'tocsin', `--set-file=notifier.config=${folder.write('a.yml', text)}`],
+      '',
+    );
+    expect([status, out]).toEqual([0, expect.stringContaining(Buffer.from(text).toString('base64'))]);
+  });
+
+  it.each([
+    ['', 'http://localhost:9093'],
+    ['notifier: { externalUrl: https://a.example }', 'https://a.example'],
+    ['notifier: { flags: { web.external-url: https://b.example } }', 'https://b.example'],
+  ])('gives links an address that a person can open: %j', (values, url) => {
+    expect(argsOf(EVALUATOR + values, 'notifier')).toContain(`--web.external-url=${url}`);
+    expect(argsOf(EVALUATOR + values, 'evaluator')).toContain(`--notifier.public-url=${url}`);
+  });
+
   it('stores nothing on volumes if they are off', () => {
     const { spec } = workloadOf('notifier: { storage: { enabled: false } }', 'notifier');
     expect(spec.volumeClaimTemplates).toBeUndefined();
@@ -231,8 +260,11 @@ describe.skipIf(missing !== '' && !process.env['CI'])(`the Helm chart${missing &
       'notifier',
       '--alerts.per-alertname-limit=0',
       '--config.file=/etc/tocsin/alertmanager.yml',
+      '--extensions.file=/etc/tocsin/extensions.yml',
       '--log.silences=false',
+      '--oncall.file=/etc/tocsin/oncall.yml',
       '--timeline.max-entries=1000000',
+      '--web.external-url=http://localhost:9093',
       '--web.listen-address=:9093',
       '--web.listen-address=:9094',
       '--web.route-prefix=/a',
@@ -248,7 +280,7 @@ describe.skipIf(missing !== '' && !process.env['CI'])(`the Helm chart${missing &
 
   it('gives the evaluator a way to each notifier beside Redis', () => {
     const args = argsOf(`${EVALUATOR}redis: { url: "redis://a" }\nnotifier: { replicas: 2 }`, 'evaluator');
-    expect(args.filter((arg) => arg.startsWith('--notifier.'))).toEqual([
+    expect(args.filter((arg) => arg.startsWith('--notifier.url'))).toEqual([
       '--notifier.url=http://tocsin-notifier-0.tocsin-notifier-headless:9093',
       '--notifier.url=http://tocsin-notifier-1.tocsin-notifier-headless:9093',
     ]);
@@ -257,7 +289,7 @@ describe.skipIf(missing !== '' && !process.env['CI'])(`the Helm chart${missing &
   it('lets the evaluator scrape what its configuration names, and does not read that as rules', () => {
     const values = VALUES['a cluster with everything'];
     const args = argsOf(values, 'evaluator');
-    const files = stringDataOf(render(values), 'tocsin-evaluator');
+    const files = readSecret(render(values), 'tocsin-evaluator');
     expect(args).toContain('--config.file=/etc/tocsin/prometheus.yaml');
     expect(args).toContain('--rule.file=/etc/tocsin/*.yml');
     expect(Object.keys(files)).toEqual(['a.yml', 'prometheus.yaml']);
@@ -303,7 +335,7 @@ describe.skipIf(missing !== '' && !process.env['CI'])(`the Helm chart${missing &
 
   it('gives the notifier people, escalation policies and settings that only Tocsin has', async () => {
     const manifests = render(VALUES['a cluster with everything']);
-    const files = stringDataOf(manifests, 'tocsin-notifier');
+    const files = readSecret(manifests, 'tocsin-notifier');
     const { args } = workloadsIn(manifests)[1]!.spec.template.spec.containers[0];
     const path = (name: string) => folder.write(name, files[name] ?? '');
     expect(args).toContain('--oncall.file=/etc/tocsin/oncall.yml');

@@ -37,6 +37,17 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version }}
 {{- end }}
 {{- end }}
 
+{{/* The URL scheme of the notifier or the evaluator. The argument is its section of the values. */}}
+{{- define "tocsin.scheme" -}}
+{{ .probeRequest.scheme | default "HTTP" | lower }}
+{{- end }}
+
+{{/* The base of the links in notifications. The default works with `kubectl port-forward`; a pod's name never does. */}}
+{{- define "tocsin.externalUrl" -}}
+{{- $default := printf "%s://localhost:9093" (include "tocsin.scheme" .Values.notifier) }}
+{{- coalesce (get .Values.notifier.flags "web.external-url") .Values.notifier.externalUrl $default }}
+{{- end }}
+
 {{/* The flags of a container. Those of the values replace those of the chart. A list repeats its flag. */}}
 {{- define "tocsin.flags" -}}
 {{- $flags := .flags }}
@@ -56,6 +67,9 @@ Everything that notifier and evaluator have in common.
   flags: by name
   files: contents by name, as text or YAML, in /etc/tocsin
   readsKubernetes: whether it needs the API of the cluster (optional)
+
+The pod template must not depend on the files, not even on which of them exist. A change to it replaces the pod, and a
+new pod cannot start with an invalid file. A running pod reloads the files, and keeps its configuration if they are invalid.
 */}}
 {{- define "tocsin.server" -}}
 {{- $root := .root }}
@@ -67,16 +81,13 @@ Everything that notifier and evaluator have in common.
 apiVersion: v1
 kind: Secret
 metadata:
-  name: {{ $name }}
+  name: {{ $name }}-files
   labels: {{- include "tocsin.labels" . | nindent 4 }}
-stringData:
+# With stringData, the API server would keep the files that an upgrade removes.
+data:
   {{- range $file, $content := .files }}
-  {{- if kindIs "string" $content }}
-  {{ $file }}: {{ $content | quote }}
-  {{- else }}
-  {{ $file }}: |
-    {{- toYaml $content | nindent 4 }}
-  {{- end }}
+  {{- $text := kindIs "string" $content | ternary $content (toYaml $content) }}
+  {{ $file | quote }}: {{ empty $content | ternary "" $text | b64enc | quote }}
   {{- end }}
 ---
 {{- end }}
@@ -130,9 +141,9 @@ spec:
       labels:
         {{- include "tocsin.labels" . | nindent 8 }}
         {{- with .settings.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
-      annotations:
-        checksum/config: {{ toYaml .files | sha256sum }}
-        {{- with .settings.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
+      {{- with .settings.podAnnotations }}
+      annotations: {{- toYaml . | nindent 8 }}
+      {{- end }}
     spec:
       serviceAccountName: {{ $name }}
       automountServiceAccountToken: {{ .readsKubernetes | default false }}
@@ -149,9 +160,12 @@ spec:
           args:
             - {{ .component }}
             {{- include "tocsin.flags" . | trim | nindent 12 }}
-          {{- with concat (include "tocsin.redisVariable" $root | fromYamlArray) .settings.env }}
-          env: {{- toYaml . | nindent 12 }}
-          {{- end }}
+          env:
+            # This is not a flag, which an older image would reject.
+            - { name: TOCSIN_CONFIG_WATCH_DIRECTORY, value: /etc/tocsin }
+            {{- with concat (include "tocsin.redisVariable" $root | fromYamlArray) .settings.env }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           ports:
             - { name: http, containerPort: {{ .port }} }
           # A start can take long, for example to read metrics from disk.
@@ -177,7 +191,7 @@ spec:
             {{- with .settings.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - name: config
-          secret: { secretName: {{ .settings.existingConfigSecret | default $name }} }
+          secret: { secretName: {{ .settings.existingConfigSecret | default (printf "%s-files" $name) }} }
         {{- if not .settings.storage.enabled }}
         - { name: data, emptyDir: {} }
         {{- end }}

@@ -1,30 +1,26 @@
 {{- if .Values.evaluator.enabled }}
 {{- $settings := .Values.evaluator }}
 {{- $rules := $settings.prometheusRules }}
-{{- $flags := dict }}
-{{- $files := dict }}
-{{- with $settings.config }}
-{{- /* Not .yml, which is read as a rule file. */}}
-{{- $_ := set $flags "config.file" "/etc/tocsin/prometheus.yaml" }}
-{{- $_ := set $files "prometheus.yaml" . }}
-{{- end }}
-{{- with $settings.rules }}
-{{- $_ := set $flags "rule.file" "/etc/tocsin/*.yml" }}
-{{- range $file, $content := . }}{{ $_ := set $files $file $content }}{{ end }}
-{{- end }}
+{{- /* The configuration does not end in .yml, which would make it a rule file. */}}
+{{- $flags := dict "config.file" "/etc/tocsin/prometheus.yaml" "rule.file" "/etc/tocsin/*.yml" }}
+{{- $files := dict "prometheus.yaml" $settings.config }}
+{{- range $file, $content := $settings.rules }}{{ $_ := set $files $file $content }}{{ end }}
+{{- $scheme := include "tocsin.scheme" .Values.notifier }}
 {{- with $settings.datasourceUrl }}{{ $_ := set $flags "datasource.url" . }}{{ end }}
 {{- if and .Values.notifier.enabled (not (include "tocsin.hasRedis" .)) }}
-{{- $_ := set $flags "notifier.url" (printf "http://%s-notifier:9093" (include "tocsin.name" .)) }}
+{{- $_ := set $flags "notifier.url" (printf "%s://%s-notifier:9093" $scheme (include "tocsin.name" .)) }}
 {{- else if .Values.notifier.enabled }}
 {{- /* Alerts go through the queue in Redis. These URLs are the fallback during a Redis outage, when each notifier needs the alerts. */}}
 {{- $name := printf "%s-notifier" (include "tocsin.name" .) }}
 {{- $urls := list }}
 {{- range until (int .Values.notifier.replicas) }}
-{{- $urls = append $urls (printf "http://%s-%d.%s-headless:9093" $name . $name) }}
+{{- $urls = append $urls (printf "%s://%s-%d.%s-headless:9093" $scheme $name . $name) }}
 {{- end }}
 {{- $_ := set $flags "notifier.url" $urls }}
 {{- end }}
-{{- with .Values.notifier.externalUrl }}{{ $_ := set $flags "notifier.public-url" . }}{{ end }}
+{{- if or .Values.notifier.enabled .Values.notifier.externalUrl }}
+{{- $_ := set $flags "notifier.public-url" (include "tocsin.externalUrl" .) }}
+{{- end }}
 {{- if $rules.enabled }}
 {{- $_ := set $flags "kubernetes.rules" true }}
 {{- with $rules.selector }}{{ $_ := set $flags "kubernetes.rule-selector" . }}{{ end }}

@@ -1,21 +1,18 @@
 {{- if .Values.notifier.enabled }}
 {{- $settings := .Values.notifier }}
+{{- $name := include "tocsin.name" . }}
 {{- $flags := dict "config.file" "/etc/tocsin/alertmanager.yml" "web.route-prefix" "/" }}
-{{- $files := dict "alertmanager.yml" $settings.config }}
-{{- with $settings.onCall }}
-{{- $_ := set $flags "oncall.file" "/etc/tocsin/oncall.yml" }}
-{{- $_ := set $files "oncall.yml" . }}
-{{- end }}
-{{- with $settings.extensions }}
-{{- $_ := set $flags "extensions.file" "/etc/tocsin/extensions.yml" }}
-{{- $_ := set $files "extensions.yml" . }}
-{{- end }}
+{{- $_ := set $flags "web.external-url" (include "tocsin.externalUrl" .) }}
+{{- $files := dict "alertmanager.yml" $settings.config "oncall.yml" $settings.onCall "extensions.yml" $settings.extensions }}
 {{- range $file, $text := $settings.templates }}{{ $_ := set $files $file $text }}{{ end }}
-{{- if and $settings.existingConfigSecret (gt (len $files) 1) }}
+{{- if not $settings.existingConfigSecret }}
+{{- $_ := set $flags "oncall.file" "/etc/tocsin/oncall.yml" }}
+{{- $_ := set $flags "extensions.file" "/etc/tocsin/extensions.yml" }}
+{{- else if or $settings.onCall $settings.extensions $settings.templates }}
 {{- fail "notifier.existingConfigSecret: add the files of notifier.onCall, notifier.extensions and notifier.templates to this Secret, and name the first two in notifier.flags" }}
 {{- end }}
 {{- if .Values.evaluator.enabled }}
-{{- $_ := set $flags "evaluator.url" (printf "http://%s-evaluator:8880" (include "tocsin.name" .)) }}
+{{- $_ := set $flags "evaluator.url" (printf "%s://%s-evaluator:8880" (include "tocsin.scheme" .Values.evaluator) $name) }}
 {{- end }}
 {{- include "tocsin.server" (dict "root" . "component" "notifier" "port" 9093 "settings" $settings "flags" $flags "files" $files) }}
 {{- end }}
