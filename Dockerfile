@@ -48,6 +48,8 @@ USER 1000:1000
 # Relative paths start here, such as the default `alertmanager.yml`.
 WORKDIR /etc/tocsin
 ENV TOCSIN_STORAGE_PATH=/data
+# `tocsin demo` needs a temporary directory, even if the root file system is read-only.
+ENV TMPDIR=/data
 # The only folder that it writes to: `docker run --read-only` works.
 VOLUME /data
 EXPOSE 9093 8880

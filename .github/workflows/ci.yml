@@ -35,5 +35,15 @@ jobs:
       # Java for its push clients, and the tools that make an empty Debian for the tests of the packages.
       - run: apt-get update && apt-get install -y default-jdk-headless maven debootstrap iproute2
       - run: .ci/run
-      # These need root and Helm, so `.ci/run` leaves them out.
-      - run: npm test -- system/packages system/helm-chart
+      # These need root, Helm, or conda-forge, so `.ci/run` leaves them out.
+      - uses: mamba-org/setup-micromamba@v2
+        with: { init-shell: none, micromamba-binary-path: /usr/local/bin/micromamba }
+      - run: npm test -- system/packages system/helm-chart system/helm-upgrades
+
+  compose:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+      - run: docker build --tag tocsin .
+      - run: scripts/try-compose.sh

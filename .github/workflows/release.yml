@@ -19,11 +19,7 @@ jobs:
     timeout-minutes: 15
     permissions:
       contents: read
-      pages: write
-      id-token: write
-    environment:
-      name: github-pages
-      url: ${{ steps.pages.outputs.base_url }}
+      pages: read
     outputs:
       url: ${{ steps.pages.outputs.base_url }}
     steps:
@@ -39,9 +35,6 @@ jobs:
           BASE_PATH: ${{ steps.pages.outputs.base_path }}
       - uses: actions/upload-pages-artifact@v4
         with: { path: docs/.vitepress/dist }
-      # A release candidate does not replace the documentation of the last release.
-      - uses: actions/deploy-pages@v4
-        if: env.CHANNEL == 'latest'
 
   # Each architecture on its own machine, which fills the compile cache for a faster start.
   build:
@@ -90,14 +83,22 @@ jobs:
       - uses: docker/build-push-action@v6
         with:
           context: .
-          push: true
-          tags: ${{ steps.image.outputs.name }}-${{ matrix.arch }}
+          load: true
+          tags: tocsin
           # One manifest for each architecture, which `publish` combines.
           provenance: false
           build-args: |
             TOCSIN_REVISION=${{ github.sha }}
             TOCSIN_BRANCH=${{ github.ref_name }}
             TOCSIN_DOCS_URL=${{ env.TOCSIN_DOCS_URL }}
+      - name: Start the image, and send an alert through it
+        run: scripts/try-compose.sh
+      - name: Push the image
+        run: |
+          docker tag tocsin "$TAG"
+          docker push "$TAG"
+        env:
+          TAG: ${{ steps.image.outputs.name }}-${{ matrix.arch }}
 
   publish:
     needs: build
@@ -131,15 +132,30 @@ jobs:
           name=${IMAGE,,}
           digest=$(docker buildx imagetools inspect "$name:${GITHUB_REF_NAME#v}" --format '{{ json .Manifest }}' | jq -r .digest)
           printf 'name=%s\ndigest=%s\n' "$name" "$digest" >> "$GITHUB_OUTPUT"
+      # Helm uses Docker's login.
+      - uses: azure/setup-helm@v4
+      - name: Publish the chart
+        id: chart
+        run: |
+          name=${IMAGE,,}
+          charts=${name%/*}/charts
+          cp -r deploy/helm/tocsin "$RUNNER_TEMP/chart"
+          sed -i "s|^  repository: tocsin$|  repository: $name|" "$RUNNER_TEMP/chart/values.yaml"
+          helm package "$RUNNER_TEMP/chart" --destination "$RUNNER_TEMP" >&2
+          pushed=$(helm push "$RUNNER_TEMP/tocsin-${GITHUB_REF_NAME#v}.tgz" "oci://$charts" 2>&1) || { echo "$pushed" >&2; exit 1; }
+          digest=$(sed -n 's/^Digest: //p' <<< "$pushed")
+          echo "reference=$charts/tocsin@$digest" >> "$GITHUB_OUTPUT"
       - uses: sigstore/cosign-installer@v3
-      - name: Sign the image and the checksums
+      - name: Sign the image, the chart, and the checksums
         run: |
           cosign sign --yes --recursive "$SIGNED_IMAGE"
+          cosign sign --yes "$SIGNED_CHART"
           cd packages
           sha256sum -- * > SHA256SUMS
           cosign sign-blob --yes --bundle SHA256SUMS.bundle SHA256SUMS
         env:
           SIGNED_IMAGE: ${{ steps.image.outputs.name }}@${{ steps.image.outputs.digest }}
+          SIGNED_CHART: ${{ steps.chart.outputs.reference }}
       - uses: actions/attest-build-provenance@v3
         with:
           subject-name: ${{ steps.image.outputs.name }}
@@ -156,3 +172,18 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
           IS_PRERELEASE: ${{ env.CHANNEL == 'next' }}
+
+  # The documentation goes live last. A release candidate does not replace that of the last release.
+  deploy-website:
+    needs: [website, publish]
+    if: ${{ !contains(github.ref_name, '-') }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      pages: write
+      id-token: write
+    environment:
+      name: github-pages
+      url: ${{ needs.website.outputs.url }}
+    steps:
+      - uses: actions/deploy-pages@v4

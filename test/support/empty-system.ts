@@ -80,7 +80,8 @@ export function whyNoEmptySystem(): string {
 export class EmptySystem {
   private constructor(
     private readonly folder: TempDirectory,
-    private readonly system: string,
+    /** The directory with the system's files. Don't change them. */
+    readonly system: string,
   ) {}
 
   /** Downloads Debian's packages, unless TOCSIN_TEST_EMPTY_SYSTEM names a folder made by the same command. */

@@ -1,10 +1,12 @@
 import { execFile, execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { flagsOf } from './command-line/command';
 import { parseFlags } from './command-line/parse-flags';
@@ -74,6 +76,28 @@ describe('docker-compose.yml', () => {
       expect(Object.keys(services)).toEqual(expect.arrayContaining(Object.keys(depends_on)));
   });
 
+  it('gives each notifier all evaluators, so that one can be stopped', () => {
+    for (const name of ['notifier-1', 'notifier-2']) {
+      const { flags } = parseCommandLine('notifier', services[name]!.command.slice(1));
+      const { evaluator } = notifierOptions(flags, { out: () => {}, err: () => {} });
+      expect(evaluator()).toEqual(['http://evaluator-1:8880', 'http://evaluator-2:8880']);
+    }
+  });
+
+  it.each(tocsinServices.filter(([, { ports }]) => ports))(
+    'makes links of %s lead to its published port',
+    (_, service) => {
+      const [name, ...argv] = service.command;
+      const parsed = parseFlags(
+        COMMANDS.filter((one) => one.name === name).flatMap(flagsOf),
+        argv,
+        service.environment ?? {},
+      );
+      const [port] = service.ports![0]!.split(':');
+      expect(parsed.ok && parsed.flags.text('web.external-url')).toBe(`http://localhost:${port}`);
+    },
+  );
+
   it('uses each port of the host once', () => {
     const ports = entries.flatMap(([, service]) => service.ports ?? []).map((port) => port.split(':')[0]);
     expect(new Set(ports).size).toBe(ports.length);
@@ -108,7 +132,7 @@ describe('docker-compose.yml', () => {
     const targets = [...texts.join('\n').matchAll(/\b([a-z]+(?:-\d)?):(\d{4})\b/g)];
     expect(targets.length).toBeGreaterThan(6);
     for (const [target, host = '', port] of targets) {
-      if (/^\d+$/.test(host)) continue;
+      if (/^\d+$/.test(host) || host === 'localhost') continue;
       expect(Object.keys(services), target).toContain(host);
       expect(port, target).toBe(ports[host.replace(/-\d$/, '')]);
     }
@@ -135,34 +159,60 @@ describe('examples/cluster/prometheus.yml', () => {
 describe('the release', () => {
   interface Job {
     strategy?: { matrix: { include: { arch: string; packages: string }[] } };
-    steps: { name?: string; id?: string; run?: string; with?: Record<string, string> }[];
+    needs?: string | string[];
+    steps: { name?: string; id?: string; run?: string; env?: Record<string, string> }[];
   }
-  const { jobs } = yaml('.github/workflows/release.yml') as { jobs: Record<'build' | 'publish', Job> };
+  const { jobs } = yaml('.github/workflows/release.yml') as {
+    jobs: Record<'build' | 'publish' | 'deploy-website', Job>;
+  };
 
-  /** What a step prints or writes to its output. `docker` only prints its arguments. */
-  const run = (job: Job, name: string): string => {
+  /** What a step prints or writes to its output. `docker` only prints its arguments, and `helm` a digest. */
+  const run = (job: Job, name: string, temporary = ''): string => {
     const script = job.steps.find((step) => step.name === name)?.run ?? 'false';
     const env = {
       ...process.env,
       IMAGE: 'registry.example/Owner/Tocsin',
       CHANNEL: 'latest',
+      RUNNER_TEMP: temporary,
       GITHUB_REF_NAME: `v${version}`,
       GITHUB_OUTPUT: '/dev/stdout',
     };
     // Through `cat`, because a socket cannot be opened as `/dev/stdout`.
-    const text = `docker() { echo "$@"; }\n{ ${script}\n} | cat`;
-    return execFileSync('bash', ['-euo', 'pipefail', '-c', text], { env, encoding: 'utf8' }).trim();
+    const text = `docker() { echo "$@"; }\nhelm() { echo 'Digest: sha256:0'; }\n{ ${script}\n} | cat`;
+    return execFileSync('bash', ['-euo', 'pipefail', '-c', text], {
+      env,
+      cwd: root,
+      stdio: 'pipe',
+      encoding: 'utf8',
+    }).trim();
   };
 
   it('publishes the image with the tag that the Helm chart pulls', () => {
     const image = `registry.example/owner/tocsin:${version}`;
     expect(run(jobs.build, 'Name the image')).toBe(`name=${image}`);
-    const tags = jobs.build.steps.flatMap((step) => step.with?.['tags'] ?? []);
+    const tags = jobs.build.steps.flatMap((step) => step.env?.['TAG'] ?? []);
     expect(tags).toEqual(['${{ steps.image.outputs.name }}-${{ matrix.arch }}']);
     expect(jobs.build.steps.find(({ id }) => id === 'image')?.name).toBe('Name the image');
     expect(run(jobs.publish, 'Combine the images')).toBe(
       `buildx imagetools create --tag ${image} --tag registry.example/owner/tocsin:latest ${image}-x64 ${image}-arm64`,
     );
+  });
+
+  it('starts the image before it is pushed and signed, and publishes the website last', () => {
+    expect(JSON.stringify(jobs.build.steps)).toMatch(/"load":true.*scripts\/try-compose\.sh.*docker push/);
+    expect(JSON.stringify(jobs.build.steps)).not.toContain('"push"');
+    expect(jobs.publish.needs).toBe('build');
+    expect(jobs['deploy-website'].needs).toContain('publish');
+  });
+
+  it('publishes a chart that names the published image', () => {
+    const temporary = mkdtempSync(join(tmpdir(), 'tocsin-release-'));
+    onTestFinished(() => rmSync(temporary, { recursive: true }));
+    expect(run(jobs.publish, 'Publish the chart', temporary)).toBe(
+      'reference=registry.example/owner/charts/tocsin@sha256:0',
+    );
+    const values: unknown = parse(readFileSync(join(temporary, 'chart/values.yaml'), 'utf8'));
+    expect(values).toMatchObject({ image: { repository: 'registry.example/owner/tocsin' } });
   });
 
   it('signs image and packages before it publishes the release', () => {

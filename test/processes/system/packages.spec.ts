@@ -130,6 +130,8 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
       dpkg -i /packages/tocsin_*.deb
       cd /tmp
       ${quickStart('tocsin')}`);
+    // This system has no ca-certificates.
+    expect(output).not.toMatch(/openssl/i);
     expect(output).toContain('[FIRING]  1 firing  to console (first notification)');
   });
 
