@@ -211,7 +211,7 @@ describe.skipIf(missing !== '' && !process.env['CI'])(`the Helm chart${missing &
   it('keeps the pod templates the same when files are added, changed, or removed', () => {
     const listTemplates = (values: string) => workloadsIn(render(values)).map(({ spec }) => spec.template);
     const withFiles = `${EVALUATOR}  config: { scrape_configs: [] }
-notifier: { config: a, onCall: { people: {} }, extensions: { routes: [] }, templates: { a.tmpl: a } }`;
+notifier: { config: { global: {} }, onCall: { people: {} }, extensions: { routes: [] }, templates: { a.tmpl: a } }`;
     expect(listTemplates(withFiles)).toEqual(listTemplates('evaluator: { enabled: true }'));
   });
 
