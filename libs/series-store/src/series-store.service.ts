@@ -50,6 +50,7 @@ export async function openSeriesStore(options: SeriesStoreOptions): Promise<Seri
   try {
     const files = new PartFiles(directory);
     if (lock !== null) files.removeUnfinished();
+    files.makePrivate();
     const series = new MemorySeriesStore(limits);
     const parts = new StoredParts(files);
     const store = new SeriesStore(series, parts, {

@@ -1,4 +1,4 @@
-import { appendFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
@@ -104,6 +104,37 @@ describe('a store of series', () => {
       await again.close();
     });
     await fc.assert(property, { numRuns: randomRuns(200) });
+  });
+
+  it.each([
+    ['deleted', (log: string) => rmSync(log)],
+    ['replaced', (log: string) => renameSync(`${log}.copy`, log)],
+    ['overwritten', (log: string) => cpSync(`${log}.copy`, log)],
+  ])('rejects samples once if its log was %s, and keeps them when they are sent again', async (_, change) => {
+    const [directory, clock] = [testDirectory(), new FakeClock()];
+    const store = await open(directory, clock);
+    const log = join(directory, '00000001.log');
+    append(store, ['copied'], clock.nowMs(), 1);
+    cpSync(log, `${log}.copy`);
+    append(store, ['before'], clock.nowMs(), 1);
+    change(log);
+    expect(append(store, ['after'], clock.nowMs(), 1)).toMatchObject({ ok: false });
+    expect(append(store, ['after'], clock.nowMs(), 1)).toMatchObject({ ok: true });
+    await store.close();
+    expect(storedSamples((await open(directory, clock)).source)).toHaveProperty('after');
+  });
+
+  it('makes its files readable only by their owner, including those of an earlier version', async () => {
+    const [directory, clock] = [testDirectory(), new FakeClock()];
+    const readModes = () => new Set(filesIn(directory).map((name) => statSync(join(directory, name)).mode & 0o777));
+    const store = await open(directory, clock);
+    await appendFor(HOUR_MS, MINUTE_MS, clock, store);
+    await filesLater(directory, clock).toContain('00000001.chunks');
+    await store.close();
+    expect(readModes()).toEqual(new Set([0o600]));
+    for (const name of filesIn(directory)) chmodSync(join(directory, name), 0o644);
+    await open(directory, clock);
+    expect(readModes()).toEqual(new Set([0o600]));
   });
 
   it('compresses full logs and removes what is older than the window', async () => {

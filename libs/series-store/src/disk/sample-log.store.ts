@@ -74,6 +74,7 @@ export class SampleLog {
       if (this.open !== null && this.isFull(this.open, newestMs, nowMs)) this.startPart();
       const { part, writer, file } = (this.open ??= this.begin());
       file.append(writer.records(batch, outcomes, nowMs));
+      file.checkUnchanged();
       this.syncTimer ??= this.options.clock.setTimer(SYNC_MS, () => {
         this.syncTimer = null;
         void this.sync(file);

@@ -16,6 +16,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { runInSlices } from '@tocsin/common/time/slices';
+import { makeFilesPrivate, PRIVATE_FILE_MODE } from '@tocsin/state/disk/private-files.store';
 import { packLog } from './pack-log';
 
 /** About 15 minutes of samples on disk: a log, a chunk file, or both while a follower still needs the log. */
@@ -186,6 +187,10 @@ export class PartFiles {
     }
   }
 
+  makePrivate(): void {
+    makeFilesPrivate(this.folder, FILE);
+  }
+
   /** Removes the temporary files of an interrupted compaction. */
   removeUnfinished(): void {
     for (const name of readdirSync(this.directory)) {
@@ -214,11 +219,13 @@ const syncData = promisify(fdatasync);
 /** A file that only grows. */
 export class AppendedFile {
   private readonly file: number;
+  private readonly inode: bigint;
   private writtenBytes: number;
   private synced = Promise.resolve();
 
-  constructor(path: string) {
-    this.file = openSync(path, 'a');
+  constructor(private readonly path: string) {
+    this.file = openSync(path, 'a', PRIVATE_FILE_MODE);
+    this.inode = fstatSync(this.file, { bigint: true }).ino;
     this.writtenBytes = statSync(path).size;
   }
 
@@ -237,6 +244,13 @@ export class AppendedFile {
       this.removeRest();
       throw error;
     }
+  }
+
+  /** Throws if another program has deleted, moved, replaced, or overwritten the file. The next start would not read what was appended. */
+  checkUnchanged(): void {
+    const found = statSync(this.path, { bigint: true, throwIfNoEntry: false });
+    if (found?.ino === this.inode && found.size === BigInt(this.writtenBytes)) return;
+    throw new Error(`another program has changed ${this.path}`);
   }
 
   /** Truncates a partly written record, which readers would otherwise have to skip. */

@@ -6,6 +6,7 @@ import { type Log, type LogFields, nullLog, createFailureLog, describeError } fr
 import { committedIfPossible, DEFERRED_MS, type LargeTable, MemoryStore, rowId, type Write } from './disk-table';
 import { type DirectoryLock, isReadOnlyError, lockDirectory, makeDirectory } from './directory-lock.client';
 import { type LoadedState, loadState } from './load-state.service';
+import { makeFilesPrivate, PRIVATE_FILE_MODE } from './private-files.store';
 import { stateFileIn } from './state-file.store';
 import { DiskWriter } from './writer.client';
 
@@ -35,6 +36,9 @@ const ANSWER_LIMIT_MS = 5_000;
 const RETRY_MS = 1_000;
 
 const UNREADABLE_ROWS = 'unreadable-rows.jsonl';
+
+/** The names of all files that a store creates. The directory can also contain files of other programs. */
+const STATE_FILES = /^(?:state\.sqlite|unreadable-rows\.jsonl$)/;
 
 /** Maximum size of the file of unreadable rows. */
 const MAX_KEPT_BYTES = 16 * 1_024 * 1_024;
@@ -93,6 +97,7 @@ export class DiskStore extends MemoryStore {
         });
         return null;
       });
+      makeFilesPrivate(path, STATE_FILES);
       const state = loadState(path, lock === null, log);
       const store = new DiskStore(path, state, disk.writer(stateFileIn(path), state.needsNewFile), lock, log);
       if (state.needsNewFile) await store.writeAll();
@@ -280,7 +285,7 @@ function notPersisted({ kind, reason }: Exclude<Phase, { kind: 'working' }>): Ap
 function keep(file: string, row: LogFields): boolean {
   try {
     if (existsSync(file) && statSync(file).size > MAX_KEPT_BYTES) return false;
-    appendFileSync(file, `${JSON.stringify(row)}\n`);
+    appendFileSync(file, `${JSON.stringify(row)}\n`, { mode: PRIVATE_FILE_MODE });
     return true;
   } catch {
     return false;

@@ -2,6 +2,7 @@ import { appendFileSync, existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as Sqlite from 'node:sqlite';
 import { Tables, type Write } from './disk-table';
+import { PRIVATE_FILE_MODE } from './private-files.store';
 
 /** One table for everything, so that each row says where it belongs, also when the pages above it are damaged. */
 const SCHEMA = 'CREATE TABLE state (table_name TEXT, key TEXT, value TEXT, UNIQUE (table_name, key))';
@@ -26,6 +27,10 @@ const WITHOUT_LOG = 'PRAGMA journal_mode = MEMORY; PRAGMA synchronous = OFF';
 /** Result codes of SQLite. */
 const BUSY = 5;
 const FULL = 13;
+
+/** The problem of a store whose files another program has taken over. Only a restart helps. */
+export const FILES_REPLACED =
+  'state is not persisted until a restart, because another program has replaced the files in --storage.path';
 
 export function stateFileIn(folder: string): string {
   return join(folder, 'state.sqlite');
@@ -117,6 +122,8 @@ export function createStateFile(file: string, rows: Iterable<Write>): void {
   const unfinished = `${file}.unfinished`;
   rmSync(unfinished, { force: true });
   try {
+    // SQLite gives the write-ahead log the mode of this file.
+    appendFileSync(unfinished, '', { mode: PRIVATE_FILE_MODE });
     const created = StateFile.open(unfinished, `${WITHOUT_LOG}; ${SCHEMA}`);
     try {
       created.write(rows);
@@ -140,6 +147,17 @@ export function finishReplacing(file: string): void {
   }
   if (existsSync(`${file}-wal`)) renameSync(`${file}-wal`, `${file}.damaged-wal`);
   renameSync(`${file}.new`, file);
+}
+
+/** Calls `close` while the file is under another name. SQLite then doesn't move its outdated write-ahead log into the file. */
+export function closeWithoutWriting(file: string, close: () => void): void {
+  const hidden = `${file}.closing`;
+  renameSync(file, hidden);
+  try {
+    close();
+  } finally {
+    renameSync(hidden, file);
+  }
 }
 
 export function isDiskFull(error: unknown): boolean {

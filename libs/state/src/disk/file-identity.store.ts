@@ -1,0 +1,45 @@
+import { type BigIntStats, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+/** What the file system says about the files of a store. A field is undefined if that file is missing. */
+export interface FileIdentities {
+  readonly file: BigIntStats | undefined;
+  readonly log: BigIntStats | undefined;
+}
+
+/**
+ * What another program has done to the files of an open store.
+ *
+ * `unlinked` means that a file was deleted, moved, or replaced by another one. The open connection can still read all rows then.
+ * `overwritten` means that the content of an open file has changed, so nothing that the connection reads can be trusted.
+ */
+export type FileChange = 'none' | 'unlinked' | 'overwritten';
+
+export function readIdentities(file: string): FileIdentities {
+  return { file: readIdentity(file), log: readIdentity(`${file}-wal`) };
+}
+
+/** Returns a text that changes if the directory of `file` is swapped for another one, which this process has not locked. */
+export function readLockIdentity(file: string): string {
+  const lock = readIdentity(join(dirname(file), 'lock'));
+  return lock === undefined ? '' : `${lock.dev} ${lock.ino}`;
+}
+
+/** Compares the files as this process left them with how they are now. */
+export function findChange(left: FileIdentities, now: FileIdentities): FileChange {
+  const [isSameFile, isSameLog] = [isSameInode(left.file, now.file), isSameInode(left.log, now.log)];
+  // SQLite flushes the file after each change, so its modification time is final. Network file systems can still change that of
+  // the write-ahead log.
+  const hasFileChanged = left.file?.size !== now.file?.size || left.file?.mtimeNs !== now.file?.mtimeNs;
+  if (isSameFile && hasFileChanged) return 'overwritten';
+  if (isSameLog && left.log?.size !== now.log?.size) return 'overwritten';
+  return isSameFile && isSameLog ? 'none' : 'unlinked';
+}
+
+export function isSameInode(a: BigIntStats | undefined, b: BigIntStats | undefined): boolean {
+  return a?.dev === b?.dev && a?.ino === b?.ino;
+}
+
+function readIdentity(path: string): BigIntStats | undefined {
+  return statSync(path, { bigint: true, throwIfNoEntry: false });
+}

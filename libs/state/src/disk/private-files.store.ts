@@ -1,0 +1,22 @@
+import { chmodSync, lstatSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** The mode of every file with state. It contains the key that signs links, and labels can be confidential. */
+export const PRIVATE_FILE_MODE = 0o600;
+
+/**
+ * Removes all permissions of group and others from the files in a directory whose name matches. Earlier versions followed the umask.
+ *
+ * Skips files that this process may not change, for example on a read-only disk.
+ */
+export function makeFilesPrivate(directory: string, names: RegExp): void {
+  for (const name of readdirSync(directory).filter((one) => names.test(one))) {
+    const path = join(directory, name);
+    try {
+      const stats = lstatSync(path);
+      if (stats.isFile() && (stats.mode & 0o077) !== 0) chmodSync(path, stats.mode & 0o700);
+    } catch {
+      // Notifications matter more than the mode of a file.
+    }
+  }
+}
