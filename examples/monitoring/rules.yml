@@ -49,7 +49,7 @@ groups:
         annotations:
           summary: '{{ $value }} rows of the state of {{ $labels.instance }} were unreadable'
           description: The log says what is missing. Check the disk, and the silences on the web page. The alert resolves at the next start.
-          documentation: docs/operations.md#damaged-state
+          documentation: docs/backup.md#recover-from-corrupt-state
 
       - alert: TocsinClockSetBack
         expr: >-

@@ -8,6 +8,7 @@ import { ServiceThread } from '@tocsin/common/worker/service-thread.client';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import type { ApiResponse } from '@tocsin/http/server/api-handler';
 import type { MetricsStore } from '@tocsin/promql-engine/metrics-store';
+import type { PushedGroupRow } from './pushing/pushed-group.store';
 import { RETRY_AFTER_HEADER } from './requests/requests';
 import type { MetricsOptions } from './thread/metrics-options';
 import type { MetricsMethods } from './thread/metrics.processor';
@@ -33,6 +34,8 @@ export interface OwnServer {
 export interface RunningMetrics extends MetricsStore {
   /** Scrapes these servers as the job `tocsin`, if `scrapesSelf` is set. Until then, results of queries are partial. */
   scrapeSelf(servers: readonly OwnServer[]): Promise<void>;
+  /** Returns the stored groups of pushed metrics. Throws if the thread is not running. */
+  listPushedGroups(): Promise<readonly PushedGroupRow[]>;
   stop(): Promise<void>;
 }
 
@@ -124,6 +127,11 @@ export async function startMetrics(
       if (!options.scrapesSelf) return;
       ownServers = servers;
       await thread.call('scrapeSelf', ownUrls());
+    },
+    listPushedGroups: async () => {
+      const groups = await thread.call('listPushedGroups', undefined);
+      if (groups.kind !== 'done') throw new Error(groups.reason);
+      return groups.value;
     },
     stop: () => thread.stop('stop'),
   };

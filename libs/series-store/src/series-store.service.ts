@@ -40,7 +40,13 @@ export interface SeriesStoreOptions {
  * samples stay in memory.
  */
 export async function openSeriesStore(options: SeriesStoreOptions): Promise<SeriesStore> {
-  const { directory, limits, metrics, freeBytes = () => getFreeBytes(directory), lockDirectory: hold = lockDirectory } = options;
+  const {
+    directory,
+    limits,
+    metrics,
+    freeBytes = () => getFreeBytes(directory),
+    lockDirectory: hold = lockDirectory,
+  } = options;
   makeDirectory(directory);
   const lock = await hold(directory).catch((error: unknown) => {
     // A read-only directory can't have writers, so it needs no lock.

@@ -1,4 +1,15 @@
-import { appendFileSync, chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  chmodSync,
+  cpSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
@@ -143,7 +154,12 @@ describe('a store of series', () => {
     const startMs = clock.nowMs();
     const store = await open(directory, clock, { windowMs: 2 * HOUR_MS });
     await appendFor(HOUR_MS, 15_000, clock, store);
-    await filesLater(directory, clock).toEqual(['00000001.chunks', '00000002.chunks', '00000003.chunks', '00000004.log']);
+    await filesLater(directory, clock).toEqual([
+      '00000001.chunks',
+      '00000002.chunks',
+      '00000003.chunks',
+      '00000004.log',
+    ]);
     const before = storedSamples(store.source);
     expect(Object.keys(before['a']!)).toHaveLength(240);
     await store.close();
@@ -321,6 +337,7 @@ describe('a store of series whose files are damaged', () => {
     rmSync(file);
     // Reading it is an error.
     mkdirSync(file);
+    expect(append(store, ['b'], clock.nowMs(), 1)).toMatchObject({ ok: false });
     await appendFor(HOUR_MS, MINUTE_MS, clock, store);
     await filesLater(directory, clock).toContain('00000003.chunks');
     expect(filesIn(directory)).toContain('00000001.log');

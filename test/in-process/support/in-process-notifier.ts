@@ -36,6 +36,10 @@ export class InProcessNotifier<C extends Clock = Clock> {
     return notifier;
   }
 
+  get storagePath(): string {
+    return this.folder.file('data');
+  }
+
   get url(): string {
     if (this.running === null) throw new Error('the notifier does not run');
     return this.running.url;

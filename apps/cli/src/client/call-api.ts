@@ -1,11 +1,19 @@
 import { STATUS_CODES } from 'node:http';
+import type { Readable } from 'node:stream';
 import { isRecord, parseJson } from '@tocsin/common/json';
 import { describeError } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig, NO_PROXY_CONFIG } from '@tocsin/http/client/http-config';
 import { basicCredentialsIn } from '@tocsin/http/client/http-credentials.client';
-import { headerOf, type HttpResponse, isSuccess, retryAfter, statusText } from '@tocsin/http/client/http-result';
+import {
+  headerOf,
+  type HttpResponse,
+  type HttpResult,
+  isSuccess,
+  retryAfter,
+  statusText,
+} from '@tocsin/http/client/http-result';
 import { UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 import { VERSION } from '../command-line/version';
@@ -58,27 +66,24 @@ export async function callEvaluator<Data>(flags: FlagValues, call: CliRequest): 
 
 /** Calls the server that `urlFlag` names; returns the text of its response. */
 export async function callServer(flags: FlagValues, call: CliRequest, urlFlag = 'notifier.url'): Promise<string> {
-  const options = { timeoutMs: flags.durationMs('timeout'), httpConfigFile: flags.text('http.config.file') };
   try {
-    return await callApi(flags.text(urlFlag), call, options);
+    return await callApi(flags.text(urlFlag), call, toCallOptions(flags));
   } catch (error) {
-    if (!(error instanceof UnreachableError)) throw error;
-    throw new UsageError(`${error.message}; check that Tocsin is running at this address, or set --${urlFlag}`);
+    throw withAdvice(error, urlFlag);
   }
 }
 
+function withAdvice(error: unknown, urlFlag: string): unknown {
+  if (!(error instanceof UnreachableError)) return error;
+  return new UnreachableError(`${error.message}; check that Tocsin is running at this address, or set --${urlFlag}`);
+}
+
 /** A request that got no HTTP response. */
-class UnreachableError extends UsageError {}
+export class UnreachableError extends UsageError {}
 
 /** Throws a `UsageError` with the server's message if the status is not 2xx. */
 export async function callApi(baseUrl: string, call: CliRequest, options: CallOptions): Promise<string> {
-  const { url, headers } = withoutCredentials(baseUrl);
-  if (options.httpConfigFile !== '' && headers['authorization'] !== undefined) {
-    throw new UsageError('a user in the URL and --http.config.file cannot be used together');
-  }
-  const [path = '', query = ''] = call.path.split('?', 2);
-  url.pathname = url.pathname.replace(/(?<!\/)\/+$/, '') + path;
-  url.search = query;
+  const { url, headers } = toTarget(baseUrl, call, options);
   const client = await openClient(options.httpConfigFile);
   const hasBody = call.body !== undefined;
   const response = await client.request(call.method, url.href, {
@@ -89,11 +94,52 @@ export async function callApi(baseUrl: string, call: CliRequest, options: CallOp
     baseUrl,
   });
   await client.close();
-  if (response.kind === 'error') throw new UnreachableError(`cannot reach ${url.origin}: ${response.message}`);
-  if (isSuccess(response.status) && !isHtml(response)) return response.body;
+  if (response.kind === 'response' && isSuccess(response.status) && !isHtml(response)) return response.body;
+  throw toUsageError(response, url);
+}
+
+/**
+ * Like `callServer`, but passes a successful response to `read` while it arrives. `--timeout` ends when the response
+ * begins.
+ */
+export async function downloadFromServer<Result>(
+  flags: FlagValues,
+  call: Omit<CliRequest, 'body'>,
+  urlFlag: string,
+  read: (body: Readable) => Promise<Result>,
+): Promise<Result> {
+  const options = toCallOptions(flags);
+  const { url, headers } = toTarget(flags.text(urlFlag), call, options);
+  const client = await openClient(options.httpConfigFile);
+  try {
+    const response = await client.stream(call.method, url.href, { headers, timeoutMs: options.timeoutMs });
+    if (response.kind !== 'stream') throw withAdvice(toUsageError(response, url), urlFlag);
+    return await read(response.body).finally(() => response.body.destroy());
+  } finally {
+    await client.close();
+  }
+}
+
+function toCallOptions(flags: FlagValues): CallOptions {
+  return { timeoutMs: flags.durationMs('timeout'), httpConfigFile: flags.text('http.config.file') };
+}
+
+function toTarget(baseUrl: string, call: CliRequest, options: CallOptions) {
+  const { url, headers } = withoutCredentials(baseUrl);
+  if (options.httpConfigFile !== '' && headers['authorization'] !== undefined) {
+    throw new UsageError('a user in the URL and --http.config.file cannot be used together');
+  }
+  const [path = '', query = ''] = call.path.split('?', 2);
+  url.pathname = url.pathname.replace(/(?<!\/)\/+$/, '') + path;
+  url.search = query;
+  return { url, headers };
+}
+
+function toUsageError(response: HttpResult, url: URL): UsageError {
+  if (response.kind === 'error') return new UnreachableError(`cannot reach ${url.origin}: ${response.message}`);
   const waitMs = response.status === 429 ? retryAfter(response, machineClock.nowMs()) : null;
   const advice = waitMs === null ? '' : `; try again in ${Math.ceil(waitMs / 1000)} s`;
-  throw new UsageError(`${url.origin}: ${statusText(response)}: ${problemOf(response, url)}${advice}`);
+  return new UsageError(`${url.origin}: ${statusText(response)}: ${problemOf(response, url)}${advice}`);
 }
 
 async function openClient(file: string) {

@@ -10,7 +10,7 @@ import { luaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
 import { openDiskSamples } from '../remote-write/disk-sample-queue';
 import { RedisSampleQueue } from '../remote-write/redis-sample-queue';
 import { type SampleQueues, SAMPLES_QUEUE } from '../remote-write/sample-queue';
-import { EVALUATIONS_QUEUE } from '../scheduling/group-scheduler.service';
+import { EVALUATIONS_QUEUE } from '../state/evaluation-queue-names';
 import { RedisRuleStateStore } from '../state/redis-rule-state.store';
 import { RuleGroupsService } from '../system-alerts/rule-groups.service';
 import checkWriteText from './commands/checkWrite-1.lua';

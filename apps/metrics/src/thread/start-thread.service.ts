@@ -131,6 +131,7 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
       selfUrls = urls;
       scrape();
     },
+    listPushedGroups: async () => (await shared.pushedGroups.read(null)).groups,
     metrics: () => registry.metrics(),
     completeSinceMs: () => store.completeSinceMs,
     stop: async () => {

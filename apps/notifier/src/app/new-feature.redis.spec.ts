@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Body, Controller, Delete, Get, Module, NotFoundException, Param, Post } from '@nestjs/common';
 import { LifecycleService } from '@tocsin/common/lifecycle/lifecycle.service';
@@ -7,10 +8,13 @@ import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { Clock, machineClock } from '@tocsin/common/time/clock';
 import { createApp } from '@tocsin/http/server/http-server.service';
 import { Operation } from '@tocsin/http/server/operation.decorator';
+import { writeEntries } from '@tocsin/state/backup/snapshot-stream.client';
 import { openBackend } from '@tocsin/state/instance/backend.client';
 import { RedisServer } from '@tocsin/state/testing/redis-server';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import * as z from 'zod';
+import { createNotifierWriters } from '../backup/restore-notifier.service';
+import { openRestorePorts } from '../backup/restore-ports.store';
 import { StateConnection } from '../cluster/state-connection';
 import { BodyPipe } from '../requests/request.pipe';
 import { RowStore } from '../shared-rows/row-store';
@@ -61,7 +65,7 @@ async function start(instance: string, folder: string, redisUrl: string | null) 
   const storagePath = join(folder, instance);
   const backend = await openBackend({ redisUrl, redisPrefix: 'notes', storagePath, clock: machineClock, log: nullLog });
   const options = { ...DEFAULT_OPTIONS, configFile, instance, backend, storagePath, redisOutageGraceMs: 1_000 };
-  const root = AppModule.forRoot(options);
+  const root = AppModule.forRoot({ ...options, adminApi: { async *readEvaluatorState() {} } });
   const app = await createApp({ ...root, imports: [...(root.imports ?? []), NotesModule] });
   const url = `${await app.get(HttpServerService).serve(app)}/api/tocsin/v1/notes`;
   await app.get(LifecycleService).start();
@@ -70,6 +74,7 @@ async function start(instance: string, folder: string, redisUrl: string | null) 
     list: async () => (await fetch(url)).json(),
     create: async (id: unknown) => (await fetch(url, { method: 'POST', headers, body: JSON.stringify({ id }) })).status,
     delete: async (id: string) => (await fetch(`${url}/${encodeURIComponent(id)}`, { method: 'DELETE' })).status,
+    snapshot: async () => (await fetch(new URL('/-/snapshot', url), { method: 'POST' })).bytes(),
     phase: () => app.get(StateConnection).status()?.phase,
     stop: async () => {
       await app.get(LifecycleService).stop();
@@ -107,4 +112,27 @@ describe('a feature that only its own module declares', () => {
     const expected = ['kept', 'new\nnote'];
     await expect.poll(listBoth, EVENTUALLY).toEqual([expected, expected]);
   }, 180_000);
+
+  it('has its rows in a backup, which a command restores that knows nothing of the feature', async () => {
+    const directory = testDirectory();
+    const source = await start('source', directory, null);
+    await source.create('odd\nid');
+    writeFileSync(join(directory, 'backup'), await source.snapshot());
+    await source.stop();
+
+    const redis = await RedisServer.start();
+    onTestFinished(() => redis.stop());
+    const file = await open(join(directory, 'backup'));
+    onTestFinished(() => file.close());
+    for (const redisUrl of [null, redis.url]) {
+      const name = redisUrl === null ? 'sqlite' : 'redis';
+      const place = { redisUrl, redisPrefix: 'notes', storagePath: join(directory, name) };
+      const backend = await openBackend({ ...place, clock: machineClock, log: nullLog });
+      await writeEntries(file, createNotifierWriters(openRestorePorts(backend), machineClock.nowMs()));
+      await backend.close();
+      const restored = await start(name, directory, redisUrl);
+      onTestFinished(restored.stop);
+      expect(await restored.list()).toEqual(['odd\nid']);
+    }
+  });
 });

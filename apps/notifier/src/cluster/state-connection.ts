@@ -12,6 +12,8 @@ export abstract class StateConnection {
   abstract writeProblem(): string | null;
   /** Returns the position in the change stream up to which this notifier has applied all changes. */
   abstract replicaPosition(): number;
+  /** Returns the groups whose notification records this notifier has in memory. With Redis, that is not all of them. */
+  abstract notifiedGroupIds(): Iterable<string>;
   /** Returns null until `join` has finished. */
   abstract instances(): InstanceRegistry | null;
   /** Returns the last heartbeat of any evaluator in Redis, epoch ms. Null if there is none, or if Redis is not used or unavailable. */

@@ -67,6 +67,10 @@ export interface DeliveredNotification {
   readonly degraded?: string;
   /** The record was imported from Alertmanager's notification log: the lists may contain its label hashes, too. */
   readonly hashing?: 'xxhash';
+  /**
+   * When the backup was taken from which this was restored, epoch ms. The receiver may have been notified again since.
+   */
+  readonly snapshotAtMs?: number;
   /** What the integration needs for the next notification. */
   readonly receiverData?: ReceiverData;
 }

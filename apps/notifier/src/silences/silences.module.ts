@@ -38,7 +38,7 @@ import { SilenceIds, SilencesService } from './silences.service';
         new LastMatchesService({ store, silences, lookup, alertStore, clock, log }),
     }),
   ],
-  exports: [SilenceStore, SilencesService, SilenceLookup, LastMatchesService],
+  exports: [SilenceStore, SilencesService, SilenceLookup, LastMatches, LastMatchesService],
 })
 export class SilencesModule implements OnModuleInit {
   constructor(

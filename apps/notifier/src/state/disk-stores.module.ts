@@ -7,6 +7,7 @@ import { InstanceRegistry, SingleInstanceRegistry } from '@tocsin/state/instance
 import { Platform } from '@tocsin/state/instance/platform';
 import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import { StateConnection } from '../cluster/state-connection';
+import { DiskNotificationLog } from '../notifications/disk-notification-log.store';
 import { ActiveConfig } from '../pipeline/active-config';
 import { RetentionOptions } from '../shared-rows/retention-options';
 import { findSharedTables } from '../shared-rows/shared-table.provider';
@@ -51,6 +52,11 @@ class DiskConnection implements StateConnection {
 
   replicaPosition(): number {
     return this.ports.alertStore.position;
+  }
+
+  notifiedGroupIds(): Iterable<string> {
+    const { records } = this.ports;
+    return records instanceof DiskNotificationLog ? records.groupIds() : [];
   }
 
   instances(): InstanceRegistry | null {

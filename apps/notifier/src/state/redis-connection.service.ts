@@ -99,6 +99,10 @@ export class RedisConnectionService implements StateConnection {
     return this.state.switched.ports.alertStore.position;
   }
 
+  notifiedGroupIds(): Iterable<string> {
+    return this.state.replica.groups().keys();
+  }
+
   instances(): InstanceRegistry | null {
     return this.registry;
   }

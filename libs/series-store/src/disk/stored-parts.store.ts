@@ -188,7 +188,7 @@ export class PartFiles {
   }
 
   makePrivate(): void {
-    makeFilesPrivate(this.folder, FILE);
+    makeFilesPrivate(this.directory, FILE);
   }
 
   /** Removes the temporary files of an interrupted compaction. */
@@ -246,7 +246,10 @@ export class AppendedFile {
     }
   }
 
-  /** Throws if another program has deleted, moved, replaced, or overwritten the file. The next start would not read what was appended. */
+  /**
+   * Throws if another program has deleted, moved, replaced, or overwritten the file. The next start would not read what
+   * was appended.
+   */
   checkUnchanged(): void {
     const found = statSync(this.path, { bigint: true, throwIfNoEntry: false });
     if (found?.ino === this.inode && found.size === BigInt(this.writtenBytes)) return;

@@ -10,8 +10,9 @@ export interface FileIdentities {
 /**
  * What another program has done to the files of an open store.
  *
- * `unlinked` means that a file was deleted, moved, or replaced by another one. The open connection can still read all rows then.
- * `overwritten` means that the content of an open file has changed, so nothing that the connection reads can be trusted.
+ * `unlinked` means that a file was deleted, moved, or replaced by another one. The open connection can still read all
+ * rows then. `overwritten` means that the content of an open file has changed, so nothing that the connection reads can
+ * be trusted.
  */
 export type FileChange = 'none' | 'unlinked' | 'overwritten';
 
@@ -19,7 +20,9 @@ export function readIdentities(file: string): FileIdentities {
   return { file: readIdentity(file), log: readIdentity(`${file}-wal`) };
 }
 
-/** Returns a text that changes if the directory of `file` is swapped for another one, which this process has not locked. */
+/**
+ * Returns a text that changes if the directory of `file` is swapped for another one, which this process has not locked.
+ */
 export function readLockIdentity(file: string): string {
   const lock = readIdentity(join(dirname(file), 'lock'));
   return lock === undefined ? '' : `${lock.dev} ${lock.ino}`;
@@ -28,8 +31,8 @@ export function readLockIdentity(file: string): string {
 /** Compares the files as this process left them with how they are now. */
 export function findChange(left: FileIdentities, now: FileIdentities): FileChange {
   const [isSameFile, isSameLog] = [isSameInode(left.file, now.file), isSameInode(left.log, now.log)];
-  // SQLite flushes the file after each change, so its modification time is final. Network file systems can still change that of
-  // the write-ahead log.
+  // SQLite flushes the file after each change, so its modification time is final. Network file systems can still change
+  // that of the write-ahead log.
   const hasFileChanged = left.file?.size !== now.file?.size || left.file?.mtimeNs !== now.file?.mtimeNs;
   if (isSameFile && hasFileChanged) return 'overwritten';
   if (isSameLog && left.log?.size !== now.log?.size) return 'overwritten';

@@ -149,7 +149,10 @@ export function finishReplacing(file: string): void {
   renameSync(`${file}.new`, file);
 }
 
-/** Calls `close` while the file is under another name. SQLite then doesn't move its outdated write-ahead log into the file. */
+/**
+ * Calls `close` while the file is under another name. SQLite then doesn't move its outdated write-ahead log into the
+ * file.
+ */
 export function closeWithoutWriting(file: string, close: () => void): void {
   const hidden = `${file}.closing`;
   renameSync(file, hidden);

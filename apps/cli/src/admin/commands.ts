@@ -1,0 +1,44 @@
+import { EVALUATOR_CLIENT_FLAGS, notifierFlags } from '../client/client-flags';
+import { type Command, flagsOf } from '../command-line/command';
+import { optIn, singleSection, text } from '../command-line/flag';
+import { SERVER_COMMANDS } from '../servers/commands';
+
+const BOTH_SERVERS = [...notifierFlags(), ...EVALUATOR_CLIENT_FLAGS.filter(({ name }) => name === 'evaluator.url')];
+
+/** A restore connects to Redis in the same way as a server. */
+const REDIS_FLAGS = SERVER_COMMANDS.filter(({ name }) => name === 'notifier')
+  .flatMap(flagsOf)
+  .filter(({ name }) => name.startsWith('redis.') && name !== 'redis.outage-grace');
+
+export const ADMIN_COMMANDS: readonly Command[] = [
+  {
+    name: 'reload',
+    args: null,
+    summary: 'Reloads the files of a running notifier and evaluator, and prints their errors.',
+    details:
+      'A server with invalid files keeps its previous configuration, and the exit code is 1. A server whose URL you did not set is skipped if it is not running.',
+    sections: singleSection(...BOTH_SERVERS),
+    load: async () => (await import('./reload')).reload,
+  },
+  {
+    name: 'backup',
+    args: 'FILE',
+    summary: 'Saves a snapshot of a running installation to a file.',
+    details:
+      'The server needs --web.enable-admin-api. The file contains the key that signs links, so only its owner can read it.',
+    sections: singleSection(
+      ...BOTH_SERVERS,
+      optIn('evaluator-only', 'Back up the evaluator at --evaluator.url, if it shares its state with no notifier.'),
+    ),
+    load: async () => (await import('./backup')).backup,
+  },
+  {
+    name: 'restore',
+    args: 'FILE',
+    summary: 'Replaces the state of a stopped installation with a backup.',
+    details:
+      'Restores to Redis if --redis.url is set, and otherwise to --storage.path, wherever the backup came from. Changes nothing if Tocsin is running there, or if the file is corrupt or from a newer version.',
+    sections: singleSection(text('storage.path', 'PATH', 'Data directory to restore to.', 'data/'), ...REDIS_FLAGS),
+    load: async () => (await import('./restore')).restore,
+  },
+];

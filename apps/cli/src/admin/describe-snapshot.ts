@@ -1,0 +1,14 @@
+import type { SnapshotSummary } from '@tocsin/state/backup/snapshot-stream.client';
+
+/** The kinds of entries that people ask about. */
+const NAMES_BY_KIND = [
+  ['alert', 'Alerts'],
+  ['row', 'Silences, acknowledgements, and other records'],
+  ['rule-group', 'Rule groups'],
+  ['pushed-group', 'Groups of pushed metrics'],
+] as const;
+
+/** Returns indented lines that say what a snapshot contains. */
+export function describeSnapshot({ countsByKind }: SnapshotSummary): string {
+  return NAMES_BY_KIND.map(([kind, name]) => `  ${name}: ${countsByKind.get(kind) ?? 0}\n`).join('');
+}

@@ -1,0 +1,106 @@
+import { type FileHandle, open } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { describeFileError } from '@tocsin/common/errors/input-errors';
+import { nullLog, describeError } from '@tocsin/common/log/log';
+import { machineClock } from '@tocsin/common/time/clock';
+import { createRuleStateWriters, RULE_STATE_ENTRIES } from '@tocsin/evaluator/state/rule-state-snapshot.store';
+import { openPushedGroupWriters, PUSHED_GROUP_ENTRIES } from '@tocsin/metrics/pushing/pushed-group-snapshot.store';
+import { HEARTBEAT, NOTIFIER_ENTRIES } from '@tocsin/notifier/backup/notifier-entries';
+import { replaceRedisState } from '@tocsin/notifier/backup/replace-redis.service';
+import { createNotifierWriters } from '@tocsin/notifier/backup/restore-notifier.service';
+import { openRestorePorts } from '@tocsin/notifier/backup/restore-ports.store';
+import { replaceDiskState } from '@tocsin/state/backup/replace-directory.store';
+import { checkSnapshot, type SnapshotSummary, writeEntries } from '@tocsin/state/backup/snapshot-stream.client';
+import { hasState } from '@tocsin/state/disk/load-state.service';
+import { type Backend, type BackendOptions, openBackend } from '@tocsin/state/instance/backend.client';
+import { shownRedisUrl } from '@tocsin/state/redis/redis-url';
+import { type RunCommand, UsageError } from '../command-line/command';
+import { timeText } from '../command-line/text-output';
+import { backendOptions } from '../servers/platform';
+import { describeSnapshot } from './describe-snapshot';
+
+const ENTRY_CHECKS = { ...NOTIFIER_ENTRIES, ...RULE_STATE_ENTRIES, ...PUSHED_GROUP_ENTRIES };
+
+/** A snapshot that has been checked. */
+interface Snapshot extends SnapshotSummary {
+  readonly file: FileHandle;
+}
+
+export const restore: RunCommand = async (flags, [path = '', extra], console) => {
+  if (extra !== undefined) throw new UsageError(`unexpected ${extra}, try --help`);
+  const options = { ...backendOptions(flags), clock: machineClock, log: nullLog };
+  const file = await open(path).catch((error: unknown) => {
+    throw new UsageError(`cannot read ${path}: ${describeFileError(error)}`);
+  });
+  try {
+    const snapshot = { ...(await checkSnapshot(file, ENTRY_CHECKS)), file };
+    const previous = await (options.redisUrl === null ? restoreToDisk : restoreToRedis)(snapshot, options);
+    const place = options.redisUrl === null ? resolve(options.storagePath) : shownRedisUrl(options.redisUrl);
+    const time = timeText(new Date(snapshot.createdAtMs).toISOString());
+    console.out(`Restored the backup of ${time} to ${place}.\n${describeSnapshot(snapshot)}`);
+    if (previous !== null) console.out(`The previous state is in ${previous}.\n`);
+    if (!isOfEvaluator(snapshot)) {
+      console.out(
+        'Start Tocsin and review its silences and acknowledgements: any that were ended since the backup are back.\n',
+      );
+    }
+    return 0;
+  } catch (error) {
+    throw new UsageError(`cannot restore ${path}: ${describeError(error)}`);
+  } finally {
+    await file.close();
+  }
+};
+
+/** Returns the file that keeps the previous state, or null if there was none. */
+async function restoreToDisk(snapshot: Snapshot, options: BackendOptions): Promise<string | null> {
+  const { storagePath, clock } = options;
+  if (isOfEvaluator(snapshot) && hasState(storagePath)) await protectNotifierState(options);
+  return replaceDiskState(storagePath, (store) =>
+    writeSnapshot(snapshot, { kind: 'embedded', clock, store, close: async () => {} }, storagePath),
+  );
+}
+
+async function restoreToRedis(snapshot: Snapshot, options: BackendOptions): Promise<null> {
+  let connectionError: unknown = null;
+  const log = {
+    ...nullLog,
+    error: (_: string, fields: { err?: unknown } = {}) => void (connectionError ??= fields.err),
+  };
+  const backend = await openBackend({ ...options, log });
+  try {
+    if (backend.kind !== 'redis') throw new Error('expected a connection to Redis');
+    const problem = backend.unusableBecause();
+    if (problem !== null) throw new Error(`Redis is unavailable: ${describeError(connectionError ?? problem)}`);
+    if (isOfEvaluator(snapshot)) await protectNotifierState(options);
+    await replaceRedisState(backend, () => writeSnapshot(snapshot, backend, options.storagePath));
+    return null;
+  } finally {
+    await backend.close();
+  }
+}
+
+function isOfEvaluator({ countsByKind }: Snapshot): boolean {
+  return !countsByKind.has(HEARTBEAT);
+}
+
+/**
+ * Throws if a notifier has used the state. The backup of a separate evaluator would replace all alerts and silences by
+ * nothing.
+ */
+async function protectNotifierState(options: BackendOptions): Promise<void> {
+  const target = await openBackend(options);
+  const heartbeatMs = await openRestorePorts(target).liveness.lastBeatMs().finally(target.close);
+  if (heartbeatMs === null) return;
+  throw new Error("it contains only an evaluator's state, and would delete the alerts and silences of a notifier");
+}
+
+async function writeSnapshot({ file, createdAtMs }: Snapshot, backend: Backend, storagePath: string): Promise<void> {
+  const pushed = openPushedGroupWriters(backend, join(storagePath, 'metrics'));
+  const notifier = createNotifierWriters(openRestorePorts(backend), createdAtMs);
+  try {
+    await writeEntries(file, { ...notifier, ...createRuleStateWriters(backend), ...pushed.writers });
+  } finally {
+    await pushed.close();
+  }
+}

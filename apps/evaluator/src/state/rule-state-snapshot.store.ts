@@ -1,0 +1,60 @@
+import { checkStored, time } from '@tocsin/common/shape';
+import type { EntryChecks, EntryWriters, SnapshotEntry } from '@tocsin/state/backup/snapshot';
+import { committedIfPossible } from '@tocsin/state/disk/disk-table';
+import { RedisDueQueue } from '@tocsin/state/due-queue/redis-due-queue';
+import type { Backend, RedisBackend } from '@tocsin/state/instance/backend.client';
+import { DiskRuleStateStore, readStoredGroups } from './disk-rule-state.store';
+import { EVALUATION_PARTITION, EVALUATIONS_QUEUE } from './evaluation-queue-names';
+import { RedisRuleStateStore } from './redis-rule-state.store';
+import type { StoredGroup } from './rule-state.store';
+
+/**
+ * Decodes the entry of a rule group. `pairs` has the ID and the state of each rule. Evaluators check these texts when
+ * they load them.
+ */
+export const RULE_STATE_ENTRIES = {
+  'rule-group': ([groupId = '', evaluationTime, summary = '', ...pairs]: readonly string[]) => {
+    if (pairs.length % 2 !== 0) throw new Error('a rule has no state');
+    const written = new Map<string, string>();
+    for (let at = 0; at < pairs.length; at += 2) written.set(pairs[at]!, pairs[at + 1]!);
+    const evaluationTimeMs = checkStored(Number(evaluationTime), time);
+    return { groupId, change: { evaluationTimeMs, summary, written, removed: [] } };
+  },
+} satisfies EntryChecks;
+
+/** Reads the stored state of all rule groups. With Redis, that works in any process, even one without an evaluator. */
+export async function* readRuleStates(backend: Backend): AsyncGenerator<SnapshotEntry> {
+  if (backend.kind === 'embedded') await committedIfPossible(backend.store);
+  const groups = backend.kind === 'embedded' ? readStoredGroups(backend.store) : readGroupsInRedis(backend);
+  for await (const [groupId, { evaluationTimeMs, summary, rules }] of groups) {
+    yield ['rule-group', groupId, String(evaluationTimeMs), summary, ...[...rules].flat()];
+  }
+}
+
+async function* readGroupsInRedis({ redis, keys, clock }: RedisBackend): AsyncGenerator<[string, StoredGroup]> {
+  const queue = new RedisDueQueue({ queue: EVALUATIONS_QUEUE, redis, keys, clock });
+  const store = new RedisRuleStateStore(redis, keys);
+  for (const groupId of await queue.members(EVALUATION_PARTITION)) {
+    const loaded = await store.load(groupId, null);
+    if (loaded.kind === 'newer') yield [groupId, loaded.group];
+  }
+}
+
+/**
+ * Returns the function that writes rule groups into an empty state.
+ *
+ * The groups are not scheduled. If the rule files have another path on the new machine, the old groups would otherwise
+ * count as removed, and their alerts would resolve.
+ */
+export function createRuleStateWriters(backend: Backend): EntryWriters<typeof RULE_STATE_ENTRIES> {
+  const store =
+    backend.kind === 'embedded'
+      ? new DiskRuleStateStore(backend.store, backend.clock)
+      : new RedisRuleStateStore(backend.redis, backend.keys);
+  return {
+    'rule-group': async (batch) => {
+      const groups = batch.map(RULE_STATE_ENTRIES['rule-group']);
+      await Promise.all(groups.map(({ groupId, change }) => store.save(groupId, change)));
+    },
+  };
+}

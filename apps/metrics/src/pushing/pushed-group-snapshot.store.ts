@@ -1,0 +1,53 @@
+import { join } from 'node:path';
+import type { EntryChecks, EntryWriters, SnapshotEntry } from '@tocsin/state/backup/snapshot';
+import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import type { Backend } from '@tocsin/state/instance/backend.client';
+import { DiskPushedGroupStore } from './disk-pushed-group.store';
+import type { PushedGroupRow, PushedGroupStore } from './pushed-group.store';
+import { RedisPushedGroupStore } from './redis-pushed-group.store';
+
+/** Decodes the entry of a group of pushed metrics. Evaluators check its text when they load it. */
+export const PUSHED_GROUP_ENTRIES = {
+  'pushed-group': ([id = '', text = '']: readonly string[]) => {
+    if (text === '') throw new Error('a group of pushed metrics is empty');
+    return { id, text };
+  },
+} satisfies EntryChecks;
+
+/**
+ * Reads all pushed groups from Redis. Without Redis, only the metrics thread has them, so they come from
+ * `readFromThread`.
+ */
+export async function* readPushedGroups(
+  backend: Backend,
+  readFromThread: () => Promise<readonly PushedGroupRow[]>,
+): AsyncGenerator<SnapshotEntry> {
+  const shared = backend.kind === 'redis' ? new RedisPushedGroupStore(backend.redis, backend.keys) : null;
+  const groups = shared === null ? await readFromThread() : (await shared.read(null)).groups;
+  for (const { id, text } of groups) if (text) yield ['pushed-group', id, text];
+}
+
+/**
+ * Returns the function that adds pushed groups to a state. A group that exists is kept, because its last push is the
+ * newer one.
+ *
+ * `directory` is that of the built-in metrics store. Call `close` at the end.
+ */
+export function openPushedGroupWriters(backend: Backend, directory: string) {
+  let disk: DiskStore | null = null;
+  let store: PushedGroupStore | null = null;
+  const open = async (): Promise<PushedGroupStore> => {
+    if (backend.kind === 'redis') return new RedisPushedGroupStore(backend.redis, backend.keys);
+    disk = await DiskStore.open(join(directory, 'state'));
+    return new DiskPushedGroupStore(disk);
+  };
+  const writers: EntryWriters<typeof PUSHED_GROUP_ENTRIES> = {
+    'pushed-group': async (batch) => {
+      const opened = (store ??= await open());
+      const groups = batch.map(PUSHED_GROUP_ENTRIES['pushed-group']);
+      await Promise.all(groups.map(({ id, text }) => opened.write(id, 0, text)));
+      await disk?.committed();
+    },
+  };
+  return { writers, close: async (): Promise<void> => disk?.close() };
+}

@@ -1,0 +1,67 @@
+import { checkStored, parseStored, time } from '@tocsin/common/shape';
+import type { EntryChecks, SnapshotEntry } from '@tocsin/state/backup/snapshot';
+import { decodeAlert, encodeBody, encodeMeta, encodeSettled } from '../alerts/alert-codec';
+import type { StoredAlert } from '../alerts/alert-store';
+import type { NotificationRecord } from '../notifications/notification-record';
+import { decodeRecord, encodeRecord } from '../notifications/record-codec';
+import { ACKNOWLEDGEMENTS } from '../on-call/acknowledgement';
+import { type UsedConfig, usedConfig } from '../reload/used-configs.store';
+import type { RowKind } from '../shared-rows/row-store';
+import { SILENCES } from '../silences/silence-store';
+
+type Texts = readonly string[];
+
+/** The tables whose stored names don't follow from their name. A restore needs no declaration of any other table. */
+export const LEGACY_TABLES: readonly Pick<RowKind<unknown>, 'table' | 'legacyNames' | 'decode'>[] = [
+  SILENCES,
+  ACKNOWLEDGEMENTS,
+];
+
+/** The kind of the entry that every snapshot of a notifier begins with. */
+export const HEARTBEAT = 'heartbeat';
+
+/**
+ * Decodes each kind of entry that a notifier adds to a snapshot. The values have the same form as in SQLite and Redis.
+ */
+export const NOTIFIER_ENTRIES = {
+  [HEARTBEAT]: ([atMs]: Texts): number => toTime(atMs),
+  'link-key': ([key = '']: Texts): string => {
+    if (key === '') throw new Error('the signing key is empty');
+    return key;
+  },
+  'used-config': ([json = '']: Texts): UsedConfig => parseStored(json, usedConfig),
+  /** `expiresAtMs` is empty if the group has alerts. */
+  'notification-record': ([groupId = '', integration = '', stored = '', expiresAtMs = '']: Texts) => ({
+    groupId,
+    integration,
+    record: decodeRecord(stored),
+    expiresAtMs: expiresAtMs === '' ? null : toTime(expiresAtMs),
+  }),
+  row: ([table = '', id = '', json = '']: Texts) => {
+    if (!/^[a-z][a-z\d-]*$/.test(table)) throw new Error('a table has an invalid name');
+    LEGACY_TABLES.find((kind) => kind.table === table)?.decode(id, json);
+    return { table, id, json };
+  },
+  'silence-match': ([id = '', atMs]: Texts): [id: string, atMs: number] => [id, toTime(atMs)],
+  alert: ([fingerprint = '', meta = '', body = '', settled = '']: Texts): StoredAlert =>
+    decodeAlert(fingerprint, { meta, body, settled }),
+} satisfies EntryChecks;
+
+export function toAlertEntry(alert: StoredAlert): SnapshotEntry {
+  const settled = alert.settledIn.length > 0 ? encodeSettled(alert) : '';
+  return ['alert', alert.fingerprint, encodeMeta(alert), encodeBody(alert), settled];
+}
+
+/** `expiresAtMs` is null if the group has alerts. */
+export function toRecordEntry(
+  groupId: string,
+  integration: string,
+  record: NotificationRecord,
+  expiresAtMs: number | null,
+): SnapshotEntry {
+  return ['notification-record', groupId, integration, encodeRecord(record), String(expiresAtMs ?? '')];
+}
+
+function toTime(text: string | undefined): number {
+  return checkStored(Number(text), time);
+}

@@ -1,0 +1,70 @@
+import { nullLog } from '@tocsin/common/log/log';
+import type { Backend, DiskBackend, RedisBackend } from '@tocsin/state/instance/backend.client';
+import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
+import { redisText, type StoredText } from '@tocsin/state/values/stored-text.store';
+import type { AlertWrite } from '../alerts/alert-store';
+import { type Liveness, RedisLiveness } from '../alerts/liveness.store';
+import { runCommit } from '../alerts/redis-alert-commands';
+import type { NotificationLog } from '../notifications/notification-log';
+import { RedisNotificationLog } from '../notifications/redis-notification-log.store';
+import { openDiskLinkKey } from '../on-call/link-key.store';
+import { DiskUsedConfigs, RedisUsedConfigs, type UsedConfigs } from '../reload/used-configs.store';
+import { DiskRowStore } from '../shared-rows/disk-row.store';
+import { RedisRowStore } from '../shared-rows/redis-row.store';
+import type { OpenTable } from '../shared-rows/row-tables';
+import type { LastMatches } from '../silences/last-matches.service';
+import { DiskLastMatches, RedisLastMatches } from '../silences/last-matches.store';
+import { openDiskPorts } from '../state/disk-ports';
+
+/** The parts of an empty state that a restore writes to. Nothing reads or follows them. */
+export interface RestorePorts {
+  readonly liveness: Liveness;
+  readonly linkKey: StoredText;
+  readonly usedConfigs: UsedConfigs;
+  readonly lastMatches: LastMatches;
+  readonly records: NotificationLog;
+  readonly openTable: OpenTable;
+  /** Returns the version that stored alerts get. */
+  readonly commitAlerts: (writes: readonly AlertWrite[]) => Promise<number>;
+}
+
+export function openRestorePorts(backend: Backend): RestorePorts {
+  return backend.kind === 'embedded' ? openOnDisk(backend) : openInRedis(backend);
+}
+
+function openOnDisk({ store, clock }: DiskBackend): RestorePorts {
+  const { alertStore, records, liveness } = openDiskPorts(store, clock, Infinity, []);
+  return {
+    liveness,
+    linkKey: openDiskLinkKey(store),
+    usedConfigs: new DiskUsedConfigs(store),
+    lastMatches: new DiskLastMatches(store),
+    records,
+    openTable: (kind) => new DiskRowStore(kind, store),
+    commitAlerts: async (writes) => {
+      await alertStore.commit({ writes, arms: [], isAwaited: true });
+      return alertStore.position;
+    },
+  };
+}
+
+function openInRedis({ redis: { commands: redis }, keys, clock }: RedisBackend): RestorePorts {
+  const source = { redis, keys, unreadable: new UnreadableRows(nullLog) };
+  // No notifier follows the change stream, so it needs to keep nothing.
+  const getWriter = () => ({ ...source, nowMs: clock.nowMs(), writer: 'restore', keepMs: 0 });
+  const noQueue = { completed: () => {} };
+  return {
+    liveness: new RedisLiveness(redis, keys),
+    linkKey: redisText(redis, keys.linkKey()),
+    usedConfigs: new RedisUsedConfigs(redis, keys, source.unreadable),
+    lastMatches: new RedisLastMatches(redis, keys),
+    records: new RedisNotificationLog({ ...source, clock, queues: { groups: noQueue, deliveries: noQueue } }),
+    openTable: (kind) =>
+      new RedisRowStore(kind, { appliedTo: () => 0, writeEntry: async (write) => void (await write(getWriter())) }),
+    commitAlerts: async (writes) => {
+      const { position, refused } = await runCommit(redis, keys, { ...getWriter(), writes, arms: [] });
+      if (refused.length > 0) throw new Error('another process is writing alerts to this Redis');
+      return position;
+    },
+  };
+}

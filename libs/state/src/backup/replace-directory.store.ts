@@ -1,0 +1,79 @@
+import { existsSync, lchownSync, lstatSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { AppError } from '@tocsin/common/errors/app-error';
+import { STORAGE_IN_USE } from '@tocsin/common/errors/disk.errors';
+import { type DirectoryLock, lockDirectory, makeDirectory } from '../disk/directory-lock.client';
+import { DiskStore } from '../disk/disk-store.client';
+import { makeFilesPrivate } from '../disk/private-files.store';
+import { finishReplacing, stateFileIn } from '../disk/state-file.store';
+
+/**
+ * Replaces the state in a storage directory by what `fill` writes into an empty store. Throws if a process is using the
+ * directory.
+ *
+ * The old state stays in use until the new one is complete. Returns the file that keeps it afterwards, or null if there
+ * was none.
+ */
+export async function replaceDiskState(
+  path: string,
+  fill: (store: DiskStore) => Promise<void>,
+): Promise<string | null> {
+  makeDirectory(path);
+  const lock = await lockUnused(path);
+  const staging = join(path, 'restoring');
+  try {
+    rmSync(staging, { recursive: true, force: true });
+    const store = await DiskStore.open(staging);
+    try {
+      await fill(store);
+      await store.committed();
+    } finally {
+      await store.close();
+    }
+    // SQLite keeps its write-ahead log if the disk had no space to move it into the file.
+    if (existsSync(`${stateFileIn(staging)}-wal`)) throw new Error(`the disk of ${resolve(path)} is full`);
+    return swapFiles(stateFileIn(staging), path);
+  } finally {
+    rmSync(staging, { recursive: true, force: true });
+    await lock.release();
+    giveFilesToOwner(path);
+  }
+}
+
+async function lockUnused(path: string): Promise<DirectoryLock> {
+  try {
+    return await lockDirectory(path);
+  } catch (error) {
+    if (!(error instanceof AppError && error.code === STORAGE_IN_USE)) throw error;
+    throw new AppError(STORAGE_IN_USE, `Tocsin is running on ${resolve(path)}; stop it first`);
+  }
+}
+
+/** If the process ends between two steps, the next start of Tocsin finishes the swap. */
+function swapFiles(staged: string, path: string): string | null {
+  const file = stateFileIn(path);
+  const previous = `${file}.before-restore`;
+  const hasPrevious = existsSync(file);
+  renameSync(staged, `${file}.new`);
+  if (hasPrevious) {
+    rmSync(`${previous}-wal`, { force: true });
+    renameSync(file, previous);
+    if (existsSync(`${file}-wal`)) renameSync(`${file}-wal`, `${previous}-wal`);
+  }
+  finishReplacing(file);
+  makeFilesPrivate(path, /^state\.sqlite/);
+  return hasPrevious ? previous : null;
+}
+
+/** The paths below a storage directory that a restore can create. */
+const CREATED_PATHS = /^(?:state\.sqlite$|lock(?:\/|$)|metrics$|metrics\/state(?:\/|$))/;
+
+/** After a restore by root, the user of the service could not read the new files. */
+function giveFilesToOwner(path: string): void {
+  const { uid, gid } = statSync(path);
+  if (process.getuid?.() !== 0 || uid === 0) return;
+  for (const name of readdirSync(path, { recursive: true, encoding: 'utf8' })) {
+    const created = join(path, name);
+    if (CREATED_PATHS.test(name) && lstatSync(created).uid === 0) lchownSync(created, uid, gid);
+  }
+}

@@ -1,0 +1,67 @@
+import { Controller, ForbiddenException, Post, Res, ServiceUnavailableException } from '@nestjs/common';
+import { describeError } from '@tocsin/common/log/log';
+import type { FastifyReply } from 'fastify';
+import { Platform } from '../instance/platform';
+import type { SnapshotEntry } from './snapshot';
+import { encodeSnapshot } from './snapshot-stream.client';
+
+export abstract class AdminOptions {
+  /** Absent or null if the admin API is off. Source: `--web.enable-admin-api`. */
+  abstract readonly adminApi?: AdminApi | null;
+}
+
+export interface AdminApi {
+  /** Reads the rule states and pushed metrics that this process can reach. */
+  readEvaluatorState(): AsyncIterable<SnapshotEntry>;
+}
+
+/** The part of a snapshot that only this application can provide. */
+export abstract class SnapshotSource {
+  /** Returns why no complete snapshot can be taken at the moment, or null if one can. */
+  abstract unavailableBecause(): string | null;
+  abstract readEntries(): AsyncIterable<SnapshotEntry>;
+}
+
+/** A client that reads nothing for this long is disconnected, because it blocks other backups, ms. */
+const STALL_LIMIT_MS = 60_000;
+
+/** Streams a snapshot of the state to `tocsin backup`. */
+@Controller()
+export class SnapshotController {
+  private isRunning = false;
+
+  constructor(
+    private readonly options: AdminOptions,
+    private readonly source: SnapshotSource,
+    private readonly platform: Platform,
+  ) {}
+
+  /** It is a POST, so that pages of other origins are rejected, and no cache keeps the response. */
+  @Post('-/snapshot')
+  snapshot(@Res() reply: FastifyReply): void {
+    const { adminApi } = this.options;
+    if (!adminApi) throw new ForbiddenException('the admin API is disabled; start Tocsin with --web.enable-admin-api');
+    const reason = this.isRunning ? 'another backup is running' : this.source.unavailableBecause();
+    if (reason !== null) throw new ServiceUnavailableException(reason);
+
+    const { build, backend, log } = this.platform;
+    const header = { createdBy: build.version, createdAtMs: backend.clock.nowMs() };
+    this.isRunning = true;
+    const body = encodeSnapshot(header, this.readEntries(adminApi), (error) => {
+      this.isRunning = false;
+      if (error === null) log.info('Snapshot sent', { durationMs: backend.clock.nowMs() - header.createdAtMs });
+      else log.warn('Snapshot aborted; the backup has failed', { err: describeError(error) });
+    });
+    reply.raw.setTimeout(STALL_LIMIT_MS, () => body.destroy(new Error('the client has stopped reading')));
+    void reply.status(200).headers({ 'Content-Type': 'application/gzip', 'Cache-Control': 'no-store' }).send(body);
+  }
+
+  /**
+   * Rule states come last. An evaluator that is ahead of its notifier sends the difference again, but one that is
+   * behind can't.
+   */
+  private async *readEntries(adminApi: AdminApi): AsyncGenerator<SnapshotEntry> {
+    yield* this.source.readEntries();
+    yield* adminApi.readEvaluatorState();
+  }
+}

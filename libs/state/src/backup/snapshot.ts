@@ -1,0 +1,75 @@
+import { AppError } from '@tocsin/common/errors/app-error';
+import { isRecord, parseJson } from '@tocsin/common/json';
+import { checkStored, fields, text, time } from '@tocsin/common/shape';
+
+/**
+ * One fact in a snapshot, such as an alert or a silence. The kind decides what the texts mean.
+ *
+ * A snapshot is gzipped JSON, one value per line: the header, the entries, and a trailer with the number of entries.
+ * See ADR 35.
+ */
+export type SnapshotEntry = readonly [kind: string, ...texts: string[]];
+
+export interface SnapshotHeader {
+  /** The version of Tocsin that created the snapshot. */
+  readonly createdBy: string;
+  /** When the snapshot began, epoch ms. It contains every change that was confirmed before. */
+  readonly createdAtMs: number;
+}
+
+/** For each kind of entry, a function that throws if the texts are invalid. */
+export type EntryChecks = Readonly<Record<string, (texts: readonly string[]) => unknown>>;
+
+/** For each kind in `Checks`, a function that stores a batch of valid entries. Each item has the texts of one entry. */
+export type EntryWriters<Checks extends EntryChecks = EntryChecks> = {
+  readonly [Kind in keyof Checks]: (batch: readonly (readonly string[])[]) => Promise<void>;
+};
+
+/** A snapshot is corrupt, truncated, or from a newer version. */
+export const SNAPSHOT_UNUSABLE = 'snapshot.unusable';
+
+const FORMAT = 'tocsin-snapshot';
+
+/**
+ * Increment it if an older version would restore a new snapshot incorrectly. A new kind of entry needs no new version.
+ */
+const VERSION = 1;
+
+const headerShape = fields<SnapshotHeader>({ createdBy: text, createdAtMs: time });
+
+export function encodeHeader(header: SnapshotHeader): string {
+  return JSON.stringify({ format: FORMAT, version: VERSION, ...header });
+}
+
+/** Throws if the line is not the header of a snapshot that this version can read. */
+export function decodeHeader(line: string): SnapshotHeader {
+  const header = parseJson(line);
+  if (!isRecord(header) || header['format'] !== FORMAT) throw notASnapshot();
+  if (header['version'] !== VERSION) throw newerSnapshot(String(header['createdBy']));
+  const { createdBy, createdAtMs } = checkStored(header, headerShape);
+  return { createdBy, createdAtMs };
+}
+
+export function encodeTrailer(entryCount: number): string {
+  return JSON.stringify({ entries: entryCount });
+}
+
+/** Throws if the line is not an entry. */
+export function decodeEntry(line: string): SnapshotEntry {
+  const entry: unknown = JSON.parse(line);
+  const isEntry = Array.isArray(entry) && entry.length > 0 && entry.every((item) => typeof item === 'string');
+  if (!isEntry) throw new Error('a line is not an entry');
+  return entry as unknown as SnapshotEntry;
+}
+
+export function notASnapshot(): AppError {
+  return new AppError(SNAPSHOT_UNUSABLE, 'it is not a Tocsin backup; create one with "tocsin backup"');
+}
+
+export function newerSnapshot(createdBy: string): AppError {
+  return new AppError(SNAPSHOT_UNUSABLE, `a newer version of Tocsin created it; use ${createdBy} or later`);
+}
+
+export function corruptSnapshot(reason: string): AppError {
+  return new AppError(SNAPSHOT_UNUSABLE, `it is corrupt or truncated (${reason})`);
+}

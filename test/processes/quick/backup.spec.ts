@@ -1,0 +1,79 @@
+import { afterEach, describe, expect, it } from 'vitest';
+import { RunningProcess } from '../../support/process';
+import { startRedis } from '../../support/redis';
+import { Started } from '../../support/started';
+import { TempDirectory } from '../../support/temp-directory';
+import { PROGRAM, startStandalone, type Tocsin } from '../../support/tocsin';
+import { waitFor } from '../../support/wait-for';
+
+const started = new Started();
+afterEach(() => started.stopAll());
+
+const CONFIG = 'route: { receiver: team }\nreceivers: [{ name: team }]\n';
+const RULES = 'groups: [{ name: a, interval: 1s, rules: [{ alert: Slow, expr: vector(1), for: 1h }] }]';
+const FLAGS = ['--web.enable-admin-api'];
+
+async function run(...args: string[]): Promise<{ code: number | null; output: string }> {
+  const command = await RunningProcess.spawn({ command: PROGRAM, args, env: { REDIS_URL: '' } });
+  const { code } = await command.exited;
+  return { code, output: command.output };
+}
+
+/** Returns since when the rule's alert has been pending, and the pushed metrics. */
+async function readState({ evaluatorUrl }: Tocsin): Promise<{ activeAt: string; pushed: unknown }> {
+  const read = async (path: string) => ((await (await fetch(evaluatorUrl + path)).json()) as { data: unknown }).data;
+  const activeAt = await waitFor('the pending alert', async () => {
+    const { alerts } = (await read('/api/v1/alerts')) as { alerts: { labels: object; activeAt: string }[] };
+    return alerts.find(({ labels }) => Object.values(labels).includes('Slow'))?.activeAt;
+  });
+  return { activeAt, pushed: await read('/api/v1/metrics') };
+}
+
+describe('tocsin backup and tocsin restore', () => {
+  it('move rule states and pushed metrics from SQLite to Redis and back', async () => {
+    const files = await started.add(new TempDirectory());
+    files.write('rules.yml', RULES);
+    const options = { config: CONFIG, ruleFile: files.file('rules.yml'), flags: FLAGS };
+    const backup = files.file('backup');
+    const moveOut = async (tocsin: Tocsin): Promise<void> => {
+      expect(await run('backup', backup, `--notifier.url=${tocsin.url}`)).toMatchObject({ code: 0 });
+      await tocsin.kill();
+    };
+
+    const first = await started.add(startStandalone(options));
+    await fetch(`${first.evaluatorUrl}/metrics/job/nightly`, { method: 'PUT', body: 'nightly_files 42\n' });
+    const state = await readState(first);
+    expect(JSON.stringify(state.pushed)).toContain('nightly_files');
+    await moveOut(first);
+
+    const redis = await started.add(startRedis());
+    const toRedis = await run('restore', backup, `--redis.url=${redis.url}`, `--redis.prefix=${redis.prefix}`);
+    expect(toRedis).toMatchObject({ code: 0 });
+    const second = await started.add(startStandalone({ ...options, redis }));
+    expect(await readState(second)).toEqual(state);
+    await moveOut(second);
+
+    const folder = new TempDirectory();
+    expect(await run('restore', backup, `--storage.path=${folder.file('data')}`)).toMatchObject({ code: 0 });
+    expect(await readState(await started.add(startStandalone({ ...options, folder })))).toEqual(state);
+  });
+});
+
+describe('tocsin reload', () => {
+  it('reloads both servers, and prints the errors of each', async () => {
+    const tocsin = await started.add(startStandalone({ config: CONFIG, rules: RULES }));
+    const reload = () => run('reload', `--notifier.url=${tocsin.url}`, `--evaluator.url=${tocsin.evaluatorUrl}`);
+    expect(await reload()).toEqual({ code: 0, output: 'Reloaded the notifier.\nReloaded the evaluator.\n' });
+
+    tocsin.writeConfig(CONFIG.replace('receiver: team', 'receiver: nobody'));
+    tocsin.writeRules(RULES.replace('vector(1)', 'vector(1'));
+    const { code, output } = await reload();
+    expect(code).toBe(1);
+    expect(output).toMatch(
+      /cannot reload the notifier.*alertmanager\.yml.*nobody.*cannot reload the evaluator.*rules\.yml/s,
+    );
+
+    await tocsin.kill();
+    expect(await reload()).toMatchObject({ code: 1, output: expect.stringContaining('connection refused') });
+  });
+});
