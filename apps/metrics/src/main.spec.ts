@@ -59,7 +59,7 @@ describe('startMetrics', () => {
     expect(await queryAll(['a'], Date.now(), never)).toMatchObject({ value: [{ result: found }] });
   });
 
-  it('does not start if another process uses the folder', async () => {
+  it('does not start if another process uses the directory', async () => {
     const directory = testDirectory();
     const first = await start({ directory });
     await expect(start({ directory })).rejects.toMatchObject({
@@ -69,14 +69,14 @@ describe('startMetrics', () => {
     metrics = first;
   });
 
-  it('says which limit refuses a series', async () => {
+  it('says which limit rejects a series', async () => {
     const { write } = await start({ maxSeries: 1 });
     const samples = ['a', 'b'].map((name) => ({ labels: { __name__: name }, value: 1, atMs: Date.now() }));
     const refused = new Map([[1, expect.stringContaining('--metrics.max-series')]]);
     expect(await write(samples)).toEqual({ kind: 'done', value: refused });
   });
 
-  it('evaluates a query, and answers 404 to unknown paths', async () => {
+  it('evaluates a query, and returns 404 to unknown paths', async () => {
     const { handle } = await start();
     const answer = await handle(request('/api/v1/query', 'query=vector(1)&time=5'), never);
     expect([answer.status, JSON.parse(textOf(answer))]).toMatchObject([
@@ -127,7 +127,7 @@ describe('startMetrics', () => {
     const { handle, queryAll, reload, scrapeSelf } = await start({ configFile, scrapesSelf: true });
     let temperature = 20;
     expect(await queryAll(['temperature'], Date.now(), never)).toMatchObject({ value: [{ isPartial: true }] });
-    // Nobody listens there.
+    // No one listens there.
     await scrapeSelf([{ url: 'https://127.0.0.1:443/alerts', metrics: async () => `temperature ${++temperature}\n` }]);
     const isScraped = async (): Promise<void> => {
       const before = temperature;
@@ -218,7 +218,7 @@ describe('startMetrics', () => {
   it('ends its start if it has to stop', async () => {
     const stopping = new AbortController();
     const starting = start({}, machineClock, stopping.signal);
-    // By then its thread exists, and cannot have answered yet.
+    // By then its thread exists, and cannot have responded yet.
     await new Promise<void>((resolve) => process.nextTick(resolve));
     stopping.abort();
     await expect(starting).rejects.toMatchObject({ code: METRICS_START_FAILED });
@@ -229,7 +229,7 @@ describe('startMetrics', () => {
     await expect(start({ configFile: '/no/such/file.yml' })).rejects.toThrow('/no/such/file.yml');
   });
 
-  it('has metrics, also when it has stopped', async () => {
+  it('has metrics, even when it has stopped', async () => {
     const running = await start();
     expect(await running.metrics()).toContain('tocsin_metrics_thread_crashes_total 0');
     await running.stop();

@@ -12,7 +12,7 @@ export interface Acknowledgement {
   readonly until?: number;
 }
 
-/** Answer of `POST /api/tocsin/v1/groups/{id}/acknowledgement`. */
+/** The response to `POST /api/tocsin/v1/groups/{id}/acknowledgement`. */
 export interface AcknowledgedGroup extends Acknowledgement {
   /** Number of acknowledged alerts. */
   readonly alerts: number;
@@ -29,8 +29,11 @@ export interface NewAcknowledgement {
    * policy's `acknowledge_timeout`; without one, it lasts until its alerts resolve.
    */
   readonly until?: string;
-  /** The fingerprints of the alerts to acknowledge. Defaults to the firing alerts in the last notifications to `by`, or in those to anyone
-   *  if `by` got none. If nothing has been sent about the group's alerts yet, defaults to all that are firing. */
+  /**
+   * The fingerprints of the alerts to acknowledge. Defaults to the firing alerts in the last notifications to `by`, or
+   * in those to anyone if `by` got none. If nothing has been sent about the group's alerts yet, defaults to all that
+   * are firing.
+   */
   readonly alerts?: readonly string[];
   /** Whether to replace existing acknowledgements of these alerts. Defaults to true. */
   readonly replace?: boolean;
@@ -42,8 +45,10 @@ export interface Unacknowledgement {
   readonly alerts?: readonly string[];
 }
 
-/** Answer of `GET /api/tocsin/v1/groups`: the groups with firing alerts that match the parameters `filter`, sorted by labels
- *  and receiver. */
+/**
+ * The response to `GET /api/tocsin/v1/groups`: the groups with firing alerts that match the parameters `filter`, sorted
+ * by labels and receiver.
+ */
 export interface FiringGroups {
   readonly groups: readonly FiringGroup[];
 }

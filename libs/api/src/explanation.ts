@@ -3,7 +3,7 @@
 import type { Labels } from './labels';
 import type { ResolvedBecause, TimelineEvent } from './timeline';
 
-/** Answer of `POST /api/tocsin/v1/explain`: why an alert is or is not notified. Times are RFC 3339. */
+/** The response to `POST /api/tocsin/v1/explain`: why an alert is or is not notified. Times are RFC 3339. */
 export interface Explanation {
   /** The point in time that the explanation describes. */
   readonly at: string;
@@ -27,7 +27,7 @@ export interface Explanation {
   readonly alert: ExplainedAlert | null;
   /** The root of the routing tree. */
   readonly route: ExplainedRoute;
-  /** The inhibiting alert; `rule` is the name of the inhibition rule, or `#` and its number. Null: not inhibited. */
+  /** The inhibiting alert; `rule` is the name of the inhibition rule, or `#` and its number. Null if not inhibited. */
   readonly inhibitedBy: {
     readonly rule: string;
     /** Names of the labels that are the same in both alerts. */
@@ -43,7 +43,7 @@ export interface Explanation {
 /** Why one integration was or was not notified about an alert. */
 export interface IntegrationSummary extends ExplanationSentence {
   readonly receiver: string;
-  /** `receiver/kind/index`. Null: the receiver has no integrations. */
+  /** `receiver/kind/index`. Null if the receiver has no integrations. */
   readonly integration: string | null;
   /** ID of the group. */
   readonly group: string;
@@ -65,7 +65,7 @@ export interface ExplanationSentence {
   readonly sentence: string;
   /** The sentence in parts, so that clients can show times in another time zone and add links. */
   readonly parts: readonly SentencePart[];
-  /** The raw errors behind the sentence. Absent: none. */
+  /** The raw errors behind the sentence. Absent if there are none. */
   readonly errors?: readonly string[];
 }
 
@@ -156,8 +156,10 @@ export interface ExplainedGroup {
 export interface ExplainedIntegration {
   /** `receiver/kind/index`. */
   readonly integration: string;
-  /** What a flush would decide: the reason for a notification, `none` without changes, or `muted` if all alerts are
-   *  suppressed. */
+  /**
+   * What a flush would decide: the reason for a notification, `none` without changes, or `muted` if all alerts are
+   * suppressed.
+   */
   readonly verdict: string;
   /**
    * The last notification that the receiver accepted, or null if there is none. `firing` and `resolved` hold
@@ -168,7 +170,7 @@ export interface ExplainedIntegration {
     readonly firing: readonly string[];
     readonly resolved: readonly string[];
   } | null;
-  /** A notification that the receiver has not accepted yet. Null: none. */
+  /** A notification that the receiver has not accepted yet. Null if there are none. */
   readonly pending: {
     readonly reason: string;
     readonly since: string;
@@ -183,11 +185,11 @@ export interface ExplainedIntegration {
   } | null;
   /** The last notification that failed. Null if there is none, or if it was retried or dismissed. */
   readonly deadLetter: { readonly reason: string; readonly at: string; readonly error: string } | null;
-  /** When the last notification is repeated if nothing changes. Null: there is nothing to repeat. */
+  /** When the last notification is repeated if nothing changes. Null if there is nothing to repeat. */
   readonly nextRepeat: string | null;
 }
 
-/** Answer of `POST /api/tocsin/v1/simulate`. Times are RFC 3339. */
+/** The response to `POST /api/tocsin/v1/simulate`. Times are RFC 3339. */
 export interface Simulation {
   readonly start: string;
   readonly end: string;

@@ -1,6 +1,6 @@
 import type { Labels } from './labels';
 
-/** Answer of `GET /api/tocsin/v1/receivers`: all receivers of the configuration. */
+/** The response to `GET /api/tocsin/v1/receivers`: all receivers of the configuration. */
 export interface Receivers {
   readonly receivers: readonly Receiver[];
 }
@@ -44,7 +44,7 @@ export interface Integration {
   } | null;
 }
 
-/** Answer of `POST /api/tocsin/v1/receivers/{name}/test`. */
+/** The response to `POST /api/tocsin/v1/receivers/{name}/test`. */
 export interface ReceiverTest {
   readonly receiver: string;
   readonly integrations: readonly IntegrationTest[];
@@ -87,10 +87,10 @@ export function describeTestResponse({ response, error }: IntegrationTest): stri
 
 // The API calls failed notifications "dead letters", and has kept its field names since version 0.1.0.
 
-/** Answer of `GET /api/tocsin/v1/dead-letters`. */
+/** The response to `GET /api/tocsin/v1/dead-letters`. */
 export interface FailedNotifications {
   readonly deadLetters: readonly FailedNotification[];
-  /** The parameter `cursor` for the next page. Null: this is the last one. */
+  /** The parameter `cursor` for the next page. Null if this is the last one. */
   readonly next: string | null;
 }
 
@@ -115,7 +115,7 @@ export interface FailedNotification {
   readonly givenUpAt: string;
 }
 
-/** Answer of `POST /api/tocsin/v1/dead-letters/{id}/replay` and `POST …/dead-letters/replay?receiver=NAME`. */
+/** The response to `POST /api/tocsin/v1/dead-letters/{id}/replay` and `POST …/dead-letters/replay?receiver=NAME`. */
 export interface RetryResult {
   /** Number of failed notifications whose groups are flushed now. */
   readonly replayed: number;
@@ -123,12 +123,12 @@ export interface RetryResult {
   readonly ended: number;
 }
 
-/** Answer of `DELETE /api/tocsin/v1/dead-letters/{id}`. */
+/** The response to `DELETE /api/tocsin/v1/dead-letters/{id}`. */
 export interface DismissResult {
   readonly dropped: 1;
 }
 
-/** Answer of `GET /api/tocsin/v1/schedules`: who is on call. Times are RFC 3339. */
+/** The response to `GET /api/tocsin/v1/schedules`: who is on call. Times are RFC 3339. */
 export interface Schedules {
   readonly schedules: readonly Schedule[];
 }
@@ -147,7 +147,7 @@ export interface Schedule {
 
 /** A period during which the same person, or no one, is on call. */
 export interface Shift {
-  /** Null: nobody is on call. */
+  /** Null if no one is on call. */
   readonly person: string | null;
   /** When the shift starts. For the current shift, this is the current time. */
   readonly from: string;
@@ -155,7 +155,7 @@ export interface Shift {
   readonly until: string | null;
 }
 
-/** Answer of `GET /api/tocsin/v1/incidents`: the groups whose receiver has an escalation policy. */
+/** The response to `GET /api/tocsin/v1/incidents`: the groups whose receiver has an escalation policy. */
 export interface Incidents {
   /** `group`: its ID. `called`: who was called and who is next, as a text with times. Empty while no step runs. */
   readonly incidents: readonly { readonly group: string; readonly called: readonly (string | { time: string })[] }[];
@@ -163,5 +163,5 @@ export interface Incidents {
   readonly more: number;
 }
 
-/** Answer of `POST /api/tocsin/v1/templates/render`. Status 400 has an error, which begins with its position. */
+/** The response to `POST /api/tocsin/v1/templates/render`. Status 400 has an error, which begins with its position. */
 export type RenderedTemplate = { readonly text: string } | { readonly error: string };

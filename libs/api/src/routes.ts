@@ -1,4 +1,4 @@
-/** Answer of `GET /api/tocsin/v1/routes`. Times are RFC 3339, durations are written as in Prometheus: `5m`. */
+/** The response to `GET /api/tocsin/v1/routes`. Times are RFC 3339, durations are written as in Prometheus: `5m`. */
 export interface Routes {
   /** The root. */
   readonly route: Route;

@@ -11,12 +11,12 @@ export type PrometheusErrorType =
 /** Data of `GET /api/v1/rules`. Durations are seconds, times RFC 3339. */
 export interface Rules {
   readonly groups: readonly RuleGroup[];
-  /** The parameter `group_next_token` for the next page. Absent: this is the last one. */
+  /** The parameter `group_next_token` for the next page. Absent if this is the last one. */
   readonly groupNextToken?: string;
 }
 
 export interface RuleGroup {
-  /** Not in Prometheus' API. */
+  /** Not in Prometheus's API. */
   readonly id: string;
   readonly name: string;
   readonly file: string;
@@ -33,14 +33,14 @@ export interface RuleGroup {
 export type Rule = AlertingRule | RecordingRule;
 
 interface EvaluatedRule {
-  /** Unique in its group. Not in Prometheus' API. */
+  /** Unique in its group. Not in Prometheus's API. */
   readonly id: string;
   readonly name: string;
   readonly query: string;
   readonly labels: Labels;
   /** `unknown` if the rule has never been evaluated. */
   readonly health: 'ok' | 'err' | 'unknown';
-  /** Absent: the last evaluation succeeded. */
+  /** Absent if the last evaluation succeeded. */
   readonly lastError?: string;
   /** How long the last evaluation took, in seconds. */
   readonly evaluationTime: number;
@@ -87,7 +87,7 @@ export interface RuleAlert {
   readonly annotations: Labels;
   readonly state: 'pending' | 'firing';
   readonly activeAt: string;
-  /** Since when it is only firing because of `keep_firing_for`. Absent: the expression still returns it. */
+  /** Since when it is only firing because of `keep_firing_for`. Absent if the expression still returns it. */
   readonly keepFiringSince?: string;
   /** The sample value in Prometheus's format, such as `1e+00`. */
   readonly value: string;
@@ -112,7 +112,7 @@ export interface RuleEvaluation {
   readonly duration: number;
   /** Number of series in the result. */
   readonly samples: number;
-  /** Absent: the evaluation succeeded. */
+  /** Absent if the evaluation succeeded. */
   readonly error?: string;
   readonly query: string;
   /** Shell command that repeats the query, without credentials. */
@@ -134,10 +134,10 @@ interface TriedRuleQuery {
   /** Number of series in the result, of which `samples` has the first 1000. */
   readonly sampleCount: number;
   readonly samples: readonly RuleSample[];
-  /** False: the datasource returned partial data. */
+  /** False if the datasource returned partial data. */
   readonly isComplete: boolean;
   readonly warnings: readonly string[];
-  /** Absent: the evaluation succeeded. */
+  /** Absent if the evaluation succeeded. */
   readonly error?: string;
   /** How long the evaluation took, in seconds. */
   readonly evaluationTime: number;
@@ -158,7 +158,7 @@ export interface EvaluationStatus {
    * usable.
    */
   readonly aloneSince?: string;
-  /** Number of targets whose last scrape failed. Absent: none. */
+  /** Number of targets whose last scrape failed. Absent if there are none. */
   readonly targetsDown?: number;
 }
 

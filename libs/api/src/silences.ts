@@ -19,7 +19,10 @@ export interface Silence {
   readonly annotations?: Labels;
 }
 
-/** Returns the author for display, such as `alice (user ops)`. The login is left out if it equals the author. Empty if there is neither. */
+/**
+ * Returns the author for display, such as `alice (user ops)`. The login is left out if it equals the author. Empty if
+ * there is neither.
+ */
 export function describeAuthor({ createdBy, login }: { createdBy: string; login?: string | undefined }): string {
   if (login === undefined || login === createdBy) return createdBy;
   return createdBy === '' ? login : `${createdBy} (user ${login})`;
@@ -52,7 +55,7 @@ export type PostableSilence = Omit<Silence, 'id' | 'status' | 'updatedAt' | 'log
   readonly id?: string;
 };
 
-/** Answer of `POST /api/v2/silences`. */
+/** The response to `POST /api/v2/silences`. */
 export interface SavedSilence {
   /** Differs from the ID in the request if the silence was replaced by a new one. */
   readonly silenceID: string;
@@ -60,6 +63,8 @@ export interface SavedSilence {
   readonly warnings?: readonly string[];
 }
 
-/** Answer of `GET /api/tocsin/v1/silence-matches`: when a silence last matched an alert, RFC 3339, by its ID. Silences that
- *  never did are left out. */
+/**
+ * The response to `GET /api/tocsin/v1/silence-matches`: when a silence last matched an alert, RFC 3339, by its ID.
+ * Silences that never did are left out.
+ */
 export type SilenceMatches = Readonly<Record<string, string>>;

@@ -1,7 +1,7 @@
-/** Answer of Alertmanager's `GET /api/v2/status`. */
+/** The response to Alertmanager's `GET /api/v2/status`. */
 export interface Status {
   readonly cluster: {
-    /** Name of the instance that answers. Absent while it starts. */
+    /** Name of the responding instance. Absent while it starts. */
     readonly name?: string;
     readonly peers: readonly { readonly name: string; readonly address: string }[];
     /** `disabled` while the instance starts. */
@@ -23,7 +23,9 @@ export interface Status {
   };
 }
 
-/** Answer of `GET /api/tocsin/v1/cluster`: the notifiers that share their state through Redis. Times are RFC 3339. */
+/**
+ * The response to `GET /api/tocsin/v1/cluster`: the notifiers that share their state through Redis. Times are RFC 3339.
+ */
 export type Cluster = ClusterMembers & ({ readonly mode: 'standalone' } | SharedState);
 
 interface ClusterMembers {
@@ -78,14 +80,14 @@ export interface AlertsQueue {
   readonly failedJobs: number;
 }
 
-/** Answer of `GET /api/tocsin/v1/config`. */
+/** The response to `GET /api/tocsin/v1/config`. */
 export interface RunningConfig {
   /** The configuration file, without secrets. */
   readonly config: string;
   readonly hash: string;
 }
 
-/** Answer of `GET /api/tocsin/v1/config/lint`: warnings about the running configuration. */
+/** The response to `GET /api/tocsin/v1/config/lint`: warnings about the running configuration. */
 export interface ConfigLint {
   readonly findings: readonly LintFinding[];
 }

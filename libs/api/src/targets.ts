@@ -1,4 +1,4 @@
-/** Answer of Prometheus' `GET /api/v1/targets`, without the envelope. */
+/** The response to Prometheus's `GET /api/v1/targets`, without the envelope. */
 export interface Targets {
   readonly activeTargets: readonly ActiveTarget[];
   /** At most `keep_dropped_targets` of each job. */
@@ -36,12 +36,12 @@ export interface DroppedTarget {
   readonly scrapePool: string;
 }
 
-/** Answer of Prometheus' `GET /api/v1/scrape_pools`, without the envelope. */
+/** The response to Prometheus's `GET /api/v1/scrape_pools`, without the envelope. */
 export interface ScrapePools {
   readonly scrapePools: readonly string[];
 }
 
-/** An entry of the answer of Prometheus' `GET /api/v1/targets/metadata`. */
+/** An entry of the response to Prometheus's `GET /api/v1/targets/metadata`. */
 export interface TargetMetadata {
   readonly target: Readonly<Record<string, string>>;
   /** Absent if the request names a metric. */

@@ -82,7 +82,7 @@ describe('scalars', () => {
     [map(string), '[1]', 'expected a map, got a list: remove the "- "'],
     [object({}), 'abc', 'expected a map, got "abc"'],
     [object({}), 'a:b', 'expected a map, got "a:b": write a space after ":"'],
-  ])('%# refuses %s', (decoder: Decoder<unknown>, text, message) => {
+  ])('%# rejects %s', (decoder: Decoder<unknown>, text, message) => {
     expect(decode(decoder, text)).toEqual([`f:1:1: ${message}`]);
   });
 
@@ -254,7 +254,7 @@ describe('decodeInSlices', () => {
         .replace(/^/gm, '  ')
         .trimEnd()}\n`,
     ],
-  ])('decodes each entry of %s once, also if the document is decoded again', (_, text) => {
+  ])('decodes each entry of %s once, even if the document is decoded again', (_, text) => {
     const { value, inOneGo, once, decodedAgain } = inSlices(text);
     expect(inOneGo).toEqual({ ok: true, value });
     expect(once).toBeGreaterThanOrEqual(count);

@@ -256,7 +256,11 @@ export function object<F extends Fields>(fields: F): Decoder<{ [K in keyof F]: D
       if (entries === undefined) return undefined;
       for (const [key, { keyOffset, value }] of entries) {
         if (known.has(key)) continue;
-        context.reportKey(keyOffset, value.path, describeUnknownField(key, [...known.keys()], findParentFields(key, fields)));
+        context.reportKey(
+          keyOffset,
+          value.path,
+          describeUnknownField(key, [...known.keys()], findParentFields(key, fields)),
+        );
       }
       const values: Record<string, unknown> = {};
       for (const [key, decoder] of known) {
@@ -355,7 +359,11 @@ function scalarValue({ node }: YamlLocation): unknown {
 }
 
 function wrongType(place: YamlLocation, context: DecodeContext, expected: string, hides?: true): undefined {
-  return context.report(place.offset, place.path, describeWrongValue(place, expected, context.document, hides === true));
+  return context.report(
+    place.offset,
+    place.path,
+    describeWrongValue(place, expected, context.document, hides === true),
+  );
 }
 
 /** Decodes a string into a `Secret`. Defaults to an empty secret. */

@@ -14,27 +14,32 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 async function why(pattern: string, isForOtherMachine = false): Promise<string> {
-  const use = { similar: /\.(?:tmpl|tpl)$/, directory: join(folder, 'etc'), except: new Set<string>(), isForOtherMachine };
+  const use = {
+    similar: /\.(?:tmpl|tpl)$/,
+    directory: join(folder, 'etc'),
+    except: new Set<string>(),
+    isForOtherMachine,
+  };
   const reason = await diagnoseUnmatchedPattern(join(folder, pattern), use);
   return reason.kind === 'mistake' ? reason.message.replaceAll(`${folder}/`, '') : reason.kind;
 }
 
 describe('diagnoseUnmatchedPattern', () => {
   it.each([
-    ['none/*.tmpl', 'no file matches "none/*.tmpl": there is no folder "none"'],
-    ['none/*/*.tmpl', 'no file matches "none/*/*.tmpl": there is no folder "none"'],
+    ['none/*.tmpl', 'no file matches "none/*.tmpl": there is no directory "none"'],
+    ['none/*/*.tmpl', 'no file matches "none/*/*.tmpl": there is no directory "none"'],
     ['empty/*.tmpl', 'no file matches "empty/*.tmpl"'],
     ['similar/*.tmpl', 'no file matches "similar/*.tmpl", but there is "slack.tpl"'],
     ['others/slack.tmpl', 'no file matches "others/slack.tmpl"'],
   ])('reports %s', async (pattern, message) => expect(await why(pattern)).toBe(message));
 
-  it('accepts a wildcard for a folder with other files, as charts have it', async () => {
+  it('accepts a wildcard for a directory with other files, as charts have it', async () => {
     expect(await why('others/*.tmpl')).toBe('may be intended');
   });
 
-  it('knows nothing about folders of other machines', async () => {
+  it('knows nothing about directories of other machines', async () => {
     expect(await why('none/*.tmpl', true)).toBe('unknown');
-    expect(await why('etc/none/*.tmpl', true)).toMatch(/there is no folder/);
+    expect(await why('etc/none/*.tmpl', true)).toMatch(/there is no directory/);
     expect(await why('similar/*.tmpl', true)).toMatch(/there is "slack\.tpl"/);
   });
 });

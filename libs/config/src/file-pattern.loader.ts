@@ -87,7 +87,7 @@ export async function diagnoseUnmatchedPattern(pattern: string, use: PatternUse)
   if (names === null) {
     const isOutside = relative(use.directory, directory).startsWith('..');
     if (use.isForOtherMachine && isOutside) return { kind: 'unknown' };
-    return { kind: 'mistake', message: `${message}: there is no folder ${quote(directory)}` };
+    return { kind: 'mistake', message: `${message}: there is no directory ${quote(directory)}` };
   }
   // Kubernetes creates hidden links.
   const visible = names.filter((name) => !name.startsWith('.'));

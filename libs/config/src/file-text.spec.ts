@@ -20,7 +20,7 @@ describe('decodeFileText', () => {
     ['Latin-1 after valid characters', bytes('ä\r\n\r\nMa', [0xdf], 'e'), 3, 3],
     ['a character without its end', bytes('a\n', [0xe7, 0xa3]), 2, 1],
     ['half a character of UTF-16', bytes([0xff, 0xfe, 0x61]), 1, 1],
-  ])('refuses %s and names the place', (_, file, line, column) => {
+  ])('rejects %s and names the place', (_, file, line, column) => {
     const message = `line ${line} is not UTF-8: save the file with the encoding UTF-8`;
     expect(() => decodeFileText(file)).toThrow(expect.objectContaining({ line, column, message }));
   });

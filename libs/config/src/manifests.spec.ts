@@ -60,8 +60,8 @@ describe('extractTexts', () => {
 
   it.each([
     ['plain text', 'a b!', 'k is not encoded with base64: write plain text below "stringData"'],
-    ['damaged gzip', base64(gzipSync('y').subarray(0, 12)), 'k is not a text, also not one compressed with gzip'],
-    ['no text', base64(Buffer.from([0xff, 0xfe, 0xfd])), 'k is not a text, also not one compressed with gzip'],
+    ['damaged gzip', base64(gzipSync('y').subarray(0, 12)), 'k is neither text nor gzip-compressed text'],
+    ['no text', base64(Buffer.from([0xff, 0xfe, 0xfd])), 'k is neither text nor gzip-compressed text'],
   ])('reports %s in the data of a Secret', (_, value, message) => {
     expect(textsOf(`apiVersion: v1\nkind: Secret\ndata:\n  k: ${value}`)).toEqual([`f.yml:4:6: ${message}`]);
   });

@@ -30,7 +30,7 @@ export interface ReadableText {
   readonly inFile?: (at: Position) => Position;
   /** Notes about what could not be checked, such as values that come from other resources. */
   readonly notes?: readonly YamlFinding[];
-  /** Whether other resources add to the text, such as templates. Default false. */
+  /** Whether other resources add to the text, such as templates. Defaults to false. */
   readonly isPart?: boolean;
   /** The texts of all files in the same Secret or ConfigMap, by key. Default: none. */
   readonly siblings?: ReadonlyMap<string, string>;

@@ -20,7 +20,7 @@ function value(text: string): unknown {
 }
 
 describe('parseYaml', () => {
-  it.each(['a: b\nc: x\u0007', 'a: b\nc: "\u0000"'])('refuses control characters, such as in %j', (text) => {
+  it.each(['a: b\nc: x\u0007', 'a: b\nc: "\u0000"'])('rejects control characters, such as in %j', (text) => {
     expect(errorsOf(text)).toEqual([expect.stringMatching(/^f\.yml:2:\d: control character U\+000[07]: remove it/)]);
   });
 
@@ -100,9 +100,9 @@ describe('parseYaml', () => {
       'a: &x [1]\n<<: *x',
       'f.yml:2:1: "<<" merges maps: write an alias of a map, or a list of them',
     ],
-  ])('refuses %s', (_, text, error) => expect(errorsOf(text)).toEqual([error]));
+  ])('rejects %s', (_, text, error) => expect(errorsOf(text)).toEqual([error]));
 
-  it('refuses excessive aliases', () => {
+  it('rejects excessive aliases', () => {
     const levels = Array.from(
       { length: 9 },
       (_, level) => `l${level + 1}: &l${level + 1} [${`*l${level},`.repeat(9)}]`,

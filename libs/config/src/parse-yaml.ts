@@ -1,7 +1,14 @@
 import { runToCompletion, type Sliced } from '@tocsin/common/time/slices';
 import { type Alias, type Document, isAlias, isMap, isScalar, isSeq, LineCounter, type Tags } from 'yaml';
 import { readPlainYaml, type YamlOptions } from './plain-yaml';
-import { isMergeKey, type Position, getStartOffset, YamlDocument, type YamlFinding, type YamlNode } from './yaml-document';
+import {
+  isMergeKey,
+  type Position,
+  getStartOffset,
+  YamlDocument,
+  type YamlFinding,
+  type YamlNode,
+} from './yaml-document';
 import { parseDocuments } from './yaml-documents';
 import { explainSyntaxErrors } from './yaml-mistakes';
 
@@ -28,8 +35,8 @@ export const YAML_OPTIONS: YamlOptions = {
 };
 
 /**
- * Parses the first document like Go's yaml.v2: YAML 1.1 with merge keys; timestamps and base-60 numbers are strings. Finds the syntax
- * errors of all lines. Repeated keys are reported by the decoder.
+ * Parses the first document like Go's yaml.v2: YAML 1.1 with merge keys; timestamps and base-60 numbers are strings.
+ * Finds the syntax errors of all lines. Repeated keys are reported by the decoder.
  */
 export function parseYaml(text: string, options: ParseOptions = {}): ParsedYaml {
   return runToCompletion(parseYamlDocuments(text, options))[0];
@@ -56,7 +63,10 @@ export function* parseYamlDocuments(text: string, options: ParseOptions = {}): S
     return [withoutManifest(new YamlDocument(contents, new Map(), lines, text, options.inFile), options)];
   }
   const [first = null, ...others] = yield* parseDocuments(text, { ...yaml, lineCounter: lines });
-  return [checkDocument(first, text, lines, options), ...others.map((document) => checkDocument(document, text, lines, options))];
+  return [
+    checkDocument(first, text, lines, options),
+    ...others.map((document) => checkDocument(document, text, lines, options)),
+  ];
 }
 
 /** The characters that go-yaml rejects, even inside quotes. */

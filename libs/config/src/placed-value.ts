@@ -17,7 +17,11 @@ export interface PlacedEntry {
 export function toPlacedValue(value: unknown, offset: number): PlacedValue {
   if (Array.isArray(value)) return { offset, items: value.map((item) => toPlacedValue(item, offset)) };
   if (typeof value !== 'object' || value === null) return { offset, scalar: value as string | number | boolean | null };
-  const entries = Object.entries(value).map(([key, of]) => ({ key, keyOffset: offset, value: toPlacedValue(of, offset) }));
+  const entries = Object.entries(value).map(([key, of]) => ({
+    key,
+    keyOffset: offset,
+    value: toPlacedValue(of, offset),
+  }));
   return { offset, entries };
 }
 

@@ -19,7 +19,7 @@ function facts(node: unknown): unknown {
   return { flow: node.flow ?? false, at: node.range?.slice(0, node.flow ? 2 : 1), items };
 }
 
-/** Null: the text is left to the library. */
+/** Null if the text is left to the library. */
 function compare(text: string): boolean | null {
   const plain = runToCompletion(readPlainYaml(text, YAML_OPTIONS));
   if (plain === null) return null;
@@ -108,7 +108,7 @@ describe('readPlainYaml', () => {
     );
   });
 
-  it('reads damaged files like the library, or leaves them to it', () => {
+  it('reads corrupt files like the library, or leaves them to it', () => {
     const texts = files.filter((file) => statSync(file).size < 5_000).map((file) => readFileSync(file, 'utf8'));
     const piece = fc.constantFrom(
       ...' \n:-#{}[],|>\'"&*!?%@`a0~<=',

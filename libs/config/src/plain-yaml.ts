@@ -50,8 +50,8 @@ const SCALAR_TYPES = {
 type Node = Scalar | YAMLMap | YAMLSeq;
 
 /**
- * Reads most configuration and rule files with `js-yaml`, which is several times as fast as `yaml`, and makes the nodes of `yaml` from
- * its events.
+ * Reads most configuration and rule files with `js-yaml`, which is several times as fast as `yaml`, and makes the nodes
+ * of `yaml` from its events.
  *
  * Returns null if the text has errors, anchors, tags or several documents. Then `yaml` must read it.
  */

@@ -36,11 +36,16 @@ export function unmaskReferences(text: string): string {
 export interface VariableFinding extends YamlFinding {
   /** True if the variable is not set, and false if it has a value that is probably a mistake. */
   readonly isMissing: boolean;
-  /** Whether this finding replaces other errors about the same value. False for an empty part of a text, which may be intended. */
+  /**
+   * Whether this finding replaces other errors about the same value. False for an empty part of a text, which may be
+   * intended.
+   */
   readonly isCause: boolean;
 }
 
-/** Replaces the references in all values of a document. Finds variables that are not set, are empty, or are in quotes. */
+/**
+ * Replaces the references in all values of a document. Finds variables that are not set, are empty, or are in quotes.
+ */
 export function replaceVariables(document: YamlDocument, variables: Variables): VariableFinding[] {
   const findings: VariableFinding[] = [];
   const replaceIn = (scalar: Scalar): void => {
@@ -76,8 +81,9 @@ const BARE_REFERENCE = /^["']?\$[A-Z][A-Z\d_]+["'\]}]*$/;
 /**
  * Appends `VARIABLE_NOT_REPLACED` to each error that points at a word with `${NAME}`, `%{NAME}`, or `$NAME`.
  *
- * The file's text decides, because an error may shorten the value or leave it out, as YAML syntax errors do. If variables are replaced, pass
- * the text from `maskReferences`, in which only `$NAME` is left. `inFile` maps a position in the text to the one that errors have.
+ * The file's text decides, because an error may shorten the value or leave it out, as YAML syntax errors do. If
+ * variables are replaced, pass the text from `maskReferences`, in which only `$NAME` is left. `inFile` maps a position
+ * in the text to the one that errors have.
  */
 export function blameVariables(
   errors: readonly YamlFinding[],

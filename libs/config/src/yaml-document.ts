@@ -81,7 +81,8 @@ export class YamlDocument {
   /** Returns whether a value contains an alias whose anchor is outside the value. */
   hasOuterAlias({ node }: YamlLocation): boolean {
     const [start = 0, end = 0] = node?.range ?? [];
-    const isInside = (other: Alias | YamlNode): boolean => getStartOffset(other) >= start && getStartOffset(other) < end;
+    const isInside = (other: Alias | YamlNode): boolean =>
+      getStartOffset(other) >= start && getStartOffset(other) < end;
     return [...this.targets].some(([alias, target]) => isInside(alias) && !isInside(target));
   }
 
@@ -201,7 +202,9 @@ export class YamlDocument {
   private place(raw: unknown, aroundOffset: number, path: YamlPath): YamlLocation {
     const node = this.follow(raw);
     const isNull = node === null || (isScalar(node) && node.value === null);
-    return isNull ? { node: null, offset: aroundOffset, path } : { node, offset: getStartOffset(raw, aroundOffset), path };
+    return isNull
+      ? { node: null, offset: aroundOffset, path }
+      : { node, offset: getStartOffset(raw, aroundOffset), path };
   }
 
   private follow(raw: unknown): YamlNode | null {

@@ -14,7 +14,7 @@ function composedAtOnce(text: string): Document[] {
   return [...new Composer(options).compose([...tokens, ...parser.end()])];
 }
 
-/** All errors, or all values with their places: nobody uses the values of an invalid document. */
+/** All errors, or all values with their places: no one uses the values of an invalid document. */
 function contentOf({ errors, contents }: Document): unknown {
   if (errors.length > 0) return errors.map(({ pos, message }) => [pos, message]);
   const nodes: unknown[] = [];
@@ -95,7 +95,9 @@ describe('parseDocuments', () => {
       fc.property(fc.array(mistake, { minLength: 1, maxLength: 4 }), (mistakes) => {
         let wrong = text;
         for (const { at, removed, added } of mistakes) wrong = wrong.slice(0, at) + added + wrong.slice(at + removed);
-        expect(runToCompletion(parseDocuments(wrong, options)).map(contentOf)).toEqual(composedAtOnce(wrong).map(contentOf));
+        expect(runToCompletion(parseDocuments(wrong, options)).map(contentOf)).toEqual(
+          composedAtOnce(wrong).map(contentOf),
+        );
       }),
       { numRuns: randomRuns(100) },
     );

@@ -164,7 +164,12 @@ export function isUnknownField(message: string): boolean {
  * Returns the message for a value of the wrong type. `expected` is a phrase such as `a list`. If `isSecret` is true,
  * the message leaves out the value.
  */
-export function describeWrongValue(place: YamlLocation, expected: string, document: YamlDocument, isSecret: boolean): string {
+export function describeWrongValue(
+  place: YamlLocation,
+  expected: string,
+  document: YamlDocument,
+  isSecret: boolean,
+): string {
   const { node } = place;
   if (isMap(node)) {
     const written = document.writtenAt(place);

@@ -39,7 +39,9 @@ const anyNumber = signature([REFLECT, REFLECT], REFLECT, variadic);
 const compared = signature([REFLECT, REFLECT], BOOL);
 const printed = signature([ANY], STRING, { isVariadic: true });
 
-/** By name. `and`, `or`, `call`, `len` and `slice` are implemented in `evaluate-pipeline.ts` and have only types here. */
+/**
+ * By name. `and`, `or`, `call`, `len` and `slice` are implemented in `evaluate-pipeline.ts` and have only types here.
+ */
 export const BUILTINS: ReadonlyMap<string, GoFunc> = new Map([
   ['and', goFunc(anyNumber, unreachable)],
   ['or', goFunc(anyNumber, unreachable)],
@@ -86,12 +88,16 @@ function escaping(escape: (text: string) => string, longest: number) {
 export function builtinLen(slot: Slot): Value | FunctionFailure {
   const value = slot instanceof Boxed ? slot.value : slot;
   if (value === null) {
-    return new FunctionFailure(slot === null ? 'reflect: call of reflect.Value.Type on zero Value' : 'len of nil pointer');
+    return new FunctionFailure(
+      slot === null ? 'reflect: call of reflect.Value.Type on zero Value' : 'len of nil pointer',
+    );
   }
   if (value instanceof GoList) return BigInt(value.items.length);
   if (value instanceof GoMap) return BigInt(value.size);
   const plain = value instanceof Scalar ? value.value : value;
-  return typeof plain === 'string' ? BigInt(byteLength(plain)) : new FunctionFailure(`len of type ${pointeeName(value)}`);
+  return typeof plain === 'string'
+    ? BigInt(byteLength(plain))
+    : new FunctionFailure(`len of type ${pointeeName(value)}`);
 }
 
 /** Implements the built-in `call`, which always fails because no value is a function. `name` is used in the error. */
@@ -117,7 +123,8 @@ function indexOnce(item: Value, index: Value): Value | FunctionFailure {
   if (item === null) return new FunctionFailure('index of nil pointer');
   const text = tryGetString(item);
   if (item instanceof GoMap) return mapItem(item, index);
-  if (text === null && !(item instanceof GoList)) return new FunctionFailure(`can't index item of type ${pointeeName(item)}`);
+  if (text === null && !(item instanceof GoList))
+    return new FunctionFailure(`can't index item of type ${pointeeName(item)}`);
   const length = item instanceof GoList ? item.items.length : byteLength(text ?? '');
   const place = toIndex(index, length);
   if (place instanceof FunctionFailure) return place;
@@ -144,7 +151,8 @@ export function sliceValue([slot = null, ...indexes]: readonly Slot[]): Value | 
   if (indexes.length > 3) return new FunctionFailure(`too many slice indexes: ${indexes.length}`);
   const text = tryGetString(item);
   if (text !== null && indexes.length === 3) return new FunctionFailure('cannot 3-index slice a string');
-  if (text === null && !(item instanceof GoList)) return new FunctionFailure(`can't slice item of type ${pointeeName(item)}`);
+  if (text === null && !(item instanceof GoList))
+    return new FunctionFailure(`can't slice item of type ${pointeeName(item)}`);
   const length = item instanceof GoList ? item.items.length : byteLength(text ?? '');
   const places = [0, length];
   for (const [position, index] of indexes.entries()) {

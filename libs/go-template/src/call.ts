@@ -3,7 +3,17 @@ import { type AnyNode, type BoolNode, printNode, type NumberNode, type StringNod
 import { ANY, isAssignable, REFLECT, scalar, STRING, getGoType, getZeroValue } from './basic-types';
 import { type Budget, LimitExceeded } from './budget';
 import { type Execution, ExecutionFailure } from './execution';
-import { Boxed, FunctionFailure, GoList, type GoType, Scalar, type Signature, type Slot, unbox, type Value } from './value';
+import {
+  Boxed,
+  FunctionFailure,
+  GoList,
+  type GoType,
+  Scalar,
+  type Signature,
+  type Slot,
+  unbox,
+  type Value,
+} from './value';
 
 /** Charges the budget for the work of reading a function's arguments. Call it before the function. */
 export function spendReading(budget: Budget, values: readonly Slot[]): void {

@@ -15,7 +15,10 @@ export type Escaped =
     }
   | { readonly ok: false; readonly error: TemplateError };
 
-/** Adds escaping to templates, as html/template does. Called once for each compiled template, before its first execution. */
+/**
+ * Adds escaping to templates, as html/template does. Called once for each compiled template, before its first
+ * execution.
+ */
 export interface Escaper {
   /** Functions that the escaper adds to pipelines. Templates can call them, too. */
   readonly functions: ReadonlyMap<string, GoFunc>;

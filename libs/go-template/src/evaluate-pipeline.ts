@@ -164,7 +164,14 @@ function followFields(
 }
 
 /** Returns a field or the value of a key, or calls a method. */
-function evaluateField(execution: Execution, dot: Slot, receiver: Slot, name: string, given: Given, node: Operand): Slot {
+function evaluateField(
+  execution: Execution,
+  dot: Slot,
+  receiver: Slot,
+  name: string,
+  given: Given,
+  node: Operand,
+): Slot {
   if (receiver === null) return null;
   const { budget, options } = execution;
   const value = unbox(receiver) ?? execution.fail(`nil pointer evaluating interface {}.${name}`);

@@ -230,7 +230,8 @@ function isClosing(node: Node | Closing): node is Closing {
 function measureHeight({ nodes }: ListNode): number {
   let height = 0;
   for (const node of nodes) {
-    if ('list' in node) height = Math.max(height, measureHeight(node.list), node.elseList ? measureHeight(node.elseList) : 0);
+    if ('list' in node)
+      height = Math.max(height, measureHeight(node.list), node.elseList ? measureHeight(node.elseList) : 0);
   }
   return height + 1;
 }

@@ -46,8 +46,10 @@ export class TemplateSet {
     this.escaper = escaper ?? null;
   }
 
-  /** Adds the templates of a file. The file itself is a template with the name `name`. Replaces templates with the same name. Returns
-   *  an error if nothing was added. */
+  /**
+   * Adds the templates of a file. The file itself is a template with the name `name`. Replaces templates with the same
+   * name. Returns an error if nothing was added.
+   */
   add(name: string, text: string): TemplateError | null {
     const parsed = this.parse(name, text);
     if (!parsed.ok) return parsed.error;

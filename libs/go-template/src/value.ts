@@ -57,7 +57,7 @@ export interface MapType extends Type {
 /** A field of a struct. Its value is computed when it is used. */
 export interface Field<Self = unknown> {
   readonly name: string;
-  /** Name in JSON. Default: `name`. */
+  /** Name in JSON. Defaults to `name`. */
   readonly jsonName?: string;
   readonly type: GoType;
   get(self: Self): Value;
@@ -72,7 +72,7 @@ export interface StructType<Self = unknown> extends Type {
   /** Indexes in `fields` by name. */
   readonly places: ReadonlyMap<string, number>;
   readonly methods: ReadonlyMap<string, Method<Self>>;
-  /** Go's `==`. Default: compares all fields. */
+  /** Go's `==`. By default, it compares all fields. */
   equals?(left: Self, right: Self): boolean;
 }
 
@@ -210,7 +210,10 @@ export function getReceiver(value: Value): unknown {
   return value instanceof GoStruct ? value.self : value;
 }
 
-/** A value from a variable or field of type `interface {}`, which Go mentions in errors. The result of a pipeline is never boxed. */
+/**
+ * A value from a variable or field of type `interface {}`, which Go mentions in errors. The result of a pipeline is
+ * never boxed.
+ */
 export class Boxed {
   constructor(readonly value: Value) {}
 }

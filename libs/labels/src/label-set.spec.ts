@@ -80,7 +80,7 @@ describe('label names', () => {
     expect([isValidLabelName(name, 'utf8'), isValidLabelName(name, 'classic')]).toEqual([utf8, classic]);
   });
 
-  it('refuses names with unpaired surrogates', () => {
+  it('rejects names with unpaired surrogates', () => {
     expect(['😀', '\ude00', '😀\ud83d'].map((name) => isValidLabelName(name, 'utf8'))).toEqual([true, false, false]);
   });
 });

@@ -3,8 +3,8 @@ import { compareBytes } from '@tocsin/go/text/strings';
 import { quote } from '@tocsin/go/text/quote';
 
 /**
- * Names and values of labels or annotations. Names such as `__proto__` are valid: read values with `labelValue`, and create label sets
- * with `createLabels`, spread or `JSON.parse`, never by assigning to a key.
+ * Names and values of labels or annotations. Names such as `__proto__` are valid: read values with `labelValue`, and
+ * create label sets with `createLabels`, spread or `JSON.parse`, never by assigning to a key.
  */
 export type Labels = Readonly<Record<string, string>>;
 

@@ -6,7 +6,12 @@ import type { RelabelConfig } from '@tocsin/labels/relabel/relabel';
 import { relabelConfigs } from '@tocsin/labels/relabel/relabel.schema';
 import { unsupported, withInlineHttp } from './decoders';
 import { getAlertsPath, checkTargets, isTargetAddress } from './discovery/discovered-endpoints';
-import { listDiscoveries, discoveryFields, collectDiscoveryWarnings, unknownDiscoveries } from './discovery/discovery.schema';
+import {
+  listDiscoveries,
+  discoveryFields,
+  collectDiscoveryWarnings,
+  unknownDiscoveries,
+} from './discovery/discovery.schema';
 import type { AlertmanagerConfig } from './prometheus-config';
 
 /** The section `alerting`. */
@@ -33,8 +38,10 @@ export function alertingSection(mode: LabelNameMode): Decoder<AlertingConfig> {
   }));
 }
 
-/** The default `prometheus.yml` of Prometheus has an entry without targets. Such an entry is ignored: it must not keep
- *  alerts from the local notifier. */
+/**
+ * The default `prometheus.yml` of Prometheus has an entry without targets. Such an entry is ignored: it must not keep
+ * alerts from the local notifier.
+ */
 function mayHaveTargets({ discoveries }: AlertmanagerConfig): boolean {
   return discoveries.some((one) => one.kind !== 'static' || one.groups.some(({ targets }) => targets.length > 0));
 }

@@ -1,4 +1,11 @@
-import { any, type DecodeContext, type Decoder, getFieldDecoders, notSupportedYet, copyShape } from '@tocsin/config/decode';
+import {
+  any,
+  type DecodeContext,
+  type Decoder,
+  getFieldDecoders,
+  notSupportedYet,
+  copyShape,
+} from '@tocsin/config/decode';
 import type { YamlFinding, YamlLocation } from '@tocsin/config/yaml-document';
 import type { HttpConfig } from '@tocsin/http/client/http-config';
 import { httpConfig } from '@tocsin/http/client/http-config.schema';

@@ -29,7 +29,10 @@ export interface LintOptions {
   readonly retentionMs?: number;
 }
 
-/** Finds values that cannot work, targets that are scraped too rarely, settings that flags replace, and patterns that match no file. */
+/**
+ * Finds values that cannot work, targets that are scraped too rarely, settings that flags replace, and patterns that
+ * match no file.
+ */
 export async function lintPrometheusConfig(
   file: string,
   document: YamlDocument,

@@ -25,11 +25,11 @@ export type LoadedConfig = { ok: true; config: PrometheusConfig } | { ok: false;
 
 /** How this process uses the configuration, which decides what is decoded and linted. */
 export interface ConfigUse extends LintOptions {
-  /** Default `does not scrape`. */
+  /** Defaults to `does not scrape`. */
   readonly scraping?: Scraping;
 }
 
-/** Reads a Prometheus configuration file. Relative paths in it are resolved from its folder. */
+/** Reads a Prometheus configuration file. Relative paths in it are resolved from its directory. */
 export async function loadPrometheusConfig(
   file: string,
   environment: Environment,

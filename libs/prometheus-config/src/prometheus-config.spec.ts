@@ -161,7 +161,7 @@ alerting:
     expect(problemsOf(text)).toEqual([problem]);
   });
 
-  it('reads service discovery and relabelling', () => {
+  it('reads service discovery and relabeling', () => {
     const config = configOf(`
 alerting:
   alert_relabel_configs: [{regex: replica, action: labeldrop}]
@@ -227,13 +227,13 @@ alerting:
     expect(problemsOf(text)[0]).toContain('at most one of basic_auth, oauth2, bearer_token');
   });
 
-  it('reports all errors at once', () => {
+  it('reports all errors together', () => {
     expect(problemsOf('global: {evaluation_interval: x}\nrule_file: a\nalerting: {alertmanager: []}')).toHaveLength(3);
   });
 });
 
 describe('loadPrometheusConfig', () => {
-  it('resolves paths from the folder of the file', async () => {
+  it('resolves paths from the directory of the file', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'config-'));
     const file = join(directory, 'tocsin.yml');
     await writeFile(

@@ -8,15 +8,15 @@ import type { ScrapingConfig } from './scrape-config';
 
 /** The settings that the evaluator uses from `prometheus.yml`. */
 export interface PrometheusConfig {
-  /** Source: `global.evaluation_interval`. Default 60 000. */
+  /** Source: `global.evaluation_interval`. Defaults to 60,000. */
   readonly evaluationIntervalMs: number;
-  /** Source: `global.rule_query_offset`. Default 0. */
+  /** Source: `global.rule_query_offset`. Defaults to 0. */
   readonly ruleQueryOffsetMs: number;
   /** Environment variables are expanded. Source: `global.external_labels`. */
   readonly externalLabels: Labels;
-  /** Valid label names in rules. Source: `global.metric_name_validation_scheme`. Default `utf8`. */
+  /** Valid label names in rules. Source: `global.metric_name_validation_scheme`. Defaults to `utf8`. */
   readonly nameMode: LabelNameMode;
-  /** Paths and patterns, relative to the folder of the file. */
+  /** Paths and patterns, relative to the directory of the file. */
   readonly ruleFiles: readonly string[];
   /** Relabels alerts for all Alertmanagers. Source: `alerting.alert_relabel_configs`. */
   readonly alertRelabelConfigs: readonly RelabelConfig[];
@@ -34,11 +34,11 @@ export interface PrometheusConfig {
 /** An entry of `alerting.alertmanagers`. */
 export interface AlertmanagerConfig {
   readonly discoveries: readonly Discovery[];
-  /** Default `http`. */
+  /** Defaults to `http`. */
   readonly scheme: 'http' | 'https';
-  /** Path that alerts are posted to. Source: `path_prefix`. Default `/api/v2/alerts`. */
+  /** Path that alerts are posted to. Source: `path_prefix`. Defaults to `/api/v2/alerts`. */
   readonly alertsPath: string;
-  /** Timeout of a request, ms. Default 10 000. */
+  /** Timeout of a request, in milliseconds. Defaults to 10,000. */
   readonly timeoutMs: number;
   readonly http: HttpConfig;
   /** Applied to discovered targets. */

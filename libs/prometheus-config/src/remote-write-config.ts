@@ -5,11 +5,13 @@ import type { Labels } from '@tocsin/labels/label-set';
 export interface RemoteWriteConfig {
   /** Identifies the queue. It is a hash of the name, so the queue survives a change of the URL. */
   readonly id: string;
-  /** Name in metrics and logs. Default: the first digits of a hash of the URL, or of all settings if another target has the
-   *  same URL. */
+  /**
+   * Name in metrics and logs. Defaults to the first digits of a hash of the URL, or of all settings if another target
+   * has the same URL.
+   */
   readonly name: string;
   readonly url: string;
-  /** Timeout of a request, ms. Source: `remote_timeout`. Default 30 000. */
+  /** Timeout of a request, in milliseconds. Source: `remote_timeout`. Defaults to 30,000. */
   readonly timeoutMs: number;
   readonly headers: Readonly<Record<string, string>>;
   /** Relabels a series; null if it is dropped. Source: `write_relabel_configs`. */
@@ -22,22 +24,25 @@ export interface RemoteWriteConfig {
 
 /** The settings of `queue_config` that Tocsin uses. */
 export interface RemoteWriteLimits {
-  /** Maximum number of concurrent requests. Default 50. */
+  /** Maximum number of concurrent requests. Defaults to 50. */
   readonly maxShards: number;
-  /** Maximum number of samples in a request. Default 2 000. */
+  /** Maximum number of samples in a request. Defaults to 2,000. */
   readonly maxSamplesPerSend: number;
-  /** Delay after the first failure, ms. It is doubled after each further one, up to the maximum. Default 30. */
+  /**
+   * Delay after the first failure, in milliseconds. It is doubled after each further one, up to the maximum. Defaults
+   * to 30.
+   */
   readonly minBackoffMs: number;
-  /** Default 5 000. */
+  /** Defaults to 5,000. */
   readonly maxBackoffMs: number;
-  /** Maximum age of samples that are sent, ms; 0 is unlimited. Default 0. */
+  /** Maximum age of samples that are sent, in milliseconds; 0 is unlimited. Defaults to 0. */
   readonly sampleAgeLimitMs: number;
 }
 
 export interface MetadataLimits {
-  /** All are sent at this interval, ms. Default 60 000. */
+  /** All are sent at this interval, in milliseconds. Defaults to 60,000. */
   readonly intervalMs: number;
-  /** Maximum number of metrics in a request. Default 2 000. */
+  /** Maximum number of metrics in a request. Defaults to 2,000. */
   readonly maxPerSend: number;
 }
 

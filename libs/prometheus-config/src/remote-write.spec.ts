@@ -73,11 +73,9 @@ describe('remote_write', () => {
   });
 
   it('keeps the queue of a name if its URL changes', () => {
-    const [a, b, c] = [
-      only('[{url: "http://a", name: n}]'),
-      only('[{url: "http://b", name: n}]'),
-      only('[{url: "http://a"}]'),
-    ];
+    const a = only('[{url: "http://a", name: n}]');
+    const b = only('[{url: "http://b", name: n}]');
+    const c = only('[{url: "http://a"}]');
     expect(a.id).toBe(b.id);
     expect(a.id).not.toBe(c.id);
   });

@@ -79,7 +79,7 @@ describe('scrape_config_files', () => {
   });
   afterAll(() => rm(directory, { recursive: true }));
 
-  it('add jobs, whose paths are relative to their own folder', async () => {
+  it('add jobs, whose paths are relative to their own directory', async () => {
     await write('jobs/a.yml', 'scrape_configs: [{job_name: a, file_sd_configs: [{files: [targets.json]}]}]');
     const loaded = await load();
     if (!loaded.ok) throw new Error(loaded.errors.join());

@@ -17,16 +17,16 @@ export interface ScrapeConfig extends ScrapeDefaults {
   readonly revision: string;
   readonly jobName: string;
   readonly protocols: readonly ScrapeProtocol[];
-  /** Default `/metrics`. */
+  /** Defaults to `/metrics`. */
   readonly metricsPath: string;
-  /** Default `http`. */
+  /** Defaults to `http`. */
   readonly scheme: string;
   readonly params: Readonly<Record<string, readonly string[]>>;
-  /** Whether labels of the target's samples take precedence over those of the target. Default false. */
+  /** Whether labels of the target's samples take precedence over those of the target. Defaults to false. */
   readonly honorLabels: boolean;
-  /** Whether samples keep the times that the target gives them. Default true. */
+  /** Whether samples keep the times that the target gives them. Defaults to true. */
   readonly honorTimestamps: boolean;
-  /** Whether series with such times get stale markers. Default false. */
+  /** Whether series with such times get stale markers. Defaults to false. */
   readonly trackTimestampsStaleness: boolean;
   /** Whether to ask for compressed responses. Defaults to true. */
   readonly enableCompression: boolean;
@@ -36,7 +36,7 @@ export interface ScrapeConfig extends ScrapeDefaults {
   readonly relabelConfigs: readonly RelabelConfig[];
   readonly metricRelabelConfigs: readonly RelabelConfig[];
   readonly http: HttpConfig;
-  /** Whether the targets are servers of this process. Default false; no file can set it. */
+  /** Whether the targets are servers of this process. Defaults to false; no file can set it. */
   readonly isSelf?: boolean;
 }
 
@@ -69,18 +69,18 @@ export const SCRAPE_PROTOCOLS = {
 
 /** What entries of `scrape_configs` inherit from `global`. */
 export interface ScrapeDefaults extends ScrapeLimits {
-  /** Default 60 000. */
+  /** Defaults to 60,000. */
   readonly intervalMs: number;
-  /** Not longer than the interval. Default 10 000. */
+  /** Not longer than the interval. Defaults to 10,000. */
   readonly timeoutMs: number;
   /** The protocols in order of preference. Null for the default, which depends on `wantsNativeHistograms`. */
   readonly protocols: readonly ScrapeProtocol[] | null;
-  /** Source: `scrape_native_histograms`. Default false. */
+  /** Source: `scrape_native_histograms`. Defaults to false. */
   readonly wantsNativeHistograms: boolean;
   /** Valid names of metrics and labels. */
   readonly nameMode: LabelNameMode;
   /** How targets should escape UTF-8 names: `allow-utf-8`, `underscores`, `dots`, or `values`. */
   readonly escaping: string;
-  /** Whether to store further series about each scrape, such as its limits. Default false. */
+  /** Whether to store further series about each scrape, such as its limits. Defaults to false. */
   readonly extraMetrics: boolean;
 }

@@ -17,8 +17,10 @@ import { SCRAPE_PROTOCOLS, type ScrapeDefaults, type ScrapeLimits, type ScrapePr
 
 const PREFIXES = ['', 'K', 'M', 'G', 'T', 'P', 'E'];
 
-/** A number of bytes with a unit, such as `10MB`. `MB` and `MiB` are both 1024² bytes. Source: Prometheus, which uses
- *  `units.Base2Bytes`. */
+/**
+ * A number of bytes with a unit, such as `10MB`. `MB` and `MiB` are both 1024² bytes. Source: Prometheus, which uses
+ * `units.Base2Bytes`.
+ */
 const byteSize: Decoder<number> = custom(string, (text, report) => {
   if (text === '' || text === '0') return 0;
   const terms = [...text.matchAll(/([0-9]+(?:\.[0-9]*)?|\.[0-9]+)([^0-9.]*)/g)];

@@ -17,7 +17,12 @@ import type { LabelNameMode } from '@tocsin/labels/label-set';
 import { relabelConfigs } from '@tocsin/labels/relabel/relabel.schema';
 import { unsupported, withInlineHttp, withRevision } from './decoders';
 import { checkTargets } from './discovery/discovered-endpoints';
-import { listDiscoveries, discoveryFields, collectDiscoveryWarnings, unknownDiscoveries } from './discovery/discovery.schema';
+import {
+  listDiscoveries,
+  discoveryFields,
+  collectDiscoveryWarnings,
+  unknownDiscoveries,
+} from './discovery/discovery.schema';
 import type { ScrapeConfig, ScrapeDefaults } from './scrape-config';
 import {
   defaultProtocols,

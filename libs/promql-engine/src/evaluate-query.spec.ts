@@ -53,7 +53,7 @@ describe('a range query', () => {
       'invalid: invalid expression type "range vector" for range query, must be Scalar or instant Vector',
     ],
     ['"text"', 'invalid: invalid expression type "string" for range query, must be Scalar or instant Vector'],
-  ])('refuses %s', (text, expected) => expect(resultOver(series, text, [0, 1, 1])).toEqual([expected]));
+  ])('rejects %s', (text, expected) => expect(resultOver(series, text, [0, 1, 1])).toEqual([expected]));
 });
 
 describe('the limit on samples', () => {
@@ -88,14 +88,14 @@ describe('the limit on samples', () => {
   });
 
   it('is checked before memory is reserved', () => {
-    // Nobody has memory for that.
+    // No one has memory for that.
     const days = 1e6;
     expect(resultOver(series, 'b_total @ 540', [0, days * 1440, 1 / 60_000])).toEqual([tooMany]);
   });
 });
 
 describe('a subquery', () => {
-  it('is refused if it has too many steps', () => {
+  it('is rejected if it has too many steps', () => {
     expect(resultAt(series, 'count_over_time(vector(1)[100y:1ms])', 0)).toEqual([
       'execution: query processing would load too many samples into memory in query execution',
     ]);

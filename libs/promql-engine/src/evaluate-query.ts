@@ -32,8 +32,10 @@ export interface Query {
 /** A running query. It yields about once per millisecond, and can be abandoned at any yield. */
 export type Evaluation = Sliced<QueryResult>;
 
-/** Evaluates a query at one time (epoch ms). The result has the type of the expression: scalar, string, vector or
- *  matrix. */
+/**
+ * Evaluates a query at one time (epoch ms). The result has the type of the expression: scalar, string, vector or
+ * matrix.
+ */
 export function evaluateInstant(
   query: Query,
   source: SeriesSource,
@@ -55,7 +57,10 @@ export function startInstant(
   return evaluate(query, evaluator, instantValue(evaluator, query.expression, atMs));
 }
 
-/** Evaluates a query for a scalar or an instant vector at each step of a time range. Its step is at least 1 ms. The result is always a matrix. */
+/**
+ * Evaluates a query for a scalar or an instant vector at each step of a time range. Its step is at least 1 ms. The
+ * result is always a matrix.
+ */
 export function startRange(
   query: Query,
   source: SeriesSource,
@@ -127,7 +132,10 @@ function* rangeValue(evaluator: Evaluator, expression: Expression, range: QueryT
     return yield* matrixOfVector(vector.list.hasMarked() ? yield* dropMarkedMetadata(vector) : vector, steps);
   }
   const expected = 'must be Scalar or instant Vector';
-  throw new EvaluationError(`invalid expression type "${describeValueType(type)}" for range query, ${expected}`, 'invalid');
+  throw new EvaluationError(
+    `invalid expression type "${describeValueType(type)}" for range query, ${expected}`,
+    'invalid',
+  );
 }
 
 /** The only step of a vector as a result. */
@@ -175,8 +183,10 @@ function listStepTimes(steps: Steps): Float64Array {
   return Float64Array.from({ length: steps.count }, (_, step) => getStepTimeMs(steps, step));
 }
 
-/** The samples of a range vector, for a query that consists of a range selector or a subquery. `samples`: a buffer for
- *  those of one series. */
+/**
+ * The samples of a range vector, for a query that consists of a range selector or a subquery. `samples`: a buffer for
+ * those of one series.
+ */
 function* matrixOfRange(range: RangeVector, budget: Budget, samples: SampleColumns): Sliced<MatrixResult> {
   const series: MatrixSeries[] = [];
   for (let row = 0; row < range.series.length; row++) {

@@ -10,7 +10,7 @@ import type { QueryResult } from './query-result';
 export interface MetricsStore {
   /** Since when the stored data has had no gap, in epoch ms. */
   readonly completeSinceMs: number;
-  /** How long samples are kept, ms. */
+  /** How long samples are kept, in milliseconds. */
   readonly retentionMs: number;
   /** The lookback delta of queries. */
   readonly lookbackMs: number;

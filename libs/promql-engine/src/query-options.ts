@@ -1,13 +1,15 @@
 /** Settings of the engine. The defaults are those of Prometheus. */
 export interface QueryOptions {
-  /** How old the sample of an instant selector may be. Default 5 minutes. */
+  /** How old the sample of an instant selector may be. Defaults to 5 minutes. */
   readonly lookbackMs: number;
-  /** The step of subqueries without one: the global evaluation interval. Default 1 minute. */
+  /** The step of subqueries without one: the global evaluation interval. Defaults to 1 minute. */
   readonly subqueryStepMs: number;
-  /** The most samples that a query may hold in memory. Default 50 million. */
+  /** The most samples that a query may hold in memory. Defaults to 50 million. */
   readonly maxSamples: number;
-  /** Removes metric names at the end of the query instead of in each function. Source: Prometheus, feature
-   *  `promql-delayed-name-removal`. Default false. */
+  /**
+   * Removes metric names at the end of the query instead of in each function. Source: Prometheus, feature
+   * `promql-delayed-name-removal`. Defaults to false.
+   */
   readonly delayedNameRemoval: boolean;
 }
 

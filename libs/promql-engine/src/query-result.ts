@@ -31,8 +31,10 @@ export interface StringResult {
   readonly value: string;
 }
 
-/** One value for each series, all at the time of the evaluation. The order is meaningful after `sort`, `topk` and the
- *  like. */
+/**
+ * One value for each series, all at the time of the evaluation. The order is meaningful after `sort`, `topk` and the
+ * like.
+ */
 export interface VectorResult {
   readonly type: 'vector';
   readonly timeMs: number;

@@ -23,8 +23,10 @@ const SERIES: readonly Labels[] = [
   { id: '6', __name__: 'ns:requests', 'job.name': 'api' },
 ];
 
-/** Tests that every implementation of `SeriesSource` must pass. `create` returns a source with these series, whose times
- *  are between 0 and 100 minutes. */
+/**
+ * Tests that every implementation of `SeriesSource` must pass. `create` returns a source with these series, whose times
+ * are between 0 and 100 minutes.
+ */
 export function seriesSourceContract(name: string, create: (series: readonly SourceSeries[]) => SeriesSource): void {
   describe(`${name} implements SeriesSource`, () => {
     const samples = new SampleColumns();

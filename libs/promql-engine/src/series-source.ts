@@ -10,12 +10,16 @@ import type { SampleColumns } from './sample-columns';
  * samples, and old series may be removed, after which they have no samples or labels.
  */
 export interface SeriesSource {
-  /** The numbers of the series that match all matchers, each once. Series without samples in the time range (both ends
-   *  included) may be left out. Regexes match the whole value, and `.` matches a line break. */
+  /**
+   * The numbers of the series that match all matchers, each once. Series without samples in the time range (both ends
+   * included) may be left out. Regexes match the whole value, and `.` matches a line break.
+   */
   select(matchers: readonly LabelMatcher[], fromMs: number, toMs: number): ArrayLike<number>;
 
-  /** Appends the samples of a series in the time range, both ends included, ordered by time. Stale markers are samples,
-   *  too. */
+  /**
+   * Appends the samples of a series in the time range, both ends included, ordered by time. Stale markers are samples,
+   * too.
+   */
   read(series: number, fromMs: number, toMs: number, into: SampleColumns): void;
 
   /** The value of a label, '' if the series does not have it. */

@@ -15,8 +15,10 @@ import { FUNCTIONS } from './functions';
 import type { ParseError } from './parse-error';
 import { matchesEmpty } from './parse-selector';
 
-/** Checks types, numbers of arguments and selectors of a parsed expression. Returns the errors in Prometheus' order. Source:
- *  Prometheus `promql/parser/parse.go`, `checkAST`. */
+/**
+ * Checks types, numbers of arguments and selectors of a parsed expression. Returns the errors in Prometheus's order.
+ * Source: Prometheus `promql/parser/parse.go`, `checkAST`.
+ */
 export function checkTypes(text: string, expression: Expression): ParseError[] {
   const checker = new Checker(text);
   checker.check(expression);
@@ -87,7 +89,8 @@ class Checker {
 
   private expect(expression: Expression, wanted: ValueType, where: string): void {
     const type = this.check(expression);
-    if (type !== wanted) this.add(expression, `expected type ${describeValueType(wanted)} in ${where}, got ${describeValueType(type)}`);
+    if (type !== wanted)
+      this.add(expression, `expected type ${describeValueType(wanted)} in ${where}, got ${describeValueType(type)}`);
   }
 
   private call(call: Call): ValueType {
@@ -114,7 +117,10 @@ class Checker {
   private infoLabels(call: Call, labels: Expression): void {
     const type = getValueType(labels);
     if (type !== 'vector')
-      this.add(call, `expected type ${describeValueType('vector')} in call to function "info", got ${describeValueType(type)}`);
+      this.add(
+        call,
+        `expected type ${describeValueType('vector')} in call to function "info", got ${describeValueType(type)}`,
+      );
     if (labels.kind !== 'vectorSelector') this.add(labels, 'expected label selectors only');
     else if (labels.name !== '') this.add(labels, 'expected label selectors only, got vector selector instead');
   }

@@ -31,7 +31,8 @@ function unwrapCondition(node: Expression, thresholds: number[]): Expression | n
   if (node.kind !== 'binary') return null;
   if (node.operator === 'and' || node.operator === 'unless') return node.left;
   if (!isComparison(node.operator) || node.returnsBool) return null;
-  const [left, right] = [evaluateConstant(node.left), evaluateConstant(node.right)];
+  const left = evaluateConstant(node.left);
+  const right = evaluateConstant(node.right);
   if ((left === null) === (right === null)) return null;
   thresholds.push((left ?? right)!);
   return left === null ? node.left : node.right;
@@ -46,7 +47,8 @@ function evaluateConstant(node: Expression): number | null {
     return value !== null && node.operator === '-' ? -value : value;
   }
   if (node.kind !== 'binary') return null;
-  const [a, b] = [evaluateConstant(node.left), evaluateConstant(node.right)];
+  const a = evaluateConstant(node.left);
+  const b = evaluateConstant(node.right);
   if (a === null || b === null) return null;
   const results: Record<string, number> = { '+': a + b, '-': a - b, '*': a * b, '/': a / b, '%': a % b, '^': a ** b };
   return results[node.operator] ?? null;

@@ -7,7 +7,10 @@ import { printExpression } from './print-expression';
 
 const folder = new URL('testdata/', import.meta.url);
 
-/** A line of the corpus: a text and the result of Prometheus' own parser, with experimental syntax if the file needs it. */
+/**
+ * A line of the corpus: a text and the result of Prometheus's own parser, with experimental syntax if the file needs
+ * it.
+ */
 interface Case {
   readonly text: string;
   readonly type?: string;

@@ -12,7 +12,9 @@ function parsed(text: string): Expression {
 }
 
 describe('listInputs', () => {
-  /** Each input as its name, `?` if it is optional, its range in minutes, and which of the labels a, b and c it shares. */
+  /**
+   * Each input as its name, `?` if it is optional, its range in minutes, and which of the labels a, b and c it shares.
+   */
   it.each<[string, string[]]>([
     ['x > 5', ['x 0 abc']],
     ['sum by (a) (rate(x[5m])) / sum without (b) (y)', ['x 5 a', 'y 0 ac']],
@@ -53,7 +55,9 @@ describe('findComparedValue', () => {
   });
 });
 
-const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
+const MINUTE = 60_000;
+const HOUR = 3_600_000;
+const DAY = 86_400_000;
 
 describe('getLookbackMs', () => {
   it.each([

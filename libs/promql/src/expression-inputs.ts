@@ -30,7 +30,11 @@ export function isAtQueryTime({ offset, at }: Pick<VectorSelector, 'offset' | 'a
 }
 
 function collectInputs(node: Expression, context: Omit<ExpressionInput, 'selector'>): readonly ExpressionInput[] {
-  const of = (inner: Expression, also: ExpressionInput['shares'] = () => true, rangeMs = 0): readonly ExpressionInput[] => {
+  const of = (
+    inner: Expression,
+    also: ExpressionInput['shares'] = () => true,
+    rangeMs = 0,
+  ): readonly ExpressionInput[] => {
     const shares = (label: string) => context.shares(label) && also(label);
     return collectInputs(inner, { ...context, shares, rangeMs: context.rangeMs + rangeMs });
   };
@@ -65,7 +69,8 @@ function collectInputs(node: Expression, context: Omit<ExpressionInput, 'selecto
       const { operator, left, right, matching } = node;
       if (operator === 'unless') return of(left);
       if (operator === 'or') return [...of(left), ...of(right)].map((input) => ({ ...input, isOptional: true }));
-      const [isLeftScalar, isRightScalar] = [getValueType(left) === 'scalar', getValueType(right) === 'scalar'];
+      const isLeftScalar = getValueType(left) === 'scalar';
+      const isRightScalar = getValueType(right) === 'scalar';
       if (isLeftScalar || isRightScalar) return [...of(left, () => !isLeftScalar), ...of(right, () => !isRightScalar)];
       if (operator === 'and') return [...of(left), ...of(right, matchedBy(matching))];
       return [...of(left, sharedWith('left', matching)), ...of(right, sharedWith('right', matching))];
@@ -92,7 +97,10 @@ export function getSpanMs(span: TimeSpan): number {
   return typeof span === 'number' ? span : 0;
 }
 
-/** How old the sample of an instant selector may be by default, ms. Source: Prometheus, `--query.lookback-delta`. */
+/**
+ * How old the sample of an instant selector may be by default, in milliseconds. Source: Prometheus,
+ * `--query.lookback-delta`.
+ */
 export const DEFAULT_LOOKBACK_MS = 300_000;
 
 /**
@@ -110,7 +118,9 @@ export function getLookbackMs(expression: Expression, subqueryMs = 0): number {
     case 'matrixSelector':
       return getOffsetMs(expression.selector) + Math.max(subqueryMs, getSpanMs(expression.range));
     case 'subquery':
-      return getOffsetMs(expression) + getLookbackMs(expression.inner, Math.max(subqueryMs, getSpanMs(expression.range)));
+      return (
+        getOffsetMs(expression) + getLookbackMs(expression.inner, Math.max(subqueryMs, getSpanMs(expression.range)))
+      );
     default:
       return Math.max(...listOperands(expression).map((operand) => getLookbackMs(operand, subqueryMs)));
   }

@@ -110,7 +110,7 @@ export function getValueType(expression: Expression): ValueType {
   }
 }
 
-/** The name of a type in Prometheus' documentation and errors. */
+/** The name of a type in Prometheus's documentation and errors. */
 export function describeValueType(type: ValueType): string {
   return type === 'vector' ? 'instant vector' : type === 'matrix' ? 'range vector' : type;
 }

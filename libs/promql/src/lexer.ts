@@ -26,8 +26,10 @@ export const ANY_LETTER: UnquotedNames = {
   inBraces: /[0-9\p{L}_.]*/uy,
 };
 
-/** Splits a text into tokens on demand, so that an error is reported only if the text before it is valid. The meaning of a
- *  character depends on the brackets around it. Source: Prometheus `promql/parser/lex.go`. */
+/**
+ * Splits a text into tokens on demand, so that an error is reported only if the text before it is valid. The meaning of
+ * a character depends on the brackets around it. Source: Prometheus `promql/parser/lex.go`.
+ */
 export class Lexer {
   private at = 0;
   private openParentheses = 0;

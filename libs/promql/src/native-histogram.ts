@@ -29,8 +29,9 @@ export function formatHistogram({ count, sum, buckets }: NativeHistogram): strin
   return `{${[`count:${formatNumber(count)}`, `sum:${formatNumber(sum)}`, ...parts].join(', ')}}`;
 }
 
-/** Reads `{"count":…,"sum":…,"buckets":[[bounds,"lower","upper","count"],…]}` of the query API; null if it is
- *  invalid. */
+/**
+ * Reads `{"count":…,"sum":…,"buckets":[[bounds,"lower","upper","count"],…]}` of the query API; null if it is invalid.
+ */
 export function parseHistogram(value: unknown, numberIn: (text: unknown) => number | null): NativeHistogram | null {
   if (typeof value !== 'object' || value === null) return null;
   const { count, sum, buckets = [] } = value as Partial<Record<string, unknown>>;
@@ -45,7 +46,7 @@ function parseBucket(value: unknown, numberIn: (text: unknown) => number | null)
   const [bounds, ...texts] = value as unknown[];
   const [lower = null, upper = null, count = null] = texts.map(numberIn);
   if (lower === null || upper === null || count === null) return null;
-  // Source: Prometheus' HTTP API. 0: excludes the lower bound, 1: excludes the upper one, 2: excludes both, 3: includes
+  // Source: Prometheus's HTTP API. 0: excludes the lower bound, 1: excludes the upper one, 2: excludes both, 3: includes
   // both.
   return { lower, upper, hasLower: bounds === 1 || bounds === 3, hasUpper: bounds === 0 || bounds === 3, count };
 }

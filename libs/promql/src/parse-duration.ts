@@ -23,8 +23,10 @@ export function parseRange(tokens: TokenStream): TimeSpan {
   return timeSpan(duration);
 }
 
-/** Parses the duration after `offset`. An operator after it usually belongs to the surrounding expression, so arithmetic must
- *  start with a parenthesis or two signs. */
+/**
+ * Parses the duration after `offset`. An operator after it usually belongs to the surrounding expression, so arithmetic
+ * must start with a parenthesis or two signs.
+ */
 export function parseOffset(tokens: TokenStream): TimeSpan {
   return timeSpan(new DurationParser(tokens).parseOffset());
 }
@@ -72,8 +74,10 @@ class DurationParser {
     }
   }
 
-  /** Parses a number, a function or parentheses. A number out of range is reported at `sign`, the sign before it, if there
-   *  is one. */
+  /**
+   * Parses a number, a function or parentheses. A number out of range is reported at `sign`, the sign before it, if
+   * there is one.
+   */
   private operand(sign: Token | null = null): DurationOperand {
     const token = this.tokens.peek();
     switch (token.kind) {

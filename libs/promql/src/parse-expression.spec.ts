@@ -55,7 +55,7 @@ describe('parseExpression', () => {
     expect(parsed.ok && printExpression(parsed.expression)).toBe(printed);
   });
 
-  it.each(['.a', 'x{.a="b"}', 'a\u0301', 'a.b(x)'])('still refuses %s', (text) => {
+  it.each(['.a', 'x{.a="b"}', 'a\u0301', 'a.b(x)'])('still rejects %s', (text) => {
     expect(parseExpression(text, ALL_FEATURES).ok).toBe(false);
   });
 

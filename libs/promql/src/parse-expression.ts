@@ -22,8 +22,10 @@ export function parseExpression(text: string, features: Partial<Features> = {}):
   });
 }
 
-/** Parses a selector without modifiers, such as the parameter `match[]`. It may select all series. Source: Prometheus
- *  `ParseMetricSelector`. */
+/**
+ * Parses a selector without modifiers, such as the parameter `match[]`. It may select all series. Source: Prometheus
+ * `ParseMetricSelector`.
+ */
 export function parseMetricSelector(text: string): ParsedSelector {
   return catchFailure(text, () => {
     // Always allow unquoted UTF-8 names: there is no feature flag for bare selectors, and such names are unambiguous

@@ -62,7 +62,8 @@ function parseAt(tokens: TokenStream, operand: Expression): Expression {
   tokens.take();
   const at = tokens.within(expectedTime, () => parseTime(tokens, operand));
   const selecting = requireSelecting(tokens, operand, '@');
-  if (getTimeModifiers(selecting).at !== null) return tokens.fail(operand, '@ <timestamp> may not be set multiple times');
+  if (getTimeModifiers(selecting).at !== null)
+    return tokens.fail(operand, '@ <timestamp> may not be set multiple times');
   return withTimes(selecting, { at }, tokens.end);
 }
 

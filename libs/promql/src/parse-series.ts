@@ -19,8 +19,10 @@ export interface SeriesDescription {
 export type ParsedSeries = ({ ok: true } & SeriesDescription) | { ok: false; error: string };
 export type ParsedMetric = { ok: true; labels: Labels } | { ok: false; error: string };
 
-/** Parses a series in a test: `up{job="a"} 1x5 0 _ stale`. Values after the first `limit` are left out: some tests have
- *  millions of them, as in `0x10000000`. Source: Prometheus `promql/parser`, series descriptions. */
+/**
+ * Parses a series in a test: `up{job="a"} 1x5 0 _ stale`. Values after the first `limit` are left out: some tests have
+ * millions of them, as in `0x10000000`. Source: Prometheus `promql/parser`, series descriptions.
+ */
 export function parseSeries(text: string, limit = Infinity): ParsedSeries {
   const trimmed = text.trim();
   const [written = ''] = metricText.exec(trimmed) ?? [];
@@ -35,8 +37,10 @@ export function parseSeries(text: string, limit = Infinity): ParsedSeries {
 /** A name, braces, or both. Quoted texts may contain braces. */
 const metricText = /^[^\s{]*(?:\{(?:[^"'`}]|"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`)*\})?/;
 
-/** Parses the labels of one series: `up{job="a"}`. The empty text has none, and labels without value do not count.
- *  Source: Prometheus `ParseMetric`. */
+/**
+ * Parses the labels of one series: `up{job="a"}`. The empty text has none, and labels without value do not count.
+ * Source: Prometheus `ParseMetric`.
+ */
 export function parseMetric(text: string): ParsedMetric {
   if (text.trim() === '') return { ok: true, labels: {} };
   const parsed = parseMetricSelector(text);
@@ -91,7 +95,8 @@ function parseItem(text: string): Item | null {
   const native = histogram.exec(text);
   if (native !== null) return { value: 'histogram', count: Number(native[1] ?? 0) + 1, step: 0 };
   const [, first = '', added = '0', times = '0'] = number.exec(text) ?? [];
-  const [value, step] = [readSigned(first), readSigned(added)];
+  const value = readSigned(first);
+  const step = readSigned(added);
   return value === null || step === null ? null : { value, count: Number(times) + 1, step };
 }
 

@@ -16,8 +16,10 @@ import type {
   VectorSelector,
 } from './ast';
 
-/** Prints an expression in Prometheus' normal form, as used in its API and links. Source: Prometheus
- *  `promql/parser/printer.go`. */
+/**
+ * Prints an expression in Prometheus's normal form, as used in its API and links. Source: Prometheus
+ * `promql/parser/printer.go`.
+ */
 export function printExpression(expression: Expression): string {
   switch (expression.kind) {
     case 'number':

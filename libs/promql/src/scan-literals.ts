@@ -9,8 +9,10 @@ export interface ScannedNumber {
 const DECIMAL = '0123456789';
 const HEXADECIMAL = '0123456789abcdefABCDEF';
 
-/** Finds the end of a number or duration. Its value may still be invalid (`1.2s`, `.1.2`); parsing it reports that.
- *  Source: Prometheus `promql/parser/lex.go`, `scanNumber` and `acceptRemainingDuration`. */
+/**
+ * Finds the end of a number or duration. Its value may still be invalid (`1.2s`, `.1.2`); parsing it reports that.
+ * Source: Prometheus `promql/parser/lex.go`, `scanNumber` and `acceptRemainingDuration`.
+ */
 export function scanNumber(text: string, start: number): ScannedNumber {
   const cursor = new Cursor(text, start);
   if (isNumber(cursor)) return { kind: 'number', end: cursor.at };
@@ -80,8 +82,10 @@ function endsAsDuration(cursor: Cursor): boolean {
   return false;
 }
 
-/** Finds the end of a quoted text, after the closing quote. Throws if the text is invalid. Source: Prometheus
- *  `promql/parser/lex.go`, `lexString`, `lexRawString`, `lexEscape`. */
+/**
+ * Finds the end of a quoted text, after the closing quote. Throws if the text is invalid. Source: Prometheus
+ * `promql/parser/lex.go`, `lexString`, `lexRawString`, `lexEscape`.
+ */
 export function scanString(text: string, start: number): number {
   const mark = text.charAt(start);
   const fail = (message: string): never => {

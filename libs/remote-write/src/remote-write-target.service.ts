@@ -36,8 +36,10 @@ export class RemoteWriteTarget {
   private readonly clock: Clock;
   private client: RemoteWriteClient;
   private isClosed = false;
-  /** Encoded labels of series; null if relabelling drops the series. Rules keep the label object as long as the series
-   *  exists. */
+  /**
+   * Encoded labels of series; null if relabeling drops the series. Rules keep the label object as long as the series
+   * exists.
+   */
   private cached = new WeakMap<Labels, { readonly bytes: Uint8Array | null }>();
 
   /** Throws if a TLS file is missing or invalid. */
@@ -177,8 +179,10 @@ interface Rejected<Sample> {
   readonly reason: string;
 }
 
-/** Writes samples. Receivers accept or reject a whole request, so a rejected one is split in halves until the invalid
- *  samples are found. Returns them; null if `write` was stopped. */
+/**
+ * Writes samples. Receivers accept or reject a whole request, so a rejected one is split in halves until the invalid
+ * samples are found. Returns them; null if `write` was stopped.
+ */
 export async function writeInParts<Sample>(
   samples: readonly Sample[],
   write: (part: readonly Sample[]) => Promise<Exclude<WriteOutcome, { kind: 'failed' }> | null>,

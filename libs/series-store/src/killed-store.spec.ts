@@ -60,7 +60,7 @@ describe('a store of series in a process', () => {
     }
   });
 
-  it('refuses samples when a file cannot grow, keeps the others, and goes on with the next file', async () => {
+  it('rejects samples when a file cannot grow, keeps the others, and goes on with the next file', async () => {
     const directory = testDirectory();
     // A block has 512 bytes. Writing more fails in the middle of a record.
     const program = run([directory, '400'], 'ulimit -f 16; exec "$@"');

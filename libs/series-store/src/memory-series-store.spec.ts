@@ -181,7 +181,9 @@ describe('MemorySeriesStore', () => {
       const driver = new Driver();
       const compress = vi.spyOn(ChunkLog.prototype, 'add');
       onTestFinished(() => compress.mockRestore());
-      const series = Array.from({ length: 60 }, (_, pod) => driver.getOrCreateSeries({ __name__: 'a', pod: String(pod) }));
+      const series = Array.from({ length: 60 }, (_, pod) =>
+        driver.getOrCreateSeries({ __name__: 'a', pod: String(pod) }),
+      );
       const compressed = Array.from({ length: 300 }, (_, minute) => {
         compress.mockClear();
         driver.nowMs = START_MS + minute * MINUTE_MS;
@@ -191,7 +193,7 @@ describe('MemorySeriesStore', () => {
       expect(Math.max(...compressed)).toBe(1);
     });
 
-    it('compresses each sample once, also if late ones come between the newest', () => {
+    it('compresses each sample once, even if late ones come between the newest', () => {
       const compress = vi.spyOn(ChunkLog.prototype, 'add');
       onTestFinished(() => compress.mockRestore());
       const driver = new Driver({ lateMs: 10 * MINUTE_MS });
@@ -291,7 +293,7 @@ describe('MemorySeriesStore', () => {
       expect(store.labels(store.getOrCreateSeries(labels)!)).toEqual(labels);
     });
 
-    it('refuses new series above the limit, but accepts samples of known ones', () => {
+    it('rejects new series above the limit, but accepts samples of known ones', () => {
       const driver = new Driver({ maxSeries: 1 });
       const series = driver.getOrCreateSeries();
       expect(driver.store.getOrCreateSeries({ __name__: 'b' })).toBeNull();
@@ -328,7 +330,8 @@ describe('MemorySeriesStore', () => {
       'counts the texts of labels for %j',
       (limits) => {
         const driver = new Driver(limits);
-        const create = (at: number) => driver.store.getOrCreateSeries({ __name__: 'a', query: String(at).padEnd(2 ** 20) });
+        const create = (at: number) =>
+          driver.store.getOrCreateSeries({ __name__: 'a', query: String(at).padEnd(2 ** 20) });
         const created = Array.from({ length: 10 }, (_, at) => create(at)).filter((series) => series !== null);
         expect(created.length).toBeLessThanOrEqual(8);
         for (const series of created) driver.append(series, [0, 1]);
@@ -337,7 +340,7 @@ describe('MemorySeriesStore', () => {
       },
     );
 
-    it('refuses new series if there is no memory left for them, until others are removed', () => {
+    it('rejects new series if there is no memory left for them, until others are removed', () => {
       const driver = new Driver({ maxBytes: 8 * 2 ** 20 });
       const labelsOf = (pod: number): Labels => ({ __name__: 'a', pod: String(pod) });
       let pods = 0;
@@ -386,7 +389,7 @@ describe('MemorySeriesStore', () => {
       expect(driver.read(series)).toBe('3@0 1@1 4@2 2@3 5@4 6@5');
     });
 
-    it.each([79, 80, 81, 140, 1_000])('takes %d samples at once, and later ones after them', (count) => {
+    it.each([79, 80, 81, 140, 1_000])('takes %d samples in one batch, and later ones after them', (count) => {
       const driver = new Driver();
       const series = driver.getOrCreateSeries();
       const samples = Array.from({ length: count + 100 }, (_, at) => [at, at % 7] as const);
@@ -403,7 +406,8 @@ describe('MemorySeriesStore', () => {
     /** A store in which two series wait together for their samples. */
     const waiting = () => {
       const driver = new Driver();
-      const [one, two] = [driver.getOrCreateSeries({ __name__: 'one' }), driver.getOrCreateSeries({ __name__: 'two' })];
+      const one = driver.getOrCreateSeries({ __name__: 'one' });
+      const two = driver.getOrCreateSeries({ __name__: 'two' });
       let calls = 0;
       driver.store.addSamplesWhenUsed(Uint32Array.of(one, two), START_MS, () => {
         calls++;
@@ -499,17 +503,17 @@ describe('MemorySeriesStore', () => {
       expect(store.getOrCreateSeriesByPairs(store.getPairs(series))).toBe(series);
       const created = store.getOrCreateSeriesByPairs([store.pairNumber('__name__', 'new'), store.pairNumber('b', 'c')]);
       expect(store.labels(created)).toEqual({ __name__: 'new', b: 'c' });
-      expect(Array.from(store.getPairs(created), (pair) => `${store.pairName(pair)}=${store.pairValue(pair)}`)).toEqual([
-        '__name__=new',
-        'b=c',
-      ]);
+      expect(Array.from(store.getPairs(created), (pair) => `${store.pairName(pair)}=${store.pairValue(pair)}`)).toEqual(
+        ['__name__=new', 'b=c'],
+      );
     });
   });
 
   describe('removeBefore', () => {
     it('removes older samples, and series without newer ones after 15 minutes', () => {
       const driver = new Driver();
-      const [old, recent] = [driver.getOrCreateSeries({ __name__: 'old' }), driver.getOrCreateSeries({ __name__: 'recent', job: 'x' })];
+      const old = driver.getOrCreateSeries({ __name__: 'old' });
+      const recent = driver.getOrCreateSeries({ __name__: 'recent', job: 'x' });
       driver.append(old, [0, 1]);
       driver.append(recent, [0, 1], [10, 2]);
       driver.removeBefore(5);
@@ -545,7 +549,8 @@ describe('MemorySeriesStore', () => {
 
       it('keeps series with samples in the last hour, and those that come back', () => {
         const driver = new Driver({ maxSeries: 2 });
-        const [back, recent] = [driver.getOrCreateSeries(podOf(0)), driver.getOrCreateSeries(podOf(1))];
+        const back = driver.getOrCreateSeries(podOf(0));
+        const recent = driver.getOrCreateSeries(podOf(1));
         driver.append(back, [0, 1]);
         driver.append(recent, [1, 1]);
         driver.removeBefore(0, 61);

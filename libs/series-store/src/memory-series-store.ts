@@ -14,7 +14,10 @@ import type { SampleOrigin, SampleBatch, SeriesSink } from './series-sink';
 /** How long series are kept after leaving the retention window, because a running query may still read them. */
 const KEPT_MS = 15 * 60_000;
 
-/** If the store is nearly full, series without samples for this long make room for new ones. Few rules look back further. */
+/**
+ * If the store is nearly full, series without samples for this long make room for new ones. Few rules look back
+ * further.
+ */
 const ENDED_MS = 60 * 60_000;
 
 /** The share of the series capacity above which ended series are evicted. */
@@ -48,7 +51,9 @@ export interface StoreOptions {
   readonly maxTextBytes?: number;
 }
 
-/** The recent samples of all series, compressed in memory. They can be written to disk and restored at the next start. */
+/**
+ * The recent samples of all series, compressed in memory. They can be written to disk and restored at the next start.
+ */
 export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'getOrCreateSeries' | 'has'> {
   private readonly index = new SeriesIndex();
   private readonly samples = new SeriesSamples();
@@ -79,8 +84,10 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'getOrC
     return this.samples.bytes + this.index.bytes;
   }
 
-  /** The number of the next new series. Numbers only grow: the series since then are those up to `nextSeries` for which
-   *  `has` is true. */
+  /**
+   * The number of the next new series. Numbers only grow: the series since then are those up to `nextSeries` for which
+   * `has` is true.
+   */
   get nextSeries(): number {
     return this.index.numbers.next;
   }
@@ -92,8 +99,10 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'getOrC
     return this.mayAdd(isEssential) ? this.add(this.index.pairsFor(labels)) : null;
   }
 
-  /** Finds or creates the series with these label pairs, which must be ordered by name. Limits do not apply: the series was accepted
-   *  before the restart. */
+  /**
+   * Finds or creates the series with these label pairs, which must be ordered by name. Limits do not apply: the series
+   * was accepted before the restart.
+   */
   getOrCreateSeriesByPairs(pairs: ArrayLike<number>): number {
     const row = this.index.findByPairs(pairs);
     return row === NO_ROW ? this.add(pairs) : this.index.seriesIn(row);
@@ -119,8 +128,10 @@ export class MemorySeriesStore implements SeriesSource, Pick<SeriesSink, 'getOrC
     this.writer.store(batch, outcomes);
   }
 
-  /** Adds samples at a start. A sample is ignored if its series does not exist, or has one at the same time that it does not
-   *  replace. */
+  /**
+   * Adds samples at a start. A sample is ignored if its series does not exist, or has one at the same time that it does
+   * not replace.
+   */
   addSamples(batch: SampleBatch): void {
     this.writer.add(batch);
   }

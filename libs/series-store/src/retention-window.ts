@@ -1,7 +1,7 @@
 /** A deviation up to this size doesn't count as a clock jump, because timers run late when the process is busy. */
 const MAX_LATE_MS = 600_000;
 
-/** The clock is trusted when it has not jumped for this long, ms. */
+/** The clock is trusted when it has not jumped for this long, in milliseconds. */
 const STEADY_MS = 900_000;
 
 /**

@@ -37,7 +37,10 @@ export type SampleOrigin = 'sender' | 'own';
  * should retry.
  */
 export type AppendResult =
-  | { readonly ok: true; /** For each sample. Valid until the next call. */ readonly outcomes: ArrayLike<SampleOutcome> }
+  | {
+      readonly ok: true;
+      /** For each sample. Valid until the next call. */ readonly outcomes: ArrayLike<SampleOutcome>;
+    }
   | { readonly ok: false; readonly reason: string };
 
 /** The result of appending one sample. Only `stored` and `same` are successes. */
@@ -45,8 +48,10 @@ export type SampleOutcome = (typeof OUTCOME)[keyof typeof OUTCOME];
 
 export const OUTCOME = {
   stored: 0,
-  /** There is nothing to store: the series has this value at this time already, or a late stale marker would end it
-   *  although it has newer samples. */
+  /**
+   * There is nothing to store: the series has this value at this time already, or a late stale marker would end it
+   * although it has newer samples.
+   */
   same: 1,
   /** The series has another value at this time. */
   duplicate: 2,
@@ -58,8 +63,10 @@ export const OUTCOME = {
   tooNew: 5,
 } as const;
 
-/** How far ahead of the clock samples may be, ms. If stored ones are further ahead, our clock was set back. Source: Prometheus
- *  `scrape.maxAheadTime`. */
+/**
+ * How far ahead of the clock samples may be, in milliseconds. If stored ones are further ahead, our clock was set back.
+ * Source: Prometheus `scrape.maxAheadTime`.
+ */
 export const MAX_AHEAD_MS = 600_000;
 
 /** Samples that arrived together, of any number of series. A batch is used again after `clear`. */
@@ -67,8 +74,10 @@ export class SampleBatch {
   /** The number of each sample's series. */
   series = new Uint32Array(256);
   readonly samples = new SampleColumns();
-  /** Whether samples replace those of their series that have the same time or a later one. The store sets it when the
-   *  clock was ahead, and the log keeps it. */
+  /**
+   * Whether samples replace those of their series that have the same time or a later one. The store sets it when the
+   * clock was ahead, and the log keeps it.
+   */
   replacesNewer = false;
 
   get length(): number {

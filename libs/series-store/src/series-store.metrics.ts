@@ -11,18 +11,18 @@ export const seriesStoreMetrics = {
   stored: counter('prometheus_tsdb_head_samples_appended_total', 'Samples stored.', TYPE),
   outOfOrder: counter(
     'prometheus_tsdb_out_of_order_samples_total',
-    'Samples refused because their series has a newer one.',
+    'Samples rejected because their series has a newer one.',
     TYPE,
   ),
-  tooOld: counter('prometheus_tsdb_out_of_bound_samples_total', 'Samples refused because they are too old.', TYPE),
-  tooNew: counter('tocsin_store_future_samples_total', 'Samples refused because they are too far in the future.'),
+  tooOld: counter('prometheus_tsdb_out_of_bound_samples_total', 'Samples rejected because they are too old.', TYPE),
+  tooNew: counter('tocsin_store_future_samples_total', 'Samples rejected because they are too far in the future.'),
   duplicate: counter(
     'tocsin_store_duplicate_samples_total',
-    'Samples refused because their series has another value at the same time.',
+    'Samples rejected because their series has another value at the same time.',
   ),
   unwritten: counter(
     'tocsin_store_unwritten_samples_total',
-    'Samples that could not be written to disk: refused, or in memory only.',
+    'Samples that could not be written to disk: rejected, or in memory only.',
   ),
   memory: gauge('tocsin_store_memory_bytes', 'Memory used by series and samples.'),
   logBytes: gauge('prometheus_tsdb_wal_storage_size_bytes', 'Size of the logs on disk.'),

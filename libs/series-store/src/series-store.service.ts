@@ -24,7 +24,7 @@ import { RetentionWindow } from './retention-window';
 export interface SeriesStoreOptions {
   /** The data directory, which is created if necessary. Only one process can use it at a time. */
   readonly directory: string;
-  /** Samples are kept at least this long, ms. */
+  /** Samples are kept at least this long, in milliseconds. */
   readonly windowMs: number;
   readonly limits: StoreOptions;
   readonly clock: Clock;
@@ -74,15 +74,17 @@ export async function openSeriesStore(options: SeriesStoreOptions): Promise<Seri
   }
 }
 
-/** Interval of removing old samples and compressing full logs, ms. */
+/** Interval of removing old samples and compressing full logs, in milliseconds. */
 const MAINTENANCE_MS = 120_000;
 
 /** The time span of a part, which is capped at `PART_SHARE` of the retention window. */
 const PART_MS = 900_000;
 const PART_SHARE = 1 / 4;
 
-/** Longest time without samples that does not count as a gap, ms. Of chunk files only the last sample is known, so it must
- *  be longer than a part. */
+/**
+ * Longest time without samples that does not count as a gap, in milliseconds. Of chunk files only the last sample is
+ * known, so it must be longer than a part.
+ */
 const MAX_GAP_MS = PART_MS + 300_000;
 
 export interface StoreSettings {

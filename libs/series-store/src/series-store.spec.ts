@@ -212,7 +212,7 @@ describe('a store of series', () => {
     expect(times.filter((timeMs) => timeMs > completeSinceMs)).toHaveLength((clock.nowMs() - completeSinceMs) / 1_000);
   });
 
-  it('refuses a folder that is in use', async () => {
+  it('rejects a directory that is in use', async () => {
     const directory = testDirectory();
     await open(directory, new FakeClock());
     await expect(open(directory, new FakeClock())).rejects.toThrow('in use by this process already');
@@ -220,7 +220,7 @@ describe('a store of series', () => {
 });
 
 describe('a store of series that starts with more series than it may have', () => {
-  /** A folder with the series `0` to `9`, which have ended, and then `a` and `b`. */
+  /** A directory with the series `0` to `9`, which have ended, and then `a` and `b`. */
   async function fullFolder(clock: FakeClock): Promise<string> {
     const directory = testDirectory();
     const store = await open(directory, clock);
@@ -231,7 +231,7 @@ describe('a store of series that starts with more series than it may have', () =
     return directory;
   }
 
-  it('has all of them, and refuses only new ones', async () => {
+  it('has all of them, and rejects only new ones', async () => {
     const clock = new FakeClock();
     const directory = await fullFolder(clock);
     const store = await open(directory, clock, { limits: { maxSeries: 3 } });
@@ -286,8 +286,8 @@ describe('a store of series that starts with more series than it may have', () =
   });
 });
 
-describe('a store of series whose files are damaged', () => {
-  /** A folder with one log of three samples. */
+describe('a store of series whose files are corrupt', () => {
+  /** A directory with one log of three samples. */
   async function smallFolder(clock: FakeClock): Promise<string> {
     const directory = testDirectory();
     const store = await open(directory, clock);
@@ -299,7 +299,7 @@ describe('a store of series whose files are damaged', () => {
     return directory;
   }
 
-  it('starts with what is before the damage, logs and counts it, and takes new samples', async () => {
+  it('starts with what is before the corruption, logs and counts it, and takes new samples', async () => {
     const clock = new FakeClock();
     const directory = await smallFolder(clock);
     const file = join(directory, '00000001.log');
@@ -343,7 +343,7 @@ describe('a store of series whose files are damaged', () => {
     expect(filesIn(directory)).toContain('00000001.log');
   });
 
-  it('skips what it does not know and keeps other files in the folder', async () => {
+  it('skips what it does not know and keeps other files in the directory', async () => {
     const clock = new FakeClock();
     const directory = await smallFolder(clock);
     writeFileSync(join(directory, 'notes.txt'), 'mine');
@@ -578,7 +578,7 @@ describe('the log of a store, read for forwarding', () => {
     return found;
   };
 
-  it('has every sample once, also when it is continued after a restart', async () => {
+  it('has every sample once, even when it is continued after a restart', async () => {
     const directory = testDirectory();
     const clock = new FakeClock();
     const first = await open(directory, clock);

@@ -197,8 +197,8 @@ remote_write: [{url: 'http://a.example/', basic_auth: {username: a, password: ch
     expect([code, warnings]).toEqual([
       0,
       [
-        '  WARNING: prometheus.yml:1:24: no file matches "rules/*.yml": there is no folder "rules"',
-        '  WARNING: prometheus.yml:2:56: no file matches "targets/*.json": there is no folder "targets"',
+        '  WARNING: prometheus.yml:1:24: no file matches "rules/*.yml": there is no directory "rules"',
+        '  WARNING: prometheus.yml:2:56: no file matches "targets/*.json": there is no directory "targets"',
         '  WARNING: prometheus.yml:3:79: "password" is a placeholder: write the real value',
         '',
       ],

@@ -63,10 +63,11 @@ describe('ClassicBuckets', () => {
     [side(11, [1, 1], [0, 1]), 'the spans overlap'],
     [[schema(-53), [16, doubles(2, 1)]], 'the custom bounds do not ascend'],
     [[schema(-53), ...side(11, [1, 1])], 'a bucket has no custom bound'],
-  ])('refuses an invalid histogram: %#', (fields, reason) => expect(() => convert(fields)).toThrow(reason));
+  ])('rejects an invalid histogram: %#', (fields, reason) => expect(() => convert(fields)).toThrow(reason));
 
   it('makes a limited number of buckets', () => {
-    const [buckets, wide] = [new ClassicBuckets(FIELDS), side(8, [-70, 1], [70, 1])];
+    const buckets = new ClassicBuckets(FIELDS);
+    const wide = side(8, [-70, 1], [70, 1]);
     expect(() => Array.from({ length: 4_000 }, () => convert(wide, 'x', buckets).length)).toThrow('send fewer');
   });
 });

@@ -36,7 +36,8 @@ export class ClassicBuckets {
    * or powers of 2. Throws a `WireError` if the histogram is invalid.
    */
   convert(histogram: WireMessage, name: string): Point[] {
-    if (this.made > MAX_BUCKETS) throw new WireError(`more than ${MAX_BUCKETS} buckets at once: send fewer histograms`);
+    if (this.made > MAX_BUCKETS)
+      throw new WireError(`more than ${MAX_BUCKETS} buckets in one request: send fewer histograms`);
     const schema = decodeZigzag(histogram.integer(this.fields.schema));
     const points = schema === CUSTOM_SCHEMA ? this.custom(histogram) : this.exponential(histogram, schema, name);
     this.made += points.length;
@@ -65,7 +66,8 @@ export class ClassicBuckets {
       count,
     ]);
     const above = observed(positive).map(([index, count]): Point => [2 ** Math.ceil(index / 2 ** schema), count]);
-    const [width, zeros] = [histogram.double(zero), readCount(histogram, zero + 1, zero + 2)];
+    const width = histogram.double(zero);
+    const zeros = readCount(histogram, zero + 1, zero + 2);
     if (!(zeros >= 0)) throw new WireError('the zero bucket has a negative count');
     const middle: Point[] = zeros > 0 ? [[width >= 2 ** -MAX_EXPONENT ? width : 0, zeros]] : [];
     const buckets = [...below, ...middle, ...above].sort(([a], [b]) => a - b);
@@ -92,7 +94,9 @@ function readBuckets(histogram: WireMessage, field: number): Point[] {
   const whole = histogram.integers(field + 1).map((difference) => (sum += decodeZigzag(difference)));
   const counts = whole.length > 0 ? whole : histogram.doubles(field + 2);
   if (!counts.every((count) => count >= 0)) throw new WireError('a bucket has a negative count');
-  const spans = histogram.messages(field).map((span) => [decodeZigzag(span.integer(1)), Number(span.integer(2))] as const);
+  const spans = histogram
+    .messages(field)
+    .map((span) => [decodeZigzag(span.integer(1)), Number(span.integer(2))] as const);
   if (spans.reduce((all, [, length]) => all + length, 0) !== counts.length)
     throw new WireError('the spans do not have as many buckets as there are counts');
   if (spans.some(([gap], at) => at > 0 && gap < 0)) throw new WireError('the spans overlap');
@@ -107,7 +111,8 @@ function readBuckets(histogram: WireMessage, field: number): Point[] {
 
 /** Returns the cumulative count for each bound. `buckets` holds `[upper bound, count]`; both lists are ascending. */
 function cumulative(bounds: readonly number[], buckets: readonly Point[]): Point[] {
-  let [at, total] = [0, 0];
+  let at = 0;
+  let total = 0;
   return bounds.map((bound) => {
     while (at < buckets.length && buckets[at]![0] <= bound) total += buckets[at++]![1];
     return [bound, total];

@@ -21,7 +21,7 @@ function read(page: string | Uint8Array, format: ExpositionFormat) {
 
 const testdata = (name: string) => readFileSync(new URL(`testdata/${name}`, import.meta.url));
 
-describe('pages of clients', () => {
+describe('output of client libraries', () => {
   const fromPython = [
     'orders_total{channel=web\\shop "1"} 3',
     'orders_created{channel=web\\shop "1"} 1700000000.25',

@@ -7,7 +7,7 @@ import { quoteLabel } from './tokens';
 export const METRIC_TYPES = ['COUNTER', 'GAUGE', 'SUMMARY', 'UNTYPED', 'HISTOGRAM', 'GAUGE_HISTOGRAM'] as const;
 export type MetricType = (typeof METRIC_TYPES)[number];
 
-/** All metrics of one name, as clients push them. Source: `MetricFamily` of Prometheus' client model. */
+/** All metrics of one name, as clients push them. Source: `MetricFamily` of Prometheus's client model. */
 export interface MetricFamily {
   readonly name: string;
   readonly type: MetricType;

@@ -31,7 +31,7 @@ function read(page: string | Uint8Array, format: ExpositionFormat = 'text'): str
 }
 
 describe('parseExposition › text', () => {
-  it('refuses labels of more than 1 MiB, and only skips such a help text', () => {
+  it('rejects labels of more than 1 MiB, and only skips such a help text', () => {
     const long = 'x'.repeat(1024 * 1024);
     expect(read(`a 1\nb{l="${long}"} 1`)).toBe('line 2: the name and labels have more than 1 MiB: shorten them');
     const names: string[] = [];
@@ -92,7 +92,7 @@ describe('parseExposition › text', () => {
     ['HELP that is not UTF-8', Buffer.from('\n# HELP a \xff', 'latin1'), 'line 2: the text is not UTF-8'],
     ['NUL in a line', 'a 1\0', 'line 1: expected a number, got "1\\x00"'],
     ['a line feed after a backslash', 'a{x="1\\\n2"} 1\n', 'line 1: the labels have no closing }'],
-  ])('refuses %s', (_, page, error) => expect(read(page)).toBe(error));
+  ])('rejects %s', (_, page, error) => expect(read(page)).toBe(error));
 });
 
 describe('parseExposition › openmetrics', () => {
@@ -115,10 +115,10 @@ describe('parseExposition › openmetrics', () => {
   ])('reads %s', (_, page, expected) => expect(readOpen(page)).toEqual(expected));
 
   it.each([
-    ['a page that was cut', 'a 1\n', 'line 2: the page does not end with # EOF'],
+    ['a page that was cut', 'a 1\n', 'line 2: the response does not end with # EOF'],
     ['a line that was cut', 'a 1', 'line 1: expected the end of the line, got the end of the line'],
     ['more behind the end', '# EOF\na 1\n', 'line 2: there is more after # EOF'],
-  ])('refuses %s', (_, page, error) => expect(read(page, 'openmetrics')).toBe(error));
+  ])('rejects %s', (_, page, error) => expect(read(page, 'openmetrics')).toBe(error));
 
   it.each([
     ['comments', '# x\n', 'line 1: expected HELP, TYPE, UNIT or EOF after #'],
@@ -133,7 +133,7 @@ describe('parseExposition › openmetrics', () => {
     ['two blanks', 'a  1\n', 'line 1: expected a number, got the end of the line'],
     ['blanks between labels', 'a{x="1", y="2"} 1\n', 'line 1: expected the name of a label'],
     ['an endless time', 'a 1 Inf\n', 'line 1: expected a time in seconds, got "Inf"'],
-  ])('refuses %s', (_, page, error) => expect(readOpen(page)).toBe(error));
+  ])('rejects %s', (_, page, error) => expect(readOpen(page)).toBe(error));
 });
 
 describe('parseExposition › metadata', () => {

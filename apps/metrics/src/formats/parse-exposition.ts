@@ -40,7 +40,10 @@ const TEXT_RULES: FormatRules = {
   isStrict: false,
 };
 
-/** Reads Prometheus' text format 0.0.4 and 1.0.0, as Prometheus reads what it scrapes: more leniently than what is pushed. */
+/**
+ * Reads Prometheus's text format 0.0.4 and 1.0.0, as Prometheus reads what it scrapes: more leniently than what is
+ * pushed.
+ */
 class TextReader extends ExpositionParser {
   next(): boolean {
     const { bytes } = this;
@@ -112,7 +115,7 @@ class OpenMetricsReader extends ExpositionParser {
     while (this.error === null && !this.hasEnded) {
       const start = this.at;
       // Without `# EOF`, the response may have been truncated.
-      if (start >= bytes.length) return this.fail(bytes.length, 'the page does not end with # EOF');
+      if (start >= bytes.length) return this.fail(bytes.length, 'the response does not end with # EOF');
       if (bytes[start] !== HASH) return this.readSample(start);
       this.readComment(start);
     }

@@ -81,11 +81,11 @@ describe('readPushedProtobuf', () => {
     ],
     ['a metric of another type', family('x', 'GAUGE', [[3, []]]), 'a metric of "x" is not a GAUGE'],
     ['an unknown type', [[1, 'x'], [3, 9]], '"x" has the unknown type 9'], // prettier-ignore
-  ])('refuses %s', (_, fields, reason) => {
+  ])('rejects %s', (_, fields, reason) => {
     expect(read(fields)).toBe(`the body is not a valid list of MetricFamily messages: ${reason}`);
   });
 
-  it('refuses a body that is cut', () => {
+  it('rejects a body that is cut', () => {
     const body = wireFile([family('x', 'GAUGE')]);
     expect(runToCompletion(readPushedProtobuf(body.subarray(0, -1)))).toEqual({ ok: false, error: 'unexpected EOF' });
   });

@@ -23,7 +23,7 @@ describe('readValue', () => {
   ])('reads %s', (text, value) => expect(read(text)).toBe(value));
 
   it.each(['', '-', '.', '1e', '1e+', '1x', '1_000', '0x1p4', '1e999', '1,5', '--1', '1\r', 'é'])(
-    'refuses %j',
+    'rejects %j',
     (text) => expect(read(text)).toBeNull(),
   );
 

@@ -34,5 +34,5 @@ describe('readSnappyFrames', () => {
     ['a wrong checksum', Buffer.from(valid).fill(0, IDENTIFIER.length + 4, IDENTIFIER.length + 8)],
     ['an unknown type that must not be skipped', Buffer.concat([IDENTIFIER, chunk(0x02, Buffer.from('12345'))])],
     ['a chunk that is too long', Buffer.concat([IDENTIFIER, chunk(0x00, Buffer.from('0000\xff\xff\x7f', 'latin1'))])],
-  ])('refuses %s', (_, stream) => expect(readSnappyFrames(stream, 1_000)).toEqual({ ok: false, reason: 'invalid' }));
+  ])('rejects %s', (_, stream) => expect(readSnappyFrames(stream, 1_000)).toEqual({ ok: false, reason: 'invalid' }));
 });

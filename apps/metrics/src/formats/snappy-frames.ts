@@ -13,8 +13,10 @@ const MAX_CHUNK_BYTES = 65_536;
 export type FramesRead =
   { readonly ok: true; readonly bytes: Uint8Array } | { readonly ok: false; readonly reason: 'invalid' | 'too long' };
 
-/** Reads a snappy stream: chunks in the block format, each with its type, length and checksum. Source: `framing_format.txt`
- *  of google/snappy. */
+/**
+ * Reads a snappy stream: chunks in the block format, each with its type, length and checksum. Source:
+ * `framing_format.txt` of google/snappy.
+ */
 export function readSnappyFrames(stream: Uint8Array, maxBytes: number): FramesRead {
   const texts: Uint8Array[] = [];
   let length = 0;

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 
-// The parts of a line of Prometheus' text format and of OpenMetrics, in bytes. Ends are exclusive.
+// The parts of a line of Prometheus's text format and of OpenMetrics, in bytes. Ends are exclusive.
 
 export const LINE_FEED = 10;
 export const BLANK = 32;
@@ -104,7 +104,7 @@ export function quoteLabel(text: string): string {
 
 const ESCAPES: Readonly<Record<string, string>> = { '\\': '\\\\', '\n': '\\n', '"': '\\"' };
 
-/** Replaces `\\` and `\n` in HELP of Prometheus' text format. Other backslashes stay. */
+/** Replaces `\\` and `\n` in HELP of Prometheus's text format. Other backslashes stay. */
 export function unescapeHelp(text: string): string {
   return text.replace(/\\([\\n])/g, unescaped);
 }

@@ -34,7 +34,7 @@ export class Forwarder {
   private readonly running: Promise<void>;
   /** Encoded samples of the round, by series. */
   private readonly round = new Map<number, { readonly bytes: Uint8Array; readonly atMs: number }>();
-  /** The labels of series in the current part of the log, encoded; null if relabelling drops the series. */
+  /** The labels of series in the current part of the log, encoded; null if relabeling drops the series. */
   private readonly labels = new Map<number, Uint8Array | null>();
   private part = -1;
   /** The position after the last batch whose samples have all been sent or added to the round. */

@@ -69,7 +69,8 @@ describe('metadata forwarding', () => {
   });
 
   it('sends all again at each interval, in requests of limited size, and nothing to targets that want none', async () => {
-    const [remote, other] = [await startTarget(), await startTarget()];
+    const remote = await startTarget();
+    const other = await startTarget();
     for (const name of ['a', 'b', 'c']) metadata.add(name, { type: 'gauge', help: name, unit: '' });
     await forwardTo([other, null], [remote, { maxPerSend: 2, intervalMs: 10_000 }]);
     await sent(remote, ['a b', 'c']);

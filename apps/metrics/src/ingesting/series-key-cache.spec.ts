@@ -56,7 +56,7 @@ describe('SeriesKeyCache', () => {
     expect(names.find(['a', 'b', 'a'])).toEqual([3, 2, 3]);
   });
 
-  it('knows what relabelling dropped', () => {
+  it('knows what relabeling dropped', () => {
     const known = new SeriesKeyCache({ has: () => false });
     known.readFrom(Buffer.from('abc'), 0);
     expect(known.find(0, 3)).toBe(UNKNOWN);
@@ -65,7 +65,7 @@ describe('SeriesKeyCache', () => {
     expect(known.find(0, 2)).toBe(UNKNOWN);
   });
 
-  it('keeps thousands of names, and forgets those that nobody used for ten minutes', () => {
+  it('keeps thousands of names, and forgets those that were not used for ten minutes', () => {
     const names = knownNames();
     const many = (prefix: string) => Array.from({ length: 5_000 }, (_, at) => `${prefix}{instance="${at}"}`);
     names.find(many('old'), 0);

@@ -2,7 +2,13 @@ import { getOrAdd } from '@tocsin/common/collections';
 import { encodeJson } from '@tocsin/go/encoding/json';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { compareBytes } from '@tocsin/go/text/strings';
-import { formatFamilyHeader, isHistogram, type Metric, formatMetricLines, type MetricType } from '../formats/metric-family';
+import {
+  formatFamilyHeader,
+  isHistogram,
+  type Metric,
+  formatMetricLines,
+  type MetricType,
+} from '../formats/metric-family';
 import { listFamilies, mergeGroupLabels, type PushedFamily, type PushedGroup } from './pushed-group';
 
 /** Serializes all groups as the Pushgateway's `/api/v1/metrics` does. */

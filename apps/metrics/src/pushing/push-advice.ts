@@ -3,7 +3,7 @@ const LINE = 'Write a line as: name{label="value",other="value"} 1.5';
 const SLASH = 'A value that has a slash, also as %2F, or is empty must be in base64: /branch@base64/YS9i for "a/b"';
 
 /** Advice for each kind of error. The first matching pattern wins. */
-const ADVICE: readonly (readonly [refusal: RegExp, advice: string])[] = [
+const ADVICE: readonly (readonly [rejection: RegExp, advice: string])[] = [
   [/^odd number of components/, `Write /LABEL/VALUE for each label, and no slash at the end. ${SLASH}`],
   [/^improper label name/, `${NAMES}. ${SLASH}`],
   [/^invalid base64/, 'Use base64url on one line, with - and _ instead of + and /. An empty value is a single ='],

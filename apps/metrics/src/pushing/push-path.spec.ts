@@ -44,7 +44,7 @@ describe('readPushPath', () => {
     ['/metrics/job/a/b@base64/Y+', 'invalid base64 encoding for label b="Y+": illegal base64 data at input byte 1'],
     ['/metrics/job/a/b/%ff', 'the value of label b is not UTF-8: "\\xff"'],
     ['/metrics/job/a/b/%zz', 'invalid URL escape "%zz"'],
-  ])('refuses %s', (path, error) => expect(readPushPath(path)).toEqual({ kind: 'invalid', error }));
+  ])('rejects %s', (path, error) => expect(readPushPath(path)).toEqual({ kind: 'invalid', error }));
 
   it.each([
     ['/metrics', { kind: 'page' }],

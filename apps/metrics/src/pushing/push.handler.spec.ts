@@ -27,7 +27,7 @@ describe('PushHandler', () => {
     ['many labels', 'a', `x{${Array.from({ length: 1_000 }, (_, at) => `l${at}="1"`)}} 1\n`, /more than 1000 labels/],
     ['many series', 'a', 'x 1\n'.repeat(200_001), /^413 a group can have at most 200000 series/],
     ['a path that makes all series long', `a/b/${'c'.repeat(16_000)}`, 'x 1\n'.repeat(3_000), /several groups/],
-  ])('refuses %s, and keeps nothing of it', async (_, path, body, answer) => {
+  ])('rejects %s, and keeps nothing of it', async (_, path, body, answer) => {
     const push = new PushInstance();
     expect(await push.ask(`PUT /metrics/job/${path}`, body)).toMatch(answer);
     expect(push.service.groups).toEqual([]);
@@ -160,7 +160,7 @@ describe('PushHandler', () => {
     expect((await push.request('POST /metrics/job/')).headers).toEqual({ location: '/metrics/job' });
   });
 
-  describe('refuses metrics that contradict other groups', () => {
+  describe('rejects metrics that contradict other groups', () => {
     it.each([
       ['x 1\n', '# TYPE x counter\nx 1\n', '"x" is of type COUNTER, but of type UNTYPED in another group'],
       ['x_count 1\n', '# TYPE x summary\nx_sum 1\n', '"x" has a part with the name of the metric "x_count"'],
@@ -194,7 +194,7 @@ describe('PushHandler', () => {
     });
   });
 
-  it('returns all groups with the time of their last push and their last refused one', async () => {
+  it('returns all groups with the time of their last push and their last rejected one', async () => {
     const clock = new FakeClock(1_000);
     const push = new PushInstance({ clock });
     const body = `# HELP h <all>
@@ -240,7 +240,7 @@ push_time_seconds 7
     });
   });
 
-  it('creates a group for a refused push', async () => {
+  it('creates a group for a rejected push', async () => {
     const push = new PushInstance({ clock: new FakeClock(5_000) });
     await push.ask('PUT /metrics/job/a', 'x 1 1\n');
     const page = await push.ask('GET /metrics');
@@ -260,7 +260,7 @@ push_time_seconds 7
     );
   });
 
-  it('writes a page that it can read itself', async () => {
+  it('writes a response that it can read itself', async () => {
     const push = new PushInstance();
     const body = `# HELP h two \\\\\\n lines
 # TYPE h histogram

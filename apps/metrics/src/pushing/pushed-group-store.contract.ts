@@ -54,7 +54,7 @@ export function pushedGroupStoreContract(name: string, setUp: () => Promise<Stor
       parseRevision(await store.write('never', 0, null));
     });
 
-    it('refuses a write based on another revision, and returns what is stored', async () => {
+    it('rejects a write based on another revision, and returns what is stored', async () => {
       const first = parseRevision(await store.write('a', 0, 'first'));
       const stored = { id: 'a', revision: parseRevision(await store.write('a', first, 'second')), text: 'second' };
       expect(await store.write('a', first, 'late')).toEqual({ kind: 'outdated', stored });

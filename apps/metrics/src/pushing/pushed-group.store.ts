@@ -32,7 +32,7 @@ export interface PushedGroupRow {
   readonly id: string;
   /** A counter that increases with every change to any group. */
   readonly revision: number;
-  /** Null: the group was removed. */
+  /** Null if the group was removed. */
   readonly text: string | null;
 }
 

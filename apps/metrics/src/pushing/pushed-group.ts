@@ -58,7 +58,8 @@ export const TOO_LARGE = `a group can have at most ${MAX_SERIES} series, with ${
  * Returns an error if the group exceeds the size limits, or else null. `valueLimit` is passed to `checkLabelLimits`.
  */
 export function* checkGroupSize(group: PushedGroup, valueLimit: number): Sliced<string | null> {
-  let [series, length] = [0, 0];
+  let series = 0;
+  let length = 0;
   for (const { name, help, metrics } of listFamilies(group)) {
     length += help.length;
     for (const metric of metrics) {

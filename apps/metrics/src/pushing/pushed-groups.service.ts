@@ -32,7 +32,7 @@ export interface PushedGroupsOptions {
   readonly metadata: Pick<MetricMetadata, 'add'>;
   readonly clock: Clock;
   readonly log: Log;
-  /** Time between two samples of a pushed value, ms. */
+  /** Time between two samples of a pushed value, in milliseconds. */
   readonly intervalMs: number;
   /** How long groups are kept after their last push. Defaults to 0, which means forever. */
   readonly retentionMs?: number;
@@ -65,7 +65,7 @@ interface Known extends KnownPushedGroup {
   readonly series: PushedSeries;
 }
 
-/** Interval at which changes of other instances are read, ms. */
+/** Interval at which changes of other instances are read, in milliseconds. */
 const FOLLOW_MS = 1_000;
 
 /** How many times to try a change that conflicts with other instances' changes to the same group. */
@@ -140,8 +140,8 @@ export class PushedGroupsService {
     if (reason === null) return { group, metrics, outcome: ACCEPTED };
     // Don't create a group just to record the rejection: its grouping labels may be what is too long.
     if (tooLarge !== null && before === undefined) return { ...REMOVED, outcome: { kind: 'inconsistent', reason } };
-    const refused = applyRejectedPush(before, push, nowMs);
-    return { group: refused, metrics: yield* listGroupMetrics(refused), outcome: { kind: 'inconsistent', reason } };
+    const rejected = applyRejectedPush(before, push, nowMs);
+    return { group: rejected, metrics: yield* listGroupMetrics(rejected), outcome: { kind: 'inconsistent', reason } };
   }
 
   /** Removes a group. It need not exist. */
@@ -248,7 +248,9 @@ export class PushedGroupsService {
     const { sink, clock } = this.options;
     const series: PushedSeries[] = [];
     for (const [id, known] of this.known) {
-      const found = hasAll(sink, known.series) ? known.series : runToCompletion(findOrCreateSeries(known.metrics, sink));
+      const found = hasAll(sink, known.series)
+        ? known.series
+        : runToCompletion(findOrCreateSeries(known.metrics, sink));
       if (found !== known.series) this.known.set(id, { ...known, series: found });
       series.push(found);
       this.watchEnd(id);

@@ -31,7 +31,7 @@ describe('PushedGroupsService', () => {
     const pushing = push.service.push({ labels: { job: 'a' }, families, replace: true });
     let turns = 0;
     while ((await Promise.race([pushing, pause()])) === undefined) turns++;
-    // It is refused for its last series, so only the checks have read them.
+    // It is rejected for its last series, so only the checks have read them.
     expect(await pushing).toMatchObject({ kind: 'inconsistent' });
     expect(turns).toBeGreaterThan(3 * metrics.length);
   });
@@ -75,7 +75,8 @@ describe('PushedGroupsService', () => {
   });
 
   it('removes a group whose retention has passed during a restart, unless another instance got a push', async () => {
-    const [clock, store] = [new FakeClock(1_000), new DiskPushedGroupStore(new MemoryStore())];
+    const clock = new FakeClock(1_000);
+    const store = new DiskPushedGroupStore(new MemoryStore());
     const other = new PushInstance({ clock, store });
     for (const job of ['old', 'alive']) await other.ask(`PUT /metrics/job/${job}`, 'x 1\n');
     await clock.advance(60_000);
@@ -150,7 +151,7 @@ x{__proto="b"} 1
     await second.service.stop();
   });
 
-  it('answers only when a push is stored', async () => {
+  it('responds only when a push is stored', async () => {
     const store = new SlowStore(new MemoryStore());
     const push = new PushInstance({ store });
     let answer = '';
@@ -252,7 +253,7 @@ x{__proto="b"} 1
     await push.service.stop();
   });
 
-  it.each(['1x', 'x'])('replaces a stored group with the damaged revision %s', async (revision) => {
+  it.each(['1x', 'x'])('replaces a stored group with the corrupt revision %s', async (revision) => {
     const disk = new MemoryStore();
     await new PushInstance({ store: new DiskPushedGroupStore(disk) }).ask('PUT /metrics/job/a', 'x 1\n');
     const table = disk.textTable('pushed-groups');

@@ -81,7 +81,10 @@ export class GroupWriter {
 /**
  * Returns the samples that collided with an earlier change in the same millisecond, shifted by 1 ms. Null if none did.
  */
-function laterDuplicates({ series, samples, length }: SampleBatch, outcomes: ArrayLike<SampleOutcome>): SampleBatch | null {
+function laterDuplicates(
+  { series, samples, length }: SampleBatch,
+  outcomes: ArrayLike<SampleOutcome>,
+): SampleBatch | null {
   let late: SampleBatch | null = null;
   for (let at = 0; at < length; at++) {
     if (outcomes[at] !== OUTCOME.duplicate) continue;

@@ -60,9 +60,10 @@ describe('PushedGroupsService with a shared store', () => {
   /** Two instances, and a clock that moves them. */
   async function startTwo() {
     const clock = new FakeClock(0);
-    const [a, b] = [new PushInstance({ store: open(), clock }), new PushInstance({ store: open(), clock })];
+    const a = new PushInstance({ store: open(), clock });
+    const b = new PushInstance({ store: open(), clock });
     await Promise.all([a.service.start(), b.service.start()]);
-    /** Waits for an answer of Redis, with as many rounds of the clock as that takes. */
+    /** Waits for a response from Redis, with as many rounds of the clock as that takes. */
     const eventually = async (push: PushInstance, page: readonly string[]) => {
       await expect.poll(async () => (await clock.advance(1_000), push.page())).toEqual(page);
     };
@@ -97,7 +98,7 @@ describe('PushedGroupsService with a shared store', () => {
     ['5x', 1],
     ['x', 1],
     ['07', 0],
-  ])('replaces a group with the damaged revision %s, and counts it if it cannot be read', async (revision, count) => {
+  ])('replaces a group with the corrupt revision %s, and counts it if it cannot be read', async (revision, count) => {
     await new PushInstance({ store: open() }).ask('PUT /metrics/job/a', 'x 1\n');
     const groups = redis.keys.pushedGroups();
     const [[id, row] = ['', '']] = Object.entries(await redis.admin.hgetall(groups));
@@ -123,7 +124,7 @@ describe('PushedGroupsService with a shared store', () => {
     await stop();
   });
 
-  it('stores groups again once after that, also if its series store has no room for them', async () => {
+  it('stores groups again once after that, even if its series store has no room for them', async () => {
     const clock = new FakeClock(0);
     const before = new PushInstance({ store: open(), clock });
     for (const value of [1, 2, 3]) await before.ask('PUT /metrics/job/a', `x ${value}\n`);

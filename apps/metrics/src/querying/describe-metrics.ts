@@ -23,7 +23,8 @@ export function metadata(parameters: RequestParameters, context: QueryContext): 
 
 /** Handles `/api/v1/targets`, which lists the scrape targets and their health. */
 export function targets(parameters: RequestParameters, { scraped, hostname }: QueryContext): QueryResponse {
-  const [state, scrapePool] = [parameters.text('state'), parameters.text('scrapePool')];
+  const state = parameters.text('state');
+  const scrapePool = parameters.text('scrapePool');
   return success(scraped.targets({ state, scrapePool, hostname }));
 }
 
@@ -35,7 +36,8 @@ export function scrapePools(_: RequestParameters, { scraped }: QueryContext): Qu
 /** Handles `/api/v1/targets/metadata`, which returns the metric metadata of each target. */
 export function targetMetadata(parameters: RequestParameters, { scraped, source }: QueryContext): QueryResponse {
   const limit = readInteger(parameters, 'limit', -1);
-  const [selector, metric] = [parameters.text('match_target'), parameters.text('metric')];
+  const selector = parameters.text('match_target');
+  const metric = parameters.text('metric');
   const matchers = selector === '' ? [] : readSelector(selector, 'match_target');
   return success(scraped.targetMetadata(source, { matchers, metric, limit: limit < 0 ? Infinity : limit }));
 }

@@ -24,7 +24,8 @@ export function instantQuery(parameters: RequestParameters, context: QueryContex
 /** Handles `/api/v1/query_range`. */
 export function rangeQuery(parameters: RequestParameters, context: QueryContext): QueryJob {
   const limit = readLimit(parameters);
-  const [startMs, endMs] = [readTime(parameters, 'start'), readTime(parameters, 'end')];
+  const startMs = readTime(parameters, 'start');
+  const endMs = readTime(parameters, 'end');
   if (endMs < startMs) throwBadData('end timestamp must not be before start time', 'end');
   const stepMs = readDuration(parameters.text('step'), (error) => throwBadData(error, 'step'));
   if (!(stepMs > 0))
@@ -40,7 +41,8 @@ export function rangeQuery(parameters: RequestParameters, context: QueryContext)
 type Start = (query: Parameters<typeof startInstant>[0], options: QueryContext['options']) => Evaluation;
 
 function queryJob(parameters: RequestParameters, context: QueryContext, limit: number, start: Start): QueryJob {
-  const [text, timeout] = [parameters.text('query'), parameters.text('timeout')];
+  const text = parameters.text('query');
+  const timeout = parameters.text('timeout');
   const timeoutMs = timeout === '' ? null : readDuration(timeout, (error) => throwBadData(error, 'timeout'));
   if (timeoutMs !== null && timeoutMs <= 0)
     throwBadData(`timeout must be positive, got ${formatDuration(BigInt(Math.trunc(timeoutMs * 1e6)))}`, 'timeout');

@@ -13,7 +13,7 @@ describe('a search', () => {
   it.each([
     ['series', (context: QueryContext) => findSeries(parameters, context)],
     ['label values', (context: QueryContext) => findLabelValues('at', parameters, context)],
-  ])('pauses while it answers with many %s that it has found', (_, search) => {
+  ])('pauses while it responds with many %s that it has found', (_, search) => {
     let pauses = 0;
     const source = queried(series);
     const found = <Found>(value: Found): Found => {

@@ -77,7 +77,8 @@ function searchJob(
   search: Search,
 ): QueryJob {
   const limit = readLimit(parameters);
-  const [startMs, endMs] = [readTime(parameters, 'start', MIN_TIME_MS), readTime(parameters, 'end', MAX_TIME_MS)];
+  const startMs = readTime(parameters, 'start', MIN_TIME_MS);
+  const endMs = readTime(parameters, 'end', MAX_TIME_MS);
   const selectors = parameters.all('match[]').map((text) => readSelector(text, matchParameter));
   if (selectors.some((matchers) => matchers.every((matcher) => compileSeriesMatcher(matcher)(''))))
     throwBadData('match[] must contain at least one non-empty matcher', matchParameter);
@@ -100,8 +101,10 @@ function searchJob(
   return { ok: true, kind: 'search', work };
 }
 
-/** Returns whether a series has samples in a time range, both ends included. Reads the newest ones first, because older
- *  ones are compressed. */
+/**
+ * Returns whether a series has samples in a time range, both ends included. Reads the newest ones first, because older
+ * ones are compressed.
+ */
 function sampleSearch(source: SeriesSource, fromMs: number, toMs: number, nowMs: number): (series: number) => boolean {
   const recentMs = Math.max(fromMs, Math.min(toMs, nowMs) - RECENT_MS);
   const samples = new SampleColumns();
@@ -113,8 +116,10 @@ function sampleSearch(source: SeriesSource, fromMs: number, toMs: number, nowMs:
   return (series) => isFoundIn(series, recentMs, toMs) || isFoundIn(series, fromMs, recentMs - 1);
 }
 
-/** A label name of a path, in which `U__` announces escapes: `__` is an underscore, `_2e_` the character U+002E. A name
- *  with another escape is returned unchanged. Source: Prometheus `model.UnescapeName`. */
+/**
+ * A label name of a path, in which `U__` announces escapes: `__` is an underscore, `_2e_` the character U+002E. A name
+ * with another escape is returned unchanged. Source: Prometheus `model.UnescapeName`.
+ */
 function unescapeName(name: string): string {
   if (!name.startsWith('U__')) return name;
   const escaped = name.slice(3);

@@ -6,7 +6,14 @@ import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import { acceptsGzip } from '@tocsin/http/server/negotiation';
 import { oneStep, type QueryRunner } from '../requests/query-runner.service';
 import { createTextResponse, RequestParameters } from '../requests/requests';
-import { type QueryResponse, badData, serializeResponse, type QueryFailure, type QueryJob, getResponseStatus } from './query-response';
+import {
+  type QueryResponse,
+  badData,
+  serializeResponse,
+  type QueryFailure,
+  type QueryJob,
+  getResponseStatus,
+} from './query-response';
 import { metadata, queryExemplars, scrapePools, storeStatus, targetMetadata, targets } from './describe-metrics';
 import { toFailure, instantQuery, rangeQuery } from './evaluate-request';
 import { federate } from './federate';
@@ -40,7 +47,7 @@ const MIN_GZIP_BYTES = 4_096;
 
 const compress = promisify(gzip);
 
-/** Prometheus' query API. */
+/** Prometheus's query API. */
 export class QueryApiHandler {
   constructor(
     private readonly context: () => Omit<QueryContext, 'nowMs'>,

@@ -50,7 +50,7 @@ describe('query', () => {
       ],
     ],
     ['query=nothing', 'vector', []],
-  ])('answers %s', async (search, resultType, result) => {
+  ])('responds to %s', async (search, resultType, result) => {
     expect(await data(`/api/v1/query?${search}`)).toEqual({ resultType, result });
   });
 
@@ -67,7 +67,7 @@ describe('query', () => {
     expect(JSON.parse(text)).toMatchObject({ data: { result: [{ value: [5, '1'] }] } });
   });
 
-  it('refuses a form that it cannot read', async () => {
+  it('rejects a form that it cannot read', async () => {
     const headers = { 'content-type': 'multipart/form-data; boundary=x' };
     const request = { method: 'POST', path: '/api/v1/query', search: '', headers, body: Buffer.from('--x--') };
     expect(await api.send(request)).toMatchObject({
@@ -76,7 +76,7 @@ describe('query', () => {
     });
   });
 
-  it('writes bytes that are not UTF-8 as Go does, because strict parsers refuse lone surrogates', async () => {
+  it('writes bytes that are not UTF-8 as Go does, because strict parsers reject lone surrogates', async () => {
     const { text } = await api.get(String.raw`/api/v1/query?query=label_replace(vector(1),"x","a\xff","","")`);
     expect(text).toContain('"metric":{"x":"a\ufffd"}');
     expect(await data(String.raw`/api/v1/query?query="\xff"`)).toMatchObject({ result: [600, '\ufffd'] });
@@ -119,11 +119,11 @@ describe('query', () => {
     ],
     ['query=1&timeout=1e-9', '503 timeout: query timed out in expression evaluation'],
     ['query=topk(NaN,up)', '422 execution: Parameter value is NaN'],
-  ])('refuses %s', async (search, expected) => expect(await error(`/api/v1/query?${search}`)).toBe(expected));
+  ])('rejects %s', async (search, expected) => expect(await error(`/api/v1/query?${search}`)).toBe(expected));
 });
 
 describe('query_range', () => {
-  it('answers with a value for each step', async () => {
+  it('responds with a value for each step', async () => {
     const response = await data('/api/v1/query_range?query=requests_total&start=0&end=120&step=1m');
     const values = [
       [0, '0'],
@@ -152,7 +152,7 @@ describe('query_range', () => {
       'start=0&end=1&step=1',
       'invalid parameter "query": invalid expression type "range vector" for range query, must be Scalar or instant Vector',
     ],
-  ])('refuses %s', async (search, expected) => {
+  ])('rejects %s', async (search, expected) => {
     expect(await error(`/api/v1/query_range?query=up[5m]&${search}`)).toBe(`400 bad_data: ${expected}`);
   });
 
@@ -186,7 +186,7 @@ describe('labels and series', () => {
     ['metadata?limit=0', {}],
     ['query_exemplars?query=up', []],
     ['format_query?query=sum(up)by(job)', 'sum by (job) (up)'],
-  ])('answers %s', async (url, expected) => expect(await data(`/api/v1/${url}`)).toEqual(expected));
+  ])('responds to %s', async (url, expected) => expect(await data(`/api/v1/${url}`)).toEqual(expected));
 
   it.each([
     ['series', 'no match[] parameter provided'],
@@ -198,7 +198,7 @@ describe('labels and series', () => {
     ],
     ['metadata?limit=x', 'limit must be a number'],
     ['status/tsdb?limit=0', 'limit must be a positive number'],
-  ])('refuses %s', async (url, expected) => expect(await error(`/api/v1/${url}`)).toBe(`400 bad_data: ${expected}`));
+  ])('rejects %s', async (url, expected) => expect(await error(`/api/v1/${url}`)).toBe(`400 bad_data: ${expected}`));
 });
 
 describe('status/tsdb', () => {
@@ -261,7 +261,7 @@ describe('while all places for queries are taken', () => {
     '/api/v1/labels',
     '/api/v1/label/job/values',
     '/api/v1/status/tsdb',
-  ])('%s is answered', async (url) => expect(await busy.get(url)).toMatchObject({ status: 200 }));
+  ])('responds to %s', async (url) => expect(await busy.get(url)).toMatchObject({ status: 200 }));
 });
 
 describe('experimental syntax', () => {
@@ -277,7 +277,7 @@ describe('experimental syntax', () => {
 });
 
 describe('the query API', () => {
-  it('answers no paths of rules and pushes', async () =>
+  it('serves no paths of rules and pushes', async () =>
     expect(await api.get('/api/v1/rules')).toMatchObject({ status: 404 }));
 
   it('does not read the body of a push', async () => {

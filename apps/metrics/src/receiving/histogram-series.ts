@@ -9,11 +9,15 @@ import { getSampleLabels, type MetricSample, expandSamples } from '../formats/me
 /** Source: `Histogram` of remote write, the same in 1.0 and 2.0. */
 export const WRITTEN_FIELDS: NativeFields = { schema: 4, zero: 5, negative: 8, positive: 11, customBounds: 16 };
 
-/** The samples of the classic form of a native histogram; none if it is a stale marker. Throws a `WireError` if it is not valid. */
+/**
+ * The samples of the classic form of a native histogram; none if it is a stale marker. Throws a `WireError` if it is
+ * not valid.
+ */
 export function classicSamples(histogram: WireMessage, labels: Labels, buckets: ClassicBuckets): MetricSample[] {
   const sumBits = Buffer.from(histogram.fixed(3));
   if (sumBits.readUInt32LE(0) === STALE_LOW && sumBits.readUInt32LE(4) === STALE_HIGH) return [];
-  const [count, sum] = [readCount(histogram, 1, 2), histogram.double(3)];
+  const count = readCount(histogram, 1, 2);
+  const sum = histogram.double(3);
   const points = buckets.convert(histogram, labels['__name__']!);
   const [, observed] = points.pop()!;
   // Observations of NaN are in no bucket, and floats do not add up exactly. Source: Prometheus `histogram.Validate`.
@@ -37,8 +41,10 @@ export class HistogramSeries {
     return this.known.size === 0;
   }
 
-  /** Adds the samples of a histogram to the batch, and stale markers for the series that it no longer has. False if the store has no
-   *  room for some. */
+  /**
+   * Adds the samples of a histogram to the batch, and stale markers for the series that it no longer has. False if the
+   * store has no room for some.
+   */
   add(labels: Labels, samples: readonly MetricSample[], timeMs: number, batch: SampleBatch): boolean {
     const { sink, known } = this;
     const id = formatLabelSet(withoutEmpty(labels));

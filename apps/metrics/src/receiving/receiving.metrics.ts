@@ -4,7 +4,7 @@ import { type RejectedSamples, REJECTION_REASONS } from './sample-writer';
 
 export const remoteWriteReceiverMetrics = {
   stored: counter('tocsin_remote_write_samples_stored_total', 'Samples received by remote write and stored.'),
-  refused: counter(
+  rejected: counter(
     'tocsin_remote_write_samples_refused_total',
     'Samples and native histograms received by remote write and not stored, by reason.',
     ['reason'],
@@ -17,11 +17,11 @@ export class RemoteWriteReceiverMetrics {
 
   constructor(registry: MetricsRegistry) {
     this.metrics = registerMetrics(registry, remoteWriteReceiverMetrics);
-    for (const reason of REJECTION_REASONS) this.metrics.refused.inc({ reason }, 0);
+    for (const reason of REJECTION_REASONS) this.metrics.rejected.inc({ reason }, 0);
   }
 
   written(stored: number, rejections: RejectedSamples): void {
     this.metrics.stored.inc(stored);
-    for (const [reason, count] of rejections.counts) this.metrics.refused.inc({ reason }, count);
+    for (const [reason, count] of rejections.counts) this.metrics.rejected.inc({ reason }, count);
   }
 }

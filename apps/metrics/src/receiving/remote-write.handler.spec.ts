@@ -229,7 +229,7 @@ describe('remote write receiver › 2.0', () => {
       'invalid native histogram: {__name__="x"} (its count is 1, but its buckets have 0 observations)',
     ],
     ['an older sample', refs([1, 4], { 0: 1 }), 'out of order sample, older than the last one: {__name__="x"}'],
-  ])('refuses a series with %s, and keeps the rest', async (_, bad, text) => {
+  ])('rejects a series with %s, and keeps the rest', async (_, bad, text) => {
     sink.series.getOrCreateSamples({ __name__: 'x' }).append(5, 5);
     sink.getOrCreateSeries({ __name__: 'x' });
     expect(await sendV2(symbols, bad, refs([1, 2], { 1: 1 }))).toEqual({ status: 400, text, written: '1' });
@@ -243,7 +243,7 @@ describe('remote write receiver › 2.0', () => {
     expect(text).toMatch(/ and perhaps more$/);
   });
 
-  it('refuses few bytes that name long labels again and again', async () => {
+  it('rejects few bytes that name long labels again and again', async () => {
     const long = 'x'.repeat(100_000);
     const many = Array.from({ length: 400 }, () => refs([1, 2], { 1: 1 }));
     const answer = await sendV2(['', '__name__', long], ...many);
@@ -293,7 +293,7 @@ describe('remote write receiver › native histograms', () => {
     });
   });
 
-  it('are refused if the store has no room for all their series', async () => {
+  it('are rejected if the store has no room for all their series', async () => {
     sink = new MemorySink(2);
     expect((await receiver()(request([4, custom(1, 2)]))).text).toMatch(/^the store is full: .*"h"\}$/);
   });
@@ -306,7 +306,7 @@ describe('remote write receiver › native histograms', () => {
   });
 });
 
-describe('remote write receiver › answers', () => {
+describe('remote write receiver › responses', () => {
   const good = () => compress(a({ 1: 1 }));
 
   it.each<[string, Record<string, string>]>([
@@ -324,12 +324,12 @@ describe('remote write receiver › answers', () => {
       /proto=io\.prometheus\.write\.v2\.Request$/,
     ],
     ['another encoding', { 'content-encoding': 'zstd' }, /^Content-Encoding zstd is not supported, only snappy/],
-  ])('refuses %s with 415 for any body', async (_, headers, text) => {
+  ])('rejects %s with 415 for any body', async (_, headers, text) => {
     const answer = await receiver()(Buffer.from('?'), headers);
     expect(answer).toMatchObject({ status: 415, text: expect.stringMatching(text) });
   });
 
-  it('refuses other methods', async () => {
+  it('rejects other methods', async () => {
     expect(await receiver()(good(), {}, 'GET')).toMatchObject({ status: 405, headers: { allow: 'POST' } });
   });
 
@@ -344,7 +344,7 @@ describe('remote write receiver › answers', () => {
       400,
       'the request has more than 33554432 bytes without compression',
     ],
-  ])('refuses %s', async (_, body, status, text) => expect(await receiver()(body)).toMatchObject({ status, text }));
+  ])('rejects %s', async (_, body, status, text) => expect(await receiver()(body)).toMatchObject({ status, text }));
 
   it('stores no sample of a request that is cut', async () => {
     const request = Buffer.concat([a({ 1: 1 }), a({ 2: 1 })]);
@@ -360,7 +360,7 @@ describe('remote write receiver › answers', () => {
     expect(answer).toMatchObject({ status: 503, text: 'the disk is full', headers: { 'retry-after': '5' } });
   });
 
-  it('refuses new series beyond the limit, never samples of known ones', async () => {
+  it('rejects new series beyond the limit, never samples of known ones', async () => {
     sink = new MemorySink(1);
     const other = series([['__name__', 'b']], { 1: 1 });
     const text = 'the store is full: increase --metrics.max-series or --metrics.max-memory-bytes: {__name__="b"}';
@@ -371,7 +371,7 @@ describe('remote write receiver › answers', () => {
   it.each<[SampleOutcome, string]>([
     [OUTCOME.tooOld, 'too old sample, older than the store accepts: {__name__="a"}'],
     [OUTCOME.tooNew, 'out of bounds, too far in the future: {__name__="a"}'],
-  ])('says what the store refuses: %s', async (outcome, text) => {
+  ])('says what the store rejects: %s', async (outcome, text) => {
     sink.append = () => ({ ok: true, outcomes: [outcome] });
     expect(await sendV1(a({ 1: 1 }))).toMatchObject({ status: 400, text });
   });
@@ -390,7 +390,7 @@ describe('remote write receiver › answers', () => {
     expect(read).toHaveBeenCalledTimes(2 * 2);
   });
 
-  it('answers damaged requests with 204 or 400, and never throws', async () => {
+  it('responds to corrupt requests with 204 or 400, and never throws', async () => {
     const send = receiver();
     const request = Buffer.concat([
       a({ 1: 1 }),
@@ -423,7 +423,7 @@ describe('limits of remote write', () => {
   it.each([
     [16_385, 'label "b" of "a" has more than 16384 bytes'],
     [2_000_000, 'its labels have more than 1048576 bytes'],
-  ])('refuses a label of %i bytes in a short answer, and stores the other series', async (length, reason) => {
+  ])('rejects a label of %i bytes in a short response, and stores the other series', async (length, reason) => {
     const { status, text } = await sendV1(labelled('x'.repeat(length)), labelled('x'.repeat(16_384)));
     expect([status, text.length < 300, text]).toEqual([400, true, expect.stringContaining(reason)]);
     expect(sink.series.select([{ name: '__name__', operator: '=', value: 'a' }])).toHaveLength(1);
@@ -431,7 +431,13 @@ describe('limits of remote write', () => {
 
   it('takes longer labels if label_value_length_limit allows them', async () => {
     const metrics = new RemoteWriteReceiverMetrics(new MetricsRegistry(false));
-    const { handle } = new RemoteWriteHandler(sink, new DeduplicatingMetadataSink(metadata), metrics, new FakeClock(0), () => 50_000);
+    const { handle } = new RemoteWriteHandler(
+      sink,
+      new DeduplicatingMetadataSink(metadata),
+      metrics,
+      new FakeClock(0),
+      () => 50_000,
+    );
     const body = compress(labelled('x'.repeat(50_000)));
     expect(await handle({ method: 'POST', path: '', search: '', headers: {}, body })).toMatchObject({ status: 204 });
   });
@@ -443,7 +449,7 @@ describe('remote write receiver metrics', () => {
     expect(documentedMetrics('Metrics source, remote write receiver')).toEqual(rows);
   });
 
-  it('count stored and refused samples', async () => {
+  it('count stored and rejected samples', async () => {
     const registry = new MetricsRegistry(false);
     const metrics = new RemoteWriteReceiverMetrics(registry);
     const { handle } = new RemoteWriteHandler(sink, new DeduplicatingMetadataSink(metadata), metrics, new FakeClock(0));

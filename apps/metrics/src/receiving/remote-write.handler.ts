@@ -41,7 +41,7 @@ export class RemoteWriteHandler {
   readonly handle: ApiHandler = async ({ method, headers, body }) => {
     if (method !== 'POST') return createTextResponse(405, 'remote write uses POST', { allow: 'POST' });
     const type = messageType(headers);
-    if ('refused' in type) return createTextResponse(415, type.refused);
+    if ('unsupported' in type) return createTextResponse(415, type.unsupported);
     const outcome = this.last.then(() => runInSlices(this.receive(type.version, body)));
     this.last = outcome.catch(() => undefined);
     const { status, reason, written } = await outcome;
@@ -51,7 +51,8 @@ export class RemoteWriteHandler {
   };
 
   private *receive(version: 1 | 2, body: Uint8Array): Sliced<Outcome> {
-    if (body.length > MAX_BODY_BYTES) return createErrorOutcome(413, `the request has more than ${MAX_BODY_BYTES} bytes`);
+    if (body.length > MAX_BODY_BYTES)
+      return createErrorOutcome(413, `the request has more than ${MAX_BODY_BYTES} bytes`);
     const length = readUncompressedLength(body);
     if (length !== null && length > MAX_BODY_BYTES) {
       return createErrorOutcome(400, `the request has more than ${MAX_BODY_BYTES} bytes without compression`);
@@ -71,9 +72,9 @@ export class RemoteWriteHandler {
   private *write(request: WriteRequest): Sliced<Outcome> {
     const result = yield* this.writer.write(request, this.clock.nowMs());
     if (!result.ok) return createErrorOutcome(503, result.reason);
-    const { written, rejections: refusals } = result;
-    this.metrics.written(written.samples + written.histograms, refusals);
-    return { status: refusals.counts.size > 0 ? 400 : 204, reason: `${refusals}`, written };
+    const { written, rejections } = result;
+    this.metrics.written(written.samples + written.histograms, rejections);
+    return { status: rejections.counts.size > 0 ? 400 : 204, reason: `${rejections}`, written };
   }
 }
 
@@ -88,7 +89,7 @@ function writtenHeaders(written: WrittenCounts): Record<string, string> {
 }
 
 /** The protocol version that the headers announce, or why the message type or encoding is unsupported. */
-type MessageType = { readonly version: 1 | 2 } | { readonly refused: string };
+type MessageType = { readonly version: 1 | 2 } | { readonly unsupported: string };
 
 const MEDIA_TYPE = 'application/x-protobuf';
 
@@ -101,7 +102,7 @@ const VERSIONS: ReadonlyMap<string, 1 | 2> = new Map([
 function messageType(headers: Readonly<Record<string, string>>): MessageType {
   const encoding = headers['content-encoding'] || 'snappy';
   if (encoding.toLowerCase() !== 'snappy') {
-    return { refused: `Content-Encoding ${encoding} is not supported, only snappy (block format)` };
+    return { unsupported: `Content-Encoding ${encoding} is not supported, only snappy (block format)` };
   }
   const header = headers['content-type'] || MEDIA_TYPE;
   const [type = '', ...parameters] = header.split(';').map((part) => part.trim());
@@ -109,5 +110,5 @@ function messageType(headers: Readonly<Record<string, string>>): MessageType {
   const version = VERSIONS.get(message?.replaceAll('"', '') ?? 'prometheus.WriteRequest');
   if (type.toLowerCase() === MEDIA_TYPE && version !== undefined) return { version };
   const known = [...VERSIONS.keys()].map((name) => `${MEDIA_TYPE};proto=${name}`);
-  return { refused: `Content-Type ${header} is not supported, only ${known.join(' and ')}` };
+  return { unsupported: `Content-Type ${header} is not supported, only ${known.join(' and ')}` };
 }

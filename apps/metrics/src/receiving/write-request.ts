@@ -18,8 +18,10 @@ const TIME = 2 * 8;
  * sample. Its methods throw a `WireError` on malformed protobuf.
  */
 export abstract class WriteRequest {
-  /** The bytes from `keyStart` to `keyEnd` (exclusive) of `keys` are the labels of the series, as version 1.0 writes
-   *  them: see `readLabels`. */
+  /**
+   * The bytes from `keyStart` to `keyEnd` (exclusive) of `keys` are the labels of the series, as version 1.0 writes
+   * them: see `readLabels`.
+   */
   keys: Uint8Array;
   keyStart = 0;
   keyEnd = 0;
@@ -136,7 +138,9 @@ export abstract class WriteRequest {
   /** Whether the series may have neither samples nor histograms. */
   abstract mayBeEmpty(): boolean;
 
-  /** Reads a field of the request that is not a series. Its value is from `start` to `end`, with its length in front. */
+  /**
+   * Reads a field of the request that is not a series. Its value is from `start` to `end`, with its length in front.
+   */
   protected abstract readOther(tag: number, start: number, end: number): void;
 
   /** Sets the key of the series. Its fields from `start` to `end` are labels and perhaps others. */

@@ -39,7 +39,8 @@ async function expectSamples(of: { samples: () => unknown }, expected: object): 
 
 describe('evaluators that share a Redis', () => {
   it('all have the series of each rule', async () => {
-    const [first, second] = [await anEvaluator('a'), await anEvaluator('b')];
+    const first = await anEvaluator('a');
+    const second = await anEvaluator('b');
     first.service.write([sample('recorded', 1, 0), sample('ALERTS', 1, 0)]);
     second.service.write([sample('other', NaN, 0)]);
     const all = { recorded: '0s 1', ALERTS: '0s 1', other: '0s NaN' };

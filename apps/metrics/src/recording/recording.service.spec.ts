@@ -10,7 +10,11 @@ describe('storeRuleSamples', () => {
     [OUTCOME.tooOld, 'too old sample, older than the store accepts'],
     [OUTCOME.tooNew, 'out of bounds, too far in the future'],
   ])('says why a sample was not stored: outcome %i', (outcome, reason) => {
-    const sink: SeriesSink = { getOrCreateSeries: () => 0, has: () => true, append: () => ({ ok: true, outcomes: [outcome] }) };
+    const sink: SeriesSink = {
+      getOrCreateSeries: () => 0,
+      has: () => true,
+      append: () => ({ ok: true, outcomes: [outcome] }),
+    };
     expect(storeRuleSamples([{ labels: { __name__: 'a' }, value: 1, atMs: 0 }], sink).get(0)).toBe(reason);
     expect(storeRuleSamples([{ labels: { __name__: 'a' }, value: 'stale', atMs: 0 }], sink).size).toBe(0);
   });

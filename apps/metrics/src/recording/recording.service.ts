@@ -19,13 +19,15 @@ export interface RecordingOptions {
   readonly log: Log;
 }
 
-/** Interval at which series of other evaluators are read, ms. */
+/** Interval at which series of other evaluators are read, in milliseconds. */
 const FOLLOW_MS = 1_000;
 
 const NO_METADATA: MetadataSink = { isKnown: () => true, add: () => undefined };
 
-/** Stores the series of rules. Each rule group is evaluated by one evaluator, but its series are needed by all: by the
- *  rules that they evaluate, and by clients. */
+/**
+ * Stores the series of rules. Each rule group is evaluated by one evaluator, but its series are needed by all: by the
+ * rules that they evaluate, and by clients.
+ */
 export class RecordingService {
   private readonly writer: SampleWriter;
   private readonly writing;

@@ -10,7 +10,7 @@ export interface RuleSeriesStream {
   next(): Promise<readonly Uint8Array[] | null>;
 }
 
-/** Entries are kept for at least this time, ms. An instance that did not read for longer has a gap. */
+/** Entries are kept for at least this time, in milliseconds. An instance that did not read for longer has a gap. */
 const KEPT_MS = 60_000;
 
 /** The most entries to read in one command. */

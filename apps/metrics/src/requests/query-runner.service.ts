@@ -109,7 +109,8 @@ export class QueryRunner {
    * everything that is slow in a query, so V8 terminates it wherever it is.
    */
   private *interruptible<Result>(start: Work<Result>, deadlineMs: number): Sliced<Result | StoppedEvaluation> {
-    let [work, limitMs] = [start(), MAX_STEP_MS];
+    let work = start();
+    let limitMs = MAX_STEP_MS;
     const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
     const slice = (): IteratorResult<void, Result> => {
       for (const endMs = this.clock.nowMs() + SLICE_MS; ;) {
@@ -162,7 +163,8 @@ function tooLarge(why: string): StoppedEvaluation {
   return { ok: false, reason: 'execution', error: `the request ${why}: make it smaller or simpler` };
 }
 
-const [context, script] = [createContext({}), new Script('work()')];
+const context = createContext({});
+const script = new Script('work()');
 
 /** Runs `work`, and returns null if V8 terminated it after `timeout` ms. */
 function within<Result>(timeout: number | undefined, work: () => Result): Result | null {
@@ -203,19 +205,16 @@ function* stoppable<Result>(
  * Returns the result for a canceled or timed-out evaluation, or null if it may continue. `phase` goes into the message.
  * Source: Prometheus's `promql/engine.go`.
  */
-function checkStopped(
-  phase: string,
-  clock: Clock,
-  deadlineMs: number,
-  signal: AbortSignal,
-): StoppedEvaluation | null {
+function checkStopped(phase: string, clock: Clock, deadlineMs: number, signal: AbortSignal): StoppedEvaluation | null {
   if (signal.aborted) return { ok: false, reason: 'canceled', error: `query was canceled in ${phase}` };
   if (clock.nowMs() < deadlineMs) return null;
   return { ok: false, reason: 'timeout', error: `query timed out in ${phase}` };
 }
 
-/** Lets long work take turns, so that messages and timers are handled after each slice, and not only after a slice of
- *  every query. */
+/**
+ * Lets long work take turns, so that messages and timers are handled after each slice, and not only after a slice of
+ * every query.
+ */
 class Turns {
   private readonly rules: (() => void)[] = [];
   private readonly others: (() => void)[] = [];

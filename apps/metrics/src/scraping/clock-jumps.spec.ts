@@ -64,7 +64,7 @@ async function start() {
 }
 
 describe('scrapes and rules after the clock was ahead', () => {
-  it.each([0.1, 0.5, 2, 9, 60])('by %d minutes see new values at once', async (minutes) => {
+  it.each([0.1, 0.5, 2, 9, 60])('by %d minutes see new values immediately', async (minutes) => {
     const { clock, warn, valuesOf, setFree, run } = await start();
     setFree(3);
     await run(12);

@@ -68,7 +68,7 @@ describe('buildStoredLabels', () => {
     expect(buildStoredLabels(sample, TARGET, scrapeConfig()).kind).toBe('labels');
   });
 
-  it('fails if relabelling removes the name', () => {
+  it('fails if relabeling removes the name', () => {
     const config = scrapeConfig('metric_relabel_configs: [{regex: __name__, action: labeldrop}]');
     expect(buildStoredLabels({ __name__: 'a' }, TARGET, config)).toMatchObject({
       error: { reason: 'missing metric name (__name__ label)' },

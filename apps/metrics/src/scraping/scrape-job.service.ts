@@ -109,7 +109,9 @@ export class ScrapeJob implements JobScraping {
   private checkLimit(count: number): void {
     const { targetLimit } = this.config;
     const isExceeded = targetLimit > 0 && count > targetLimit;
-    this.targetLimitError = isExceeded ? `target_limit exceeded (number of targets: ${count}, limit: ${targetLimit})` : null;
+    this.targetLimitError = isExceeded
+      ? `target_limit exceeded (number of targets: ${count}, limit: ${targetLimit})`
+      : null;
     if (isExceeded) this.context.metrics.exceeded('targets');
   }
 
@@ -126,8 +128,10 @@ function isSameList(a: readonly TargetGroup[], b: readonly TargetGroup[]): boole
   return a.length === b.length && a.every((group, at) => group === b[at]);
 }
 
-/** Targets that are gone. Their series end a little later, so that they continue without a gap if the targets come back,
- *  for example after a reload or with another URL. */
+/**
+ * Targets that are gone. Their series end a little later, so that they continue without a gap if the targets come back,
+ * for example after a reload or with another URL.
+ */
 export class EndedTargets {
   private readonly waiting = new Map<string, { readonly series: TargetSeries; readonly timer: Timer }[]>();
 

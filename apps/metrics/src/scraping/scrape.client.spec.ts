@@ -87,19 +87,19 @@ describe('ScrapeClient', () => {
     [
       'text/html',
       '',
-      'unsupported Content-Type "text/html": check metrics_path, or set fallback_scrape_protocol if the answer is metrics',
+      'unsupported Content-Type "text/html": check metrics_path, or set fallback_scrape_protocol if the response contains metrics',
     ],
     [
       '',
       '',
-      'answer without Content-Type: check metrics_path, or set fallback_scrape_protocol if the answer is metrics',
+      'response without Content-Type: check metrics_path, or set fallback_scrape_protocol if the response contains metrics',
     ],
     ['text/html', 'fallback_scrape_protocol: PrometheusText0.0.4', ['text', 'a 1\n']],
     [OPENMETRICS_2, 'fallback_scrape_protocol: PrometheusText0.0.4', ['text', 'a 1\n']],
     [
       OPENMETRICS_2,
       'fallback_scrape_protocol: OpenMetricsText2.0.0',
-      `unsupported Content-Type "${OPENMETRICS_2}": check metrics_path, or set fallback_scrape_protocol if the answer is metrics`,
+      `unsupported Content-Type "${OPENMETRICS_2}": check metrics_path, or set fallback_scrape_protocol if the response contains metrics`,
     ],
     ['', 'fallback_scrape_protocol: OpenMetricsText1.0.0', ['openmetrics', 'a 1\n']],
   ])('reads the Content-Type %j with %j', async (type, settings, expected) => {
@@ -114,19 +114,19 @@ describe('ScrapeClient', () => {
     expect(peer.requests[0]?.headers['accept']).toMatch(/^application\/vnd\.google\.protobuf;.*text\/plain/);
   });
 
-  it('accepts an empty page of any type', async () => {
+  it('accepts an empty response of any type', async () => {
     answer('', { 'content-type': 'text/html' });
     expect(textOf(await scrape())).toEqual(['text', '']);
   });
 
-  it('unpacks compressed pages of any length', async () => {
+  it('unpacks compressed responses of any length', async () => {
     const page = 'a 1\n'.repeat(1_000_000);
     answer(gzipSync(page), { 'content-type': TEXT, 'content-encoding': 'gzip' });
     const scraped = await scrape();
     expect(scraped.ok && Buffer.from(scraped.bytes).toString() === page).toBe(true);
   });
 
-  it('decompresses a large page in another thread', async () => {
+  it('decompresses a large response in another thread', async () => {
     const packed = gzipSync(Buffer.alloc(100 * 1024 * 1024, 'a 1\n'));
     const unpackedAtOnce = vi.mocked(gunzipSync).mock.calls.length;
     answer(packed, { 'content-type': TEXT, 'content-encoding': 'gzip' });
@@ -134,7 +134,7 @@ describe('ScrapeClient', () => {
     expect(vi.mocked(gunzipSync).mock.calls).toHaveLength(unpackedAtOnce);
   });
 
-  it('reports damaged compressed pages', async () => {
+  it('reports corrupt compressed responses', async () => {
     answer(gzipSync('a 1\n').subarray(0, 20), { 'content-type': TEXT, 'content-encoding': 'gzip' });
     expect(textOf(await scrape())).toBe('invalid gzip data: unexpected end of file');
   });
@@ -142,7 +142,7 @@ describe('ScrapeClient', () => {
   it.each([
     ['plain', (text: string) => Buffer.from(text), {}],
     ['compressed', gzipSync, { 'content-encoding': 'gzip' }],
-  ])('refuses pages over the limit: %s', async (_, encoded, headers) => {
+  ])('rejects responses over the limit: %s', async (_, encoded, headers) => {
     answer(encoded('a'.repeat(1_023)), { 'content-type': TEXT, ...headers });
     expect((await scrape('body_size_limit: 1KB')).ok).toBe(true);
     answer(encoded('a'.repeat(1_024)), { 'content-type': TEXT, ...headers });
@@ -160,7 +160,7 @@ describe('ScrapeClient', () => {
     expect(textOf(await scrape())).toBe(reason);
   });
 
-  it('names the address that refused the credentials after a redirect', async () => {
+  it('names the address that rejected the credentials after a redirect', async () => {
     peer.answer = ({ target }, response) => {
       if (target === '/metrics') response.writeHead(302, { location: `${peer.origin('localhost')}/other` }).end();
       else response.writeHead(401).end();

@@ -93,7 +93,7 @@ export class ScrapeClient implements ScrapeFetcher {
     const body = headerOf(response, 'content-encoding') === 'gzip' ? await unpacked(bytes, maxBytes) : bytes;
     if (truncated || body === 'too long') return failed('body size limit exceeded', 'body size');
     if (typeof body === 'string') return failed(body);
-    // As in Prometheus, an empty page is a success in any format.
+    // As in Prometheus, an empty response is a success in any format.
     if (body.length === 0) return { ok: true, bytes: body, format: 'text' };
     const type = headerOf(response, 'content-type') ?? '';
     const { fallbackProtocol } = this.config;

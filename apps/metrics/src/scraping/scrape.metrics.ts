@@ -66,10 +66,10 @@ export class ScrapeMetrics {
     counters[limit].inc();
   }
 
-  scraped({ error, rejected: refused, rejectedSeries }: ScrapeOutcome): void {
+  scraped({ error, rejected, rejectedSeries }: ScrapeOutcome): void {
     const { duplicates, outOfOrder, outOfBounds } = this.metrics;
     const counters = { duplicate: duplicates, out_of_order: outOfOrder, too_old: outOfBounds, too_new: outOfBounds };
-    for (const [rejection, count] of refused) counters[rejection].inc(count);
+    for (const [rejection, count] of rejected) counters[rejection].inc(count);
     if (rejectedSeries > 0) this.metrics.rejectedSeries.inc(rejectedSeries);
     if (error?.limit) this.exceeded(error.limit);
   }

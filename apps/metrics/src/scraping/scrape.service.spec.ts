@@ -153,7 +153,7 @@ describe('ScrapeService', () => {
     expect(results).toEqual([ownTime, `${ownTime}, 10s stale`, '0s 1, 10s stale']);
   });
 
-  it('drops single samples that the store refuses, and counts them', async () => {
+  it('drops single samples that the store rejects, and counts them', async () => {
     targets.pages.set(A, 'a 1\na 2\nb 1\n');
     apply(job());
     await firstScrape();
@@ -284,7 +284,7 @@ describe('ScrapeService', () => {
       return targets.scrapes.flatMap(([atMs, scraped]) => (scraped === url ? [Date.UTC(2026, 0, 1) + atMs] : []));
     };
 
-    it('is when all targets were scraped twice, also if they are down', async () => {
+    it('is when all targets were scraped twice, even if they are down', async () => {
       targets.pages.set(A, 'a 1\n');
       apply(job('', 'a, b'));
       const seen = new Set<number>();
@@ -347,7 +347,7 @@ describe('ScrapeService', () => {
       await expect.poll(() => service.scrapedTwiceMs).toBe(-Infinity);
     });
 
-    it('does not wait for service discovery that does not answer', async () => {
+    it('does not wait for service discovery that does not respond', async () => {
       const server = createServer(() => undefined).listen(0, '127.0.0.1');
       onTestFinished(() => void server.close());
       await once(server, 'listening');

@@ -60,7 +60,7 @@ describe('buildTargets', () => {
     expect([dropped, problems]).toEqual([[], []]);
   });
 
-  it('shows the labels before relabelling', () => {
+  it('shows the labels before relabeling', () => {
     const config = scrapeConfig(
       'scrape_interval: 90s, params: {module: [http]}, relabel_configs: [{source_labels: [zone], regex: x, action: drop}]',
     );

@@ -18,7 +18,7 @@ export interface ScrapeTarget {
   readonly labels: Labels;
   /** The labels as a string. Targets with the same labels write the same series, even if their URLs differ. */
   readonly seriesKey: string;
-  /** The labels before relabelling. */
+  /** The labels before relabeling. */
   readonly discoveredLabels: Labels;
   readonly intervalMs: number;
   readonly timeoutMs: number;
@@ -26,7 +26,7 @@ export interface ScrapeTarget {
 
 export interface JobTargets {
   readonly active: readonly ScrapeTarget[];
-  /** The labels before relabelling of targets that `relabel_configs` dropped. */
+  /** The labels before relabeling of targets that `relabel_configs` dropped. */
   readonly dropped: readonly Labels[];
   /** Why other targets cannot be scraped. */
   readonly problems: readonly string[];
@@ -100,7 +100,8 @@ function targetWith(labels: Labels, discoveredLabels: Labels, config: ScrapeConf
   const ownLabels = createLabels(labelValue(labels, 'instance') ? stored : [...stored, ['instance', address]]);
   const url = buildScrapeUrl(address, labels, config);
   const socketPath = labelValue(labels, UNIX_SOCKET) ?? '';
-  const [intervalMs, timeoutMs] = [interval.ms, timeout.ms];
+  const intervalMs = interval.ms;
+  const timeoutMs = timeout.ms;
   const seriesKey = JSON.stringify(ownLabels);
   const id = JSON.stringify([url, socketPath, seriesKey, intervalMs, timeoutMs]);
   return { id, url, socketPath, labels: ownLabels, seriesKey, discoveredLabels, intervalMs, timeoutMs };

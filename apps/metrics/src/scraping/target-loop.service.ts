@@ -122,8 +122,8 @@ export class TargetLoop {
   }
 
   private async fetchResponse(): Promise<ScrapeResponse> {
-    const { targetLimitError: refusal } = this.job;
-    if (refusal !== null) return { ok: false, error: scrapeError(refusal) };
+    const { targetLimitError } = this.job;
+    if (targetLimitError !== null) return { ok: false, error: scrapeError(targetLimitError) };
     return this.job.scrape(this.target, this.stopping.signal);
   }
 
@@ -136,12 +136,12 @@ export class TargetLoop {
     if (error === null && storeError === null) this.reportRejected(outcome);
   }
 
-  private reportRejected({ rejectedSeries, rejected: refused }: ScrapeOutcome): void {
+  private reportRejected({ rejectedSeries, rejected }: ScrapeOutcome): void {
     if (rejectedSeries === 0) this.rejectedSeries.recovered('All series of the target are stored again');
     else
       this.rejectedSeries.failed('New series of the target are not stored', STORE_IS_FULL, { series: rejectedSeries });
-    const reason = Array.from(refused.keys(), (rejection) => SAMPLE_REJECTION_MESSAGES[rejection]).join('; ');
+    const reason = Array.from(rejected.keys(), (rejection) => SAMPLE_REJECTION_MESSAGES[rejection]).join('; ');
     if (reason === '') this.rejectedSamples.recovered('All samples of the target are accepted again');
-    else this.rejectedSamples.failed('Samples of the target were dropped', reason, Object.fromEntries(refused));
+    else this.rejectedSamples.failed('Samples of the target were dropped', reason, Object.fromEntries(rejected));
   }
 }

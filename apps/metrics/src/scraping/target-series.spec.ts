@@ -21,7 +21,7 @@ const line = fc.record({ name: fc.constantFrom(...NAMES), value: fc.integer({ mi
 /** `isBroken`: the last line cannot be read. */
 const page = fc.record({ lines: fc.array(line, { maxLength: 8 }), isBroken: fc.boolean(), isReloaded: fc.boolean() });
 
-/** What must be stored of the pages, worked out line by line. */
+/** What must be stored of the responses, worked out line by line. */
 function expectedSamples(pages: readonly (typeof page extends fc.Arbitrary<infer T> ? T : never)[]) {
   const stored = new Map<string, string[]>();
   let present = new Set<string>();
@@ -39,7 +39,7 @@ function expectedSamples(pages: readonly (typeof page extends fc.Arbitrary<infer
 }
 
 describe('TargetSeries', () => {
-  it('stores the values and ends of all series of random pages', () => {
+  it('stores the values and ends of all series of random responses', () => {
     const relabelling = 'metric_relabel_configs: [{source_labels: [__name__], regex: dropped, action: drop}]';
     const configs = [scrapeConfig(relabelling), scrapeConfig(`${relabelling}, label_limit: 9`)] as const;
     const check = fc.property(fc.array(page, { maxLength: 8 }), (pages) => {
@@ -67,12 +67,15 @@ describe('TargetSeries', () => {
     return new TargetSeries(TARGET, scrapeConfig(settings), store);
   }
 
-  it.each(['a', 'dropped'])('stops reading a page that repeats the series %s without end', (name) => {
+  it.each(['a', 'dropped'])('stops reading a response that repeats the series %s without end', (name) => {
     const relabelling = 'metric_relabel_configs: [{source_labels: [__name__], regex: dropped, action: drop}]';
     const series = seriesIn(new MemorySink(), relabelling);
-    const errorOf = (lines: number) => series.storeResponse(pageOf(`${name} 1\n`.repeat(lines)), lines, () => 0, 2)?.error;
+    const errorOf = (lines: number) =>
+      series.storeResponse(pageOf(`${name} 1\n`.repeat(lines)), lines, () => 0, 2)?.error;
     expect(errorOf(100_000)).toBeNull();
-    expect(errorOf(100_010)?.reason).toBe('the page repeats series more than 100000 times: write each of them once');
+    expect(errorOf(100_010)?.reason).toBe(
+      'the response repeats series more than 100000 times: write each of them once',
+    );
   });
 
   describe('in a full store', () => {

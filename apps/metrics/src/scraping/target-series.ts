@@ -12,7 +12,7 @@ import { type ScrapeResponse, type ScrapeError, scrapeError } from './scrape.cli
 import type { ScrapeTarget } from './target-labels';
 
 export interface ScrapeOutcome {
-  /** Null: the scrape succeeded. */
+  /** Null if the scrape succeeded. */
   readonly error: ScrapeError | null;
   /**
    * The number of new series that were dropped because the store is full. The scrape still succeeds, because that isn't
@@ -92,10 +92,15 @@ export class TargetSeries {
    * Stores a scrape's samples, stale markers for missing series, and report series such as `up`. Returns null, and
    * stores nothing, if more than `maxNew` series are new; call `createSeries` and then try again.
    */
-  storeResponse(response: ScrapeResponse, timeMs: number, elapsedMs: () => number, maxNew: number): ScrapeOutcome | null {
+  storeResponse(
+    response: ScrapeResponse,
+    timeMs: number,
+    elapsedMs: () => number,
+    maxNew: number,
+  ): ScrapeOutcome | null {
     const { batch } = this.store;
     batch.clear();
-    const before = { present: this.present, page: this.lastScraped };
+    const before = { present: this.present, lastScraped: this.lastScraped };
     const result = response.ok ? this.read(response, timeMs, maxNew) : { ...NO_SAMPLES, error: response.error };
     if (result === null) return null;
     if (result.error !== null) {
@@ -113,7 +118,7 @@ export class TargetSeries {
       return { error, rejectedSeries, storeError: null, rejected: countRejections(stored.outcomes, result.stored) };
     // The series are as they were.
     this.present = before.present;
-    this.lastScraped = before.page;
+    this.lastScraped = before.lastScraped;
     return { error, rejectedSeries, storeError: stored.reason, rejected: countRejections([], 0) };
   }
 
@@ -159,7 +164,11 @@ export class TargetSeries {
     const known = this.known;
     known.readFrom(response.bytes, timeMs);
     const reader = parseExposition(response.bytes, response.format, metadata, known);
-    let [scraped, kept, created, found, rejectedSeries] = [0, 0, 0, 0, 0];
+    let scraped = 0;
+    let kept = 0;
+    let created = 0;
+    let found = 0;
+    let rejectedSeries = 0;
     /** Positions of samples whose series do not get stale markers. */
     const untracked: number[] = [];
     while (reader.next()) {
@@ -169,14 +178,15 @@ export class TargetSeries {
         created += reader.keyEnd - reader.keyStart > LONG_KEY ? maxNew + 1 : 1;
         if (created > maxNew) return null;
         const isLookedUp = rejectedSeries === 0 || timeMs >= this.lookUpAllMs;
-        // Labels of series beyond the limit only matter to relabelling, which may drop them.
+        // Labels of series beyond the limit only matter to relabeling, which may drop them.
         if (isLookedUp && (kept < limit || mayDrop)) series = this.findOrCreate(reader, kept < limit);
-        // There is no room for the series. It does not count, because relabelling might have dropped it.
+        // There is no room for the series. It does not count, because relabeling might have dropped it.
         if (series === UNKNOWN && (!isLookedUp || kept < limit)) {
           rejectedSeries++;
           continue;
         }
-      } else if (++found > known.size + MAX_REPEATS) return { ...NO_SAMPLES, error: scrapeError(REPEATS), scraped, kept };
+      } else if (++found > known.size + MAX_REPEATS)
+        return { ...NO_SAMPLES, error: scrapeError(REPEATS), scraped, kept };
       if (series === DROPPED) continue;
       if (typeof series !== 'number') return { ...NO_SAMPLES, error: series, scraped, kept };
       // Samples beyond the limit are only counted.
@@ -208,8 +218,10 @@ export class TargetSeries {
     return series;
   }
 
-  /** Compares the samples in the batch with the last page. Adds stale markers for series that have ended, and returns how
-   *  many are new. */
+  /**
+   * Compares the samples in the batch with the last scrape. Adds stale markers for series that have ended, and returns
+   * how many are new.
+   */
   private compare(untracked: readonly number[], timeMs: number): number {
     const { batch } = this.store;
     const all = batch.series.subarray(0, batch.length);

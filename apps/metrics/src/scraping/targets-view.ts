@@ -13,7 +13,7 @@ import type { LastScrape } from './target-loop.service';
 export interface TargetsQuery {
   /** `active`, `dropped`, or anything else for both. */
   readonly state?: string | undefined;
-  /** Default: all jobs. */
+  /** Defaults to all jobs. */
   readonly scrapePool?: string | undefined;
   /** The host name under which other machines reach this one. */
   readonly hostname: string;
@@ -106,7 +106,12 @@ export function targetMetadata(
   return found.slice(0, limit);
 }
 
-function listTargetFamilies(labels: Labels, source: SeriesSource, { entries }: MetricMetadata, nowMs: number): Set<string> {
+function listTargetFamilies(
+  labels: Labels,
+  source: SeriesSource,
+  { entries }: MetricMetadata,
+  nowMs: number,
+): Set<string> {
   const ofTarget = Object.entries(labels).map(([name, value]): LabelMatcher => ({ name, operator: '=', value }));
   const families = new Set<string>();
   for (const series of Array.from(source.select(ofTarget, nowMs - RECENT_MS, nowMs))) {

@@ -4,7 +4,7 @@ import { NO_FEATURES } from '@tocsin/promql/features';
 import { join } from 'node:path';
 import type { MetricsOptions } from '../thread/metrics-options';
 
-/** Options for tests. Each test gets its own data folder. */
+/** Options for tests. Each test gets its own data directory. */
 export function defaultOptions(): MetricsOptions {
   return {
     directory: join(testDirectory(), 'metrics'),

@@ -19,7 +19,7 @@ export interface SharedState {
   /** Rules are evaluated at times of this clock. */
   readonly clock: Clock;
   readonly pushedGroups: PushedGroupStore;
-  /** Null: there are no other instances. */
+  /** Null if there are no other instances. */
   readonly ruleSeries: RuleSeriesStream | null;
   close(): Promise<void>;
 }

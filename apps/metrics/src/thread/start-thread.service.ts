@@ -61,7 +61,8 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
   const first = await load(options.configFile, configText);
   if (!first.ok) throw new Error(first.errors.join('\n'));
   const config = { current: first.config };
-  const [registry, metadata] = [new MetricsRegistry(false), new MetricMetadata()];
+  const registry = new MetricsRegistry(false);
+  const metadata = new MetricMetadata();
   const state = await DiskStore.open(join(options.directory, 'state'), log);
   const shared = await openSharedState(options, state, machineClock, log);
   const { clock } = shared;
@@ -145,7 +146,7 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
 }
 
 function openStore(
-  { directory: folder, retentionMs, lateMs, maxSeries, maxMemoryBytes }: MetricsOptions,
+  { directory, retentionMs, lateMs, maxSeries, maxMemoryBytes }: MetricsOptions,
   metrics: MetricsRegistry,
   clock: Clock,
   log: Log,
@@ -154,7 +155,7 @@ function openStore(
   // queries also copy them.
   const maxTextBytes = Math.min(maxMemoryBytes / 2, getHeapStatistics().heap_size_limit / 4);
   const limits = { lateMs, maxSeries, maxBytes: maxMemoryBytes, maxTextBytes };
-  return openSeriesStore({ directory: join(folder, 'series'), windowMs: retentionMs, limits, clock, log, metrics });
+  return openSeriesStore({ directory: join(directory, 'series'), windowMs: retentionMs, limits, clock, log, metrics });
 }
 
 interface Forwarding {
@@ -198,7 +199,8 @@ function createHttpOptions({ options, clock }: Parts): HttpClientOptions {
 
 function openScraping(parts: Parts): ScrapeService {
   const { options, store, metadata, registry, log, callMain } = parts;
-  const [http, seed] = [createHttpOptions(parts), options.hostname];
+  const http = createHttpOptions(parts);
+  const seed = options.hostname;
   return new ScrapeService({ sink: store, http, log, registry, metadata, seed }, (config, clientOptions) =>
     config.isSelf ? createSelfFetcher(callMain) : new ScrapeClient(config, clientOptions),
   );

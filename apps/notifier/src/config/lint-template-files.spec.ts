@@ -29,7 +29,7 @@ const OWN = '{{ template "own" . }}';
 describe('lint of templates', () => {
   it('reports a pattern without files once, not the templates that are missing for that reason', async () => {
     expect(await lint('none/*.tmpl', OWN)).toEqual([
-      '1 file-missing no file matches "none/*.tmpl": there is no folder "none"',
+      '1 file-missing no file matches "none/*.tmpl": there is no directory "none"',
     ]);
     expect(await lint('similar/*.tmpl', 'a')).toEqual([
       '1 file-missing no file matches "similar/*.tmpl", but there is "slack.tpl"',

@@ -7,8 +7,8 @@ import { didYouMean, describeFileError, findSimilarName } from './input-errors';
 describe('describeFileError', () => {
   it.each([
     ['/nowhere/file', 'no such file'],
-    [tmpdir(), 'it is a folder'],
-    [`${fileURLToPath(import.meta.url)}/x`, 'part of the path is not a folder'],
+    [tmpdir(), 'it is a directory'],
+    [`${fileURLToPath(import.meta.url)}/x`, 'part of the path is not a directory'],
     ['a\0b', /null bytes/],
   ])('explains why %j cannot be read', (path, reason) => {
     try {

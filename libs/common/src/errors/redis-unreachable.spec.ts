@@ -22,16 +22,16 @@ describe('describeConnectionError', () => {
     ['NOAUTH Authentication required.', 'NOAUTH Authentication required.'],
     ['timeout', 'no response'],
   ])('of a cluster whose nodes fail with "%s"', (message, reason) => {
-    expect(describeConnectionError(new Error('Failed to refresh slots cache.', { cause: new Error(message) }))).toBe(reason);
+    expect(describeConnectionError(new Error('Failed to refresh slots cache.', { cause: new Error(message) }))).toBe(
+      reason,
+    );
   });
 });
 
 describe('describeRedisProblem', () => {
-  const [unavailable, refusing, forbidding] = [
-    'Redis is unavailable',
-    'Redis does not accept writes',
-    'Redis does not allow a command that is needed',
-  ];
+  const unavailable = 'Redis is unavailable';
+  const refusing = 'Redis does not accept writes';
+  const forbidding = 'Redis does not allow a command that is needed';
   it.each([
     ['connect ECONNREFUSED 127.0.0.1:6379', unavailable],
     ["OOM command not allowed when used memory > 'maxmemory'.", refusing],

@@ -55,7 +55,8 @@ const NO_RESPONSE = /^(Socket timeout|Command timed out|timeout$)/;
 
 /** Returns why connecting to Redis failed, or null if the ioredis error gives no reason. */
 export function describeConnectionError(error: unknown): string | null {
-  if (error instanceof Error && error.message === NODES_TRIED && error.cause) return describeConnectionError(error.cause);
+  if (error instanceof Error && error.message === NODES_TRIED && error.cause)
+    return describeConnectionError(error.cause);
   const reason = describeError(error);
   if (NO_RESPONSE.test(reason)) return 'no response';
   const tried = SENTINELS_TRIED.exec(reason);

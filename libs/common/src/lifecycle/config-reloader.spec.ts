@@ -31,7 +31,8 @@ describe('ConfigReloader', () => {
 
   it('finishes the current reload before it stops, and starts no other', async () => {
     const { reloads, finish } = someReloads();
-    const [first, second] = [reloads.reload(), reloads.reload()];
+    const first = reloads.reload();
+    const second = reloads.reload();
     let isStopped = false;
     const stopped = reloads.stop().then(() => (isStopped = true));
     await Promise.resolve();
@@ -54,7 +55,7 @@ describe('ConfigReloader', () => {
     return { state, reloads };
   }
 
-  it('repeats a failed reload that nobody has requested, with growing pauses, until one succeeds', async () => {
+  it('repeats a failed reload that was not requested, with growing pauses, until one succeeds', async () => {
     const { state, reloads } = someFiles();
     expect(await reloads.reloadUntilDone()).toEqual({ ok: false });
     await state.clock.advance(1_000_000);

@@ -9,8 +9,10 @@ export interface Factory<Instance, Dependencies extends unknown[]> {
   readonly useFactory: (...dependencies: NoInfer<Dependencies>) => NoInfer<Instance | Promise<Instance>>;
 }
 
-/** Returns the provider unchanged. The call makes the compiler check `useFactory` against `inject` and `provide`, which
- *  NestJS's own types don't do. */
+/**
+ * Returns the provider unchanged. The call makes the compiler check `useFactory` against `inject` and `provide`, which
+ * NestJS's own types don't do.
+ */
 export function factory<Instance, Dependencies extends unknown[]>(
   provider: { readonly provide: Token<Instance> } & Factory<Instance, Dependencies>,
 ): FactoryProvider {

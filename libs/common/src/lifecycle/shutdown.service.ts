@@ -25,8 +25,10 @@ export class ShutdownService {
     this.steps.get(phase)?.push({ name, run });
   }
 
-  /** Runs all steps, and resolves with false if one failed or timed out. Only a timeout skips the later phases. Repeated calls
-   *  return the result of the first call. */
+  /**
+   * Runs all steps, and resolves with false if one failed or timed out. Only a timeout skips the later phases. Repeated
+   * calls return the result of the first call.
+   */
   shutdown(limitMs: number): Promise<boolean> {
     this.ending ??= this.run(limitMs);
     return this.ending;

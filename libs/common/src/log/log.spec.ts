@@ -79,7 +79,8 @@ describe('describeError', () => {
 
 describe('createFailureLog', () => {
   it('logs a failure when its reason changes, and its end', () => {
-    const [error, info] = [vi.fn(), vi.fn()];
+    const error = vi.fn();
+    const info = vi.fn();
     const failure = createFailureLog({ ...nullLog, error, info });
     failure.recovered('Works');
     for (const reason of ['offline', 'offline', 'full', 'full', 'offline'])

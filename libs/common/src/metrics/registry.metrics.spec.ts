@@ -32,7 +32,7 @@ describe('nodejs_eventloop_lag_*', () => {
   it('are delays, 0 without one', async () => {
     const registry = new MetricsRegistry();
     expect(await registry.metrics()).toContain('\nnodejs_eventloop_lag_min_seconds 0\n');
-    // Prometheus' client sets the time between two measurements, which are a second apart.
+    // Prometheus's client sets the time between two measurements, which are a second apart.
     (registry.getSingleMetric('nodejs_eventloop_lag_max_seconds') as Gauge).set({}, 1.25);
     expect(await registry.getSingleMetricAsString('nodejs_eventloop_lag_max_seconds')).toMatch(/ 0\.25$/);
   });
@@ -43,10 +43,8 @@ const family = (name: string, ...samples: string[]) =>
 
 describe('joinMetrics', () => {
   it('puts samples of the same metric together', () => {
-    const [first, second] = [
-      `${family('a', '{x="1"} 1')}\n${family('b', ' 2')}`,
-      `${family('a', '{x="2"} 3')}\n${family('c', ' 4')}`,
-    ];
+    const first = `${family('a', '{x="1"} 1')}\n${family('b', ' 2')}`;
+    const second = `${family('a', '{x="2"} 3')}\n${family('c', ' 4')}`;
     const joined = joinMetrics([first, second]).replace(/\n+/g, '\n');
     expect(joined).toBe(family('a', '{x="1"} 1', '{x="2"} 3') + family('b', ' 2') + family('c', ' 4'));
   });

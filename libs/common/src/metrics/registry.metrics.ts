@@ -100,9 +100,7 @@ function register(registry: Registry, definition: MetricDefinition): Counter | G
 
 /** The metrics that Go's `promhttp` handler exposes about scrapes of `/metrics`. */
 export const scrapeMetrics = {
-  requests: counter('promhttp_metric_handler_requests_total', 'Scrapes by HTTP status code.', [
-    'code',
-  ]),
+  requests: counter('promhttp_metric_handler_requests_total', 'Scrapes by HTTP status code.', ['code']),
   inFlight: gauge('promhttp_metric_handler_requests_in_flight', 'Scrapes in progress, including this one.'),
 } as const;
 

@@ -52,7 +52,7 @@ describe('limitLookups', () => {
     expect(dns.names).toEqual(dead.slice(1, 13));
   });
 
-  it('does not delay other names when it repeats lookups that had no answer', () => {
+  it('does not delay other names when it repeats lookups that timed out', () => {
     const dns = new FakeDns();
     dns.ask(...dead);
     dns.answer(...dead);

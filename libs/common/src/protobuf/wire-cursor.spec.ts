@@ -39,14 +39,14 @@ describe('WireCursor', () => {
   it.each([
     ['a number that is cut', [128], 'the message ends too early'],
     ['a number of eleven bytes', Array.from({ length: 11 }, () => 128), 'a number is longer than ten bytes'],
-  ])('refuses %s', (_, bytes, message) => {
+  ])('rejects %s', (_, bytes, message) => {
     expect(() => new WireCursor(Uint8Array.from(bytes)).varint()).toThrow(new WireError(message));
   });
 
   it.each([
     ['a value that is cut', [bytesTag(1), 5, 0], 'the message ends too early'],
     ['an unknown wire type', [11], 'unknown wire type 3'],
-  ])('refuses %s', (_, bytes, message) => {
+  ])('rejects %s', (_, bytes, message) => {
     const cursor = new WireCursor(Uint8Array.from(bytes));
     expect(() => cursor.skip(cursor.varint(), bytes.length)).toThrow(new WireError(message));
   });

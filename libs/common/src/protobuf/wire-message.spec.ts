@@ -50,7 +50,7 @@ describe('WireMessage', () => {
       () => WireMessage.parse(Uint8Array.of(0x08, ...Array.from({ length: 11 }, () => 0x80), 0)),
     ],
     ['groups, which proto3 does not have', () => WireMessage.parse(Uint8Array.of(0x0b))],
-  ])('refuses %s', (_, read) => {
+  ])('rejects %s', (_, read) => {
     expect(read).toThrow(WireError);
   });
 

@@ -26,7 +26,7 @@ describe('snappy', () => {
     ['a length of more than 32 bits', [255, 255, 255, 255, 127]],
   ])('finds no length in %s', (_, block) => expect(readUncompressedLength(Uint8Array.from(block))).toBeNull());
 
-  it('refuses a block that is shorter than it says', () => {
+  it('rejects a block that is shorter than it says', () => {
     expect(uncompress(Uint8Array.of(100, 0, 1))).toBeNull();
   });
 });

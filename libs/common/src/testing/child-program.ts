@@ -54,21 +54,21 @@ export class ChildProgram {
 }
 
 /**
- * Compiles a TypeScript program that can import from libraries, for tests with several processes. Returns a function that starts
- * it. Remaining processes are killed after each test. `shell`: a command line that ends with `"$@"`.
+ * Compiles a TypeScript program that can import from libraries, for tests with several processes. Returns a function
+ * that starts it. Remaining processes are killed after each test. `shell`: a command line that ends with `"$@"`.
  */
 export function useProgram(source: string): (args: readonly string[], shell?: string) => ChildProgram {
-  let folder = '';
+  let directory = '';
   let running: ChildProgram[] = [];
 
   beforeAll(async () => {
-    // Must be below the folder with `node_modules`.
+    // Must be below the directory with `node_modules`.
     const caches = join(root, 'node_modules', '.cache');
     mkdirSync(caches, { recursive: true });
-    folder = mkdtempSync(join(caches, 'tocsin-program-'));
+    directory = mkdtempSync(join(caches, 'tocsin-program-'));
     await build({
       stdin: { contents: source, resolveDir: root, loader: 'ts' },
-      outfile: join(folder, 'program.mjs'),
+      outfile: join(directory, 'program.mjs'),
       bundle: true,
       platform: 'node',
       format: 'esm',
@@ -76,7 +76,7 @@ export function useProgram(source: string): (args: readonly string[], shell?: st
       loader: { '.lua': 'text' },
       alias: Object.fromEntries(LIBRARIES.map((name) => [`@tocsin/${name}`, join(root, 'libs', name, 'src')])),
     });
-    if (source.includes('DiskStore')) copyFileSync(getWorkerUrl('disk-writer'), join(folder, 'disk-writer.cjs'));
+    if (source.includes('DiskStore')) copyFileSync(getWorkerUrl('disk-writer'), join(directory, 'disk-writer.cjs'));
   });
 
   afterEach(async () => {
@@ -84,10 +84,10 @@ export function useProgram(source: string): (args: readonly string[], shell?: st
     running = [];
   });
 
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   return (args, shell = 'exec "$@"') => {
-    const command = [process.execPath, join(folder, 'program.mjs'), ...args];
+    const command = [process.execPath, join(directory, 'program.mjs'), ...args];
     const child = spawn('sh', ['-c', shell, 'sh', ...command], { stdio: ['pipe', 'pipe', 'ignore'] });
     const program = new ChildProgram(child);
     running.push(program);

@@ -9,7 +9,10 @@ const FIRST = 12_000;
 const RANGES = 20;
 const COUNT = 500;
 
-/** Each worker of a run has its own range. Otherwise one could take the port of a server that another one starts or restarts. */
+/**
+ * Each worker of a run has its own range. Otherwise one could take the port of a server that another one starts or
+ * restarts.
+ */
 const range = (process.ppid + Number(process.env['VITEST_POOL_ID'] ?? process.pid)) % RANGES;
 
 /** Workers of two concurrent runs may share a range, so consecutive process IDs start far apart in it. */

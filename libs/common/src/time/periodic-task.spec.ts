@@ -13,7 +13,7 @@ function begin(round: () => void | Promise<void>) {
 }
 
 describe('PeriodicTask', () => {
-  it('repeats the work after the delay, also if it throws', async () => {
+  it('repeats the work after the delay, even if it throws', async () => {
     const round = vi.fn<() => void>().mockImplementationOnce(() => {
       throw new Error('no');
     });

@@ -42,7 +42,7 @@ describe('Prometheus durations', () => {
     ['293y', 'duration out of range'],
     ['9223372036855ms', 'duration out of range'],
     ['18446744073709551615ms', 'duration out of range'],
-  ])('refuses %j', (text, error) => expect(parsePrometheusDuration(text)).toEqual({ ok: false, error }));
+  ])('rejects %j', (text, error) => expect(parsePrometheusDuration(text)).toEqual({ ok: false, error }));
 
   it('are unchanged after formatting and parsing', () => {
     fc.assert(
@@ -63,5 +63,5 @@ describe('parseSignedPrometheusDuration', () => {
   it.each([
     ['-', 'empty duration string'],
     ['--1h', 'not a valid duration string: "-1h"'],
-  ])('refuses %j', (text, error) => expect(parseSignedPrometheusDuration(text)).toEqual({ ok: false, error }));
+  ])('rejects %j', (text, error) => expect(parseSignedPrometheusDuration(text)).toEqual({ ok: false, error }));
 });

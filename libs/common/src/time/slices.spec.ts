@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { runToCompletion, runInSlices, type Sliced, sortInSlices } from './slices';
 
-/** Each step takes this long, ms. */
+/** Each step takes this long, in milliseconds. */
 function* work(steps: readonly number[], pass: (ms: number) => void = () => {}): Sliced<string> {
   for (const ms of steps) {
     pass(ms);

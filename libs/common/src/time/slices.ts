@@ -81,7 +81,8 @@ export function* sortInSlices<T>(items: readonly T[], compare: (a: T, b: T) => n
 
 function* merge<T>(left: readonly T[], right: readonly T[], compare: (a: T, b: T) => number): Sliced<T[]> {
   const merged: T[] = [];
-  let [atLeft, atRight] = [0, 0];
+  let atLeft = 0;
+  let atRight = 0;
   while (atLeft < left.length || atRight < right.length) {
     const isLeft = atRight === right.length || (atLeft < left.length && compare(left[atLeft]!, right[atRight]!) <= 0);
     merged.push(isLeft ? left[atLeft++]! : right[atRight++]!);

@@ -51,7 +51,8 @@ export class Channel {
    * afterward.
    */
   call(method: string, input?: unknown, signal?: AbortSignal): Promise<CallResult<unknown>> {
-    const [call, result] = [++this.lastCall, Promise.withResolvers<CallResult<unknown>>()];
+    const call = ++this.lastCall;
+    const result = Promise.withResolvers<CallResult<unknown>>();
     this.pending.set(call, result);
     this.post({ kind: 'call', call, method, value: input, isCancelable: signal !== undefined });
     if (signal === undefined) return result.promise;

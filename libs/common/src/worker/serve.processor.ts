@@ -13,7 +13,11 @@ export async function serveMethods<Data>(
   const channel = new Channel(parentPort);
   const log = createLog((level, message, fields) => {
     // The JSON round trip makes the fields cloneable and redacts secrets.
-    void channel.call('log', { level, message, fields: JSON.parse(JSON.stringify(stringifyErrors(fields))) as LogFields });
+    void channel.call('log', {
+      level,
+      message,
+      fields: JSON.parse(JSON.stringify(stringifyErrors(fields))) as LogFields,
+    });
     // The thread may be about to end.
     channel.flush();
   });

@@ -19,7 +19,8 @@ const answer = async (question: string): Promise<unknown> => {
 const open = (data: object = {}) => {
   const line = (message: string, fields: object = {}) => void lines.push([message, fields]);
   const log: Log = { ...nullLog, info: line, warn: line, error: line };
-  const [onCrash, onRestart] = [() => crashes++, () => restarts++];
+  const onCrash = () => crashes++;
+  const onRestart = () => restarts++;
   const calls = { answer };
   thread = new ServiceThread({ name: 'sample-service', data: () => data, calls, log, clock, onCrash, onRestart });
   return thread.start();
@@ -58,7 +59,8 @@ describe('ServiceThread', () => {
 
   it('hands large buffers over, and copies small ones, whose memory others use', async () => {
     await open();
-    const [large, small] = [new Uint8Array(10_000).fill(1, 0, 1), Buffer.from('abc')];
+    const large = new Uint8Array(10_000).fill(1, 0, 1);
+    const small = Buffer.from('abc');
     const reversed = await thread.call('reverse', { body: large });
     expect(reversed.kind === 'done' && reversed.value.body.at(-1)).toBe(1);
     expect(large.length).toBe(0);
@@ -86,7 +88,7 @@ describe('ServiceThread', () => {
     posted.mockRestore();
   });
 
-  it('answers what the thread asks', async () => {
+  it('serves calls from the thread', async () => {
     await open();
     expect(await thread.call('ask', 'ready?')).toEqual(done('ready? yes'));
     await expect(thread.call('ask', 'why?')).rejects.toThrow('nobody knows');
@@ -100,7 +102,7 @@ describe('ServiceThread', () => {
   });
 
   it('rejects if the thread cannot start', async () => {
-    await expect(open({ isBroken: true })).rejects.toThrow('the folder is locked');
+    await expect(open({ isBroken: true })).rejects.toThrow('the directory is locked');
   });
 
   it('starts the thread again after a crash, and is unavailable until then', async () => {

@@ -63,7 +63,8 @@ export class WorkerThread<Served extends Tasks> {
     const { thread } = this;
     // Loading the code does not count towards the deadline.
     if (await thread.started) {
-      let [asked, isOverdue] = [0, false];
+      let asked = 0;
+      let isOverdue = false;
       const timer = setTimeout(() => {
         isOverdue = asked === 0;
         if (isOverdue) void thread.worker.terminate();

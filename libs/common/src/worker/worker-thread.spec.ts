@@ -49,7 +49,7 @@ describe('WorkerThread', () => {
     expect(await thread.run('double', 1)).toEqual(done(2));
   });
 
-  it('answers calls of a task, whose time does not count', async () => {
+  it('serves calls of a task, whose time does not count', async () => {
     open({ deadlineMs: 2_000 });
     const answer = async (question: string) => {
       await new Promise((resolve) => setTimeout(resolve, 2_500));
@@ -67,7 +67,7 @@ describe('WorkerThread', () => {
     expect(await thread.run('double', 1)).toEqual(done(2));
   });
 
-  it('refuses tasks if too many are waiting', async () => {
+  it('rejects tasks if too many are waiting', async () => {
     open({ maxWaiting: 1 });
     const results = [thread.run('double', 1), thread.run('double', 2), thread.run('double', 3)];
     expect(await Promise.all(results)).toEqual([done(2), done(4), { kind: 'busy' }]);

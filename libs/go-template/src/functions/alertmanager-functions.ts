@@ -88,7 +88,8 @@ function readFunction(read: (text: string) => DecodedText) {
 
 function joinArgs([separator, list = null]: readonly Value[], budget: Budget): string | FunctionFailure {
   if (list === null) return '';
-  if (!(list instanceof GoList)) return new FunctionFailure(`join expects a slice or array, got ${getGoType(list).name}`);
+  if (!(list instanceof GoList))
+    return new FunctionFailure(`join expects a slice or array, got ${getGoType(list).name}`);
   const texts = list.items.map((item) => sprint([item], budget));
   const length = texts.reduce((sum, text) => sum + text.length + getString(separator).length, 0);
   budget.allowLength(length);

@@ -56,8 +56,10 @@ function replaceArgs([pattern, replacement, text]: readonly Value[], budget: Bud
   return result.ok ? result.text : new FunctionFailure(result.error);
 }
 
-/** Converts floats, `int`, `int64`, durations (to seconds) and numeric texts to a number. Source:
- *  prometheus/common `ConvertToFloat`. */
+/**
+ * Converts floats, `int`, `int64`, durations (to seconds) and numeric texts to a number. Source: prometheus/common
+ * `ConvertToFloat`.
+ */
 export function convertToFloat(value: Value): number | FunctionFailure {
   if (typeof value === 'number') return value;
   if (typeof value === 'bigint') return Number(value);

@@ -3,25 +3,33 @@ import { floatToInt64 } from '@tocsin/go/time/duration';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { formatTimeString } from '@tocsin/go/time/format-time';
 
-/** Formats a number with four significant digits and a decimal prefix: `1.235M`, `120m`. Source: Prometheus' template `humanize`. */
+/**
+ * Formats a number with four significant digits and a decimal prefix: `1.235M`, `120m`. Source: Prometheus's template
+ * `humanize`.
+ */
 export function humanize(value: number): string {
   if (value === 0 || !Number.isFinite(value)) return fourDigits(value);
   return Math.abs(value) >= 1 ? scaledDown(value, 1000, largePrefixes) : scaledUp(value, '');
 }
 
-/** Formats a number with four significant digits and a binary prefix: `1Mi`. Source: Prometheus' template `humanize1024`. */
+/**
+ * Formats a number with four significant digits and a binary prefix: `1Mi`. Source: Prometheus's template
+ * `humanize1024`.
+ */
 export function humanize1024(value: number): string {
   if (Math.abs(value) <= 1 || !Number.isFinite(value)) return fourDigits(value);
   return scaledDown(value, 1024, binaryPrefixes);
 }
 
-/** Formats a ratio as a percentage: `95.9%`. Source: Prometheus' template `humanizePercentage`. */
+/** Formats a ratio as a percentage: `95.9%`. Source: Prometheus's template `humanizePercentage`. */
 export function humanizePercentage(value: number): string {
   return `${fourDigits(value * 100)}%`;
 }
 
-/** Formats seconds as `1d 2h 3m 4s`; less than a minute with four significant digits. Source: prometheus/common
- *  `HumanizeDuration`. */
+/**
+ * Formats seconds as `1d 2h 3m 4s`; less than a minute with four significant digits. Source: prometheus/common
+ * `HumanizeDuration`.
+ */
 export function humanizeDuration(seconds: number): string {
   if (!Number.isFinite(seconds)) return fourDigits(seconds);
   if (seconds === 0) return `${fourDigits(seconds)}s`;
@@ -50,7 +58,9 @@ export function humanizeTimestamp(seconds: number): HumanizeResult {
 
 export type InstantResult = { ok: true; instant: Instant } | { ok: false; error: string };
 
-/** Converts seconds since 1970 to an instant, rounded towards 1970 to whole ms. Source: prometheus/common `FloatToTime`. */
+/**
+ * Converts seconds since 1970 to an instant, rounded towards 1970 to whole ms. Source: prometheus/common `FloatToTime`.
+ */
 export function instantFromSeconds(seconds: number): InstantResult {
   if (!Number.isFinite(seconds)) return { ok: false, error: 'value is NaN or Inf' };
   const ns = seconds * 1e9;

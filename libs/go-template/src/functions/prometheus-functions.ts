@@ -19,7 +19,7 @@ export interface Sample {
   readonly value: Value;
 }
 
-/** Values that Prometheus' functions need from the caller. They are read at every call. */
+/** Values that Prometheus's functions need from the caller. They are read at every call. */
 export interface PrometheusInputs {
   /** Runs an instant query at the evaluation time. */
   query(expression: string): readonly Sample[] | FunctionFailure;
@@ -154,13 +154,15 @@ function splitHostPort(text: string): HostPort | null {
   return /[:[\]]/.test(host) || /[[\]]/.test(port) ? null : { host, port };
 }
 
-/** Removes the port, if there is one. Source: Prometheus' template `stripPort`. */
+/** Removes the port, if there is one. Source: Prometheus's template `stripPort`. */
 export function stripPort(text: string): string {
   return splitHostPort(text)?.host ?? text;
 }
 
-/** Removes the domain: keeps the first part of a host name and the port. IP addresses stay unchanged. Source: Prometheus' template
- *  `stripDomain`. */
+/**
+ * Removes the domain: keeps the first part of a host name and the port. IP addresses stay unchanged. Source:
+ * Prometheus's template `stripDomain`.
+ */
 export function stripDomain(text: string): string {
   const { host, port } = splitHostPort(text) ?? { host: text, port: '' };
   if (isIpAddress(host)) return text;

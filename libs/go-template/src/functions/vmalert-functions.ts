@@ -24,7 +24,9 @@ export const VMALERT_FUNCTIONS: Functions = {
     const seconds = convertToFloat(value);
     if (seconds instanceof FunctionFailure) return seconds;
     const result = instantFromSeconds(seconds);
-    return result.ok ? chargeLength(formatTime(result.instant, getString(layout)), budget) : new FunctionFailure(result.error);
+    return result.ok
+      ? chargeLength(formatTime(result.instant, getString(layout)), budget)
+      : new FunctionFailure(result.error);
   }),
 };
 

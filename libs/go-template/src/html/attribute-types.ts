@@ -1,5 +1,7 @@
-/** The kind of an attribute's value. `unsafe` attributes change how browsers read others, so their names must not be
- *  computed by the template. */
+/**
+ * The kind of an attribute's value. `unsafe` attributes change how browsers read others, so their names must not be
+ * computed by the template.
+ */
 export type AttributeType = 'plain' | 'css' | 'html' | 'js' | 'url' | 'srcset' | 'unsafe';
 
 const words = (text: string) => text.trim().split(/\s+/);

@@ -24,7 +24,11 @@ function errorAt(end: Context): EscapeError | null {
 
 function toTemplateError({ description, place, line }: EscapeError, entry: Tree): TemplateError {
   const at = place ?? { name: entry.name, line, column: null };
-  return { message: `html/template:${formatPosition(place, line, entry.name)} ${description}`, reason: description, ...at };
+  return {
+    message: `html/template:${formatPosition(place, line, entry.name)} ${description}`,
+    reason: description,
+    ...at,
+  };
 }
 
 function formatPosition(place: EscapeError['place'], line: number, name: string): string {

@@ -51,7 +51,9 @@ const LABELS = mapType(STRING, 'main.Labels', {
 });
 
 const PAIRS = listType(STRING, 'main.Pairs', {
-  Join: method(signature([STRING], STRING), (pairs, [separator]) => pairs.items.map(getString).join(getString(separator))),
+  Join: method(signature([STRING], STRING), (pairs, [separator]) =>
+    pairs.items.map(getString).join(getString(separator)),
+  ),
   String: method(signature([], STRING), (pairs) => `<${pairs.items.map(getString).join('|')}>`),
 });
 
@@ -154,7 +156,9 @@ export const caseFunctions: Readonly<Record<string, GoFunc>> = {
     return new EntryMap(ANY_MAP, new Map([[getString(key), value]]));
   }),
   same: goFunc(signature([ANY], ANY), ([value = null]) => value),
-  join: goFunc(signature([STRING, STRINGS], STRING), ([by, items]) => getItems(items).map(getString).join(getString(by))),
+  join: goFunc(signature([STRING, STRINGS], STRING), ([by, items]) =>
+    getItems(items).map(getString).join(getString(by)),
+  ),
   negate: goFunc(signature([BOOL], BOOL), ([value]) => value !== true),
   float: goFunc(signature([FLOAT64], FLOAT64), ([value = null]) => value),
   size: goFunc(signature([STRING_MAP], INT), ([map]) => BigInt(map instanceof GoMap ? map.size : 0)),

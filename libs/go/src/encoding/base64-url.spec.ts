@@ -29,5 +29,5 @@ describe('encodeBase64Url and decodeBase64Url', () => {
     ['YQ=x', 'illegal base64 data at input byte 2'],
     ['YWJ\n', 'illegal base64 data at input byte 1'],
     ['é', 'illegal base64 data at input byte 0'],
-  ])('refuse %j', (text, error) => expect(decodeBase64Url(text)).toEqual({ ok: false, error }));
+  ])('reject %j', (text, error) => expect(decodeBase64Url(text)).toEqual({ ok: false, error }));
 });

@@ -65,7 +65,7 @@ describe('queryUnescape', () => {
     ['a%4', 'invalid URL escape "%4"'],
     ['%zz1', 'invalid URL escape "%zz"'],
     ['%4é', 'invalid URL escape "%4\\xc3"'],
-  ])('refuses %j', (text, error) => {
+  ])('rejects %j', (text, error) => {
     expect(queryUnescape(text)).toEqual({ ok: false, error });
   });
 });

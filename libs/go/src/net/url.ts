@@ -28,8 +28,10 @@ export type QueryParameters = Readonly<Record<string, string | readonly string[]
 /** The most parameters to parse, which is also Go's limit. */
 const MAX_PARAMETERS = 10_000;
 
-/** Reads a query string. Pairs with a `;` or an invalid escape are left out. Source: Go `url.ParseQuery`, whose errors
- *  Alertmanager ignores. */
+/**
+ * Reads a query string. Pairs with a `;` or an invalid escape are left out. Source: Go `url.ParseQuery`, whose errors
+ * Alertmanager ignores.
+ */
 export function parseQuery(query: string): QueryParameters {
   const found = new Map<string, string[]>();
   for (const pair of query.split('&', MAX_PARAMETERS)) {

@@ -1,7 +1,10 @@
 /** The formats of `strconv.FormatFloat`, and `F`, which `fmt` treats like `f`. */
 export type FloatVerb = 'e' | 'E' | 'f' | 'F' | 'g' | 'G' | 'b' | 'x' | 'X';
 
-/** Formats a float. A negative precision means the fewest digits that identify the number. Source: Go `strconv.FormatFloat`. */
+/**
+ * Formats a float. A negative precision means the fewest digits that identify the number. Source: Go
+ * `strconv.FormatFloat`.
+ */
 export function formatFloat(value: number, verb: FloatVerb = 'g', precision = -1): string {
   if (Number.isNaN(value)) return 'NaN';
   const sign = value < 0 || Object.is(value, -0) ? '-' : '';
@@ -92,8 +95,10 @@ function roundedDigits(size: number, count: number): Decimal {
   return roundAtPoint(exact, count - exact.point);
 }
 
-/** Whether the exact value may end with a 5 after `count` digits. Up to 15 digits, such a value is its own shortest form. Node
- *  finds that much faster than more than 17 digits. */
+/**
+ * Whether the exact value may end with a 5 after `count` digits. Up to 15 digits, such a value is its own shortest
+ * form. Node finds that much faster than more than 17 digits.
+ */
 function mayBeTie(size: number, count: number): boolean {
   const { digits } = count < 15 ? shortest(size) : fromExponential(size.toExponential(count + 20));
   return digits.length === count + 1 && digits.endsWith('5');

@@ -39,7 +39,7 @@ describe('parseFloat64', () => {
     ['-0x1p1024', 'strconv.ParseFloat: parsing "-0x1p1024": value out of range'],
     ['0b1', 'strconv.ParseFloat: parsing "0b1": invalid syntax'],
     ['é', 'strconv.ParseFloat: parsing "é": invalid syntax'],
-  ])('refuses %j', (text, error) => expect(parseFloat64(text)).toEqual({ ok: false, error }));
+  ])('rejects %j', (text, error) => expect(parseFloat64(text)).toEqual({ ok: false, error }));
 });
 
 describe('parseInteger', () => {
@@ -53,7 +53,7 @@ describe('parseInteger', () => {
     ['', 'strconv.Atoi: parsing "": invalid syntax'],
     ['1.5', 'strconv.Atoi: parsing "1.5": invalid syntax'],
     ['99999999999999999999', 'strconv.Atoi: parsing "99999999999999999999": value out of range'],
-  ])('refuses %j', (text, error) => expect(parseInteger(text)).toEqual({ ok: false, error }));
+  ])('rejects %j', (text, error) => expect(parseInteger(text)).toEqual({ ok: false, error }));
 });
 
 // Read by Go's strconv.ParseInt with base 0.

@@ -3,7 +3,10 @@ import { quote } from '../text/quote';
 /** A parsed number, or Go's error text. */
 export type ParsedNumberResult = { ok: true; value: number } | { ok: false; error: string };
 
-/** Reads a float: decimal or hexadecimal, with underscores between digits, `Inf`, `NaN`. Source: Go `strconv.ParseFloat`. */
+/**
+ * Reads a float: decimal or hexadecimal, with underscores between digits, `Inf`, `NaN`. Source: Go
+ * `strconv.ParseFloat`.
+ */
 export function parseFloat64(text: string): ParsedNumberResult {
   const value = special(text) ?? decimalFloat(text) ?? hexFloat(text);
   if (value === null) return failed('ParseFloat', text, 'invalid syntax');

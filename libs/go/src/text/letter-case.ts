@@ -19,8 +19,10 @@ export function trimSpace(text: string): string {
   return text.slice(start, end);
 }
 
-/** Capitalizes each word; `lowerRest` puts the rest of it in lower case. Source: Go `cases.Title` of golang.org/x/text, for
- *  English, with and without `NoLower`. */
+/**
+ * Capitalizes each word; `lowerRest` puts the rest of it in lower case. Source: Go `cases.Title` of golang.org/x/text,
+ * for English, with and without `NoLower`.
+ */
 export function titleWords(text: string, lowerRest: boolean): string {
   return text.replace(word, (whole, first: string) => {
     // `ß` becomes `Ss`.

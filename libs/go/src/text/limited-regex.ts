@@ -30,7 +30,8 @@ interface State {
   readonly next: Map<number, State>;
 }
 
-const [MATCHED, FAILED] = [createState([], ''), createState([], '')];
+const MATCHED = createState([], '');
+const FAILED = createState([], '');
 
 /**
  * Cached transitions cost no steps for this many characters. Typical patterns soon have all their transitions cached.
@@ -86,7 +87,10 @@ class LimitedRegex {
   /** Computes the next state by advancing all of the current instructions over one character. */
   private follow(from: State, rune: number): State {
     const { program, ranIn } = this;
-    const [ways, next, after, round] = [[...from.ways], [] as number[], classifyRune(rune), ++this.round];
+    const ways = [...from.ways];
+    const next = [] as number[];
+    const after = classifyRune(rune);
+    const round = ++this.round;
     const boundaries = boundariesBetween(from.before, after);
     let end = FAILED;
     for (let way = ways.pop(); way !== undefined; way = ways.pop()) {

@@ -116,7 +116,7 @@ describe('unquote', () => {
     ['a surrogate', '"\\ud800"'],
     ['beyond Unicode', '"\\U00110000"'],
     ['two characters', "'ab'"],
-  ])('refuses %s', (_, quoted) => expect(unquote(quoted)).toBeNull());
+  ])('rejects %s', (_, quoted) => expect(unquote(quoted)).toBeNull());
 });
 
 describe('unquoteRune', () => {

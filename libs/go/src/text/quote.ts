@@ -67,8 +67,10 @@ export function unquoteRune(quoted: string): number | null {
   return char === null ? null : (getInvalidByte(char) ?? char.codePointAt(0) ?? null);
 }
 
-/** Replaces the escapes in the text between two quotes; null if the text is not valid there. Bytes of `\x` and octal escapes
- *  stay single, see `joinBytes`. */
+/**
+ * Replaces the escapes in the text between two quotes; null if the text is not valid there. Bytes of `\x` and octal
+ * escapes stay single, see `joinBytes`.
+ */
 export function unescape(body: string, mark: string): string | null {
   if (!/["'\\\n]/.test(body)) return body;
   let isValid = true;

@@ -101,12 +101,12 @@ describe('matchString and replaceAllString', () => {
       'error parsing regexp: missing closing ): ``(`',
       'regexp: Compile("`("): error parsing regexp: missing closing ): ``(`',
     ],
-  ])('refuse %j', (pattern, error, panic) => {
+  ])('reject %j', (pattern, error, panic) => {
     expect(matchString(pattern, '')).toEqual({ ok: false, error });
     expect(replaceAllString(pattern, '', '', anyLength)).toEqual({ ok: false, error: panic });
   });
 
-  it('refuse too deep nesting', () => {
+  it('reject too deep nesting', () => {
     const pattern = `${'('.repeat(2000)}a${')'.repeat(2000)}`;
     const error = `error parsing regexp: expression nests too deeply: \`${pattern}\``;
     expect(matchString(pattern, '')).toEqual({ ok: false, error });

@@ -3,8 +3,10 @@ import { canBackquote, quote } from './quote';
 
 export type CompiledRegex<Regex = RE2JS> = { ok: true; regex: Regex } | { ok: false; error: string };
 
-/** Compiles a pattern with RE2 semantics, unanchored. Errors read as in Go: `error parsing regexp: …`. Recent patterns are
- *  cached. Source: Go `regexp.Compile`. */
+/**
+ * Compiles a pattern with RE2 semantics, unanchored. Errors read as in Go: `error parsing regexp: …`. Recent patterns
+ * are cached. Source: Go `regexp.Compile`.
+ */
 export function compileRegex(pattern: string): CompiledRegex {
   const known = cache.get(pattern);
   if (known !== undefined) return known;
@@ -60,8 +62,10 @@ export function matchString(pattern: string, text: string): MatchResult {
 
 export type ReplaceResult = { ok: true; text: string } | { ok: false; error: string };
 
-/** Replaces all matches of a pattern; see `parseReplacement` for what `replacement` can contain. `checkLength` is called with
- *  the length of the result as it grows, and may throw. Source: Go `regexp.MustCompile`, `Regexp.ReplaceAllString`. */
+/**
+ * Replaces all matches of a pattern; see `parseReplacement` for what `replacement` can contain. `checkLength` is called
+ * with the length of the result as it grows, and may throw. Source: Go `regexp.MustCompile`, `Regexp.ReplaceAllString`.
+ */
 export function replaceAllString(
   pattern: string,
   replacement: string,
@@ -97,8 +101,10 @@ function charLength(text: string, at: number): number {
 /** A replacement as a list of texts and group numbers. */
 export type Replacement = readonly (string | number)[];
 
-/** Parses a replacement: `$1`, `${1}` and `${name}` are the matches of groups, `$$` is a dollar sign. References to unknown
- *  groups are removed. Source: Go `Regexp.Expand`. */
+/**
+ * Parses a replacement: `$1`, `${1}` and `${name}` are the matches of groups, `$$` is a dollar sign. References to
+ * unknown groups are removed. Source: Go `Regexp.Expand`.
+ */
 export function parseReplacement(text: string, regex: RE2JS): Replacement {
   const names = regex.namedGroups();
   const pieces: (string | number)[] = [];

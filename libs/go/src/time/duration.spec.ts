@@ -95,7 +95,7 @@ describe('parseDuration', () => {
     ['3000000h', 'time: invalid duration "3000000h"'],
     ['1é', 'time: unknown unit "\\xc3\\xa9" in duration "1\\xc3\\xa9"'],
     ['a"b', 'time: invalid duration "a\\"b"'],
-  ])('refuses %j', (text, error) => expect(parseDuration(text)).toEqual({ ok: false, error }));
+  ])('rejects %j', (text, error) => expect(parseDuration(text)).toEqual({ ok: false, error }));
 });
 
 describe('parseDurationMs and formatDurationMs', () => {

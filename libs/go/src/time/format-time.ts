@@ -6,7 +6,9 @@ import type { ZoneReading } from './zone';
 /** Source: Go `time.RFC3339Nano`. */
 export const RFC3339_NANO = '2006-01-02T15:04:05.999999999Z07:00';
 
-/** Formats an instant in its time zone with a layout such as `Mon, 02 Jan 2006 15:04:05 MST`. Source: Go `Time.Format`. */
+/**
+ * Formats an instant in its time zone with a layout such as `Mon, 02 Jan 2006 15:04:05 MST`. Source: Go `Time.Format`.
+ */
 export function formatTime(instant: Instant, layout: string): string {
   const wall = toWallTime(instant);
   const zone = instant.zone.at(instant.epochSec);

@@ -71,7 +71,10 @@ export function toWallTime({ epochSec, nanosecond, zone }: Instant): WallTime {
 
 type WallFields = Omit<WallTime, 'weekday' | 'yearDay'>;
 
-/** The instant of a wall time. Fields can be out of range. Skipped and repeated hours are resolved as in Go. Source: Go `time.Date`. */
+/**
+ * The instant of a wall time. Fields can be out of range. Skipped and repeated hours are resolved as in Go. Source: Go
+ * `time.Date`.
+ */
 export function instantFromWallTime(fields: WallFields, zone: Zone): Instant {
   const { year, month, day, hour, minute, second, nanosecond } = fields;
   const wallSec = daysFromCivil(year, month, day) * daySec + hour * 3600 + minute * 60 + second;

@@ -65,5 +65,5 @@ describe('parseTime', () => {
       'parsing time "\\"\\\\\\x09\\xc3\\xa9" as "\\xc3\\xa9": cannot parse "\\"\\\\\\x09\\xc3\\xa9" as "\\xc3\\xa9"',
     ],
     ['2006', 'é', 'parsing time "\\xc3\\xa9" as "2006": cannot parse "\\xc3\\xa9" as "2006"'],
-  ])('by %j refuses %j', (layout, text, error) => expect(parseTime(layout, text)).toEqual({ ok: false, error }));
+  ])('by %j rejects %j', (layout, text, error) => expect(parseTime(layout, text)).toEqual({ ok: false, error }));
 });

@@ -185,8 +185,10 @@ function parseDigitPairs(digits: string): number[] {
   return read;
 }
 
-/** The zone abbreviation at the start of a text: three to five capitals, `GMT+3` or `+03`; null if there is none. Source: Go
- *  `time.Parse`. */
+/**
+ * The zone abbreviation at the start of a text: three to five capitals, `GMT+3` or `+03`; null if there is none.
+ * Source: Go `time.Parse`.
+ */
 function readZoneName(text: string): string | null {
   if (text.length < 3) return null;
   const special = /^(?:ChST|MeST)/.exec(text)?.[0];
@@ -221,7 +223,9 @@ interface TimeFields extends Partial<Omit<WallTime, 'weekday'>> {
   readonly zoneName?: string;
 }
 
-/** The instant of parsed fields, or why they contradict each other. Missing fields are those of 0000-01-01 00:00:00 UTC. */
+/**
+ * The instant of parsed fields, or why they contradict each other. Missing fields are those of 0000-01-01 00:00:00 UTC.
+ */
 function instantFromFields(fields: TimeFields): { instant: Instant } | { error: string } {
   const { year = 0, minute = 0, second = 0, nanosecond = 0 } = fields;
   const date = fields.yearDay === undefined ? fields : monthAndDay(fields, year, fields.yearDay);

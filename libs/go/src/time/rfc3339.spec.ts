@@ -44,7 +44,7 @@ describe('parseRfc3339', () => {
     ['2024-01-02T03:04+02:00', 'parsing time "2024-01-02T03:04+02:00": extra text: "T03:04+02:00"'],
     ['2024-01-02 03:04', 'parsing time "2024-01-02 03:04": extra text: " 03:04"'],
     ['2024-01-02 03:04:05Z', 'parsing time "2024-01-02 03:04:05Z": extra text: " 03:04:05Z"'],
-  ])('refuses %j', (text, error) => expect(parseRfc3339(text)).toEqual({ ok: false, error }));
+  ])('rejects %j', (text, error) => expect(parseRfc3339(text)).toEqual({ ok: false, error }));
 });
 
 describe('formatRfc3339Millis and formatRfc3339Nano', () => {

@@ -18,8 +18,10 @@ const commonForm = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0
 const isoTime =
   /^(\d{4})-(\d{2})-(\d{2})(?:([T ])(\d{1,2}):(\d{2})(?::(\d{2})(?:[.,](\d+))?)?(Z|([+-])(\d{2})(:?)(\d{2}))?)?$/;
 
-/** Reads a date-time as the Alertmanager API does: RFC 3339 with any fraction, the ISO forms without zone (UTC), seconds or
- *  time; '' is the Unix epoch. Source: go-openapi `strfmt.ParseDateTime`. */
+/**
+ * Reads a date-time as the Alertmanager API does: RFC 3339 with any fraction, the ISO forms without zone (UTC), seconds
+ * or time; '' is the Unix epoch. Source: go-openapi `strfmt.ParseDateTime`.
+ */
 export function parseRfc3339(text: string): ParsedTimestamp {
   if (commonForm.test(text)) return { ok: true, ms: Date.parse(text), offsetMin: 0 };
   if (text === '') return { ok: true, ms: 0, offsetMin: 0 };

@@ -152,8 +152,10 @@ function getProcessZoneName(): string | undefined {
   return new Intl.DateTimeFormat().resolvedOptions().timeZone;
 }
 
-/** The abbreviations of the IANA database, by the English names of Intl without "Standard" and "Time". Intl itself knows only those of
- *  a locale's own region. Other zones have none in the database, either: they are printed as `+03`. */
+/**
+ * The abbreviations of the IANA database, by the English names of Intl without "Standard" and "Time". Intl itself knows
+ * only those of a locale's own region. Other zones have none in the database, either: they are printed as `+03`.
+ */
 const TABLE = `Alaska AKST, Alaska Daylight AKDT, American Samoa SST, Atlantic AST, Atlantic Daylight ADT,
   Australian Central ACST, Australian Central Daylight ACDT, Australian Eastern AEST, Australian Eastern Daylight AEDT,
   Australian Western AWST, British Summer BST, Central CST, Central Daylight CDT, Central Africa CAT,

@@ -21,7 +21,9 @@ export interface IneffectiveReason {
 /** Returns the reasons why these matchers can't match any alert. Empty if they can. */
 export function findIneffectiveReasons(matchers: readonly Matcher[], labels: LabelsInUse): IneffectiveReason[] {
   if (new MatcherFacts(matchers).contradict()) {
-    return [{ kind: 'contradiction', message: `no alert can match: ${formatMatchers(matchers)} contradict each other` }];
+    return [
+      { kind: 'contradiction', message: `no alert can match: ${formatMatchers(matchers)} contradict each other` },
+    ];
   }
   const required = matchers.filter((matcher) => !matcher.matches('')).map(({ name }) => name);
   // Checking an unknown label scans all alerts, so only the first ten labels are checked.

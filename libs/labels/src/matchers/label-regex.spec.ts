@@ -178,7 +178,7 @@ describe('compileRegex', () => {
     ['\\p{Foo}', 'invalid character class range: `\\p{Foo}`'],
     ['(a{1000}){1000}', 'invalid repeat count: `{1000}`'],
     ['(?P<a b>x)', 'invalid named capture: `(?P<a b>`'],
-  ])('refuses %s', (pattern, problem) => {
+  ])('rejects %s', (pattern, problem) => {
     expect(compileLabelRegex(pattern)).toEqual({ ok: false, error: `error parsing regexp: ${problem}` });
   });
 
@@ -287,5 +287,7 @@ describe('compileNativePattern', () => {
     ['[[:alpha:]]', false],
     ['\\d', false],
     ['a]', false],
-  ])('%j is translated: %j', (pattern, isTranslated) => expect(compileNativePattern(pattern) !== null).toBe(isTranslated));
+  ])('%j is translated: %j', (pattern, isTranslated) =>
+    expect(compileNativePattern(pattern) !== null).toBe(isTranslated),
+  );
 });

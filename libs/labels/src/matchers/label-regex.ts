@@ -35,7 +35,10 @@ export type CompiledLabelRegex = { ok: true; regex: LabelRegex } | CompileError;
  */
 export type PatternSource = 'file' | 'silence' | 'query';
 
-/** Compiles `^(?:pattern)$`. In silences, `.` also matches a line break. Errors read as in Go: `error parsing regexp: …`. */
+/**
+ * Compiles `^(?:pattern)$`. In silences, `.` also matches a line break. Errors read as in Go: `error parsing regexp:
+ * …`.
+ */
 export function compileLabelRegex(pattern: string, source: PatternSource = 'file'): CompiledLabelRegex {
   const shape = regexShape(pattern);
   const { literals, prefix, suffix } = shape;
@@ -177,11 +180,11 @@ function unescapeText(literal: string): string {
 }
 
 /**
- * Compiles patterns such as `(db|web)-[0-9]+\.example` and `.*text.*` with JavaScript's regex engine, which is ten to a hundred times as fast
- * as RE2, for compiling and for matching.
+ * Compiles patterns such as `(db|web)-[0-9]+\.example` and `.*text.*` with JavaScript's regex engine, which is ten to a
+ * hundred times as fast as RE2, for compiling and for matching.
  *
- * Only supports syntax that has the same meaning in both, and at most two repetitions or choices, which limits backtracking. Null for
- * other patterns and for invalid ones.
+ * Only supports syntax that has the same meaning in both, and at most two repetitions or choices, which limits
+ * backtracking. Null for other patterns and for invalid ones.
  */
 export function compileNativePattern(pattern: string, isDotAll = false): RegExp | null {
   if (pattern.length > MAX_NATIVE) return null;
@@ -204,7 +207,10 @@ export function compileNativePattern(pattern: string, isDotAll = false): RegExp 
 
 const nativeOfSilence = memoize(8, (pattern: string) => compileNativePattern(pattern, true));
 
-/** A choice of words; or a literal character, `.` or a class, with an optional quantifier that is not followed by another one. */
+/**
+ * A choice of words; or a literal character, `.` or a class, with an optional quantifier that is not followed by
+ * another one.
+ */
 const atom =
   /\(([\w-]*\|[\w|-]*)\)|(?:([^\\.+*?()|[\]{}^$]|\\[!-/:-@[-`{-~ ])|(\.)|(\[\^?(?:[A-Za-z0-9]-[A-Za-z0-9]|[A-Za-z0-9_ ,./:@])+\]))([*+?](?![*+?]))?/uy;
 

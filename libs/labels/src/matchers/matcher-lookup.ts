@@ -2,8 +2,10 @@ import { getOrAdd } from '@tocsin/common/collections';
 import { type Labels, labelValue } from '../label-set';
 import type { Matcher } from './matcher';
 
-/** Finds the matcher lists that may match a label set without testing all of them: lists that require certain values of a
- *  label are found by the value. */
+/**
+ * Finds the matcher lists that may match a label set without testing all of them: lists that require certain values of
+ * a label are found by the value.
+ */
 export class MatcherLookup {
   /** Positions of lists by label name and value, ascending. */
   private readonly byLabel = new Map<string, Map<string, number[]>>();

@@ -22,7 +22,7 @@ describe('matchers', () => {
     expect(matcher('x', op, value).matches(actual)).toBe(matches);
   });
 
-  it('refuses an invalid regex', () => {
+  it('rejects an invalid regex', () => {
     const error = 'error parsing regexp: missing closing ): `^(?:()$`';
     expect(createMatcher('x', '=~', '(')).toEqual({ ok: false, error });
     expect(createMatcher('x', '=', '(').ok).toBe(true);

@@ -48,10 +48,13 @@ export function createMatcher(name: string, op: MatchOp, value: string, source?:
 }
 
 /**
- * Compiles the matchers of a client's query. Throws a `InvalidQueryError`, whose message starts with `prefix`, if they are
- * invalid or too large.
+ * Compiles the matchers of a client's query. Throws a `InvalidQueryError`, whose message starts with `prefix`, if they
+ * are invalid or too large.
  */
-export function compileQueryMatchers(written: readonly Pick<Matcher, 'name' | 'op' | 'value'>[], prefix = ''): Matcher[] {
+export function compileQueryMatchers(
+  written: readonly Pick<Matcher, 'name' | 'op' | 'value'>[],
+  prefix = '',
+): Matcher[] {
   const tooLarge = checkMatcherSize(written);
   if (tooLarge !== null) throw new InvalidQueryError(prefix + tooLarge);
   return written.map(({ name, op, value }) => {

@@ -46,7 +46,7 @@ describe('the classic grammar', () => {
     ['foo="bar\\"', 'matcher value contains unescaped double quote: "bar\\"'],
     ['foo=\ud800', 'matcher value not valid UTF-8: \ud800'],
     ['foo=~(', 'error parsing regexp: missing closing ): `^(?:()$`'],
-  ])('refuses %j', (text, error) => expect(list('classic')(text)).toBe(error));
+  ])('rejects %j', (text, error) => expect(list('classic')(text)).toBe(error));
 
   it('reads a single matcher with commas and braces in its value', () => {
     expect(single('classic')('foo=a,b}')).toBe('foo="a,b}"');
@@ -98,7 +98,7 @@ describe('the UTF-8 grammar', () => {
     ['foo="a\nb"', '4:9: "a\nb": invalid input'],
     ['foo="\\xff"', '4:10: "\\xff": invalid input'],
     ['foo=~"("', 'failed to create matcher: error parsing regexp: missing closing ): `^(?:()$`'],
-  ])('refuses %j', (text, error) => expect(list('utf8')(text)).toBe(error));
+  ])('rejects %j', (text, error) => expect(list('utf8')(text)).toBe(error));
 
   it.each([
     ['foo=bar', 'foo="bar"'],
@@ -128,7 +128,7 @@ describe('falling back', () => {
     else expect(parsed).not.toHaveProperty('warning');
   });
 
-  it('explains why the UTF-8 grammar refused a text', () => {
+  it('explains why the UTF-8 grammar rejected a text', () => {
     expect(parseMatchers('foo=a\\.b', 'fallback')).toMatchObject({
       warning: { reason: '5:6: \\: invalid input: expected a comma or close brace' },
     });

@@ -39,7 +39,9 @@ export function parseMatcher(text: string, mode: MatcherMode, source?: MatcherSo
   return single(preferUtf8(utf8, classic.ok ? { ok: true, matchers: [classic.matcher] } : classic));
 }
 
-/** If both grammars accept a text, but read it differently, the classic one wins. Source: Alertmanager `matcher/compat`. */
+/**
+ * If both grammars accept a text, but read it differently, the classic one wins. Source: Alertmanager `matcher/compat`.
+ */
 function preferUtf8(utf8: ParsedList, classic: ParsedList): ParsedMatchers {
   if (!classic.ok) return utf8.ok ? utf8 : classic;
   const suggestion = classic.matchers.map(formatMatcher).join(',');

@@ -2,7 +2,10 @@ import { unquote } from '@tocsin/go/text/quote';
 import type { ParsedList } from './classic-parser';
 import { createMatcher, goSpace, type Matcher, type MatcherSource, type MatchOp, reservedChar } from './matcher';
 
-/** Parses a list in the UTF-8 grammar. Columns in errors count characters. Source: Alertmanager `matcher/parse.Matchers`. */
+/**
+ * Parses a list in the UTF-8 grammar. Columns in errors count characters. Source: Alertmanager
+ * `matcher/parse.Matchers`.
+ */
 export function parseUtf8Matchers(text: string, source?: MatcherSource): ParsedList {
   try {
     return { ok: true, matchers: new Parser(scan(text), source).parse() };

@@ -7,7 +7,7 @@ import {
 } from '@tocsin/go/text/regex';
 import { compileLabelRegex } from '../matchers/label-regex';
 
-/** The regex of a relabelling rule. It matches whole values, and its dot also matches line breaks. */
+/** The regex of a relabeling rule. It matches whole values, and its dot also matches line breaks. */
 export interface RelabelRegex {
   readonly pattern: string;
   test(value: string): boolean;

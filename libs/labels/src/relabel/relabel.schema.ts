@@ -119,7 +119,8 @@ function toConfig(raw: Fields, nameMode: LabelNameMode): RelabelConfig {
   const { action, source_labels: sourceLabels = [], separator, regex = DEFAULT_REGEX, modulus } = raw;
   // A template with groups compiles the regex, which takes seconds for the long lists that `keep` and `drop` can have.
   const template = (text: string) => (action === 'replace' || action === 'labelmap' ? regex.template(text) : []);
-  const [target, replacement] = [template(raw.target_label), template(raw.replacement)];
+  const target = template(raw.target_label);
+  const replacement = template(raw.replacement);
   return {
     action,
     sourceLabels,

@@ -25,8 +25,10 @@ export interface RelabelConfig {
   readonly nameMode: LabelNameMode;
 }
 
-/** Applies relabelling rules. Null if one of them drops the target or sample. Labels without a value are removed. Source: Prometheus
- *  `relabel.Process`. */
+/**
+ * Applies relabeling rules. Null if one of them drops the target or sample. Labels without a value are removed. Source:
+ * Prometheus `relabel.Process`.
+ */
 export function relabel(labels: Labels, configs: readonly RelabelConfig[]): Labels | null {
   if (configs.length === 0) return labels;
   const values = new Map(Object.entries(labels).filter(([, value]) => value !== ''));

@@ -43,7 +43,7 @@ describe('buildEndpoints', () => {
       ['http://a:1/api/v2/alerts', 'http://b:1/api/v2/alerts'],
     ],
     ['changes the path', '[{target_label: __alerts_path__, replacement: /x}]', ['http://a/x', 'http://b/x']],
-  ])('applies relabelling that %s', (_, relabelling, active) => {
+  ])('applies relabeling that %s', (_, relabelling, active) => {
     const result = found([group(['a'], { zone: 'eu' }), group(['b'])], relabelling);
     expect(result.active).toEqual(active);
     expect(result.dropped).toEqual(active.length === 1 ? ['http://a/api/v2/alerts'] : []);

@@ -83,7 +83,8 @@ export function checkTargets(
 ): void {
   for (const [at, { targets }] of groups.entries()) {
     for (const [index, { [ADDRESS]: address = '' }] of targets.entries()) {
-      if (!isValid(address)) report(describeInvalidAddress(address, pathSetting), ['static_configs', at, 'targets', index]);
+      if (!isValid(address))
+        report(describeInvalidAddress(address, pathSetting), ['static_configs', at, 'targets', index]);
     }
   }
 }

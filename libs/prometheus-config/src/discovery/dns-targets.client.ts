@@ -104,7 +104,7 @@ function withoutDot(name: string): string {
 export interface ResolverConfig {
   /** Domains that are appended to names. */
   readonly search: readonly string[];
-  /** Names with at least this many dots are first tried as they are. Default 1. */
+  /** Names with at least this many dots are first tried as they are. Defaults to 1. */
   readonly dots: number;
 }
 

@@ -72,7 +72,10 @@ export class FileTargets implements TargetSource {
     try {
       return watch(directory, { persistent: false }, onChange).on('error', () => undefined);
     } catch (error) {
-      this.log.warn('Cannot watch directory; its files are polled instead', { directory, err: describeFileError(error) });
+      this.log.warn('Cannot watch directory; its files are polled instead', {
+        directory,
+        err: describeFileError(error),
+      });
       return null;
     }
   }
@@ -85,7 +88,7 @@ interface KnownFile {
 
 interface WatchedDirectory {
   readonly identity: string;
-  /** Null: it cannot be watched. */
+  /** Null if it cannot be watched. */
   readonly watcher: FSWatcher | null;
 }
 

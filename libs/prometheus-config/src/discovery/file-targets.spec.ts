@@ -79,7 +79,7 @@ describe('FileTargets', () => {
         mkdirSync(join(directory, 'current'));
       },
     ],
-  ])('notices changes in a folder that is %s', async (_, create, replace) => {
+  ])('notices changes in a directory that is %s', async (_, create, replace) => {
     for (const release of ['release-1', 'release-2']) mkdirSync(join(directory, release));
     create();
     const targets = targetsIn('current/*.json');

@@ -60,7 +60,7 @@ describe('HttpTargets', () => {
       '[0].labels.a: expected a string, got a number',
     ],
     ['null as a group', '[null]', 'application/json', 200, /^\[0\]: expected an object/],
-  ])('keeps the last groups after an answer with %s', async (_, body, type, status, error) => {
+  ])('keeps the last groups after a response with %s', async (_, body, type, status, error) => {
     answer(GROUPS);
     const before = await targets.find();
     expect(targets.hasFailed).toBe(false);

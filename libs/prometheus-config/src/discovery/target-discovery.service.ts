@@ -7,7 +7,7 @@ import { FileTargets } from './file-targets.loader';
 import { HttpTargets } from './http-targets.client';
 import type { Discovery, TargetGroup, TargetSource } from './target-group';
 
-/** Changes of files within this time are handled together, ms. */
+/** Changes of files within this time are handled together, in milliseconds. */
 const BATCH_MS = 100;
 
 /** Keeps the targets of discoveries up to date, and reports changes. */

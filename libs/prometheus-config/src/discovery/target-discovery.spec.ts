@@ -27,7 +27,7 @@ function addressesOf(groups: readonly TargetGroup[]): (string | undefined)[] {
 }
 
 describe('TargetDiscoveryService', () => {
-  it('notices at once when a file is written, replaced, broken or deleted', async () => {
+  it('notices immediately when a file is written, replaced, broken or deleted', async () => {
     const discovery: Discovery = { kind: 'file', files: [join(directory, '*.json')], refreshIntervalMs: 3_600_000 };
     const service = new TargetDiscoveryService(() => undefined, httpWith(new MachineClock()), nullLog, noMetrics());
     const found = () => addressesOf(service.getGroups(discovery));
@@ -35,7 +35,10 @@ describe('TargetDiscoveryService', () => {
     try {
       await writeFile(join(directory, 'a.json'), '[\n\t{"targets": ["a:1"], "labels": {"zone": "eu"}}\n]');
       await expect.poll(found).toEqual(['a:1']);
-      expect(service.getGroups(discovery)[0]?.labels).toEqual({ zone: 'eu', __meta_filepath: join(directory, 'a.json') });
+      expect(service.getGroups(discovery)[0]?.labels).toEqual({
+        zone: 'eu',
+        __meta_filepath: join(directory, 'a.json'),
+      });
       await writeFile(join(directory, 'new'), '[{"targets": ["a:2", "a:3"]}]');
       await rename(join(directory, 'new'), join(directory, 'a.json'));
       await expect.poll(found).toEqual(['a:2', 'a:3']);

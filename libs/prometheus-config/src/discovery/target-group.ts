@@ -43,7 +43,7 @@ export interface DnsDiscovery {
   readonly type: DnsType;
   /** Port for records without one: all types but SRV. */
   readonly port: number;
-  /** Default 30 000. */
+  /** Defaults to 30,000. */
   readonly refreshIntervalMs: number;
 }
 
@@ -55,7 +55,8 @@ export interface TargetSource {
   find(): Promise<readonly TargetGroup[]>;
   /** Whether the last `find` failed, in whole or in part. */
   readonly hasFailed: boolean;
-  /** Calls `onChange` when targets may have changed. Returns a function that stops watching and cancels running
-   *  lookups. */
+  /**
+   * Calls `onChange` when targets may have changed. Returns a function that stops watching and cancels running lookups.
+   */
   watch(onChange: () => void): () => void;
 }

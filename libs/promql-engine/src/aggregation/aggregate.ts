@@ -136,8 +136,10 @@ function groupLabels(series: SeriesLabels, { grouping, labels }: Grouping): Seri
   return labels.length === 0 ? NO_SERIES_LABELS : series.only(labels);
 }
 
-/** `count_values("name", …)`: for each group and each value, how many series have it. The value becomes the label
- *  `name`. */
+/**
+ * `count_values("name", …)`: for each group and each value, how many series have it. The value becomes the label
+ * `name`.
+ */
 export function* countValues(vector: StepVector, { grouping, labels }: Aggregation, name: string): Sliced<StepVector> {
   if (!isValidLabelName(name, 'utf8')) throw new EvaluationError(`invalid label name ${quote(name)}`);
   const withValue = { grouping, labels: grouping === 'by' ? [...labels, name] : labels };
@@ -151,8 +153,10 @@ export function* countValues(vector: StepVector, { grouping, labels }: Aggregati
   return counts.vector;
 }
 
-/** `topk`, `bottomk`, `limitk`: at each step the `k` largest, smallest or first series of each group. In instant
- *  queries, the result of `topk` and `bottomk` is ordered by value. */
+/**
+ * `topk`, `bottomk`, `limitk`: at each step the `k` largest, smallest or first series of each group. In instant
+ * queries, the result of `topk` and `bottomk` is ordered by value.
+ */
 export function* selectTop(vector: StepVector, aggregation: Aggregation, k: Float64Array): Sliced<StepVector> {
   const { budget, steps } = vector;
   if (!checkCounts(k)) return new StepVector(budget, steps, 0);

@@ -26,8 +26,10 @@ const CORRECTED =
 /** More than a range query has steps. Further annotations are left out. */
 const MAX_ANNOTATIONS = 20_000;
 
-/** Collects warnings and infos. Each message is reported once, with the position at which it was last added. Source:
- *  Prometheus `util/annotations`. */
+/**
+ * Collects warnings and infos. Each message is reported once, with the position at which it was last added. Source:
+ * Prometheus `util/annotations`.
+ */
 export class AnnotationList {
   private readonly annotations = new Map<string, Annotation>();
   private readonly corrections = new Map<string, Corrections>();

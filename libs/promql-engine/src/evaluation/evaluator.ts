@@ -20,8 +20,10 @@ import { infoTime } from './info';
 import { evaluateBinary, evaluateScalar } from './operations';
 import { selectInstant, selectRange } from './selectors';
 
-/** Shared by all evaluations, because its content is only needed until the next pause. Creating one takes as long as
- *  evaluating a small query. */
+/**
+ * Shared by all evaluations, because its content is only needed until the next pause. Creating one takes as long as
+ * evaluating a small query.
+ */
 let shared = new SampleColumns();
 
 /** The largest shared buffer that is kept for further queries. Only a subquery needs one for more samples. */
@@ -43,7 +45,7 @@ export class Evaluator implements Context {
   ) {
     if (shared.values.length > MAX_SHARED_SAMPLES) shared = new SampleColumns();
     this.samples = shared;
-    this.removal = options.delayedNameRemoval ? 'at the end' : 'at once';
+    this.removal = options.delayedNameRemoval ? 'delayed' : 'immediate';
   }
 
   *vector(expression: Expression, steps: Steps): Sliced<StepVector> {
@@ -124,8 +126,10 @@ export class Evaluator implements Context {
   }
 }
 
-/** Functions whose result depends on the evaluation time even if their arguments do not. Source: Prometheus
- *  `AtModifierUnsafeFunctions`. */
+/**
+ * Functions whose result depends on the evaluation time even if their arguments do not. Source: Prometheus
+ * `AtModifierUnsafeFunctions`.
+ */
 const DEPENDS_ON_TIME: ReadonlySet<string> = new Set([
   'day_of_month',
   'day_of_week',
@@ -140,8 +144,10 @@ const DEPENDS_ON_TIME: ReadonlySet<string> = new Set([
   'year',
 ]);
 
-/** Whether an expression has the same value at each step, because all its selectors have a fixed time. It is then
- *  evaluated once. */
+/**
+ * Whether an expression has the same value at each step, because all its selectors have a fixed time. It is then
+ * evaluated once.
+ */
 function isStepInvariant(expression: Expression, times: QueryTimes): boolean {
   switch (expression.kind) {
     case 'vectorSelector':

@@ -63,7 +63,8 @@ function computeQuantiles(
       if (phi >= 0 && phi <= 1 && buckets.bounds.at(-1) === Infinity) {
         const correction = makeMonotonic(buckets);
         const metric = describeMetric(context, labels);
-        if (correction !== null) context.annotations.addCorrection(correction, getStepTimeMs(steps, step), metric, argument);
+        if (correction !== null)
+          context.annotations.addCorrection(correction, getStepTimeMs(steps, step), metric, argument);
       }
       return bucketQuantile(phi, buckets);
     },
@@ -91,5 +92,5 @@ export function* histogramFraction(
 
 /** As in Prometheus, messages about histograms only name the metric if names are removed at the end. */
 function describeMetric({ removal }: Context, labels: SeriesLabels): string {
-  return removal === 'at the end' ? forMetric(labels.get(METRIC_NAME)) : '';
+  return removal === 'delayed' ? forMetric(labels.get(METRIC_NAME)) : '';
 }

@@ -34,16 +34,20 @@ export function* evaluateInfo(
   return yield* addInfoLabels(vector, times, selected, isInfo, identified);
 }
 
-/** The matchers of the names of info metrics. Default: `target_info`. Matchers that only exclude names select from all
- *  `…_info`. */
+/**
+ * The matchers of the names of info metrics. Defaults to `target_info`. Matchers that only exclude names select from
+ * all `…_info`.
+ */
 function namesOfInfo(matchers: readonly LabelMatcher[]): readonly LabelMatcher[] {
   if (matchers.length === 0) return [{ name: METRIC_NAME, operator: '=', value: 'target_info' }];
   if (matchers.some(({ operator }) => operator === '=' || operator === '=~')) return matchers;
   return [{ name: METRIC_NAME, operator: '=~', value: '.+_info' }, ...matchers];
 }
 
-/** The values of the identifying labels, by the key under which info series belong to the series. Without info series, and
- *  without series that have none of these labels. */
+/**
+ * The values of the identifying labels, by the key under which info series belong to the series. Without info series,
+ * and without series that have none of these labels.
+ */
 function* identifyingLabels(
   { budget, list }: StepVector,
   isInfo: (series: SeriesLabels) => boolean,
@@ -85,8 +89,10 @@ interface ReadTime {
 
 const EVALUATION_TIME: ReadTime = { fixedMs: null, offsetMs: 0 };
 
-/** When `info` reads the info series: at the time of the selectors in its argument. If these have different times, or a part
- *  has none, such as `vector(1)`, at the evaluation time. Source: Prometheus `infoSeriesSelectTimestampAndOffset`. */
+/**
+ * When `info` reads the info series: at the time of the selectors in its argument. If these have different times, or a
+ * part has none, such as `vector(1)`, at the evaluation time. Source: Prometheus `infoSeriesSelectTimestampAndOffset`.
+ */
 export function infoTime(argument: Expression, times: QueryTimes): ReadTime {
   const all = readTimes(argument, times);
   const first = all[0] ?? EVALUATION_TIME;

@@ -35,8 +35,10 @@ function sinceAnchor(window: Window, count: (window: Window) => number): number 
   return first === window.to ? null : count({ ...window, from: Math.max(window.from, first - 1) });
 }
 
-/** The difference between the values at the ends of the range. For counters, values that were lost in resets are added.
- *  Source: Prometheus `extendedRate`. */
+/**
+ * The difference between the values at the ends of the range. For counters, values that were lost in resets are added.
+ * Source: Prometheus `extendedRate`.
+ */
 function growthBetweenEnds(window: Window, edges: Edges, isCounter: boolean): number | null {
   const { timesMs, values, from, endMs } = window;
   const ends = findEnds(window, edges, isCounter);
@@ -77,7 +79,10 @@ function findEnds(window: Window, edges: Edges, isCounter: boolean): Ends | null
   };
 }
 
-/** Appends what a query for `x[5m] anchored` shows of a series: its samples inside the range, and the values at its ends. */
+/**
+ * Appends what a query for `x[5m] anchored` shows of a series: its samples inside the range, and the values at its
+ * ends.
+ */
 export function appendWithEnds(
   into: SampleColumns,
   samples: SampleColumns,
@@ -94,8 +99,10 @@ export function appendWithEnds(
   into.append(endMs, ends.end);
 }
 
-/** The value of a selector with `smoothed`: that on the line between the samples before and after the time, or that of
- *  the last sample if there is none after it. */
+/**
+ * The value of a selector with `smoothed`: that on the line between the samples before and after the time, or that of
+ * the last sample if there is none after it.
+ */
 export function smoothedValue(window: Window): number | null {
   const { timesMs, values, from, to, endMs } = window;
   const next = firstAfter(window, endMs - 1);

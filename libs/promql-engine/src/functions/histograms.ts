@@ -72,7 +72,9 @@ function observationsBelow(value: number, { bounds, counts }: Buckets): number {
  * Raises counts that are lower than the previous bucket's, in place. Returns null if only rounding errors were fixed.
  */
 export function makeMonotonic({ bounds, counts }: Buckets): Correction | null {
-  let [lowestBound, highestBound, largestDifference] = [Infinity, -Infinity, 0];
+  let lowestBound = Infinity;
+  let highestBound = -Infinity;
+  let largestDifference = 0;
   let highest = counts[0]!;
   for (let bucket = 1; bucket < counts.length; bucket++) {
     const count = counts[bucket]!;
@@ -105,8 +107,10 @@ interface Histogram {
   readonly buckets: { readonly row: number; readonly bound: number }[];
 }
 
-/** Computes a value for each classic histogram at each step. `warn` is called for series whose label `le` is not a
- *  number; they are left out. */
+/**
+ * Computes a value for each classic histogram at each step. `warn` is called for series whose label `le` is not a
+ * number; they are left out.
+ */
 export function* overHistograms(
   vector: StepVector,
   compute: (buckets: Buckets, step: number, labels: SeriesLabels) => number,

@@ -24,8 +24,8 @@ type InfoRows = ReadonlyMap<string, ReadonlyMap<string, number>>;
  *
  * `times`: the info series, with the times of their samples as values. `selected`: matchers of labels to copy; all are
  * copied if there are none. Series without info series are removed if a matcher requires a label. `isInfo`: whether a
- * series is itself an info series, which does not change. `identified`: the keys of the series that change. Other info series
- * do not count.
+ * series is itself an info series, which does not change. `identified`: the keys of the series that change. Other info
+ * series do not count.
  */
 export function* addInfoLabels(
   vector: StepVector,

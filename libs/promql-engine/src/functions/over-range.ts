@@ -5,8 +5,10 @@ import { type Steps, getStepTimeMs } from '../vectors/steps';
 
 /** The samples of one series that a function over a range vector gets, at one step. */
 export interface Window {
-  /** The samples of the series in columns, ordered by time. Those from index `from` up to, but not including, `to`
-   *  belong to the window; there is at least one. */
+  /**
+   * The samples of the series in columns, ordered by time. Those from index `from` up to, but not including, `to`
+   * belong to the window; there is at least one.
+   */
   readonly timesMs: Float64Array;
   readonly values: Float64Array;
   readonly from: number;
@@ -42,9 +44,11 @@ export interface Progress {
  */
 const MAX_SAMPLES = 200_000;
 
-/** Computes a function over the windows of one series from `progress` on. Returns false if it was interrupted. If there
- *  is a result, adds the series to `vector` at the end, which must have room for it. The samples are read into
- *  `samples`; each window starts where the one before it did, or later. */
+/**
+ * Computes a function over the windows of one series from `progress` on. Returns false if it was interrupted. If there
+ * is a result, adds the series to `vector` at the end, which must have room for it. The samples are read into
+ * `samples`; each window starts where the one before it did, or later.
+ */
 export function addOverRange(
   vector: StepVector,
   range: RangeVector,

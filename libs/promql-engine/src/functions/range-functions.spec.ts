@@ -108,7 +108,7 @@ describe('trends', () => {
     ['double_exponential_smoothing(x_total[1h], 0.5, 0.5)', '1 2 3 4', 4],
   ])('%s of %s is %d', (text, values, expected) => expect(valueOf(values, text)).toBe(expected));
 
-  it('refuses factors that are not between 0 and 1', () => {
+  it('rejects factors that are not between 0 and 1', () => {
     const text = 'double_exponential_smoothing(x_total[1h], 1, 0.5)';
     const expected = 'execution: invalid smoothing factor. Expected: 0 < sf < 1, got: 1.000000';
     expect(resultAt(minutely('x_total 1 2'), text, 1)).toEqual([expected]);

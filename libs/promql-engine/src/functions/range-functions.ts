@@ -146,7 +146,10 @@ function predictLinear(window: Window, seconds: number): number | null {
 
 /** The least-squares line through the samples, and its value at `originMs`. Source: Prometheus `linearRegression`. */
 function regressionLine({ timesMs, values, from, to }: Window, originMs: number): { slope: number; intercept: number } {
-  const [sumX, sumY, sumXY, sumXX] = [new Sum(), new Sum(), new Sum(), new Sum()];
+  const sumX = new Sum();
+  const sumY = new Sum();
+  const sumXY = new Sum();
+  const sumXX = new Sum();
   const first = values[from]!;
   let isConstant = true;
   for (let at = from; at < to; at++) {
@@ -160,13 +163,16 @@ function regressionLine({ timesMs, values, from, to }: Window, originMs: number)
   }
   if (isConstant) return Math.abs(first) === Infinity ? { slope: NaN, intercept: NaN } : { slope: 0, intercept: first };
   const count = to - from;
-  const [x, y] = [sumX.result(), sumY.result()];
+  const x = sumX.result();
+  const y = sumY.result();
   const slope = (sumXY.result() - (x * y) / count) / (sumXX.result() - (x * x) / count);
   return { slope, intercept: y / count - (slope * x) / count };
 }
 
-/** `double_exponential_smoothing(…, smoothing, trend)`: a moving average in which older samples count less, and which
- *  follows trends. Higher factors, between 0 and 1, follow changes faster. */
+/**
+ * `double_exponential_smoothing(…, smoothing, trend)`: a moving average in which older samples count less, and which
+ * follows trends. Higher factors, between 0 and 1, follow changes faster.
+ */
 function smoothExponentially({ values, from, to }: Window, smoothing: number, trend: number): number | null {
   checkFactor('smoothing', 'sf', smoothing);
   checkFactor('trend', 'tf', trend);

@@ -1,7 +1,8 @@
 import type { Window } from './over-range';
 
-/** `rate`: increase per second of a counter. The increase is divided by the range, not by the time between the
- *  samples. */
+/**
+ * `rate`: increase per second of a counter. The increase is divided by the range, not by the time between the samples.
+ */
 export function rate(window: Window): number | null {
   if (window.to - window.from < 2) return null;
   const growth = getCounterGrowth(window);
@@ -62,8 +63,10 @@ function extrapolation(
   return (sampled + before + after) / sampled;
 }
 
-/** `irate`: increase per second between the last two samples of a counter. After a reset, the increase is the last
- *  value. */
+/**
+ * `irate`: increase per second between the last two samples of a counter. After a reset, the increase is the last
+ * value.
+ */
 export function instantRate({ timesMs, values, from, to }: Window): number | null {
   if (to - from < 2) return null;
   const seconds = (timesMs[to - 1]! - timesMs[to - 2]!) / 1000;

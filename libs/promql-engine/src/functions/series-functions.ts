@@ -11,8 +11,10 @@ import { METADATA, NO_SERIES_LABELS, SeriesLabels } from '../vectors/series-labe
 import { pickRows, StepVector } from '../vectors/step-vector';
 import { mergeDuplicates } from '../vectors/vector-builder';
 
-/** `label_replace(vector, target, replacement, source, regex)`: where the regex matches the whole value of the source
- *  label, sets the target label to the replacement, in which `$1` and `${name}` stand for groups. */
+/**
+ * `label_replace(vector, target, replacement, source, regex)`: where the regex matches the whole value of the source
+ * label, sets the target label to the replacement, in which `$1` and `${name}` stand for groups.
+ */
 export function* replaceLabel(
   vector: StepVector,
   [target = '', replacement = '', source = '', pattern = '']: readonly string[],
@@ -29,8 +31,9 @@ export function* replaceLabel(
   return yield* mergeDuplicates(vector);
 }
 
-/** `label_join(vector, target, separator, sources…)`: sets the target label to the joined values of the source
- *  labels. */
+/**
+ * `label_join(vector, target, separator, sources…)`: sets the target label to the joined values of the source labels.
+ */
 export function* joinLabels(
   vector: StepVector,
   [target = '', separator = '', ...sources]: readonly string[],
@@ -47,8 +50,10 @@ function checkLabelName(name: string, where: string, role: 'source' | 'destinati
   if (!isValidLabelName(name, 'utf8')) throw new EvaluationError(`invalid ${role} label name in ${where}(): ${name}`);
 }
 
-/** `absent`, `absent_over_time`: 1 at each step at which no series has a value. `argument` is the expression of the
- *  vector. */
+/**
+ * `absent`, `absent_over_time`: 1 at each step at which no series has a value. `argument` is the expression of the
+ * vector.
+ */
 export function* absent(vector: StepVector, argument: Expression): Sliced<StepVector> {
   const { budget, steps } = vector;
   const used = yield* vector.usedSteps();
@@ -60,10 +65,12 @@ export function* absent(vector: StepVector, argument: Expression): Sliced<StepVe
   return result;
 }
 
-/** The labels that the selector requires with `=`. A label with several matchers is left out, and so is the metadata. */
+/**
+ * The labels that the selector requires with `=`. A label with several matchers is left out, and so is the metadata.
+ */
 function labelsOfAbsent(argument: Expression): SeriesLabels {
   const matchers = getMatchers(argument).filter(({ name }) => !METADATA.includes(name));
-  // Prometheus' store moves matchers that only exclude series to the end.
+  // Prometheus's store moves matchers that only exclude series to the end.
   matchers.sort((a, b) => Number(isExclusion(a)) - Number(isExclusion(b)));
   const seen = new Set<string>();
   const labels = new Map<string, string>();
@@ -96,8 +103,10 @@ export function* sortByValue(vector: StepVector, direction: 'ascending' | 'desce
   return yield* pickRows(vector, yield* sortInSlices(rows, compare));
 }
 
-/** `sort_by_label`, `sort_by_label_desc`: orders the series of an instant query by the values of these labels, then by
- *  all labels. Numbers in values are ordered by size: `node2` is before `node10`. */
+/**
+ * `sort_by_label`, `sort_by_label_desc`: orders the series of an instant query by the values of these labels, then by
+ * all labels. Numbers in values are ordered by size: `node2` is before `node10`.
+ */
 export function* sortByLabelValues(
   vector: StepVector,
   names: readonly string[],

@@ -3,8 +3,10 @@ import { runInBatches } from '../budget';
 import { larger, smaller } from '../numbers/arithmetic';
 import type { StepVector } from '../vectors/step-vector';
 
-/** Computes a value from each value of an instant vector; null removes it. `first` and `second` are the scalar
- *  arguments. */
+/**
+ * Computes a value from each value of an instant vector; null removes it. `first` and `second` are the scalar
+ * arguments.
+ */
 export type ValueFunction = (value: number, first: number, second: number) => number | null;
 
 /** The functions that compute each value of an instant vector from the old value, by name. */
@@ -38,8 +40,9 @@ export const MATH_FUNCTIONS: ReadonlyMap<string, ValueFunction> = new Map<string
   ['tanh', Math.tanh],
 ]);
 
-/** `clamp(v, minimum, maximum)`: the value, or the bound that it exceeds. Nothing if the bounds contradict each
- *  other. */
+/**
+ * `clamp(v, minimum, maximum)`: the value, or the bound that it exceeds. Nothing if the bounds contradict each other.
+ */
 function clamp(value: number, minimum: number, maximum: number): number | null {
   return maximum < minimum ? null : larger(minimum, smaller(maximum, value));
 }
@@ -52,8 +55,10 @@ function round(value: number, to: number): number {
 
 const SECONDS_PER_DAY = 86_400;
 
-/** The functions that take a part of a time (seconds since 1970, UTC), by name. Without an argument, the time is that
- *  of the evaluation. */
+/**
+ * The functions that take a part of a time (seconds since 1970, UTC), by name. Without an argument, the time is that of
+ * the evaluation.
+ */
 export const DATE_FUNCTIONS: ReadonlyMap<string, ValueFunction> = new Map<string, ValueFunction>([
   ['day_of_month', ofDay((days) => civilFromDays(days).day)],
   ['day_of_week', ofDay(getWeekday)],
@@ -82,8 +87,10 @@ function whenExact(seconds: number, compute: (whole: number) => number): number 
   return Number.isSafeInteger(whole) ? compute(whole) : NaN;
 }
 
-/** Replaces each value of a vector. `first` and `second` are the scalar arguments at each step. A result of null removes
- *  the value. Use it with `yield*`. */
+/**
+ * Replaces each value of a vector. `first` and `second` are the scalar arguments at each step. A result of null removes
+ * the value. Use it with `yield*`.
+ */
 export function mapValues(
   vector: StepVector,
   compute: (value: number, first: number, second: number) => number | null,

@@ -5,8 +5,10 @@ export interface Accumulator {
   result(parameter: number): number;
 }
 
-/** The sum, with the rounding errors of the additions added at the end. Source: Prometheus `sum`,
- *  https://en.wikipedia.org/wiki/Kahan_summation_algorithm (improved version). */
+/**
+ * The sum, with the rounding errors of the additions added at the end. Source: Prometheus `sum`,
+ * https://en.wikipedia.org/wiki/Kahan_summation_algorithm (improved version).
+ */
 export class Sum implements Accumulator {
   total = 0;
   error = 0;
@@ -24,8 +26,10 @@ export class Sum implements Accumulator {
   }
 }
 
-/** The mean: the sum divided by the count. Where the sum would be infinite, continues with the mean of what was added
- *  before. Source: Prometheus `avg`, `avg_over_time`. */
+/**
+ * The mean: the sum divided by the count. Where the sum would be infinite, continues with the mean of what was added
+ * before. Source: Prometheus `avg`, `avg_over_time`.
+ */
 export class Mean implements Accumulator {
   private count = 0;
   private sum = new Sum();
@@ -151,8 +155,10 @@ export class Quantile implements Accumulator {
   }
 }
 
-/** The value at rank phi·(n − 1), counted from 0, interpolated between its neighbours. NaNs rank lowest. −Inf for phi
- *  below 0, +Inf above 1. Sorts the values. */
+/**
+ * The value at rank phi·(n − 1), counted from 0, interpolated between its neighbours. NaNs rank lowest. −Inf for phi
+ * below 0, +Inf above 1. Sorts the values.
+ */
 export function quantile(phi: number, values: Float64Array): number {
   if (values.length === 0 || Number.isNaN(phi)) return NaN;
   if (phi < 0) return -Infinity;

@@ -63,7 +63,7 @@ export function* combineVectors(
 function removeName(series: SeriesLabels, operation: BinaryOperation, removal: NameRemoval): SeriesLabels {
   if (isArithmetic(operation.operator)) return series.withoutMetadata();
   if (!operation.returnsBool) return series.keepingMetadata();
-  return removal === 'at once' ? series.withoutMetadata() : series.losingMetadata();
+  return removal === 'immediate' ? series.withoutMetadata() : series.losingMetadata();
 }
 
 const NONE = -1;
@@ -86,8 +86,10 @@ class PairMatcher {
     readonly one: Side,
     signatureCount: number,
     readonly matching: MatchingLabels,
-    /** The labels that are copied from the `one` side; null if the `many` side may only have one series for each
-     *  signature, too. */
+    /**
+     * The labels that are copied from the `one` side; null if the `many` side may only have one series for each
+     * signature, too.
+     */
     readonly include: readonly string[] | null,
     readonly oneName: 'left' | 'right',
     readonly compute: PairFunction,

@@ -51,8 +51,10 @@ export function matchedLabels(series: SeriesLabels, { by, labels }: MatchingLabe
   return by === 'on' ? series.only(labels) : series.without([...METADATA, ...labels]);
 }
 
-/** `and` keeps the series on the left that have a match on the right, `unless` the others. `or` adds the series on the
- *  right that have no match on the left. */
+/**
+ * `and` keeps the series on the left that have a match on the right, `unless` the others. `or` adds the series on the
+ * right that have no match on the left.
+ */
 export function* combineSets(left: StepVector, right: StepVector, operation: BinaryOperation): Sliced<StepVector> {
   const signatures = yield* computeSignatures(left.list, right.list, matchingLabels(operation));
   if (operation.operator !== 'or') {
@@ -64,8 +66,9 @@ export function* combineSets(left: StepVector, right: StepVector, operation: Bin
   return yield* mergeDuplicates(yield* append(left, right));
 }
 
-/** Removes the values that have a match in `other` at the same step, or with `isMatched: false` those that have
- *  none. */
+/**
+ * Removes the values that have a match in `other` at the same step, or with `isMatched: false` those that have none.
+ */
 function* removeWhere(
   vector: StepVector,
   signatures: Int32Array,

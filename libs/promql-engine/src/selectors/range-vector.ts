@@ -13,8 +13,9 @@ export interface RangeVector {
   read(row: number, into: SampleColumns): void;
 }
 
-/** Which samples belong to an evaluation at time t: those after `end − rangeMs`, up to `end = (atMs ?? t) −
- *  offsetMs`. */
+/**
+ * Which samples belong to an evaluation at time t: those after `end − rangeMs`, up to `end = (atMs ?? t) − offsetMs`.
+ */
 export interface WindowTimes {
   readonly rangeMs: number;
   readonly offsetMs: number;

@@ -2,8 +2,10 @@ import type { DurationOperand, EvaluationTime, TimeSpan } from '@tocsin/promql/a
 import { ARITHMETIC, larger, smaller } from '../numbers/arithmetic';
 import { EvaluationError } from '../query-result';
 
-/** The times of a range query, to which modifiers can refer. In instant queries start and end are equal, and the step
- *  is 0. */
+/**
+ * The times of a range query, to which modifiers can refer. In instant queries start and end are equal, and the step is
+ * 0.
+ */
 export interface QueryTimes {
   readonly startMs: number;
   readonly endMs: number;
@@ -51,11 +53,13 @@ function evaluateSeconds(span: DurationOperand, times: QueryTimes): number {
     case 'queryDuration':
       return (span.name === 'step' ? times.stepMs : times.endMs - times.startMs) / 1000;
     case 'durationExtreme': {
-      const [left, right] = [evaluateSeconds(span.left, times), evaluateSeconds(span.right, times)];
+      const left = evaluateSeconds(span.left, times);
+      const right = evaluateSeconds(span.right, times);
       return span.name === 'max_of' ? larger(left, right) : smaller(left, right);
     }
     case 'durationArithmetic': {
-      const [left, right] = [evaluateSeconds(span.left, times), evaluateSeconds(span.right, times)];
+      const left = evaluateSeconds(span.left, times);
+      const right = evaluateSeconds(span.right, times);
       if (right === 0 && span.operator === '/') throw spanError(span, 'division by zero');
       if (right === 0 && span.operator === '%') throw spanError(span, 'modulo by zero');
       return ARITHMETIC[span.operator](left, right);

@@ -3,8 +3,10 @@ import { type Budget, runInBatches, LABELS_COST } from '../budget';
 import type { SeriesSource } from '../series-source';
 import { SeriesLabels } from './series-labels';
 
-/** The labels of the series of a vector. Series of a source are kept as numbers until something needs their labels as
- *  objects: an aggregation of 100,000 series only needs a few labels of a few of them. */
+/**
+ * The labels of the series of a vector. Series of a source are kept as numbers until something needs their labels as
+ * objects: an aggregation of 100,000 series only needs a few labels of a few of them.
+ */
 export class SeriesList {
   /** The series by their numbers in the source, while `labels` is null. */
   private readonly numbers: number[] = [];

@@ -13,8 +13,10 @@ export class StepVector {
   values: Float64Array;
   present: Uint8Array;
 
-  /** `capacity`: the number of series to reserve memory for. `source`: where series added by number come from. Fails if
-   *  the query would hold too many values. */
+  /**
+   * `capacity`: the number of series to reserve memory for. `source`: where series added by number come from. Fails if
+   * the query would hold too many values.
+   */
   constructor(
     readonly budget: Budget,
     readonly steps: number,

@@ -69,13 +69,15 @@ export function* joinSteps(first: StepVector, second: StepVector): Sliced<StepVe
 }
 
 /** When metric names are removed: by each function that changes the meaning of a value, or at the end of the query. */
-export type NameRemoval = 'at once' | 'at the end';
+export type NameRemoval = 'immediate' | 'delayed';
 
-/** Removes the metric name and other metadata of all series, or marks them for removal at the end of the query. Series that
- *  become equal are joined. */
+/**
+ * Removes the metric name and other metadata of all series, or marks them for removal at the end of the query. Series
+ * that become equal are joined.
+ */
 export function* dropMetadata(vector: StepVector, removal: NameRemoval): Sliced<StepVector> {
   const { list, budget } = vector;
-  if (removal === 'at the end') {
+  if (removal === 'delayed') {
     yield* list.change((labels) => labels.losingMetadata());
     return vector;
   }

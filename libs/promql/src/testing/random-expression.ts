@@ -99,7 +99,7 @@ const span: Arbitrary<TimeSpan> = fc.oneof(
   ms,
   duration.any.map((any) => (any.kind === 'number' ? any.value * 1000 : any)),
 );
-// Prometheus' lexer only accepts a colon after a number: `[step():]` is an error.
+// Prometheus's lexer only accepts a colon after a number: `[step():]` is an error.
 const subqueryRange = span.filter((range) => /\d/.test(printSpan(range)));
 // After parentheses, `offset` would include the following operator.
 const offset: Arbitrary<TimeSpan> = fc.oneof(

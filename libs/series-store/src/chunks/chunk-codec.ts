@@ -92,7 +92,9 @@ const POWERS_OF_TEN = Float64Array.from({ length: MAX_DECIMALS + 1 }, (_, expone
 /** The limit for scaled values, low enough that sums and differences of a few of them stay exact. */
 const MAX_WHOLE = 2 ** 49;
 
-/** How many decimals are enough for all these values. Null if a value has too many digits, or is −0, infinite or NaN. */
+/**
+ * How many decimals are enough for all these values. Null if a value has too many digits, or is −0, infinite or NaN.
+ */
 function countDecimals(values: Float64Array, from: number, to: number): number | null {
   let decimals = 0;
   for (let at = from; at < to; at++) {

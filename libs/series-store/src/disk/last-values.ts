@@ -63,8 +63,10 @@ export class LastValues {
     }
   }
 
-  /** Reads the values of samples, whose series and times are in `series` and `timesMs`, and adds them to a batch. Leaves
-   *  out samples whose value depends on one that was lost, or whose labels were lost. */
+  /**
+   * Reads the values of samples, whose series and times are in `series` and `timesMs`, and adds them to a batch. Leaves
+   * out samples whose value depends on one that was lost, or whose labels were lost.
+   */
   read(from: ByteReader, { series, timesMs, count }: ReadSamples, table: SeriesTable, into: SampleBatch): void {
     const codes = from.take(Math.ceil(count / 4));
     into.reserve(count);

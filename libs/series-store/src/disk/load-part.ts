@@ -23,7 +23,7 @@ export interface LoadedFile {
 
 /** Adds a log's series to the store. Their samples are decoded on first use, so that startup doesn't wait for them. */
 export function* loadLog(file: Buffer, store: MemorySeriesStore): Sliced<LoadedFile> {
-  const { reader, ranges, corruptParts: damage, startMs } = yield* readLog(file);
+  const { reader, ranges, corruptParts, startMs } = yield* readLog(file);
   const found = new FoundSeries(reader.table, store);
   let newestMs = -Infinity;
   for (const [range, records] of ranges) {
@@ -38,7 +38,7 @@ export function* loadLog(file: Buffer, store: MemorySeriesStore): Sliced<LoadedF
     newestMs = Math.max(newestMs, lastMs);
     yield;
   }
-  return { startMs, lastMs: newestMs, corruptParts: damage, state: damage.length > 0 ? null : found.state() };
+  return { startMs, lastMs: newestMs, corruptParts, state: corruptParts.length > 0 ? null : found.state() };
 }
 
 /** Adds a chunk file's chunks to the store. Pass the same `tables` for all files. */
@@ -46,7 +46,11 @@ export function* loadChunks(file: Buffer, store: MemorySeriesStore, tables: Know
   const corruptParts: FilePart[] = [];
   let lastMs = -Infinity;
   tables.startFile();
-  for (let part = readRecord(file, RECORD_MARKERS.chunks, 0); part; part = readRecord(file, RECORD_MARKERS.chunks, part.end)) {
+  for (
+    let part = readRecord(file, RECORD_MARKERS.chunks, 0);
+    part;
+    part = readRecord(file, RECORD_MARKERS.chunks, part.end)
+  ) {
     if (part.content === null) {
       corruptParts.push(part);
       continue;

@@ -161,5 +161,7 @@ class FollowedLog {
 }
 
 function readLabels(table: LogReader['table'], series: number): Labels {
-  return createLabels(Array.from(table.getPairs(series), (pair) => [table.pairName(pair), table.pairValue(pair)] as const));
+  return createLabels(
+    Array.from(table.getPairs(series), (pair) => [table.pairName(pair), table.pairValue(pair)] as const),
+  );
 }

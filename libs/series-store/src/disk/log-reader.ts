@@ -139,7 +139,11 @@ export function* readLog(log: Buffer): Sliced<LogContent> {
   const ranges = new Map<number, (LogRecord | null)[]>();
   const corruptParts: FilePart[] = [];
   let startMs = -Infinity;
-  for (let part = readRecord(log, RECORD_MARKERS.log, 0); part !== null; part = readRecord(log, RECORD_MARKERS.log, part.end)) {
+  for (
+    let part = readRecord(log, RECORD_MARKERS.log, 0);
+    part !== null;
+    part = readRecord(log, RECORD_MARKERS.log, part.end)
+  ) {
     const record = part.content && reader.readSeries(part.content);
     if (record === null) {
       corruptParts.push(part);

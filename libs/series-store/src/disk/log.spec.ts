@@ -78,7 +78,7 @@ describe('a log of samples', () => {
   });
 });
 
-describe('a damaged log', () => {
+describe('a corrupt log', () => {
   const batches = Array.from({ length: 8 }, (_, at) =>
     Array.from({ length: 5 }, (_, place) => ({ series: 2 * at + place, timeMs: START_MS + at, value: at % 3 })),
   );
@@ -110,7 +110,7 @@ describe('a damaged log', () => {
     }
   });
 
-  it('has later samples whose series and values do not depend on the damage', () => {
+  it('has later samples whose series and values do not depend on the corruption', () => {
     const own = [[1], [2], [3]].map((series) =>
       series.map((each) => ({ series: each, timeMs: START_MS, value: each })),
     );

@@ -35,7 +35,11 @@ function pack(log: Buffer): Buffer {
 /** The samples of a chunk file, by series and time. */
 function unpack(file: Buffer): Map<string, number | null> {
   const samples = new Map<string, number | null>();
-  for (let part = readRecord(file, RECORD_MARKERS.chunks, 0); part; part = readRecord(file, RECORD_MARKERS.chunks, part.end)) {
+  for (
+    let part = readRecord(file, RECORD_MARKERS.chunks, 0);
+    part;
+    part = readRecord(file, RECORD_MARKERS.chunks, part.end)
+  ) {
     if (part.content === null) continue;
     const table = readTable(getTableBytes(part.content));
     readChunks(part.content, (series, chunk) => {
@@ -64,7 +68,7 @@ describe('packLog', () => {
     );
   });
 
-  it('has no wrong value after a damaged record, whose series can be any', () => {
+  it('has no wrong value after a corrupt record, whose series can be any', () => {
     const rounds = [1, 2, 3, 4].map((round) =>
       SERIES.map((_, series) => ({ series, timeMs: START_MS + round, value: series % 3 === 0 ? 7 : round * Math.PI })),
     );
@@ -82,7 +86,11 @@ describe('packLog', () => {
     pack(logOf([series.map((each) => ({ series: each, timeMs: START_MS, value: each }))]));
   const blocksOf = (file: Buffer): Buffer[] => {
     const blocks: Buffer[] = [];
-    for (let part = readRecord(file, RECORD_MARKERS.chunks, 0); part; part = readRecord(file, RECORD_MARKERS.chunks, part.end)) {
+    for (
+      let part = readRecord(file, RECORD_MARKERS.chunks, 0);
+      part;
+      part = readRecord(file, RECORD_MARKERS.chunks, part.end)
+    ) {
       blocks.push(part.content!);
     }
     return blocks;
@@ -98,7 +106,7 @@ describe('packLog', () => {
     expect(before.filter((table) => !after.has(table)).length).toBeLessThanOrEqual(4);
   });
 
-  it('loses only the series of a damaged block', () => {
+  it('loses only the series of a corrupt block', () => {
     const file = oneOfEach(SERIES.map((_, series) => series));
     const lengths = blocksOf(file).map((block) => readTable(getTableBytes(block)).seriesCount);
     file[20]! ^= 1;

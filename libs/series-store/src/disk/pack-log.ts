@@ -112,8 +112,10 @@ export function readTable(bytes: Buffer): SeriesTable {
   return table;
 }
 
-/** Calls `use` with each chunk of a block and the number of its series in the table. The chunk shares the bytes of the
- *  block. */
+/**
+ * Calls `use` with each chunk of a block and the number of its series in the table. The chunk shares the bytes of the
+ * block.
+ */
 export function readChunks(content: Buffer, use: (series: number, chunk: Chunk) => void): void {
   const from = new ByteReader(content, 4 + content.readUInt32LE(0));
   let series = -1;

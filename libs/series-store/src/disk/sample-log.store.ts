@@ -25,7 +25,7 @@ interface OpenLog {
 }
 
 export interface SampleLogOptions {
-  /** Length of a part, ms. */
+  /** Length of a part, in milliseconds. */
   readonly partMs: number;
   readonly freeBytes: () => number;
   readonly isReadOnly: boolean;

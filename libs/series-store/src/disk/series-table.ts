@@ -10,8 +10,10 @@ export interface LabelPairs {
   pairValue(pair: number): string;
 }
 
-/** Writes the series `first` to `end` (exclusive), which are new in a file, and their new pairs. `pairs` are those that
- *  the file has already. */
+/**
+ * Writes the series `first` to `end` (exclusive), which are new in a file, and their new pairs. `pairs` are those that
+ * the file has already.
+ */
 export function writeSeries(
   into: ByteWriter,
   labels: LabelPairs,

@@ -65,8 +65,10 @@ export class StoredParts {
     return parts.reduce((sum, { number }) => sum + this.files.getSize(number, kind), 0);
   }
 
-  /** Writes the chunk files of full parts. Logs from `neededPart` on stay for their followers. Rejects if one of them
-   *  cannot be read, but writes the others. */
+  /**
+   * Writes the chunk files of full parts. Logs from `neededPart` on stay for their followers. Rejects if one of them
+   * cannot be read, but writes the others.
+   */
   async pack(current: Part | null, neededPart: number): Promise<void> {
     let failure: Error | null = null;
     for (const part of [...this.parts]) {
@@ -128,7 +130,9 @@ type PartKind = 'log' | 'chunks';
 
 const FILE = /^(\d{8,})\.(log|chunks)$/;
 
-/** The data files in the folder of a store. Each part has a log, which a chunk file replaces once the part is full. */
+/**
+ * The data files in the directory of a store. Each part has a log, which a chunk file replaces once the part is full.
+ */
 export class PartFiles {
   constructor(private readonly directory: string) {}
 

@@ -1,8 +1,8 @@
 import { ensureLength } from '../columns';
 
 /**
- * Many lists of numbers in one array, which takes far less memory than an array for each. Lists have numbers from 0 on. A
- * list has room for a power of two; if it needs more, it is moved, and others use its place.
+ * Many lists of numbers in one array, which takes far less memory than an array for each. Lists have numbers from 0 on.
+ * A list has room for a power of two; if it needs more, it is moved, and others use its place.
  */
 export class NumberLists {
   /** List `n` is `numbers[starts[n]]` to `numbers[starts[n] + lengths[n] - 1]`. */

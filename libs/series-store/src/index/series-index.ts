@@ -100,7 +100,9 @@ export class SeriesIndex {
   }
 
   getLabels(row: number): Labels {
-    return createLabels(Array.from(this.getPairs(row), (pair) => [this.pairs.getName(pair).name, this.pairs.getValue(pair)]));
+    return createLabels(
+      Array.from(this.getPairs(row), (pair) => [this.pairs.getName(pair).name, this.pairs.getValue(pair)]),
+    );
   }
 
   /** The pair of a series with this name, or `NO_PAIR`. */
@@ -134,8 +136,10 @@ export class SeriesIndex {
     this.freeRows.push(row);
   }
 
-  /** Removes the numbers of removed series from the lists of their pairs, and pairs without series. The numbers of these
-   *  pairs are used again after the next call. */
+  /**
+   * Removes the numbers of removed series from the lists of their pairs, and pairs without series. The numbers of these
+   * pairs are used again after the next call.
+   */
   *clean(): Sliced<void> {
     this.pairs.releaseNumbers();
     let cleaned = 0;
@@ -153,14 +157,18 @@ export class SeriesIndex {
 
 const MAX_ROUND = 2 ** 31 - 1;
 
-/** Remembers for a while which label pairs a matcher accepts. Many series have the same pair, and a `Map` would take longer
- *  than most regexes. */
+/**
+ * Remembers for a while which label pairs a matcher accepts. Many series have the same pair, and a `Map` would take
+ * longer than most regexes.
+ */
 export class PairMatchCache {
   /** For each pair twice the round of the last test, plus 1 if it was accepted. */
   private marks = new Uint32Array(0);
   private round = 0;
 
-  /** Returns the test for pairs below `pairCount`, which calls `test` once for each. It is valid until the next call. */
+  /**
+   * Returns the test for pairs below `pairCount`, which calls `test` once for each. It is valid until the next call.
+   */
   remember(pairCount: number, test: (pair: number) => boolean): (pair: number) => boolean {
     const marks = (this.marks = ensureLength(this.marks, pairCount));
     if (this.round === MAX_ROUND) marks.fill((this.round = 0));

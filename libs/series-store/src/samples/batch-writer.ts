@@ -5,8 +5,10 @@ import { NO_ROW } from '../index/series-rows';
 import { MAX_AHEAD_MS, type SampleOrigin, OUTCOME, type SampleOutcome, type SampleBatch } from '../series-sink';
 import type { SeriesSamples } from './series-samples';
 
-/** How much older than the newest sample of all series the next sample of a series may be. Source: Prometheus
- *  `tsdb.Head`, half of a block. */
+/**
+ * How much older than the newest sample of all series the next sample of a series may be. Source: Prometheus
+ * `tsdb.Head`, half of a block.
+ */
 const MAX_AGE_MS = 3_600_000;
 
 /** Decides which samples are accepted, as Prometheus does, and stores them. */

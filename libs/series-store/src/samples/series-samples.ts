@@ -119,8 +119,10 @@ export class SeriesSamples {
     if (late !== undefined) mergeSamples(into, start, late, fromMs, toMs);
   }
 
-  /** Adds a sample, unless the series has one at its time. Uses all of the head, because compressing takes longer than
-   *  everything else here. */
+  /**
+   * Adds a sample, unless the series has one at its time. Uses all of the head, because compressing takes longer than
+   * everything else here.
+   */
   add(row: number, samples: SampleColumns, at: number): void {
     const timeMs = samples.timesMs[at]!;
     if (timeMs <= this.lastMs(row)) {
@@ -241,8 +243,10 @@ function insertSample(into: SampleColumns, from: SampleColumns, at: number): voi
 
 const merged = new SampleColumns();
 
-/** Inserts the samples of `others` in a time range, both ends included, among those of `into` from index `start` on.
- *  Both are ordered by time. */
+/**
+ * Inserts the samples of `others` in a time range, both ends included, among those of `into` from index `start` on.
+ * Both are ordered by time.
+ */
 function mergeSamples(into: SampleColumns, start: number, others: SampleColumns, fromMs: number, toMs: number): void {
   merged.clear();
   let rest = start;

@@ -20,7 +20,8 @@ export class ModelStore {
     return names.map((name, at) => {
       const stored = this.series.get(name) ?? new Map<number, string>();
       this.series.set(name, stored);
-      const [timeMs, value] = [samples.timesMs[at]!, bitsOf(samples, at)];
+      const timeMs = samples.timesMs[at]!;
+      const value = bitsOf(samples, at);
       const outcome = this.validate(stored, timeMs, value, newestMs, nowMs);
       if (outcome === OUTCOME.stored) {
         stored.set(timeMs, value);
@@ -36,7 +37,13 @@ export class ModelStore {
       .sort(([a], [b]) => a - b);
   }
 
-  private validate(stored: Map<number, string>, timeMs: number, value: string, newestMs: number, nowMs: number): SampleOutcome {
+  private validate(
+    stored: Map<number, string>,
+    timeMs: number,
+    value: string,
+    newestMs: number,
+    nowMs: number,
+  ): SampleOutcome {
     const lastMs = Math.max(...stored.keys());
     const isInOrder = timeMs >= lastMs && timeMs >= newestMs - 60 * MINUTE_MS;
     const isLate = this.lateMs > 0 && timeMs >= newestMs - this.lateMs;

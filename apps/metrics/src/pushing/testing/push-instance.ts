@@ -71,7 +71,7 @@ export class PushInstance {
     return this.handler.handle({ method, path, search: '', headers, body: Buffer.from(body) });
   }
 
-  /** `STATUS BODY` of the answer, without the line of advice. */
+  /** `STATUS BODY` of the response, without the line of advice. */
   async ask(...request: Parameters<PushInstance['request']>): Promise<string> {
     const { status, body } = await this.request(...request);
     const text = `${status} ${Buffer.from(body).toString()}`.trimEnd();

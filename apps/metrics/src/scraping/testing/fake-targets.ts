@@ -8,7 +8,7 @@ export class FakeTargets {
   readonly pages = new Map<string, string | Error>();
   /** When which URL was scraped, ms after the start. */
   readonly scrapes: (readonly [atMs: number, url: string])[] = [];
-  /** How long a scrape takes, ms. */
+  /** How long a scrape takes, in milliseconds. */
   delayMs = 0;
   private readonly startMs: number;
 

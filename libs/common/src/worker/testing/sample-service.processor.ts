@@ -8,7 +8,7 @@ interface SampleData {
 }
 
 async function start({ isBroken = false }: SampleData, log: Log, callMain: CallMain) {
-  if (isBroken) throw new Error('the folder is locked');
+  if (isBroken) throw new Error('the directory is locked');
   let canceled = 0;
   return {
     double: (value: number) => value * 2,

@@ -7,7 +7,7 @@ const VALUES = [0, -0, 1, 2, 129, 1e6, 0.25, 12.5, 12.75, -3.1, 1e300, 0.1 + 0.2
 export interface Sample {
   readonly series: number;
   readonly timeMs: number;
-  /** Null: a stale marker. */
+  /** Null if a stale marker. */
   readonly value: number | null;
 }
 
