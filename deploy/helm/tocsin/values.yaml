@@ -44,7 +44,7 @@ notifier:
       - name: default
   # People, schedules and escalation policies: docs/reference/oncall-yml.md.
   onCall: {}
-  # Settings that only Tocsin has: docs/reference/alertmanager-yml.md#a-separate-file-for-tocsins-own-settings. `config` can have them, too.
+  # Settings that only Tocsin has: docs/reference/alertmanager-yml.md#the-extensions-file. `config` can have them, too.
   extensions: {}
   # A Secret with the key alertmanager.yml instead. The notifier reloads it when it changes.
   existingConfigSecret: ''
