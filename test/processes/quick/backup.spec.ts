@@ -1,3 +1,4 @@
+import { lstatSync, readdirSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { RunningProcess } from '../../support/process';
 import { startRedis } from '../../support/redis';
@@ -29,6 +30,14 @@ async function readState({ evaluatorUrl }: Tocsin): Promise<{ activeAt: string; 
   return { activeAt, pushed: await read('/api/v1/metrics') };
 }
 
+/** Returns the files and directories below `data/` that other users may access. Sockets and links have no content. */
+function listShared(directory: TempDirectory): string[] {
+  return readdirSync(directory.file('data'), { recursive: true, encoding: 'utf8' }).filter((name) => {
+    const stats = lstatSync(directory.file(`data/${name}`));
+    return (stats.isFile() || stats.isDirectory()) && (stats.mode & 0o077) !== 0;
+  });
+}
+
 describe('tocsin backup and tocsin restore', () => {
   it('move rule states and pushed metrics from SQLite to Redis and back', async () => {
     const files = await started.add(new TempDirectory());
@@ -45,6 +54,7 @@ describe('tocsin backup and tocsin restore', () => {
     const state = await readState(first);
     expect(JSON.stringify(state.pushed)).toContain('nightly_files');
     await moveOut(first);
+    expect(listShared(first.folder)).toEqual([]);
 
     const redis = await started.add(startRedis());
     const toRedis = await run('restore', backup, `--redis.url=${redis.url}`, `--redis.prefix=${redis.prefix}`);
@@ -55,6 +65,7 @@ describe('tocsin backup and tocsin restore', () => {
 
     const folder = new TempDirectory();
     expect(await run('restore', backup, `--storage.path=${folder.file('data')}`)).toMatchObject({ code: 0 });
+    expect(listShared(folder)).toEqual([]);
     expect(await readState(await started.add(startStandalone({ ...options, folder })))).toEqual(state);
   });
 });

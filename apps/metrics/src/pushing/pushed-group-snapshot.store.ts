@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { EntryChecks, EntryWriters, SnapshotEntry } from '@tocsin/state/backup/snapshot';
+import { makeDirectory } from '@tocsin/state/disk/directory-lock.client';
 import { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import type { Backend } from '@tocsin/state/instance/backend.client';
 import { DiskPushedGroupStore } from './disk-pushed-group.store';
@@ -38,6 +39,7 @@ export function openPushedGroupWriters(backend: Backend, directory: string) {
   let store: PushedGroupStore | null = null;
   const open = async (): Promise<PushedGroupStore> => {
     if (backend.kind === 'redis') return new RedisPushedGroupStore(backend.redis, backend.keys);
+    makeDirectory(directory);
     disk = await DiskStore.open(join(directory, 'state'));
     return new DiskPushedGroupStore(disk);
   };

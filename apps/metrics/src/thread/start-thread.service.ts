@@ -14,6 +14,7 @@ import type { RuleResult, RuleSample } from '@tocsin/promql-engine/metrics-store
 import { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { openSeriesStore, type SeriesStore } from '@tocsin/series-store/series-store.service';
+import { makeDirectory } from '@tocsin/state/disk/directory-lock.client';
 import { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { ForwardingService, LOG_POSITION } from '../forwarding/forwarding.service';
 import { MetadataForwardingService } from '../forwarding/metadata-forwarding.service';
@@ -61,6 +62,8 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
   const first = await load(options.configFile, configText);
   if (!first.ok) throw new Error(first.errors.join('\n'));
   const config = { current: first.config };
+  // As a parent of other directories, it would follow the umask.
+  makeDirectory(options.directory);
   const registry = new MetricsRegistry(false);
   const metadata = new MetricMetadata();
   const state = await DiskStore.open(join(options.directory, 'state'), log);

@@ -68,6 +68,7 @@ async function* encodeChunks(header: SnapshotHeader, entries: AsyncIterable<Snap
  * With `checks`, it also checks each entry, and takes an unknown kind for a newer version's.
  */
 export async function checkSnapshot(file: FileHandle, checks: EntryChecks | null): Promise<SnapshotSummary> {
+  if (!(await file.stat()).isFile()) throw notASnapshot();
   const { buffer: magic } = await file.read(Buffer.alloc(GZIP_MAGIC.length), 0, GZIP_MAGIC.length, 0);
   if (!magic.equals(GZIP_MAGIC)) throw notASnapshot();
   const countsByKind = new Map<string, number>();
