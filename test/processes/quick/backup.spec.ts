@@ -11,7 +11,7 @@ const started = new Started();
 afterEach(() => started.stopAll());
 
 const CONFIG = 'route: { receiver: team }\nreceivers: [{ name: team }]\n';
-const RULES = 'groups: [{ name: a, interval: 1s, rules: [{ alert: Slow, expr: vector(1), for: 1h }] }]';
+const RULES = 'groups: [{ name: a, interval: 1s, rules: [{ alert: Slow, expr: vector(1) }] }]';
 const FLAGS = ['--web.enable-admin-api'];
 
 async function run(...args: string[]): Promise<{ code: number | null; output: string }> {
@@ -20,10 +20,10 @@ async function run(...args: string[]): Promise<{ code: number | null; output: st
   return { code, output: command.output };
 }
 
-/** Returns since when the rule's alert has been pending, and the pushed metrics. */
+/** Returns since when the rule's alert has been firing, and the pushed metrics. */
 async function readState({ evaluatorUrl }: Tocsin): Promise<{ activeAt: string; pushed: unknown }> {
   const read = async (path: string) => ((await (await fetch(evaluatorUrl + path)).json()) as { data: unknown }).data;
-  const activeAt = await waitFor('the pending alert', async () => {
+  const activeAt = await waitFor('the alert', async () => {
     const { alerts } = (await read('/api/v1/alerts')) as { alerts: { labels: object; activeAt: string }[] };
     return alerts.find(({ labels }) => Object.values(labels).includes('Slow'))?.activeAt;
   });
