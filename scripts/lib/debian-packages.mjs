@@ -121,7 +121,7 @@ function addCommands(commands) {
     (path) => `${UNPACKED}/${path}`,
   );
   for (const command of commands.filter((name) => findProgram(name) === undefined)) {
-    let program = `${UNPACKED}/usr/bin/${command}`;
+    let program = `${UNPACKED}/usr/${command === 'nginx' ? 'sbin' : 'bin'}/${command}`;
     const setup = libraries.length > 0 ? [`export LD_LIBRARY_PATH=${quote(libraries.join(':'))}`] : [];
     if (command === 'chromium-headless-shell') {
       // The file in usr/bin is a script with an absolute path.

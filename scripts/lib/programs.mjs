@@ -79,6 +79,13 @@ export const PROGRAMS = [
     isForLongTests: true,
   },
   {
+    name: 'nginx',
+    packages: ['nginx'],
+    commands: ['nginx'],
+    usedBy: /^test\/processes[^]*command: 'nginx'/,
+    isForLongTests: true,
+  },
+  {
     name: 'libfaketime',
     packages: ['libfaketime'],
     commands: [],

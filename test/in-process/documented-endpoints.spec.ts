@@ -4,8 +4,9 @@ import { describe, expect, it } from 'vitest';
 import { BASE } from '../support/openapi/endpoints';
 import { evaluatorRoutes, notifierRoutes, type Route } from '../support/routes';
 
-const page = readFileSync(fileURLToPath(new URL('../../docs/security.md', import.meta.url)), 'utf8');
-const [, notifier = '', evaluator = ''] = page.split(/^\| (?:Notifier|Evaluator) \|/m);
+const page = readFileSync(fileURLToPath(new URL('../../docs/reference/api.md', import.meta.url)), 'utf8');
+const permissions = page.slice(page.indexOf('## Permissions'), page.indexOf('### Host names'));
+const [, notifier = '', evaluator = ''] = permissions.split(/^\| (?:Notifier|Evaluator) \|/m);
 
 /** Endpoints such as `GET /api/v2/*`. */
 const documented = (table: string) =>
@@ -14,7 +15,7 @@ const documented = (table: string) =>
     ([, endpoint = '']) => new RegExp(`^${endpoint.replaceAll('*', '.*').replace(/\b(?:ID|NAME)\b/g, ':\\w+')}$`),
   );
 
-describe('docs/security.md', () => {
+describe('docs/reference/api.md', () => {
   it.each<[string, Route[], string]>([
     ['notifier', notifierRoutes(), notifier],
     ['evaluator', evaluatorRoutes(), evaluator],
@@ -22,7 +23,7 @@ describe('docs/security.md', () => {
     const patterns = documented(table);
     const endpoints = routes.map(({ method, path }) => `${method} ${path.replace(/(?<=.)\/$/, '')}`);
     expect(endpoints.length).toBeGreaterThan(15);
-    // For Tocsin's own API, the page refers to the generated table in api.md.
+    // For Tocsin's own API, the section refers to the generated table.
     const others = endpoints.filter((endpoint) => !endpoint.includes(` ${BASE}/`));
     expect(others.filter((endpoint) => !patterns.some((pattern) => pattern.test(endpoint)))).toEqual([]);
     const unknown = patterns.filter((pattern) => !endpoints.some((endpoint) => pattern.test(endpoint)));

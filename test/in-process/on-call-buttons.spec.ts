@@ -104,6 +104,36 @@ describe('the buttons of Telegram', () => {
     expect(slack.of('U024BE7LH')[2]?.attachments[0]).toMatchObject({ title: expect.stringContaining('[FIRING:2]') });
   });
 
+  it('act only on the alerts of their own notification, even if others started earlier', async () => {
+    const { notifier, telegram } = await startOnCall(withButtons);
+    const press = async (at: number) =>
+      (await telegram.press(telegram.of(-5)[at]!, 'Silence 1 h', { id: 7, first_name: 'Al' })).shown;
+    for (const instance of ['db2', 'db3']) {
+      const startsAt = new Date(NOON_MS - 60 * MINUTE_MS).toISOString();
+      const endsAt = new Date(NOON_MS + 60 * MINUTE_MS).toISOString();
+      await notifier.request('POST', '/api/v2/alerts', [
+        { labels: { alertname: 'DiskFull', instance }, startsAt, endsAt },
+      ]);
+      await notifier.pass(5 * MINUTE_MS);
+    }
+    expect(telegram.of(-5)).toHaveLength(3);
+    expect(await press(0)).toMatch(/\nDiskFull db1$/);
+    const second = await press(1);
+    expect(second).toContain('DiskFull db2');
+    expect(second).not.toContain('db3');
+  });
+
+  it('stop working when the links are revoked, whereas those of later notifications work', async () => {
+    const { notifier, telegram } = await startOnCall(withButtons);
+    const press = async (at: number) =>
+      (await telegram.press(telegram.of(-5)[at]!, 'Acknowledge', { id: 7, first_name: 'Al' })).shown;
+    await notifier.request('POST', '/api/tocsin/v1/links/revoke');
+    expect(await press(0)).toMatch(/^This button is not valid/);
+    await notifier.fire(['DiskFull'], { instance: 'db2' });
+    await notifier.pass(5 * MINUTE_MS);
+    expect(await press(1)).toMatch(/^Acknowledged by alice/);
+  });
+
   it('still work if a reload has moved the alert to another group', async () => {
     const { config, notifier, telegram, acknowledgements } = await startOnCall(withButtons);
     expect(await notifier.reload(config.replace('[alertname]', '[alertname, instance]'))).toMatchObject({ ok: true });

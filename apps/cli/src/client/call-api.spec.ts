@@ -19,7 +19,7 @@ describe('callApi', () => {
       'silenceID in path must be of type uuid: "x"',
     ],
     ['a JSON object with an error', 400, '{"status":"error","error":"no such rule"}', 'no such rule'],
-    ['plain text', 401, 'Unauthorized\n', 'Unauthorized'],
+    ['plain text', 403, 'Forbidden\n', 'Forbidden'],
     ['other JSON', 500, '{"status":"error"}', '{"status":"error"}'],
     ['an empty body', 404, '', 'Not Found'],
     ['another server', 404, '404 page not found\n', 'this server does not have /x: check its address'],
@@ -32,6 +32,22 @@ describe('callApi', () => {
       await expect(callApi(url, { method: 'GET', path: '/x' }, options)).rejects.toThrow(
         new UsageError(`${url}: ${status}: ${message}`),
       );
+    } finally {
+      server.close();
+    }
+  });
+
+  it.each([
+    ['', 'requires authentication (401); add credentials to --evaluator.url or use --http.config.file'],
+    ['me:wrong@', 'rejected the credentials (401); check the user and password in --evaluator.url'],
+    ['me:a/b@', 'the password in the URL contains /, ?, or #; percent-encode it or use --http.config.file'],
+  ])('says how to fix the credentials %j', async (credentials, message) => {
+    const server = createServer((_request, response) => response.writeHead(401).end());
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const url = `http://${credentials}127.0.0.1:${(server.address() as AddressInfo).port}`;
+    try {
+      const result = callApi(url, { method: 'GET', path: '/x' }, { ...options, urlFlag: 'evaluator.url' });
+      await expect(result).rejects.toThrow(message);
     } finally {
       server.close();
     }

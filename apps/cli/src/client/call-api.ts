@@ -36,6 +36,8 @@ export interface CallOptions {
   readonly timeoutMs: number;
   /** File with an `http_config`; '' for none. */
   readonly httpConfigFile: string;
+  /** The flag that gave the URL, without dashes, for error messages. Default: `notifier.url`. */
+  readonly urlFlag?: string;
 }
 
 /** Like amtool, it uses the proxy of the environment. */
@@ -67,7 +69,7 @@ export async function callEvaluator<Data>(flags: FlagValues, call: CliRequest): 
 /** Calls the server that `urlFlag` names; returns the text of its response. */
 export async function callServer(flags: FlagValues, call: CliRequest, urlFlag = 'notifier.url'): Promise<string> {
   try {
-    return await callApi(flags.text(urlFlag), call, toCallOptions(flags));
+    return await callApi(flags.text(urlFlag), call, toCallOptions(flags, urlFlag));
   } catch (error) {
     throw withAdvice(error, urlFlag);
   }
@@ -95,7 +97,7 @@ export async function callApi(baseUrl: string, call: CliRequest, options: CallOp
   });
   await client.close();
   if (response.kind === 'response' && isSuccess(response.status) && !isHtml(response)) return response.body;
-  throw toUsageError(response, url);
+  throw toUsageError(response, url, headers, options);
 }
 
 /**
@@ -108,20 +110,20 @@ export async function downloadFromServer<Result>(
   urlFlag: string,
   read: (body: Readable) => Promise<Result>,
 ): Promise<Result> {
-  const options = toCallOptions(flags);
+  const options = toCallOptions(flags, urlFlag);
   const { url, headers } = toTarget(flags.text(urlFlag), call, options);
   const client = await openClient(options.httpConfigFile);
   try {
     const response = await client.stream(call.method, url.href, { headers, timeoutMs: options.timeoutMs });
-    if (response.kind !== 'stream') throw withAdvice(toUsageError(response, url), urlFlag);
+    if (response.kind !== 'stream') throw withAdvice(toUsageError(response, url, headers, options), urlFlag);
     return await read(response.body).finally(() => response.body.destroy());
   } finally {
     await client.close();
   }
 }
 
-function toCallOptions(flags: FlagValues): CallOptions {
-  return { timeoutMs: flags.durationMs('timeout'), httpConfigFile: flags.text('http.config.file') };
+function toCallOptions(flags: FlagValues, urlFlag: string): CallOptions {
+  return { timeoutMs: flags.durationMs('timeout'), httpConfigFile: flags.text('http.config.file'), urlFlag };
 }
 
 function toTarget(baseUrl: string, call: CliRequest, options: CallOptions) {
@@ -135,11 +137,25 @@ function toTarget(baseUrl: string, call: CliRequest, options: CallOptions) {
   return { url, headers };
 }
 
-function toUsageError(response: HttpResult, url: URL): UsageError {
+function toUsageError(
+  response: HttpResult,
+  url: URL,
+  headers: Record<string, string>,
+  options: CallOptions,
+): UsageError {
   if (response.kind === 'error') return new UnreachableError(`cannot reach ${url.origin}: ${response.message}`);
+  if (response.status === 401) return new UsageError(describeUnauthorized(url, 'authorization' in headers, options));
   const waitMs = response.status === 429 ? retryAfter(response, machineClock.nowMs()) : null;
   const advice = waitMs === null ? '' : `; try again in ${Math.ceil(waitMs / 1000)} s`;
   return new UsageError(`${url.origin}: ${statusText(response)}: ${problemOf(response, url)}${advice}`);
+}
+
+function describeUnauthorized({ origin }: URL, hasUserInUrl: boolean, options: CallOptions): string {
+  const { httpConfigFile, urlFlag = 'notifier.url' } = options;
+  if (hasUserInUrl) return `${origin} rejected the credentials (401); check the user and password in --${urlFlag}`;
+  if (httpConfigFile !== '')
+    return `${origin} requires authentication (401); check the credentials in --http.config.file ${httpConfigFile}`;
+  return `${origin} requires authentication (401); add credentials to --${urlFlag} or use --http.config.file`;
 }
 
 async function openClient(file: string) {
@@ -173,6 +189,10 @@ function errorMessage(response: string): string {
 
 /** Errors name the URL. As a header, the credentials are also sent after a redirect to HTTPS on the same host. */
 function withoutCredentials(text: string): { url: URL; headers: Record<string, string> } {
+  // An unescaped `/`, `?`, or `#` would turn the rest of a password into the host name, and the error would print it.
+  if (/^https?:\/\/[^/?#:]*:[^/?#]*[/?#][^@]*@/.test(text)) {
+    throw new UsageError('the password in the URL contains /, ?, or #; percent-encode it or use --http.config.file');
+  }
   if (!/^https?:\/\//.test(text) || !URL.canParse(text)) {
     throw new UsageError(`expected a URL such as http://localhost:9093, got '${text}'`);
   }

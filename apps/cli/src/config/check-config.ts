@@ -1,8 +1,9 @@
 import { dirname } from 'node:path';
+import { nullLog, describeError } from '@tocsin/common/log/log';
 import { formatFindings } from '@tocsin/config/yaml-document';
 import type { LoadedConfig } from '@tocsin/notifier/config/config.loader';
 import type { Console, RunCommand } from '../command-line/command';
-import { inputName, readInput } from '../command-line/read-input';
+import { inputName, readInput, STANDARD_INPUT } from '../command-line/read-input';
 import { enabledFeatures } from '../options/features';
 import { configOptions } from '../options/local-config';
 import { checkPrometheusConfig, isPrometheusConfig } from './check-prometheus-config';
@@ -33,6 +34,10 @@ export const checkConfig: RunCommand = async (flags, files, console) => {
       if ((await checkPrometheusConfig(name, text, checks)) === 'invalid') invalid++;
       continue;
     }
+    if (/^(?:basic_auth_users|tls_server_config|http_server_config):/m.test(text) && file !== STANDARD_INPUT) {
+      if (!(await checkWebConfig(file, console))) invalid++;
+      continue;
+    }
     if (/^groups:/m.test(text) && !/^route:/m.test(text)) {
       console.out(`Checking '${name}'  FAILED\n\n`);
       console.err(`${name}: this is a rule file: check it with 'tocsin check rules'\n`);
@@ -57,6 +62,20 @@ export const checkConfig: RunCommand = async (flags, files, console) => {
   if (invalid > 0) console.err(`tocsin: error: failed to validate ${invalid} file(s)\n`);
   return invalid > 0 ? 1 : 0;
 };
+
+/** Loads a `--web.config.file` and its certificates as a server does. Prints the result, and returns whether it is valid. */
+async function checkWebConfig(file: string, console: Console): Promise<boolean> {
+  const { WebConfigFile } = await import('@tocsin/http/server/web-config.loader');
+  try {
+    new WebConfigFile(file, nullLog).current();
+  } catch (error) {
+    console.out(`Checking '${file}'  FAILED\n\n`);
+    console.err(`${describeError(error)}\n`);
+    return false;
+  }
+  console.out(`Checking '${file}'  SUCCESS\n\n`);
+  return true;
+}
 
 const EXPECTED = 'expected an AlertmanagerConfig, or a Secret or ConfigMap with an alertmanager.yml';
 

@@ -24,4 +24,13 @@ export const CONFIG_COMMANDS: readonly Command[] = [
     ),
     load: async () => (await import('./check-config')).checkConfig,
   },
+  {
+    name: 'set-password',
+    args: 'FILE USER',
+    summary: 'Sets the password of a user in a file for --web.config.file.',
+    details:
+      'Creates the file if it is missing. Asks for the password, or reads it from standard input if that is not a terminal.',
+    sections: [],
+    load: async () => (await import('./set-password')).setPassword,
+  },
 ];

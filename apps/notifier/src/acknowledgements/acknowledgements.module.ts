@@ -14,6 +14,7 @@ import { AcknowledgementStore } from '../on-call/acknowledgement';
 import { AcknowledgementsService, deletionOfOldAcknowledgements } from '../on-call/acknowledgements.service';
 import { LinkKeyService } from '../on-call/link-key.store';
 import { ButtonPressesService, type LinkedActionsParts, LinkedActionsService } from '../on-call/linked-actions.service';
+import { LinkedAlertsService } from '../on-call/linked-alerts.service';
 import { AcknowledgementsMetrics } from '../on-call/on-call.metrics';
 import { OnCallModule } from '../on-call/on-call.module';
 import { AcknowledgeableGroups } from '../pipeline/acknowledgeable-groups.service';
@@ -30,6 +31,7 @@ import { Timeline } from '../timeline/timeline-event';
 import { TimelineModule } from '../timeline/timeline.module';
 import { CurrentAcknowledgementsService } from './current-acknowledgements.service';
 import { GroupsController } from './groups.controller';
+import { LinkKeyController } from './link-key.controller';
 import { LinksController } from './links.controller';
 
 /** Collects the dependencies of `LinkedActionsService`. */
@@ -37,6 +39,7 @@ import { LinksController } from './links.controller';
 class InjectedLinkParts implements LinkedActionsParts {
   constructor(
     readonly key: LinkKeyService,
+    readonly linkedAlerts: LinkedAlertsService,
     readonly acknowledgements: AcknowledgementsService,
     readonly silences: SilencesService,
     readonly clock: Clock,
@@ -45,8 +48,12 @@ class InjectedLinkParts implements LinkedActionsParts {
     private readonly suppression: CurrentSuppression,
     private readonly silenceStore: SilenceStore,
     private readonly active: ActiveConfig,
+    private readonly alertStore: AlertStore,
   ) {}
 
+  readonly alerts = { values: () => this.alertStore.alerts.values() };
+  readonly findLastDecidedAtMs = (groupId: string, receiver: string) =>
+    this.groups.findLastDecidedAtMs(groupId, receiver);
   readonly group = (id: string) => this.groups.group(id);
   readonly notifiedOf = (groupId: string, receiver: string) => this.groups.notifiedOf(groupId, receiver);
   readonly firingAgain = (groupId: string, receiver: string) => this.groups.firingAgain(groupId, receiver);
@@ -103,7 +110,7 @@ class OldAcknowledgementsService {
     SilencesModule,
     TimelineModule,
   ],
-  controllers: [GroupsController, LinksController],
+  controllers: [GroupsController, LinkKeyController, LinksController],
   providers: [
     AcknowledgementsMetrics,
     CurrentAcknowledgementsService,

@@ -95,7 +95,11 @@ interface Content {
 function contentOf(state: LinkState, nowMs: number): Content {
   switch (state.kind) {
     case 'invalid':
-      return { status: 404, title: 'This link is not valid', text: 'It may have been cut. Open the alerts instead.' };
+      return {
+        status: 404,
+        title: 'This link is not valid',
+        text: 'It may be incomplete or revoked. Open the alerts instead.',
+      };
     case 'expired':
       return { status: 410, title: 'This link has expired', text: 'Links work for a day. Open the alerts instead.' };
     case 'unavailable':
@@ -106,9 +110,9 @@ function contentOf(state: LinkState, nowMs: number): Content {
       // Not "resolved": they may have ended without data.
       return { status: 200, title: 'The alerts no longer fire', text: 'There is nothing to acknowledge or silence.' };
     case 'outdated': {
-      const text = 'This notification is too old to act on them. Use the latest one, or open the alerts.';
+      const text = 'Alerts are firing that this notification does not cover. Use the latest one, or open the alerts.';
       // Not 200: ntfy would remove the notification, as if it had worked.
-      return { status: 409, title: 'Nothing changed: the alerts fire', text, alerts: state.alerts };
+      return { status: 409, title: 'Nothing changed: this notification is out of date', text };
     }
     case 'silenced':
       return { status: 200, title: 'Already silenced', text: '', alerts: state.alerts };

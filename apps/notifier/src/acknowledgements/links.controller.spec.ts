@@ -61,6 +61,9 @@ beforeEach(async () => {
   receivers = ['alice', 'bob'];
   const actions = new LinkedActionsService({
     key: { current: () => 'key' },
+    linkedAlerts: { find: () => new Set(['db1']) },
+    alerts: { values: () => firing.values() },
+    findLastDecidedAtMs: async () => NOW_MS,
     group: (id) => (id === GROUP ? ({ members: firing } as never) : null),
     notifiedOf: async (_, receiver) => new Set(receiver === 'bob' ? ['db1'] : []),
     firingAgain: async () => again,
@@ -112,7 +115,10 @@ beforeEach(async () => {
 afterEach(() => server.close());
 
 const linkOf = (action: 'acknowledge' | 'silence', { key = 'key', endsAtMs = NOW_MS + 60_000 } = {}): string =>
-  signLink({ action, groupId: GROUP, receiver: receiverHash('bob'), endsAtMs }, key);
+  signLink(
+    { action, groupId: GROUP, receiver: receiverHash('bob'), endsAtMs, alerts: { id: '', startedByMs: NOW_MS } },
+    key,
+  );
 
 async function call(method: string, token: string): Promise<string> {
   const response = await fetch(`${url}/a/${token}`, { method, headers: evil });
@@ -224,17 +230,16 @@ describe('a link of a notification', () => {
     async (method) => {
       firing = [];
       again = [alert('db1')];
-      expect(await call(method, linkOf('acknowledge'))).toBe('409 Nothing changed: the alerts fire');
+      expect(await call(method, linkOf('acknowledge'))).toBe('409 Nothing changed: this notification is out of date');
       expect(acknowledgedBy).toBeNull();
     },
   );
 
-  it('shows no graph of alerts that fire again', async () => {
+  it('shows nothing about alerts that fire again', async () => {
     firing = [];
     again = [alert('db1')];
     const html = await (await fetch(`${url}/a/${linkOf('acknowledge')}`)).text();
-    expect(html).toContain('DiskFull');
-    expect(html).not.toMatch(/aria-label="Graph"|Last value/);
+    expect(html).not.toMatch(/DiskFull|aria-label="Graph"|Last value/);
   });
 
   it.each(['GET', 'POST'])('does nothing if it is forged or expired, %s', async (method) => {

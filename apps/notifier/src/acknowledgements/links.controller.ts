@@ -3,16 +3,21 @@ import { Body, Controller, Get, Head, Param, Post, Query, Req, Res } from '@nest
 import { Clock } from '@tocsin/common/time/clock';
 import { KIB, MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { DatasourceClient } from '../evaluator/datasource.client';
+import type { StoredAlert } from '../alerts/alert-store';
+import { type AlertGraph, DatasourceClient } from '../evaluator/datasource.client';
 import type { ButtonChat } from '../on-call/chat-buttons.schema';
 import { ButtonPressesService, LinkedActionsService, type LinkState } from '../on-call/linked-actions.service';
 import { ServerUrls } from '../server-urls/server-urls';
 import { answerText, linkPage } from './confirmation-screen';
 
+const MAX_LOADING_GRAPHS = 2;
+
 /** `/a/TOKEN`: the links in notifications. Scanners of mail servers open them, so only `POST` changes something. `/a/slack` and
  *  `/a/telegram` are for the buttons in these chats. */
 @Controller('a')
 export class LinksController {
+  private loadingGraphs = 0;
+
   constructor(
     private readonly actions: LinkedActionsService,
     private readonly presses: ButtonPressesService,
@@ -71,11 +76,21 @@ export class LinksController {
     }
   }
 
+  /** Returns null while other graphs are loading, so that whoever has a link cannot keep the datasource busy. */
+  private async loadGraph(alert: StoredAlert): Promise<AlertGraph | null> {
+    if (this.loadingGraphs >= MAX_LOADING_GRAPHS) return null;
+    this.loadingGraphs++;
+    try {
+      return await this.datasource.graphOf(alert);
+    } finally {
+      this.loadingGraphs--;
+    }
+  }
+
   private async answer(reply: FastifyReply, state: LinkState): Promise<void> {
     const nonce = randomBytes(16).toString('base64url');
-    // An outdated link gives no right to the metrics of later alerts.
-    const [first] = 'alerts' in state && state.kind !== 'outdated' ? state.alerts : [];
-    const graph = first === undefined ? null : await this.datasource.graphOf(first);
+    const [first] = 'alerts' in state ? state.alerts : [];
+    const graph = first === undefined ? null : await this.loadGraph(first);
     const { status, html } = linkPage(state, {
       externalUrl: this.urls.external,
       nonce,

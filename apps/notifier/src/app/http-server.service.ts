@@ -75,6 +75,7 @@ export class HttpServerService {
       isOpen: (path) => path.startsWith(urls.routePrefix) && isLinkPath(path.slice(urls.routePrefix.length)),
       // Without an external URL, people may open the web UI under any name.
       hosts: externalUrl ? readOwnHosts([externalUrl], this.platform.hostname) : null,
+      checksHostOfReads: true,
       spans: serverSpans(this.tracing, `${urls.routePrefix}/api/`),
       unavailableBecause: this.readiness.apiUnavailableBecause,
       rejections: watchAlertRequests(this.rejectedAlerts),

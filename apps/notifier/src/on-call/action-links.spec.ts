@@ -1,6 +1,16 @@
 import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { describe, expect, it } from 'vitest';
-import { type ActionLink, isLinkPath, readLink, receiverHash, signLink, silenceMatchers } from './action-links';
+import {
+  type ActionLink,
+  findWithMoreLabels,
+  isCoveredByLink,
+  isLinkPath,
+  LINK_LIFETIME_MS,
+  readLink,
+  receiverHash,
+  signLink,
+  silenceMatchers,
+} from './action-links';
 
 const NOW_MS = Date.UTC(2026, 0, 5);
 const LINK: ActionLink = {
@@ -8,20 +18,26 @@ const LINK: ActionLink = {
   groupId: '0123456789abcdef01234567',
   receiver: receiverHash('alice'),
   endsAtMs: NOW_MS + 60_000,
+  alerts: { id: '00112233445566ff', startedByMs: NOW_MS + 1 },
 };
 
 describe('signLink', () => {
   it('gives a token that fits into the data of a Telegram button', () => {
-    expect(signLink(LINK, 'key')).toMatch(/^[\w-]{44}$/);
+    expect(signLink(LINK, 'key')).toMatch(/^[\w-]{63}$/);
   });
 
   it('gives a token that contains the link', () => {
-    const { endsAtMs: _, ...link } = LINK;
-    expect(readLink(signLink(LINK, 'key'), 'key', NOW_MS)).toEqual({ ok: true, link });
+    expect(readLink(signLink(LINK, 'key'), 'key', NOW_MS)).toEqual({ ok: true, link: LINK });
   });
 });
 
 describe('readLink', () => {
+  it('reads a link of version 0.3.0', () => {
+    const link = { ...LINK, alerts: null };
+    // cspell:disable-next-line
+    expect(readLink('AQHBhEEBI0VniavN7wEjRWcr2AbJM8Kpoc6ssm6afD7o', 'key', NOW_MS)).toEqual({ ok: true, link });
+  });
+
   const token = signLink(LINK, 'key');
   const changed = (at: number): string => {
     const bytes = Buffer.from(token, 'base64url');
@@ -34,8 +50,9 @@ describe('readLink', () => {
     ['no link', 'x'],
     ['an empty one', ''],
     ['a link that was cut', token.slice(0, 30)],
+    ['a link without its alerts', token.slice(0, 28) + token.slice(-16)],
     ['a longer one', `${token}AAAA`],
-    ...Array.from({ length: 33 }, (_, at): [string, string] => [`a change of byte ${at}`, changed(at)]),
+    ...Array.from({ length: 47 }, (_, at): [string, string] => [`a change of byte ${at}`, changed(at)]),
   ])('refuses %s', (_, text) => {
     expect(readLink(text, 'key', NOW_MS)).toEqual({ ok: false, reason: 'invalid' });
   });
@@ -43,6 +60,40 @@ describe('readLink', () => {
   it('refuses a link from its end on', () => {
     expect(readLink(token, 'key', LINK.endsAtMs - 1).ok).toBe(true);
     expect(readLink(token, 'key', LINK.endsAtMs)).toEqual({ ok: false, reason: 'expired' });
+  });
+});
+
+describe('isCoveredByLink', () => {
+  const endsAtMs = NOW_MS + LINK_LIFETIME_MS;
+  const isCovered = (alerts: ActionLink['alerts'], fingerprint: string, startsMs: number, lastDecidedMs: number) => {
+    const alert = { fingerprint, startsAtMs: NOW_MS + startsMs };
+    return isCoveredByLink({ ...LINK, endsAtMs, alerts }, new Set(['own']), alert, NOW_MS + lastDecidedMs);
+  };
+
+  it.each([
+    ['an alert of its notification', 'own', -5, 0, true],
+    ['that alert after later notifications', 'own', -5, 900, true],
+    ['that alert if it flapped without a notification', 'own', 500, 0, true],
+    ['that alert if it fired again and was notified again', 'own', 500, 900, false],
+    ['a later alert', 'other', 500, 900, false],
+    ['an older alert that was silenced at the time', 'other', -900, 900, false],
+  ])('for %s', (_, fingerprint, startsMs, lastDecidedMs, expected) => {
+    expect(isCovered({ id: '', startedByMs: NOW_MS }, fingerprint, startsMs, lastDecidedMs)).toBe(expected);
+  });
+
+  it('lets a link of version 0.3.0 work only until the next notification', () => {
+    expect(isCovered(null, 'any', -5, 0)).toBe(true);
+    expect(isCovered(null, 'any', -5, 1)).toBe(false);
+    expect(isCovered(null, 'any', 1, 0)).toBe(false);
+  });
+});
+
+describe('findWithMoreLabels', () => {
+  it('finds the alerts that a silence for another alert would match', () => {
+    const own = { labels: { alertname: 'Down', host: 'a' } };
+    const wider = { labels: { ...own.labels, team: 'db' } };
+    const elsewhere = { labels: { ...wider.labels, host: 'b' } };
+    expect(findWithMoreLabels([own], [own, wider, elsewhere])).toEqual([wider]);
   });
 });
 
@@ -90,10 +141,9 @@ describe('silenceMatchers', () => {
     expect(shown([{ alertname: 'Down' }, { alertname: 'Down', job: 'db' }])).toEqual(['{alertname="Down",job=~"|db"}']);
   });
 
-  it('are those of one silence if many alerts have nothing in common', () => {
+  it('match no other combination even if many alerts have nothing in common', () => {
     const alerts = (count: number) => Array.from({ length: count }, (_, at) => ({ pod: `p${at}`, node: `n${at}` }));
-    expect(shown(alerts(20))).toHaveLength(20);
-    expect(shown(alerts(21))).toHaveLength(1);
+    expect(shown(alerts(21))).toHaveLength(21);
   });
 
   it('needs only the labels that each alert has, even if all have different ones', () => {

@@ -14,7 +14,13 @@ describe('LinkKeyService', () => {
       if (!isAvailable) throw new Error('Redis is unavailable');
       return key;
     };
-    const service = new LinkKeyService({ keepFirst }, clock, nullLog, () => 'new key');
+    const service = new LinkKeyService(
+      { keepFirst, write: async () => undefined },
+      { get: () => undefined, write: async () => 'written' },
+      clock,
+      nullLog,
+      () => 'new key',
+    );
     await service.read();
     isAvailable = true;
     service.current();

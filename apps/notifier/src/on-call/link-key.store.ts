@@ -3,6 +3,8 @@ import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { type DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { DiskText, type StoredText } from '@tocsin/state/values/stored-text.store';
+import { retryConflicts } from '../shared-rows/change-rows.service';
+import { CURRENT_KEY_ID, type ReplacedLinkKeyStore } from './replaced-link-key';
 
 /** How long a key is used before it is read again, ms. If Redis lost it, a notifier that still knows it stores it again. */
 const READ_INTERVAL_MS = 60_000;
@@ -14,9 +16,10 @@ export class LinkKeyService {
   private readonly failure;
 
   constructor(
-    private readonly store: Pick<StoredText, 'keepFirst'>,
+    private readonly store: Pick<StoredText, 'keepFirst' | 'write'>,
+    private readonly replaced: Pick<ReplacedLinkKeyStore, 'get' | 'write'>,
     private readonly clock: Pick<Clock, 'nowMs'>,
-    log: Log,
+    private readonly log: Log,
     private readonly newKey: () => string,
   ) {
     this.failure = createFailureLog(log);
@@ -25,7 +28,23 @@ export class LinkKeyService {
   /** Null: it could not be read since the start. */
   current(): string | null {
     if (hasPassed(READ_INTERVAL_MS, this.readAtMs, this.clock.nowMs())) void this.read();
-    return this.key;
+    return this.replaced.get(CURRENT_KEY_ID)?.key ?? this.key;
+  }
+
+  /** Replaces the key on all notifiers, which revokes all earlier links. Returns the time of the change, epoch ms. */
+  async replace(): Promise<number> {
+    const key = this.newKey();
+    const nowMs = this.clock.nowMs();
+    await retryConflicts('the key for links', () => {
+      const known = this.replaced.get(CURRENT_KEY_ID);
+      const changedAtMs = Math.max(nowMs, (known?.changedAtMs ?? 0) + 1);
+      return this.replaced.write([{ kind: 'store', expectedVersion: known?.version ?? 0, row: { key, changedAtMs } }]);
+    });
+    this.key = key;
+    this.log.info('Replaced the signing key; the links in earlier notifications no longer work');
+    // Version 0.3.0 reads only this copy, so without it a rollback would bring the revoked links back.
+    await this.store.write(key);
+    return nowMs;
   }
 
   /** Continues with the key of another store, so that earlier links stay valid, unless this one already has a key. */
@@ -38,7 +57,7 @@ export class LinkKeyService {
   async read(): Promise<void> {
     this.readAtMs = this.clock.nowMs();
     try {
-      this.key = await this.store.keepFirst(this.key ?? this.newKey());
+      this.key = await this.store.keepFirst(this.replaced.get(CURRENT_KEY_ID)?.key ?? this.key ?? this.newKey());
       this.failure.recovered('The key for links in notifications was read');
     } catch (error) {
       this.failure.failed('Failed to read the key for links in notifications', error);

@@ -9,18 +9,25 @@ import { redisText, type StoredText } from '@tocsin/state/values/stored-text.sto
 import { sharedTable } from '../shared-rows/shared-table.provider';
 import { ACKNOWLEDGEMENTS, AcknowledgementStore } from './acknowledgement';
 import { LinkKeyService, openDiskLinkKey } from './link-key.store';
+import { LINKED_ALERTS, LinkedAlertsStore } from './linked-alerts';
+import { LinkedAlertsService } from './linked-alerts.service';
+import { REPLACED_LINK_KEY, ReplacedLinkKeyStore } from './replaced-link-key';
 
-/** Provides the on-call state that flushes and deliveries need: the acknowledgements, and the key that signs links. */
+/** Provides the on-call state that flushes and deliveries need: the acknowledgements, and what links need. */
 @Module({
   providers: [
     sharedTable(AcknowledgementStore, ACKNOWLEDGEMENTS),
+    sharedTable(LinkedAlertsStore, LINKED_ALERTS),
+    sharedTable(ReplacedLinkKeyStore, REPLACED_LINK_KEY),
+    LinkedAlertsService,
     factory({
       provide: LinkKeyService,
-      inject: [Platform, Clock, Log],
-      useFactory: ({ backend }, clock, log) => new LinkKeyService(openLinkKey(backend), clock, log, createLinkKey),
+      inject: [Platform, ReplacedLinkKeyStore, Clock, Log],
+      useFactory: ({ backend }, replaced, clock, log) =>
+        new LinkKeyService(openLinkKey(backend), replaced, clock, log, createLinkKey),
     }),
   ],
-  exports: [AcknowledgementStore, LinkKeyService],
+  exports: [AcknowledgementStore, LinkKeyService, LinkedAlertsService],
 })
 export class OnCallModule {}
 

@@ -1,8 +1,10 @@
 import { Injectable } from '@nestjs/common';
 import { ConfigFileOptions } from '../config/config.module';
 import type { Notification } from '../notifications/integration';
+import { isNotifiedAsFiring } from '../notifications/notification-record';
 import { actionTokens, actionUrls } from '../on-call/action-links';
 import { LinkKeyService } from '../on-call/link-key.store';
+import { LinkedAlertsService } from '../on-call/linked-alerts.service';
 import { tocsinKinds } from '../receivers/integration-kinds';
 import { AddressOptions, ServerUrls } from '../server-urls/server-urls';
 import { ActiveConfig } from './active-config';
@@ -14,6 +16,7 @@ export class NotificationActionsService {
   constructor(
     private readonly active: ActiveConfig,
     private readonly linkKey: LinkKeyService,
+    private readonly linkedAlerts: LinkedAlertsService,
     private readonly urls: ServerUrls,
     private readonly addresses: AddressOptions,
     private readonly files: ConfigFileOptions,
@@ -30,7 +33,12 @@ export class NotificationActionsService {
       this.files.onCallFile !== null || escalationPolicies.size > 0 || tocsinKinds.some((one) => one === kind);
     const key = hasButtons || isOnCall ? this.linkKey.current() : null;
     if (key === null) return {};
-    const tokens = actionTokens({ groupId, receiver, decidedAtMs: pending.decidedAtMs }, key);
+    const { decidedAtMs } = pending;
+    const firing = pending.alerts.filter(isNotifiedAsFiring);
+    const id = this.linkedAlerts.remember(firing.map(({ fingerprint }) => fingerprint));
+    // The clock of a sender may be ahead.
+    const startedByMs = firing.reduce((latestMs, alert) => Math.max(latestMs, alert.startsAtMs), decidedAtMs);
+    const tokens = actionTokens({ groupId, receiver, decidedAtMs, alerts: { id, startedByMs } }, key);
     return hasButtons ? { buttons: tokens } : { links: actionUrls(this.urls.external, tokens) };
   }
 }

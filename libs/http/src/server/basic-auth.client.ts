@@ -1,14 +1,24 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { createRequire } from 'node:module';
 import { Worker } from 'node:worker_threads';
-import { getOrAdd, setNewest } from '@tocsin/common/collections';
+import { setNewest } from '@tocsin/common/collections';
 import type { Secret } from '@tocsin/config/secret';
+import { FairSet, toClientKey } from './fair-set';
 import { decoyHash } from './web-config';
 
-/** Number of cached results, separately for right and wrong passwords. */
+/** The number of cached results, separately for right and wrong passwords. */
 const MAX_CACHED = 1000;
 
-/** Compares hashes in another thread. This takes long on purpose, and must not delay notifications. */
+/** The number of passwords that may wait for a comparison. */
+export const MAX_WAITING = 256;
+
+/** The number of passwords for which the server remembers how often it had no time for them. */
+const MAX_POSTPONED = 20_000;
+
+/** Longer `Authorization` headers are wrong without a comparison. bcrypt reads only 72 bytes of a password. */
+const MAX_HEADER_LENGTH = 2048;
+
+/** Compares hashes in another thread. A comparison is slow on purpose, and must not delay notifications. */
 const WORKER = `
 const { parentPort, workerData } = require('node:worker_threads');
 const bcrypt = require(workerData);
@@ -21,125 +31,200 @@ parentPort.on('message', ({ password, hash }) => {
 });
 `;
 
-interface Comparison {
-  readonly password: string;
-  readonly hash: string;
-  readonly resolve: (matches: boolean) => void;
+/**
+ * The result of a password check.
+ *
+ * `user`: the user name and password are right. `token`: the password is that of some user, and that was enough. `busy`: the
+ * password was not compared, because too many others were waiting or the client disconnected.
+ */
+export type LoginResult = 'user' | 'token' | 'wrong' | 'busy';
+
+/** The credentials of a request, and the users to check them against. */
+export interface Login {
+  /** The `Authorization` header. */
+  readonly header: string | undefined;
+  /** bcrypt hashes by user name. */
+  readonly users: ReadonlyMap<string, Secret>;
+  /** Whether any user's password is enough, as a bearer token or with another user name. */
+  readonly acceptsToken: boolean;
 }
 
-/** Compares passwords with bcrypt hashes, and caches the results. */
+/** One way in which a login can succeed. */
+interface Candidate {
+  /** Identifies the user, hash, and password without revealing the password. */
+  readonly key: string;
+  readonly password: string;
+  readonly hash: string;
+  readonly resultIfRight: LoginResult;
+}
+
+interface Comparison extends Candidate {
+  /** The callbacks of the requests that wait for it. They get null if it was not made. */
+  readonly waiters: Set<(matches: boolean | null) => void>;
+}
+
+/** Checks passwords against bcrypt hashes, one at a time, and caches the results. */
 export class BasicAuth {
-  /** Separate, so that no number of wrong passwords displaces a right one. */
+  /** The caches are separate, so that wrong passwords cannot displace a right one. */
   private readonly right = new Map<string, true>();
   private readonly wrong = new Map<string, true>();
-  private readonly pending = new Map<string, Promise<boolean>>();
-  private readonly queue = new ComparisonQueue();
+  private readonly postponementsByKey = new Map<string, number>();
+  /** The waiting comparisons and the running one. */
+  private readonly comparisonsByKey = new Map<string, Comparison>();
+  private readonly waiting = new FairSet<Comparison>(MAX_WAITING);
   private running: Comparison | null = null;
   /** The caches contain salted hashes, so that memory dumps show no passwords. */
   private readonly salt = randomBytes(32);
   private worker: Worker | null = null;
 
-  /** Whether an `Authorization` header contains a user with the right password. `client`: IP address. */
-  async admits(header: string | undefined, users: ReadonlyMap<string, Secret>, client: string): Promise<boolean> {
-    const given = credentialsOf(header);
-    if (given === null) return false;
-    const known = users.get(given.user);
-    // Takes as long for unknown users, so that the response time does not reveal which ones exist.
-    const hash = known?.reveal() ?? decoyHash([...users.values()].map((one) => one.reveal()));
-    const matches = await this.matches(given.password, hash, given.user, client);
-    return known !== undefined && matches;
+  /** Returns the result if it needs no comparison, and null otherwise. */
+  checkCached(login: Login): LoginResult | null {
+    const candidates = this.listCandidates(login);
+    const right = candidates.find(({ key }) => this.right.has(key));
+    if (right !== undefined) return right.resultIfRight;
+    return candidates.every(({ key }) => this.wrong.has(key)) ? 'wrong' : null;
   }
 
-  /** Whether an `Authorization` header contains the password of any user: as a bearer token, or with another user name.
-   *  Clients that push metrics know only a token. */
-  async admitsToken(header: string | undefined, users: ReadonlyMap<string, Secret>, client: string): Promise<boolean> {
-    const [, bearer] = /^bearer +(\S+)$/i.exec(header ?? '') ?? [];
-    const token = bearer ?? credentialsOf(header)?.password;
-    if (token === undefined) return false;
-    for (const [user, hash] of users) if (await this.matches(token, hash.reveal(), user, client)) return true;
-    return false;
+  /** Checks a login from an IP address. Abort `disconnected` to take its comparisons out of the queue. */
+  async check(login: Login, address: string, disconnected: AbortSignal): Promise<LoginResult> {
+    for (const candidate of this.listCandidates(login)) {
+      const matches = await this.compare(candidate, toClientKey(address), disconnected);
+      if (matches === null) return 'busy';
+      if (matches) return candidate.resultIfRight;
+    }
+    return 'wrong';
   }
 
   async close(): Promise<void> {
     await this.worker?.terminate();
   }
 
-  private async matches(password: string, hash: string, user: string, client: string): Promise<boolean> {
-    const key = createHmac('sha256', this.salt)
-      .update(JSON.stringify([user, hash, password]))
-      .digest('base64');
+  private listCandidates({ header = '', users, acceptsToken }: Login): Candidate[] {
+    if (header.length > MAX_HEADER_LENGTH) return [];
+    const candidates: Candidate[] = [];
+    const add = (user: string, password: string, hash: string, resultIfRight: LoginResult): void => {
+      const parts = JSON.stringify([user, hash, password]);
+      const key = createHmac('sha256', this.salt).update(parts).digest('base64');
+      candidates.push({ key, password, hash, resultIfRight });
+    };
+    const given = parseBasicCredentials(header);
+    if (given !== null) {
+      const hash = users.get(given.user)?.reveal();
+      // An unknown user takes just as long, so that the response time does not reveal which users exist.
+      if (hash === undefined) add(given.user, given.password, createDecoyHash(users), 'wrong');
+      else add(given.user, given.password, hash, 'user');
+    }
+    const token = /^bearer +(\S+)$/i.exec(header)?.[1] ?? given?.password;
+    if (acceptsToken && token !== undefined) {
+      for (const [user, hash] of users) add(user, token, hash.reveal(), 'token');
+    }
+    return candidates;
+  }
+
+  /** Resolves to whether the password matches the hash, or to null if they were not compared. */
+  private async compare(candidate: Candidate, client: string, disconnected: AbortSignal): Promise<boolean | null> {
+    const { key } = candidate;
     if (this.right.has(key)) return true;
     if (this.wrong.has(key)) return false;
-    const pending = this.pending.get(key);
-    if (pending !== undefined) return pending;
-    const answer = new Promise<boolean>((resolve) => {
-      this.queue.add({ password, hash, resolve }, client);
-      this.startNext();
+    if (disconnected.aborted) return null;
+    const known = this.comparisonsByKey.get(key);
+    const comparison = known ?? { ...candidate, waiters: new Set() };
+    const result = new Promise<boolean | null>((resolve) => {
+      const leave = (): void => {
+        comparison.waiters.delete(finish);
+        if (comparison.waiters.size === 0 && this.waiting.delete(comparison)) this.postpone(comparison);
+        resolve(null);
+      };
+      const finish = (matches: boolean | null): void => {
+        disconnected.removeEventListener('abort', leave);
+        resolve(matches);
+      };
+      comparison.waiters.add(finish);
+      disconnected.addEventListener('abort', leave);
     });
-    this.pending.set(key, answer);
-    const matches = await answer;
-    this.pending.delete(key);
-    // Without a worker there was no comparison.
-    if (this.worker !== null) setNewest(matches ? this.right : this.wrong, MAX_CACHED, key, true);
-    return matches;
+    if (known === undefined) this.enqueue(comparison, client);
+    return result;
   }
 
+  private enqueue(comparison: Comparison, client: string): void {
+    this.comparisonsByKey.set(comparison.key, comparison);
+    const displaced = this.waiting.add(comparison, client);
+    if (displaced !== null) this.postpone(displaced);
+    this.startNext();
+  }
+
+  private postpone(comparison: Comparison): void {
+    setNewest(this.postponementsByKey, MAX_POSTPONED, comparison.key, this.countPostponements(comparison) + 1);
+    this.finish(comparison, null);
+  }
+
+  private countPostponements({ key }: Comparison): number {
+    return this.postponementsByKey.get(key) ?? 0;
+  }
+
+  private finish(comparison: Comparison, matches: boolean | null): void {
+    this.comparisonsByKey.delete(comparison.key);
+    if (matches !== null) {
+      setNewest(matches ? this.right : this.wrong, MAX_CACHED, comparison.key, true);
+      this.postponementsByKey.delete(comparison.key);
+    }
+    for (const waiter of comparison.waiters) waiter(matches);
+  }
+
+  /**
+   * Clients take turns. Behind a proxy they all have one address, so within a turn, the password that was postponed most often goes
+   * first: Prometheus retries with the same password, whereas someone who guesses sends new ones. Among equals, the newest goes first.
+   */
   private startNext(): void {
     if (this.running !== null) return;
-    this.running = this.queue.take();
-    if (this.running === null) return;
-    const { password, hash } = this.running;
-    this.runningWorker().postMessage({ password, hash });
+    const comparisons = this.waiting.takeTurn();
+    if (comparisons.length === 0) return;
+    const next = comparisons.reduce((a, b) => (this.countPostponements(b) >= this.countPostponements(a) ? b : a));
+    this.waiting.delete(next);
+    this.running = next;
+    this.ensureWorker().postMessage({ password: next.password, hash: next.hash });
   }
 
-  private runningWorker(): Worker {
+  private finishRunning(matches: boolean | null): void {
+    if (this.running !== null) this.finish(this.running, matches);
+    this.running = null;
+  }
+
+  private ensureWorker(): Worker {
     if (this.worker !== null) return this.worker;
     const bcrypt = createRequire(import.meta.url).resolve('bcryptjs');
     const worker = new Worker(WORKER, { eval: true, workerData: bcrypt });
     worker.unref();
     worker.on('message', (matches: boolean) => {
-      this.running?.resolve(matches);
-      this.running = null;
+      this.finishRunning(matches);
       this.startNext();
     });
-    // Refuses waiting requests. The next one starts another thread.
+    // The waiting requests fail, and the next request starts another thread.
     worker.on('exit', () => {
       this.worker = null;
-      for (let one = this.running; one !== null; one = this.queue.take()) one.resolve(false);
-      this.running = null;
+      this.finishRunning(null);
+      for (const comparison of this.comparisonsByKey.values()) {
+        this.waiting.delete(comparison);
+        this.finish(comparison, null);
+      }
     });
     worker.on('error', () => undefined);
-    return (this.worker = worker);
+    this.worker = worker;
+    return worker;
   }
 }
 
-/** Takes clients in turn, and of each client the latest first. So right credentials do not wait for many wrong ones. */
-class ComparisonQueue {
-  private readonly byClient = new Map<string, Comparison[]>();
-
-  add(comparison: Comparison, client: string): void {
-    getOrAdd(this.byClient, client, () => []).push(comparison);
-  }
-
-  take(): Comparison | null {
-    for (const [client, waiting] of this.byClient) {
-      const latest = waiting.pop() ?? null;
-      this.byClient.delete(client);
-      if (waiting.length > 0) this.byClient.set(client, waiting);
-      return latest;
-    }
-    return null;
-  }
+function createDecoyHash(users: Login['users']): string {
+  return decoyHash([...users.values()].map((hash) => hash.reveal()));
 }
 
-/** The user name in an `Authorization` header. It has been checked if the server has passwords, otherwise a proxy may have done
- *  that. */
+/** Returns the user name in an `Authorization` header, without checking the password. */
 export function userOf(header: string | undefined): string | undefined {
-  return credentialsOf(header)?.user;
+  return parseBasicCredentials(header)?.user;
 }
 
-/** Source: Go `Request.BasicAuth`. */
-function credentialsOf(header: string | undefined): { user: string; password: string } | null {
+/** Source: Go's `Request.BasicAuth`. */
+function parseBasicCredentials(header: string | undefined): { user: string; password: string } | null {
   const [, encoded] = /^basic (.*)$/i.exec(header ?? '') ?? [];
   if (encoded === undefined) return null;
   const text = Buffer.from(encoded, 'base64').toString('utf8');

@@ -136,6 +136,8 @@ function answerOf(
       return [422, `${refusal.where} must be of type ${refusal.format}: ${quote(refusal.value)}`, 601];
     case 'other-origin':
       return [403, OTHER_ORIGIN];
+    case 'unknown-host':
+      return [403, UNKNOWN_HOST];
     case 'no-such-thing':
       return [404, '404 page not found'];
     case 'body-type':
@@ -148,6 +150,9 @@ function answerOf(
       return [500, 'internal error, see the log'];
   }
 }
+
+const UNKNOWN_HOST =
+  'this server is not known under the name in the Host header; use its --web.external-url, or add this address to --web.allowed-origins';
 
 const OTHER_ORIGIN =
   'web pages of other origins may not change anything. If this is the page of this server, add its address to --web.allowed-origins';

@@ -1,10 +1,18 @@
-import { createServer, type RequestListener, type Server, type ServerOptions } from 'node:http';
-import { createServer as createHttp2Server, type Http2Server, type ServerHttp2Session } from 'node:http2';
+import { createServer, type IncomingMessage, type Server, type ServerOptions, type ServerResponse } from 'node:http';
+import {
+  createServer as createHttp2Server,
+  type Http2Server,
+  type Http2ServerRequest,
+  type Http2Session,
+  type ServerHttp2Session,
+} from 'node:http2';
 import type { Socket } from 'node:net';
 import { createServer as createTlsServer, type Server as TlsServer, type TLSSocket } from 'node:tls';
 import type { Log } from '@tocsin/common/log/log';
+import { AnonymousConnections } from './anonymous-connections';
 import { hostPort } from './listen-address';
 import type { Listener } from './listener.client';
+import { onRequestEnd } from './request-end.client';
 import { clientProblem } from './web-config';
 import type { LoadedWebConfig, ServerTls } from './web-config.loader';
 
@@ -18,9 +26,23 @@ const MAX_HEADER_BYTES = 1024 * 1024;
 /** On close, how long to wait for the rest of requests that have started to arrive, ms. */
 const REST_OF_REQUEST_MS = 1_000;
 
+/** The number of requests that may run on one HTTP/2 connection. Source: Go's HTTP/2 server. */
+const MAX_STREAMS = 250;
+
+/** An estimate of the memory that the objects of one request use. */
+const REQUEST_BYTES = 8 * 1024;
+
+/** An estimate of the memory that a header's name or value uses in addition to its text. */
+const HEADER_BYTES = 32;
+
+/** The most that an HTTP/2 client can send of a body that the server does not read. Source: RFC 9113, the initial window. */
+const STREAM_WINDOW_BYTES = 64 * 1024;
+
 export interface HttpListenersOptions {
-  /** For HTTP/2, it gets Node's compatible objects. */
-  readonly handle: RequestListener;
+  /** Handles a request, which for HTTP/2 has Node's compatible objects. `trust` lifts the limits from its connection. */
+  readonly handle: (request: IncomingMessage, response: ServerResponse, trust: () => void) => void;
+  /** Returns whether a new connection is subject to `AnonymousConnections` until it is trusted. Default: never. */
+  readonly requiresLogin?: () => boolean;
   /** Null: plain HTTP. Otherwise returns the TLS settings for a new connection. */
   readonly secure: null | (() => LoadedWebConfig['tls']);
   readonly log: Log;
@@ -55,6 +77,8 @@ export class HttpListeners {
   private readonly busy = new Map<Socket, number>();
   private readonly sessions = new Set<ServerHttp2Session>();
   private readonly requests = new Set<RunningRequest>();
+  private readonly anonymous = new AnonymousConnections();
+  private readonly socketBySession = new WeakMap<Http2Session, Socket>();
   private closing = false;
 
   constructor(private readonly options: HttpListenersOptions) {
@@ -62,30 +86,49 @@ export class HttpListeners {
     this.http1.on('connection', (socket: Socket) => {
       this.busy.set(socket, 0);
       socket.once('close', () => this.busy.delete(socket));
+      // Node's parser reads directly from the socket unless a listener is added after its own, as this one is.
+      if (this.anonymous.has(socket)) socket.on('data', (chunk: Buffer) => this.anonymous.charge(socket, chunk.length));
     });
     this.http1.on('request', (request, response) => {
-      this.requests.add(request);
       const { socket } = request;
+      this.anonymous.charge(socket, REQUEST_BYTES + request.rawHeaders.length * HEADER_BYTES);
+      // The parser still reports the pipelined requests that it had already read.
+      if (socket.destroyed) return;
+      // A client that only sends probes reconnects, instead of losing a request at the limit.
+      if (this.anonymous.isLarge(socket)) response.shouldKeepAlive = false;
+      this.requests.add(request);
       this.busy.set(socket, (this.busy.get(socket) ?? 0) + 1);
-      response.once('close', () => {
+      onRequestEnd(request, response, () => {
         this.requests.delete(request);
         this.ends(socket);
       });
-      options.handle(request, response);
+      options.handle(request, response, () => this.anonymous.release(socket));
     });
     // Starts the time limits of the server, which does not listen itself.
     this.http1.emit('listening');
 
-    this.http2 = createHttp2Server({ maxSendHeaderBlockLength: MAX_HEADER_BYTES });
+    this.http2 = createHttp2Server({
+      maxSendHeaderBlockLength: MAX_HEADER_BYTES,
+      settings: { maxConcurrentStreams: MAX_STREAMS },
+    });
     this.http2.on('session', (session) => {
       this.sessions.add(session);
       session.once('close', () => this.sessions.delete(session));
       session.setTimeout(KEEP_ALIVE_MS, () => session.close());
     });
     this.http2.on('request', (request, response) => {
+      const { session } = request.stream;
+      const socket = session && this.socketBySession.get(session);
+      if (session === undefined || socket === undefined) return;
+      if (this.anonymous.has(socket)) this.chargeStream(request, socket);
+      if (socket.destroyed) return;
       this.requests.add(request);
-      response.once('close', () => this.requests.delete(request));
-      (options.handle as unknown as (...both: [typeof request, typeof response]) => void)(request, response);
+      response.once('close', () => {
+        this.requests.delete(request);
+        if (this.anonymous.isLarge(socket)) session.close();
+      });
+      const trust = (): void => this.anonymous.release(socket);
+      options.handle(request as unknown as IncomingMessage, response as unknown as ServerResponse, trust);
     });
   }
 
@@ -122,8 +165,31 @@ export class HttpListeners {
     this.sockets.add(socket);
     socket.once('close', () => this.sockets.delete(socket));
     socket.on('error', () => socket.destroy());
+    if (this.options.requiresLogin?.()) this.limitUntilTrusted(socket);
     if (this.options.secure === null) this.http1.emit('connection', socket);
     else this.secure(socket, this.options.secure());
+  }
+
+  private limitUntilTrusted(socket: Socket): void {
+    this.anonymous.add(socket);
+    socket.once('close', () => this.anonymous.release(socket));
+  }
+
+  /** Counts what a stream can make the server hold. The bytes on the wire say little, because HTTP/2 compresses headers. */
+  private chargeStream(request: Http2ServerRequest, socket: Socket): void {
+    const headerBytes = request.rawHeaders.reduce((sum, text) => sum + text.length + HEADER_BYTES, 0);
+    const declaredBytes = Number(request.headers['content-length']);
+    const unreadBytes = declaredBytes < STREAM_WINDOW_BYTES ? declaredBytes : STREAM_WINDOW_BYTES;
+    this.anonymous.charge(socket, REQUEST_BYTES + headerBytes + (request.stream.endAfterHeaders ? 0 : unreadBytes));
+    // A listener for data starts the flow, so it must wait until a route reads the body.
+    request.once('resume', () => request.on('data', (chunk: Buffer) => this.anonymous.charge(socket, chunk.length)));
+  }
+
+  private serveHttp2(socket: Socket): void {
+    this.http2.once('session', (session) => this.socketBySession.set(session, socket));
+    // Node keeps a half-closed connection open for as long as a response waits for the client's window.
+    socket.once('end', () => socket.destroy());
+    this.http2.emit('connection', socket);
   }
 
   /** Without valid certificates, connections are closed rather than served unencrypted. */
@@ -153,12 +219,15 @@ export class HttpListeners {
       socket.destroy();
     });
     server.on('secureConnection', (socket) => {
+      const plain = this.handshakes.get(nameOf(socket));
       this.handshakes.delete(nameOf(socket));
+      if (plain !== undefined) this.anonymous.release(plain);
+      if (this.options.requiresLogin?.()) this.limitUntilTrusted(socket);
       const problem = clientProblem(certificateOf(socket), tls.clientAuth, tls.clientAllowedSans);
       if (problem !== null) {
         this.options.log.debug('TLS client refused', { client: clientOf(socket), err: problem });
         socket.destroy();
-      } else if (socket.alpnProtocol === 'h2') this.http2.emit('connection', socket);
+      } else if (socket.alpnProtocol === 'h2') this.serveHttp2(socket);
       else this.http1.emit('connection', socket);
     });
     return server;

@@ -1,6 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { createServer, type Server, type Socket } from 'node:net';
 import { AppError } from '@tocsin/common/errors/app-error';
+import { ANONYMOUS_LIMITS } from './anonymous-connections';
 import { hostPort, type ListenAddress, type TcpAddress } from './listen-address';
 
 export const PORT_IN_USE = 'http.port-in-use';
@@ -38,6 +39,7 @@ export class Listener {
   private take = (socket: Socket): void => {
     socket.on('error', () => socket.destroy());
     this.waiting.push(socket);
+    if (this.waiting.length > ANONYMOUS_LIMITS.smallConnections) this.waiting.shift()?.destroy();
   };
 
   private constructor(private readonly server: Server) {

@@ -58,6 +58,25 @@ export function isFromOtherOrigin(
   );
 }
 
+/**
+ * Returns whether a read over plain HTTP may come from a web page whose name an attacker has pointed to this server.
+ *
+ * Such a request has no `Origin`, so only its `Host` gives it away. The parameters are those of `isFromOtherOrigin`.
+ */
+export function mayBeRebound(
+  headers: RequestHeaders,
+  allowed: () => readonly string[],
+  hosts: readonly string[] | null,
+): boolean {
+  // Go's client sends exactly this, so Prometheus, amtool, and Grafana work under any name. Browsers don't, and scripts cannot set it.
+  if (hosts === null || headers.host === undefined || headers['accept-encoding'] === 'gzip') return false;
+  const url = URL.parse(`http://${headers.host}`);
+  if (url === null) return true;
+  if (!canBeRebound(url, hosts)) return false;
+  const allowedHosts = allowed().flatMap((one) => URL.parse(one)?.hostname ?? []);
+  return canBeRebound(url, allowedHosts);
+}
+
 /** Whether one of the URLs has this origin. */
 export function isOriginOf(origin: string, urls: readonly string[]): boolean {
   return (

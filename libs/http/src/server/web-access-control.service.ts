@@ -1,13 +1,24 @@
 import { readFileSync } from 'node:fs';
-import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { type RateLimit, takeToken, type TokenBucket } from '@tocsin/common/time/token-bucket';
-import { BasicAuth, userOf } from './basic-auth.client';
+import { BasicAuth, type LoginResult, userOf } from './basic-auth.client';
+import { onRequestEnd } from './request-end.client';
+import type { WebConfig } from './web-config';
 import { type LoadedWebConfig, WebConfigFile } from './web-config.loader';
 
-/** Which credentials a request needs if there are users. `password`: without the user name is enough. */
-type Needed = 'user' | 'password' | 'nothing';
+/** A request that waits to be admitted. */
+export interface Admission {
+  readonly request: IncomingMessage;
+  readonly response: ServerResponse;
+  /** The credentials that it needs if there are users. `password` means that the user name does not matter. */
+  readonly needs: 'user' | 'password' | 'nothing';
+  /** Handles the request. `isAnonymous` is true if the server has users and the request needed no password. */
+  readonly proceed: (isAnonymous: boolean) => void;
+  /** Called before a response with status 401 or 429. */
+  readonly onRejected: (status: number, reason: string) => void;
+}
 
 /** Requests whose user name and password have been checked. */
 const authenticatedRequests = new WeakSet<IncomingMessage>();
@@ -20,8 +31,9 @@ export function getLogin(request: IncomingMessage): string | undefined {
 /** Applies a `--web.config.file` to connections and requests: TLS, passwords, headers, rate limit. */
 export class WebAccessControl {
   private readonly auth = new BasicAuth();
-  private limit: RateLimit | null = null;
-  private bucket: TokenBucket | null = null;
+  /** Rejected requests have their own budget, so that they cannot use up that of the users. */
+  private readonly admittedBudget = new RequestBudget();
+  private readonly rejectedBudget = new RequestBudget();
   /** Whether connections use TLS. Does not change, so that no change of the file can turn off encryption. */
   readonly isSecure: boolean;
 
@@ -46,34 +58,24 @@ export class WebAccessControl {
     return clientAuth.startsWith('require') || clientAllowedSans !== null;
   }
 
-  /** Rejects a request or calls `proceed`. Calls `onRejected` if the client is at fault. */
-  admit(
-    request: IncomingMessage,
-    response: ServerResponse,
-    proceed: RequestListener,
-    needs: Needed,
-    onRejected: (request: IncomingMessage, status: number, reason: string) => void,
-  ): void {
+  /** Responds with an error, or calls `proceed`. Does neither if the client disconnects while its password waits to be checked. */
+  admit(admission: Admission): void {
+    const { request, response, needs } = admission;
     const { config } = this.file.current();
-    if (!config.ok) return refuse(response, 500, 'Internal Server Error');
-    const { rateLimit, headers, users } = config.value;
-    if (rateLimit !== null && !this.hasToken(rateLimit)) {
-      onRejected(request, 429, 'the rate_limit of --web.config.file was exceeded');
-      return refuse(response, 429, 'Too Many Requests');
-    }
+    if (!config.ok) return sendError(response, 500, 'Internal Server Error');
+    const { headers, users } = config.value;
     for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
-    if (users.size === 0 || needs === 'nothing') return void proceed(request, response);
-    const client = request.socket.remoteAddress ?? '';
-    const given = [request.headers.authorization, users, client] as const;
-    void this.auth.admits(...given).then(async (isUser) => {
-      const isAdmitted = isUser || (needs === 'password' && (await this.auth.admitsToken(...given)));
-      if (response.destroyed) return;
-      if (isUser) authenticatedRequests.add(request);
-      if (isAdmitted) return void proceed(request, response);
-      const hasCredentials = request.headers.authorization !== undefined;
-      onRejected(request, 401, hasCredentials ? 'the user name or password is wrong' : 'the request has no password');
-      response.setHeader('WWW-Authenticate', 'Basic');
-      refuse(response, 401, 'Unauthorized');
+    if (users.size === 0) return this.proceedWithinLimit(admission, config.value);
+    // Under the rate limit, anyone could make the probes fail, and with that restart the server.
+    if (needs === 'nothing') return admission.proceed(true);
+    const login = { header: request.headers.authorization, users, acceptsToken: needs === 'password' };
+    const cached = this.auth.checkCached(login);
+    if (cached !== null) return this.applyResult(cached, admission, config.value);
+    const disconnected = new AbortController();
+    const stopWatching = onRequestEnd(request, response, () => disconnected.abort());
+    void this.auth.check(login, request.socket.remoteAddress ?? '', disconnected.signal).then((result) => {
+      stopWatching();
+      if (!disconnected.signal.aborted) this.applyResult(result, admission, config.value);
     });
   }
 
@@ -81,9 +83,35 @@ export class WebAccessControl {
     await this.auth.close();
   }
 
-  /** After a change of the limit, all tokens are available. */
-  private hasToken(limit: RateLimit): boolean {
-    const nowMs = this.clock.nowMs();
+  private applyResult(result: LoginResult, admission: Admission, config: WebConfig): void {
+    const { request, response } = admission;
+    if (result === 'user') authenticatedRequests.add(request);
+    if (result === 'user' || result === 'token') return this.proceedWithinLimit(admission, config);
+    if (result === 'busy') {
+      // Senders retry after a 503. After a 401, remote write would drop its samples.
+      response.setHeader('Retry-After', '1');
+      return sendError(response, 503, 'Too many passwords are waiting to be checked, try again later');
+    }
+    if (!this.rejectedBudget.take(config.rateLimit, this.clock.nowMs())) return rejectOverLimit(admission);
+    const hasCredentials = request.headers.authorization !== undefined;
+    admission.onRejected(401, hasCredentials ? 'the user name or password is wrong' : 'the request has no password');
+    response.setHeader('WWW-Authenticate', 'Basic');
+    sendError(response, 401, 'Unauthorized');
+  }
+
+  private proceedWithinLimit(admission: Admission, { rateLimit }: WebConfig): void {
+    if (this.admittedBudget.take(rateLimit, this.clock.nowMs())) admission.proceed(false);
+    else rejectOverLimit(admission);
+  }
+}
+
+/** The requests that `rate_limit` still allows. A change of the limit fills the budget. */
+class RequestBudget {
+  private limit: RateLimit | null = null;
+  private bucket: TokenBucket | null = null;
+
+  take(limit: RateLimit | null, nowMs: number): boolean {
+    if (limit === null) return true;
     const isSame = this.limit?.burst === limit.burst && this.limit.perSecond === limit.perSecond;
     const { allowed, next } = takeToken(isSame ? this.bucket : null, limit, nowMs);
     this.limit = limit;
@@ -92,13 +120,18 @@ export class WebAccessControl {
   }
 }
 
+function rejectOverLimit({ response, onRejected }: Admission): void {
+  onRejected(429, 'the rate_limit of --web.config.file was exceeded');
+  sendError(response, 429, 'Too Many Requests');
+}
+
 /** The guard for a `--web.config.file`; null if there is none. Throws with all errors and their positions if the file is invalid. */
 export function openWebGuard(path: string | null, clock: Pick<Clock, 'nowMs'>, log: Log): WebAccessControl | null {
   return path === null ? null : new WebAccessControl(new WebConfigFile(path, log), clock);
 }
 
 /** Responds like Go's `http.Error`. */
-function refuse(response: ServerResponse, status: number, text: string): void {
+function sendError(response: ServerResponse, status: number, text: string): void {
   response.statusCode = status;
   response.setHeader('Content-Type', 'text/plain; charset=utf-8');
   response.setHeader('X-Content-Type-Options', 'nosniff');

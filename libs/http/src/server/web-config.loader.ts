@@ -44,7 +44,7 @@ export class WebConfigFile {
   ) {
     this.loaded = this.read();
     const { config, tls } = this.loaded;
-    if (!config.ok) throw new AppError(WEB_CONFIG_INVALID, config.error);
+    if (!config.ok) throw new AppError(WEB_CONFIG_INVALID, config.error + suggestFix(config.error, path));
     if (!tls.ok) throw new AppError(WEB_CONFIG_INVALID, tls.error);
   }
 
@@ -135,6 +135,12 @@ export class WebConfigFile {
     const error = errorOf(() => createSecureContext(options));
     return error === null ? options : refuse('cert_file', `failed to load X509KeyPair: ${error}`);
   }
+}
+
+/** Returns a further line for errors about users, and '' for others. The errors themselves are Alertmanager's. */
+function suggestFix(error: string, path: string): string {
+  if (!/bcrypt|basic_auth_users|:\$2[aby]/.test(error)) return '';
+  return `\nto add a user or set a password, run: tocsin set-password ${path} USER`;
 }
 
 /** OpenSSL only allows the signatures of TLS before 1.2 at security level 0. */

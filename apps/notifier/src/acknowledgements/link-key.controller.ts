@@ -1,0 +1,23 @@
+import { Controller, Post } from '@nestjs/common';
+import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { Operation } from '@tocsin/http/server/operation.decorator';
+import * as z from 'zod';
+import { LinkKeyService } from '../on-call/link-key.store';
+import type { Parsed } from '../requests/request.pipe';
+
+const revocation = z.object({ revokedAt: z.string().describe('When the key was replaced, in RFC 3339 format.') });
+
+@Controller('api/tocsin/v1/links')
+export class LinkKeyController {
+  constructor(private readonly key: LinkKeyService) {}
+
+  @Post('revoke')
+  @Operation({
+    id: 'revokeLinks',
+    summary: 'Replaces the signing key, which revokes the links and buttons of all earlier notifications',
+    response: revocation,
+  })
+  async revoke(): Promise<Parsed<typeof revocation>> {
+    return { revokedAt: formatRfc3339Millis(await this.key.replace()) };
+  }
+}

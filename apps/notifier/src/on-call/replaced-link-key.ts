@@ -1,0 +1,28 @@
+import { fields, parseStored, text, time } from '@tocsin/common/shape';
+import { type RowKind, RowStore } from '../shared-rows/row-store';
+
+/** The key that `tocsin links revoke` created last. It is a shared row, so that all notifiers switch to it immediately. */
+export interface ReplacedLinkKey {
+  readonly key: string;
+  /** Epoch ms. */
+  readonly changedAtMs: number;
+}
+
+export abstract class ReplacedLinkKeyStore extends RowStore<ReplacedLinkKey> {}
+
+/** The ID of the table's only row. */
+export const CURRENT_KEY_ID = 'current';
+
+const stored = fields<ReplacedLinkKey>({ key: text, changedAtMs: time });
+
+export const REPLACED_LINK_KEY: RowKind<ReplacedLinkKey> = {
+  table: 'replaced-link-key',
+  idOf: () => CURRENT_KEY_ID,
+  changedAtMs: (row) => row.changedAtMs,
+  corrected: (row, { byMs }) => ({ ...row, changedAtMs: row.changedAtMs - byMs }),
+  encode: ({ key, changedAtMs }) => JSON.stringify({ v: 1, key, changedAtMs }),
+  decode: (_id, json) => {
+    const { key, changedAtMs } = parseStored(json, stored);
+    return { key, changedAtMs };
+  },
+};
