@@ -42,6 +42,11 @@ export class StateSwitch {
     return !this.isPaused && (nowMs >= this.claimsFromMs || wasSetAhead(this.claimsFromMs, nowMs));
   }
 
+  /** Returns when the pause of `pauseClaims` ends, epoch ms. Null if it is over. */
+  getClaimPauseEndMs(): number | null {
+    return this.claimsFromMs > this.clock.nowMs() ? this.claimsFromMs : null;
+  }
+
   /** Prevents claims until this time, epoch ms. At most some seconds from now. */
   pauseClaims(untilMs: number): void {
     this.claimsFromMs = untilMs;
