@@ -28,7 +28,7 @@ export async function writeSeries(prometheusUrl: string, series: readonly Writte
 }
 
 function encodeSeries({ labels, samples }: WrittenSeries): Buffer {
-  const encodedLabels = encodeLabels(labels);
+  const encodedLabels = Buffer.from(encodeLabels(labels), 'latin1');
   const { buffer, byteOffset } = samples.values;
   const bits = new DataView(buffer, byteOffset);
   const encodedSamples = Buffer.alloc(samples.length * (2 + SAMPLE_SIZE));

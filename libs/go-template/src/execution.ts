@@ -24,7 +24,9 @@ export interface ExecutionOptions {
 
 /** The state of an execution. */
 export class Execution {
-  output = '';
+  /** Joined at the end. With `+=`, V8 would keep the output as a tree of its parts, which takes much more memory. */
+  readonly outputParts: string[] = [];
+  private outputLength = 0;
   /** The current node, for errors. */
   node: AnyNode | null = null;
   /** The variable stack, innermost last. Entries from `top` on are unused. */
@@ -65,8 +67,9 @@ export class Execution {
   }
 
   write(text: string): void {
-    this.output += text;
-    this.budget.checkLength(this.output.length);
+    this.outputParts.push(text);
+    this.outputLength += text.length;
+    this.budget.checkLength(this.outputLength);
     this.budget.spend(text.length >> 6);
   }
 

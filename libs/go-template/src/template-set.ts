@@ -89,7 +89,7 @@ export class TemplateSet {
     const execution = new Execution(budget, { functions: this.functions, missingKey: this.missingKey, lookup }, entry);
     try {
       runTree(execution, entry, data);
-      return { ok: true, text: toWellFormed(execution.output) };
+      return { ok: true, text: toWellFormed(execution.outputParts.join('')) };
     } catch (thrown) {
       return { ok: false, error: execution.toError(thrown) };
     }

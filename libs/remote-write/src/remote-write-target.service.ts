@@ -6,7 +6,7 @@ import type { Labels } from '@tocsin/labels/label-set';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 import { RemoteWriteClient, type WriteOutcome } from './remote-write.client';
 import type { RemoteWriteMetrics } from './remote-write.metrics';
-import { encodeLabels } from './write-request';
+import { type EncodedLabels, encodeLabels } from './write-request';
 
 /** Maximum number of concurrent requests for one rule group. */
 const REQUESTS_PER_GROUP = 4;
@@ -40,7 +40,7 @@ export class RemoteWriteTarget {
    * Encoded labels of series; null if relabeling drops the series. Rules keep the label object as long as the series
    * exists.
    */
-  private cached = new WeakMap<Labels, { readonly bytes: Uint8Array | null }>();
+  private cached = new WeakMap<Labels, EncodedLabels | null>();
 
   /** Throws if a TLS file is missing or invalid. */
   constructor(
@@ -77,14 +77,15 @@ export class RemoteWriteTarget {
   }
 
   /** Returns a series' encoded labels, after adding external labels and relabeling. Null if relabeling drops it. */
-  encodeSeriesLabels(labels: Labels): Uint8Array | null {
+  encodeSeriesLabels(labels: Labels): EncodedLabels | null {
     let cached = this.cached.get(labels);
     if (cached === undefined) {
       // External labels do not overwrite labels of the series. Source: Prometheus `storage/remote`.
       const sent = this.current.relabel({ ...this.externalLabels, ...labels });
-      this.cached.set(labels, (cached = { bytes: sent && encodeLabels(sent) }));
+      cached = sent && encodeLabels(sent);
+      this.cached.set(labels, cached);
     }
-    return cached.bytes;
+    return cached;
   }
 
   /** Maximum number of rule groups that are sent at the same time. */

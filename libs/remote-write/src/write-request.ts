@@ -19,18 +19,23 @@ const TIMESTAMP = 0x10;
 /** A value to send. `stale` is a stale marker, and histograms must have exponential buckets. */
 export type SampleValue = number | NativeHistogram | 'stale';
 
-/** A sample with encoded labels: see `encodeLabels`. */
+/**
+ * The labels of a series in protobuf, with one character for each byte. There is one of these for each series, and a
+ * string takes 200 bytes less than a `Uint8Array`.
+ */
+export type EncodedLabels = string;
+
 export interface EncodedSample {
-  readonly labels: Uint8Array;
+  readonly labels: EncodedLabels;
   readonly value: SampleValue;
 }
 
 /** Encodes labels. The result is the same for every sample of a series, and can be cached. */
-export function encodeLabels(labels: Labels): Uint8Array {
+export function encodeLabels(labels: Labels): EncodedLabels {
   // Receivers accept only sorted labels.
   const texts = sortedNames(labels).map((name) => [Buffer.from(name), Buffer.from(labels[name]!)] as const);
   const sizes = texts.map(([name, text]) => fieldSize(name.length) + fieldSize(text.length));
-  const bytes = new Uint8Array(sizes.reduce((sum, size) => sum + fieldSize(size), 0));
+  const bytes = Buffer.allocUnsafe(sizes.reduce((sum, size) => sum + fieldSize(size), 0));
   let at = 0;
   texts.forEach(([name, text], index) => {
     at = writeTag(bytes, at, LABEL, sizes[index]!);
@@ -40,7 +45,7 @@ export function encodeLabels(labels: Labels): Uint8Array {
     bytes.set(text, at);
     at += text.length;
   });
-  return bytes;
+  return bytes.toString('latin1');
 }
 
 /**
@@ -55,11 +60,11 @@ export function encodeWriteRequest(samples: readonly EncodedSample[], atMs: numb
   const sizes = samples.map(({ labels }, n) => labels.length + fieldSize(histograms[n]?.length ?? sampleSize));
   const bytes = new Uint8Array(sizes.reduce((sum, size) => sum + fieldSize(size), 0));
   const view = new DataView(bytes.buffer);
+  const buffer = Buffer.from(bytes.buffer);
   let at = 0;
   for (const [n, { labels, value }] of samples.entries()) {
     at = writeTag(bytes, at, TIMESERIES, sizes[n]!);
-    bytes.set(labels, at);
-    at += labels.length;
+    at += buffer.write(labels, at, 'latin1');
     if (typeof value === 'object') {
       const histogram = histograms[n]!;
       at = writeTag(bytes, at, HISTOGRAM, histogram.length);

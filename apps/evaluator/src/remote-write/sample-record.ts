@@ -1,6 +1,11 @@
 import type { Labels } from '@tocsin/labels/label-set';
 import type { EncodedSeries } from '@tocsin/remote-write/remote-write-target.service';
-import { type EncodedSample, splitSeries, encodeWriteRequest } from '@tocsin/remote-write/write-request';
+import {
+  type EncodedLabels,
+  type EncodedSample,
+  splitSeries,
+  encodeWriteRequest,
+} from '@tocsin/remote-write/write-request';
 import type { SeriesBatch } from '../recording/series-writer';
 import type { Addition } from './sample-queue';
 
@@ -54,7 +59,7 @@ export interface SeriesEncoder {
   readonly id: string;
   readonly maxSamplesPerSend: number;
   /** See `encodeLabels`; null if relabelling drops the series. */
-  encodeSeriesLabels(labels: Labels): Uint8Array | null;
+  encodeSeriesLabels(labels: Labels): EncodedLabels | null;
 }
 
 interface SampleOfRule extends EncodedSample {
@@ -81,7 +86,11 @@ export function samplesToQueue(
   for (const [atMs, all] of [...Map.groupBy(sent, ({ atMs }) => atMs)].sort(([a], [b]) => a - b)) {
     for (let from = 0; from < all.length; from += target.maxSamplesPerSend) {
       const part = all.slice(from, from + target.maxSamplesPerSend);
-      const text = encodeRecord({ atMs, seriesPerRule: seriesPerRuleOf(part), request: encodeWriteRequest(part, atMs) });
+      const text = encodeRecord({
+        atMs,
+        seriesPerRule: seriesPerRuleOf(part),
+        request: encodeWriteRequest(part, atMs),
+      });
       additions.push({ remote: target.id, groupId, text, samples: part.length });
     }
   }

@@ -56,6 +56,13 @@ describe('GroupStatesService', () => {
     expect(await new GroupStatesService(openStore()).load(group.id)).toEqual(saved);
   });
 
+  it('returns the latest evaluation without its alerts, so that callers do not keep them in memory', async () => {
+    const states = new GroupStatesService(openStore());
+    const saved = state(0, alerts('x'), alerts('y'));
+    await states.save(group, saved, all(a, b), []);
+    expect(await states.latest([group.id, 'other'])).toEqual([{ evaluationTimeMs: 0, summary: saved.summary }, null]);
+  });
+
   it('writes only changed rules, and removes those without alerts', async () => {
     const states = new GroupStatesService(openStore());
     await states.save(group, state(0, alerts('x'), alerts('y')), all(a), []);

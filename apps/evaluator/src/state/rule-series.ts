@@ -73,23 +73,22 @@ function recordedLabels(rule: RecordingRule, given: Labels): Labels {
   return withoutEmpty({ ...given, ...rule.labels, __name__: rule.name });
 }
 
-/** Labels of the series of an alert. Source: Prometheus' alerting rule. */
+/** The label sets of an alert's series, each created at its first use. Source: Prometheus' alerting rule. */
 interface SeriesLabels {
-  readonly pending: Labels;
-  readonly firing: Labels;
+  pending: Labels | null;
+  firing: Labels | null;
   /** The value is the start of the alert in seconds, so that `for` can be restored from it. */
-  readonly forState: Labels;
+  forState: Labels | null;
 }
 
-/** By the labels of the alert, which are the same object as long as it exists. */
-const known = new WeakMap<Labels, SeriesLabels>();
+/** The key is the alert's label set, which stays the same object as long as the alert exists. */
+const seriesByAlert = new WeakMap<Labels, SeriesLabels>();
 
-function seriesLabels(labels: Labels): SeriesLabels {
-  return getOrAdd(known, labels, () => {
-    const ofPhase = (alertstate: string): Labels => ({ ...labels, __name__: 'ALERTS', alertstate });
-    const forState = { ...labels, __name__: 'ALERTS_FOR_STATE' };
-    return { pending: ofPhase('pending'), firing: ofPhase('firing'), forState };
-  });
+/** Returns the same object each time, so that its encoded form can be cached. */
+function getSeriesLabels(labels: Labels, kind: keyof SeriesLabels): Labels {
+  const series = getOrAdd(seriesByAlert, labels, () => ({ pending: null, firing: null, forState: null }));
+  if (kind === 'forState') return (series.forState ??= { ...labels, __name__: 'ALERTS_FOR_STATE' });
+  return (series[kind] ??= { ...labels, __name__: 'ALERTS', alertstate: kind });
 }
 
 /** The samples of `ALERTS` and `ALERTS_FOR_STATE` after an evaluation, with stale markers for series that ended. */
@@ -97,17 +96,16 @@ export function alertSeries(prev: RuleAlerts, next: RuleAlerts, atMs: number): S
   const samples: SeriesSample[] = [];
   for (const { labels, state } of next.values()) {
     if (state.phase === 'resolved') continue;
-    const series = seriesLabels(labels);
-    samples.push({ labels: series[state.phase], value: 1, atMs });
-    samples.push({ labels: series.forState, value: Math.floor(state.activeAtMs / 1000), atMs });
+    samples.push({ labels: getSeriesLabels(labels, state.phase), value: 1, atMs });
+    samples.push({ labels: getSeriesLabels(labels, 'forState'), value: Math.floor(state.activeAtMs / 1000), atMs });
   }
   for (const [key, { labels, state }] of prev) {
     if (state.phase === 'resolved') continue;
     const now = next.get(key);
     if (now?.state.phase === state.phase) continue;
-    const series = seriesLabels(labels);
-    samples.push({ labels: series[state.phase], value: 'stale', atMs });
-    if (now === undefined || !isActive(now)) samples.push({ labels: series.forState, value: 'stale', atMs });
+    samples.push({ labels: getSeriesLabels(labels, state.phase), value: 'stale', atMs });
+    if (now === undefined || !isActive(now))
+      samples.push({ labels: getSeriesLabels(labels, 'forState'), value: 'stale', atMs });
   }
   return samples;
 }

@@ -4,7 +4,7 @@ import { type Clock, sleep } from '@tocsin/common/time/clock';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 import type { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import type { RemoteWriteTarget, WriteLimits } from '@tocsin/remote-write/remote-write-target.service';
-import { encodeWriteRequest } from '@tocsin/remote-write/write-request';
+import { type EncodedLabels, encodeWriteRequest } from '@tocsin/remote-write/write-request';
 import type { LogBatch, LogFollower, LogPosition } from '@tocsin/series-store/disk/log-follower.client';
 
 /** How long to wait before polling the log again. Samples that arrive in the meantime are sent together. */
@@ -35,7 +35,7 @@ export class Forwarder {
   /** Encoded samples of the round, by series. */
   private readonly round = new Map<number, { readonly bytes: Uint8Array; readonly atMs: number }>();
   /** The labels of series in the current part of the log, encoded; null if relabeling drops the series. */
-  private readonly labels = new Map<number, Uint8Array | null>();
+  private readonly labels = new Map<number, EncodedLabels | null>();
   private part = -1;
   /** The position after the last batch whose samples have all been sent or added to the round. */
   private end: LogPosition | null = null;
@@ -123,7 +123,7 @@ export class Forwarder {
     return true;
   }
 
-  private encoded(series: number, labels: LogBatch['labels']): Uint8Array | null {
+  private encoded(series: number, labels: LogBatch['labels']): EncodedLabels | null {
     return getOrAdd(this.labels, series, () => this.parts.target.encodeSeriesLabels(labels(series)));
   }
 
