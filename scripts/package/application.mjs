@@ -1,7 +1,21 @@
 // The application with its own Node.js, as the archive, the Debian package and the image contain it.
-import { execFileSync } from 'node:child_process';
-import { copyFileSync, cpSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  copyFileSync,
+  cpSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { fail, root, run } from '../lib/process.mjs';
 
 /** As Node.js calls them. */
@@ -19,6 +33,8 @@ const RUNTIME_PACKAGES = [
 
 /** Files of packages that are never loaded: types, source maps, and native code for musl. */
 const NOT_NEEDED = /\.d\.[cm]?ts$|\.map$|\.musl\.node$/;
+
+const START_LIMIT_MS = 120_000;
 
 export const manifest = JSON.parse(readFileSync(`${root}package.json`, 'utf8'));
 
@@ -39,16 +55,36 @@ export async function assembleApplication(folder, architecture) {
   rmSync(node, { recursive: true });
   removeUnneeded(`${folder}/node_modules`);
 
-  if (architecture === process.arch) fillCompileCache(folder);
+  if (architecture === process.arch) await fillCompileCache(folder);
   else console.log(`No compile cache for ${architecture}: it starts slower than a package built on that architecture.`);
 }
 
-/** Once it is installed, the program usually cannot write to its folder. */
-function fillCompileCache(folder) {
-  // Each loads one bundle. Without the user's environment, because other flags of Node.js need another cache.
-  for (const args of [['--version'], ['notifier', '--help']]) {
-    execFileSync(`${folder}/bin/tocsin`, args, { env: { PATH: process.env.PATH } });
-  }
+/** Runs the program to fill its caches. Once it is installed, it usually can't write to its directory. */
+async function fillCompileCache(folder) {
+  // The user's environment is left out, because other Node.js flags would need another cache.
+  const env = { PATH: process.env.PATH };
+  const program = `${folder}/bin/tocsin`;
+  execFileSync(program, ['--version'], { env });
+
+  // The servers' cache has the code that ran during a start, and `standalone` starts all of them.
+  const storage = mkdtempSync(join(tmpdir(), 'tocsin-package-'));
+  const flags = [
+    `--config.file=${folder}/examples/quickstart/alertmanager.yml`,
+    `--storage.path=${storage}`,
+    '--web.listen-address=127.0.0.1:0',
+    '--evaluator.web.listen-address=127.0.0.1:0',
+    '--log.level=error',
+  ];
+  const server = spawn(program, ['standalone', ...flags], { env, stdio: 'inherit', timeout: START_LIMIT_MS });
+  const exited = once(server, 'exit');
+  const isRunning = () => server.exitCode === null && server.signalCode === null;
+  const isSaved = () => globSync('dist/cache/*/program-*', { cwd: folder }).length > 0;
+  while (isRunning() && !isSaved()) await setTimeout(100);
+  server.kill();
+  await exited;
+  rmSync(storage, { recursive: true });
+  if (!isSaved()) fail('tocsin standalone did not save its code cache: see above.');
+
   // Node.js lets only the owner read these files.
   execFileSync('chmod', ['-R', 'a+rX', `${folder}/dist/cache`]);
 }

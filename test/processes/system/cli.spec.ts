@@ -1,5 +1,14 @@
 import { execFile, execFileSync } from 'node:child_process';
-import { chmodSync, copyFileSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import {
+  chmodSync,
+  copyFileSync,
+  globSync,
+  mkdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '@tocsin/common/testing/free-port';
@@ -58,13 +67,10 @@ describe('bin/tocsin', () => {
     expect(seconds).toBeLessThan(1);
   });
 
-  it.each([
-    ['tools', ['--version']],
-    ['program', ['notifier', '--help']],
-  ])('starts faster the second time, with the compile cache of its bundle %s', async (bundle, args) => {
-    await tocsin(...args);
-    const { err } = await run(PROGRAM, args, ROOT, { NODE_DEBUG_NATIVE: 'COMPILE_CACHE' });
-    expect(err).toMatch(new RegExp(`cache for .*/${bundle}-\\w+\\.cjs was accepted`));
+  it('uses the compile cache for a command that runs a second time', async () => {
+    await tocsin('--version');
+    const { err } = await run(PROGRAM, ['--version'], ROOT, { NODE_DEBUG_NATIVE: 'COMPILE_CACHE' });
+    expect(err).toMatch(/cache for .*\/tools-\w+\.cjs was accepted/);
   });
 
   describe('on a machine with Node.js 20', () => {
@@ -269,6 +275,29 @@ describe('server', () => {
     await waitFor('a reload after the start', () => {
       return reloaded.output.split('msg="Completed loading of configuration file"').length === 3;
     });
+  });
+
+  it('saves its code cache after the first start, reuses it, and replaces one that V8 rejects', async () => {
+    const folder = await configured();
+    const hook = folder.write('hook.cjs', "process.once('tocsin:started', () => console.log('has started'));");
+    const env = { REDIS_URL: '', NODE_COMPILE_CACHE: folder.file('cache'), NODE_OPTIONS: `--require=${hook}` };
+    const startAndStop = async () => {
+      const options = { command: PROGRAM, args: ['notifier', ...flags], cwd: folder.path, env };
+      const server = await started.add(RunningProcess.spawn(options));
+      await waitFor('the start', () => server.output.includes('has started'), { limitMs: 60_000 });
+      server.signal('SIGTERM');
+      expect(await server.exited).toEqual({ code: 0, signal: null });
+    };
+    await startAndStop();
+    const [cacheFile = ''] = globSync(folder.file('cache/*/program-*'));
+    const savedAtMs = statSync(cacheFile).mtimeMs;
+
+    await startAndStop();
+    expect(statSync(cacheFile).mtimeMs).toBe(savedAtMs);
+
+    writeFileSync(cacheFile, 'corrupt');
+    await startAndStop();
+    expect(statSync(cacheFile).size).toBeGreaterThan(1_000_000);
   });
 
   it('does not start with the storage path of another one', async () => {
