@@ -111,7 +111,9 @@ async function checkOne(file: string, checks: RuleChecks): Promise<CheckedFile> 
   const name = inputName(file);
   const content = file === STANDARD_INPUT ? await readStandardInput() : await readRuleText(file, HTTP_OPTIONS);
   if (!content.ok) return { outcome: 'invalid', problems: [`${name}: ${content.error}`], rules: [] };
-  const checked = runToCompletion(extractTexts(content.text, rulesInManifest)).map((text) => checkText(name, text, checks));
+  const checked = runToCompletion(extractTexts(content.text, rulesInManifest)).map((text) =>
+    checkText(name, text, checks),
+  );
   const outcomes = new Set(checked.map(({ outcome }) => outcome));
   return {
     outcome: (['invalid', 'lint errors'] as const).find((outcome) => outcomes.has(outcome)) ?? 'valid',

@@ -67,7 +67,9 @@ describe('diffRules', () => {
     'notices a change of %s',
     (field) => {
       const text = `groups: [{name: g, ${field}, rules: []}]`;
-      expect(runToCompletion(diffRules(groupsOf('groups: [{name: g, rules: []}]'), groupsOf(text))).changed).toHaveLength(1);
+      expect(
+        runToCompletion(diffRules(groupsOf('groups: [{name: g, rules: []}]'), groupsOf(text))).changed,
+      ).toHaveLength(1);
     },
   );
 
