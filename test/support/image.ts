@@ -1,5 +1,5 @@
 import { execFile, type ExecFileOptions, execFileSync, spawnSync } from 'node:child_process';
-import { realpathSync } from 'node:fs';
+import { realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -47,6 +47,8 @@ export class Image {
     const inspected = await this.buildah('inspect', '--type=image', 'tocsin');
     this.config = (JSON.parse(inspected) as { Docker: { config: ImageConfig } }).Docker.config;
     this.mounted = await this.buildah('mount', await this.buildah('from', '--pull-never', 'tocsin'));
+    // A container engine adds this file.
+    writeFileSync(join(this.mounted, 'etc/hosts'), '127.0.0.1 localhost\n');
   }
 
   /** Runs a shell script in a new container without a network, and returns what it printed. Throws if a command fails. */

@@ -20,7 +20,7 @@ describe.skipIf(missing !== '' && !process.env['CI'])(`the container image${miss
     image = await started.add(new Image());
     await image.build(system);
   }, 30 * 60_000);
-  afterAll(() => started.stopAll());
+  afterAll(() => started.stopAll(), 5 * 60_000);
 
   it('notifies of an alert on a read-only file system without root, reports its health, and stops cleanly', async () => {
     const { Entrypoint, Healthcheck } = image.config;
