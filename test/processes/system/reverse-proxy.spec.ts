@@ -79,6 +79,7 @@ beforeAll(async () => {
     .replace('443', `127.0.0.1:${port}`)
     .replaceAll('http://127.0.0.1:9093', notifierUrl)
     .replaceAll('/etc/nginx', directory.path);
+  // cspell:ignore fastcgi uwsgi scgi
   const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${name};`);
   const main = 'daemon off; master_process off; pid nginx.pid; events {}';
   const config = directory.write('nginx.conf', `${main}\nhttp { access_log off; ${paths.join(' ')}\n${server}}`);

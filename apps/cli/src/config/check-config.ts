@@ -63,7 +63,10 @@ export const checkConfig: RunCommand = async (flags, files, console) => {
   return invalid > 0 ? 1 : 0;
 };
 
-/** Loads a `--web.config.file` and its certificates as a server does. Prints the result, and returns whether it is valid. */
+/**
+ * Loads a `--web.config.file` and its certificates as a server does. Prints the result, and returns whether it is
+ * valid.
+ */
 async function checkWebConfig(file: string, console: Console): Promise<boolean> {
   const { WebConfigFile } = await import('@tocsin/http/server/web-config.loader');
   try {

@@ -28,8 +28,7 @@ export const CONFIG_COMMANDS: readonly Command[] = [
     name: 'set-password',
     args: 'FILE USER',
     summary: 'Sets the password of a user in a file for --web.config.file.',
-    details:
-      'Creates the file if it is missing. Asks for the password, or reads it from standard input if that is not a terminal.',
+    details: 'Creates the file if it is missing. Asks for the password, or reads it from a pipe or redirected file.',
     sections: [],
     load: async () => (await import('./set-password')).setPassword,
   },

@@ -41,7 +41,9 @@ export class LinkedAlertsService {
     return this.cleanup.stop();
   }
 
-  /** Returns the ID of a set of alerts. Stores the set in the background, because a notification must not wait for that. */
+  /**
+   * Returns the ID of a set of alerts. Stores the set in the background, because a notification must not wait for that.
+   */
   remember(fingerprints: readonly string[]): string {
     const id = toAlertsId(fingerprints);
     if (fingerprints.length > 1 && !this.writing.has(id)) void this.save(id, fingerprints);

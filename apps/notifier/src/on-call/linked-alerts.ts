@@ -27,7 +27,10 @@ export const LINKED_ALERTS: RowKind<LinkedAlerts> = {
   },
 };
 
-/** Returns 16 hex digits that identify a set of alerts. For a single alert they are its fingerprint, so that it needs no row. */
+/**
+ * Returns 16 hex digits that identify a set of alerts. For a single alert they are its fingerprint, so that it needs no
+ * row.
+ */
 export function toAlertsId(fingerprints: readonly string[]): string {
   const [first] = fingerprints;
   if (first !== undefined && fingerprints.length === 1) return first;

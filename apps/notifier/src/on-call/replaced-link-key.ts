@@ -1,7 +1,9 @@
 import { fields, parseStored, text, time } from '@tocsin/common/shape';
 import { type RowKind, RowStore } from '../shared-rows/row-store';
 
-/** The key that `tocsin links revoke` created last. It is a shared row, so that all notifiers switch to it immediately. */
+/**
+ * The key that `tocsin links revoke` created last. It is a shared row, so that all notifiers switch to it immediately.
+ */
 export interface ReplacedLinkKey {
   readonly key: string;
   /** Epoch ms. */

@@ -20,8 +20,8 @@ export interface Connection {
 /**
  * Limits the connections that have not sent a right password yet, and the memory that they can use.
  *
- * At a limit, it closes the oldest connection of the client that has the most. Rejecting the newest one instead would let
- * idle connections keep everyone else out.
+ * At a limit, it closes the oldest connection of the client that has the most. Rejecting the newest one instead would
+ * let idle connections keep everyone else out.
  */
 export class AnonymousConnections {
   private readonly small = new FairSet<Connection>(ANONYMOUS_LIMITS.smallConnections);

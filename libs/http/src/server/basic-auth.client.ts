@@ -34,8 +34,8 @@ parentPort.on('message', ({ password, hash }) => {
 /**
  * The result of a password check.
  *
- * `user`: the user name and password are right. `token`: the password is that of some user, and that was enough. `busy`: the
- * password was not compared, because too many others were waiting or the client disconnected.
+ * `user`: the user name and password are right. `token`: the password is that of some user, and that was enough.
+ * `busy`: the password was not compared, because too many others were waiting or the client disconnected.
  */
 export type LoginResult = 'user' | 'token' | 'wrong' | 'busy';
 
@@ -172,8 +172,9 @@ export class BasicAuth {
   }
 
   /**
-   * Clients take turns. Behind a proxy they all have one address, so within a turn, the password that was postponed most often goes
-   * first: Prometheus retries with the same password, whereas someone who guesses sends new ones. Among equals, the newest goes first.
+   * Clients take turns. Behind a proxy they all have one address, so within a turn, the password that was postponed
+   * most often goes first: Prometheus retries with the same password, whereas someone who guesses sends new ones. Among
+   * equals, the newest goes first.
    */
   private startNext(): void {
     if (this.running !== null) return;

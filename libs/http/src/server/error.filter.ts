@@ -152,7 +152,7 @@ function answerOf(
 }
 
 const UNKNOWN_HOST =
-  'this server is not known under the name in the Host header; use its --web.external-url, or add this address to --web.allowed-origins';
+  'unknown name in the Host header; use the --web.external-url, or add this address to --web.allowed-origins';
 
 const OTHER_ORIGIN =
   'web pages of other origins may not change anything. If this is the page of this server, add its address to --web.allowed-origins';

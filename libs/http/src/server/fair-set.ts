@@ -8,7 +8,9 @@ export class FairSet<Item> {
 
   constructor(private readonly maxSize: number) {}
 
-  /** Adds an item. If the set is then too large, removes and returns the oldest item of the client that has the most. */
+  /**
+   * Adds an item. If the set is then too large, removes and returns the oldest item of the client that has the most.
+   */
   add(item: Item, client: string): Item | null {
     this.clientByItem.set(item, client);
     getOrAdd(this.itemsByClient, client, () => new Set()).add(item);

@@ -35,11 +35,16 @@ const REQUEST_BYTES = 8 * 1024;
 /** An estimate of the memory that a header's name or value uses in addition to its text. */
 const HEADER_BYTES = 32;
 
-/** The most that an HTTP/2 client can send of a body that the server does not read. Source: RFC 9113, the initial window. */
+/**
+ * The most that an HTTP/2 client can send of a body that the server does not read. Source: RFC 9113, the initial
+ * window.
+ */
 const STREAM_WINDOW_BYTES = 64 * 1024;
 
 export interface HttpListenersOptions {
-  /** Handles a request, which for HTTP/2 has Node's compatible objects. `trust` lifts the limits from its connection. */
+  /**
+   * Handles a request, which for HTTP/2 has Node's compatible objects. `trust` lifts the limits from its connection.
+   */
   readonly handle: (request: IncomingMessage, response: ServerResponse, trust: () => void) => void;
   /** Returns whether a new connection is subject to `AnonymousConnections` until it is trusted. Default: never. */
   readonly requiresLogin?: () => boolean;
@@ -175,7 +180,9 @@ export class HttpListeners {
     socket.once('close', () => this.anonymous.release(socket));
   }
 
-  /** Counts what a stream can make the server hold. The bytes on the wire say little, because HTTP/2 compresses headers. */
+  /**
+   * Counts what a stream can make the server hold. The bytes on the wire say little, because HTTP/2 compresses headers.
+   */
   private chargeStream(request: Http2ServerRequest, socket: Socket): void {
     const headerBytes = request.rawHeaders.reduce((sum, text) => sum + text.length + HEADER_BYTES, 0);
     const declaredBytes = Number(request.headers['content-length']);

@@ -68,7 +68,8 @@ export function mayBeRebound(
   allowed: () => readonly string[],
   hosts: readonly string[] | null,
 ): boolean {
-  // Go's client sends exactly this, so Prometheus, amtool, and Grafana work under any name. Browsers don't, and scripts cannot set it.
+  // Go's client sends exactly this, so Prometheus, amtool, and Grafana work under any name. Browsers don't, and scripts
+  // cannot set it.
   if (hosts === null || headers.host === undefined || headers['accept-encoding'] === 'gzip') return false;
   const url = URL.parse(`http://${headers.host}`);
   if (url === null) return true;

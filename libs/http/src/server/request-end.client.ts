@@ -1,13 +1,18 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 
-/** The callbacks of each connection's pipelined requests. They share one listener, because Node warns about more than ten. */
+/**
+ * The callbacks of each connection's pipelined requests. They share one listener, because Node warns about more than
+ * ten.
+ */
 const callbacksBySocket = new WeakMap<Socket, Set<() => void>>();
 
 /**
- * Calls `ended` once, when the response is complete or the client has disconnected. Returns a function that cancels the call.
+ * Calls `ended` once, when the response is complete or the client has disconnected. Returns a function that cancels the
+ * call.
  *
- * A response's `close` event is not enough: Node never emits it for a pipelined request that still waits for the connection.
+ * A response's `close` event is not enough: Node never emits it for a pipelined request that still waits for the
+ * connection.
  */
 export function onRequestEnd(request: IncomingMessage, response: ServerResponse, ended: () => void): () => void {
   const isPipelined = request.httpVersionMajor === 1 && response.socket === null;

@@ -58,7 +58,10 @@ export class WebAccessControl {
     return clientAuth.startsWith('require') || clientAllowedSans !== null;
   }
 
-  /** Responds with an error, or calls `proceed`. Does neither if the client disconnects while its password waits to be checked. */
+  /**
+   * Responds with an error, or calls `proceed`. Does neither if the client disconnects while its password waits to be
+   * checked.
+   */
   admit(admission: Admission): void {
     const { request, response, needs } = admission;
     const { config } = this.file.current();
