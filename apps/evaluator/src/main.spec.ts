@@ -92,6 +92,17 @@ describe('startEvaluator', () => {
     await expect.poll(() => sentOf('Down')).toEqual(['firing', 'resolved']);
   });
 
+  it.each([
+    ['http://alerts.example.org:9093', 'alerts.example.org'],
+    ['https://proxy.example.org', 'host'],
+  ])("links to the host of its notifier's external URL, unless that is a proxy: %s", async (externalUrl, host) => {
+    await writeRules(down());
+    const receive = async (message: AlertsMessage) => void received.push(message);
+    await start({ externalUrl: undefined, notifier: { receive, url: 'http://127.0.0.1:9093', externalUrl } });
+    await expect.poll(() => sentOf('Down')).not.toEqual([]);
+    expect(URL.parse(received[0]?.alerts[0]?.generatorURL ?? '')?.hostname).toBe(host);
+  });
+
   it('continues with pending and firing alerts after a restart, and resolves those without result', async () => {
     await writeRules(down(', for: 1s'), '{alert: Now, expr: up == 0}');
     const first = await start();

@@ -16,3 +16,5 @@ scrape_configs:
   - job_name: node
     static_configs:
       - targets: [localhost:9100]
+        # Notifications call this machine "localhost" unless you give it a name.
+        # labels: { instance: my-server }

@@ -48,7 +48,7 @@ export async function playSeries({ series, groupsAt, until, through = (same) => 
       last.set(name, text);
     }
   }
-  return { ...evaluator, /** Such as `5m a resolved: 71, threshold 80`. */ changes, /** By minute. */ queries };
+  return { ...evaluator, /** Such as `5m a resolved: series-gone`. */ changes, /** By minute. */ queries };
 }
 
 /** Returns a store with these series, in the notation of `Play.series`. */

@@ -7,6 +7,7 @@ import { importSender } from '../receivers/integration-kinds';
 import { sectionOf } from '../receivers/receiver.schema';
 import type { OutgoingContext } from '../receivers/sending/sender';
 import type { NotifierConfig } from './notifier-config';
+import { applyPageLayout } from './page-layout';
 
 /** An integration cannot be built, for example because a certificate file is missing. */
 const RECEIVER_UNUSABLE = 'receivers.unusable';
@@ -18,9 +19,10 @@ const RECEIVER_UNUSABLE = 'receivers.unusable';
  * Unused receivers are built, too, so that they can be tested. Alertmanager ignores them, so errors there do not stop the start.
  */
 export async function buildIntegrations(
-  { receivers, routes, escalationPolicies, schedules, templates }: NotifierConfig,
+  config: NotifierConfig,
   outgoing: OutgoingContext,
 ): Promise<IntegrationRegistry> {
+  const { receivers, routes, escalationPolicies, schedules, templates } = config;
   const kinds = new Set(receivers.flatMap(({ integrations }) => integrations.map(({ kind }) => kind)));
   const senders = new Map(await Promise.all([...kinds].map(async (kind) => [kind, await importSender(kind)] as const)));
   const used = new Set([...routes.byId.values()].map(({ receiver }) => receiver));
@@ -29,9 +31,10 @@ export async function buildIntegrations(
   const built: Integration[] = [];
   const errors: string[] = [];
   const unusable = new Map<string, string>();
-  for (const { name, integrations, templateLanguage } of receivers) {
-    const context = { ...outgoing, templates: templates[templateLanguage] };
-    for (const integration of integrations) {
+  for (const { name, integrations } of receivers) {
+    for (const configured of integrations) {
+      const integration = applyPageLayout(configured, name, config);
+      const context = { ...outgoing, templates: templates[integration.config.templateLanguage] };
       const { kind, index } = integration;
       try {
         built.push(buildIntegration(name, integration, context, senders.get(kind)!));

@@ -148,7 +148,9 @@ async function readTexts(text: string, folder: string, options: ConfigOptions): 
   return { ok: true, config: { ...config, lint }, warnings };
 }
 
-function usesHandlebars({ global, receivers }: ConfigFile): boolean {
+function usesHandlebars({ global, receivers, people }: ConfigFile): boolean {
+  // See `applyPageLayout`.
+  if (receivers.some(({ name, entries }) => entries.email.length > 0 && people.includes(name))) return true;
   return [global.template_language, ...receivers.map(({ templateLanguage }) => templateLanguage)].includes(
     'handlebars',
   );

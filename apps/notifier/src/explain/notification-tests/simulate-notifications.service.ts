@@ -1,5 +1,6 @@
 import { templatesOf } from '../../config/lint-templates';
 import type { NotifierConfig } from '../../config/notifier-config';
+import { applyPageLayout } from '../../config/page-layout';
 import { integrationKey } from '../../notifications/integration';
 import { isNotifiedAsFiring } from '../../notifications/notification-record';
 import type { NotifierMetrics } from '../../pipeline/notifier.metrics';
@@ -39,13 +40,14 @@ export async function simulateNotifications(
 /** The texts of a notification's message: the rendered templates of its integration, or their errors. Without
  *  templates, as for most webhooks, they are the labels and annotations of the alerts. */
 export function messageTexts(
-  { receivers, templates }: Pick<NotifierConfig, 'receivers' | 'templates'>,
+  config: Pick<NotifierConfig, 'receivers' | 'people' | 'templates'>,
   { integration: key, notification }: Pick<SimulatedNotification, 'integration' | 'notification'>,
 ): string[] {
-  for (const { name, integrations, templateLanguage } of receivers) {
-    const integration = integrations.find(({ kind, index }) => integrationKey(name, kind, index) === key);
-    if (integration === undefined) continue;
-    const run = templates[templateLanguage].of(new NotificationFacts(notification, name, SIMULATED_URL));
+  for (const { name, integrations } of config.receivers) {
+    const configured = integrations.find(({ kind, index }) => integrationKey(name, kind, index) === key);
+    if (configured === undefined) continue;
+    const integration = applyPageLayout(configured, name, config);
+    const run = config.templates[integration.config.templateLanguage].of(new NotificationFacts(notification, name, SIMULATED_URL));
     const texts = templatesOf(integration).flatMap(({ source, form, isSecret }) => {
       if (isSecret) return [];
       const rendered = run[form](source);

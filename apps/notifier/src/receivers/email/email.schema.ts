@@ -16,6 +16,12 @@ import {
 } from '../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../settings/integration-settings.schema';
 
+/** The default of `html`. */
+export const DEFAULT_EMAIL_HTML = '{{ template "email.default.html" . }}';
+
+/** The default of `text` with Handlebars. With Go templates it is empty, as in Alertmanager. */
+export const HANDLEBARS_EMAIL_TEXT = '{{> email.default.text}}';
+
 /** Source: Alertmanager configuration, `email_config`. */
 export const email = integrationSettings({
   name: 'email',
@@ -34,7 +40,7 @@ export const email = integrationSettings({
     /** Replaces password and secret. */
     oauth2: oauth2Field,
     headers: textMap('headers'),
-    html: text('html', '{{ template "email.default.html" . }}'),
+    html: text('html', DEFAULT_EMAIL_HTML),
     text: text('text'),
     requireTls: flagOrUnset('require_tls'),
     tls: tls('tls_config'),
@@ -59,7 +65,7 @@ export const email = integrationSettings({
       own.oauth2 ??
       (hasEither(own, 'authPassword') || hasEither(own, 'authSecret') ? null : (global.smtp_oauth2 ?? global.oauth2)),
     // The default mail in Handlebars has a text part, too.
-    text: own.text === '' && global.template_language === 'handlebars' ? '{{> email.default.text}}' : own.text,
+    text: own.text === '' && global.template_language === 'handlebars' ? HANDLEBARS_EMAIL_TEXT : own.text,
     from: firstSet(own.from, global.smtp_from),
     hello: firstSet(own.hello, global.smtp_hello),
     smarthost: firstSet(own.smarthost, global.smtp_smarthost),

@@ -1,5 +1,5 @@
 import { FONT, PAGE_END, pageStart } from '../default-email';
-import { ENDED_AFTER } from './hbs-messages';
+import { ENDED_AFTER, WAS } from './hbs-messages';
 
 /** Many email clients ignore style sheets, so essential styles are inline. */
 const STYLE = [
@@ -19,7 +19,7 @@ const BUTTON =
 
 const TITLE =
   `<div class="text" style="${FONT};font-size:15px;line-height:1.4;color:#24282c;font-weight:600;` +
-  'overflow-wrap:anywhere">{{title}}</div>';
+  `overflow-wrap:anywhere">${WAS}{{title}}</div>`;
 
 const TIME =
   `<div class="quiet" style="${FONT};font-size:13px;line-height:1.5;color:#6b7280">` +
@@ -36,7 +36,7 @@ const cell = (content: string): string =>
 const DETAILED = cell(
   `${TITLE}${TIME}</div>` +
     `{{#if description}}<div class="text" style="${FONT};font-size:14px;line-height:1.5;color:#24282c;` +
-    'margin:8px 0 0;white-space:pre-line;overflow-wrap:anywhere">{{description}}</div>{{/if}}' +
+    `margin:8px 0 0;white-space:pre-line;overflow-wrap:anywhere">${WAS}{{description}}</div>{{/if}}` +
     `<div style="${FONT};font-size:13px;line-height:1.9;margin:8px 0 0">` +
     `{{#if (httpUrl annotations.runbook_url)}}<a href="{{httpUrl annotations.runbook_url}}" ${LINK}>Runbook</a> {{/if}}` +
     `{{#if links.source}}<a href="{{httpUrl links.source}}" ${LINK}>Source</a> {{/if}}` +

@@ -33,6 +33,9 @@ const MAX_DESCRIPTION = { single: 1500, several: 300 };
 export const ENDED_AFTER = '{{#if (eq status "unknown")}}ended{{else}}resolved{{/if}} after';
 export const TIME = `({{#if (or (eq status "firing") @root.suppression)}}for{{else}}${ENDED_AFTER}{{/if}} {{duration}})`;
 
+/** Goes before an alert's title and description. Annotations keep their last firing value, which must not read as current after a recovery. */
+export const WAS = '{{#if (eq status "resolved")}}{{#unless @root.suppression}}Was: {{/unless}}{{/if}}';
+
 function value({ escape }: Markup, text: string): string {
   return escape === '' ? `{{${text}}}` : `{{${escape} ${text.includes(' ') ? `(${text})` : text}}}`;
 }
@@ -51,9 +54,9 @@ function detailedAlert(markup: Markup): string {
     `{{#if (httpUrl annotations.runbook_url)}} ${link('Runbook', runbook)}{{/if}}`,
   ].join('');
   return (
-    `${bold(value(markup, `truncate title ${MAX_TITLE}`))} ${TIME}${newLine}` +
+    `${bold(WAS + value(markup, `truncate title ${MAX_TITLE}`))} ${TIME}${newLine}` +
     `{{#if note}}${value(markup, 'note')}${newLine}{{/if}}` +
-    `{{#if description}}{{#if (eq (count @root.alerts) 1)}}${description(MAX_DESCRIPTION.single)}{{else}}` +
+    `{{#if description}}${WAS}{{#if (eq (count @root.alerts) 1)}}${description(MAX_DESCRIPTION.single)}{{else}}` +
     `${description(MAX_DESCRIPTION.several)}{{/if}}${newLine}{{/if}}` +
     (link('', '') === '' ? '' : `${links}${newLine}`) +
     (newLine === '\n' ? '{{#unless @last}}\n{{/unless}}' : '')
@@ -62,7 +65,7 @@ function detailedAlert(markup: Markup): string {
 
 function alertLine(markup: Markup): string {
   const details = markup.link('details', '{{links.alert}}');
-  const title = value(markup, `truncate title ${MAX_TITLE}`);
+  const title = WAS + value(markup, `truncate title ${MAX_TITLE}`);
   const note = `{{#if note}} ${value(markup, `truncate note ${MAX_TITLE}`)}{{/if}}`;
   return `${markup.escape === 'slackText' ? '•' : '-'} ${title} ${TIME}${note}${details && ` ${details}`}\n`;
 }

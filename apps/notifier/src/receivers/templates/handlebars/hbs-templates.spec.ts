@@ -217,7 +217,7 @@ describe('HbsTemplates', () => {
         '',
         'Resolved (1)',
         '',
-        'Gone (resolved after 1h 2m)',
+        'Was: Gone (resolved after 1h 2m)',
         '',
         'http://tocsin.test/#/alerts?receiver=team',
       ].join('\n'),

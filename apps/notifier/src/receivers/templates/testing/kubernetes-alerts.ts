@@ -112,7 +112,7 @@ const missingData = [
     crashLooping(0, { isResolved: true, minutes: 73 }),
     'no data for one hour: nobody knows whether this goes on',
   ),
-  { ...longDescription, endsAtMs: NOW_MS, resolution: { text: '31, threshold 10' } },
+  { ...longDescription, endsAtMs: NOW_MS, resolution: { text: 'the value is now 31, threshold 10' } },
 ];
 
 type Case = readonly [alerts: readonly NotifiedAlert[], groupBy: readonly string[]];

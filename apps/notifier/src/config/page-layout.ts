@@ -1,0 +1,26 @@
+import type { IntegrationConfig } from '../receivers/integration-kinds';
+import { DEFAULT_EMAIL_HTML, HANDLEBARS_EMAIL_TEXT } from '../receivers/email/email.schema';
+import type { NotifierConfig } from './notifier-config';
+
+/** The Go templates with which users change every email. */
+const EMAIL_TEMPLATES = ['email.default.html', 'email.default.subject', '__subject'];
+
+/**
+ * Switches a person's email integration to Tocsin's own layout, which is written in Handlebars, and returns any other integration unchanged.
+ *
+ * Pages don't exist in Alertmanager, so they don't need to look like its emails. An integration also stays unchanged if the user has
+ * customized it with Go templates, either in its settings or in template files.
+ */
+export function applyPageLayout(
+  integration: IntegrationConfig,
+  receiver: string,
+  { people, templates }: Pick<NotifierConfig, 'people' | 'templates'>,
+): IntegrationConfig {
+  if (integration.kind !== 'email' || !people.includes(receiver)) return integration;
+  const { config } = integration;
+  const hasOwnBody = config.html !== DEFAULT_EMAIL_HTML || config.text !== '';
+  const hasTemplatedHeader = [config.from, config.to, ...Object.values(config.headers)].some((text) => text.includes('{{'));
+  const hasOwnTemplate = EMAIL_TEMPLATES.some((name) => templates.go.ownText?.(name) !== undefined);
+  if (hasOwnBody || hasTemplatedHeader || hasOwnTemplate) return integration;
+  return { ...integration, config: { ...config, templateLanguage: 'handlebars', text: HANDLEBARS_EMAIL_TEXT } };
+}

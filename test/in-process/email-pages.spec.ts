@@ -1,0 +1,67 @@
+import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { SmtpPeer } from '@tocsin/notifier/receivers/email/testing/smtp-peer';
+import { afterEach, describe, expect, it } from 'vitest';
+import { Started } from '../support/started';
+import { TempDirectory } from '../support/temp-directory';
+import { ClockedNotifier } from './support/clocked-notifier';
+import { NOON_MS } from './support/notifier-run';
+
+const started = new Started();
+afterEach(() => started.stopAll());
+
+interface EmailParts {
+  readonly text: string;
+  readonly html: string;
+}
+
+/** Fires one alert, and returns the email that pages Alice and the one for the team's receiver. `templates` is a Go template file. */
+async function fireAlert(global: object, templates = ''): Promise<{ page: EmailParts; team: EmailParts }> {
+  const smtp = await started.add(SmtpPeer.start());
+  const directory = await started.add(new TempDirectory());
+  const onCall = {
+    people: { alice: { contacts: [{ email: 'alice@example.org' }] } },
+    escalation_policies: { team: { steps: [{ notify: [{ person: 'alice' }] }] } },
+  };
+  const onCallFile = directory.write('oncall.yml', JSON.stringify(onCall));
+  const notifier = new ClockedNotifier(new FakeClock(NOON_MS), { onCallFile, externalUrl: 'http://tocsin.test' });
+  await started.add(notifier);
+  const config = {
+    global: { smtp_smarthost: `127.0.0.1:${smtp.port}`, smtp_from: 't@example.org', smtp_require_tls: false, ...global },
+    route: { receiver: 'team', group_wait: '1s' },
+    receivers: [{ name: 'team', email_configs: [{ to: 'team@example.org' }] }],
+    templates: [directory.write('own.tmpl', templates)],
+  };
+  await notifier.start(JSON.stringify(config));
+  await notifier.request('POST', '/api/v2/alerts', [{ labels: { alertname: 'DiskFull', instance: 'db1' } }]);
+  await notifier.pass(10_000);
+  await expect.poll(() => smtp.mails.length, { timeout: 30_000 }).toBe(2);
+
+  const readParts = (recipient: string): EmailParts => {
+    const raw = smtp.mails.find(({ to }) => to.includes(recipient))?.text ?? '';
+    const [, text = '', html = ''] = raw.replaceAll('=\r\n', '').split(/Content-Type: text\/.*\r\n\r\n/);
+    return { text, html };
+  };
+  return { page: readParts('alice@example.org'), team: readParts('team@example.org') };
+}
+
+describe('a page by email', () => {
+  it.each(['go', 'handlebars'])(
+    "has Tocsin's layout, and the link to acknowledge in both parts, with template_language: %s",
+    async (language) => {
+      const { page } = await fireAlert({ template_language: language });
+      expect(page.text).toMatch(/^Acknowledge: http:\/\/tocsin\.test\/a\/\S+\s+You are on call for team\.\s+db1: DiskFull/);
+      expect(page.html).toContain('http://tocsin.test/a/');
+      expect(page.html).toContain('Sent by Tocsin to alice');
+    },
+  );
+
+  it("doesn't change the emails of other receivers", async () => {
+    const { team } = await fireAlert({});
+    expect(team.html).toContain('Sent by Alertmanager');
+  });
+
+  it("follows the user's own Go template", async () => {
+    const { page } = await fireAlert({}, '{{ define "email.default.html" }}Ours: {{ .Status }}{{ end }}');
+    expect(page.html).toMatch(/^Ours: firing/);
+  });
+});
