@@ -21,7 +21,7 @@ COPY libs/prometheus-config/package.json libs/prometheus-config/
 COPY libs/remote-write/package.json libs/remote-write/
 COPY libs/series-store/package.json libs/series-store/
 RUN npm ci
-COPY nx.json tsconfig.json LICENSE ./
+COPY nx.json tsconfig.json LICENSE NOTICE ./
 COPY bin bin
 COPY examples examples
 COPY scripts scripts

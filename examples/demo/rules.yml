@@ -7,15 +7,15 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: Pod is crash looping.
-          description: 'Pod {{ $labels.namespace }}/{{ $labels.pod }} is in waiting state (reason: CrashLoopBackOff).'
+          summary: A container keeps crashing.
+          description: 'Pod {{ $labels.namespace }}/{{ $labels.pod }} exits soon after each restart.'
           runbook_url: https://runbooks.example.org/KubePodCrashLooping
       - alert: KubePodNotReady
         expr: kube_pod_status_ready < 1
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: Pod has been in a non-ready state for more than 15 minutes.
+          summary: A pod cannot take traffic.
           description: 'Pod {{ $labels.namespace }}/{{ $labels.pod }} is not ready.'
           runbook_url: https://runbooks.example.org/KubePodNotReady
       - alert: KubeDeploymentReplicasMismatch
@@ -23,7 +23,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: Deployment has not matched the expected number of replicas.
+          summary: A deployment is short of replicas.
           description: 'Deployment {{ $labels.namespace }}/{{ $labels.deployment }} lacks {{ $value }} replicas.'
           runbook_url: https://runbooks.example.org/KubeDeploymentReplicasMismatch
       - alert: KubeStatefulSetReplicasMismatch
@@ -31,7 +31,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: StatefulSet has not matched the expected number of replicas.
+          summary: A stateful set is short of replicas.
           description: 'StatefulSet {{ $labels.namespace }}/{{ $labels.statefulset }} has {{ $value }} of 3 replicas.'
           runbook_url: https://runbooks.example.org/KubeStatefulSetReplicasMismatch
       - alert: KubeHpaMaxedOut
@@ -39,7 +39,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: HPA is running at max replicas.
+          summary: An autoscaler cannot add more pods.
           description: 'HPA {{ $labels.namespace }}/{{ $labels.horizontalpodautoscaler }} runs 20 of 20 replicas.'
           runbook_url: https://runbooks.example.org/KubeHpaMaxedOut
       - alert: KubeJobFailed
@@ -47,15 +47,15 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: Job failed to complete.
-          description: 'Job {{ $labels.namespace }}/{{ $labels.job_name }} failed to complete.'
+          summary: A batch job ended with an error.
+          description: 'Job {{ $labels.namespace }}/{{ $labels.job_name }} gave up after its last retry.'
           runbook_url: https://runbooks.example.org/KubeJobFailed
       - alert: CPUThrottlingHigh
         expr: container_cpu_throttled_ratio > 0.25
         for: 1m
         labels: { severity: info }
         annotations:
-          summary: Processes experience elevated CPU throttling.
+          summary: A container keeps hitting its CPU limit.
           description: '{{ $labels.pod }} is throttled more than a quarter of the time.'
           runbook_url: https://runbooks.example.org/CPUThrottlingHigh
   - name: kubernetes-system
@@ -65,15 +65,15 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: PersistentVolume is filling up.
-          description: 'The PersistentVolume claimed by {{ $labels.persistentvolumeclaim }} in Namespace {{ $labels.namespace }} is only {{ $value | humanizePercentage }} free.'
+          summary: A volume is almost full.
+          description: 'Volume {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} has {{ $value | humanizePercentage }} of its capacity left.'
           runbook_url: https://runbooks.example.org/KubePersistentVolumeFillingUp
       - alert: KubeAPIErrorBudgetBurn
         expr: apiserver_request_error_ratio > 0.0144
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: The API server is burning too much error budget.
+          summary: Too many Kubernetes API requests fail.
           description: '{{ $value | humanizePercentage }} of the requests to the API server fail.'
           runbook_url: https://runbooks.example.org/KubeAPIErrorBudgetBurn
       - alert: NodeFilesystemAlmostOutOfSpace
@@ -81,15 +81,15 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: Filesystem has less than 3% space left.
-          description: '{{ $labels.mountpoint }} on {{ $labels.node }} has only {{ $value | printf "%.1f" }}% space left.'
+          summary: A disk is more than 97% full.
+          description: '{{ $labels.mountpoint }} on {{ $labels.node }} is down to {{ $value | printf "%.1f" }}% free.'
           runbook_url: https://runbooks.example.org/NodeFilesystemAlmostOutOfSpace
       - alert: KubeNodeNotReady
         expr: kube_node_status_ready < 1
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: Node is not ready.
+          summary: A node cannot run pods.
           description: '{{ $labels.node }} is not ready.'
           runbook_url: https://runbooks.example.org/KubeNodeNotReady
       - alert: TargetDown
@@ -97,7 +97,7 @@ groups:
         for: 1m
         labels: { severity: warning, namespace: monitoring, team: platform }
         annotations:
-          summary: One or more targets are unreachable.
+          summary: Scrapes are failing.
           description: '{{ $labels.instance }} of the job {{ $labels.job }} does not answer.'
           runbook_url: https://runbooks.example.org/TargetDown
   - name: shop
@@ -122,4 +122,4 @@ groups:
         expr: vector(1)
         labels: { severity: none }
         annotations:
-          summary: An alert that should always be firing.
+          summary: Always fires, to show that alerts are delivered.

@@ -95,6 +95,7 @@ export function copyProgram(folder) {
   cpSync(`${root}examples`, `${folder}/examples`, { recursive: true });
   for (const name of ['rules.yml', 'rules_test.yml']) linkToWebsite(`${folder}/examples/monitoring/${name}`);
   copyFileSync(`${root}LICENSE`, `${folder}/LICENSE`);
+  copyFileSync(`${root}NOTICE`, `${folder}/NOTICE`);
   writeFileSync(`${folder}/LICENSES.md`, licensesOfBundle());
 }
 

@@ -49,6 +49,7 @@ export async function buildDebianPackage(application, architecture, output, prog
   execFileSync('gzip', ['-9n', `${folder}/usr/share/man/man1/tocsin.1`]);
   write('usr/share/bash-completion/completions/tocsin', execFileSync(program, ['--completion-script-bash']));
   copy('usr/share/doc/tocsin/copyright', 'LICENSE');
+  copy('usr/share/doc/tocsin/NOTICE', 'NOTICE');
   for (const service of SERVICES) {
     write(`lib/systemd/system/${service.name}.service`, unit(service));
     copy(`etc/default/${service.name}`, `packaging/debian/default/${service.name}`);

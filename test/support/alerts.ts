@@ -30,10 +30,10 @@ export function realisticAlert(n: number, times: { startsAtMs: number; endsAtMs:
     // Sorted, as Prometheus sends them.
     annotations: {
       description:
-        `Pod ${pod} (${address}) has been in a non-ready state for longer than 15 minutes. ` +
+        `Pod ${pod} (${address}) keeps failing its readiness probe, so it gets no traffic. ` +
         'Deployments that depend on it may serve errors; look at its events and at the nodes it was scheduled on.',
       runbook_url: `https://runbooks.example.org/kubernetes/kube-pod-not-ready-for-too-long-${kind}`,
-      summary: `Pod ${pod} in cluster ${cluster} has been in a non-ready state for longer than 15 minutes`,
+      summary: `Pod ${pod} in cluster ${cluster} keeps failing its readiness probe, so it gets no traffic`,
     },
     startsAt: new Date(times.startsAtMs).toISOString(),
     endsAt: new Date(times.endsAtMs).toISOString(),

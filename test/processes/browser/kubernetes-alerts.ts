@@ -27,43 +27,43 @@ export function kubernetesAlerts(nowMs: number) {
         container: app,
         uid: `${at}${number}-${end}`,
       }));
-      const mismatch = 'Deployment has not matched the expected number of replicas.';
+      const mismatch = 'A deployment is short of replicas.';
       return [
         alert('KubeDeploymentReplicasMismatch', 'warning', mismatch, { ...STATE, namespace, deployment: name }),
-        alert('KubeHpaMaxedOut', 'warning', 'HPA is running at max replicas.', {
+        alert('KubeHpaMaxedOut', 'warning', 'An autoscaler cannot add more pods.', {
           ...STATE,
           namespace,
           horizontalpodautoscaler: name,
         }),
         ...pods.flatMap((pod) => [
-          alert('KubePodCrashLooping', 'warning', 'Pod is crash looping.', {
+          alert('KubePodCrashLooping', 'warning', 'A container keeps crashing.', {
             ...STATE,
             ...pod,
             reason: 'CrashLoopBackOff',
           }),
-          alert('KubePodNotReady', 'warning', 'Pod has been in a non-ready state for more than 15 minutes.', {
+          alert('KubePodNotReady', 'warning', 'A pod cannot take traffic.', {
             ...STATE,
             ...pod,
           }),
-          alert('CPUThrottlingHigh', 'info', 'Processes experience elevated CPU throttling.', pod),
+          alert('CPUThrottlingHigh', 'info', 'A container keeps hitting its CPU limit.', pod),
         ]),
       ];
     });
   const exporter = { job: 'node-exporter', namespace: 'monitoring', pod: 'node-exporter-x7k2p', instance: 'worker-7' };
   const prometheus = { job: 'prometheus-k8s', namespace: 'monitoring', pod: 'prometheus-k8s-0' };
   return [
-    alert('KubeAPIErrorBudgetBurn', 'critical', 'The API server is burning too much error budget.', {
+    alert('KubeAPIErrorBudgetBurn', 'critical', 'Too many Kubernetes API requests fail.', {
       long: '1h',
       short: '5m',
     }),
-    alert('NodeFilesystemAlmostOutOfSpace', 'critical', 'Filesystem has less than 3% space left.', {
+    alert('NodeFilesystemAlmostOutOfSpace', 'critical', 'A disk is more than 97% full.', {
       ...exporter,
       device: '/dev/sdb',
       mountpoint: '/var/lib/containerd',
     }),
     alert('PrometheusErrorSendingAlertsToAnyAlertmanager', 'critical', 'Prometheus encounters errors.', prometheus),
-    alert('KubeNodeNotReady', 'warning', 'Node is not ready.', { ...STATE, node: 'worker-7' }),
-    alert('TargetDown', 'warning', 'One or more targets are unreachable.', {
+    alert('KubeNodeNotReady', 'warning', 'A node cannot run pods.', { ...STATE, node: 'worker-7' }),
+    alert('TargetDown', 'warning', 'Scrapes are failing.', {
       job: 'node-exporter',
       namespace: 'monitoring',
     }),
@@ -73,7 +73,7 @@ export function kubernetesAlerts(nowMs: number) {
       job: 'rabbitmq',
       instance: 'rabbit-1:15692',
     }),
-    alert('Watchdog', 'none', 'An alert that should always be firing.', {}),
+    alert('Watchdog', 'none', 'Always fires, to show that alerts are delivered.', {}),
     ...NAMESPACES.flatMap(ofNamespace),
   ];
 }

@@ -42,7 +42,7 @@ describe('Built-in Handlebars messages for a Kubernetes cluster', () => {
       JSON.stringify(discordMessage(config, rendering)),
     );
     const message = rendered.ok ? rendered.message : rendered.error;
-    expect(message.match(/shop\/checkout-[\w-]+: Pod is crash looping/g)).toHaveLength(12);
+    expect(message.match(/shop\/checkout-[\w-]+: A container keeps crashing/g)).toHaveLength(12);
     expect(message).toContain('[All alerts](');
   });
 });

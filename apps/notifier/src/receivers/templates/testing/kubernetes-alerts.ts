@@ -48,8 +48,8 @@ function crashLooping(at: number, options: Options = {}): NotifiedAlert {
       severity: 'warning',
     },
     {
-      summary: 'Pod is crash looping.',
-      description: `Pod shop/${pod} (checkout) is in waiting state (reason: "CrashLoopBackOff") on cluster prod-eu.`,
+      summary: 'A container keeps crashing.',
+      description: `Pod shop/${pod} (checkout) exits after each restart ("CrashLoopBackOff") in prod-eu.`,
       ...runbook('kubepodcrashlooping'),
     },
     options,
@@ -70,9 +70,9 @@ const diskFull = alert(
     severity: 'critical',
   },
   {
-    summary: 'Filesystem has less than 3% space left.',
+    summary: 'A disk is more than 97% full.',
     description:
-      'Filesystem on /dev/nvme0n1p1, mounted on /var/lib/containerd, at worker-3 has only 2.41% available space left.',
+      'Writes to /var/lib/containerd (/dev/nvme0n1p1) on worker-3 will soon fail: it is down to 2.41% free.',
     ...runbook('nodefilesystemalmostoutofspace'),
   },
   { minutes: 42 },
@@ -81,8 +81,8 @@ const diskFull = alert(
 const targetDown = alert(
   { alertname: 'TargetDown', job: 'grafana', namespace: 'monitoring', service: 'grafana', severity: 'warning' },
   {
-    summary: 'One or more targets are unreachable.',
-    description: '100% of the grafana/grafana targets in monitoring namespace are down.',
+    summary: 'Scrapes are failing.',
+    description: 'No instance of monitoring/grafana responds to scrapes.',
     ...runbook('targetdown'),
   },
   { minutes: 11 },
@@ -91,9 +91,9 @@ const targetDown = alert(
 const longDescription = alert(
   { alertname: 'HostOutOfMemory', instance: 'db-1:9100', job: 'node', severity: 'warning' },
   {
-    summary: 'Host out of memory (instance db-1:9100)',
+    summary: 'Memory is running low on db-1:9100',
     description:
-      'Node memory is filling up (< 10% left)\n  VALUE = 7.31\n  LABELS = map[instance:db-1:9100 job:node node_name:db-1]',
+      'The kernel may soon kill processes (< 10% left)\n  Free: 7.31\n  Series: map[instance:db-1:9100 job:node node_name:db-1]',
   },
 );
 
