@@ -26,7 +26,12 @@ async function fireAlert(global: object, templates = ''): Promise<{ page: EmailP
   const notifier = new ClockedNotifier(new FakeClock(NOON_MS), { onCallFile, externalUrl: 'http://tocsin.test' });
   await started.add(notifier);
   const config = {
-    global: { smtp_smarthost: `127.0.0.1:${smtp.port}`, smtp_from: 't@example.org', smtp_require_tls: false, ...global },
+    global: {
+      smtp_smarthost: `127.0.0.1:${smtp.port}`,
+      smtp_from: 't@example.org',
+      smtp_require_tls: false,
+      ...global,
+    },
     route: { receiver: 'team', group_wait: '1s' },
     receivers: [{ name: 'team', email_configs: [{ to: 'team@example.org' }] }],
     templates: [directory.write('own.tmpl', templates)],
@@ -49,7 +54,9 @@ describe('a page by email', () => {
     "has Tocsin's layout, and the link to acknowledge in both parts, with template_language: %s",
     async (language) => {
       const { page } = await fireAlert({ template_language: language });
-      expect(page.text).toMatch(/^Acknowledge: http:\/\/tocsin\.test\/a\/\S+\s+You are on call for team\.\s+db1: DiskFull/);
+      expect(page.text).toMatch(
+        /^Acknowledge: http:\/\/tocsin\.test\/a\/\S+\s+You are on call for team\.\s+db1: DiskFull/,
+      );
       expect(page.html).toContain('http://tocsin.test/a/');
       expect(page.html).toContain('Sent by Tocsin to alice');
     },

@@ -8,7 +8,7 @@ import { NOON_MS, NotifierRun } from './support/notifier-run';
 
 const MINUTE_MS = 60_000;
 const TOKEN = 'secret_token-1';
-const DONE = 'Everybody who was notified gets a message. The next people on call are not notified.';
+const DONE = 'Everyone who was notified gets an update. No one else will be paged.';
 
 const started = new Started();
 afterEach(() => started.stopAll());
@@ -191,7 +191,7 @@ describe('the buttons of Slack', () => {
     await slack.press(message!, 'Silence 1 h', bob);
     const { shown } = await slack.press(message!, 'Acknowledge', bob);
     expect(shown).toBe(
-      'Acknowledged by bob\nThe alerts are silenced, inhibited or muted. While that lasts, nobody gets a message.',
+      'Acknowledged by bob\nThe alerts are silenced, inhibited, or muted, so no one gets an update for now.',
     );
     await notifier.pass(5 * MINUTE_MS);
     expect(slack.of('C1')).toHaveLength(1);

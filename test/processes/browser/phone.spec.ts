@@ -183,8 +183,8 @@ describe('a notification about one alert', () => {
     await page.getByText('Last value 0.021. Threshold 0.03').waitFor();
     expect([await people(), await horizontalOverflow(page)]).toEqual([['bob'], 0]);
     await saveScreenshot(page, 'acknowledged, a phone');
-    await button('Withdraw').tap();
-    await page.getByRole('heading', { name: 'Acknowledgement withdrawn' }).waitFor();
+    await button('Unacknowledge').tap();
+    await page.getByRole('heading', { name: 'No longer acknowledged' }).waitFor();
     expect(await people()).toEqual([]);
   });
 });

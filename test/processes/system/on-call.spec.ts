@@ -99,7 +99,7 @@ describe.concurrent('a night on call', () => {
     await postAlerts(notifier.url, [night.alert]);
     await secondIsNotified(night);
     const [call] = night.ntfy.of('bob');
-    expect(call?.message).toMatch(/Alice could not be reached \(ntfy: .*404/);
+    expect(call?.message).toMatch(/Alice is unreachable \(ntfy: .*404/);
     expect(await night.ntfy.press(call!, 'Acknowledge')).toBe(200);
     await waitFor('bob to learn that it is acknowledged', () => night.titles('bob').includes(ACKNOWLEDGED));
   });

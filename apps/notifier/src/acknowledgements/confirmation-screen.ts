@@ -48,7 +48,7 @@ export function linkPage(state: LinkState, { externalUrl, nonce, nowMs, graph }:
     button === undefined ? '' : form('act', button),
     link(externalUrl + pathOf(alerts), ['All alerts', 'Open alert'][alerts.length] ?? 'Open alerts'),
     runbook ? link(runbook, 'Runbook') : '',
-    canUnacknowledge ? form('withdraw', 'Withdraw') : '',
+    canUnacknowledge ? form('withdraw', 'Unacknowledge') : '',
   ];
   const html = [
     '<!DOCTYPE html><html lang="en"><head><meta charset="utf-8">',
@@ -128,7 +128,7 @@ function contentOf(state: LinkState, nowMs: number): Content {
       const text = 'People are notified of these alerts again.';
       return {
         status: 200,
-        title: 'Acknowledgement withdrawn',
+        title: 'No longer acknowledged',
         text,
         alerts: state.alerts,
         button: BUTTONS.acknowledge,
@@ -137,7 +137,7 @@ function contentOf(state: LinkState, nowMs: number): Content {
     case 'possible': {
       const { action, by, alerts } = state;
       const title = `${alerts.length} firing ${alerts.length === 1 ? 'alert' : 'alerts'}`;
-      return { status: 200, title, text: `You act as ${by}.`, alerts, button: BUTTONS[action] };
+      return { status: 200, title, text: `You are responding as ${by}.`, alerts, button: BUTTONS[action] };
     }
     case 'done': {
       const { by, alerts } = state;
@@ -146,11 +146,10 @@ function contentOf(state: LinkState, nowMs: number): Content {
         return { status: 200, title: 'Silenced for 1 h', text, alerts };
       }
       const text = state.areSuppressed
-        ? 'The alerts are silenced, inhibited or muted. While that lasts, nobody gets a message.'
-        : 'Everybody who was notified gets a message. The next people on call are not notified.';
+        ? 'The alerts are silenced, inhibited, or muted, so no one gets an update for now.'
+        : 'Everyone who was notified gets an update. No one else will be paged.';
       const lasts = state.untilMs && formatPrometheusDuration(Math.round((state.untilMs - nowMs) / 60_000) * 60_000);
-      const end =
-        lasts && !state.areSuppressed ? ` If the alerts still fire in ${lasts}, people are called again.` : '';
+      const end = lasts && !state.areSuppressed ? ` If the alerts still fire in ${lasts}, Tocsin pages again.` : '';
       return { status: 200, title: `Acknowledged by ${by}`, text: text + end, alerts, canUnacknowledge: true };
     }
   }

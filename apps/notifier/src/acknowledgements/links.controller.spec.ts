@@ -137,14 +137,14 @@ describe('a link of a notification', () => {
   });
 
   it('acknowledges once for the person who got it, also from the page of another origin', async () => {
-    expect(await call('POST', linkOf('acknowledge'))).toBe('200 Acknowledged by bob [Withdraw]');
-    expect(await call('POST', linkOf('acknowledge'))).toBe('200 Already acknowledged by bob [Withdraw]');
+    expect(await call('POST', linkOf('acknowledge'))).toBe('200 Acknowledged by bob [Unacknowledge]');
+    expect(await call('POST', linkOf('acknowledge'))).toBe('200 Already acknowledged by bob [Unacknowledge]');
     expect(acknowledgedBy).toBe('bob');
   });
 
   it('says when the acknowledgement ends', async () => {
     const response = await fetch(`${url}/a/${linkOf('acknowledge')}`, { method: 'POST' });
-    expect(await response.text()).toContain('If the alerts still fire in 2h, people are called again.');
+    expect(await response.text()).toContain('If the alerts still fire in 2h, Tocsin pages again.');
   });
 
   it('leads on to the alert and its runbook, and has its graph with a gap where values are missing', async () => {
@@ -158,9 +158,9 @@ describe('a link of a notification', () => {
   it('withdraws the acknowledgement of who got it, but not that of somebody else', async () => {
     const withdraw = `${linkOf('acknowledge')}?do=withdraw`;
     acknowledgedBy = 'bob';
-    expect(await call('GET', withdraw)).toBe('200 Already acknowledged by bob [Withdraw]');
+    expect(await call('GET', withdraw)).toBe('200 Already acknowledged by bob [Unacknowledge]');
     expect(await call('POST', `${linkOf('silence')}?do=withdraw`)).toBe('200 1 firing alert [Silence for 1 h]');
-    expect(await call('POST', withdraw)).toBe('200 Acknowledgement withdrawn [Acknowledge]');
+    expect(await call('POST', withdraw)).toBe('200 No longer acknowledged [Acknowledge]');
     acknowledgedBy = 'alice';
     expect(await call('POST', withdraw)).toBe('200 Already acknowledged by alice');
   });
@@ -214,10 +214,10 @@ describe('a link of a notification', () => {
 
   it('does not promise messages about alerts that are silenced', async () => {
     const press = async () => (await fetch(`${url}/a/${linkOf('acknowledge')}`, { method: 'POST' })).text();
-    expect(await press()).toContain('Everybody who was notified gets a message.');
+    expect(await press()).toContain('Everyone who was notified gets an update.');
     acknowledgedBy = null;
     await call('POST', linkOf('silence'));
-    expect(await press()).toContain('While that lasts, nobody gets a message.');
+    expect(await press()).toContain('so no one gets an update for now.');
   });
 
   it('says that the alerts no longer fire', async () => {

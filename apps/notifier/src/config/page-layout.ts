@@ -19,7 +19,9 @@ export function applyPageLayout(
   if (integration.kind !== 'email' || !people.includes(receiver)) return integration;
   const { config } = integration;
   const hasOwnBody = config.html !== DEFAULT_EMAIL_HTML || config.text !== '';
-  const hasTemplatedHeader = [config.from, config.to, ...Object.values(config.headers)].some((text) => text.includes('{{'));
+  const hasTemplatedHeader = [config.from, config.to, ...Object.values(config.headers)].some((text) =>
+    text.includes('{{'),
+  );
   const hasOwnTemplate = EMAIL_TEMPLATES.some((name) => templates.go.ownText?.(name) !== undefined);
   if (hasOwnBody || hasTemplatedHeader || hasOwnTemplate) return integration;
   return { ...integration, config: { ...config, templateLanguage: 'handlebars', text: HANDLEBARS_EMAIL_TEXT } };

@@ -106,7 +106,7 @@ export interface PendingNotification {
   readonly acknowledged?: Readonly<Record<string, number | null>>;
   /** Only for people and receivers in the steps of an escalation policy. Absent: as loud as the receiver is configured. */
   readonly loudness?: Loudness;
-  /** Why somebody is called: `You are on call for db. Alice was called at 03:02 UTC and has not reacted.` */
+  /** Why somebody is called: `You are on call for db. Alice was paged at 03:02 UTC and has not acknowledged.` */
   readonly why?: string;
   /** When the call was decided, also if this notification has replaced the first one for it, epoch ms. Absent: it is no call. */
   readonly calledAtMs?: number;

@@ -71,7 +71,7 @@ export interface PageContext {
 /** Earlier calls in a text. */
 const MAX_SHOWN = 3;
 
-/** Returns why someone is paged, such as `You are on call for db. Alice was called at 03:02 UTC and has not reacted.` */
+/** Returns why someone is paged, such as `You are on call for db. Alice was paged at 03:02 UTC and has not acknowledged.` */
 export function describePageReason(name: string, context: PageContext): string {
   const { reason, escalation, isAnyAcknowledged, duties, people, zone, nowMs } = context;
   const time = (atMs: number): string => {
@@ -80,24 +80,24 @@ export function describePageReason(name: string, context: PageContext): string {
   };
   const others = byTime(escalation).filter(([other]) => other !== name && people.has(other));
   const before = others.filter(([, { atMs }]) => atMs < nowMs);
-  const reaction = isAnyAcknowledged ? '' : ' and has not reacted';
+  const reaction = isAnyAcknowledged ? '' : ' and has not acknowledged';
   const called = before
     .slice(-MAX_SHOWN)
     .map(([other, { atMs, outcome }]) =>
       outcome?.kind === 'accepted'
-        ? `${atStart(other)} was called at ${time(atMs)}${reaction}.`
-        : `${atStart(other)} could not be reached${outcome === null ? '' : ` (${outcome.error})`}.`,
+        ? `${atStart(other)} was paged at ${time(atMs)}${reaction}.`
+        : `${atStart(other)} is unreachable${outcome === null ? '' : ` (${outcome.error})`}.`,
     );
   return [duties.length === 0 ? [] : `You are on call for ${duties.join(' and ')}.`, ...reasonOf()].flat().join(' ');
 
   function reasonOf(): string[] {
     switch (reason) {
       case 'repeat':
-        return [`Nobody has acknowledged it since ${time(escalation.startMs)}.`];
+        return [`No one has acknowledged it since ${time(escalation.startMs)}.`];
       case 'new alerts':
         return [];
       case 'nobody reached':
-        return [`Nobody ${before.length === 0 ? 'is on call' : 'on call could be reached'}.`, ...called];
+        return [`No one ${before.length === 0 ? 'is on call' : 'on call is reachable'}.`, ...called];
       default:
         return called;
     }

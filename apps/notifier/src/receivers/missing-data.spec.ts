@@ -173,7 +173,7 @@ describe('Templates, while other alerts fire', () => {
 
   it.each(names)('%s says in words why alerts are in doubt or have ended', (name) => {
     for (const text of [render(go, `{{ template "${name}" . }}`), render(handlebars, `{{> ${name}}}`)]) {
-      expect(text).toContain('In doubt: target db1:9100 is down (connection refused)');
+      expect(text).toContain('No data: target db1:9100 is down (connection refused)');
       expect(text).toContain('No data for one hour: nobody knows whether this goes on');
       expect(text).toContain('Resolved: 71, threshold 80');
       expect(text).not.toContain('tocsin_no_data');

@@ -47,7 +47,9 @@ export function messageTexts(
     const configured = integrations.find(({ kind, index }) => integrationKey(name, kind, index) === key);
     if (configured === undefined) continue;
     const integration = applyPageLayout(configured, name, config);
-    const run = config.templates[integration.config.templateLanguage].of(new NotificationFacts(notification, name, SIMULATED_URL));
+    const run = config.templates[integration.config.templateLanguage].of(
+      new NotificationFacts(notification, name, SIMULATED_URL),
+    );
     const texts = templatesOf(integration).flatMap(({ source, form, isSecret }) => {
       if (isSecret) return [];
       const rendered = run[form](source);

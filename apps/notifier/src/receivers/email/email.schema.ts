@@ -71,7 +71,9 @@ export const email = integrationSettings({
     smarthost: firstSet(own.smarthost, global.smtp_smarthost),
     authUsername: firstSet(own.authUsername, global.smtp_auth_username),
     authIdentity: firstSet(own.authIdentity, global.smtp_auth_identity),
-    headers: Object.fromEntries(Object.entries(own.headers).map(([name, value]) => [toCanonicalHeaderName(name), value])),
+    headers: Object.fromEntries(
+      Object.entries(own.headers).map(([name, value]) => [toCanonicalHeaderName(name), value]),
+    ),
     requireTls: own.requireTls ?? global.smtp_require_tls,
     tls: own.tls ?? global.smtp_tls_config ?? NO_TLS_CONFIG,
     forceImplicitTls: own.forceImplicitTls ?? global.smtp_force_implicit_tls ?? null,

@@ -68,7 +68,7 @@ describe.each([
     expect(render(name, { alerts: [db1], reason: 'not acknowledged' })).toContain('Not acknowledged');
   });
 
-  it.each(BODIES)('say why somebody is called: %s', (name) => {
+  it.each(BODIES)('say why someone is paged: %s', (name) => {
     const why = 'You are on call for db.';
     const db1 = aNotifiedAlert({ labels: { alertname: 'DiskFull', instance: 'db1' } });
     const text = render(name, { alerts: [db1], reason: 'not acknowledged', why });

@@ -71,8 +71,7 @@ const diskFull = alert(
   },
   {
     summary: 'A disk is more than 97% full.',
-    description:
-      'Writes to /var/lib/containerd (/dev/nvme0n1p1) on worker-3 will soon fail: it is down to 2.41% free.',
+    description: 'Writes to /var/lib/containerd (/dev/nvme0n1p1) on worker-3 will soon fail: it is down to 2.41% free.',
     ...runbook('nodefilesystemalmostoutofspace'),
   },
   { minutes: 42 },
