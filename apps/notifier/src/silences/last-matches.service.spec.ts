@@ -1,7 +1,7 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { AlertChange, StoredAlert } from '../alerts/alert-store';
 import type { LabelledAlert, SuppressedBy } from '../notifications/suppression';
 import { anAlert } from '../testing/an-alert';
@@ -23,7 +23,7 @@ function open() {
   let notifyOfAlerts: (changes: readonly AlertChange[]) => void = () => undefined;
   const alerts = new Map<string, StoredAlert>();
   /** Silences by the label `silenced_by` of their alerts. */
-  const silencedBy = ({ labels }: LabelledAlert): readonly string[] => labels['silenced_by']?.split(' ') ?? [];
+  const silencedBy = vi.fn(({ labels }: LabelledAlert): readonly string[] => labels['silenced_by']?.split(' ') ?? []);
   const service = new LastMatchesService({
     store,
     silences: { size: 1, onChange: (listener) => void (notify = listener) },
@@ -37,6 +37,7 @@ function open() {
     store,
     service,
     alerts,
+    silencedBy,
     addSilence: (id: string) => notify([{ id, before: null, after: aStoredSilence({ id }) }]),
     deleteSilence: (id: string) => notify([{ id, before: null, after: null }]),
     addAlert: (after: StoredAlert) => notifyOfAlerts([{ fingerprint: after.fingerprint, before: null, after }]),
@@ -68,6 +69,19 @@ describe('LastMatchesService', () => {
     addSilence('d');
     await clock.advance(2_000);
     expect((await service.all()).get('d')).toBe(1_005);
+  });
+
+  it('compares a new alert with the silences after its request, but for the time of its arrival', async () => {
+    const { clock, service, silencedBy, addAlert } = open();
+    const alert = silencedAlert('a b', 5_000);
+    clock.set(5);
+    addAlert(alert);
+    expect(silencedBy).not.toHaveBeenCalled();
+
+    service.suppressed([by('b')], 500);
+    await clock.advance(1_000);
+    expect(silencedBy.mock.calls).toEqual([[alert, 5]]);
+    expect(await service.all()).toEqual(new Map(Object.entries({ a: 5, b: 500 })));
   });
 
   it('returns unsaved matches while the store is unavailable, and saves them on stop', async () => {
