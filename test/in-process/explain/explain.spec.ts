@@ -181,7 +181,7 @@ describe('an alert whose data is missing', () => {
     const run = await NotifierRun.start(started, configOf({}));
     await send(run, 240_000);
     await send(run, 0, noData);
-    const text = `${start}: nobody knows whether this goes on`;
+    const text = `${start}: the problem may still be there`;
     expect(await sentences(run)).toEqual([
       `Ended at 12:01. ${text}.`,
       expect.stringMatching(/^"No data" notification will be sent at 12:05:30/),

@@ -82,13 +82,13 @@ describe('missing data', () => {
     await checkLayout(page, 'in doubt');
 
     await send('no data for one hour: nobody knows whether this goes on', new Date());
-    await panel.getByText('No data for one hour: nobody knows whether this goes on.', { exact: true }).waitFor();
+    await panel.getByText('No data for one hour: the problem may still be there.', { exact: true }).waitFor();
     await panel.getByRole('heading', { name: 'Timeline' }).click();
     await panel.getByRole('img', { name: /^Alert: .*no data/ }).waitFor();
     expect(await panel.innerText()).not.toContain('Resolved');
     await page.goto(`${tocsin.url}/#/history`);
     const entry = page.getByRole('listitem').filter({ hasText: 'ReplicaLag' });
-    expect(await entry.innerText()).toMatch(/No data for one hour: nobody knows/);
+    expect(await entry.innerText()).toMatch(/No data for one hour: the problem may still be there/);
     expect(errors).toEqual([]);
     await page.context().close();
   });

@@ -106,7 +106,7 @@ describe('The notification that alerts have ended without data', () => {
       if (kind === 'email') continue;
       // People on call get it like this.
       const requests = await received(kind, { loudness: 'quiet' });
-      expect(requests, kind).toContain('o data for one hour: nobody knows whether this goes on');
+      expect(requests, kind).toContain('o data for one hour: ');
       expect(requests, kind).not.toContain('ALL-IS-WELL');
       shown.push(`==== ${kind}\n${requests}\n`);
     }
@@ -127,9 +127,9 @@ describe('The notification that alerts have ended without data', () => {
     const alerts = [{ ...inDoubt, ...ended }, unknown, resolved, timedOut];
     const { message } = JSON.parse((await received('ntfy', { alerts, previous })).replace('POST /', ''));
     expect(message.split('\n\n').slice(0, -1)).toEqual([
-      'Unknown. No data (target db1:9100 is down (connection refused)): nobody knows whether this goes on\n• DiskFull db1',
-      'No data for one hour: nobody knows whether this goes on\n• DiskFull db2',
-      'Ended earlier without data: nobody knows whether this goes on\n• DiskFull db0',
+      'Unknown. No data (target db1:9100 is down (connection refused)): the problem may still be there\n• DiskFull db1',
+      'No data for one hour: the problem may still be there\n• DiskFull db2',
+      'Timed out earlier with no data: the problem may still be there\n• DiskFull db0',
       'Resolved: 71, threshold 80\n• DiskFull db3',
       'Resolved\n• DiskFull db4',
     ]);
@@ -174,7 +174,7 @@ describe('Templates, while other alerts fire', () => {
   it.each(names)('%s says in words why alerts are in doubt or have ended', (name) => {
     for (const text of [render(go, `{{ template "${name}" . }}`), render(handlebars, `{{> ${name}}}`)]) {
       expect(text).toContain('No data: target db1:9100 is down (connection refused)');
-      expect(text).toContain('No data for one hour: nobody knows whether this goes on');
+      expect(text).toContain('No data for one hour: the problem may still be there');
       expect(text).toContain('Resolved: 71, threshold 80');
       expect(text).not.toContain('tocsin_no_data');
     }

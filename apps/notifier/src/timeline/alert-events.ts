@@ -71,7 +71,7 @@ const changeTexts: Readonly<Record<ReceivedDetail['change'], string>> = {
  *  know other changes. */
 export function changeText({ change, because, reason, alerts = [] }: ReceivedDetail, names = ''): string {
   const own = alerts.length === 1 ? alerts[0]?.reason : undefined;
-  if (because === 'no-data') return `ended${names}. ${own ?? 'No data: nobody knows whether this goes on'}`;
+  if (because === 'no-data') return `ended${names}. ${own ?? 'No data: the problem may still be there'}`;
   const why = because === undefined ? reason : (own ?? RESOLVED_TEXTS[because] ?? because);
   return `${changeTexts[change] ?? change}${names}${why === undefined ? '' : ` (${why})`}`;
 }
