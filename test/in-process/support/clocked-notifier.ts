@@ -188,7 +188,7 @@ export class ClockedNotifier {
     let isDue = false;
     let inProgress = 0;
     for (const table of ['due-log-groups', 'due-log-deliveries']) {
-      for (const text of new DiskLineLog(this.store, table, () => null).load().values()) {
+      for (const text of new Map(new DiskLineLog(this.store, table, () => null).load()).values()) {
         const [dueMs = 0, , unfinished = 0] = text.split(' ').map(Number);
         if (unfinished > 0) inProgress++;
         else isDue ||= dueMs <= nowMs;

@@ -274,6 +274,10 @@ describe('Redis unavailable', () => {
       text: 'Redis is unavailable; this notifier will work alone 60 s after its start\n',
     });
     expect((await cluster.during(postBody(notifier.url, JSON.stringify([alert('a')])))).status).toBe(503);
+    for (const path of ['dead-letters', 'incidents', 'groups']) {
+      const response = await fetch(`${notifier.url}/api/tocsin/v1/${path}`);
+      expect([response.status, await response.text()]).toEqual([503, expect.stringContaining('Redis is unavailable')]);
+    }
     await cluster.pass(30_000);
     expect((await ready(notifier)).status).toBe(503);
     await waitForOutageMode(true, notifier);

@@ -1,7 +1,7 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import type { HttpResult } from '@tocsin/http/client/http-result';
-import { CONSUMER_HEADER, NO_CONSUMER } from '@tocsin/state/queue/alerts.queue';
+import { CONSUMER_HEADER, NO_CONSUMER, REJECTED_HEADER } from '@tocsin/state/queue/alerts.queue';
 import { describe, expect, it } from 'vitest';
 import { vector } from '../datasource/fake-datasource';
 import { EvaluatorMetrics } from '../metrics/evaluator.metrics';
@@ -20,7 +20,7 @@ const group = aRuleGroup({ intervalMs: 15_000 });
 /** An endpoint whose server responds as `server` says, and another evaluator that shares the rule states. */
 function setUp(consumerHeader?: string) {
   const clock = new FakeClock(0);
-  const server = { status: 200, emptyListStatus: 200, consumerHeader };
+  const server = { status: 200, emptyListStatus: 200, consumerHeader, rejectedHeader: undefined as string | undefined };
   const sender = new FakeAlertSender();
   const { service, datasource, states } = anEvaluator({ sender });
   const groupIds = new Set([group.id]);
@@ -29,7 +29,7 @@ function setUp(consumerHeader?: string) {
   const post = async (_: string, { body }: { body?: unknown }): Promise<HttpResult> => {
     const status = body === '[]' ? Math.max(server.status, server.emptyListStatus) : server.status;
     if (status === 200) requests.push(JSON.parse(body as string) as (typeof requests)[number]);
-    const headers = { [CONSUMER_HEADER]: server.consumerHeader };
+    const headers = { [CONSUMER_HEADER]: server.consumerHeader, [REJECTED_HEADER]: server.rejectedHeader };
     return { kind: 'response', status, headers, body: '', truncated: false };
   };
   const installation = new InstallationService({
@@ -91,6 +91,15 @@ describe('AlertmanagerEndpoint', () => {
     server.emptyListStatus = status;
     await send('A', true);
     expect(received()).toEqual(['A']);
+  });
+
+  it('does not retry alerts that a notifier has rejected for lack of memory', async () => {
+    const { send, server, received } = setUp();
+    Object.assign(server, { status: 503, rejectedHeader: '1' });
+    await send('too many', false);
+    Object.assign(server, { status: 200, rejectedHeader: undefined });
+    await send('next', false);
+    expect(received()).toEqual(['next']);
   });
 
   it('follows a notifier that is down at first, loses Redis, and gets it back', async () => {

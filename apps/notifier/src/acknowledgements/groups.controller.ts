@@ -61,6 +61,7 @@ export class GroupsController {
   ) {}
 
   @Get()
+  @RouteFlags({ needsState: true })
   @Operation({
     id: 'listGroups',
     summary: 'Groups with firing alerts, and who has acknowledged them',
@@ -80,7 +81,7 @@ export class GroupsController {
   }
 
   @Post(':id/acknowledgement')
-  @RouteFlags({ maxBodyBytes: MAX_BODY_BYTES })
+  @RouteFlags({ maxBodyBytes: MAX_BODY_BYTES, needsState: true })
   @Operation({
     id: 'acknowledge',
     summary: 'Acknowledges the alerts of a group',
@@ -111,7 +112,7 @@ export class GroupsController {
   }
 
   @Delete(':id/acknowledgement')
-  @RouteFlags({ maxBodyBytes: MAX_BODY_BYTES })
+  @RouteFlags({ maxBodyBytes: MAX_BODY_BYTES, needsState: true })
   @Operation({
     id: 'withdrawAcknowledgement',
     summary: 'Withdraws acknowledgements',

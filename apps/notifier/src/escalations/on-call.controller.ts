@@ -4,6 +4,7 @@ import { Clock } from '@tocsin/common/time/clock';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { Operation } from '@tocsin/http/server/operation.decorator';
+import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import * as z from 'zod';
 import { NotificationLog } from '../notifications/notification-log';
 import { ESCALATION } from '../notifications/notification-record';
@@ -42,6 +43,7 @@ export class OnCallController {
   }
 
   @Get('incidents')
+  @RouteFlags({ needsState: true })
   @Operation({
     id: 'listIncidents',
     summary: 'Who was paged for each group with an escalation policy, and who is next',

@@ -34,7 +34,7 @@ export class ExplainController {
   constructor(private readonly service: ExplainService) {}
 
   @Post()
-  @RouteFlags({ isReadOnly: true, rejectsOtherOrigins: true })
+  @RouteFlags({ isReadOnly: true, rejectsOtherOrigins: true, needsState: true })
   @Operation({ id: 'explain', summary: 'Why an alert is or is not notified', response: 'Explanation' })
   async post(
     @Body(new BodyPipe(explainRequest)) { labels, at, exact }: Parsed<typeof explainRequest>,

@@ -5,7 +5,7 @@ import { sendJson } from '@tocsin/http/server/error.filter';
 import type { JsonBody } from '@tocsin/http/server/json-body';
 import { getClientAddress } from '@tocsin/http/server/rejected-request';
 import { MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
-import { CONSUMER_HEADER, NO_CONSUMER } from '@tocsin/state/queue/alerts.queue';
+import { CONSUMER_HEADER, NO_CONSUMER, REJECTED_HEADER } from '@tocsin/state/queue/alerts.queue';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { StateConnection } from '../cluster/state-connection';
 import { ActiveConfig } from '../pipeline/active-config';
@@ -13,7 +13,7 @@ import { NotifierMetrics } from '../pipeline/notifier.metrics';
 import { MatcherParsing } from '../requests/query.schema';
 import { labelNameMode } from '../routing/matchers.schema';
 import { type InvalidAlert, parsePostedAlerts } from './alerts.schema';
-import { AlertIntake } from './ingest-spans.service';
+import { HEAP_FULL_REASON, HeapLimitService } from './heap-limit.service';
 import { RejectedAlertsService } from './rejected-alerts.service';
 
 /** Maximum number of errors in a response. */
@@ -23,7 +23,7 @@ const MAX_ERRORS = 1_000;
 @Controller('api/v2')
 export class AlertsController {
   constructor(
-    private readonly intake: AlertIntake,
+    private readonly intake: HeapLimitService,
     private readonly rejectedAlerts: RejectedAlertsService,
     private readonly active: ActiveConfig,
     private readonly connection: StateConnection,
@@ -52,18 +52,24 @@ export class AlertsController {
     metrics.alertsReceived('v2', received);
     metrics.alertsInvalid('v2', invalid.length);
     const sender = getClientAddress(request.raw);
-    await intake.ingest(alerts, nowMs, sender);
-    if (invalid.length > 0) return this.rejectInvalid(invalid.slice(0, MAX_ERRORS), sender, reply);
+    const rejected = await intake.ingest(alerts, nowMs, sender);
+    const errors = this.reportInvalid(invalid.slice(0, MAX_ERRORS), sender);
+    // These responses don't throw, because an error would be reported as a rejection of all alerts in the request.
+    if (rejected > 0) {
+      void reply.header(REJECTED_HEADER, rejected);
+      return sendJson(reply, `rejected ${rejected} of ${alerts.length} alerts: ${HEAP_FULL_REASON}`, 503);
+    }
+    if (invalid.length > 0) return sendJson(reply, errors, 400);
     void reply.status(200).send();
   }
 
-  /** Responds without throwing, because an error would be reported as a rejection of all alerts in the request. */
-  private rejectInvalid(invalid: readonly InvalidAlert[], sender: string, reply: FastifyReply): void {
+  /** Reports invalid alerts, and returns their errors, one per line. */
+  private reportInvalid(invalid: readonly InvalidAlert[], sender: string): string {
     for (const [reason, alerts] of Map.groupBy(invalid, (alert) => alert.reason)) {
       const labelSets = alerts.flatMap(({ labels }) => (labels === null ? [] : [labels]));
       this.rejectedAlerts.report({ sender, status: 400, reason, labelSets });
     }
-    sendJson(reply, invalid.map(({ reason }) => reason).join('\n'), 400);
+    return invalid.map(({ reason }) => reason).join('\n');
   }
 
   /** Tells an evaluator whether this notifier gets its alerts through the queue. See `CONSUMER_HEADER`. */

@@ -5,12 +5,11 @@ import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { AlertMessage, AlertsMessage } from '@tocsin/state/queue/alerts.queue';
 import { KEPT_MS } from '../alerts/forget-alerts.service';
 import type { NotifierMetrics } from '../pipeline/notifier.metrics';
-import type { IngestAlertsService } from './ingest-alerts.service';
 
 /** Handles alerts of Tocsin's evaluators, from the queue `alerts`. */
 export class AlertsProcessor {
   constructor(
-    private readonly ingestAlerts: Pick<IngestAlertsService, 'ingest'>,
+    private readonly ingestAlerts: { ingest(alerts: readonly Alert[], nowMs: number): Promise<unknown> },
     private readonly clock: Clock,
     private readonly metrics: Pick<NotifierMetrics, 'alertsReceived'>,
     private readonly findAlert: (fingerprint: string) => Alert | undefined = () => undefined,
@@ -25,6 +24,7 @@ export class AlertsProcessor {
       .map((alert) => alertOf(alert, message.slotMs, nowMs));
     const resolved = alerts.filter((alert) => isResolved(alert, nowMs)).length;
     this.metrics.alertsReceived('queue', { firing: alerts.length - resolved, resolved });
+    // Alerts that the heap limit rejects don't fail the message, because the evaluator sends them again while they fire.
     await this.ingestAlerts.ingest(alerts, nowMs).catch((error: unknown) => {
       if (!tookEffect(error)) throw error;
     });

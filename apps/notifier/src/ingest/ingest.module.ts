@@ -1,7 +1,10 @@
 import { Module } from '@nestjs/common';
 import { factory } from '@tocsin/common/lifecycle/factory.provider';
+import { openHeap } from '@tocsin/common/lifecycle/heap.client';
+import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
+import { Platform } from '@tocsin/state/instance/platform';
 import { AlertStore } from '../alerts/alert-store';
 import { ActiveConfig } from '../pipeline/active-config';
 import { NotifierMetrics } from '../pipeline/notifier.metrics';
@@ -14,6 +17,7 @@ import { AlertLimitService } from './alert-limit.service';
 import { AlertsQueueService } from './alerts-queue.service';
 import { AlertsController } from './alerts.controller';
 import { AlertsProcessor } from './alerts.processor';
+import { HeapLimitService } from './heap-limit.service';
 import { EndedOnArrivalService, IngestAlertsService } from './ingest-alerts.service';
 import { AlertIntake, tracedAlertStore, tracedIngest } from './ingest-spans.service';
 import { RejectedAlertsService } from './rejected-alerts.service';
@@ -44,8 +48,14 @@ import { RejectedAlertsService } from './rejected-alerts.service';
       },
     }),
     factory({
+      provide: HeapLimitService,
+      inject: [AlertIntake, AlertStore, RejectedAlertsService, Platform, Clock, Log],
+      useFactory: (intake, { alerts }, rejectedAlerts, { hostname }, clock, log) =>
+        new HeapLimitService({ heap: openHeap(), intake, alerts, rejectedAlerts, hostname, clock, log }),
+    }),
+    factory({
       provide: AlertsProcessor,
-      inject: [AlertIntake, AlertStore, Clock, NotifierMetrics],
+      inject: [HeapLimitService, AlertStore, Clock, NotifierMetrics],
       useFactory: (intake, { alerts }, clock, metrics) =>
         new AlertsProcessor(intake, clock, metrics, (id) => alerts.get(id)),
     }),
@@ -65,4 +75,16 @@ import { RejectedAlertsService } from './rejected-alerts.service';
   ],
   exports: [AlertsProcessor, EndedOnArrivalService, RejectedAlertsService],
 })
-export class IngestModule {}
+export class IngestModule {
+  constructor(private readonly heapLimit: HeapLimitService) {}
+
+  @OnStart('workers')
+  start(): void {
+    this.heapLimit.start();
+  }
+
+  @OnStop('workers', 'heap limit')
+  stop(): Promise<void> {
+    return this.heapLimit.stop();
+  }
+}

@@ -2,6 +2,7 @@ import { Controller, Get } from '@nestjs/common';
 import type { SilenceMatches } from '@tocsin/api/silences';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { Operation } from '@tocsin/http/server/operation.decorator';
+import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import { LastMatchesService } from './last-matches.service';
 
 @Controller('api/tocsin/v1')
@@ -9,6 +10,7 @@ export class SilenceMatchesController {
   constructor(private readonly matches: LastMatchesService) {}
 
   @Get('silence-matches')
+  @RouteFlags({ needsState: true })
   @Operation({
     id: 'listSilenceMatches',
     summary: 'When each silence last matched an alert',

@@ -50,7 +50,7 @@ export class RedisConnectionService implements StateConnection {
     metrics.observeRows(unreadable);
     this.mode = createOutageMode(state.switched, {
       ...common,
-      readShared: () => state.alertStore.load(),
+      readShared: (onProgress) => state.alertStore.load(onProgress),
       epoch: new RedisEpoch(redis.commands, keys, instance, () => backend.unusableBecause()),
       onNotified: (count) => metrics.notified(count),
       graceMs: options.redisOutageGraceMs,

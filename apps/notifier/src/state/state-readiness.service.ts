@@ -15,7 +15,7 @@ export class StateReadiness implements Readiness {
     private readonly outageGuard: DowntimeRecoveryService,
   ) {}
 
-  /** Lets requests below `/api/v2` through from now on. */
+  /** Lets requests that need the state through from now on. */
   stateRestored(): void {
     this.isRestored = true;
   }
@@ -26,7 +26,7 @@ export class StateReadiness implements Readiness {
   }
 
   /** Returns why the API is unavailable, or null once the state has been restored. Unlike readiness, it stays null in a later
-   *  Redis outage. The server checks it only for routes below `/api/v2`. */
+   *  Redis outage. The server checks it for routes below `/api/v2` and those with the flag `needsState`. */
   readonly apiUnavailableBecause = (): string | null =>
     this.isRestored ? null : (this.notReadyBecause() ?? 'the state is being restored');
 
@@ -43,6 +43,7 @@ export class StateReadiness implements Readiness {
 export function notReadyBecause({ phase, isAvailable }: StateStatus, graceMs: number): string | null {
   switch (phase) {
     case 'starting':
+      if (isAvailable) return 'the state is being read from Redis';
       return `Redis is unavailable; this notifier will work alone ${graceMs / 1_000} s after its start`;
     case 'shared':
       return isAvailable ? null : `Redis is unavailable; this notifier will work alone after ${graceMs / 1_000} s`;

@@ -11,8 +11,8 @@ import { AlertStore } from '../alerts/alert-store';
 import { StateConnection } from '../cluster/state-connection';
 import type { NotifierConfig } from '../config/notifier-config';
 import { AlertsController } from '../ingest/alerts.controller';
+import { HeapLimitService } from '../ingest/heap-limit.service';
 import { IngestAlertsService } from '../ingest/ingest-alerts.service';
-import { AlertIntake } from '../ingest/ingest-spans.service';
 import { RejectedAlertsService } from '../ingest/rejected-alerts.service';
 import { ActiveConfig } from '../pipeline/active-config';
 import { CurrentSuppression } from '../pipeline/flush/current-suppression';
@@ -55,6 +55,10 @@ export class ApiV2Module {
     const { clock, config, alertStore, log = nullLog, instances = () => null } = fakes;
     const active = { config, groups: new GroupIndex(config.routes) };
     alertStore.onChange((changes) => active.groups.apply(changes));
+    const intake = new IngestAlertsService(alertStore, active, clock);
+    const rejectedAlerts = fakes.rejectedAlerts ?? { report: ignore };
+    const heap = { limitBytes: 1, readUsedBytes: () => 0, collect: ignore };
+    const heapLimit = new HeapLimitService({ heap, intake, alerts: alertStore.alerts, rejectedAlerts, hostname: 'test', clock, log });
     return {
       module: ApiV2Module,
       providers: [
@@ -66,9 +70,9 @@ export class ApiV2Module {
         { provide: ActiveConfig, useValue: active },
         { provide: ActiveRouting, useValue: active },
         { provide: AlertStore, useValue: alertStore },
-        { provide: AlertIntake, useValue: new IngestAlertsService(alertStore, active, clock) },
+        { provide: HeapLimitService, useValue: heapLimit },
         { provide: SilencesService, useValue: aSilencesService(clock, { store: fakes.silenceStore }) },
-        { provide: RejectedAlertsService, useValue: fakes.rejectedAlerts ?? { report: ignore } },
+        { provide: RejectedAlertsService, useValue: rejectedAlerts },
         { provide: CurrentSuppression, useValue: fakes.suppression ?? { at: () => NO_SUPPRESSION } },
         { provide: NotifierMetrics, useValue: fakes.metrics ?? { alertsReceived: ignore, alertsInvalid: ignore } },
         { provide: StateConnection, useValue: { status: () => null, instances } },

@@ -50,14 +50,14 @@ describe('DiskLineLog', () => {
     const current = new Map(names(256).map((name) => [name, 'x'.repeat(900)]));
     open(table, current).write([...current.keys()]);
     expect(Math.max(...[...table.values.values()].map(({ length }) => length))).toBeLessThan(20_000);
-    expect(open(table, current).load()).toEqual(current);
+    expect(new Map(open(table, current).load())).toEqual(current);
   });
 
   it('distinguishes names with any characters', () => {
     const table = new FakeTable();
     const current = new Map(['a b', 'a%20b', 'a', '%', '100%\n', 'ü 日'].map((name) => [name, `of ${name.length}`]));
     open(table, current).write([...current.keys(), 'a']);
-    expect(open(table, current).load()).toEqual(current);
+    expect(new Map(open(table, current).load())).toEqual(current);
   });
 
   it('writes nothing about a removed name whose last record is removed', () => {
@@ -77,7 +77,7 @@ describe('DiskLineLog', () => {
     log.write([...current.keys()]);
     current.delete('f0');
     log.write(['f0']);
-    expect([...open(table, current).load().keys()]).toEqual(names(9).slice(1));
+    expect([...new Map(open(table, current).load()).keys()]).toEqual(names(9).slice(1));
   });
 
   it('keeps almost nothing on disk after names were added and removed', () => {
@@ -95,7 +95,7 @@ describe('DiskLineLog', () => {
       log.write(guests);
     }
     expect(table.lines).toBeLessThan(100);
-    expect(open(table, current).load()).toEqual(current);
+    expect(new Map(open(table, current).load())).toEqual(current);
   });
 
   it('needs at most a few lines per name, however often they are written', () => {
@@ -109,7 +109,7 @@ describe('DiskLineLog', () => {
       log.write(busy);
     }
     expect(table.lines).toBeLessThan(3.5 * current.size);
-    expect(open(table, current).load()).toEqual(current);
+    expect(new Map(open(table, current).load())).toEqual(current);
   });
 
   it('loads the last texts after any sequence of writes, drops and restarts', () => {
@@ -127,7 +127,7 @@ describe('DiskLineLog', () => {
           if (step.kind === 'reopen') {
             log = open(table, current);
             // Readers drop the same names again.
-            for (const name of log.load().keys()) if (dropped.has(name)) log.drop(name);
+            for (const name of new Map(log.load()).keys()) if (dropped.has(name)) log.drop(name);
             return;
           }
           for (const name of step.names) {
@@ -138,7 +138,7 @@ describe('DiskLineLog', () => {
           }
           if (step.kind === 'drop') step.names.forEach((name) => log.drop(name));
           else log.write(step.names);
-          const loaded = open(table, current).load();
+          const loaded = new Map(open(table, current).load());
           for (const name of dropped) loaded.delete(name);
           expect(loaded).toEqual(current);
         });

@@ -3,9 +3,10 @@ import { join, resolve } from 'node:path';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_FULL, STORAGE_UNUSABLE, STORAGE_WRITE_FAILED } from '@tocsin/common/errors/disk.errors';
 import { type Log, type LogFields, nullLog, createFailureLog, describeError } from '@tocsin/common/log/log';
-import { committedIfPossible, DEFERRED_MS, type LargeTable, MemoryStore, rowId, type Write } from './disk-table';
+import { committedIfPossible, DEFERRED_MS, type LargeTable, MemoryStore, rowId, type TextTable, type Write } from './disk-table';
 import { type DirectoryLock, isReadOnlyError, lockDirectory, makeDirectory } from './directory-lock.client';
 import { type LoadedState, loadState } from './load-state.service';
+import { PackedRows } from './packed-rows.store';
 import { makeFilesPrivate, PRIVATE_FILE_MODE } from './private-files.store';
 import { stateFileIn } from './state-file.store';
 import { DiskWriter } from './writer.client';
@@ -70,6 +71,7 @@ export class DiskStore extends MemoryStore {
   private constructor(
     private readonly path: string,
     { tables, lost }: LoadedState,
+    private readonly packed: PackedRows,
     private readonly writer: ReturnType<Disk['writer']>,
     /** Null: the disk is read-only. */
     private readonly lock: DirectoryLock | null,
@@ -98,8 +100,9 @@ export class DiskStore extends MemoryStore {
         return null;
       });
       makeFilesPrivate(path, STATE_FILES);
-      const state = loadState(path, lock === null, log);
-      const store = new DiskStore(path, state, disk.writer(stateFileIn(path), state.needsNewFile), lock, log);
+      const packed = new PackedRows();
+      const state = loadState(path, lock === null, log, packed);
+      const store = new DiskStore(path, state, packed, disk.writer(stateFileIn(path), state.needsNewFile), lock, log);
       if (state.needsNewFile) await store.writeAll();
       return store;
     } catch (cause) {
@@ -113,16 +116,21 @@ export class DiskStore extends MemoryStore {
     return this.phase.kind === 'working' ? null : this.phase.reason;
   }
 
+  override textTable(name: string): TextTable {
+    for (const { key, value } of this.packed.take(name)) this.tables.apply([name, key, value]);
+    return super.textTable(name);
+  }
+
   override largeTable(name: string): LargeTable {
     if (this.lock === null) return super.largeTable(name);
     if (this.large.has(name)) throw new Error(`the table ${name} is open already`);
     this.large.add(name);
     const entries = () => {
-      const rows = this.tables.entriesOf(name);
+      const rows = [...this.tables.entriesOf(name), ...this.packed.take(name)];
       this.tables.delete(name);
-      return rows;
+      return rows.sort((a, b) => (a.key < b.key ? -1 : 1));
     };
-    return { ...this.textTable(name), entries, read: (keys) => this.read(name, keys) };
+    return { ...super.textTable(name), entries, read: (keys) => this.read(name, keys) };
   }
 
   override beforeCommit(write: () => void, withinMs = DEFERRED_MS): void {

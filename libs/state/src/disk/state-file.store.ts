@@ -2,6 +2,7 @@ import { appendFileSync, existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as Sqlite from 'node:sqlite';
 import { Tables, type Write } from './disk-table';
+import type { PackedRows } from './packed-rows.store';
 import { PRIVATE_FILE_MODE } from './private-files.store';
 
 /** One table for everything, so that each row says where it belongs, also when the pages above it are damaged. */
@@ -57,15 +58,18 @@ export class StateFile {
     }
   }
 
-  /** Throws if SQLite finds any damage. */
-  readAll(): Tables {
+  /** Throws if SQLite finds any damage. The result lacks the rows that `packed` takes. */
+  readAll(packed?: PackedRows): Tables {
     const { database } = this;
     const [found] = Object.values(database.prepare('PRAGMA integrity_check(1)').get() ?? {});
     if (found !== 'ok') throw new Error(String(found));
     // A damaged header can forbid writes.
     database.exec('DELETE FROM state WHERE false');
     const tables = new Tables();
-    for (const row of this.rows()) tables.apply(row);
+    for (const row of this.rows()) {
+      const [table, key, value] = row;
+      if (value === null || !packed?.offer(table, key, value)) tables.apply(row);
+    }
     return tables;
   }
 

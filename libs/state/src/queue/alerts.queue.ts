@@ -67,6 +67,9 @@ export const alertsQueue: QueueDefinition<AlertsMessage> = {
 export const CONSUMER_HEADER = 'tocsin-queue-consumer';
 export const NO_CONSUMER = 'none';
 
+/** The response header of `POST /api/v2/alerts` with the number of new alerts that didn't fit into memory. The others were stored. */
+export const REJECTED_HEADER = 'tocsin-rejected-alerts';
+
 /** How long an evaluator repeats a resolved alert. This must equal the evaluator's `RESOLVED_RETENTION_MS`. */
 const RESOLVED_REPEAT_MS = 15 * 60_000;
 

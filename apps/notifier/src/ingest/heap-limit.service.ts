@@ -1,0 +1,184 @@
+import type { Heap } from '@tocsin/common/lifecycle/heap.client';
+import type { Log } from '@tocsin/common/log/log';
+import type { Clock } from '@tocsin/common/time/clock';
+import { PeriodicTask } from '@tocsin/common/time/periodic-task';
+import { hasPassed } from '@tocsin/common/time/set-back';
+import { type Alert, isResolved } from '@tocsin/labels/alert';
+import { fingerprint } from '@tocsin/labels/fingerprint';
+import { labelValue } from '@tocsin/labels/label-set';
+import type { AlertView } from '../alerts/alert-store';
+import type { AlertIntake } from './ingest-spans.service';
+import type { RejectedAlertsService } from './rejected-alerts.service';
+
+/** The heap is full if more than this share of it is in use after a full collection. */
+const FULL_SHARE = 0.9;
+
+/** The share by which the heap must grow between two forced collections while it isn't full. */
+const MIN_GROWTH_SHARE = 0.02;
+
+/** The time between two checks in the background, and the minimum time between two forced collections of a full heap. */
+const CHECK_INTERVAL_MS = 30_000;
+
+/** How long the heap must have had room before the alert resolves, so that it doesn't flap. */
+const KEEP_FIRING_MS = 5 * 60_000;
+
+/** How long the alert outlives a notifier that has stopped. */
+const ALERT_LIFETIME_MS = 10 * 60_000;
+
+/** The number of alerts that are stored between two checks of the heap. */
+const SLICE_SIZE = 1_024;
+
+/** Any sender can choose a name that starts with `Tocsin`, so only this many such alerts are added to a full heap. */
+const MAX_BUILT_IN_ALERTS = 500;
+
+export const HEAP_FULL_REASON = 'the notifier is low on memory and only accepts updates of alerts that it already has';
+
+export interface HeapLimitParts {
+  readonly heap: Heap;
+  readonly intake: AlertIntake;
+  readonly alerts: Pick<AlertView, 'get'>;
+  readonly rejectedAlerts: Pick<RejectedAlertsService, 'report'>;
+  /** The `instance` label of the built-in alert. */
+  readonly hostname: string;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** Rejects new alerts while the heap is nearly full, and raises the built-in alert `TocsinMemoryFull` meanwhile (ADR 36). */
+export class HeapLimitService {
+  /** The result of the last forced collection. Null if there was none. */
+  private collected: { readonly atMs: number; readonly liveBytes: number } | null = null;
+  /** Null unless the built-in alert is firing. */
+  private episode: { readonly startsAtMs: number; fullAtMs: number; builtInAlerts: number } | null = null;
+  private readonly checks: PeriodicTask;
+
+  constructor(private readonly parts: HeapLimitParts) {
+    const { clock, log } = parts;
+    const report = { log, failed: 'Cannot update the alert TocsinMemoryFull', recovered: 'Updated TocsinMemoryFull' };
+    this.checks = new PeriodicTask({ clock, delayMs: () => CHECK_INTERVAL_MS, round: () => this.check(), report });
+  }
+
+  start(): void {
+    this.checks.start();
+  }
+
+  stop(): Promise<void> {
+    return this.checks.stop();
+  }
+
+  /** Stores the alerts that fit, and returns the number of rejected ones. Rejects if the store fails. */
+  async ingest(alerts: readonly Alert[], nowMs: number, sender = 'the evaluator'): Promise<number> {
+    const { intake, rejectedAlerts } = this.parts;
+    const rejected: Alert[] = [];
+    for (let start = 0; start < alerts.length; start += SLICE_SIZE) {
+      const slice = alerts.slice(start, start + SLICE_SIZE);
+      await intake.ingest(this.admit(slice, rejected), nowMs, sender);
+    }
+    if (rejected.length === 0) return 0;
+    const labelSets = rejected.map(({ labels }) => labels);
+    rejectedAlerts.report({ sender, status: 503, reason: HEAP_FULL_REASON, labelSets });
+    if (!this.isAlertFiring()) await this.sendAlert(this.parts.clock.nowMs() + ALERT_LIFETIME_MS);
+    return rejected.length;
+  }
+
+  /** Returns the alerts that may be stored, and appends the others to `rejected`. */
+  private admit(alerts: readonly Alert[], rejected: Alert[]): readonly Alert[] {
+    const isKnown = (alert: Alert): boolean => this.parts.alerts.get(alert.fingerprint) !== undefined;
+    if (alerts.every(isKnown) || !this.isFull()) return alerts;
+    const episode = this.noteFull();
+    const admitted: Alert[] = [];
+    for (const alert of alerts) {
+      if (isKnown(alert)) {
+        admitted.push(alert);
+      } else if (isBuiltIn(alert) && episode.builtInAlerts < MAX_BUILT_IN_ALERTS) {
+        episode.builtInAlerts++;
+        admitted.push(alert);
+      } else {
+        rejected.push(alert);
+      }
+    }
+    return admitted;
+  }
+
+  /** V8 collects long before garbage alone fills the heap, so a collection is forced only if the live data is near the limit. */
+  private isFull(): boolean {
+    const { heap, clock } = this.parts;
+    const fullBytes = heap.limitBytes * FULL_SHARE;
+    const usedBytes = heap.readUsedBytes();
+    if (usedBytes <= fullBytes) {
+      this.collected = null;
+      return false;
+    }
+    if (this.collected !== null) {
+      const { atMs, liveBytes } = this.collected;
+      if (liveBytes > fullBytes && !hasPassed(CHECK_INTERVAL_MS, atMs, clock.nowMs())) return true;
+      if (liveBytes <= fullBytes && usedBytes < liveBytes + heap.limitBytes * MIN_GROWTH_SHARE) return false;
+    }
+    heap.collect();
+    this.collected = { atMs: clock.nowMs(), liveBytes: heap.readUsedBytes() };
+    return this.collected.liveBytes > fullBytes;
+  }
+
+  private noteFull(): NonNullable<HeapLimitService['episode']> {
+    const { heap, clock, log } = this.parts;
+    const nowMs = clock.nowMs();
+    if (this.episode === null) {
+      const fields = { limitBytes: heap.limitBytes, hint: 'raise the memory limit, or stop the flood of alerts' };
+      log.error('Memory is nearly full; new alerts are rejected', fields);
+      this.episode = { startsAtMs: nowMs, fullAtMs: nowMs, builtInAlerts: 0 };
+    }
+    this.episode.fullAtMs = nowMs;
+    return this.episode;
+  }
+
+  private async check(): Promise<void> {
+    const { clock, log } = this.parts;
+    if (this.isFull()) this.noteFull();
+    if (this.episode === null) return;
+    const nowMs = clock.nowMs();
+    if (!hasPassed(KEEP_FIRING_MS, this.episode.fullAtMs, nowMs)) return this.sendAlert(nowMs + ALERT_LIFETIME_MS);
+    await this.sendAlert(nowMs);
+    this.episode = null;
+    log.info('Memory is no longer full; new alerts are accepted');
+  }
+
+  private isAlertFiring(): boolean {
+    const { alerts, hostname, clock } = this.parts;
+    const stored = alerts.get(fingerprint(toAlertLabels(hostname)));
+    return stored !== undefined && !isResolved(stored, clock.nowMs());
+  }
+
+  private async sendAlert(endsAtMs: number): Promise<void> {
+    if (this.episode === null) return;
+    const { intake, hostname, clock } = this.parts;
+    const nowMs = clock.nowMs();
+    const labels = toAlertLabels(hostname);
+    const alert: Alert = {
+      fingerprint: fingerprint(labels),
+      labels,
+      annotations: {
+        summary: `The notifier on ${hostname} is low on memory and rejects new alerts`,
+        description:
+          'No one is notified of new alerts. Existing alerts still update and resolve. ' +
+          'Stop the source of the flood of alerts, or restart Tocsin with more memory.',
+      },
+      generatorURL: '',
+      startsAtMs: Math.min(this.episode.startsAtMs, nowMs),
+      endsAtMs,
+      updatedAtMs: nowMs,
+      timeout: false,
+      startsAtOffsetMin: 0,
+      endsAtOffsetMin: 0,
+    };
+    await intake.ingest([alert], nowMs, 'the notifier');
+  }
+}
+
+function toAlertLabels(hostname: string): Alert['labels'] {
+  return { alertname: 'TocsinMemoryFull', instance: hostname, severity: 'critical' };
+}
+
+/** Returns whether an alert is about Tocsin itself. The names of all built-in alerts and monitoring rules have this prefix. */
+function isBuiltIn({ labels }: Alert): boolean {
+  return labelValue(labels, 'alertname')?.startsWith('Tocsin') ?? false;
+}

@@ -1,0 +1,54 @@
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+
+/** The JavaScript heap of this thread. */
+export interface Heap {
+  /** How much long-lived data fits. V8 ends the process if there is more. */
+  readonly limitBytes: number;
+  /** Returns the size of all objects, including garbage. */
+  readUsedBytes(): number;
+  /** Runs a full garbage collection, which blocks for about a second per gigabyte. */
+  collect(): void;
+}
+
+const MIB = 1_024 * 1_024;
+
+/** V8 reserves three semi-spaces for new objects, each of at most 64 MiB by default. */
+const SEMI_SPACES = 3;
+const MAX_DEFAULT_SEMI_SPACE_BYTES = 64 * MIB;
+
+export function openHeap(): Heap {
+  // V8 would otherwise end the process at 80% if collections take most of the time, as they do during a storm of alerts.
+  setFlagsFromString('--no-detect-ineffective-gcs-near-heap-limit');
+  const flags = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ');
+  let collect: (() => void) | undefined;
+  return {
+    limitBytes: findOldSpaceBytes(flags, getHeapStatistics().heap_size_limit),
+    readUsedBytes: () => getHeapStatistics().used_heap_size,
+    collect: () => {
+      collect ??= exposeCollector();
+      collect();
+    },
+  };
+}
+
+/** Returns the limit of the old generation. V8 only reports `totalBytes`, which includes the space for new objects. */
+export function findOldSpaceBytes(flags: string, totalBytes: number): number {
+  const oldSpaceBytes = findSizeFlag(flags, /--max[-_]old[-_]space[-_]size=(\d+)/g);
+  if (oldSpaceBytes !== null) return oldSpaceBytes;
+  const semiSpaceBytes = findSizeFlag(flags, /--max[-_]semi[-_]space[-_]size=(\d+)/g);
+  if (semiSpaceBytes !== null) return totalBytes - SEMI_SPACES * semiSpaceBytes;
+  return Math.max(totalBytes - SEMI_SPACES * MAX_DEFAULT_SEMI_SPACE_BYTES, totalBytes / 2);
+}
+
+/** Returns the last value of a flag in bytes. Null if it is missing or 0, which selects V8's default. */
+function findSizeFlag(flags: string, pattern: RegExp): number | null {
+  const mebibytes = Number([...flags.matchAll(pattern)].at(-1)?.[1] ?? 0);
+  return mebibytes === 0 ? null : mebibytes * MIB;
+}
+
+function exposeCollector(): () => void {
+  // Only contexts that are created after this flag is set have the function.
+  setFlagsFromString('--expose-gc');
+  return runInNewContext('gc') as () => void;
+}
