@@ -80,6 +80,7 @@ export const SECTIONS: readonly Section[] = [
       'reference/alerts': 'Alerts about Tocsin',
       'reference/explanations': 'Explanations',
       'reference/missing-data': 'Missing data',
+      'reference/redis': 'Redis',
       'reference/metrics-store': 'Metrics store',
       'reference/web-ui': 'Web UI',
       'reference/failures': 'Failure modes',

@@ -140,7 +140,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} knows only {{ $value }} of the notifiers'
           description: Notifications may be sent twice. All notifiers need the same REDIS_URL and --redis.prefix.
-          documentation: docs/operations.md#a-cluster
+          documentation: docs/reference/redis.md#requirements
 
       - alert: TocsinWorksAlone
         expr: tocsin_outage_mode{job=~".*tocsin.*"} == 1 or tocsin_evaluator_outage_mode{job=~".*tocsin.*"} == 1
@@ -148,7 +148,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} works alone, because Redis is unavailable'
           description: Notifications are still sent, and may be repeated by other notifiers. Evaluators reach notifiers only by --notifier.url. Repair Redis.
-          documentation: docs/operations.md#redis-outages
+          documentation: docs/high-availability.md#redis-outages
 
       - alert: TocsinAlertsQueueStuck
         expr: max by (job) (tocsin_alerts_queue_oldest_job_age_seconds{job=~".*tocsin.*"}) > 120
@@ -183,7 +183,7 @@ groups:
         annotations:
           summary: The clocks of {{ $labels.instance }} and of its Redis differ by {{ $value | humanizeDuration }}
           description: Tocsin uses the time of Redis. Check how both machines get their time.
-          documentation: docs/operations.md#a-cluster
+          documentation: docs/reference/redis.md#requirements
 
   # Failing rules have alerts of their own, which the evaluator sends without this file.
   - name: tocsin-evaluator

@@ -65,7 +65,7 @@ describe('aclRules', () => {
   });
 
   it('are in the documentation', () => {
-    const page = readFileSync(join(root, 'docs/operations.md'), 'utf8');
+    const page = readFileSync(join(root, 'docs/reference/redis.md'), 'utf8');
     const quoted = aclRules('tocsin').map((rule) => (rule.startsWith('+') ? rule : `'${rule}'`));
     expect(page).toContain(`\nredis-cli ACL SETUSER tocsin on '>PASSWORD' ${quoted.join(' ')}\n`);
     expect(page).toContain(`\`${CLUSTER_RULES.join(' ')}\``);

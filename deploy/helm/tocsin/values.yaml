@@ -19,7 +19,7 @@ podSecurityContext:
 
 # With a Redis, all notifiers are one cluster, and so are all evaluators. Without it, there is one of each, with its
 # state on a volume. You can add the Redis later: docs/kubernetes.md#run-several-replicas. It must store its data and evict nothing:
-# docs/operations.md. With Sentinel, set its `down-after-milliseconds` to 5000: a failover must take less than 30 seconds.
+# docs/reference/redis.md. With Sentinel, set its `down-after-milliseconds` to 5000: a failover must take less than 30 seconds.
 redis:
   # redis://HOST:6379, rediss://…, redis+sentinel://… or redis+cluster://…
   url: ''

@@ -7,7 +7,7 @@ const options = (...argv: string[]) => redisOptions(parseCommandLine('notifier',
 describe('redisOptions', () => {
   it('has certificates for TLS', () => {
     const files = ['--redis.tls-ca-file=ca.crt', '--redis.tls-cert-file=tls.crt', '--redis.tls-key-file=tls.key'];
-    expect(options('--redis.url=rediss+sentinel://r/main', ...files)).toEqual({
+    expect(options('--redis.url=rediss+sentinel://r/main', ...files)).toMatchObject({
       url: 'rediss+sentinel://r/main',
       prefix: 'tocsin',
       tls: { caFile: 'ca.crt', certFile: 'tls.crt', keyFile: 'tls.key' },
@@ -17,6 +17,8 @@ describe('redisOptions', () => {
   it.each([
     [['--redis.url=rediss://r', '--redis.tls-cert-file=a'], /must be used together/],
     [['--redis.url=redis://r', '--redis.tls-ca-file=a'], /^--redis\.tls-ca-file needs .* rediss/],
+    [['--redis.url=redis://:a@r', '--redis.password-file=a'], /remove one of them/],
+    [['--redis.url=redis://r', '--redis.sentinel-password=a'], /requires Sentinel/],
   ])('refuses %j', (argv, reason) => {
     expect(() => options(...argv)).toThrow(reason);
   });

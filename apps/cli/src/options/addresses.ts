@@ -1,5 +1,6 @@
 import { hideUrlSecrets } from '@tocsin/config/secret';
 import { parseListenAddress, type TcpAddress } from '@tocsin/http/server/listen-address';
+import type { RedisCredentials } from '@tocsin/state/redis/redis-credentials.client';
 import { parseRedisUrl } from '@tocsin/state/redis/redis-url';
 import { UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
@@ -37,6 +38,7 @@ export function redisOptions(flags: FlagValues) {
     caFile: flags.text('redis.tls-ca-file'),
     certFile: flags.text('redis.tls-cert-file'),
     keyFile: flags.text('redis.tls-key-file'),
+    serverName: flags.text('redis.tls-server-name'),
   };
   if ((tls.certFile === '') !== (tls.keyFile === '')) {
     throw new UsageError('--redis.tls-cert-file and --redis.tls-key-file must be used together');
@@ -45,5 +47,26 @@ export function redisOptions(flags: FlagValues) {
   if (unused !== undefined && !parseRedisUrl(url).tls) {
     throw new UsageError(`--${unused} needs a connection with TLS: write rediss instead of redis in --redis.url`);
   }
-  return { url, prefix: flags.text('redis.prefix'), tls };
+  return { url, prefix: flags.text('redis.prefix'), tls, credentials: readRedisCredentials(flags, url) };
+}
+
+function readRedisCredentials(flags: FlagValues, url: string): RedisCredentials {
+  const target = parseRedisUrl(url);
+  const credentials = {
+    passwordFile: flags.text('redis.password-file'),
+    sentinelUsername: flags.text('redis.sentinel-username'),
+    sentinelPassword: flags.text('redis.sentinel-password'),
+    sentinelPasswordFile: flags.text('redis.sentinel-password-file'),
+  };
+  if (credentials.passwordFile !== '' && target.password !== undefined) {
+    throw new UsageError('--redis.password-file cannot be used with a password in --redis.url; remove one of them');
+  }
+  if (credentials.sentinelPassword !== '' && credentials.sentinelPasswordFile !== '') {
+    throw new UsageError('--redis.sentinel-password and --redis.sentinel-password-file cannot be used together');
+  }
+  const unused = flags.namesSet().find((name) => name.startsWith('redis.sentinel-'));
+  if (unused !== undefined && target.kind !== 'sentinel') {
+    throw new UsageError(`--${unused} requires Sentinel; use a redis+sentinel:// URL in --redis.url`);
+  }
+  return credentials;
 }

@@ -1,5 +1,6 @@
 import type { BuildInfo } from '@tocsin/common/metrics/build-info';
-import type { TlsFiles } from '@tocsin/http/client/http-config';
+import type { RedisTlsSettings } from '@tocsin/state/instance/redis-certificates.client';
+import type { RedisCredentials } from '@tocsin/state/redis/redis-credentials.client';
 import type { Features } from '@tocsin/promql/features';
 
 /** The settings of the built-in metrics store. They are plain data, because they are copied to its thread. */
@@ -13,7 +14,12 @@ export interface MetricsSettings {
   /** The data directory. */
   readonly directory: string;
   /** The Redis through which instances share pushed metrics and rule series. Null without Redis. */
-  readonly redis: { readonly url: string; readonly prefix: string; readonly tls?: TlsFiles } | null;
+  readonly redis: {
+    readonly url: string;
+    readonly prefix: string;
+    readonly tls?: RedisTlsSettings;
+    readonly credentials?: RedisCredentials;
+  } | null;
   /** Prometheus configuration file; null for defaults. */
   readonly configFile: string | null;
   /** Whether to scrape this process's own servers. The flag defaults to false. */

@@ -38,9 +38,9 @@ export async function openSharedState(
   // Imported only if needed: loading the packages for Redis takes a tenth of the thread's start.
   const { RedisConnection } = await import('@tocsin/state/redis/redis-connection.client');
   const { RedisClock } = await import('@tocsin/state/redis/redis-clock.client');
-  const { url, prefix } = redis;
+  const { url, prefix, credentials } = redis;
   const tls = redisCertificates(redis.tls);
-  const connection = new RedisConnection({ url, prefix, tls, log });
+  const connection = new RedisConnection({ url, prefix, tls, credentials, log });
   const keys = redisKeys(prefix);
   const shared = new RedisClock({ redis: connection, clock, log });
   await resultWithin(clock, REDIS_WAIT_MS, shared.start());

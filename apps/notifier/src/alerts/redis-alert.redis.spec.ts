@@ -64,7 +64,8 @@ describe('RedisAlertStore', () => {
   it('reports progress for each part of the alerts that it loads', async () => {
     const alertStore = await open('a');
     const writes = Array.from({ length: 3_000 }, (_, number) => store(null, anAlert(`a${number}`)));
-    for (let at = 0; at < writes.length; at += 250) await alertStore.commit({ writes: writes.slice(at, at + 250), arms: [] });
+    for (let at = 0; at < writes.length; at += 250)
+      await alertStore.commit({ writes: writes.slice(at, at + 250), arms: [] });
     let parts = 0;
     await alertStore.load(() => parts++);
     expect(parts).toBeGreaterThanOrEqual(3);

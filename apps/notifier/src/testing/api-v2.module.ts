@@ -58,7 +58,15 @@ export class ApiV2Module {
     const intake = new IngestAlertsService(alertStore, active, clock);
     const rejectedAlerts = fakes.rejectedAlerts ?? { report: ignore };
     const heap = { limitBytes: 1, readUsedBytes: () => 0, collect: ignore };
-    const heapLimit = new HeapLimitService({ heap, intake, alerts: alertStore.alerts, rejectedAlerts, hostname: 'test', clock, log });
+    const heapLimit = new HeapLimitService({
+      heap,
+      intake,
+      alerts: alertStore.alerts,
+      rejectedAlerts,
+      hostname: 'test',
+      clock,
+      log,
+    });
     return {
       module: ApiV2Module,
       providers: [

@@ -3,7 +3,15 @@ import { join, resolve } from 'node:path';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_FULL, STORAGE_UNUSABLE, STORAGE_WRITE_FAILED } from '@tocsin/common/errors/disk.errors';
 import { type Log, type LogFields, nullLog, createFailureLog, describeError } from '@tocsin/common/log/log';
-import { committedIfPossible, DEFERRED_MS, type LargeTable, MemoryStore, rowId, type TextTable, type Write } from './disk-table';
+import {
+  committedIfPossible,
+  DEFERRED_MS,
+  type LargeTable,
+  MemoryStore,
+  rowId,
+  type TextTable,
+  type Write,
+} from './disk-table';
 import { type DirectoryLock, isReadOnlyError, lockDirectory, makeDirectory } from './directory-lock.client';
 import { type LoadedState, loadState } from './load-state.service';
 import { PackedRows } from './packed-rows.store';

@@ -3,8 +3,11 @@ import { describeError } from '@tocsin/common/log/log';
 import { NO_TLS_CONFIG, type TlsFiles } from '@tocsin/http/client/http-config';
 import { TlsOptions } from '@tocsin/http/client/tls-options.client';
 
+/** `serverName` replaces the hosts of the URL for SNI and for checking certificates. */
+export type RedisTlsSettings = TlsFiles & { readonly serverName?: string };
+
 /** The certificates for `rediss`, read again when their files change. Throws if they cannot be used. */
-export function redisCertificates(files: TlsFiles | undefined): TlsOptions {
+export function redisCertificates(files: RedisTlsSettings | undefined): TlsOptions {
   try {
     return new TlsOptions({ ...NO_TLS_CONFIG, ...files });
   } catch (error) {

@@ -1,10 +1,12 @@
 import { once } from 'node:events';
-import { copyFileSync } from 'node:fs';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createConnection, createServer, type Server } from 'node:net';
+import { join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { freePort } from '@tocsin/common/testing/free-port';
+import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { machineClock } from '@tocsin/common/time/clock';
 import { NO_TLS_CONFIG, type TlsFiles } from '@tocsin/http/client/http-config';
 import { TlsOptions } from '@tocsin/http/client/tls-options.client';
@@ -59,7 +61,7 @@ function tlsSettings(authority: TestAuthority, port: number, altNames: string): 
   return [`tls-port ${port}`, ...files];
 }
 
-function certificates(files: Partial<TlsFiles>): { tls: TlsOptions } {
+function certificates(files: Partial<TlsFiles> & { serverName?: string }): { tls: TlsOptions } {
   return { tls: new TlsOptions({ ...NO_TLS_CONFIG, ...files }) };
 }
 
@@ -75,6 +77,15 @@ describe('a connection with TLS', () => {
     const error = vi.fn();
     await expect(connect(url, { log: { ...nullLog, error } }).commands.ping()).rejects.toThrow();
     expect(error).toHaveBeenCalledWith('Redis unavailable', { err: expect.stringMatching(/certificate/) });
+  });
+
+  it('checks the certificate against the configured server name only', async () => {
+    const authority = createAuthority();
+    const port = await freePort();
+    await startServer([...tlsSettings(authority, port, 'DNS:redis.example,DNS:localhost'), 'tls-auth-clients no']);
+    const named = (serverName: string) => certificates({ caFile: authority.caFile, serverName });
+    expect(await pings(connect(`rediss://127.0.0.1:${port}`, named('redis.example')))).toBe('PONG');
+    expect(await pings(connect(`rediss://localhost:${port}`, named('other.example')))).toBe('');
   });
 
   it('sends a client certificate, and uses a renewed one', async () => {
@@ -109,7 +120,32 @@ describe('a connection with TLS', () => {
   });
 });
 
+describe('a connection with a password file', () => {
+  it('uses a rotated password, even in the copies that BullMQ makes', async () => {
+    const server = await startServer(['requirepass old']);
+    const passwordFile = join(testDirectory(), 'password');
+    writeFileSync(passwordFile, 'old\n');
+    const { commands } = connect(server.url, { credentials: { passwordFile } });
+    await commands.config('SET', 'requirepass', 'new');
+    writeFileSync(passwordFile, 'new\n');
+    const copy = (commands as Redis).duplicate();
+    cleanUps.push(() => copy.disconnect());
+    expect(await copy.ping()).toBe('PONG');
+  });
+});
+
 describe('a connection to the master of a sentinel', () => {
+  it('uses separate credentials for the sentinel', async () => {
+    const master = await startServer(['requirepass data']);
+    const users = ['user default off', 'user watcher on >other allchannels +@all'];
+    const monitor = [`sentinel monitor main 127.0.0.1 ${master.port} 1`, 'sentinel auth-pass main data'];
+    const sentinel = await startServer([...monitor, ...users], ['--sentinel']);
+    const credentials = { sentinelUsername: 'watcher', sentinelPassword: 'other' };
+    expect(await pings(connect(`redis+sentinel://:data@127.0.0.1:${sentinel.port}/main`, { credentials }))).toBe(
+      'PONG',
+    );
+  });
+
   it.each([
     ['the same password', ['requirepass "s3cret word"']],
     ['no password', []],

@@ -1,6 +1,6 @@
 import { AppError } from '@tocsin/common/errors/app-error';
 import { describe, expect, it } from 'vitest';
-import { parseRedisUrl, shownRedisUrl } from './redis-url';
+import { hideRedisPassword, parseRedisUrl, shownRedisUrl } from './redis-url';
 
 const node = (host: string, port: number) => ({ host, port });
 
@@ -50,6 +50,26 @@ describe('parseRedisUrl and shownRedisUrl', () => {
     ['redis+sentinel://a/main/0/x', 'the master’s name'],
     ['redis+cluster://a/1', 'no database number'],
   ])('refuse "%s"', (url, reason) => expect(() => parseRedisUrl(url)).toThrow(reason));
+
+  it.each(['50%off', 'a/b', 'a?b=c', 'a#b', 'a@b/c', 'a+b=='])('accept and hide the raw password %s', (password) => {
+    const url = `redis://me:${password}@host:1/2`;
+    expect(parseRedisUrl(url)).toMatchObject({ username: 'me', password, node: node('host', 1), db: 2 });
+    expect([shownRedisUrl(url), hideRedisPassword(url)]).toEqual(['redis://host:1/2', 'redis://me:xxxxx@host:1/2']);
+  });
+
+  it.each([
+    ['valkey://a', { kind: 'single', tls: false }],
+    ['valkeys+cluster://a', { kind: 'cluster', tls: true }],
+    ['redis://a:1?family=0', { node: node('a', 1) }],
+    ['rediss://a/0?ssl_cert_reqs=CERT_REQUIRED', { tls: true }],
+    ['redis://a?db=3&ssl=True&password=a+b=', { db: 3, tls: true, password: 'a+b=' }],
+  ])('accept %s', (url, target) => expect(parseRedisUrl(url)).toMatchObject(target));
+
+  it.each([
+    ['rediss://a?ssl_cert_reqs=none', 'the parameter "ssl_cert_reqs"'],
+    ['redis://a:1?password=x@y', 'percent-encode'],
+    ['a.example:6380,password=x,ssl=True', '.NET connection string'],
+  ])('name the cause for %s', (url, reason) => expect(() => parseRedisUrl(url)).toThrow(reason));
 
   it('do not show the password in errors', () => {
     try {

@@ -22,50 +22,112 @@ interface RedisLogin {
 
 const REDIS_PORT = 6379;
 const SENTINEL_PORT = 26379;
-const FORM = /^(rediss?)(?:\+(sentinel|cluster))?:\/\/(?:([^@/]*)@)?([^/?#]+)(?:\/([^?#]*))?$/;
+const FORM = /^(?:redis|valkey)(s?)(?:\+(sentinel|cluster))?:\/\/(.*)$/i;
+const LOCATION = /^([^/?#]+)(?:\/([^?#]*))?(?:\?([^#]*))?$/;
+
+/** Parameters for other clients, with the values that ask for what Tocsin does anyway. */
+const HARMLESS_PARAMETERS = new Map([
+  ['family', ['0']],
+  ['protocol', ['2', '3']],
+  ['ssl_cert_reqs', ['required', 'cert_required']],
+]);
 
 /**
- * Reads `redis://[user:password@]host[:port][/db]` (`rediss` for TLS), `redis+sentinel://host,host/master[/db]` and
- * `redis+cluster://host,host`. Errors do not contain the URL, because it may contain a password.
+ * Parses `redis://[user:password@]host[:port][/db][?parameters]`, `redis+sentinel://host,host/master[/db]`, and
+ * `redis+cluster://host,host`. `rediss` selects TLS, and `valkey` and `valkeys` mean the same as `redis` and `rediss`.
+ *
+ * Throws an `AppError` that doesn't quote the URL, because it may contain a password.
  */
 export function parseRedisUrl(url: string): RedisTarget {
-  const parts = FORM.exec(url.trim());
-  if (!parts) throw invalid('expected redis://, rediss://, redis+sentinel:// or redis+cluster:// with a host');
-  const [, scheme = '', kind, credentials, hosts = '', path = ''] = parts;
-  const login = { tls: scheme === 'rediss', ...parseCredentials(credentials) };
+  const { isTls, kind, credentials, hosts, path, query } = splitUrl(url);
+  const { db: dbParameter, ...parameters } = parseParameters(query);
+  const login = { ...parseCredentials(credentials), ...parameters, tls: isTls || parameters.tls };
   const segments = path.split('/').filter((segment) => segment !== '');
   switch (kind) {
     case 'sentinel': {
       const [master, db, ...rest] = segments;
       if (!master || rest.length) throw invalid('expected the master’s name after the sentinels: …/mastername[/db]');
       const sentinels = parseAddresses(hosts, SENTINEL_PORT);
-      return { kind: 'sentinel', ...login, sentinels, master: decodeURIComponent(master), db: parseDb(db) };
+      return { kind: 'sentinel', ...login, sentinels, master: decode(master), db: parseDb(db ?? dbParameter) };
     }
     case 'cluster':
-      if (segments.length) throw invalid('a Redis Cluster has no database number and no other path');
+      if (segments.length || parseDb(dbParameter) !== 0)
+        throw invalid('a Redis Cluster has no database number and no other path');
       return { kind: 'cluster', ...login, nodes: parseAddresses(hosts, REDIS_PORT), db: 0 };
     default: {
       const [node, ...others] = parseAddresses(hosts, REDIS_PORT);
       if (!node || others.length)
         throw invalid('expected one host; several need redis+sentinel:// or redis+cluster://');
       if (segments.length > 1) throw invalid('expected at most a database number after the host');
-      return { kind: 'single', ...login, node, db: parseDb(segments[0]) };
+      return { kind: 'single', ...login, node, db: parseDb(segments[0] ?? dbParameter) };
     }
   }
 }
 
-/** A Redis URL without user and password. */
+/** Returns a Redis URL without its credentials and parameters. Throws if it is invalid. */
 export function shownRedisUrl(url: string): string {
   parseRedisUrl(url);
-  return url.trim().replace(/\/\/[^@/]*@/, '//');
+  const { hosts, path } = splitUrl(url);
+  const [scheme] = url.trim().split('://', 1);
+  return `${scheme}://${hosts}${path === '' ? '' : `/${path}`}`;
+}
+
+/** Returns a valid Redis URL with its password redacted, even if the password isn't percent-encoded. */
+export function hideRedisPassword(url: string): string {
+  const [start, end] = [url.indexOf(':', url.indexOf('://') + 1), url.lastIndexOf('@')];
+  const hidden = start >= 0 && start < end ? `${url.slice(0, start)}:xxxxx${url.slice(end)}` : url;
+  return hidden.replace(/([?&]password=)[^&]*/gi, '$1xxxxx');
+}
+
+function splitUrl(url: string) {
+  const [, secure, kind, rest] = FORM.exec(url.trim()) ?? [];
+  if (rest === undefined) {
+    if (/,\s?password=/i.test(url)) throw invalid('this is a .NET connection string; use rediss://:PASSWORD@HOST:PORT');
+    throw invalid('expected redis://, rediss://, valkey://, redis+sentinel:// or redis+cluster:// with a host');
+  }
+  // The credentials end at the last `@`, so that a password may contain `/`, `?`, `#`, and `@`.
+  const at = rest.lastIndexOf('@');
+  const credentials = rest.slice(0, Math.max(at, 0));
+  if (/[?&](?:password|username)=/i.test(credentials) && credentials.includes('?'))
+    throw invalid('percent-encode "@" in a parameter as %40, or use --redis.password-file');
+  const [, hosts, path = '', query = ''] = LOCATION.exec(rest.slice(at + 1)) ?? [];
+  if (hosts === undefined) throw invalid('expected redis://HOST; percent-encode "#" in a password parameter as %23');
+  return { isTls: secure !== '', kind: kind?.toLowerCase(), credentials, hosts, path, query };
+}
+
+/** Rejects unknown parameters, because ignoring one could select the wrong database or weaken TLS. */
+function parseParameters(query: string): Omit<RedisLogin, 'db'> & { db?: string } {
+  const parsed: ReturnType<typeof parseParameters> = { tls: false };
+  for (const parameter of query.split('&').filter((text) => text !== '')) {
+    const [givenName = '', ...rest] = parameter.split('=');
+    const name = givenName.toLowerCase();
+    const value = decode(rest.join('='));
+    if (name === 'db' || name === 'username' || name === 'password') parsed[name] = value;
+    else if ((name === 'ssl' || name === 'tls') && /^(?:true|false)$/i.test(value)) parsed.tls = /true/i.test(value);
+    else if (!HARMLESS_PARAMETERS.get(name)?.includes(value.toLowerCase())) {
+      // After a password, the name could be the rest of that password.
+      const subject = parsed.password === undefined ? `the parameter "${givenName}"` : 'a parameter after the password';
+      throw invalid(`${subject} or its value is not supported; remove it`);
+    }
+  }
+  return parsed;
+}
+
+/** Returns the text unchanged if it isn't valid percent-encoding, such as the password `50%off`. */
+function decode(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
 }
 
 function parseCredentials(text: string | undefined): Pick<RedisLogin, 'username' | 'password'> {
   if (!text) return {};
   const colon = text.indexOf(':');
   // `name` is a user without password, `:password` a password without user.
-  const username = decodeURIComponent(colon < 0 ? text : text.slice(0, colon));
-  const password = colon < 0 ? '' : decodeURIComponent(text.slice(colon + 1));
+  const username = decode(colon < 0 ? text : text.slice(0, colon));
+  const password = colon < 0 ? '' : decode(text.slice(colon + 1));
   return { ...(username && { username }), ...(password && { password }) };
 }
 
