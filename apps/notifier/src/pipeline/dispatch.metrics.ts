@@ -45,6 +45,7 @@ export class QueueGauges implements OnModuleInit {
     private readonly flushQueue: FlushQueue,
     private readonly deliveryQueue: DeliveryQueue,
     private readonly failed: FailedNotificationIndex,
+    private readonly connection: StateConnection,
   ) {}
 
   onModuleInit(): void {
@@ -54,6 +55,8 @@ export class QueueGauges implements OnModuleInit {
   private async measure(): Promise<void> {
     const { metrics, active } = this;
     metrics.setUnavailable(this.deliverer.listUnavailable());
+    // The queues would wait for the state until the scrape times out.
+    if (this.connection.status()?.phase === 'starting') return;
     metrics.all.queueDepth.set({ queue: 'groups' }, await this.flushQueue.size([active.config.routes.partition]));
     const integrations = active.integrations.all().map(({ key }) => key);
     metrics.all.queueDepth.set({ queue: 'deliveries' }, await this.deliveryQueue.size(integrations));
