@@ -1,14 +1,16 @@
-// `npm run bench`, `conformance`, `model` and `record-state`: bundles one of these programs in test/, and runs it.
+// `npm run bench`, `conformance`, `count-work`, `model`, and `record-state`: bundles that program in test/ and runs it.
 import { build } from 'esbuild';
 import { execFileSync } from 'node:child_process';
 import { basename } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { fail, root } from './lib/process.mjs';
+import { build as buildTocsin } from './lib/setup.mjs';
 
 /** The file that runs, then those that it starts as processes. */
 const TOOLS = {
   bench: ['main', 'counting-sink', 'stub-store', 'scrape-targets'].map((name) => `test/bench/${name}.ts`),
   conformance: ['test/processes/conformance/main.ts'],
+  'count-work': ['main', 'meter'].map((name) => `test/bench/count-work/${name}.ts`),
   model: ['test/model/main.ts'],
   'record-state': ['test/saved-state/record.ts'],
 };
@@ -33,6 +35,9 @@ await build({
   logLevel: 'warning',
 });
 
+// A stale build would put the counts of other code into the baseline.
+if (name === 'count-work' && process.env.TOCSIN_PROGRAM === undefined) await buildTocsin();
+
 // A bundle cannot find the program relative to its own file.
 process.env.TOCSIN_PROGRAM ??= `${root}bin/tocsin`;
 if (name === 'record-state') {
@@ -40,6 +45,6 @@ if (name === 'record-state') {
   const [, version] = /version (\S+)/.exec(execFileSync(program, ['--version'], { encoding: 'utf8' })) ?? [];
   process.argv[3] = version ?? fail(`${program} --version names no version`);
 }
-// The benchmark updates files of the checkout.
+// The benchmarks update files of the checkout.
 process.env.TOCSIN_CHECKOUT = root;
 await import(pathToFileURL(`${outdir}/${basename(entryPoints[0], '.ts')}.mjs`).href);

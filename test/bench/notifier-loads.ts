@@ -14,7 +14,7 @@ export const BATCH = 256;
 export const ALERT_LIFETIME_MS = 3_600_000;
 const RESEND_DELAY_MS = 60_000;
 const CONNECTIONS = 4;
-const GROUP_WAIT_MS = 2_000;
+const GROUP_WAIT_MS = 1_000;
 const NOTIFIED_LIMIT_MS = 600_000;
 
 /** No group becomes due with this configuration, so that only ingestion is measured. */

@@ -35,8 +35,8 @@ export interface BenchOptions {
   vmalert: string;
   /** Also measure and print the project's goals. */
   all: boolean;
-  /** How often the comparison runs each workload on each program. */
-  runs: number;
+  /** How often the comparison runs each workload on each program. Null for each workload's default. */
+  runs: number | null;
   /** Multiplies the number of alerts, groups, silences, rules, and series in the comparison and in `sizing`. */
   scale: number;
   /** The workloads of the comparison. Null for all of them. */
@@ -69,7 +69,7 @@ Compares Tocsin with Alertmanager and vmalert, in one process and with Redis. Th
   --peer PATH       the Alertmanager to compare with. Default: alertmanager or prometheus-alertmanager on the PATH
   --vmalert PATH    the vmalert to compare with. Default: the one on the PATH
   --only NAME,…     run only these workloads: ingest, groups, silences, start, rules
-  --runs N          how often to run each workload on each program. Default 3
+  --runs N          how often to run each workload on each program. Default: 3, and 1 for rules
   --scale X         multiply the size of each workload, such as 0.1 for a quick trial
   --write           write the table and the chart into the documentation
   --all             also measure the project's own goals, which takes about an hour
@@ -121,7 +121,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
       peer: { type: 'string' },
       vmalert: { type: 'string', default: 'vmalert' },
       all: { type: 'boolean', default: false },
-      runs: { type: 'string', default: '3' },
+      runs: { type: 'string' },
       scale: { type: 'string', default: '1' },
       only: { type: 'string' },
       write: { type: 'boolean', default: false },
@@ -154,7 +154,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
     alertmanager: values.peer === undefined || values.peer === '' ? null : values.peer,
     vmalert: values.vmalert,
     all: values.all,
-    runs: numbers('--runs', values.runs, 100)[0] ?? 3,
+    runs: values.runs === undefined ? null : numbers('--runs', values.runs, 100)[0]!,
     scale,
     only: values.only?.split(',') ?? null,
     write: values.write,

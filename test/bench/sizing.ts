@@ -44,9 +44,10 @@ export async function runSizing(options: BenchOptions, progress: (text: string) 
     }
   };
 
-  // Rules and series mostly wait, so they run beside the rest. No figure here is an elapsed time.
+  // The tables are measured at the same time, because no figure in them is an elapsed time.
   await Promise.all([
-    measure('groups', measureGroups).then(() => measure('alerts', measureAlerts)),
+    measure('alerts', measureAlerts),
+    measure('groups', measureGroups),
     measure('rules', measureRules),
     measure('series', measureSeries),
   ]);

@@ -10,21 +10,21 @@ export interface Comparison {
 
 /**
  * Runs each workload on its contenders in turns, so that a machine that changes speed affects them all alike.
- * Each run begins with a different contender. Never throws.
+ * Each run begins with a different contender. If `runs` is null, each workload has its default. Never throws.
  */
 export async function measureInTurns(
   workloads: readonly Workload[],
-  runs: number,
+  runs: number | null,
   progress: (text: string) => void,
 ): Promise<Comparison> {
   const comparison: Comparison = { figures: [], failures: [] };
-  const steps = runs * workloads.reduce((sum, { measurements }) => sum + measurements.size, 0);
+  const steps = workloads.reduce((sum, one) => sum + (runs ?? one.defaultRuns) * one.measurements.size, 0);
   let step = 0;
-  for (const { name, figures, measurements } of workloads) {
+  for (const { name, defaultRuns, figures, measurements } of workloads) {
     const turns = [...measurements].map(([contender, measure]) => {
       return { contender, measure, results: [] as Record<string, number>[] };
     });
-    for (let run = 0; run < runs; run++) {
+    for (let run = 0; run < (runs ?? defaultRuns); run++) {
       for (const { contender, measure, results } of rotate(turns, run)) {
         const what = `${name}, run ${run + 1}, ${CONTENDER_NAMES[contender]}`;
         progress(`${++step}/${steps} ${what}`);

@@ -13,7 +13,7 @@ import {
 } from '../notifier-loads';
 import { buildSilence } from '../silences';
 import { type Server, type Target } from '../target';
-import { type Contender, type Figure, type Workload } from './workload';
+import { type Contender, DEFAULT_RUNS, type Figure, type Workload } from './workload';
 
 type Targets = ReadonlyMap<Contender, Target>;
 
@@ -132,5 +132,5 @@ function createWorkload<Key extends string>(
   measure: (target: Target) => Promise<Record<Key, number>>,
 ): Workload<Key> {
   const measurements = new Map([...targets].map(([contender, target]) => [contender, () => measure(target)]));
-  return { name, figures, measurements };
+  return { name, defaultRuns: DEFAULT_RUNS, figures, measurements };
 }

@@ -10,7 +10,7 @@ import { type Workload } from './workload';
 const GROUPS = 200;
 const RULES_PER_GROUP = 50;
 const ALERTS_PER_RULE = 10;
-const INTERVAL_MS = 5_000;
+const INTERVAL_MS = 10_000;
 
 /** The first evaluation creates the alerts, and the second one replaces their values. */
 const ROUNDS = 2;
@@ -22,6 +22,8 @@ export function createRulesWorkload(vmalert: string, scale: number): Workload<'c
   const rules = `${formatCount(groups * RULES_PER_GROUP)} rules with ${ALERTS_PER_RULE} alerts each`;
   return {
     name: 'rules',
+    // One run takes a minute, most of it in vmalert.
+    defaultRuns: 1,
     figures: {
       cpu: { label: `Evaluate ${rules} (vmalert), CPU time`, unit: 's' },
       memory: { label: `Peak memory with ${rules} (vmalert)`, unit: 'MiB', goals: { tocsin: 0.9 } },

@@ -9,7 +9,7 @@ import { measureInTurns } from './measure-in-turns';
 import { listNotifierWorkloads } from './notifier-workloads';
 import { createRulesWorkload } from './rules-workload';
 import { formatGoalsTable, formatGuideTable, formatTextTable } from './tables';
-import { type Contender, type MeasuredFigure, type Workload } from './workload';
+import { type Contender, DEFAULT_RUNS, type MeasuredFigure, type Workload } from './workload';
 
 const GUIDE = 'docs/performance.md';
 const CHART = 'docs/images/performance.svg';
@@ -64,10 +64,11 @@ function describeSetup(options: BenchOptions, hasVmalert: boolean): string[] {
   return [`Programs: ${programs.join(', ')}.`, describeMachine()];
 }
 
-function describeCells(runs: number): string {
+function describeCells(runs: number | null): string {
   const ratios = 'Lower is better, and a ratio below 1 means that Tocsin is ahead.';
   if (runs === 1) return `${ratios} Each figure comes from one run.`;
-  return `${ratios} Each figure is the median of ${runs} runs, ± half their range.`;
+  const exception = runs === null ? ', except that the rules run once' : '';
+  return `${ratios} Each figure is the median of ${runs ?? DEFAULT_RUNS} runs ± half their range${exception}.`;
 }
 
 function formatText(figures: readonly MeasuredFigure[], notes: readonly string[], hasGoals: boolean): string {

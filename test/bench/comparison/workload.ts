@@ -1,6 +1,8 @@
 /** The programs that are compared: the peer, Tocsin in one process, and Tocsin with Redis. */
 export type Contender = 'peer' | 'tocsin' | 'redis';
 
+export const DEFAULT_RUNS = 3;
+
 /** One row of the comparison. Every figure is a cost, so lower is always better. */
 export interface Figure {
   readonly label: string;
@@ -15,6 +17,8 @@ export type Measurement<Key extends string = string> = () => Promise<Record<Key,
 export interface Workload<Key extends string = string> {
   /** The name that `--only` takes. */
   readonly name: string;
+  /** How often it runs on each contender without `--runs`. */
+  readonly defaultRuns: number;
   readonly figures: Readonly<Record<Key, Figure>>;
   /** Has no entry for a contender that the workload doesn't apply to. */
   readonly measurements: ReadonlyMap<Contender, Measurement<Key>>;
