@@ -94,7 +94,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Notifications of {{ $labels.instance }} are {{ $value | humanizeDuration }} late
-          description: The machine, its disk or Redis is too slow. Start another notifier, or give it more CPU time.
+          description: The machine, its disk or Redis is too slow. Give it more CPU time, or split the alerts among installations.
           documentation: docs/sizing.md#groups
 
       - alert: TocsinWorkNeverCompletes

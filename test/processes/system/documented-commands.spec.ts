@@ -14,6 +14,7 @@ const NOT_RUN: Readonly<Record<string, RegExp>> = {
   'changes the machine; packages.spec.ts has one of its own': /^sudo /,
   'needs an account': /api\.telegram\.org/,
   'has started this test, or takes minutes': /^npm (test|run build|run bench)\b/,
+  'needs a Redis Cluster; scale-out.spec.ts has one': /--redis\.prefix=.*redis\+cluster:/s,
   'runs for ever; metrics-examples.spec.ts starts one': /^vmagent /,
 };
 
