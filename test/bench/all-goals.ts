@@ -33,7 +33,7 @@ const PARTS: readonly Part[] = [
   { name: 'metrics', run: metrics },
 ];
 
-/** Measures the goals that the default comparison doesn't cover. A part that fails does not cost the results of the others. */
+/** Measures the goals that the default comparison doesn't cover. If one part fails, the others still run. */
 export async function allGoals(
   options: BenchOptions,
   progress: (text: string) => void,

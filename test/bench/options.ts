@@ -64,7 +64,8 @@ export interface BenchOptions {
 
 export const USAGE = `npm run bench [-- options]
 
-Compares Tocsin with Alertmanager and vmalert, in one process and with Redis. This takes about five minutes on two idle cores.
+Compares Tocsin with Alertmanager and vmalert, in one process and with Redis.
+This takes about five minutes on two idle cores.
 
   --peer PATH       the Alertmanager to compare with. Default: alertmanager or prometheus-alertmanager on the PATH
   --vmalert PATH    the vmalert to compare with. Default: the one on the PATH
@@ -75,7 +76,7 @@ Compares Tocsin with Alertmanager and vmalert, in one process and with Redis. Th
   --all             also measure the project's own goals, which takes about an hour
 
 Other benchmarks: npm run bench -- BENCH [options]
-  sizing    memory and CPU time for up to 500 000 alerts and 50 000 groups, and for rules and series; takes --scale and --write
+  sizing    memory and CPU time for each number of alerts, groups, rules, and series; takes --scale and --write
   ingest    POST /api/v2/alerts: first send, and re-sends with a later endsAt
   groups    groups due at the same time, each with one notification to a webhook
   read      GET /api/v2/alerts

@@ -12,6 +12,7 @@ route: { receiver: nobody, group_by: [alertname, cluster, severity], group_wait:
 receivers: [{ name: nobody }]
 `;
 
+const MIN_ALERTS = 1_000;
 const SILENCES = 5_000;
 const OPENINGS = 5;
 const SCROLL_MS = 3_000;
@@ -20,6 +21,8 @@ const FILTERS = ['severity="critical"', 'team="search",severity!="info"', 'pod-0
 /** The web page in headless Chromium: time until the first row, speed of filters and scrolling, memory. */
 export const page: BenchRun = async (context) => {
   const [count = 20_000] = context.options.alerts ?? [];
+  // With fewer, a filter can match every alert, and `timeFilter` would wait forever for the count to change.
+  if (count < MIN_ALERTS) throw new Error(`page needs --alerts ${MIN_ALERTS} or more`);
   const name = `page, ${count} alerts, ${SILENCES} silences`;
   return onEachTarget(context, name, async (target) => {
     const server = await target.start(CONFIG);

@@ -37,7 +37,7 @@ type Program = Pick<Server, 'url' | 'kill' | 'restart' | 'stop'> & { readonly pr
 
 const NO_MEMORY: MemoryUse = { rssBytes: 0, peakBytes: 0 };
 
-/** `tocsin notifier` with its state on disk. It does Alertmanager's job and nothing else, unlike `tocsin standalone`. */
+/** `tocsin notifier` with its state on disk. Unlike `tocsin standalone`, it does only Alertmanager's job. */
 export const TOCSIN: Target = {
   name: 'tocsin',
   start: async (config) => toServer(await startNotifier({ config })),

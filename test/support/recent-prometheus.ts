@@ -14,8 +14,8 @@ const run = promisify(execFile);
 /**
  * Returns a Prometheus of version 2.51 or later, which has `alert_relabel_configs` for each set of Alertmanagers.
  *
- * Debian 12 and conda-forge have older ones. If the one on the PATH is too old, this builds Prometheus from source, which
- * takes a few minutes the first time. It throws if that is necessary and Go 1.21 or later isn't installed.
+ * Debian 12 and conda-forge have older ones. If the one on the PATH is too old, this builds Prometheus from source,
+ * which takes minutes the first time. It throws if that is necessary and Go 1.21 or later isn't installed.
  */
 export async function provideRecentPrometheus(): Promise<string> {
   if (isRecent('prometheus')) return 'prometheus';

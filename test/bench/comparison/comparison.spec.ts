@@ -53,7 +53,12 @@ describe('measureInTurns', () => {
       ['peer', measure],
       ['tocsin', measure],
     ] as const);
-    const workload: Workload = { name: 'ingest', defaultRuns: 3, figures: { cpu: { label: 'CPU', unit: 's' } }, measurements };
+    const workload: Workload = {
+      name: 'ingest',
+      defaultRuns: 3,
+      figures: { cpu: { label: 'CPU', unit: 's' } },
+      measurements,
+    };
     const { figures, failures } = await measureInTurns([workload], null, () => undefined);
     expect(Object.fromEntries(figures[0]!.samples)).toEqual({ peer: [1, 4, 5], tocsin: [2, 6] });
     expect(failures).toEqual(['ingest, run 2, Tocsin: crashed']);

@@ -110,7 +110,9 @@ async function startNotifier(prefix: string, number: number): Promise<void> {
   directory.write('alertmanager.yml', JSON.stringify(config));
   const address = `127.0.0.1:${await freePort()}`;
   const line = `exec ${localize(command).replace(/^tocsin/, '"$0"')} --web.listen-address=${address}`;
-  const notifier = await started.add(RunningProcess.start({ command: 'sh', args: ['-c', line, PROGRAM], cwd: directory.path }));
+  const notifier = await started.add(
+    RunningProcess.start({ command: 'sh', args: ['-c', line, PROGRAM], cwd: directory.path }),
+  );
   await waitFor('the notifier to be ready', async () => (await fetch(`http://${address}/-/ready`)).ok);
   addressesByName.set(`${prefix}-${number}:9093`, address);
   notifiers.push(notifier);
