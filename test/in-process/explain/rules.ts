@@ -74,7 +74,7 @@ export const RULES: readonly RuleSituation[] = [
     what: 'The datasource is unavailable',
     metrics: [['datasource unavailable', 3]],
     firing:
-      'Nobody knows whether it fires: the rule DiskFull failed at 12:02:42.<br>`metrics source unavailable: connection refused`',
+      'Nobody knows whether it fires: the rule DiskFull failed at 12:02:42.<br>`built-in metrics store unavailable: connection refused`',
     notified: 'If it fired now, a notification would be sent at 12:03:30 (group_wait 30s).',
   },
   {
@@ -84,7 +84,7 @@ export const RULES: readonly RuleSituation[] = [
       ['datasource unavailable', 3],
     ],
     firing:
-      'Firing since 12:05:42, but this may have changed: the rule DiskFull failed at 12:12:42.<br>`metrics source unavailable: connection refused`',
+      'Firing since 12:05:42, but this may have changed: the rule DiskFull failed at 12:12:42.<br>`built-in metrics store unavailable: connection refused`',
     notified: 'Notified at 12:06:12. Nothing changed since; next repeat at 16:11:12 (repeat_interval 4h).',
   },
   {

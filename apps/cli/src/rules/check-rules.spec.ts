@@ -80,7 +80,7 @@ describe('tocsin check rules', () => {
     );
     const config = write('prometheus.yml', 'rule_files: [r.yml]');
     const warning = (kept: string) =>
-      `WARNING: ${file}: 4:5: group "g", rule 1, "A": looks back 7d1h, but the built-in metrics source keeps samples for ${kept}: increase --metrics.retention, or use --datasource.url (beyond-retention)\n`;
+      `WARNING: ${file}: 4:5: group "g", rule 1, "A": looks back 7d1h, but the built-in metrics store keeps samples for ${kept}: increase --metrics.retention, or use --datasource.url (beyond-retention)\n`;
     for (const flags of [[], ['--lint=beyond-retention', '--lint-fatal']])
       expect(await tocsin('check', 'rules', ...flags, file)).toMatchObject({ code: 0, err: '' });
     expect(await tocsin('check', 'config', config)).toMatchObject({ code: 0, err: warning('1d') });

@@ -4,8 +4,8 @@ import { SnapshotController, SnapshotSource } from '@tocsin/state/backup/snapsho
 import { OutageMode } from '../state/outage-mode';
 
 /**
- * Serves snapshots of an evaluator that shares its state with no notifier. The controller reads the rule states by
- * itself.
+ * Serves the backup endpoint of an evaluator that runs without a notifier. The `SnapshotSource` has no entries, because
+ * the controller reads the rule states itself.
  */
 @Module({
   controllers: [SnapshotController],

@@ -9,13 +9,13 @@ import type { GroupState, LatestEvaluation } from '../state/group-states.service
 import { healthOfRule, type RuleHealth } from '../state/rule-state-codec';
 import type * as api from '@tocsin/api/rules';
 
-/** A group with its state; null if it was never evaluated. */
+/** A rule group and its state, which is null if the group was never evaluated. */
 export interface ViewedGroup {
   readonly group: RuleGroup;
   readonly state: GroupState | null;
 }
 
-/** Returns the labels with which an alert is sent. Null: it is dropped. */
+/** Returns an alert's labels after external labels and relabeling are applied. Null if relabeling drops the alert. */
 export type SentLabels = (labels: Labels) => Labels | null;
 
 /** Selects the rules of a response; an empty list selects all. */
@@ -24,7 +24,7 @@ export interface RuleFilter {
   readonly ruleNames: readonly string[];
   readonly ruleGroups: readonly string[];
   readonly files: readonly string[];
-  /** For labels as configured; at least one selector must match. */
+  /** The `match[]` selectors. At least one must match the labels in the rule's definition. */
   readonly selectors: readonly (readonly Matcher[])[];
   readonly excludeAlerts: boolean;
   /** Alerts that are sent with another value for one of these labels are not listed. */
@@ -35,20 +35,20 @@ export function hasSelectedRule(group: RuleGroup, filter: RuleFilter): boolean {
   return groupMatches(group, filter) && group.rules.some((rule) => ruleMatches(rule, filter));
 }
 
-/** The alerts of `/api/v1/alerts`. */
+/** Returns the pending and firing alerts of all groups, for `/api/v1/alerts`. */
 export function alertViews(groups: readonly ViewedGroup[]): api.RuleAlert[] {
   return groups.flatMap(({ group, state }) => group.rules.flatMap((rule) => activeAlerts(state?.alerts.get(rule.id))));
 }
 
-/** Adds up the kept alerts of all rules. */
+/** Returns the jobs that send no data, oldest first, each with the number of alerts that keep firing because of it. */
 export function jobsWithoutData(latest: readonly (LatestEvaluation | null)[]): api.JobWithoutData[] {
   const kept = latest.flatMap((group) => Object.values(group?.summary.rules ?? {}).flatMap((rule) => rule.kept ?? []));
   kept.sort((a, b) => a.sinceMs - b.sinceMs);
   const byJob = Map.groupBy(kept, ({ job }) => job);
-  return Array.from(byJob, ([job, ofJob]) => ({
+  return Array.from(byJob, ([job, entries]) => ({
     job,
-    since: formatRfc3339Nano(ofJob[0]!.sinceMs),
-    keptAlerts: ofJob.reduce((sum, { count }) => sum + count, 0),
+    since: formatRfc3339Nano(entries.reduce((earliest, { sinceMs }) => Math.min(earliest, sinceMs), Infinity)),
+    keptAlerts: entries.reduce((sum, { count }) => sum + count, 0),
   }));
 }
 
@@ -65,7 +65,7 @@ function ruleMatches({ kind, name, labels }: Rule, { type, ruleNames, selectors 
 
 const KINDS = { alert: 'alerting', record: 'recording' } as const;
 
-/** A group of `/api/v1/rules`, with its selected rules. Source: Prometheus' HTTP API. */
+/** Returns a group as `/api/v1/rules` lists it, with the rules that match the filter. Source: Prometheus's HTTP API. */
 export function groupView({ group, state }: ViewedGroup, filter: RuleFilter, sentLabels: SentLabels): api.RuleGroup {
   const { excludeAlerts, alertLabels } = filter;
   const wanted = Object.entries(alertLabels);
@@ -128,7 +128,8 @@ function doubtView(alerts: RuleAlerts): Pick<api.AlertingRule, 'inDoubt'> {
     const reason = labelValue(annotations, NO_DATA);
     if (reason !== undefined && state.phase !== 'resolved') reasons.push(reason);
   }
-  return reasons.length === 0 ? {} : { inDoubt: { alerts: reasons.length, reason: reasons[0]! } };
+  const [reason] = reasons;
+  return reason === undefined ? {} : { inDoubt: { alerts: reasons.length, reason } };
 }
 
 function recordingView({ id, name, expr, labels }: RecordingRule, health: RuleHealth | undefined): api.RecordingRule {
@@ -155,7 +156,7 @@ function highestPhase(alerts: RuleAlerts): 'firing' | 'pending' | 'inactive' {
   return highest;
 }
 
-/** The pending and firing alerts. */
+/** Returns the pending and firing alerts of a rule in the format of Prometheus's API. */
 export function activeAlerts(
   alerts: RuleAlerts = NO_ALERTS,
   isSelected: (alert: TrackedAlert) => boolean = () => true,

@@ -29,12 +29,12 @@ const MAX_SHOWN = 1_000;
 
 const tasks = { tryRule };
 
-/** What the evaluator runs in another thread for clients of its API. */
+/** The tasks that `TryRuleClient` can run in this worker thread. */
 export type TryRuleTasks = typeof tasks;
 
 serveTasks(tasks);
 
-/** Evaluates a rule that is in no file, without state. Nothing is sent, written or saved. */
+/** Evaluates a submitted rule once, starting from an empty state. Sends no alerts, and writes nothing. */
 async function tryRule({ entry, atMs, external }: TryRuleTask, call: CallMain): Promise<TryRuleAnswer> {
   const text = JSON.stringify({ groups: [{ name: 'tried', rules: [entry] }] });
   const defaults = { intervalMs: 60_000, queryOffsetMs: 0 };
@@ -61,7 +61,7 @@ async function tryRule({ entry, atMs, external }: TryRuleTask, call: CallMain): 
   return { kind: 'tried', rule: triedRuleView(rule, result, outcome, atMs) };
 }
 
-/** The response with the result of a rule. */
+/** Builds the API response, with at most `MAX_SHOWN` samples, alerts, or series. */
 function triedRuleView(rule: Rule, result: DatasourceResult, outcome: EvaluatedRule, atMs: number): api.TriedRule {
   const vector = result.kind === 'vector' ? result : { samples: [], warnings: [], infos: [], isComplete: true };
   const { samples, warnings, infos = [], isComplete } = vector;

@@ -29,7 +29,7 @@ export class SetupHintsModule {
   warn(): void {
     const { backend, log } = this.platform;
     if (this.files.configFile === null && this.files.ruleFiles.length === 0 && !this.cluster.kubernetes) {
-      const hint = 'name your prometheus.yml in --config.file, with standalone in --evaluator.config.file';
+      const hint = 'pass your prometheus.yml to --config.file, or to --evaluator.config.file in standalone mode';
       log.warn('The evaluator has no rules and no targets', { hint });
     }
     if (this.sending.notifierQueue === 'always') {

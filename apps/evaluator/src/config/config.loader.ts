@@ -20,6 +20,7 @@ import {
   RuleSources,
 } from './evaluator-files.loader';
 
+/** The flags that name the configuration and rule files, or add to what they configure. */
 export abstract class ConfigOptions extends RuleSources {
   /** Base URLs of Alertmanagers, in addition to those of the configuration. */
   abstract readonly notifierUrls: readonly string[];

@@ -2,14 +2,17 @@ import { hasPassed } from '@tocsin/common/time/set-back';
 import type { HttpResult } from '@tocsin/http/client/http-result';
 import type { PrometheusError } from './prometheus-response.schema';
 
-/** Where to send a request next. `none`: the result is final. `another`: to another replica. */
+/** Whether a result is final (`none`), or the request should fail over to `another` replica. */
 export type NextServer = 'none' | 'another';
 
 /** Errors of the query itself, which every replica would return. Source: Prometheus' HTTP API, `errorType`. */
 const QUERY_ERRORS: ReadonlySet<string> = new Set(['bad_data', 'execution', 'canceled', 'timeout', 'not_found']);
 
-/** `answer`: what a response says in Prometheus' format. Null: it has another one, so it is that of a proxy whose server may
- *  be gone. */
+/**
+ * Decides whether to fail over to another replica.
+ *
+ * `answer` is null if the response isn't in Prometheus's format, which suggests a proxy whose backend is down.
+ */
 export function nextServer(result: HttpResult, answer: 'success' | PrometheusError | null): NextServer {
   if (result.kind === 'response') {
     if (result.truncated) return 'none';
@@ -20,10 +23,10 @@ export function nextServer(result: HttpResult, answer: 'success' | PrometheusErr
   return result.code === 'network' || result.code === 'timeout' || result.code === 'tls' ? 'another' : 'none';
 }
 
-/** How long a replica that failed is tried last, ms. */
+/** How long a replica stays at the end of the order after it has failed. */
 const DEMOTED_MS = 30_000;
 
-/** The order in which to try replicas: as configured, but those that failed recently last. */
+/** The order in which to try replicas: the configured order, with recently failed replicas moved to the end. */
 export class ReplicaOrder {
   private readonly failedAtMs: number[];
 
@@ -31,12 +34,13 @@ export class ReplicaOrder {
     this.failedAtMs = new Array<number>(count).fill(-Infinity);
   }
 
-  /** Indexes of all replicas. */
+  /** Returns the indexes of all replicas, in the order to try them. */
   at(nowMs: number): readonly number[] {
-    const indexes = [...this.failedAtMs.keys()];
-    const isDemoted = (index: number): boolean => !hasPassed(DEMOTED_MS, this.failedAtMs[index]!, nowMs);
-    const demoted = indexes.filter(isDemoted).sort((a, b) => this.failedAtMs[a]! - this.failedAtMs[b]!);
-    return [...indexes.filter((index) => !isDemoted(index)), ...demoted];
+    const replicas = this.failedAtMs.map((failedAtMs, index) => ({ index, failedAtMs }));
+    const healthy = replicas.filter(({ failedAtMs }) => hasPassed(DEMOTED_MS, failedAtMs, nowMs));
+    const demoted = replicas.filter((replica) => !healthy.includes(replica));
+    demoted.sort((a, b) => a.failedAtMs - b.failedAtMs);
+    return [...healthy, ...demoted].map(({ index }) => index);
   }
 
   failed(index: number, nowMs: number): void {

@@ -28,7 +28,7 @@ export class FakeDatasource implements Datasource {
 /** The labels of a series with value 1, or a sample. */
 export type FakeSeries = Labels | Sample;
 
-/** A complete result. */
+/** Returns a complete query result with these series. */
 export function vector(...series: readonly FakeSeries[]): QueryVector {
   const samples = series.map((one) => (isSample(one) ? one : { labels: one, value: 1 }));
   return { kind: 'vector', samples, isComplete: true, warnings: [] };

@@ -1,21 +1,26 @@
 import type { Sample } from './datasource';
 
-/** The label that says which expression of a joined query a series is the result of. */
+/** The label that tells which expression in a joined query produced a series. */
 const MARK = '__tocsin_rule__';
 
-/** One expression for the results of several ones. `or` drops series of its right side that have the labels of one on
- *  its left side; with a mark, none has. */
+/**
+ * Joins several expressions into one query with `or`. Each expression's series get a different `MARK` label, which stops
+ * `or` from dropping series that have the same labels as an earlier one.
+ */
 export function joinExpressions(expressions: readonly string[]): string {
   return expressions.map((expr, at) => `label_replace((${expr}), "${MARK}", "${at}", "", ".*")`).join(' or ');
 }
 
-/** The most characters that an expression adds to a joined query. */
+/** Returns an upper bound for the number of characters that an expression adds to a joined query. */
 export function joinedLength(expression: string): number {
   return expression.length + 60;
 }
 
-/** The samples of each expression, without the mark. Null: a series has no valid mark, because a proxy removed it or the
- *  server has another `label_replace`. */
+/**
+ * Splits the result of a joined query into one list of samples per expression, and removes the `MARK` label.
+ *
+ * Returns null if a series has no valid `MARK`, for example because a proxy removed the label.
+ */
 export function splitSamples(samples: readonly Sample[], count: number): readonly (readonly Sample[])[] | null {
   const split = Array.from({ length: count }, (): Sample[] => []);
   for (const { labels, value } of samples) {
@@ -27,47 +32,49 @@ export function splitSamples(samples: readonly Sample[], count: number): readonl
   return split;
 }
 
-/** How long limits are remembered, ms. */
+/** How long a limit on joining an expression stays in effect. */
 const REMEMBERED_MS = 3_600_000;
 
-/** A joined query that failed. Its expressions share it. */
+/** A joined query that failed. The states of all its expressions point to the same object. */
 interface FailedQuery {
   readonly count: number;
-  /** How many of its expressions cannot be joined, as querying them alone showed. */
+  /** How many of its expressions also failed, or were too slow or too large, when queried separately. */
   causes: number;
 }
 
-/** `suspect`: it must be queried alone next, because it may be the cause of a failure. `alone`: its result is too
- *  large. */
+/**
+ * What is known about joining an expression. After a joined query fails, each expression is a `suspect` until a separate
+ * query shows whether it was the `cause`. The state is `alone` if the expression's result is too large to join.
+ */
 type JoinState =
   | { readonly kind: 'suspect' | 'cause' | 'innocent'; readonly failed: FailedQuery; readonly sinceMs: number }
   | { readonly kind: 'alone'; readonly sinceMs: number };
 
-/** What querying an expression alone showed. `unknown`: the datasource was unavailable. */
+/** Whether a separate query showed that an expression caused a failure. `unknown` if the datasource was unavailable. */
 export type AloneOutcome = 'cause' | 'innocent' | 'unknown';
 
-/** Remembers with how many others expressions can be joined in a query, so that a query rarely fails because of them. */
+/** Tracks which expressions make joined queries fail, and limits how many others they are joined with. */
 export class JoinLimits {
   private readonly states = new Map<string, JoinState>();
 
-  /** How many expressions a query with this one may have. 1: it must be queried alone. */
+  /** Returns the most expressions that a query containing this one may have. 1 means that it must be queried separately. */
   maxJoined(expression: string, nowMs: number): number {
     const state = this.stateOf(expression, nowMs);
     if (state === null) return Infinity;
     if (state.kind === 'alone' || state.kind === 'suspect') return 1;
     const { count, causes } = state.failed;
-    // Not single expressions were the cause, but the datasource had too much to do.
+    // If no expression stands out as the cause, the query was too heavy as a whole, so halve it.
     if (causes === 0 || causes > count / 2) return Math.ceil(count / 2);
     return state.kind === 'cause' ? 1 : count;
   }
 
-  /** Its expressions must be queried alone next, which shows the cause. */
+  /** Marks the expressions to be queried separately next time, which reveals the cause of the failure. */
   onJoinedQueryFailed(expressions: readonly string[], nowMs: number): void {
     const failed = { count: expressions.length, causes: 0 };
     for (const expression of expressions) {
       this.states.set(expression, { kind: 'suspect', failed, sinceMs: nowMs });
     }
-    // Nobody asks for expressions of edited rules any more.
+    // Purge expired entries here, because the expressions of edited rules are never looked up again.
     for (const expression of this.states.keys()) this.stateOf(expression, nowMs);
   }
 
@@ -91,7 +98,7 @@ export class JoinLimits {
   private stateOf(expression: string, nowMs: number): JoinState | null {
     const state = this.states.get(expression);
     if (state === undefined) return null;
-    // It may have been set at a later time: groups with a `query_offset` ask about an earlier one.
+    // The difference can be negative, because groups with a `query_offset` pass an earlier time.
     if (Math.abs(nowMs - state.sinceMs) < REMEMBERED_MS) return state;
     this.states.delete(expression);
     return null;

@@ -75,7 +75,10 @@ describe('BuiltInDatasource', () => {
       ...SETTINGS,
       queryAll: async () => ({ kind: 'unavailable', reason: 'the metrics thread is starting again' }),
     });
-    const failed = { kind: 'failed', reason: 'metrics source unavailable: the metrics thread is starting again' };
+    const failed = {
+      kind: 'failed',
+      reason: 'built-in metrics store unavailable: the metrics thread is starting again',
+    };
     expect(await datasource.queryAll(queries('up', '1'), 0, never)).toEqual([failed, failed]);
     expect(await datasource.query('up', 0, never)).toEqual(failed);
   });

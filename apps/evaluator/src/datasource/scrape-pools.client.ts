@@ -43,7 +43,7 @@ export class ScrapePoolsClient implements ScrapePoolsApi {
     const response = await this.servers.getOptional({ path: '/api/v1/status/config', signal });
     const yaml = response.kind === 'success' ? readDataField(response.body, 'yaml') : null;
     if (typeof yaml !== 'string') return { names: [], isComplete: false };
-    const names = Array.from(yaml.matchAll(JOB_NAME_LINE), ([, name]) => name!.replaceAll(/^["']|["']$/g, ''));
+    const names = Array.from(yaml.matchAll(JOB_NAME_LINE), ([, name = '']) => name.replaceAll(/^["']|["']$/g, ''));
     return { names, isComplete: !yaml.includes('scrape_config_files:') };
   }
 }

@@ -6,7 +6,7 @@ import { ALL_FEATURES } from '@tocsin/promql/features';
 import { type ParsedExpression, parseExpression } from '@tocsin/promql/parse-expression';
 import { type Datasource, type DatasourceResult, ruleResult } from './datasource';
 
-/** Evaluates expressions in this thread, over series that it can read directly. */
+/** A datasource that runs the PromQL engine in the current thread, on series held in memory. */
 export class SeriesDatasource implements Datasource {
   private readonly parsed = new Map<string, ParsedExpression>();
 

@@ -10,7 +10,7 @@ import { type GroupEvaluation, queryTime } from './evaluation';
 const SERIES_CHECK_MS = 3_600_000;
 const SERIES_CHECK_SPREAD_MS = 600_000;
 
-/** A delay derived from the id, which is a hash. */
+/** Returns a stable delay for a rule's first check. The rule ID is a hash, so the delays are spread evenly. */
 function delayOf({ id }: Rule): number {
   return Number.parseInt(id.slice(0, 8), 16) % SERIES_CHECK_SPREAD_MS;
 }
@@ -35,8 +35,10 @@ export class DataCheckService {
     this.query = limitCheckQueries(datasource);
   }
 
-  /** Whether no series that the rule reads exists. This is checked at most once an hour, and first some minutes after
-   *  the rule was added, so that not all rules are checked together. */
+  /**
+   * Returns whether none of the series that the rule selects exist. Checks at most once an hour, and staggers the first
+   * checks over ten minutes.
+   */
   async hasNoSeries(evaluation: GroupEvaluation, rule: Rule, result: QueryVector): Promise<boolean> {
     if (result.samples.length > 0 || !result.isComplete) return false;
     if (result.seriesFetched !== undefined) return result.seriesFetched === 0;
@@ -61,7 +63,7 @@ export class DataCheckService {
   private async checkSeries(evaluation: GroupEvaluation, rule: Rule, expr: string): Promise<boolean> {
     const { group, signal } = evaluation;
     const counted = await this.query(expr, queryTime(evaluation), signal, group.queryExtras);
-    // After a failed query, series may exist.
+    // If the query failed or was partial, assume that the series exist.
     const hasSeries = counted.kind === 'failed' || !counted.isComplete || counted.samples.length > 0;
     if (hasSeries) this.rulesWithoutSeries.delete(rule);
     else this.rulesWithoutSeries.add(rule);

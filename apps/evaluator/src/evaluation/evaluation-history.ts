@@ -1,11 +1,12 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import type { RuleGroup } from '../rules/rule-group';
 
+/** One past evaluation of a rule, as the API reports it. */
 export interface RuleEvaluation extends GroupTimes, RuleOutcome {
   readonly query: string;
 }
 
-/** Times of a rule that found nothing. */
+/** The timing of a group evaluation. Rules with an empty result have no timing of their own, and report these values. */
 interface GroupTimes {
   readonly evaluationTimeMs: number;
   /** The evaluation time minus the query offset of the group, epoch ms. */
@@ -28,7 +29,7 @@ export const KEPT_EVALUATIONS = 20;
 export class EvaluationHistory {
   private readonly groups = new Map<string, RecentGroup>();
 
-  /** Latest first; empty if this instance has not evaluated the rule. */
+  /** Returns a rule's evaluations, newest first. Empty if this instance hasn't evaluated the rule. */
   of(groupId: string, ruleId: string): readonly RuleEvaluation[] {
     const recent = this.groups.get(groupId);
     const outcomes = recent?.rules.get(ruleId)?.latestFirst() ?? [];
@@ -40,7 +41,7 @@ export class EvaluationHistory {
     });
   }
 
-  /** Adds an evaluation in which all rules were quiet. `addRule` adds the exceptions. */
+  /** Records a group evaluation. Each rule counts as having had an empty result unless `addRule` is called for it. */
   add({ id, rules }: Pick<RuleGroup, 'id' | 'rules'>, times: GroupTimes): void {
     const recent = getOrAdd(this.groups, id, () => ({ evaluations: [], rules: new Map() }));
     if (recent.evaluations[0]?.rules !== rules) removeOthers(recent.rules, rules);
@@ -65,7 +66,7 @@ const EMPTY_OUTCOME = { sampleCount: 0, error: null };
 interface RecentGroup {
   /** Latest first. */
   readonly evaluations: (GroupTimes & Pick<RuleGroup, 'rules'>)[];
-  /** Outcomes of rules that were not quiet, by rule id. */
+  /** The outcomes by rule ID. Evaluations that were skipped because of an empty result aren't stored. */
   readonly rules: Map<string, RecentOutcomes>;
 }
 
@@ -76,7 +77,7 @@ function removeOthers(outcomes: Map<string, unknown>, rules: RuleGroup['rules'])
 
 const NUMBERS = ['evaluationTimeMs', 'startedAtMs', 'durationMs', 'sampleCount'] as const;
 
-/** A ring buffer. Numbers are in one array, because ten thousand rules have two hundred thousand evaluations. */
+/** A ring buffer of outcomes. It packs the numbers into a typed array to save memory when there are thousands of rules. */
 class RecentOutcomes {
   private readonly numbers = new Float64Array(KEPT_EVALUATIONS * NUMBERS.length);
   /** Empty until the rule fails. */

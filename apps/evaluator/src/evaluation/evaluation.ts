@@ -18,18 +18,19 @@ import type { RecordedSeries } from '../state/rule-series';
 import type { KeptAlerts, RuleHealth, RuleProblem } from '../state/rule-state-codec';
 import type { EvaluationHistory } from './evaluation-history';
 
+/** The context of one evaluation of a rule group, which all its rules share. */
 export interface GroupEvaluation {
   readonly group: RuleGroup;
   readonly evaluationTimeMs: number;
-  /** Absent: this is the first evaluation. */
+  /** The group's previous evaluation. Undefined if this is the first. */
   readonly previous?: LatestEvaluation | undefined;
-  /** Time since the previous evaluation beyond the interval. It does not count towards `for`. */
+  /** The length of the gap, if evaluations were missed before this one. It doesn't count toward `for`. */
   readonly unevaluatedMs: number;
   readonly signal: AbortSignal;
-  /** Whether there is a store for the series of rules. */
+  /** Whether there is anywhere to write recorded series and `ALERTS`. */
   readonly storesSeries: boolean;
   readonly restored?: RestoredAlerts;
-  /** Results that are already known. The other rules are queried one by one. */
+  /** The results of the batched query. Rules that aren't in this map are queried one by one. */
   readonly results?: ReadonlyMap<Rule, DatasourceResult>;
   /** Lets the next rules of the group start while the data of `rule` is being checked. */
   readonly onDataCheck?: (rule: Rule) => void;
@@ -41,7 +42,7 @@ export interface EvaluatedRule {
   readonly series: RecordedSeries;
   /** False if the rule may have further alerts, because its result is unknown or partial. */
   readonly isComplete: boolean;
-  /** What must be saved. `last-sent`: only the time changed at which alerts were sent. */
+  /** Which part of the state must be saved: `all` of it, only the `last-sent` times of alerts, or nothing (null). */
   readonly changed: 'all' | 'last-sent' | null;
   /** Alerts to send. */
   readonly messages: readonly AlertMessage[];
@@ -56,7 +57,7 @@ export interface EvaluatedRule {
   readonly durationMs: number;
 }
 
-/** The results of all rules except quiet ones, in order. */
+/** The results of a group's rules, in order. Rules that were skipped because nothing changed are left out. */
 export type EvaluatedRules = ReadonlyMap<Rule, EvaluatedRule>;
 
 export interface RuleSettings {
@@ -68,10 +69,11 @@ export interface RuleSettings {
   readonly findsMissingSeries: boolean;
 }
 
+/** The dependencies for evaluating a single rule. */
 export interface RuleEvaluationParts {
   readonly datasource: Datasource;
   readonly ends: AlertEnds;
-  /** As of the last reload. */
+  /** Returns the current external labels and URL, which a reload can change. */
   readonly external: () => External;
   /** `alert_relabel_configs` as of the last reload. */
   readonly relabelConfigs: () => readonly RelabelConfig[];
@@ -81,7 +83,7 @@ export interface RuleEvaluationParts {
   readonly log: Log;
 }
 
-/** What the evaluation of a group needs in addition. */
+/** The dependencies for evaluating a whole rule group. */
 export interface EvaluationParts extends RuleEvaluationParts {
   readonly states: GroupStatesService;
   readonly sender: AlertSender;
@@ -94,7 +96,7 @@ export interface EvaluationParts extends RuleEvaluationParts {
   readonly history: EvaluationHistory;
 }
 
-/** The time of the rule's query, and of the samples that it writes. */
+/** Returns the evaluation time minus the group's `query_offset`. Queries and recorded samples both use this time. */
 export function queryTime({ group, evaluationTimeMs }: GroupEvaluation): number {
   return evaluationTimeMs - group.queryOffsetMs;
 }
@@ -108,7 +110,7 @@ export function sendContext(
 
 /** A query result after the rule's policies for missing data were applied. */
 interface InterpretedResult {
-  /** Null: unknown, so alerts stay as they are. */
+  /** Null if the result is unknown, in which case the alerts stay as they are. */
   readonly result: QueryVector | null;
   /** Why the rule failed; null if it succeeded. */
   readonly error: string | null;
@@ -136,7 +138,7 @@ export function interpretResult(
   return { result: known, error: null, problem: onPartial === 'alert' ? 'partial' : null };
 }
 
-/** The last complete result of a rule before an evaluation. See `LastResult`. */
+/** Returns the expression hash and time of a rule's last complete result before this evaluation. */
 export function lastResultBefore(
   { previous, evaluationTimeMs }: GroupEvaluation,
   rule: Rule,
@@ -147,16 +149,22 @@ export function lastResultBefore(
 
 const hashes = new WeakMap<Rule, string>();
 
+/** Returns a short hash of the rule's expression, which is stored to detect edits. */
 export function exprHash(rule: Rule): string {
   return getOrAdd(hashes, rule, () => fnv1a64Hex(rule.expr).slice(-8));
 }
 
-/** Counts the firing alerts whose whole job is without data. Undefined: there are none. */
+/** Counts, per job, the alerts that keep firing because the whole job sends no data. Undefined if there are none. */
 export function keptAlerts(alerts: RuleAlerts, verdicts: Verdicts): readonly KeptAlerts[] | undefined {
   const jobs = [...verdicts].flatMap(([key, verdict]) => {
     return verdict.kind === 'doubt' && alerts.get(key)?.state.phase === 'firing' ? (verdict.silentJob ?? []) : [];
   });
   if (jobs.length === 0) return undefined;
   jobs.sort((a, b) => a.sinceMs - b.sinceMs);
-  return Array.from(Map.groupBy(jobs, ({ job }) => job).values(), (same) => ({ ...same[0]!, count: same.length }));
+  const keptByJob = new Map<string, KeptAlerts>();
+  for (const job of jobs) {
+    const kept = keptByJob.get(job.job) ?? { ...job, count: 0 };
+    keptByJob.set(job.job, { ...kept, count: kept.count + 1 });
+  }
+  return [...keptByJob.values()];
 }

@@ -7,10 +7,10 @@ import type { RuleSeries, SeriesWriter } from '../recording/series-writer';
 import type { GroupEvaluation } from './evaluation';
 import type { SeriesUse } from './rule-order';
 
-/** How long series wait for those of the next rules, ms, to be written in one request. */
+/** How long to buffer a rule's series, so that they can be written in one request with those of the next rules. */
 const BATCH_MS = 1_000;
 
-/** Begins with Prometheus' words. Without time and value, so that it is logged once. */
+/** Starts like Prometheus's error. It omits the timestamp and value, so that repeats are deduplicated in the log. */
 const DUPLICATE =
   'duplicate sample for timestamp: another rule of the group writes the same series. Change the name or a label of one';
 
@@ -18,7 +18,7 @@ const DUPLICATE =
 export class GroupSeriesWriter {
   /** Known write errors by rule. */
   readonly problems = new Map<string, string>();
-  /** Of series that duplicate rules have written. */
+  /** The first value written to each series by rules that have the same name and labels as another rule. */
   private readonly firstValues = new Map<string, SampleValue>();
   private batch: RuleSeries[] = [];
   private timer: Timer | null = null;
@@ -36,7 +36,7 @@ export class GroupSeriesWriter {
     if (rejection != null) this.problems.set(ruleId, rejection);
   }
 
-  /** Series that are read can be queried when it resolves. */
+  /** Writes a rule's series. If a later rule reads them, waits until they can be queried; otherwise only buffers them. */
   async add(series: RuleSeries, { isRead, isDuplicate }: SeriesUse): Promise<void> {
     if (isDuplicate) this.findDuplicates(series);
     if (series.samples.length === 0) return;
@@ -51,8 +51,7 @@ export class GroupSeriesWriter {
     await Promise.all(this.writes);
   }
 
-  /** The store keeps the first value. It cannot report the second one: that may as well come from an evaluation that is repeated
-   *  after a crash. */
+  /** Detects conflicting samples. The store can't, because they look the same as an evaluation repeated after a crash. */
   private findDuplicates({ ruleId, samples }: RuleSeries): void {
     for (const { labels, value } of samples) {
       if (value === 'stale') continue;
@@ -73,7 +72,7 @@ export class GroupSeriesWriter {
 
   private async write(rules: readonly RuleSeries[], mode: 'queued' | 'written'): Promise<void> {
     const { group, signal } = this.evaluation;
-    // The instance that repeats the evaluation writes them.
+    // The instance that repeats the aborted evaluation will write these series.
     if (signal.aborted) return;
     try {
       const result = await this.writer.write({ groupId: group.id, rules }, mode, signal);

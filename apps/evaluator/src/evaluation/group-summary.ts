@@ -1,4 +1,5 @@
 import type { Rule, RuleGroup } from '../rules/rule-group';
+import type { RuleAlerts } from '../state/alert-state';
 import type { ChangedRules, GroupState } from '../state/group-states.service';
 import type { RestoredAlerts } from '../state/restored-alerts';
 import { type GroupSummary, type QuietRules, type RuleHealth, wasEvaluated } from '../state/rule-state-codec';
@@ -9,14 +10,14 @@ export interface EvaluationResult {
   /** Epoch ms. */
   readonly startedAtMs: number;
   readonly durationMs: number;
-  /** False if the group has no state yet, and the datasource did not answer what it had before. */
+  /** False if the query that restores alerts from `ALERTS_FOR_STATE` failed. */
   readonly isRestored: boolean;
-  /** Why series were not written, by rule id. Undefined: none are written. */
+  /** The write errors by rule ID. Undefined if series aren't stored at all. */
   readonly writeErrors: ReadonlyMap<string, string> | undefined;
   readonly cleanUp: RemovedRules;
 }
 
-/** What is stored of an evaluation besides alerts and series. */
+/** Builds the summary that is stored with a group's state: the timing of the evaluation and the health of each rule. */
 export function summarize(
   group: RuleGroup,
   evaluated: EvaluatedRules,
@@ -39,13 +40,15 @@ export function summarize(
   };
 }
 
-/** The rules that were not in the group at its last evaluation. They may have been in another one. If the state is a copy
- *  (`isCopy`), all rules count as new, because it may lack their latest alerts. */
+/**
+ * Returns the rules that weren't in the group at its last evaluation, and whose alerts therefore need restoring. Returns
+ * all rules if the state is a copy (`isCopy`), because a copy may lack the latest alerts.
+ */
 export function newRules({ rules }: RuleGroup, prev: GroupState | null): readonly Rule[] {
   return prev === null || prev.isCopy ? rules : rules.filter(({ id }) => !wasEvaluated(prev.summary, id));
 }
 
-/** The states of all rules after an evaluation. */
+/** Returns the alerts and series of all rules, updated with the results of an evaluation. */
 export function statesAfter(before: Pick<GroupState, 'alerts' | 'series'>, evaluated: EvaluatedRules) {
   const next = { alerts: new Map(before.alerts), series: new Map(before.series) };
   for (const [{ id }, { alerts, series }] of evaluated) {
@@ -55,11 +58,15 @@ export function statesAfter(before: Pick<GroupState, 'alerts' | 'series'>, evalu
   return next;
 }
 
-/** Restored alerts that may still be found: those of rules without a complete result. */
+/** Returns the restored alerts that must be kept for the next evaluation, because their rule had no complete result. */
 export function stillRestored(restored: RestoredAlerts, evaluated: EvaluatedRules): RestoredAlerts {
   if (restored.size === 0) return restored;
-  const unknown = Array.from(evaluated).filter(([{ id }, { isComplete }]) => !isComplete && restored.has(id));
-  return new Map(unknown.map(([{ id }]) => [id, restored.get(id)!]));
+  const remaining = new Map<string, RuleAlerts>();
+  for (const [{ id }, { isComplete }] of evaluated) {
+    const alerts = restored.get(id);
+    if (alerts !== undefined && !isComplete) remaining.set(id, alerts);
+  }
+  return remaining;
 }
 
 export function sampleCountOf(evaluated: EvaluatedRules): number {
@@ -68,7 +75,7 @@ export function sampleCountOf(evaluated: EvaluatedRules): number {
   return count;
 }
 
-/** What must be saved of each rule. */
+/** Returns which part of each rule's state must be saved, by rule ID. Unchanged rules are left out. */
 export function changedRules(evaluated: EvaluatedRules): ChangedRules {
   const changed = new Map<string, 'all' | 'last-sent'>();
   for (const [{ id }, rule] of evaluated) if (rule.changed !== null) changed.set(id, rule.changed);
@@ -95,7 +102,7 @@ function healthOf(
   return health;
 }
 
-/** The other rules of the group. They share the time that remains. */
+/** Lists the rules that were skipped because of an empty result, and divides the group's remaining time among them. */
 function quietRules({ rules }: RuleGroup, health: Readonly<Record<string, RuleHealth>>, groupMs: number): QuietRules {
   const ids = new Set<string>();
   for (const { id } of rules) if (health[id] === undefined) ids.add(id);
@@ -103,8 +110,10 @@ function quietRules({ rules }: RuleGroup, health: Readonly<Record<string, RuleHe
   return { ids, durationMs: Math.round((Math.max(0, restMs) / Math.max(1, ids.size)) * 1000) / 1000 };
 }
 
-/** Until when the last evaluation counts towards `for`: for an interval, or as long as it took if that was longer. So a
- *  slow datasource does not prolong `for`. */
+/**
+ * Returns the time up to which the last evaluation counts toward `for`: one interval, or the evaluation's duration if that
+ * was longer. This keeps a slow datasource from delaying alerts.
+ */
 export function coveredUntil(
   { evaluationTimeMs, summary }: GroupState,
   { intervalMs }: Pick<RuleGroup, 'intervalMs'>,

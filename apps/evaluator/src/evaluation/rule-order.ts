@@ -6,7 +6,7 @@ import { ALERT_SERIES, type Rule } from '../rules/rule-group';
 export interface RuleOrder {
   /** For each rule, the indexes of earlier rules whose series it may read. */
   readonly after: readonly (readonly number[])[];
-  /** For each rule. */
+  /** How the output of each rule is used, by rule index. */
   readonly series: readonly SeriesUse[];
   /** The rules that read no series of the group. */
   readonly independent: readonly Rule[];
@@ -21,13 +21,15 @@ export interface SeriesUse {
   readonly isDuplicate: boolean;
 }
 
+/** Works out which rules of a group depend on the output of earlier rules. */
 export function orderRules(rules: readonly Rule[]): RuleOrder {
   const after = rules.map((rule, at) => {
     return rules.slice(0, at).flatMap((earlier, place) => (mayRead(rule, earlier) ? [place] : []));
   });
   const read = new Set(after.flat());
   const identities = rules.map(({ kind, name, labels }) => `${kind} ${name}${formatLabelSet(labels)}`);
-  const [seen, repeated] = [new Set<string>(), new Set<string>()];
+  const seen = new Set<string>();
+  const repeated = new Set<string>();
   for (const identity of identities) (seen.has(identity) ? repeated : seen).add(identity);
   return {
     after,

@@ -44,7 +44,7 @@ export function runInOrder(
   const failures: unknown[] = [];
   let running = 0;
   let usedSlots = 0;
-  /** Whether a task runs that does not count towards `concurrencyLimit`. */
+  /** Whether the group's one free slot, which doesn't count toward `concurrencyLimit`, is in use. */
   let hasUncounted = false;
   const nextReady = (): number | undefined => {
     for (const task of waiting) if (!after[task]?.some((earlier) => unfinished.has(earlier))) return task;

@@ -26,9 +26,9 @@ interface Watcher {
 export class FakeKubernetesApi {
   /** Paths and parameters of all requests. */
   readonly requests: string[] = [];
-  /** Instead of an answer: the status of all requests; null for none. */
+  /** If set, every request fails with this HTTP status. */
   failure: number | null = null;
-  /** Resources in each part of a list, whatever the client asks for. */
+  /** The number of resources per page of a list, regardless of the client's `limit`. */
   pageSize = 500;
 
   private version = 100;
@@ -96,12 +96,12 @@ export class FakeKubernetesApi {
     }
   }
 
-  /** Sends something else to all watches. */
+  /** Sends an `ERROR` event to all watches. */
   sendError(code: number, message: string): void {
     for (const { response } of this.watchers) send(response, 'ERROR', { kind: 'Status', code, message });
   }
 
-  /** `gracefully`: as after `timeoutSeconds`. Otherwise the connections break in the middle of a line. */
+  /** Ends all watches, either cleanly (as after `timeoutSeconds`) or by dropping the connection in the middle of a line. */
   endWatches(gracefully: boolean): void {
     for (const { response } of this.watchers) {
       if (gracefully) response.end();
@@ -144,7 +144,7 @@ export class FakeKubernetesApi {
     response.on('close', () => this.watchers.delete(watcher));
   }
 
-  /** A token for the next part consists of its version and its first item. */
+  /** Responds with one page of a list. The `continue` token has the form `version:offset`. */
   private list(path: string, selector: string, token: string | null, response: ServerResponse): void {
     const [version = this.version, from = 0] = token === null ? [] : token.split(':').map(Number);
     if (version < this.forgotten) return sendStatus(response, 410, 'the provided continue parameter is too old');

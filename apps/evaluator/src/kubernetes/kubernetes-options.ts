@@ -6,11 +6,11 @@ export interface KubernetesOptions {
   /** URL of the API without trailing slash. */
   readonly url: string;
   readonly http: HttpConfig;
-  /** Label selector of the API. Empty: all resources. */
+  /** A Kubernetes label selector for the resources. Empty selects all of them. */
   readonly ruleSelector: string;
-  /** Empty: all namespaces. */
+  /** The namespaces to watch. Empty means all namespaces. */
   readonly namespaces: readonly string[];
-  /** Label selector for namespaces. Empty: all. */
+  /** A Kubernetes label selector for namespaces. Empty selects all of them. */
   readonly namespaceSelector: string;
   /** How long a start waits for the API, ms. Default 60 000. */
   readonly startLimitMs?: number;
@@ -19,7 +19,7 @@ export interface KubernetesOptions {
 /** Files that Kubernetes adds to each container. */
 const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 
-/** The API of the cluster that this process runs in, with its service account; null if it runs in none. */
+/** Returns the in-cluster API address and service account credentials. Null if the process isn't running in Kubernetes. */
 export function clusterApi(environment: NodeJS.ProcessEnv): Pick<KubernetesOptions, 'url' | 'http'> | null {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = '443' } = environment;
   if (!host) return null;

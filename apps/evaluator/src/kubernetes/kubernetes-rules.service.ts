@@ -6,7 +6,7 @@ import { type Resource, resourceKey } from './resource-event';
 import { ResourceWatch } from './resource-watch.client';
 import type { RuleResource } from './rule-resources.loader';
 
-/** Several changes within this time cause one reload, ms. */
+/** Changes within this window are debounced into one reload. */
 const COLLECT_MS = 1_000;
 
 export interface KubernetesParts {
@@ -19,11 +19,11 @@ export interface KubernetesParts {
   readonly collectMs?: number;
 }
 
-/** Knows the `PrometheusRule` resources of a cluster that the options select. */
+/** Watches the selected `PrometheusRule` resources, and keeps a copy of them. */
 export class KubernetesRulesService {
   private readonly client: HttpClient;
   private readonly rules: readonly ResourceWatch[];
-  /** Null: all namespaces are selected. */
+  /** Null if there is no namespace selector. */
   private readonly namespaces: ResourceWatch | null;
   private readonly failures = new Map<string, string>();
   private onChange: () => void = () => undefined;
@@ -47,13 +47,12 @@ export class KubernetesRulesService {
     this.namespaces = namespaceSelector === '' ? null : this.watchOf('/api/v1/namespaces', namespaceSelector);
   }
 
-  /** Whether the rules are those of the cluster; false while the API is unavailable. */
+  /** Whether the copy is up to date. False while the Kubernetes API is unavailable. */
   get isCurrent(): boolean {
     return this.failures.size === 0 && this.isListed;
   }
 
-  /** Starts to follow the resources. Waits for the first list, up to `limitMs` or until `stopping`. Returns why it is missing, or
-   *  null. */
+  /** Starts the watches, and waits up to `limitMs` for the initial list. Returns null on success, or else the error. */
   async start(limitMs: number, stopping?: AbortSignal): Promise<string | null> {
     const { clock } = this.parts;
     const ready = new AbortController();
@@ -66,7 +65,7 @@ export class KubernetesRulesService {
     return this.isListed ? null : [...this.failures.values()].join(', ') || 'no response';
   }
 
-  /** Calls `onChange` after changes, once for several. */
+  /** Calls `onChange`, debounced, whenever resources change. */
   follow(onChange: () => void): void {
     const { clock, collectMs = COLLECT_MS } = this.parts;
     this.onChange = () => {

@@ -1,6 +1,6 @@
 import { parseJson } from '@tocsin/common/json';
 
-/** What Tocsin reads of a resource. */
+/** The fields of a Kubernetes resource that Tocsin uses. */
 export interface Resource {
   readonly metadata: {
     readonly name: string;
@@ -48,11 +48,11 @@ export interface ApiStatus {
 export interface ResourceList {
   readonly items: readonly Resource[];
   readonly version: string;
-  /** For the next part; '' at the end. */
+  /** The `continue` token for the next page. Empty on the last page. */
   readonly next: string;
 }
 
-/** Null if it is none. */
+/** Parses one page of a list response. Returns null if the body isn't a resource list. */
 export function readResourceList(body: string): ResourceList | null {
   const list = parseJson(body) as
     { items?: Resource[]; metadata?: { resourceVersion?: string; continue?: string } } | undefined;

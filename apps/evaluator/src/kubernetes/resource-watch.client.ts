@@ -6,17 +6,16 @@ import { type Clock, sleep } from '@tocsin/common/time/clock';
 import type { HttpClient } from '@tocsin/http/client/http-client.client';
 import { type ApiStatus, readResourceEvent, readResourceList, type Resource, resourceKey } from './resource-event';
 
-/** Resources in each part of a list. */
 const PAGE_SIZE = 500;
 const MAX_PAGE_BYTES = 512 * 1024 * 1024;
 const LIST_TIMEOUT_MS = 60_000;
 
 /** The server ends a watch after this time. */
 const WATCH_SECONDS = 300;
-/** How much later a watch is ended here: its connection may be broken without notice. */
+/** How long after `WATCH_SECONDS` the client ends a watch itself, in case the connection broke silently. */
 const WATCH_GRACE_MS = 30_000;
 
-/** If a watch without changes is shorter, the next one waits. */
+/** A watch that ends sooner than this without any event counts as a failure, so that the client backs off. */
 const SHORTEST_WATCH_MS = 1_000;
 
 const MAX_PAUSE_MS = 30_000;
@@ -28,13 +27,13 @@ export interface WatchOptions {
   readonly baseUrl: string;
   /** The path of the collection, such as `/apis/monitoring.coreos.com/v1/prometheusrules`. */
   readonly path: string;
-  /** Empty: all resources. */
+  /** A Kubernetes label selector. Empty selects all resources. */
   readonly labelSelector: string;
   /** Called after each list and each change. */
   readonly onChange: () => void;
   /** Called after each failure, and with null when the API is available again. */
   readonly onHealth: (failure: string | null) => void;
-  /** First pause after a failure, ms; it doubles with each further one. Default 1 000. */
+  /** The initial backoff, which doubles with each failure. Defaults to 1 second. */
   readonly pauseMs?: number;
 }
 
@@ -85,7 +84,7 @@ export class ResourceWatch {
       const limits = { timeoutMs: LIST_TIMEOUT_MS, maxBodyBytes: MAX_PAGE_BYTES, signal: this.stopping.signal };
       const response = await http.request('GET', this.urlWith(parameters), { ...limits, baseUrl });
       if (response.kind === 'error') return this.failed(response.message);
-      // The next part has expired: the whole list is needed again.
+      // The `continue` token has expired, so the list must start over.
       if (response.status === 410 && next !== '') return null;
       const list = response.status === 200 ? readResourceList(response.body) : null;
       if (list === null) return this.failed(statusReason(response.status, response.body));
@@ -106,7 +105,7 @@ export class ResourceWatch {
     const parameters = { watch: '1', allowWatchBookmarks: 'true', resourceVersion: since };
     const url = this.urlWith({ ...parameters, timeoutSeconds: String(WATCH_SECONDS) });
     const response = await http.stream('GET', url, { timeoutMs: LIST_TIMEOUT_MS, signal, baseUrl });
-    // After a downtime, etcd may have been restored from a snapshot. A watch would not report what that undid.
+    // List again after a failure, because etcd may have been restored from a snapshot, which a watch wouldn't report.
     if (response.kind === 'error') return this.failed(response.message);
     if (response.kind === 'response') {
       if (response.status === 410) return null;
@@ -124,7 +123,7 @@ export class ResourceWatch {
       if (ended.kind === 'expired') return null;
       if (ended.kind === 'failed') await this.failed(ended.reason);
       else if (version === since && clock.nowMs() - startedAtMs < SHORTEST_WATCH_MS) {
-        await this.failed('the server ends each watch at once');
+        await this.failed('the server ends each watch immediately');
       }
       return version;
     } finally {
@@ -175,10 +174,10 @@ export class ResourceWatch {
   }
 }
 
-/** The status with the message of the API. */
+/** Describes a failed response, including the API's message if it has one. */
 function statusReason(status: number, body: string): string {
   const { message } = (parseJson(body) ?? {}) as ApiStatus;
-  // The body is no JSON then.
+  // A 404 for an unknown resource type has no JSON body.
   if (status === 404) return 'the cluster has no such resources: install their definition, or prometheus-operator';
   return message === undefined ? `unexpected response with status ${status}` : `status ${status}: ${message}`;
 }

@@ -12,7 +12,7 @@ export interface RuleResource {
 }
 
 export interface ResourceError {
-  /** Names the resource. */
+  /** The error message, starting with the name of the resource. */
   readonly text: string;
   /** Whether the rules that the resource had before stay in use. Otherwise it has none. */
   readonly keepsRules: boolean;
@@ -20,21 +20,21 @@ export interface ResourceError {
 
 export interface LoadedResources {
   readonly groups: readonly RuleGroup[];
-  /** They do not affect other resources, because each may belong to another team. */
+  /** An error in one resource doesn't affect the others, because they may belong to different teams. */
   readonly errors: readonly ResourceError[];
-  /** Probable mistakes that the load before did not find. */
+  /** The warnings that the previous load didn't already report. */
   readonly newWarnings: readonly string[];
 }
 
 /** Reads the rules of resources. If one is invalid, its last valid rules stay in use. */
 export class RuleResources {
   private readonly parsed = new ParsedRuleFiles();
-  /** Null before the first load: those that were saved before the start count. */
+  /** The last valid groups by resource name. Null before the first load, which falls back to the saved rules. */
   private lastValid: ReadonlyMap<string, readonly RuleGroup[]> | null = null;
   private warnings: ReadonlySet<string> = new Set();
 
   constructor(
-    /** Null while the Kubernetes API was never available: those that were saved before the start are used. */
+    /** Returns null until the Kubernetes API has responded once. The saved rules are used until then. */
     private readonly current: () => readonly RuleResource[] | null,
     private readonly saved: Pick<ValidRulesService, 'all' | 'save'>,
   ) {}
@@ -77,7 +77,7 @@ export class RuleResources {
   }
 }
 
-/** Without positions: the text is not that of a file. */
+/** Formats findings without line numbers, which would refer to generated JSON rather than the user's manifest. */
 function textsOf(name: string, findings: readonly YamlFinding[]): readonly string[] {
   return findings.map((finding) => `${name}: ${formatFindingMessage(finding)}`);
 }

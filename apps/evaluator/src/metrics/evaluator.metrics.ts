@@ -94,7 +94,7 @@ export const evaluatorMetrics = {
   ),
   incomplete: counter(
     'tocsin_rule_evaluations_incomplete_total',
-    'Rule evaluations with partial data, in which missing alerts were kept. With the built-in metrics source, this happens after each start.',
+    'Rule evaluations with partial data, in which missing alerts were kept. With the built-in metrics store, this happens after each start.',
     ['rule_group'],
   ),
   alertsSent: counter(
@@ -126,7 +126,10 @@ export const evaluatorMetrics = {
     'Number of Alertmanagers that alerts are sent to; the notifier of the installation is one of them.',
   ),
   unreadableRows: unreadableRowsGauge,
-  alone: gauge('tocsin_evaluator_outage_mode', 'Whether this evaluator works alone because Redis is unavailable.'),
+  outageMode: gauge(
+    'tocsin_evaluator_outage_mode',
+    'Whether this evaluator is in outage mode because Redis is unavailable.',
+  ),
   ruleDuration: summary('prometheus_rule_evaluation_duration_seconds', 'Duration of rule evaluations.', [], QUANTILES),
   groupDuration: summary(
     'prometheus_rule_group_duration_seconds',
@@ -147,21 +150,22 @@ export interface EvaluatedGroup {
   /** Start, epoch ms. */
   readonly evaluatedAtMs: number;
   readonly durationMs: number;
-  /** By rule id, without quiet ones. */
+  /** The results by rule ID, except for the rules in `quiet`. */
   readonly rules: Readonly<Record<string, { readonly durationMs: number; readonly health: 'ok' | 'err' }>>;
-  /** The rules that found nothing. Absent: none. */
+  /** The rules that were skipped because of an empty result, and the duration attributed to each. */
   readonly quiet?: { readonly ids: ReadonlySet<string>; readonly durationMs: number };
 }
 
 const NO_QUIET_RULES = { ids: new Set<string>(), durationMs: 0 };
 
+/** The evaluator's own Prometheus metrics. */
 export class EvaluatorMetrics {
-  /** Those of the discovery of Alertmanagers. */
+  /** The metrics of Alertmanager service discovery. */
   readonly discovery: DiscoveryMetrics;
-  /** For metrics that their callers set one by one. Methods are for events that change several. */
+  /** The individual metrics. Use the methods below for events that update several of them. */
   readonly all;
 
-  /** Without a registry, nothing reads them. */
+  /** The default registry is never exposed, which suits tests and dry runs. */
   constructor(registry = new MetricsRegistry(false)) {
     this.all = registerMetrics(registry, evaluatorMetrics);
     this.discovery = new DiscoveryMetrics(registry);
@@ -223,13 +227,13 @@ export class EvaluatorMetrics {
     if (failed > 0) this.all.templateFailures.inc(failed);
   }
 
-  /** `alertmanager`: URL without credentials. */
+  /** Initializes the series for an Alertmanager, given its URL without credentials. */
   alertmanagerAdded(alertmanager: string): void {
     this.createSendCounters(alertmanager);
     this.all.sendQueue.set({ alertmanager }, 0);
   }
 
-  /** With the value 0. */
+  /** Initializes the counters to 0, so that they are exported before the first alert is sent. */
   createSendCounters(alertmanager: string): void {
     const { alertsSent, sendErrors, alertsDropped } = this.all;
     for (const each of [alertsSent, sendErrors, alertsDropped]) each.inc({ alertmanager }, 0);
@@ -249,6 +253,7 @@ export class EvaluatorMetrics {
   }
 }
 
+/** Returns the `rule_group` label for a group's metrics, in Prometheus's `file;name` format. */
 export function groupLabel(group: RuleGroup): { rule_group: string } {
   return { rule_group: groupKey(group) };
 }
@@ -256,8 +261,10 @@ export function groupLabel(group: RuleGroup): { rule_group: string } {
 /** The version of Prometheus whose rules, files and API this evaluator supports. */
 const PROMETHEUS = '3.16.0';
 
-/** Version for clients that select features by it: below 2.24, Grafana loads labels in a slower way. Our own version
- *  follows as build metadata of semantic versioning. */
+/**
+ * Returns the compatible Prometheus version, with Tocsin's version as semver build metadata. Clients such as Grafana enable
+ * features based on it.
+ */
 export function prometheusVersion(ownVersion: string): string {
   return `${PROMETHEUS}+tocsin.${ownVersion}`;
 }

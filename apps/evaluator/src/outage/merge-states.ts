@@ -14,8 +14,7 @@ export interface MergeContext {
 /** One of two states of a rule group. */
 interface Side {
   readonly evaluationTimeMs: number;
-  /** An alert that is active in this state, and starts in the other one by this time, has not ended in between: the other evaluator
-   *  just saw it for the first time. */
+  /** If the other state has the same alert starting by this time, it is one continuous alert that was just noticed late. */
   readonly knownUntilMs: number;
 }
 
@@ -25,7 +24,7 @@ type SideAlert = Side & { readonly alert: TrackedAlert };
 const RETURN_MS = 10_000;
 
 /**
- * Merges the state of a group that this evaluator has evaluated alone with the one in Redis.
+ * Merges the state that this evaluator built up in outage mode with the state in Redis.
  *
  * The later state is not always the better one. Either may come from an evaluator that started during the outage or right after it,
  * and that has seen its alerts for the first time.
@@ -57,8 +56,10 @@ export function mergeStates(own: GroupState, stored: GroupState | null, context:
   return withAlerts(latest.summary.isUnrestored ? { ...latest, summary: earlier.summary } : latest, alerts);
 }
 
-/** The result is later than both states, so that every evaluator loads it. All its alerts are sent again, because those of the outage
- *  may not have reached the notifiers. */
+/**
+ * Returns a state that is newer than both inputs, so that every evaluator loads it. Marks all alerts as unsent, because the
+ * notifiers may have missed them during the outage.
+ */
 function withAlerts(state: GroupState, alerts: ReadonlyMap<string, RuleAlerts>): GroupState {
   const unsent = (alert: TrackedAlert): TrackedAlert =>
     alert.state.phase === 'pending' ? alert : { ...alert, state: { ...alert.state, lastSentMs: null } };
@@ -69,13 +70,14 @@ function withAlerts(state: GroupState, alerts: ReadonlyMap<string, RuleAlerts>):
   return { ...state, evaluationTimeMs: state.evaluationTimeMs + 1, alerts: new Map(rules) };
 }
 
-/** Whether the later state lacks an alert because it never knew it. If it had resolved it, it would still remember that. */
+/** Returns whether the later state never saw an alert that it lacks. Had it resolved the alert, it would still retain it. */
 function wasUnknown({ state }: TrackedAlert, laterByMs: number): boolean {
   return state.phase !== 'pending' && laterByMs < RESOLVED_RETENTION_MS;
 }
 
 function mergeAlert(earlier: SideAlert, later: SideAlert): TrackedAlert {
-  const [a, b] = [earlier.alert.state, later.alert.state];
+  const a = earlier.alert.state;
+  const b = later.alert.state;
   if (b.phase === 'resolved')
     return a.phase !== 'resolved' && a.activeAtMs > b.resolvedAtMs ? earlier.alert : later.alert;
   // Only a new result makes a resolved alert active again.
@@ -83,7 +85,7 @@ function mergeAlert(earlier: SideAlert, later: SideAlert): TrackedAlert {
     const hasResult = b.doubt === undefined && (b.phase === 'pending' || b.keepFiringSinceMs === null);
     return hasResult || b.activeAtMs > a.resolvedAtMs ? later.alert : earlier.alert;
   }
-  // The later side has seen it end and start again.
+  // The alert resolved and started again after the earlier state.
   if (b.activeAtMs > earlier.knownUntilMs) return later.alert;
   if (b.phase === 'pending') return a.phase === 'firing' || a.activeAtMs < b.activeAtMs ? earlier.alert : later.alert;
   if (a.phase === 'pending' || a.keepFiringSinceMs === null || b.keepFiringSinceMs === null) return later.alert;

@@ -16,17 +16,17 @@ import type { OutageModeService } from './outage-mode.service';
 
 const COPY_INTERVAL_MS = 60_000;
 
-/** If Redis takes longer for summaries, those of the copy are used, ms. */
+/** How long to wait for summaries from Redis before using the local copy. */
 const SUMMARIES_LIMIT_MS = 1_000;
 
-/** Where rule groups are due, and where their states are. */
+/** The evaluation schedule and the stored states of rule groups. */
 export interface GroupStores {
   readonly evaluations: EvaluationQueue;
   readonly states: RuleStateStore;
 }
 
 export interface SwitchedGroupsOptions {
-  /** In Redis. */
+  /** The stores in Redis. */
   readonly shared: GroupStores;
   readonly mode: Pick<OutageModeService, 'isAvailable' | 'isInOutageMode'>;
   /** A configured group by its id, as of the last reload. */
@@ -44,14 +44,14 @@ export interface SwitchedGroupsOptions {
  * place and ends in the other.
  */
 export class SwitchedGroups implements GroupStores {
-  /** Its states are copies of those in Redis, until this evaluator works alone. */
+  /** The in-memory stores. Outside of outage mode, they hold a periodic copy of the states in Redis. */
   private readonly local: { readonly evaluations: DueQueue; readonly states: RuleStateStore };
-  /** The groups that are evaluated in memory, with the time of their first evaluation there; null: none yet. */
+  /** The groups that are evaluated in memory, each with the time of its first evaluation there, or null before that. */
   private readonly outageModeFromMs = new Map<string, number | null>();
   private copied: readonly string[] = [];
   private readonly copies: PeriodicTask;
   private readonly copyFailure;
-  /** If it fails, the group is evaluated in memory once more. */
+  /** Logs a failed merge into Redis. The group is then evaluated in memory once more. */
   private readonly tryToReturn;
 
   constructor(private readonly options: SwitchedGroupsOptions) {
@@ -144,20 +144,21 @@ export class SwitchedGroups implements GroupStores {
     return this.options.shared;
   }
 
-  /** Makes one call for the groups in memory and one for those in Redis. Returns the answers in the order of `items`. */
-  private async ask<Item, Answer>(
+  /** Makes one call for the groups in memory and one for those in Redis. Returns the results in the order of `items`. */
+  private async ask<Item, Result>(
     items: readonly Item[],
     groupIdOf: (item: Item) => string,
-    call: (stores: GroupStores, items: readonly Item[]) => Promise<readonly Answer[]>,
-  ): Promise<Answer[]> {
+    call: (stores: GroupStores, items: readonly Item[]) => Promise<readonly Result[]>,
+  ): Promise<Result[]> {
     const isLocal = items.map((item) => this.outageModeFromMs.has(groupIdOf(item)));
-    const [own, others] = [items.filter((_, at) => isLocal[at]), items.filter((_, at) => !isLocal[at])];
+    const own = items.filter((_, at) => isLocal[at]);
+    const others = items.filter((_, at) => !isLocal[at]);
     const local = (own.length > 0 ? await call(this.local, own) : []).values();
     const shared = (others.length > 0 ? await call(this.available(), others) : []).values();
-    return isLocal.map((is) => (is ? local : shared).next().value as Answer);
+    return isLocal.map((is) => (is ? local : shared).next().value as Result);
   }
 
-  /** Moves groups to memory. They are due at once, because their latest evaluation may be missing. */
+  /** Moves groups to memory. They are due immediately, because their latest evaluation may have been missed. */
   private async takeOverInOutageMode(ids: readonly string[]): Promise<void> {
     const { mode, groupOf, clock } = this.options;
     if (!mode.isInOutageMode) return;
@@ -182,7 +183,7 @@ export class SwitchedGroups implements GroupStores {
     return loaded;
   }
 
-  /** For a Redis that has lost its data without a long outage. */
+  /** Writes the local copy of a group back to Redis, in case Redis lost its data in a quick restart. */
   private async restoreFromCopy(groupId: string, knownTimeMs: number | null): Promise<LoadedGroup> {
     const copy = await this.loadLocal(groupId, knownTimeMs);
     if (copy.kind !== 'newer') return { kind: 'missing' };
@@ -190,7 +191,7 @@ export class SwitchedGroups implements GroupStores {
     return copy;
   }
 
-  /** Merges the state under a claim, so that no other evaluator saves one meanwhile. Does nothing if another one has the claim. */
+  /** Claims a group and merges its state into Redis. Does nothing if another evaluator holds the claim. */
   private async returnToRedis(id: string): Promise<void> {
     const { shared, forOutageToleranceMs } = this.options;
     const partition = EVALUATION_PARTITION;

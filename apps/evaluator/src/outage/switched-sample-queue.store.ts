@@ -1,7 +1,7 @@
 import type { Added, Addition, QueuedRecord, SampleQueue, SentRecords } from '../remote-write/sample-queue';
 import type { OutageModeService } from './outage-mode.service';
 
-/** The sample queue in Redis. While this evaluator works alone, samples go to a queue in memory, which has its own sender. */
+/** A sample queue that uses Redis, but switches to a queue in memory while the evaluator is in outage mode. */
 export class SwitchedSampleQueue implements SampleQueue {
   private readonly listeners: ((sent: SentRecords) => void)[] = [];
 

@@ -1,7 +1,7 @@
 import type { MetricsStore, RuleSample } from '@tocsin/promql-engine/metrics-store';
 import { reasonForAll, type SeriesBatch, type SeriesWriter, type WriteResult } from './series-writer';
 
-/** Writes series to the built-in metrics source, where they can be queried when `write` resolves. */
+/** Writes series to the built-in metrics store. They can be queried as soon as `write` resolves. */
 export class BuiltInSeriesWriter implements SeriesWriter {
   constructor(private readonly source: Pick<MetricsStore, 'write'>) {}
 
@@ -9,7 +9,7 @@ export class BuiltInSeriesWriter implements SeriesWriter {
     const samples = batch.rules.flatMap((rule) => rule.samples.filter(isNumber));
     const written = await this.source.write(samples);
     if (written.kind === 'unavailable')
-      return { kind: 'failed', reasons: reasonForAll(batch, `metrics source unavailable: ${written.reason}`) };
+      return { kind: 'failed', reasons: reasonForAll(batch, `built-in metrics store unavailable: ${written.reason}`) };
     if (written.value.size === 0) return { kind: 'accepted' };
     const ruleIds = batch.rules.flatMap((rule) => rule.samples.filter(isNumber).map(() => rule.ruleId));
     const reasons = Array.from(
@@ -20,7 +20,7 @@ export class BuiltInSeriesWriter implements SeriesWriter {
   }
 }
 
-/** The source evaluates queries, too, and its results have no histograms. */
+/** Narrows the type. Rule results from the built-in metrics store never contain native histograms. */
 function isNumber(sample: SeriesBatch['rules'][number]['samples'][number]): sample is RuleSample {
   return typeof sample.value !== 'object';
 }

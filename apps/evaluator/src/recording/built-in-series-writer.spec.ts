@@ -37,7 +37,7 @@ describe('BuiltInSeriesWriter', () => {
     const writer = new BuiltInSeriesWriter({ write: async () => ({ kind: 'unavailable', reason: 'why' }) });
     expect(await writer.write(batch)).toEqual({
       kind: 'failed',
-      reasons: new Map([['r', 'metrics source unavailable: why']]),
+      reasons: new Map([['r', 'built-in metrics store unavailable: why']]),
     });
   });
 

@@ -6,7 +6,7 @@ export class FakeSeriesWriter implements SeriesWriter {
   readonly batches: (SeriesBatch & { readonly mode: 'queued' | 'written' })[] = [];
   readonly rejections = new Map<string, string>();
   result: WriteResult = { kind: 'accepted' };
-  /** Rejects all samples with this reason: at once in mode `written`, and later in mode `queued`. */
+  /** Rejects all samples with this reason: immediately in mode `written`, and later in mode `queued`. */
   rejectAllWith: string | null = null;
 
   async write(batch: SeriesBatch, mode: 'queued' | 'written', _signal: AbortSignal): Promise<WriteResult> {

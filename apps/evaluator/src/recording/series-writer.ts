@@ -4,12 +4,13 @@ import type { SampleValue } from '@tocsin/remote-write/write-request';
 /** Writes the series of rules: recorded ones, `ALERTS` and `ALERTS_FOR_STATE`. */
 export interface SeriesWriter {
   /**
-   * `queued`: resolves when the samples are durable. Samples of a rule group are sent in the order of writing.
-   * `written`: resolves when the samples can be queried, as later rules of the group need it. Failures are results, not
-   * exceptions.
+   * Writes a batch. The samples of a rule group are sent in the order they were written. Returns failures instead of throwing.
+   *
+   * In mode `queued`, it resolves once the samples are durable. In mode `written`, it waits until they can be queried, which
+   * later rules of the group may depend on.
    */
   write(batch: SeriesBatch, mode: 'queued' | 'written', signal: AbortSignal): Promise<WriteResult>;
-  /** Why queued samples of this rule were rejected later. Returns it once, then null. Absent: `write` reports all. */
+  /** Returns, once, why the target rejected a rule's queued samples. Writers that report all errors in `write` omit it. */
   takeRejection?(groupId: string, ruleId: string): string | null;
 }
 
@@ -31,17 +32,16 @@ export interface SeriesSample {
   readonly atMs: number;
 }
 
-/** `delayed`: queued, but not yet written; only with mode `written`. `failed`: samples of these rules were rejected or
- *  not stored, and are lost. */
+/** The outcome of a write. `delayed` samples are queued but can't be queried yet, and `failed` samples are lost. */
 export type WriteResult =
   | { readonly kind: 'accepted' }
   | { readonly kind: 'delayed'; readonly reasons: ReasonsByRule }
   | { readonly kind: 'failed'; readonly reasons: ReasonsByRule };
 
-/** By rule id. */
+/** Error messages by rule ID. */
 export type ReasonsByRule = ReadonlyMap<string, string>;
 
-/** The same reason for all rules of a batch. */
+/** Returns a map that gives the same reason for every rule in a batch. */
 export function reasonForAll({ rules }: SeriesBatch, reason: string): ReasonsByRule {
   return new Map(rules.map(({ ruleId }) => [ruleId, reason]));
 }

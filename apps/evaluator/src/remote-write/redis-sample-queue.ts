@@ -24,7 +24,7 @@ const countSamples = luaCommand('countSamples-1', countSamplesText, { sampleCoun
 
 /** Maximum text in one command, UTF-16 units, so that none blocks Redis for long. A single record may be larger. */
 const MAX_TEXT = 256 * 1024;
-/** Number of records that are read at once. */
+/** The number of records to read with one `LRANGE`. */
 const READ_AT_ONCE = 32;
 /** How long samples are kept for a target that is not configured any more, ms. */
 const RETENTION_MS = 24 * 3_600_000;

@@ -1,5 +1,3 @@
-import { EventEmitter } from 'node:events';
-import { setNewest } from '@tocsin/common/collections';
 import { type Log, describeError } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
@@ -9,8 +7,9 @@ import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-c
 import { RemoteWriteTarget } from '@tocsin/remote-write/remote-write-target.service';
 import type { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import { reasonForAll, type SeriesBatch, type SeriesWriter, type WriteResult } from '../recording/series-writer';
-import type { Addition, SampleQueue, SentRecords } from './sample-queue';
+import type { Addition, SampleQueue } from './sample-queue';
 import { samplesToQueue } from './sample-record';
+import { SendProgress } from './send-progress';
 
 /** Maximum time that `write` waits until samples can be queried, ms. Waiting longer would delay the rules that read
  *  them even more. */
@@ -94,7 +93,7 @@ export class RemoteSeriesWriter implements SeriesWriter {
     }).flat();
   }
 
-  /** Returns null when the record was accepted or rejected, or else why that takes so long. */
+  /** Waits until the target has accepted or rejected a record. Returns null then, or else the reason for giving up. */
   private async untilSent({ remote, groupId }: Addition, position: number, signal: AbortSignal) {
     if (this.progress.isSent(remote, groupId, position)) return null;
     const wake = new AbortController();
@@ -133,51 +132,5 @@ export class RemoteSeriesWriter implements SeriesWriter {
       void target.close();
     }
     await this.queue.keepOnly([...after.keys()]);
-  }
-}
-
-/** Maximum number of rejections and of positions. Nobody asks for those of removed rules any more. */
-const MAX_REMEMBERED = 10_000;
-
-/** Tracks which queued samples were sent, that is accepted or rejected by their target. */
-export class SendProgress {
-  /** The latest rejection of samples by rule. */
-  private readonly rejections = new Map<string, string>();
-  /** The position up to which each list is sent. */
-  private readonly through = new Map<string, number>();
-  /** Emits the position of a list, under its name, whenever records of it were sent. */
-  private readonly sent = new EventEmitter().setMaxListeners(0);
-
-  add({ remote, groupId, through, rejections }: SentRecords): void {
-    const list = `${remote} ${groupId}`;
-    setNewest(this.through, MAX_REMEMBERED, list, through);
-    for (const { ruleId, reason } of rejections) {
-      setNewest(this.rejections, MAX_REMEMBERED, `${groupId} ${ruleId}`, reason);
-    }
-    this.sent.emit(list, through);
-  }
-
-  /** Whether the list is sent up to this position. */
-  isSent(remote: string, groupId: string, position: number): boolean {
-    return (this.through.get(`${remote} ${groupId}`) ?? 0) >= position;
-  }
-
-  /** Calls `callback` whenever the list is sent up to this position. Returns a function that cancels the wait. */
-  onSent(remote: string, groupId: string, position: number, callback: () => void): () => void {
-    const list = `${remote} ${groupId}`;
-    const listener = (through: number): void => {
-      if (through >= position) callback();
-    };
-    this.sent.on(list, listener);
-    return () => void this.sent.off(list, listener);
-  }
-
-  /** Returns the rejection once, then null. */
-  takeRejection(groupId: string, ruleId: string): string | null {
-    if (this.rejections.size === 0) return null;
-    const rule = `${groupId} ${ruleId}`;
-    const reason = this.rejections.get(rule) ?? null;
-    this.rejections.delete(rule);
-    return reason;
   }
 }

@@ -67,8 +67,7 @@ interface SampleOfRule extends EncodedSample {
   readonly atMs: number;
 }
 
-/** Converts a batch to records for one target, oldest timestamp first. `dropped`: number of series that relabelling
- *  drops. */
+/** Converts a batch to queue records for one target, oldest first. `dropped` counts the series that relabeling drops. */
 export function samplesToQueue(
   target: SeriesEncoder,
   { groupId, rules }: SeriesBatch,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { SendProgress } from './remote-series-writer.service';
+import { SendProgress } from './send-progress';
 
 describe('SendProgress', () => {
   it('calls back when a list is sent up to the position, unless the wait was cancelled', () => {

@@ -19,11 +19,10 @@ interface Window {
 }
 
 /**
- * A datasource for instant queries in ascending order of time, whose results it takes from range queries.
+ * A datasource that serves instant queries, made in ascending order of time, from cached range queries.
  *
- * A range fails if one of its steps does, and a warning does not say which steps it is about. So the range is shortened, down to an
- * instant query, and only the steps that fail themselves have no result. Ranges begin short and grow: a rule that always fails costs
- * one query for each evaluation, as in the evaluator.
+ * One bad step fails a whole range query, so after a failure the range shrinks, down to a single instant query. Ranges start
+ * short and grow with each success, so a rule that always fails costs only one query per evaluation.
  */
 export class RangeDatasource implements Datasource {
   private readonly windows = new Map<string, Window>();
@@ -57,7 +56,7 @@ export class RangeDatasource implements Datasource {
     return loaded[0];
   }
 
-  /** The results of this and probably of later steps. */
+  /** Returns the result for `startMs`, followed by those of as many later steps as the range covered. */
   private async load(expr: string, startMs: number, signal: AbortSignal, extras: QueryExtras): Promise<Results> {
     const left = Math.max(1, Math.floor((this.untilMs - startMs) / this.stepMs) + 1);
     let length = this.lengths.get(expr) ?? 1;
@@ -97,7 +96,7 @@ export class RangeDatasource implements Datasource {
 
 type Results = readonly [DatasourceResult, ...DatasourceResult[]];
 
-/** One for each step, or a single failure. */
+/** Returns one result per step, or a single failure. */
 function resultsOf(response: ServerResult, range: Steps): Results {
   if (response.kind !== 'success' || range.count === 1) return [instantResult(response)];
   const matrix = parseRangeResponse(response.body, range);

@@ -19,15 +19,16 @@ import { labelsKey, NO_ALERTS, type RuleAlerts } from '../state/alert-state';
 import { NO_SERIES } from '../state/rule-series';
 import { RangeDatasource } from './range-datasource.client';
 
+/** The options of `tocsin replay`. */
 export interface ReplayOptions {
   readonly groups: readonly RuleGroup[];
   readonly fromMs: number;
   readonly toMs: number;
   readonly datasource: DatasourceOptions;
-  /** Remote write targets. Empty: nothing is written, and rules only see series that already exist. */
+  /** The remote write targets. If there are none, nothing is written, and rules see only the series that already exist. */
   readonly remotes: readonly RemoteWriteConfig[];
   readonly externalLabels: Labels;
-  /** Maximum number of points per query. Default of the flag 1 000. */
+  /** The maximum number of steps in one range query. */
   readonly maxPoints: number;
   readonly http: HttpClientOptions;
   readonly signal: AbortSignal;
@@ -35,6 +36,7 @@ export interface ReplayOptions {
   readonly onProgress: (done: number, total: number) => void;
 }
 
+/** The result of a replay: which alerts would have fired, and what was written. */
 export interface ReplayReport {
   readonly evaluations: number;
   readonly episodes: readonly Episode[];
@@ -77,7 +79,7 @@ export class ReplayRulesService {
     // Nothing reads this registry.
     const metrics = new RemoteWriteMetrics(new MetricsRegistry(false));
     this.targets = remotes.map((remote) => {
-      // All samples are old.
+      // Turn off the age limit, because all replayed samples are old.
       const config = { ...remote, queue: { ...remote.queue, sampleAgeLimitMs: 0 } };
       return new RemoteWriteTarget(config, externalLabels, http, metrics, nullLog);
     });
@@ -140,7 +142,7 @@ export class ReplayRulesService {
     }
   }
 
-  /** One request after the other, because the samples of a series must arrive in order. */
+  /** Writes samples one request at a time, because the samples of a series must arrive in order. */
   private async write(group: RuleGroup, rule: Rule, samples: readonly SeriesSample[]): Promise<void> {
     const { signal, http } = this.options;
     this.samples += samples.length;

@@ -22,7 +22,7 @@ export type RuleTestFailure =
     }
   | ({ readonly kind: 'samples'; readonly expression: string; readonly evalTimeMs: number } & SampleDifference);
 
-/** All alerts, sorted by their labels. */
+/** The expected and the actual alerts of a failed test, each sorted by labels. */
 export interface AlertDifference {
   readonly expected: readonly AlertTexts[];
   readonly actual: readonly AlertTexts[];
@@ -35,7 +35,7 @@ export type AlertPair =
   | { readonly expected: AlertTexts; readonly actual: null }
   | { readonly expected: null; readonly actual: AlertTexts };
 
-/** All samples, sorted by their labels. */
+/** The expected and the actual samples of a failed test, each sorted by labels. */
 export interface SampleDifference {
   readonly expected: readonly ComparedSample[];
   readonly actual: readonly ComparedSample[];
@@ -49,7 +49,7 @@ export interface ComparedSample {
 /** Why an expected alert does not fire, for one of the rules with its name. */
 export interface MissingAlertReason {
   readonly alert: Labels;
-  /** Since when the alert is pending, and `for` of its rule; null: it is not pending. */
+  /** When the alert became pending, and its rule's `for`. Null if it isn't pending. */
   readonly pending: { readonly sinceMs: number; readonly forMs: number } | null;
   /** Times of the values in `conditions`, ms since the start of the test. */
   readonly timesMs: readonly number[];
@@ -60,13 +60,14 @@ export interface MissingAlertReason {
 export interface ConditionHistory {
   /** Such as `disk_free < 10`. */
   readonly text: string;
-  /** What is compared, by labels. Null: no value at that time. */
+  /** The compared series, with one value per entry of `timesMs`. A value is null if there was no sample. */
   readonly series: readonly { readonly labels: Labels; readonly values: readonly (number | null)[] }[];
 }
 
-/** Null if the same alerts fire as expected, in any order. */
+/** Compares expected and firing alerts, ignoring their order. Returns null if they match. */
 export function compareAlerts(expected: readonly AlertTexts[], firing: readonly AlertTexts[]): AlertDifference | null {
-  const [missing, extra] = [[...expected], [...firing]];
+  const missing = [...expected];
+  const extra = [...firing];
   for (const alert of expected) {
     const at = extra.findIndex((other) => isSame(alert, other));
     if (at === -1) continue;
@@ -87,7 +88,7 @@ function sorted(alerts: readonly AlertTexts[]): AlertTexts[] {
     .sort((a, b) => compareSeriesLabels(a.labels, b.labels) || compareSeriesLabels(a.annotations, b.annotations));
 }
 
-/** Puts each missing alert beside the extra one that has most texts in common with it. */
+/** Pairs each missing alert with the unexpected alert that shares the most labels with it. */
 function pairUp(missing: readonly AlertTexts[], extra: readonly AlertTexts[]): AlertPair[] {
   const left = [...extra];
   const pairs = missing.map((expected): AlertPair => {
@@ -96,7 +97,8 @@ function pairUp(missing: readonly AlertTexts[], extra: readonly AlertTexts[]): A
     const isSingle = missing.length === 1 && left.length === 1;
     const best = Math.max(...scores, isSingle ? 1 : 2);
     const at = scores.indexOf(best);
-    return at === -1 ? { expected, actual: null } : { expected, actual: left.splice(at, 1)[0]! };
+    const [actual] = at === -1 ? [] : left.splice(at, 1);
+    return actual === undefined ? { expected, actual: null } : { expected, actual };
   });
   return [...pairs, ...left.map((actual): AlertPair => ({ expected: null, actual }))];
 }
@@ -105,7 +107,7 @@ function commonTexts(a: Labels, b: Labels): number {
   return Object.keys(a).filter((name) => a[name] === b[name]).length;
 }
 
-/** Null if the samples are as expected, in any order. A text: why the expected samples cannot be read. */
+/** Compares samples, ignoring their order. Returns null if they match, and an error message if `written` is invalid. */
 export function compareSamples(
   written: ExpressionTest['expected'],
   samples: readonly Sample[],
@@ -123,8 +125,8 @@ export function compareSamples(
   const isSame =
     expected.length === actual.length &&
     expected.every(({ labels, value }, at) => {
-      const other = actual[at]!;
-      return labelSetsEqual(labels, other.labels) && areEqual(value, other.value, isFuzzy);
+      const other = actual[at];
+      return other !== undefined && labelSetsEqual(labels, other.labels) && areEqual(value, other.value, isFuzzy);
     });
   return isSame ? null : { expected, actual };
 }
@@ -137,8 +139,8 @@ function areEqual(a: number, b: number, isFuzzy: boolean): boolean {
   return distance === 1n || distance === -1n;
 }
 
-/** The place of a number in the order of all floats. */
+/** Returns the position of a number among all float64 values, so that adjacent floats differ by 1. */
 function placeOf(value: number): bigint {
-  const bits = new BigInt64Array(Float64Array.of(value).buffer)[0]!;
+  const [bits = 0n] = new BigInt64Array(Float64Array.of(value).buffer);
   return bits < 0n ? -(2n ** 63n) - bits : bits;
 }

@@ -24,8 +24,7 @@ const MAX_SERIES = 5;
 
 const NEVER = new AbortController().signal;
 
-/** Shows for a rule why an expected alert does not fire: since when it is pending, or the values that its expression
- *  compares. */
+/** Collects why an expected alert isn't firing: whether it is pending, and the recent values that its rule compares. */
 export async function explainMissingAlert(
   { labels }: AlertTexts,
   rule: AlertingRule,
@@ -82,7 +81,7 @@ interface Condition {
   readonly compared: Expression;
 }
 
-/** The conditions of a rule, in written order: the operands of `and`, `or` and `unless`. */
+/** Splits an expression at `and`, `or`, and `unless`, and returns the parts in the order they are written. */
 export function conditionsOf(expression: Expression): Condition[] {
   if (expression.kind === 'parentheses') return conditionsOf(expression.inner);
   const text = printExpression(expression);

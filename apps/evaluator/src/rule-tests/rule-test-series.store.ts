@@ -18,7 +18,7 @@ interface Input {
 /** The series of a rule test: its input, and what its rules write. */
 export class RuleTestSeries implements SeriesWriter {
   readonly all = new MemorySeries();
-  /** Why samples of rules were refused, by rule id. */
+  /** Why a rule's samples were rejected, by rule ID. */
   readonly refused = new Map<string, string>();
   private readonly inputs: readonly Input[];
 
@@ -58,7 +58,7 @@ export class RuleTestSeries implements SeriesWriter {
   }
 }
 
-/** Returns why the sample was refused; null: it was added, or is known. Source of texts: Prometheus. */
+/** Appends a sample. Returns Prometheus's error text if it is rejected, and null if it was added or is an exact duplicate. */
 function append(samples: SampleColumns, timeMs: number, value: number | 'stale'): string | null {
   const last = samples.length - 1;
   const lastMs = last < 0 ? -Infinity : samples.timesMs[last]!;
@@ -74,7 +74,7 @@ function append(samples: SampleColumns, timeMs: number, value: number | 'stale')
   return `duplicate sample for timestamp ${timeMs}; overrides not allowed: ${values}`;
 }
 
-/** All series with their samples, in the form of Prometheus' range vectors. */
+/** Formats all series and their samples as Prometheus prints a range vector. */
 export function allSeriesText(series: MemorySeries): string {
   const numbers = [...series.select([])].map((number) => ({ number, labels: series.labels(number) }));
   return runToCompletion(sortByLabels(numbers))

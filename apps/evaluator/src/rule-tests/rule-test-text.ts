@@ -14,8 +14,11 @@ import type {
 } from './compare-results';
 import type { AlertTexts } from './rule-test.schema';
 
-/** Formats a failure like promtool, followed by what differs, side by side, and why an alert does not fire. `name`: of
- *  the test, '' if it has none. `asDiff`: for `--diff`. */
+/**
+ * Formats a test failure as promtool does, and adds a table of the differences and the reason why an alert isn't firing.
+ *
+ * `name` is the test's name, or empty if it has none. `asDiff` selects the format of `--diff`.
+ */
 export function failureText(failure: RuleTestFailure, name: string, asDiff: boolean): string {
   switch (failure.kind) {
     case 'invalid':
@@ -50,7 +53,7 @@ function expressionPlace({ expression, evalTimeMs }: { expression: string; evalT
   return `    expr: ${quote(expression)}, time: ${formatPrometheusDuration(evalTimeMs)},`;
 }
 
-/** All lines but the first. */
+/** Indents all lines except the first. */
 function indented(text: string): string {
   return text.replaceAll('\n', `\n${' '.repeat(12)}`);
 }
@@ -75,13 +78,13 @@ function table(rows: readonly Row[]): string[] {
   return columns([['', 'expected', 'actual'], ...rows]);
 }
 
-/** Aligned columns, indented. */
+/** Formats rows as indented, aligned columns. */
 function columns(rows: readonly (readonly string[])[]): string[] {
   const widths = rows.reduce<number[]>(
     (known, row) => row.map((cell, at) => Math.max(cell.length, known[at] ?? 0)),
     [],
   );
-  return rows.map((row) => `        ${row.map((cell, at) => cell.padEnd(widths[at]!)).join('  ')}`.trimEnd());
+  return rows.map((row) => `        ${row.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join('  ')}`.trimEnd());
 }
 
 function pairRows(pairs: readonly AlertPair[]): Row[] {
@@ -119,7 +122,7 @@ function sampleTable({ expected, actual }: SampleDifference): string[] {
   return table(differing.map(([labels, [wanted, found]]) => [labels, wanted, found]));
 }
 
-/** Without `alertname`, which is known. */
+/** Formats an alert's labels without `alertname`, which the heading already shows. */
 function alertText(labels: Labels): string {
   return formatLabelSet(createLabels(Object.entries(labels).filter(([name]) => name !== 'alertname')));
 }
@@ -143,8 +146,7 @@ const MAX_LENGTH = 40;
 /** How much is shown around the difference in longer ones. */
 const AROUND = 12;
 
-/** Two different texts, quoted, to be shown side by side. What long texts have in common at their start and end is left out.
- *  Null: the text is missing. */
+/** Quotes two strings for side-by-side display, trimming the common prefix and suffix of long ones. Null is shown as `-`. */
 export function differingParts(a: string | null, b: string | null): [a: string, b: string] {
   if (a === null || b === null || Math.max(a.length, b.length) <= MAX_LENGTH) return [shown(a), shown(b)];
   const shorter = Math.min(a.length, b.length);
@@ -191,7 +193,8 @@ function jsonDifference(before: Json | undefined, after: Json | undefined, inden
   }
   const inner = `${indent}    `;
   const isList = Array.isArray(before);
-  const [left, right] = [new Map(Object.entries(before)), new Map(Object.entries(after))];
+  const left = new Map(Object.entries(before));
+  const right = new Map(Object.entries(after));
   const keys = [...new Set([...left.keys(), ...right.keys()])];
   if (!isList) keys.sort(compareBytes);
   const lines = keys.map((key) => {

@@ -40,7 +40,7 @@ export async function loadRuleTests(path: string): Promise<LoadedRuleTests> {
   });
   if (patterns.some(isBadPattern)) return { ok: false, error: 'syntax error in pattern' };
   const found = await Promise.all(patterns.map(globFiles));
-  const unmatched = patterns.filter((_, at) => found[at]!.length === 0);
+  const unmatched = patterns.filter((_, at) => found[at]?.length === 0);
   return { ok: true, file, ruleFiles: [...new Set(found.flat())], unmatched };
 }
 

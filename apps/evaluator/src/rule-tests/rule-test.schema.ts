@@ -43,7 +43,7 @@ const expectedSample = object({ labels: text, value: withDefault(float, 0), hist
 
 const expressionTest = object({ expr: text, eval_time: time, exp_samples: withDefault(list(expectedSample), []) });
 
-/** Tocsin's own: an `alertname`, or some labels of an alert. */
+/** An alert in `exp_notifications`, given as its name or as some of its labels. This is a Tocsin extension. */
 const notifiedAlert: Decoder<Labels> = {
   decode: (place, context) => {
     if (!isScalar(place.node)) return map(string).decode(place, context);
@@ -120,7 +120,7 @@ function fileOf(written: Decoded<typeof ruleTestFile>) {
     groupOrder: written.group_eval_order,
     /** Whether the last digit of a value may differ. */
     isFuzzy: written.fuzzy_compare,
-    /** Path of the notifier's configuration, relative to the file. Null: none. */
+    /** The path of alertmanager.yml, relative to the test file. Null if the file names none. */
     alertmanagerConfig: written.alertmanager_config || null,
     tests: written.tests.map((test, at) => testOf(test, at, intervalMs)),
   };
@@ -131,7 +131,7 @@ function testOf(test: Decoded<typeof ruleTest>, at: number, intervalMs: number) 
     /** '' if it has none. */
     name: test.name,
     title: test.name || `unnamed#${at}`,
-    /** Distance of the values in `inputs`. */
+    /** The time between two values of an input series. */
     sampleIntervalMs: test.interval || intervalMs,
     /** The first evaluation, epoch ms. All other times of the test count from here. */
     startMs: test.start_timestamp,
@@ -149,7 +149,7 @@ function testOf(test: Decoded<typeof ruleTest>, at: number, intervalMs: number) 
       expression: one.expr,
       expected: one.exp_samples,
     })),
-    /** What a receiver is notified of at a time. Without alerts: that it is not notified. */
+    /** The expected notifications. An entry without alerts asserts that the receiver isn't notified. */
     notifications: test.exp_notifications.map(({ eval_time: evalTimeMs, text_matches: pattern, ...expected }) => {
       return { ...expected, evalTimeMs, textPattern: pattern || null };
     }),
@@ -157,7 +157,7 @@ function testOf(test: Decoded<typeof ruleTest>, at: number, intervalMs: number) 
   };
 }
 
-/** The last time that a test looks at, ms since its start. */
+/** Returns the latest `eval_time` of a test, in ms since its start. */
 export function lastEvalTime({ alerts, expressions, notifications }: RuleTest): number {
   return Math.max(0, ...[...alerts, ...expressions, ...notifications].map(({ evalTimeMs }) => evalTimeMs));
 }

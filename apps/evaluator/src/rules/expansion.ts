@@ -22,7 +22,7 @@ export interface TemplateQueryResults {
   get(expression: string): TemplateQueryResult | undefined;
 }
 
-/** Result of a failed query, without the prefix of Prometheus' API, which templates in Prometheus do not see. */
+/** Returns the error for a failed `query` call in a template. Strips the HTTP API's prefix, to match Prometheus's text. */
 export function failedTemplateQuery(reason: string): FunctionFailure {
   return new FunctionFailure(reason.replace(/^bad_data: invalid parameter "query": /, ''));
 }
@@ -41,7 +41,7 @@ export interface ExpansionContext {
   readonly sampleCount: number;
 }
 
-/** Expanded texts by name. `isLasting`: they stay the same for the same sample at another time. */
+/** Expanded labels or annotations. `isLasting` is true if they depend only on the sample, not on the time, and can be cached. */
 export interface ExpandedTexts {
   readonly texts: Labels;
   readonly isLasting: boolean;
@@ -57,14 +57,14 @@ const RULE_STEPS = { min: 5_000_000, perSample: 500 };
 const MAX_EXCEEDED = 20;
 
 /** Placeholder for a missing query result. The expansion is repeated with the result. */
-const UNANSWERED = new FunctionFailure('not answered yet');
+const UNANSWERED = new FunctionFailure('the query has no result yet');
 
 export interface ExpansionCount {
   all: number;
   failed: number;
 }
 
-/** Expands the templates of one rule in one evaluation, and answers what their functions ask for. */
+/** Expands the templates of one rule in one evaluation, and supplies template functions with query results and the time. */
 export class Expansion implements PrometheusInputs {
   /** Queries of templates without result yet. If there are any, the expanded texts are not valid. */
   readonly unanswered = new Set<string>();

@@ -1,7 +1,7 @@
 import type { Expression, VectorSelector } from '@tocsin/promql/ast';
 import { listOperands, listSelectors } from '@tocsin/promql/expressions';
 
-/** Functions that only read native histograms, and what gives the same with classic ones. */
+/** The functions that need native histograms, each with its equivalent for classic histograms. */
 const NATIVE_ONLY: ReadonlyMap<string, string> = new Map([
   ['histogram_count', 'NAME_count'],
   ['histogram_sum', 'NAME_sum'],
@@ -10,7 +10,7 @@ const NATIVE_ONLY: ReadonlyMap<string, string> = new Map([
   ['histogram_stdvar', 'histogram_quantile with NAME_bucket'],
 ]);
 
-/** Why an expression can never have a result with the built-in metrics source, which has only classic histograms; null if it can. */
+/** Explains why an expression can't work with the built-in metrics store, which has only classic histograms. Null if it can. */
 export function histogramProblem(node: Expression): string | null {
   if (node.kind === 'vectorSelector') return boundProblem(node);
   if (node.kind === 'call' && node.name.startsWith('absent')) return null;
@@ -19,7 +19,7 @@ export function histogramProblem(node: Expression): string | null {
       NATIVE_ONLY.get(node.name) ??
       (node.args.some(mayHaveBuckets) ? null : 'sum by (le) (rate(NAME_bucket[5m])) in it');
     const name = listSelectors(node)[0]?.name.replace(/_bucket$/, '') || 'NAME';
-    const reason = `this ${node.name} needs a native histogram, but the built-in metrics source stores classic ones`;
+    const reason = `this ${node.name} needs a native histogram, but the built-in metrics store has only classic ones`;
     if (classic !== null) return `never has a result: ${reason}: use ${classic.replaceAll('NAME', () => name)}`;
   }
   const problems = listOperands(node).map(histogramProblem);

@@ -32,7 +32,7 @@ export const RULE_MISTAKES: ReadonlySet<RuleLint> = new Set([
   'value-in-label',
 ]);
 
-/** Finds mistakes in the rules of a file. `retentionMs`: see `lintRule`. */
+/** Runs the lints in `RULE_MISTAKES` on a file. See `lintRule` for `retentionMs`. */
 export function* ruleMistakes(file: string, read: CheckedRuleFile, retentionMs: number): Sliced<YamlFinding[]> {
   const found: YamlFinding[] = [];
   for (const rule of locateRules(file, read)) {
@@ -44,9 +44,9 @@ export function* ruleMistakes(file: string, read: CheckedRuleFile, retentionMs: 
   return found;
 }
 
-/** promtool's message about rules of a file with the same name and labels; null if there are none. */
+/** Returns promtool's message about rules with the same name and labels. Null if there are no duplicates. */
 export function duplicateRules(rules: readonly LocatedRule[]): string | null {
-  const duplicates = [...byIdentity(rules).values()].filter((same) => same.length > 1).map(([first]) => first!);
+  const duplicates = [...byIdentity(rules).values()].flatMap((same) => (same.length > 1 ? same.slice(0, 1) : []));
   if (duplicates.length === 0) return null;
   const sorted = duplicates.sort((a, b) => compareBytes(a.name, b.name) || compareLabelSets(a.labels, b.labels));
   const shown = sorted.map(({ name, labels }) => {
@@ -66,8 +66,7 @@ export function duplicatesAcrossFiles(rules: readonly LocatedRule[]): string[] {
   });
 }
 
-/** Finds problems of a single rule. `retentionMs`: how long the built-in metrics source keeps samples; Infinity if the rule may be for
- *  another datasource. */
+/** Lints one rule. `retentionMs` is the retention of the built-in metrics store, or Infinity for another datasource. */
 export function lintRule(rule: LocatedRule, isWanted: (lint: RuleLint) => boolean, retentionMs: number): string[] {
   return problemsOf(rule, isWanted, retentionMs).map((problem) => `${rule.place}: ${problem}`);
 }
@@ -111,7 +110,7 @@ function resultProblem(expression: Expression, kind: LocatedRule['kind']): strin
   const type = getValueType(expression);
   if (type === 'matrix') return 'returns a range vector: its evaluation always fails';
   if (type === 'string') return 'returns a string: its evaluation always fails';
-  // Without series it is an alert for tests, which shall always fire.
+  // A rule that selects no series is a test alert, which is meant to fire all the time.
   if (kind === 'alerting' && isBoolComparison(expression) && listSelectors(expression).length > 0) {
     return 'always fires: a comparison with `bool` returns 0 or 1, and both are results';
   }
@@ -121,8 +120,8 @@ function resultProblem(expression: Expression, kind: LocatedRule['kind']): strin
 function lookbackProblem(expression: Expression, retentionMs: number): string | null {
   const lookbackMs = getLookbackMs(expression);
   if (lookbackMs <= retentionMs) return null;
-  const [needed, kept] = [lookbackMs, retentionMs].map(formatPrometheusDuration);
-  const limit = `the built-in metrics source keeps samples for ${kept}`;
+  const needed = formatPrometheusDuration(lookbackMs);
+  const limit = `the built-in metrics store keeps samples for ${formatPrometheusDuration(retentionMs)}`;
   return `looks back ${needed}, but ${limit}: increase --metrics.retention, or use --datasource.url`;
 }
 
@@ -137,12 +136,12 @@ export interface LocatedRule {
   readonly name: string;
   /** With labels of the group, as written. */
   readonly labels: Labels;
-  /** Also with `for: 0s`. */
+  /** Whether the rule has a `for` field, even if it is `0s`. */
   readonly hasFor: boolean;
-  /** Null: not PromQL, or another language was expected. */
+  /** Null if the expression wasn't parsed as PromQL, as with `--rule.language=any`. */
   readonly expression: Expression | null;
   readonly file: string;
-  /** In the file. */
+  /** The rule's YAML path within the file. */
   readonly path: YamlPath;
   /** `group "G", rule N, "NAME"`. */
   readonly title: string;
@@ -150,7 +149,7 @@ export interface LocatedRule {
   readonly place: string;
 }
 
-/** The rules of a checked file, in order. */
+/** Returns the rules of a validated file with their positions, in order. */
 export function locateRules(
   file: string,
   { rules: { groups }, document, expressions }: CheckedRuleFile,

@@ -30,7 +30,7 @@ export interface RuleParseOptions extends RuleReadOptions {
   readonly retentionMs?: number;
 }
 
-/** Remembers the rule files of the last load, so that a reload parses only those that have changed: usually one of many. */
+/** A cache of parsed rule files, so that a reload parses only the files that have changed. */
 export class ParsedRuleFiles {
   private known = new Map<string, ParsedRules>();
   private loading = new Map<string, ParsedRules>();
@@ -52,7 +52,7 @@ export class ParsedRuleFiles {
   }
 }
 
-/** Parses the files of a load; reports the errors of all. `parsed`: from earlier loads. */
+/** Parses all rule files, using the cache `parsed`. Returns the errors of all files, not just the first. */
 export function* parseRuleFiles(
   files: ReadonlyMap<string, RuleText>,
   parsed: ParsedRuleFiles,
@@ -121,7 +121,7 @@ function* parseRules(
   return grouped ?? (yield* parseText(file, text, { ...options, ...(inFile && { inFile }) }, templates));
 }
 
-/** Null if there is anything to report, because positions are those in the whole file. */
+/** Parses one group at a time to save memory. Returns null on any finding, because line numbers need the whole file. */
 function* parseGroupByGroup(
   file: string,
   text: string,
@@ -166,16 +166,15 @@ const START = /^(?:(?: *#.*)?\n)*groups:[ ]*\n(?:(?: *#.*)?\n)*( *)- /;
 const DOCUMENT = /^(?:---|\.\.\.)/m;
 
 /**
- * Splits a rule file into files with one group each. Null: it is not written in the usual way, as a list with one item
- * on the first line of each group.
+ * Splits a rule file into files with one group each. Returns null unless `groups` is a plain block list.
  *
- * The syntax tree of a file with thousands of rules needs more memory than all that is kept of them. That of one group
- * can be released before the next one is read.
+ * The YAML syntax tree of thousands of rules takes more memory than the compiled rules. After splitting, each group's tree
+ * can be freed before the next group is parsed.
  */
 export function splitGroups(text: string): readonly string[] | null {
   const [start, indentation = ''] = START.exec(text) ?? [];
   if (start === undefined || DOCUMENT.test(text)) return null;
-  // Texts of several lines are indented more than that.
+  // This can't match inside a multiline string, which is always indented further.
   const next = `\n${indentation}- `;
   const parts: string[] = [];
   for (let from = start.length - next.length; from >= 0;) {
@@ -186,7 +185,7 @@ export function splitGroups(text: string): readonly string[] | null {
   return parts;
 }
 
-/** The rule files in a manifest for Kubernetes. */
+/** Extracts the rule files from a Kubernetes manifest: a `PrometheusRule` or similar, a `ConfigMap`, or a `Secret`. */
 export function rulesInManifest(manifest: Manifest): TextInFile[] {
   const { kind } = manifest;
   if (kind === 'PrometheusRule' || hasRules(manifest)) return [extractManifestSpec(manifest)];
@@ -201,7 +200,7 @@ function hasRules({ document, place }: Manifest): boolean {
   return document.items(groups.node, groups.path).some((group) => isSeq(document.at(group, 'rules')?.node));
 }
 
-/** Also in JSON. */
+/** Returns whether YAML or JSON text has a top-level `groups` key. */
 function isRuleFile(text: string): boolean {
   return /^["']?groups["']?:/m.test(text) || /^\s*\{\s*["']?groups["']?\s*:/.test(text);
 }

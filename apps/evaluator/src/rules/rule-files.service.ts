@@ -10,7 +10,7 @@ export interface RuleLoadOptions extends RuleParseOptions {
   readonly http: HttpClientOptions;
 }
 
-/** `errors` of valid rules: why they are the last valid ones and not those of the current files. Otherwise empty. */
+/** The result of a load. If it is `ok` but has `errors`, the files are invalid and the last valid rules were loaded instead. */
 type LoadedRuleFiles = LoadedRules & { readonly errors: readonly string[] };
 
 /** Reads rule files from paths, patterns and URLs; reports the errors of all files. If one is invalid at the start, the last
@@ -42,7 +42,7 @@ export class RuleFiles {
     };
     try {
       const saved = (await this.saved?.all()) ?? new Map<string, string>();
-      // Otherwise this is not a restart: somebody tries other rules.
+      // If no saved file has the same name, this isn't a restart but a different set of rules, so don't fall back.
       if (!names.some((name) => saved.has(name))) return { ok: false, errors };
       const texts = new Map(Array.from(saved, ([name, text]) => [name, { ok: true as const, text }]));
       const rules = await runInSlices(parseRuleFiles(texts, this.parsed, options));

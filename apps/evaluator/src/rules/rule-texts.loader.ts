@@ -13,7 +13,7 @@ import { NO_SHARED_TEMPLATES, sharedTemplates, type SharedTemplates } from './ru
 
 export type RuleText = { ok: true; text: string } | { ok: false; error: string };
 
-/** The texts of files by name. All are read before the first one is parsed, which may take a second: the files belong together. */
+/** Reads all rule files before any is parsed, so that they form a consistent snapshot. Returns them by file name. */
 export async function readRuleTexts(
   patterns: readonly string[],
   http: HttpClientOptions,
@@ -35,7 +35,7 @@ export async function readRuleTexts(
   return texts;
 }
 
-/** The files of a path, pattern or URL. Throws if a path does not exist. */
+/** Expands a path, glob pattern, or URL into a list of files. Throws if a plain path doesn't exist. */
 export async function filesOf(pattern: string): Promise<string[]> {
   if (isRuleUrl(pattern)) return [pattern];
   const [, scheme] = /^(\w+):\/\//.exec(pattern) ?? [];
@@ -48,7 +48,7 @@ export async function filesOf(pattern: string): Promise<string[]> {
   return globFilesDeep(pattern);
 }
 
-/** The name of a file, without secrets: it is in the API, in metrics and in alerts. `others`: URLs can differ only in a secret. */
+/** Returns a file's name for the API, metrics, and alerts. Hides secrets in URLs, and numbers URLs that then look the same. */
 function nameOf(file: string, others: ReadonlyMap<string, RuleText>): string {
   if (!isRuleUrl(file)) return file;
   const name = hideUrlSecrets(file.replace(/^(https?:\/\/)[^/?#]*@/, '$1'));
@@ -72,7 +72,7 @@ export function isRuleUrl(file: string): boolean {
   return /^https?:\/\//.test(file);
 }
 
-/** The text of a rule file, with `%{NAME}` replaced by environment variables, as in vmalert. */
+/** Reads a rule file from disk or a URL, and replaces `%{NAME}` with environment variables, as vmalert does. */
 export async function readRuleText(file: string, http: HttpClientOptions): Promise<RuleText> {
   try {
     const text = await (isRuleUrl(file) ? fetchText(file, http) : readTextFile(file));

@@ -13,11 +13,11 @@ const CHECK_INTERVAL_MS = 10 * 60_000;
 
 interface Current {
   readonly valid: RuleTexts;
-  /** Names whose saved texts stay. */
+  /** The files or resources that are currently invalid. Their saved texts are kept. */
   readonly invalid: ReadonlySet<string>;
 }
 
-/** Saves the rules while they are valid, for a start at which they are not. */
+/** Saves the rules whenever they are valid, so that the evaluator can still start if they are broken later. */
 export class ValidRulesService {
   private readonly failure;
   private readonly stopping = new AbortController();
@@ -69,7 +69,7 @@ export class ValidRulesService {
     }
   }
 
-  /** If any are left, they stay: another evaluator may have saved newer ones. */
+  /** Saves the rules again if the store is empty. It never overwrites, because another evaluator may have saved newer ones. */
   private async saveIfLost(): Promise<void> {
     if (this.latest !== null && (await this.store.all()).size === 0) this.save(this.latest.valid, this.latest.invalid);
   }

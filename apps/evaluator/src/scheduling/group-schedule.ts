@@ -8,8 +8,10 @@ export interface Schedule {
   readonly phaseMs: number;
 }
 
-/** The phase is derived from file and name. So it is the same in every instance, and groups are spread over their
- *  interval. `eval_offset` replaces it. */
+/**
+ * Returns a group's schedule. Unless `eval_offset` is set, the phase is a hash of the file and name, so all instances agree
+ * on it and groups are spread over the interval.
+ */
 export function scheduleOf(group: Pick<RuleGroup, 'file' | 'name' | 'intervalMs' | 'evalOffsetMs'>): Schedule {
   const { intervalMs, evalOffsetMs } = group;
   if (evalOffsetMs !== null) return { intervalMs, phaseMs: ((evalOffsetMs % intervalMs) + intervalMs) % intervalMs };
@@ -18,22 +20,22 @@ export function scheduleOf(group: Pick<RuleGroup, 'file' | 'name' | 'intervalMs'
   return { intervalMs, phaseMs: hash % intervalMs };
 }
 
-/** The latest evaluation time at or before `nowMs`. */
+/** Returns the latest evaluation time at or before `nowMs`. */
 export function evaluationTimeAt({ intervalMs, phaseMs }: Schedule, nowMs: number): number {
   return Math.floor((nowMs - phaseMs) / intervalMs) * intervalMs + phaseMs;
 }
 
-/** The first evaluation time after `nowMs`. */
+/** Returns the first evaluation time after `nowMs`. */
 export function nextEvaluationTime(schedule: Schedule, nowMs: number): number {
   return evaluationTimeAt(schedule, nowMs) + schedule.intervalMs;
 }
 
-/** The number of evaluations that are skipped if a group was due at `dueMs` and is evaluated at `evaluationTimeMs`. */
+/** Returns how many evaluations were skipped if a group was due at `dueMs` but is evaluated at `evaluationTimeMs`. */
 export function missedEvaluations({ intervalMs }: Schedule, dueMs: number, evaluationTimeMs: number): number {
   return Math.max(0, Math.floor((evaluationTimeMs - dueMs) / intervalMs));
 }
 
-/** Detail of an instance that stores metrics itself: since when they have no gap, epoch ms. */
+/** The key in `Instance.details` for the time since which the instance's built-in metrics store has no gaps, in epoch ms. */
 export const METRICS_SINCE = 'metricsSinceMs';
 
 /** More history than this makes no difference when choosing an instance, ms. */
@@ -42,8 +44,10 @@ const LONGEST_RANGE_MS = 24 * 3_600_000;
 /** Instances that started at about the same time count as equal. */
 const MAX_DIFFERENCE_MS = 30 * 60_000;
 
-/** The instance that claims a group first: one of those whose metrics reach back furthest. Rendezvous hashing: if an
- *  instance joins or leaves, only its share of the groups moves. */
+/**
+ * Returns the instance that gets the first chance to claim a group, chosen among those with the longest metrics history.
+ * It uses rendezvous hashing, so when an instance joins or leaves, only its own share of the groups moves.
+ */
 export function preferredInstance(groupId: string, live: readonly Instance[], nowMs: number): string | null {
   let best: string | null = null;
   let bestWeight = '';
@@ -56,7 +60,7 @@ export function preferredInstance(groupId: string, live: readonly Instance[], no
   return best;
 }
 
-/** With few metrics, a rule such as `increase(errors[1h]) > 5` would resolve its alerts. */
+/** Filters out instances with a short history, on which a rule like `increase(errors[1h]) > 5` would wrongly resolve. */
 function withLongestHistory(live: readonly Instance[], nowMs: number): readonly Instance[] {
   const sinceMs = ({ details }: Instance): number => {
     return Math.max(Number(details?.[METRICS_SINCE] ?? 0), nowMs - LONGEST_RANGE_MS);

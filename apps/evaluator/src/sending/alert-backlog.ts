@@ -3,6 +3,7 @@ import type { Labels } from '@tocsin/labels/label-set';
 import { type AlertMessage, type AlertsMessage, isLaterEvaluation } from '@tocsin/state/queue/alerts.queue';
 import { labelsKey } from '../state/alert-state';
 
+/** An alert in the backlog of an Alertmanager. */
 export interface WaitingAlert {
   readonly alert: AlertMessage;
   /** Evaluation time of the alert, epoch ms. */
@@ -24,8 +25,7 @@ export function toWaitingAlerts(message: AlertsMessage, isQueued: boolean, nowMs
   });
 }
 
-/** The message to send now. The end time of an alert that was firing moves with the delay, so that waiting does not
- *  resolve it. */
+/** Returns the alert to send now. Extends a firing alert's end time by the delay, so that waiting doesn't resolve it. */
 export function sentAt(
   { alert, evaluationTimeMs }: Pick<WaitingAlert, 'alert' | 'evaluationTimeMs'>,
   nowMs: number,

@@ -26,7 +26,7 @@ export interface Pending {
   readonly phase: 'pending';
   /** When it was first seen, plus the time without evaluations or data since then. */
   readonly activeAtMs: number;
-  /** Absent: its data is there. */
+  /** Set while the alert has no data. The name is part of the stored format. */
   readonly doubt?: NoDataState | undefined;
 }
 
@@ -39,38 +39,39 @@ export interface Firing {
   readonly keepFiringSinceMs: number | null;
   /** Why it will resolve, while `keep_firing_for` keeps it firing. */
   readonly resolution?: Resolution | undefined;
-  /** Absent: its data is there. */
+  /** Set while the alert has no data. The name is part of the stored format. */
   readonly doubt?: NoDataState | undefined;
 }
 
-/** An alert is in doubt if it is missing in the result, and it is not known that the problem is over. It stays pending or firing. */
+/** The state of an alert that dropped out of the result because its data is missing. The alert stays pending or firing. */
 export interface NoDataState {
-  /** The last evaluation with the alert in the result. */
+  /** The time of the last evaluation that had the alert in its result. */
   readonly seenMs: number;
-  /** The first one without it, plus the time without evaluations since then. */
+  /** The time of the first evaluation without the alert, moved forward by any gaps in evaluation since then. */
   readonly sinceMs: number;
-  /** Since when its data is back, while the ranges of the expression are not full again. Null: that is not the case. */
+  /** When the data came back, while the expression's ranges are still refilling. Null otherwise. */
   readonly backSinceMs: number | null;
   /** How many of its targets were `series-gone` at the last evaluation. That must be seen twice before the alert resolves. */
   readonly endingTargets: number;
 }
 
-/** What is known of an alert that is missing in the result. */
+/** The decision about an alert that dropped out of the query result: it has resolved, has no data, or has timed out. */
 export type Verdict =
   | { readonly kind: 'over'; readonly resolution: Resolution }
-  /** `text`: why, for people; null: it is too early to mention. `silentJob`: the job, if it delivers nothing at all. */
+  /** The alert has no data. `text` is the reason to show, or null if it is too early. `silentJob` is set if a whole job is. */
   | {
       readonly kind: 'doubt';
       readonly doubt: NoDataState;
       readonly text: string | null;
       readonly silentJob?: SilentJob;
     }
-  /** Its data has been missing for too long. It ends, but nobody knows whether the problem is over. */
+  /** The alert has had no data for the whole grace period. It times out, although the problem may still exist. */
   | { readonly kind: 'expired'; readonly text: string };
 
-/** By `labelsKey`. A missing alert without a verdict has ended. */
+/** Verdicts by `labelsKey`. A missing alert that has no verdict resolves. */
 export type Verdicts = ReadonlyMap<string, Verdict>;
 
+/** A job that has sent no data at all since `sinceMs`. */
 export interface SilentJob {
   readonly job: string;
   readonly sinceMs: number;
@@ -82,13 +83,13 @@ export interface Resolved {
   readonly firedAtMs: number;
   readonly resolvedAtMs: number;
   readonly lastSentMs: number | null;
-  /** Absent: only that it was missing in the result is known. */
+  /** Why the alert resolved. Undefined if it simply dropped out of the result. */
   readonly resolution?: Resolution | undefined;
 }
 
 export const INACTIVE: Inactive = { phase: 'inactive' };
 
-/** What annotations were expanded from, besides the value. While it is the same, lasting ones are not expanded again. */
+/** The inputs from which an alert's annotations were expanded. It serves as a cache key, together with the value. */
 export interface AnnotationSource {
   readonly templates: NamedTemplates;
   readonly external: External;
@@ -98,6 +99,7 @@ export interface AnnotationSource {
   readonly isLasting: boolean;
 }
 
+/** A pending, firing, or recently resolved alert of a rule. */
 export interface TrackedAlert {
   readonly labels: Labels;
   /** Annotations and value are from the last time the alert was seen. */
@@ -118,7 +120,7 @@ export function isActive({ state }: Pick<TrackedAlert, 'state'>): boolean {
   return state.phase !== 'resolved';
 }
 
-/** Returns a string that only this label set has. Lengths make it unambiguous. */
+/** Returns a unique map key for a label set. Names and values are prefixed with their lengths to avoid collisions. */
 export function labelsKey(labels: Labels): string {
   const parts: string[] = [];
   for (const name of sortedNames(labels)) {

@@ -4,8 +4,10 @@ import type { Sample } from '../datasource/datasource';
 import type { AlertingRule } from '../rules/rule-group';
 import { type Firing, labelsKey, type RuleAlerts, type TrackedAlert } from './alert-state';
 
-/** By rule id: alerts that rules may have had before their state was lost. An alert that is in the result now continues
- *  from there. The others are ignored, because they may belong to other groups or servers. */
+/**
+ * Candidate alerts recovered from `ALERTS_FOR_STATE`, by rule ID. A candidate is adopted only if it is in the rule's current
+ * result, because the others may belong to other groups or servers.
+ */
 export type RestoredAlerts = ReadonlyMap<string, RuleAlerts>;
 
 export interface RestoreContext {
@@ -17,10 +19,9 @@ export interface RestoreContext {
 }
 
 /**
- * The alerts that a rule may have had, from `ALERTS_FOR_STATE`, whose value is the start of an alert. The series do not
- * say which group or server wrote them.
+ * Rebuilds a rule's candidate alerts from `ALERTS_FOR_STATE` series, whose value is the time the alert became active.
  *
- * Difference from Prometheus: it also restores a short `for`.
+ * Unlike Prometheus, it also restores rules with a short `for`.
  */
 export function restoredAlerts(rule: AlertingRule, series: readonly Sample[], context: RestoreContext): RuleAlerts {
   const { writtenAtMs, unevaluatedMs } = context;

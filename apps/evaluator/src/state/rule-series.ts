@@ -64,7 +64,7 @@ export function recordSeries(
   return { series, isChanged, samples, error: null };
 }
 
-/** Stale markers for all series of a rule. */
+/** Returns stale markers for all of a recording rule's series. */
 export function endedSeries(series: RecordedSeries, atMs: number): SeriesSample[] {
   return Array.from(series.values(), (labels) => ({ labels, value: 'stale', atMs }));
 }
@@ -91,7 +91,7 @@ function getSeriesLabels(labels: Labels, kind: keyof SeriesLabels): Labels {
   return (series[kind] ??= { ...labels, __name__: 'ALERTS', alertstate: kind });
 }
 
-/** The samples of `ALERTS` and `ALERTS_FOR_STATE` after an evaluation, with stale markers for series that ended. */
+/** Returns the `ALERTS` and `ALERTS_FOR_STATE` samples of an evaluation, with stale markers for the series that ended. */
 export function alertSeries(prev: RuleAlerts, next: RuleAlerts, atMs: number): SeriesSample[] {
   const samples: SeriesSample[] = [];
   for (const { labels, state } of next.values()) {

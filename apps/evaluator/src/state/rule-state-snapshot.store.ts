@@ -16,7 +16,7 @@ export const RULE_STATE_ENTRIES = {
   'rule-group': ([groupId = '', evaluationTime, summary = '', ...pairs]: readonly string[]) => {
     if (pairs.length % 2 !== 0) throw new Error('a rule has no state');
     const written = new Map<string, string>();
-    for (let at = 0; at < pairs.length; at += 2) written.set(pairs[at]!, pairs[at + 1]!);
+    for (let at = 0; at < pairs.length; at += 2) written.set(pairs[at] ?? '', pairs[at + 1] ?? '');
     const evaluationTimeMs = checkStored(Number(evaluationTime), time);
     return { groupId, change: { evaluationTimeMs, summary, written, removed: [] } };
   },

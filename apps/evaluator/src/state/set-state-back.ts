@@ -8,8 +8,8 @@ interface EvaluatedState {
 }
 
 /**
- * The state of a rule group whose last evaluation is in the future, because the clock has been set back since, as if that evaluation
- * had been at `atMs`. Times after it were set while the clock was ahead and move by the same difference.
+ * Rewinds a group's state as if its last evaluation had been at `atMs`, for use after the system clock was set back. All
+ * timestamps after `atMs` move by the same amount.
  */
 export function setStateBack<State extends EvaluatedState>(state: State, atMs: number): State {
   const byMs = state.evaluationTimeMs - atMs;
@@ -25,7 +25,7 @@ export function setStateBack<State extends EvaluatedState>(state: State, atMs: n
 
 function setAlertBack(alert: TrackedAlert, byMs: number, back: (ms: number) => number): TrackedAlert {
   const state = withDoubtBack(alert.state, byMs, back);
-  // The jump forwards did not count towards `for`, so it had moved this time.
+  // When the clock jumped ahead, `activeAtMs` moved with it so that the gap wouldn't count toward `for`. Undo that.
   if (state.phase === 'pending') return { ...alert, state: { ...state, activeAtMs: state.activeAtMs - byMs } };
   const firedAtMs = back(state.firedAtMs);
   const activeAtMs = firedAtMs === state.firedAtMs ? state.activeAtMs : state.activeAtMs - byMs;
@@ -45,7 +45,7 @@ function withDoubtBack(
 ): TrackedAlert['state'] {
   if (state.phase === 'resolved' || state.doubt === undefined) return state;
   const { seenMs, sinceMs, backSinceMs } = state.doubt;
-  // As with `for`, the jump forwards had moved `sinceMs`.
+  // Like `activeAtMs`, `sinceMs` moved when the clock jumped ahead.
   const times = { seenMs: back(seenMs), sinceMs: sinceMs - byMs, backSinceMs: backSinceMs && back(backSinceMs) };
   return { ...state, doubt: { ...state.doubt, ...times } };
 }

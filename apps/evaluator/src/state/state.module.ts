@@ -32,7 +32,7 @@ export class StateModule implements OnModuleInit {
   onModuleInit(): void {
     this.registry.beforeScrape(() => {
       this.metrics.all.unreadableRows.set(this.unreadable.count);
-      this.metrics.all.alone.set(Number(this.outage.isInOutageMode));
+      this.metrics.all.outageMode.set(Number(this.outage.isInOutageMode));
     });
   }
 }

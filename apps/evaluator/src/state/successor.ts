@@ -10,12 +10,12 @@ interface SameNames {
   readonly byValues: Map<string, Labels[]>;
 }
 
-/** The alerts that may continue those of a rule whose labels were edited. */
+/** An index of new alerts, for finding the one that replaces an old alert after its rule's labels were edited. */
 export class Successors {
   /** By the names of these labels. Thousands of alerts have only a few different sets of names. */
   private readonly byNames = new Map<string, SameNames>();
 
-  /** `seriesLabels`: the names of the labels that do not come from the rule. */
+  /** Adds an alert. `seriesLabels` names the labels that come from the query result rather than from the rule. */
   add(labels: Labels, seriesLabels: readonly string[]): void {
     const key = JSON.stringify(seriesLabels);
     const same = getOrAdd(this.byNames, key, () => ({ names: seriesLabels, byValues: new Map() }));
@@ -23,14 +23,16 @@ export class Successors {
     getOrAdd(same.byValues, values, () => []).push(labels);
   }
 
-  /** The labels of the alert that differs only in labels of its rule; of several, the one with the most equal labels. Null: there
-   *  is none. `alertname` is a label of the series here, so that the alerts of a renamed rule are not taken for the same. */
+  /** Returns the most similar alert that has the same name and differs only in its rule's labels. Null if there is none. */
   find(labels: Labels): Labels | null {
-    let [best, mostEqual]: [Labels | null, number] = [null, -1];
+    let best: Labels | null = null;
+    let mostEqual = -1;
     for (const { names, byValues } of this.byNames.values()) {
       for (const other of byValues.get(valuesOf(labels, names)) ?? []) {
         const equal = Object.keys(labels).filter((name) => labelValue(other, name) === labelValue(labels, name)).length;
-        if (equal > mostEqual) [best, mostEqual] = [other, equal];
+        if (equal <= mostEqual) continue;
+        best = other;
+        mostEqual = equal;
       }
     }
     return best;
@@ -41,8 +43,10 @@ function valuesOf(labels: Labels, names: readonly string[]): string {
   return JSON.stringify(names.map((name) => labelValue(labels, name)));
 }
 
-/** Whether a missing rule has other labels now: when it was first missing, the group had a new rule with its name. `summary`: of the
- *  previous evaluation. */
+/**
+ * Returns whether a missing rule was relabeled rather than removed, that is, whether a new rule with the same name appeared
+ * when it went missing. `summary` is from the previous evaluation.
+ */
 export function wasRelabelled(
   ruleId: string,
   alerts: RuleAlerts,
@@ -55,7 +59,7 @@ export function wasRelabelled(
   return rules.some(({ id, kind, name }) => kind === 'alerting' && name === alertname && !healthOfRule(summary, id));
 }
 
-/** The active alerts of a group that began when a rule was missing for the first time: a rule with new labels starts without alerts. */
+/** Indexes the alerts that became active since a rule went missing, because a relabeled rule starts with new alerts. */
 export function successorsIn(
   { rules }: Pick<RuleGroup, 'rules'>,
   states: ReadonlyMap<string, RuleAlerts>,

@@ -77,7 +77,7 @@ describe('system alerts', () => {
         group: { rules: [{ on_no_data: 'alert' }] },
         answer: (expr) => (expr === 'count(up)' ? vector({ labels: {}, value: 1 }) : vector()),
       },
-      [[0, 'TocsinRuleInDoubt', place, reason('Series that it reads are missing.')]],
+      [[0, 'TocsinRuleInDoubt', place, reason('Series that the rule selects are missing.')]],
     ],
     [
       'has partial data and on_partial: alert',

@@ -9,7 +9,7 @@ import { type KnownGroup, systemSeries } from './system-series';
 
 /** The datasource of system alerts: returns built-in series about all other rules. */
 export class SystemDatasource implements Datasource {
-  /** Since when this instance has each group, by id. */
+  /** When this instance first loaded each group, by group ID. */
   private since: ReadonlyMap<string, number> = new Map();
   /** Cached, because all system alerts query the same time. A failure is not cached. */
   private last: { readonly atMs: number; readonly groups: readonly KnownGroup[] } | null = null;

@@ -15,51 +15,54 @@ interface SystemAlert {
 }
 
 const MINUTE = 60_000;
-const RULE = 'Rule {{ $labels.rule }} of {{ $labels.rule_group }}';
+const RULE = 'Rule {{ $labels.rule }} in {{ $labels.rule_group }}';
 const GROUP = 'Rule group {{ $labels.rule_group }}';
 
-/** The alerts about rules, by name. They are documented in `docs/monitoring.md`. */
+/** The built-in alerts about rules, by name. They are documented in `docs/reference/alerts.md`. */
 const SYSTEM_ALERTS = {
   TocsinRuleFailing: {
     series: 'tocsin_rule_failing',
     forMs: 5 * MINUTE,
-    summary: `{{ if $labels.rule }}${RULE} fails{{ else }}{{ $value }} rules fail{{ end }}`,
+    summary: `{{ if $labels.rule }}${RULE} is failing{{ else }}{{ $value }} rules are failing{{ end }}`,
     description: '{{ $labels.reason }}',
     isDefault: true,
   },
   TocsinRuleInDoubt: {
     series: 'tocsin_rule_in_doubt',
     forMs: 0,
-    summary: `${RULE} has no or partial data; its alerts are kept`,
+    summary: `${RULE} has missing or partial data; its alerts keep firing`,
     description: '{{ $labels.reason }}',
     isDefault: true,
   },
   TocsinRuleOverLimit: {
     series: 'tocsin_rule_over_limit',
     forMs: 0,
-    summary: `${RULE} has more results than its limit`,
-    description: 'Existing alerts are kept, new ones are ignored. {{ $labels.reason }}',
+    summary: `${RULE} has more results than its limit allows`,
+    description: 'Existing alerts keep firing, but new alerts are dropped. {{ $labels.reason }}',
     isDefault: true,
   },
   TocsinRuleReadsNothing: {
     series: 'tocsin_rule_reads_nothing',
     forMs: 30 * MINUTE,
-    summary: `${RULE} reads series that do not exist`,
-    description: 'It cannot fire. Check for misspelt names, and for targets that are not scraped any more.',
+    summary: `${RULE} selects series that do not exist`,
+    description:
+      'The rule can never fire. Check for misspelled metric or label names, and for targets that are no longer scraped.',
     isDefault: false,
   },
   TocsinRuleGroupOverrunning: {
     series: 'tocsin_rule_group_overrunning',
     forMs: 5 * MINUTE,
     summary: `${GROUP} takes longer than its interval`,
-    description: 'Evaluations are skipped. Split the group, or set concurrency to evaluate its rules in parallel.',
+    description:
+      'Tocsin is skipping evaluations. Split the group, or set concurrency to evaluate its rules in parallel.',
     isDefault: true,
   },
   TocsinRuleGroupNotEvaluated: {
     series: 'tocsin_rule_group_not_evaluated',
     forMs: 5 * MINUTE,
-    summary: `${GROUP} is not evaluated`,
-    description: 'No evaluation has completed for three intervals. Its alerts are kept.',
+    summary: `${GROUP} is not being evaluated`,
+    description:
+      'No evaluation has completed for three intervals, so the group cannot fire new alerts. Check the evaluator logs.',
     isDefault: true,
   },
   TocsinDatasourceWithoutData: {
@@ -67,7 +70,7 @@ const SYSTEM_ALERTS = {
     forMs: 0,
     summary: 'No data from job {{ $labels.job }}',
     description:
-      'Its "up" series have ended, but no scraper has removed its targets. Check the Prometheus or agent that sends its metrics.',
+      'The "up" series of this job have stopped, but its targets were not removed. Check the Prometheus or agent that sends its metrics.',
     isDefault: true,
   },
 } as const satisfies Readonly<Record<string, SystemAlert>>;
@@ -96,10 +99,10 @@ export function systemAlertsOf(text: string): ChosenAlerts {
 
 const INTERVAL_MS = 30_000;
 
-/** `reason` is only for annotations, and an empty label is removed: the alert stays the same if the reason changes. */
+/** Removes `reason` from the alert's labels, so that a change of reason doesn't create a new alert. Annotations still see it. */
 const LABELS = { reason: '' };
 
-/** The rule group of the selected system alerts. */
+/** Creates the rule group that contains the selected built-in alerts. */
 export function systemGroup(names: readonly SystemAlertName[]): RuleGroup {
   const ids = ruleIds(names.map((name) => ({ kind: 'alerting', name, labels: LABELS })));
   const templates = new RuleTemplates();

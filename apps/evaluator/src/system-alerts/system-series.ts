@@ -5,18 +5,18 @@ import type { LatestEvaluation } from '../state/group-states.service';
 import type { RuleHealth, RuleProblem } from '../state/rule-state-codec';
 import type { SystemSeriesName } from './system-rules';
 
-/** A configured group with its last evaluation; null: never evaluated. */
+/** A configured group and its last evaluation, which is null if there was none. */
 export interface KnownGroup {
   readonly group: RuleGroup;
   readonly latest: LatestEvaluation | null;
-  /** Since when this instance has the group, epoch ms. */
+  /** When this instance first loaded the group, in epoch ms. */
   readonly sinceMs: number;
 }
 
 /** A group counts as not evaluated after this many intervals. */
 const MISSED_INTERVALS = 3;
 
-/** The current samples of a built-in series. Their labels are those of the resulting alert, and `reason`. */
+/** Computes the samples that a built-in alert queries. Each has the labels of the resulting alert, plus `reason`. */
 export function systemSeries(
   name: Exclude<SystemSeriesName, 'tocsin_datasource_without_data'>,
   groups: readonly KnownGroup[],
@@ -66,10 +66,10 @@ function has(problem: RuleProblem): (health: RuleHealth) => boolean {
   return ({ problems = [] }) => problems.includes(problem);
 }
 
-/** Which data is missing, if the rule asks to be alerted about it. */
+/** Describes the missing data of a rule whose policy is `alert`. Null if nothing is missing. */
 function missingDataOf({ problems = [], lastError }: RuleHealth): string | null {
   if (problems.includes('query-failed')) return lastError;
-  if (problems.includes('no-data')) return 'Series that it reads are missing.';
+  if (problems.includes('no-data')) return 'Series that the rule selects are missing.';
   return problems.includes('partial') ? 'The datasource returned partial data.' : null;
 }
 
@@ -80,7 +80,7 @@ function samplesOfRules(
   reasonOf: (health: RuleHealth) => string | null = ({ lastError }) => lastError,
 ): Sample[] {
   return groups.flatMap(({ group, latest }) => {
-    // Without rules that found nothing, so mostly empty.
+    // Rules with an empty result aren't listed here, so this is usually small.
     const healths = latest?.summary.rules ?? {};
     if (!Object.values(healths).some(isAffected)) return [];
     return group.rules.flatMap((rule) => {

@@ -1,7 +1,7 @@
 import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 
-/** A store in memory that commits at once, or fails. */
+/** An in-memory store whose commits succeed immediately, unless `failing` is set. */
 class FailingStore extends MemoryStore {
   failing = false;
 

@@ -13,7 +13,7 @@ const NEVER = new AbortController().signal;
 export interface Play extends Pick<EvaluatorParts, 'onNoData' | 'relabelConfigs' | 'externalLabels' | 'scrapePools'> {
   /** In the notation of rule tests, with a value for each minute: `mem{instance="a"} 90x5 stale`. */
   readonly series: readonly string[];
-  /** What is evaluated at a minute. None: the evaluator is off. */
+  /** Returns the groups to evaluate in a given minute. An empty list simulates an evaluator that is down. */
   readonly groupsAt: (minute: number) => readonly RuleGroup[];
   /** The last minute. */
   readonly until: number;
@@ -31,7 +31,8 @@ export async function playSeries({ series, groupsAt, until, through = (same) => 
   });
   let groups = groupsAt(0);
   const evaluator = anEvaluator({ onNoData: null, ...parts, datasource, writer: store, groups: () => groups });
-  const [changes, last] = [[] as string[], new Map<string, string>()];
+  const changes: string[] = [];
+  const last = new Map<string, string>();
   for (let minute = 0; minute <= until; minute++) {
     const atMs = minute * MINUTE_MS + 10_000;
     groups = groupsAt(minute);

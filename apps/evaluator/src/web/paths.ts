@@ -1,5 +1,4 @@
-/** Where metrics are pushed and written to. Source: Pushgateway; the addresses that managed Prometheus services give
- *  their users; Prometheus, Cortex and Mimir. */
+/** The paths that accept pushes and remote writes, as used by Pushgateway, Prometheus, Cortex, Mimir, and hosted services. */
 export const METRICS_INPUT = [
   'metrics/*',
   'api/v2/metrics/*',
