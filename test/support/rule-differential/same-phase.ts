@@ -1,4 +1,4 @@
-import { scheduleOf } from '@tocsin/evaluator/scheduling/group-schedule';
+import { getSchedule } from '@tocsin/evaluator/scheduling/group-schedule';
 import { labelHash } from '@tocsin/labels/label-hash';
 import type { GroupCase } from './rule-groups';
 
@@ -15,7 +15,7 @@ export function fileWithPhase(folder: string, group: GroupCase, phaseMs: number)
   const { name, intervalMs } = group;
   for (let attempt = 0; attempt < 1_000_000; attempt++) {
     const file = `${folder}/${name}-${attempt}.yml`;
-    if (scheduleOf({ file, name, intervalMs, evalOffsetMs: null }).phaseMs === phaseMs) return file;
+    if (getSchedule({ file, name, intervalMs, evalOffsetMs: null }).phaseMs === phaseMs) return file;
   }
   throw new Error(`no file name gives ${name} the phase ${phaseMs}`);
 }

@@ -64,12 +64,12 @@ export async function checkPrometheusConfig(
 
 /** `problems` and `warnings`: files that the configuration names and that cannot be read. */
 async function namedFiles(config: PrometheusConfig): Promise<Record<'ruleFiles' | 'problems' | 'warnings', string[]>> {
-  const { filesOf } = await import('@tocsin/evaluator/rules/rule-texts.loader');
+  const { expandRulePattern } = await import('@tocsin/evaluator/rules/rule-texts.loader');
   const ruleFiles = new Set<string>();
   const [problems, warnings]: [string[], string[]] = [[], []];
   for (const pattern of config.ruleFiles) {
     try {
-      for (const file of await filesOf(pattern)) ruleFiles.add(file);
+      for (const file of await expandRulePattern(pattern)) ruleFiles.add(file);
     } catch (error) {
       problems.push(describeError(error));
     }

@@ -1,6 +1,6 @@
 import type { Rule, RuleEvaluation, RuleEvaluations, RuleGroup, Rules, TriedRule } from '@tocsin/api/rules';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import { seriesText } from '@tocsin/evaluator/datasource/datasource';
+import { formatSeries } from '@tocsin/evaluator/datasource/datasource';
 import { formatLabelSet } from '@tocsin/labels/label-set';
 import { callEvaluator } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
@@ -129,7 +129,7 @@ function triedRuleText(view: TriedRule, hasName: boolean): string {
   const lines = [
     query,
     `${sampleCount} ${sampleCount === 1 ? 'sample' : 'samples'} at ${time}, in ${secondsText(evaluationTime)}`,
-    ...samples.map(({ labels, value }) => `  ${seriesText(labels)}  ${numberText(value)}`),
+    ...samples.map(({ labels, value }) => `  ${formatSeries(labels)}  ${numberText(value)}`),
     ...(samples.length < sampleCount ? [`  and ${sampleCount - samples.length} more`] : []),
     ...warnings.map((warning) => `warning: ${warning}`),
     ...(hasName ? alertOrSeriesLines(view) : []),
@@ -145,7 +145,11 @@ function numberText(value: string): string {
 
 function alertOrSeriesLines(view: TriedRule): string[] {
   if (view.type === 'recording') {
-    return ['', 'Recorded', ...view.series.map(({ labels, value }) => `  ${seriesText(labels)}  ${numberText(value)}`)];
+    return [
+      '',
+      'Recorded',
+      ...view.series.map(({ labels, value }) => `  ${formatSeries(labels)}  ${numberText(value)}`),
+    ];
   }
   return [
     '',

@@ -4,8 +4,8 @@ import { type TextInFile, extractTexts } from '@tocsin/config/manifests';
 import type { Datasource } from '@tocsin/evaluator/datasource/datasource';
 import type { ExpressionLanguage } from '@tocsin/evaluator/rules/check-rule-file';
 import {
-  duplicateRules,
-  duplicatesAcrossFiles,
+  describeDuplicateRules,
+  findDuplicatesAcrossFiles,
   lintRule,
   type LocatedRule,
   locateRules,
@@ -13,10 +13,10 @@ import {
   RULE_MISTAKES,
   type RuleLint,
 } from '@tocsin/evaluator/rules/lint-rules';
-import { ruleFindingText, rulesInManifest } from '@tocsin/evaluator/rules/parse-rule-files';
+import { formatRuleFinding, extractRuleTexts } from '@tocsin/evaluator/rules/parse-rule-files';
 import { readRuleFile } from '@tocsin/evaluator/rules/read-rule-file';
 import { readRuleText, type RuleText } from '@tocsin/evaluator/rules/rule-texts.loader';
-import { unknownSeries } from '@tocsin/evaluator/rules/unknown-series.service';
+import { findUnknownSeries } from '@tocsin/evaluator/rules/unknown-series.service';
 import type { LabelNameMode } from '@tocsin/labels/label-set';
 import { HTTP_OPTIONS } from '../client/call-api';
 import type { Console, RunCommand } from '../command-line/command';
@@ -83,9 +83,9 @@ export async function checkRuleFiles(files: readonly string[], checks: RuleCheck
     all.push(...checked.rules);
     if (checked.outcome !== 'valid' && outcome !== 'invalid') outcome = checked.outcome;
   }
-  const lintErrors = lints.has('duplicates-across-files') ? duplicatesAcrossFiles(all) : [];
+  const lintErrors = lints.has('duplicates-across-files') ? findDuplicatesAcrossFiles(all) : [];
   if (datasource !== null && lints.has('unknown-series')) {
-    lintErrors.push(...(await unknownSeries(all, datasource, Date.now())));
+    lintErrors.push(...(await findUnknownSeries(all, datasource, Date.now())));
   }
   if (lintErrors.length === 0) return outcome;
   console.err(`All files\n  FAILED:\n${lintErrors.map((text) => `lint error ${text}\n`).join('')}`);
@@ -111,7 +111,7 @@ async function checkOne(file: string, checks: RuleChecks): Promise<CheckedFile> 
   const name = inputName(file);
   const content = file === STANDARD_INPUT ? await readStandardInput() : await readRuleText(file, HTTP_OPTIONS);
   if (!content.ok) return { outcome: 'invalid', problems: [`${name}: ${content.error}`], rules: [] };
-  const checked = runToCompletion(extractTexts(content.text, rulesInManifest)).map((text) =>
+  const checked = runToCompletion(extractTexts(content.text, extractRuleTexts)).map((text) =>
     checkText(name, text, checks),
   );
   const outcomes = new Set(checked.map(({ outcome }) => outcome));
@@ -126,15 +126,15 @@ function checkText(name: string, text: TextInFile, checks: RuleChecks): CheckedF
   const { lints, retentionMs, console, ...options } = checks;
   const read = text.ok ? readRuleFile(text.text, { ...options, ...(text.inFile && { inFile: text.inFile }) }) : text;
   if (!read.ok) {
-    return { outcome: 'invalid', problems: read.findings.map((one) => ruleFindingText(name, one)), rules: [] };
+    return { outcome: 'invalid', problems: read.findings.map((one) => formatRuleFinding(name, one)), rules: [] };
   }
-  for (const warning of read.warnings) console.err(`WARNING: ${ruleFindingText(name, warning)}\n`);
+  for (const warning of read.warnings) console.err(`WARNING: ${formatRuleFinding(name, warning)}\n`);
   const rules = locateRules(name, read);
   const others = rules.flatMap((rule) => {
     return lintRule(rule, (lint) => RULE_MISTAKES.has(lint) && !lints.has(lint), retentionMs);
   });
   for (const mistake of others) console.err(`WARNING: ${mistake}\n`);
-  const duplicates = lints.has('duplicate-rules') ? duplicateRules(rules) : null;
+  const duplicates = lints.has('duplicate-rules') ? describeDuplicateRules(rules) : null;
   const lintErrors = [
     ...(duplicates === null ? [] : [duplicates]),
     ...rules.flatMap((rule) => lintRule(rule, (lint) => lints.has(lint), retentionMs)),

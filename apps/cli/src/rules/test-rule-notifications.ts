@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import { lastEvalTime, type RuleTest, type RuleTestFile } from '@tocsin/evaluator/rule-tests/rule-test.schema';
+import { getLastEvalTimeMs, type RuleTest, type RuleTestFile } from '@tocsin/evaluator/rule-tests/rule-test.schema';
 import { quote } from '@tocsin/go/text/quote';
 import { type Labels, formatLabelSet } from '@tocsin/labels/label-set';
 import type {
@@ -59,7 +59,7 @@ export async function openNotificationTester(
 async function scenarioOf(test: RuleTest, sent: readonly AlertsMessage[], intervalMs: number): Promise<Scenario> {
   const { alertOf } = await import('@tocsin/notifier/ingest/alerts.processor');
   const { startMs } = test;
-  const endMs = startMs + (Math.floor(lastEvalTime(test) / intervalMs) + 1) * intervalMs - 1;
+  const endMs = startMs + (Math.floor(getLastEvalTimeMs(test) / intervalMs) + 1) * intervalMs - 1;
   const alerts = sent.flatMap(({ slotMs, alerts }) =>
     alerts.map((alert) => ({ atMs: slotMs, alert: alertOf(alert, slotMs, slotMs) })),
   );

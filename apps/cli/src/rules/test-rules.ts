@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
-import { allSeriesText } from '@tocsin/evaluator/rule-tests/rule-test-series.store';
-import { failureText } from '@tocsin/evaluator/rule-tests/rule-test-text';
+import { formatAllSeries } from '@tocsin/evaluator/rule-tests/rule-test-series.store';
+import { formatTestFailure } from '@tocsin/evaluator/rule-tests/rule-test-text';
 import { loadRuleTests, loadTestedRules } from '@tocsin/evaluator/rule-tests/rule-test.loader';
 import type { RuleTest, RuleTestFile } from '@tocsin/evaluator/rule-tests/rule-test.schema';
 import { runRuleTest } from '@tocsin/evaluator/rule-tests/run-rule-test.service';
@@ -100,10 +100,10 @@ async function runTest(
   debug?.(`Starting test ${test.title}`);
   const delayedNameRemoval = flags.text('rule.language') === 'experimental';
   const run = await runRuleTest(test, { ...file, delayedNameRemoval }, rules.groups);
-  const failures = run.failures.map((failure) => failureText(failure, test.name, flags.isOn('diff')));
+  const failures = run.failures.map((failure) => formatTestFailure(failure, test.name, flags.isOn('diff')));
   failures.push(...(await notifications(test, run.sent)));
   if (debug !== null) {
-    debug(`Dump of all data (input_series and rules):\n${allSeriesText(run.series)}`);
+    debug(`Dump of all data (input_series and rules):\n${formatAllSeries(run.series)}`);
     debug(`Test ${test.title} finished, took ${(performance.now() - startedMs).toFixed(1)}ms`);
   }
   return failures;

@@ -1,12 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { Secret } from '@tocsin/config/secret';
 import { describe, expect, it } from 'vitest';
-import { curlCommand } from './rule-evaluations.controller';
+import { toCurlCommand } from './rule-evaluations.controller';
 
-describe('curlCommand', () => {
+describe('toCurlCommand', () => {
   it('is a shell command for the query, without credentials', () => {
     const extras = { params: [['extra_label', 'a=b']], headers: [['X-Key', new Secret('s3cret')]] } as const;
-    const line = curlCommand('http://p:9090/x', `up{a="it's $HOME"} == 0`, 1_700_000_000_250, extras);
+    const line = toCurlCommand('http://p:9090/x', `up{a="it's $HOME"} == 0`, 1_700_000_000_250, extras);
     const words = execFileSync('sh', ['-c', `printf '%s\\n' ${line}`], { encoding: 'utf8' })
       .trimEnd()
       .split('\n');

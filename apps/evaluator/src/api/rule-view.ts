@@ -6,7 +6,7 @@ import { type Matcher, matchesLabels } from '@tocsin/labels/matchers/matcher';
 import type { AlertingRule, RecordingRule, Rule, RuleGroup } from '../rules/rule-group';
 import { NO_ALERTS, type RuleAlerts, type TrackedAlert } from '../state/alert-state';
 import type { GroupState, LatestEvaluation } from '../state/group-states.service';
-import { healthOfRule, type RuleHealth } from '../state/rule-state-codec';
+import { getRuleHealth, type RuleHealth } from '../state/rule-state-codec';
 import type * as api from '@tocsin/api/rules';
 
 /** A rule group and its state, which is null if the group was never evaluated. */
@@ -36,12 +36,14 @@ export function hasSelectedRule(group: RuleGroup, filter: RuleFilter): boolean {
 }
 
 /** Returns the pending and firing alerts of all groups, for `/api/v1/alerts`. */
-export function alertViews(groups: readonly ViewedGroup[]): api.RuleAlert[] {
-  return groups.flatMap(({ group, state }) => group.rules.flatMap((rule) => activeAlerts(state?.alerts.get(rule.id))));
+export function listAlertViews(groups: readonly ViewedGroup[]): api.RuleAlert[] {
+  return groups.flatMap(({ group, state }) =>
+    group.rules.flatMap((rule) => listActiveAlerts(state?.alerts.get(rule.id))),
+  );
 }
 
 /** Returns the jobs that send no data, oldest first, each with the number of alerts that keep firing because of it. */
-export function jobsWithoutData(latest: readonly (LatestEvaluation | null)[]): api.JobWithoutData[] {
+export function listJobsWithoutData(latest: readonly (LatestEvaluation | null)[]): api.JobWithoutData[] {
   const kept = latest.flatMap((group) => Object.values(group?.summary.rules ?? {}).flatMap((rule) => rule.kept ?? []));
   kept.sort((a, b) => a.sinceMs - b.sinceMs);
   const byJob = Map.groupBy(kept, ({ job }) => job);
@@ -66,7 +68,7 @@ function ruleMatches({ kind, name, labels }: Rule, { type, ruleNames, selectors 
 const KINDS = { alert: 'alerting', record: 'recording' } as const;
 
 /** Returns a group as `/api/v1/rules` lists it, with the rules that match the filter. Source: Prometheus's HTTP API. */
-export function groupView({ group, state }: ViewedGroup, filter: RuleFilter, sentLabels: SentLabels): api.RuleGroup {
+export function toGroupView({ group, state }: ViewedGroup, filter: RuleFilter, sentLabels: SentLabels): api.RuleGroup {
   const { excludeAlerts, alertLabels } = filter;
   const wanted = Object.entries(alertLabels);
   const isSelected = ({ labels }: TrackedAlert): boolean => {
@@ -79,13 +81,13 @@ export function groupView({ group, state }: ViewedGroup, filter: RuleFilter, sen
     file: group.file,
     rules: group.rules.flatMap((rule) => {
       if (!ruleMatches(rule, filter)) return [];
-      const health = healthOfRule(state?.summary, rule.id);
-      if (rule.kind === 'recording') return recordingView(rule, health);
+      const health = getRuleHealth(state?.summary, rule.id);
+      if (rule.kind === 'recording') return toRecordingView(rule, health);
       const alerts = state?.alerts.get(rule.id) ?? NO_ALERTS;
       const listed = excludeAlerts
         ? null
-        : activeAlerts(alerts, isSelected).map((alert) => withSentLabels(alert, sentLabels));
-      return withSentLabels(alertingView(rule, alerts, health, listed), sentLabels);
+        : listActiveAlerts(alerts, isSelected).map((alert) => withSentLabels(alert, sentLabels));
+      return withSentLabels(toAlertingView(rule, alerts, health, listed), sentLabels);
     }),
     interval: group.intervalMs / 1000,
     limit: group.limit,
@@ -100,7 +102,7 @@ function withSentLabels<View extends api.RuleAlert | api.AlertingRule>(view: Vie
   return sent === null || sent === view.labels ? view : { ...view, sentLabels: sent };
 }
 
-function alertingView(
+function toAlertingView(
   rule: AlertingRule,
   alerts: RuleAlerts,
   health: RuleHealth | undefined,
@@ -115,14 +117,14 @@ function alertingView(
     labels: rule.labels,
     annotations: rule.annotations,
     alerts: listed,
-    ...healthView(health),
+    ...toHealthView(health),
     type: 'alerting',
     id: rule.id,
-    ...doubtView(alerts),
+    ...toNoDataView(alerts),
   };
 }
 
-function doubtView(alerts: RuleAlerts): Pick<api.AlertingRule, 'inDoubt'> {
+function toNoDataView(alerts: RuleAlerts): Pick<api.AlertingRule, 'inDoubt'> {
   const reasons: string[] = [];
   for (const { state, annotations } of alerts.values()) {
     const reason = labelValue(annotations, NO_DATA);
@@ -132,11 +134,11 @@ function doubtView(alerts: RuleAlerts): Pick<api.AlertingRule, 'inDoubt'> {
   return reason === undefined ? {} : { inDoubt: { alerts: reasons.length, reason } };
 }
 
-function recordingView({ id, name, expr, labels }: RecordingRule, health: RuleHealth | undefined): api.RecordingRule {
-  return { name, query: expr, labels, ...healthView(health), type: 'recording', id };
+function toRecordingView({ id, name, expr, labels }: RecordingRule, health: RuleHealth | undefined): api.RecordingRule {
+  return { name, query: expr, labels, ...toHealthView(health), type: 'recording', id };
 }
 
-function healthView(
+function toHealthView(
   health: RuleHealth | undefined,
 ): Pick<api.Rule, 'health' | 'lastError' | 'evaluationTime' | 'lastEvaluation'> {
   return {
@@ -157,7 +159,7 @@ function highestPhase(alerts: RuleAlerts): 'firing' | 'pending' | 'inactive' {
 }
 
 /** Returns the pending and firing alerts of a rule in the format of Prometheus's API. */
-export function activeAlerts(
+export function listActiveAlerts(
   alerts: RuleAlerts = NO_ALERTS,
   isSelected: (alert: TrackedAlert) => boolean = () => true,
 ): api.RuleAlert[] {

@@ -5,24 +5,24 @@ import { formatFloat } from '@tocsin/go/number/format-float';
 import { formatRfc3339Nano } from '@tocsin/go/time/rfc3339';
 import { formatHistogram, type NativeHistogram } from '@tocsin/promql/native-histogram';
 import type { DatasourceResult } from '../datasource/datasource';
-import { trialEvaluator } from '../evaluation/evaluate-rule.service';
+import { createTrialEvaluator } from '../evaluation/evaluate-rule.service';
 import type { EvaluatedRule } from '../evaluation/evaluation';
 import { parseRuleFile } from '../rules/parse-rule-files';
 import type { Rule } from '../rules/rule-group';
-import type { External } from '../rules/rule-template';
+import type { ExternalSettings } from '../rules/rule-template';
 import { NO_ALERTS } from '../state/alert-state';
 import { NO_SERIES } from '../state/rule-series';
-import { activeAlerts } from './rule-view';
+import { listActiveAlerts } from './rule-view';
 import type * as api from '@tocsin/api/rules';
 
 export interface TryRuleTask {
   /** A rule as in a rule file. */
   readonly entry: unknown;
   readonly atMs: number;
-  readonly external: External;
+  readonly external: ExternalSettings;
 }
 
-export type TryRuleAnswer =
+export type TryRuleResult =
   { readonly kind: 'invalid'; readonly error: string } | { readonly kind: 'tried'; readonly rule: api.TriedRule };
 
 const MAX_SHOWN = 1_000;
@@ -35,7 +35,7 @@ export type TryRuleTasks = typeof tasks;
 serveTasks(tasks);
 
 /** Evaluates a submitted rule once, starting from an empty state. Sends no alerts, and writes nothing. */
-async function tryRule({ entry, atMs, external }: TryRuleTask, call: CallMain): Promise<TryRuleAnswer> {
+async function tryRule({ entry, atMs, external }: TryRuleTask, call: CallMain): Promise<TryRuleResult> {
   const text = JSON.stringify({ groups: [{ name: 'tried', rules: [entry] }] });
   const defaults = { intervalMs: 60_000, queryOffsetMs: 0 };
   // Language `any`, because the datasource checks the expression.
@@ -52,17 +52,17 @@ async function tryRule({ entry, atMs, external }: TryRuleTask, call: CallMain): 
   const results = new Map([[rule, { ...result, durationMs: machineClock.nowMs() - startedAtMs }]]);
   const { signal } = new AbortController();
   const evaluation = { group, evaluationTimeMs: atMs, unevaluatedMs: 0, signal, storesSeries: true, results };
-  const outcome = await trialEvaluator({ query }, external, machineClock).evaluate(
+  const outcome = await createTrialEvaluator({ query }, external, machineClock).evaluate(
     evaluation,
     rule,
     NO_ALERTS,
     NO_SERIES,
   );
-  return { kind: 'tried', rule: triedRuleView(rule, result, outcome, atMs) };
+  return { kind: 'tried', rule: toTriedRuleView(rule, result, outcome, atMs) };
 }
 
 /** Builds the API response, with at most `MAX_SHOWN` samples, alerts, or series. */
-function triedRuleView(rule: Rule, result: DatasourceResult, outcome: EvaluatedRule, atMs: number): api.TriedRule {
+function toTriedRuleView(rule: Rule, result: DatasourceResult, outcome: EvaluatedRule, atMs: number): api.TriedRule {
   const vector = result.kind === 'vector' ? result : { samples: [], warnings: [], infos: [], isComplete: true };
   const { samples, warnings, infos = [], isComplete } = vector;
   return {
@@ -75,7 +75,7 @@ function triedRuleView(rule: Rule, result: DatasourceResult, outcome: EvaluatedR
     ...(outcome.error !== null && { error: outcome.error }),
     evaluationTime: outcome.durationMs / 1000,
     ...(rule.kind === 'alerting'
-      ? { type: 'alerting', alerts: activeAlerts(outcome.alerts).slice(0, MAX_SHOWN) }
+      ? { type: 'alerting', alerts: listActiveAlerts(outcome.alerts).slice(0, MAX_SHOWN) }
       : {
           type: 'recording',
           series: outcome.samplesToWrite

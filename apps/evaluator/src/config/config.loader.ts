@@ -52,7 +52,7 @@ export class ConfigLoader {
   /** Loads everything. Throws an error that lists all problems if a file is invalid and the last valid rules can't replace it. */
   async loadAtStart(): Promise<ActiveFiles> {
     const loaded = await this.loadFiles();
-    const errors = loaded.ok ? await this.updateMetricsSource(loaded.files) : loaded.errors;
+    const errors = loaded.ok ? await this.updateMetricsStore(loaded.files) : loaded.errors;
     if (!loaded.ok || errors.length > 0) {
       // No shutdown hook runs if a provider cannot be created.
       await this.cluster.stop();
@@ -104,7 +104,7 @@ export class ConfigLoader {
   }
 
   /** Reloads the built-in metrics store if the file has changed since the store read it. Returns the errors of that reload. */
-  private async updateMetricsSource({ config }: EvaluatorFiles): Promise<readonly string[]> {
+  private async updateMetricsStore({ config }: EvaluatorFiles): Promise<readonly string[]> {
     const { metricsSource } = this.sources;
     if (!metricsSource || metricsSource.configText === config.text) return [];
     const error = await metricsSource.reload(config.text);

@@ -1,6 +1,6 @@
 import type { HttpFailure, HttpResult } from '@tocsin/http/client/http-result';
 import { describe, expect, it } from 'vitest';
-import { nextServer, ReplicaOrder } from './failover';
+import { chooseNextServer, ReplicaOrder } from './failover';
 import type { PrometheusError } from './prometheus-response.schema';
 
 const response = (status: number): HttpResult => ({
@@ -13,8 +13,8 @@ const response = (status: number): HttpResult => ({
 const answered = (errorType: string): PrometheusError => ({ errorType, text: '' });
 const error = (code: HttpFailure['code'], isSent = true): HttpResult => ({ kind: 'error', code, message: '', isSent });
 
-describe('nextServer', () => {
-  it.each<[string, HttpResult, Parameters<typeof nextServer>[1], string]>([
+describe('chooseNextServer', () => {
+  it.each<[string, HttpResult, Parameters<typeof chooseNextServer>[1], string]>([
     ['a result', response(200), 'success', 'none'],
     ['an error in the query', response(400), answered('bad_data'), 'none'],
     ['a query timeout, which other replicas would have, too', response(503), answered('timeout'), 'none'],
@@ -31,8 +31,8 @@ describe('nextServer', () => {
     ['an expired certificate', error('tls', false), null, 'another'],
     ['a cancelled request', error('aborted'), null, 'none'],
     ['a missing password file', error('credentials', false), null, 'none'],
-  ])('chooses the right server after %s', (_, result, answer, next) => {
-    expect(nextServer(result, answer)).toBe(next);
+  ])('chooses the right server after %s', (_, result, apiStatus, next) => {
+    expect(chooseNextServer(result, apiStatus)).toBe(next);
   });
 });
 

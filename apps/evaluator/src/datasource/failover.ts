@@ -11,13 +11,13 @@ const QUERY_ERRORS: ReadonlySet<string> = new Set(['bad_data', 'execution', 'can
 /**
  * Decides whether to fail over to another replica.
  *
- * `answer` is null if the response isn't in Prometheus's format, which suggests a proxy whose backend is down.
+ * `apiStatus` is null if the response isn't in Prometheus's format, which suggests a proxy whose backend is down.
  */
-export function nextServer(result: HttpResult, answer: 'success' | PrometheusError | null): NextServer {
+export function chooseNextServer(result: HttpResult, apiStatus: 'success' | PrometheusError | null): NextServer {
   if (result.kind === 'response') {
     if (result.truncated) return 'none';
-    if (answer === null) return 'another';
-    if (answer === 'success' || QUERY_ERRORS.has(answer.errorType)) return 'none';
+    if (apiStatus === null) return 'another';
+    if (apiStatus === 'success' || QUERY_ERRORS.has(apiStatus.errorType)) return 'none';
     return result.status >= 500 || result.status === 429 ? 'another' : 'none';
   }
   return result.code === 'network' || result.code === 'timeout' || result.code === 'tls' ? 'another' : 'none';

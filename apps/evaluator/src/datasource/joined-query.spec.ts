@@ -3,15 +3,15 @@ import { evaluateInstant } from '@tocsin/promql-engine/evaluate-query';
 import { minutely } from '@tocsin/promql-engine/testing/evaluate-text';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { describe, expect, it } from 'vitest';
-import { ruleResult, type Sample } from './datasource';
-import { type AloneOutcome, joinExpressions, JoinLimits, splitSamples } from './joined-query';
+import { toRuleResult, type Sample } from './datasource';
+import { type SeparateQueryOutcome, joinExpressions, JoinLimits, splitSamples } from './joined-query';
 
 const series = minutely('up{job="a"} 1x5', 'up{job="b"} 0x5', 'other{job="a"} 7x5');
 
 function evaluated(text: string) {
   const parsed = parseExpression(text);
   if (!parsed.ok) throw new Error(parsed.error);
-  const result = ruleResult(evaluateInstant({ text, expression: parsed.expression }, series, 60_000));
+  const result = toRuleResult(evaluateInstant({ text, expression: parsed.expression }, series, 60_000));
   if (result.kind === 'failed') throw new Error(result.reason);
   return result.samples;
 }
@@ -44,10 +44,10 @@ const HOUR = 3_600_000;
 const all = ['a', 'b', 'c', 'd', 'e'];
 
 /** The limits of all expressions after a query with them failed and each was queried alone. */
-function limitsAfter(outcomes: readonly AloneOutcome[], nowMs = 0): number[] {
+function limitsAfter(outcomes: readonly SeparateQueryOutcome[], nowMs = 0): number[] {
   const limits = new JoinLimits();
   limits.onJoinedQueryFailed(all, 0);
-  all.forEach((one, at) => limits.onQueriedAlone(one, outcomes[at]!, 0));
+  all.forEach((one, at) => limits.onQueriedSeparately(one, outcomes[at]!, 0));
   return all.map((one) => limits.maxJoined(one, nowMs));
 }
 
@@ -58,7 +58,7 @@ describe('JoinLimits', () => {
     expect(['a', 'b', 'c'].map((one) => limits.maxJoined(one, 0))).toEqual([1, 1, Infinity]);
   });
 
-  it.each<[string, AloneOutcome[], number[]]>([
+  it.each<[string, SeparateQueryOutcome[], number[]]>([
     ['keeps only the cause alone', ['innocent', 'cause', 'innocent', 'innocent', 'innocent'], [5, 1, 5, 5, 5]],
     [
       'joins half as many if none is the cause',
@@ -91,8 +91,8 @@ describe('JoinLimits', () => {
 
   it('does not judge expressions that were never joined', () => {
     const limits = new JoinLimits();
-    limits.onQueriedAlone('a', 'cause', 0);
-    limits.keepAlone('b', 0);
+    limits.onQueriedSeparately('a', 'cause', 0);
+    limits.excludeFromJoins('b', 0);
     expect(['a', 'b'].map((one) => limits.maxJoined(one, 1))).toEqual([Infinity, 1]);
   });
 });

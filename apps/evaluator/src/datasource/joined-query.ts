@@ -51,7 +51,7 @@ type JoinState =
   | { readonly kind: 'alone'; readonly sinceMs: number };
 
 /** Whether a separate query showed that an expression caused a failure. `unknown` if the datasource was unavailable. */
-export type AloneOutcome = 'cause' | 'innocent' | 'unknown';
+export type SeparateQueryOutcome = 'cause' | 'innocent' | 'unknown';
 
 /** Tracks which expressions make joined queries fail, and limits how many others they are joined with. */
 export class JoinLimits {
@@ -59,7 +59,7 @@ export class JoinLimits {
 
   /** Returns the most expressions that a query containing this one may have. 1 means that it must be queried separately. */
   maxJoined(expression: string, nowMs: number): number {
-    const state = this.stateOf(expression, nowMs);
+    const state = this.getState(expression, nowMs);
     if (state === null) return Infinity;
     if (state.kind === 'alone' || state.kind === 'suspect') return 1;
     const { count, causes } = state.failed;
@@ -75,18 +75,18 @@ export class JoinLimits {
       this.states.set(expression, { kind: 'suspect', failed, sinceMs: nowMs });
     }
     // Purge expired entries here, because the expressions of edited rules are never looked up again.
-    for (const expression of this.states.keys()) this.stateOf(expression, nowMs);
+    for (const expression of this.states.keys()) this.getState(expression, nowMs);
   }
 
-  onQueriedAlone(expression: string, outcome: AloneOutcome, nowMs: number): void {
-    const state = this.stateOf(expression, nowMs);
+  onQueriedSeparately(expression: string, outcome: SeparateQueryOutcome, nowMs: number): void {
+    const state = this.getState(expression, nowMs);
     if (state?.kind !== 'suspect') return;
     if (outcome === 'unknown') return void this.states.delete(expression);
     if (outcome === 'cause') state.failed.causes++;
     this.states.set(expression, { ...state, kind: outcome });
   }
 
-  keepAlone(expression: string, nowMs: number): void {
+  excludeFromJoins(expression: string, nowMs: number): void {
     this.states.set(expression, { kind: 'alone', sinceMs: nowMs });
   }
 
@@ -95,7 +95,7 @@ export class JoinLimits {
     return this.states.size;
   }
 
-  private stateOf(expression: string, nowMs: number): JoinState | null {
+  private getState(expression: string, nowMs: number): JoinState | null {
     const state = this.states.get(expression);
     if (state === undefined) return null;
     // The difference can be negative, because groups with a `query_offset` pass an earlier time.

@@ -2,7 +2,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { aDatasource } from '../testing/a-datasource';
-import { type DatasourceResult, FOUND_NOTHING, type RuleQuery } from './datasource';
+import { type DatasourceResult, EMPTY_RESULT, type RuleQuery } from './datasource';
 import { DatasourceServers } from './datasource-servers.client';
 import { PrometheusClient } from './prometheus.client';
 
@@ -57,7 +57,7 @@ describe('PrometheusClient.queryAll', () => {
     expect(queries).toHaveLength(1);
     expect(results.map(samplesOf)).toEqual([[], false, [{ job: 'x' }], []]);
     expect(results[1]).toBeNull();
-    expect(results[0]).toBe(FOUND_NOTHING);
+    expect(results[0]).toBe(EMPTY_RESULT);
   });
 
   it('limits the number of rules and the length of a query', async () => {

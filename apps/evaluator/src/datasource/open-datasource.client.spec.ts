@@ -3,7 +3,7 @@ import type { MetricsStore } from '@tocsin/promql-engine/metrics-store';
 import { minutely } from '@tocsin/promql-engine/testing/evaluate-text';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { describe, expect, it } from 'vitest';
-import { FOUND_NOTHING } from './datasource';
+import { EMPTY_RESULT } from './datasource';
 import { BuiltInDatasource } from './open-datasource.client';
 
 const series = minutely('up{job="a"} 1x5');
@@ -60,7 +60,7 @@ describe('BuiltInDatasource', () => {
       ...SETTINGS,
       queryAll: async () => ({ kind: 'done', value: [null] }),
     });
-    expect((await datasource.queryAll(queries('up'), 0, never))[0]).toBe(FOUND_NOTHING);
+    expect((await datasource.queryAll(queries('up'), 0, never))[0]).toBe(EMPTY_RESULT);
   });
 
   it('passes on that series may be missing', async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseQueryResponse, readAnswer } from './prometheus-response.schema';
+import { parseQueryResponse, readResponseStatus } from './prometheus-response.schema';
 
 function success(data: unknown, more: object = {}): string {
   return JSON.stringify({ status: 'success', data, ...more });
@@ -116,11 +116,11 @@ describe('parseQueryResponse', () => {
   });
 });
 
-describe('readAnswer', () => {
+describe('readResponseStatus', () => {
   it("reads errors in Prometheus' format", () => {
     const timeout = { errorType: 'timeout', text: 'timeout: too slow' };
-    expect(readAnswer('{"status":"error","errorType":"timeout","error":"too slow"}')).toEqual(timeout);
-    expect(readAnswer('{"error":"too slow"}')).toEqual({ errorType: '', text: 'too slow' });
-    for (const text of ['Bad Gateway', '', '7', '{"status":"ok"}']) expect(readAnswer(text)).toBeNull();
+    expect(readResponseStatus('{"status":"error","errorType":"timeout","error":"too slow"}')).toEqual(timeout);
+    expect(readResponseStatus('{"error":"too slow"}')).toEqual({ errorType: '', text: 'too slow' });
+    for (const text of ['Bad Gateway', '', '7', '{"status":"ok"}']) expect(readResponseStatus(text)).toBeNull();
   });
 });

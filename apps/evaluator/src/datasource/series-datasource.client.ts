@@ -4,7 +4,7 @@ import type { QueryOptions } from '@tocsin/promql-engine/query-options';
 import type { SeriesSource } from '@tocsin/promql-engine/series-source';
 import { ALL_FEATURES } from '@tocsin/promql/features';
 import { type ParsedExpression, parseExpression } from '@tocsin/promql/parse-expression';
-import { type Datasource, type DatasourceResult, ruleResult } from './datasource';
+import { type Datasource, type DatasourceResult, toRuleResult } from './datasource';
 
 /** A datasource that runs the PromQL engine in the current thread, on series held in memory. */
 export class SeriesDatasource implements Datasource {
@@ -18,6 +18,6 @@ export class SeriesDatasource implements Datasource {
   async query(text: string, atMs: number): Promise<DatasourceResult> {
     const parsed = getOrAdd(this.parsed, text, () => parseExpression(text, ALL_FEATURES));
     if (!parsed.ok) return { kind: 'failed', reason: parsed.error };
-    return ruleResult(evaluateInstant({ text, expression: parsed.expression }, this.series, atMs, this.options));
+    return toRuleResult(evaluateInstant({ text, expression: parsed.expression }, this.series, atMs, this.options));
   }
 }

@@ -5,13 +5,13 @@ import { printExpression } from '@tocsin/promql/print-expression';
 import type { Datasource, QueryVector } from '../datasource/datasource';
 import { BackgroundChecks, limitCheckQueries } from '../missing-data/background-checks.service';
 import type { Rule } from '../rules/rule-group';
-import { type GroupEvaluation, queryTime } from './evaluation';
+import { type GroupEvaluation, getQueryTimeMs } from './evaluation';
 
 const SERIES_CHECK_MS = 3_600_000;
 const SERIES_CHECK_SPREAD_MS = 600_000;
 
 /** Returns a stable delay for a rule's first check. The rule ID is a hash, so the delays are spread evenly. */
-function delayOf({ id }: Rule): number {
+function getFirstCheckDelayMs({ id }: Rule): number {
   return Number.parseInt(id.slice(0, 8), 16) % SERIES_CHECK_SPREAD_MS;
 }
 
@@ -42,8 +42,8 @@ export class DataCheckService {
   async hasNoSeries(evaluation: GroupEvaluation, rule: Rule, result: QueryVector): Promise<boolean> {
     if (result.samples.length > 0 || !result.isComplete) return false;
     if (result.seriesFetched !== undefined) return result.seriesFetched === 0;
-    const atMs = queryTime(evaluation);
-    const known = getOrAdd(this.seriesChecks, rule, () => ({ sinceMs: atMs, waitMs: delayOf(rule) }));
+    const atMs = getQueryTimeMs(evaluation);
+    const known = getOrAdd(this.seriesChecks, rule, () => ({ sinceMs: atMs, waitMs: getFirstCheckDelayMs(rule) }));
     if (!hasPassed(known.waitMs, known.sinceMs, atMs)) return this.rulesWithoutSeries.has(rule);
     Object.assign(known, { sinceMs: atMs, waitMs: SERIES_CHECK_MS });
     return !(await this.hasSeries(evaluation, rule, result));
@@ -62,7 +62,7 @@ export class DataCheckService {
   /** Returns whether `expr` finds any series, and updates `rulesWithoutSeries`, even if the evaluation has stopped waiting. */
   private async checkSeries(evaluation: GroupEvaluation, rule: Rule, expr: string): Promise<boolean> {
     const { group, signal } = evaluation;
-    const counted = await this.query(expr, queryTime(evaluation), signal, group.queryExtras);
+    const counted = await this.query(expr, getQueryTimeMs(evaluation), signal, group.queryExtras);
     // If the query failed or was partial, assume that the series exist.
     const hasSeries = counted.kind === 'failed' || !counted.isComplete || counted.samples.length > 0;
     if (hasSeries) this.rulesWithoutSeries.delete(rule);

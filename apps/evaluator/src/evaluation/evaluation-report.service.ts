@@ -1,6 +1,6 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import { type Log, createFailureLog, type FailureLog } from '@tocsin/common/log/log';
-import { logFields, type Rule, type RuleGroup } from '../rules/rule-group';
+import { toLogFields, type Rule, type RuleGroup } from '../rules/rule-group';
 import type { GroupSummary, RuleHealth } from '../state/rule-state-codec';
 import { NO_REMOTE_WRITE } from './evaluate-rule.service';
 import type { EvaluatedRules, GroupEvaluation } from './evaluation';
@@ -26,7 +26,7 @@ export class EvaluationReportService {
     { evaluatedAtMs: startedAtMs, rules: health, quiet }: GroupSummary,
     evaluated: EvaluatedRules,
   ): void {
-    const fields = logFields(group);
+    const fields = toLogFields(group);
     const queryAtMs = evaluationTimeMs - group.queryOffsetMs;
     this.history.add(group, { evaluationTimeMs, queryAtMs, startedAtMs, durationMs: quiet?.durationMs ?? 0 });
     for (const [rule, { evaluatedAtMs, durationMs, sampleCount, problems }] of evaluated) {
@@ -45,7 +45,7 @@ export class EvaluationReportService {
       this.remoteWriteMissing.failed('Recording rules are not evaluated', NO_REMOTE_WRITE);
     }
     const failed = rules.filter(({ id }) => isUnreportedFailure(health[id]));
-    const failure = this.failureOf(this.evaluationFailures, group);
+    const failure = this.getFailureLog(this.evaluationFailures, group);
     const [first] = failed;
     if (!first) return failure.recovered('Rules can be evaluated again', fields);
     const counts = { rule: first.name, failed: failed.length, rules: group.rules.length };
@@ -53,11 +53,11 @@ export class EvaluationReportService {
   }
 
   saved(group: RuleGroup): void {
-    this.failureOf(this.saveFailures, group).recovered('Rule states can be saved again', logFields(group));
+    this.getFailureLog(this.saveFailures, group).recovered('Rule states can be saved again', toLogFields(group));
   }
 
   saveFailed(group: RuleGroup, error: unknown): void {
-    this.failureOf(this.saveFailures, group).failed('Rule states could not be saved', error, logFields(group));
+    this.getFailureLog(this.saveFailures, group).failed('Rule states could not be saved', error, toLogFields(group));
   }
 
   /** Removes a group from memory. */
@@ -70,10 +70,10 @@ export class EvaluationReportService {
   private templateFailed(group: RuleGroup, rule: Rule, error: string): void {
     if (this.templateFailures.get(rule) === error) return;
     this.templateFailures.set(rule, error);
-    this.log.warn('Expanding alert template failed', { ...logFields(group), rule: rule.name, err: error });
+    this.log.warn('Expanding alert template failed', { ...toLogFields(group), rule: rule.name, err: error });
   }
 
-  private failureOf(failures: Map<string, FailureLog>, group: RuleGroup): FailureLog {
+  private getFailureLog(failures: Map<string, FailureLog>, group: RuleGroup): FailureLog {
     return getOrAdd(failures, group.id, () => createFailureLog(this.log));
   }
 }

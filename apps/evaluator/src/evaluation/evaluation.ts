@@ -6,10 +6,10 @@ import type { RelabelConfig } from '@tocsin/labels/relabel/relabel';
 import type { AlertMessage } from '@tocsin/state/queue/alerts.queue';
 import type { Datasource, DatasourceResult, QueryVector } from '../datasource/datasource';
 import type { EvaluatorMetrics } from '../metrics/evaluator.metrics';
-import type { AlertEnds } from '../missing-data/alert-ends.service';
+import type { MissingAlertDecider } from '../missing-data/missing-alert.service';
 import type { SeriesSample, SeriesWriter } from '../recording/series-writer';
 import type { MissingDataPolicies, Rule, RuleGroup } from '../rules/rule-group';
-import type { External } from '../rules/rule-template';
+import type { ExternalSettings } from '../rules/rule-template';
 import type { AlertSender, SendContext } from '../sending/alerts-to-send';
 import type { RuleAlerts, Verdicts } from '../state/alert-state';
 import type { GroupStatesService, LatestEvaluation } from '../state/group-states.service';
@@ -72,9 +72,9 @@ export interface RuleSettings {
 /** The dependencies for evaluating a single rule. */
 export interface RuleEvaluationParts {
   readonly datasource: Datasource;
-  readonly ends: AlertEnds;
+  readonly ends: MissingAlertDecider;
   /** Returns the current external labels and URL, which a reload can change. */
-  readonly external: () => External;
+  readonly external: () => ExternalSettings;
   /** `alert_relabel_configs` as of the last reload. */
   readonly relabelConfigs: () => readonly RelabelConfig[];
   readonly settings: RuleSettings;
@@ -97,11 +97,11 @@ export interface EvaluationParts extends RuleEvaluationParts {
 }
 
 /** Returns the evaluation time minus the group's `query_offset`. Queries and recorded samples both use this time. */
-export function queryTime({ group, evaluationTimeMs }: GroupEvaluation): number {
+export function getQueryTimeMs({ group, evaluationTimeMs }: GroupEvaluation): number {
   return evaluationTimeMs - group.queryOffsetMs;
 }
 
-export function sendContext(
+export function toSendContext(
   { evaluationTimeMs, group: { intervalMs } }: Pick<GroupEvaluation, 'group' | 'evaluationTimeMs'>,
   { settings: { resendDelayMs }, external, relabelConfigs }: RuleEvaluationParts,
 ): SendContext {
@@ -139,23 +139,23 @@ export function interpretResult(
 }
 
 /** Returns the expression hash and time of a rule's last complete result before this evaluation. */
-export function lastResultBefore(
+export function getPreviousResult(
   { previous, evaluationTimeMs }: GroupEvaluation,
   rule: Rule,
 ): { readonly expr: string; readonly atMs: number } {
-  const { expr = exprHash(rule), atMs = Infinity } = previous?.summary.rules[rule.id]?.lastResult ?? {};
+  const { expr = hashExpression(rule), atMs = Infinity } = previous?.summary.rules[rule.id]?.lastResult ?? {};
   return { expr, atMs: Math.min(atMs, previous?.evaluationTimeMs ?? evaluationTimeMs) };
 }
 
 const hashes = new WeakMap<Rule, string>();
 
 /** Returns a short hash of the rule's expression, which is stored to detect edits. */
-export function exprHash(rule: Rule): string {
+export function hashExpression(rule: Rule): string {
   return getOrAdd(hashes, rule, () => fnv1a64Hex(rule.expr).slice(-8));
 }
 
 /** Counts, per job, the alerts that keep firing because the whole job sends no data. Undefined if there are none. */
-export function keptAlerts(alerts: RuleAlerts, verdicts: Verdicts): readonly KeptAlerts[] | undefined {
+export function countKeptAlerts(alerts: RuleAlerts, verdicts: Verdicts): readonly KeptAlerts[] | undefined {
   const jobs = [...verdicts].flatMap(([key, verdict]) => {
     return verdict.kind === 'doubt' && alerts.get(key)?.state.phase === 'firing' ? (verdict.silentJob ?? []) : [];
   });

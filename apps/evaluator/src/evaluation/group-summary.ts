@@ -18,12 +18,12 @@ export interface EvaluationResult {
 }
 
 /** Builds the summary that is stored with a group's state: the timing of the evaluation and the health of each rule. */
-export function summarize(
+export function summarizeEvaluation(
   group: RuleGroup,
   evaluated: EvaluatedRules,
   { startedAtMs, durationMs, isRestored, writeErrors, cleanUp }: EvaluationResult,
 ): GroupSummary {
-  const rules = healthOf(evaluated, writeErrors);
+  const rules = collectHealth(evaluated, writeErrors);
   const quiet = quietRules(group, rules, durationMs);
   const isUnrestored =
     !isRestored && evaluated.size === group.rules.length && Array.from(evaluated.values()).every(hasFailedWithoutState);
@@ -44,12 +44,12 @@ export function summarize(
  * Returns the rules that weren't in the group at its last evaluation, and whose alerts therefore need restoring. Returns
  * all rules if the state is a copy (`isCopy`), because a copy may lack the latest alerts.
  */
-export function newRules({ rules }: RuleGroup, prev: GroupState | null): readonly Rule[] {
+export function listNewRules({ rules }: RuleGroup, prev: GroupState | null): readonly Rule[] {
   return prev === null || prev.isCopy ? rules : rules.filter(({ id }) => !wasEvaluated(prev.summary, id));
 }
 
 /** Returns the alerts and series of all rules, updated with the results of an evaluation. */
-export function statesAfter(before: Pick<GroupState, 'alerts' | 'series'>, evaluated: EvaluatedRules) {
+export function applyRuleResults(before: Pick<GroupState, 'alerts' | 'series'>, evaluated: EvaluatedRules) {
   const next = { alerts: new Map(before.alerts), series: new Map(before.series) };
   for (const [{ id }, { alerts, series }] of evaluated) {
     next.alerts.set(id, alerts);
@@ -59,7 +59,7 @@ export function statesAfter(before: Pick<GroupState, 'alerts' | 'series'>, evalu
 }
 
 /** Returns the restored alerts that must be kept for the next evaluation, because their rule had no complete result. */
-export function stillRestored(restored: RestoredAlerts, evaluated: EvaluatedRules): RestoredAlerts {
+export function keepUnmatchedRestored(restored: RestoredAlerts, evaluated: EvaluatedRules): RestoredAlerts {
   if (restored.size === 0) return restored;
   const remaining = new Map<string, RuleAlerts>();
   for (const [{ id }, { isComplete }] of evaluated) {
@@ -69,20 +69,20 @@ export function stillRestored(restored: RestoredAlerts, evaluated: EvaluatedRule
   return remaining;
 }
 
-export function sampleCountOf(evaluated: EvaluatedRules): number {
+export function countSamples(evaluated: EvaluatedRules): number {
   let count = 0;
   for (const { sampleCount } of evaluated.values()) count += sampleCount;
   return count;
 }
 
 /** Returns which part of each rule's state must be saved, by rule ID. Unchanged rules are left out. */
-export function changedRules(evaluated: EvaluatedRules): ChangedRules {
+export function listChangedRules(evaluated: EvaluatedRules): ChangedRules {
   const changed = new Map<string, 'all' | 'last-sent'>();
   for (const [{ id }, rule] of evaluated) if (rule.changed !== null) changed.set(id, rule.changed);
   return changed;
 }
 
-function healthOf(
+function collectHealth(
   evaluated: EvaluatedRules,
   writeErrors: ReadonlyMap<string, string> = new Map(),
 ): Record<string, RuleHealth> {
@@ -114,7 +114,7 @@ function quietRules({ rules }: RuleGroup, health: Readonly<Record<string, RuleHe
  * Returns the time up to which the last evaluation counts toward `for`: one interval, or the evaluation's duration if that
  * was longer. This keeps a slow datasource from delaying alerts.
  */
-export function coveredUntil(
+export function getCoveredUntilMs(
   { evaluationTimeMs, summary }: GroupState,
   { intervalMs }: Pick<RuleGroup, 'intervalMs'>,
 ): number {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { type DatasourceResult, FOUND_NOTHING, type RuleQuery } from '../datasource/datasource';
+import { type DatasourceResult, EMPTY_RESULT, type RuleQuery } from '../datasource/datasource';
 import { FakeDatasource, vector } from '../datasource/fake-datasource';
 import { FakeSeriesWriter } from '../recording/fake-series-writer';
 import { aRuleGroup } from '../testing/a-rule-group';
 import { anEvaluator } from '../testing/an-evaluator';
-import { healthOfRule } from '../state/rule-state-codec';
+import { getRuleHealth } from '../state/rule-state-codec';
 
 /** Like the built-in metrics source. */
 class FastDatasource extends FakeDatasource {
@@ -16,7 +16,7 @@ class FastDatasource extends FakeDatasource {
     const exprs = queries.map(({ expr }) => expr);
     if (exprs.includes('defect')) throw new Error('defect');
     this.together.push(exprs);
-    return exprs.map((expr) => (this.nothing.has(expr) ? FOUND_NOTHING : vector({ from: expr })));
+    return exprs.map((expr) => (this.nothing.has(expr) ? EMPTY_RESULT : vector({ from: expr })));
   }
 }
 
@@ -68,7 +68,7 @@ describe('EvaluateGroupService with a datasource that evaluates groups', () => {
     });
     await service.evaluate(group, MINUTE, never);
     const state = await states.load(group.id);
-    const healths = group.rules.map(({ id }) => healthOfRule(state?.summary, id));
+    const healths = group.rules.map(({ id }) => getRuleHealth(state?.summary, id));
     const ok = { health: 'ok', lastError: '', durationMs: 0, evaluatedAtMs: 0 };
     expect(healths).toMatchObject([ok, ok, ok]);
     expect(group.rules.map(({ id }) => history.of(group.id, id).map(({ sampleCount }) => sampleCount))).toEqual([
@@ -108,7 +108,7 @@ describe('EvaluateGroupService with a datasource that evaluates groups', () => {
     const group = aRuleGroup({ rules: [{ record: 'r', expr: 'a' }] });
     const errorAt = async (minute: number) => {
       await service.evaluate(group, minute * MINUTE, never);
-      return healthOfRule((await states.load(group.id))?.summary, group.rules[0]!.id)?.lastError;
+      return getRuleHealth((await states.load(group.id))?.summary, group.rules[0]!.id)?.lastError;
     };
     writer.rejections.set(group.rules[0]!.id, 'out of order');
     expect([await errorAt(0), await errorAt(1)]).toEqual(['out of order', '']);

@@ -125,7 +125,7 @@ export class FakeKubernetesApi {
   }
 
   private sendTo({ path, selector, response }: Watcher, change: Change): void {
-    if (isIn(change, path) && matches(change.object, selector)) send(response, change.type, change.object);
+    if (isInCollection(change, path) && matches(change.object, selector)) send(response, change.type, change.object);
   }
 
   private answer({ url = '' }: IncomingMessage, response: ServerResponse): void {
@@ -148,7 +148,7 @@ export class FakeKubernetesApi {
   private list(path: string, selector: string, token: string | null, response: ServerResponse): void {
     const [version = this.version, from = 0] = token === null ? [] : token.split(':').map(Number);
     if (version < this.forgotten) return sendStatus(response, 410, 'the provided continue parameter is too old');
-    const all = [...this.objects.values()].filter((one) => isIn(one, path) && matches(one.object, selector));
+    const all = [...this.objects.values()].filter((one) => isInCollection(one, path) && matches(one.object, selector));
     const to = from + this.pageSize;
     const metadata = { resourceVersion: String(version), ...(to < all.length && { continue: `${version}:${to}` }) };
     response.end(JSON.stringify({ metadata, items: all.slice(from, to).map(({ object }) => object) }));
@@ -156,7 +156,10 @@ export class FakeKubernetesApi {
 }
 
 /** `path` can be that of a namespace: `…/namespaces/NAME/prometheusrules`. */
-function isIn({ path, object }: { readonly path: string; readonly object: Resource }, requested: string): boolean {
+function isInCollection(
+  { path, object }: { readonly path: string; readonly object: Resource },
+  requested: string,
+): boolean {
   const { namespace } = object.metadata;
   return requested === path || requested === path.replace(/\/(\w+)$/, `/namespaces/${namespace}/$1`);
 }

@@ -20,7 +20,7 @@ export interface KubernetesOptions {
 const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 
 /** Returns the in-cluster API address and service account credentials. Null if the process isn't running in Kubernetes. */
-export function clusterApi(environment: NodeJS.ProcessEnv): Pick<KubernetesOptions, 'url' | 'http'> | null {
+export function findClusterApi(environment: NodeJS.ProcessEnv): Pick<KubernetesOptions, 'url' | 'http'> | null {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = '443' } = environment;
   if (!host) return null;
   const authorization = { type: 'Bearer', credentials: new Secret(''), credentialsFile: `${SERVICE_ACCOUNT}/token` };

@@ -2,7 +2,7 @@ import { type Log, createFailureLog } from '@tocsin/common/log/log';
 import { type Clock, sleep, type Timer } from '@tocsin/common/time/clock';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import type { KubernetesOptions } from './kubernetes-options';
-import { type Resource, resourceKey } from './resource-event';
+import { type Resource, toResourceKey } from './resource-event';
 import { ResourceWatch } from './resource-watch.client';
 import type { RuleResource } from './rule-resources.loader';
 
@@ -42,9 +42,9 @@ export class KubernetesRulesService {
       options.namespaces.length === 0
         ? [`${group}/prometheusrules`]
         : options.namespaces.map((name) => `${group}/namespaces/${encodeURIComponent(name)}/prometheusrules`);
-    this.rules = paths.map((path) => this.watchOf(path, options.ruleSelector));
+    this.rules = paths.map((path) => this.createWatch(path, options.ruleSelector));
     const { namespaceSelector } = options;
-    this.namespaces = namespaceSelector === '' ? null : this.watchOf('/api/v1/namespaces', namespaceSelector);
+    this.namespaces = namespaceSelector === '' ? null : this.createWatch('/api/v1/namespaces', namespaceSelector);
   }
 
   /** Whether the copy is up to date. False while the Kubernetes API is unavailable. */
@@ -88,7 +88,7 @@ export class KubernetesRulesService {
     return resources
       .filter(isSelected)
       .map((resource) => ({
-        name: `PrometheusRule ${resourceKey(resource)}`,
+        name: `PrometheusRule ${toResourceKey(resource)}`,
         text: JSON.stringify(resource.spec ?? {}, null, 1),
       }))
       .sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -109,7 +109,7 @@ export class KubernetesRulesService {
     return this.namespaces === null ? this.rules : [...this.rules, this.namespaces];
   }
 
-  private watchOf(path: string, labelSelector: string): ResourceWatch {
+  private createWatch(path: string, labelSelector: string): ResourceWatch {
     const { clock, log, pauseMs } = this.parts;
     const failure = createFailureLog(log);
     return new ResourceWatch({

@@ -61,6 +61,6 @@ export function readResourceList(body: string): ResourceList | null {
   return { items: list.items, version, next: list.metadata?.continue ?? '' };
 }
 
-export function resourceKey({ metadata: { namespace = '', name } }: Resource): string {
+export function toResourceKey({ metadata: { namespace = '', name } }: Resource): string {
   return namespace === '' ? name : `${namespace}/${name}`;
 }

@@ -4,7 +4,7 @@ import { parseJson } from '@tocsin/common/json';
 import { describeError } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import type { HttpClient } from '@tocsin/http/client/http-client.client';
-import { type ApiStatus, readResourceEvent, readResourceList, type Resource, resourceKey } from './resource-event';
+import { type ApiStatus, readResourceEvent, readResourceList, type Resource, toResourceKey } from './resource-event';
 
 const PAGE_SIZE = 500;
 const MAX_PAGE_BYTES = 512 * 1024 * 1024;
@@ -88,7 +88,7 @@ export class ResourceWatch {
       if (response.status === 410 && next !== '') return null;
       const list = response.status === 200 ? readResourceList(response.body) : null;
       if (list === null) return this.failed(statusReason(response.status, response.body));
-      for (const resource of list.items) resources.set(resourceKey(resource), resource);
+      for (const resource of list.items) resources.set(toResourceKey(resource), resource);
       ({ next } = list);
       if (next !== '') continue;
       this.current = resources;
@@ -134,7 +134,7 @@ export class ResourceWatch {
 
   private async follow(body: Readable, onVersion: (version: string) => void): Promise<WatchEnd> {
     try {
-      for await (const line of linesOf(body)) {
+      for await (const line of readLines(body)) {
         const event = readResourceEvent(line);
         if (event.kind === 'expired') return event;
         if (event.kind === 'error') return { kind: 'failed', reason: event.reason };
@@ -148,8 +148,8 @@ export class ResourceWatch {
   }
 
   private apply(kind: 'changed' | 'deleted', resource: Resource): void {
-    if (kind === 'deleted') this.current?.delete(resourceKey(resource));
-    else this.current?.set(resourceKey(resource), resource);
+    if (kind === 'deleted') this.current?.delete(toResourceKey(resource));
+    else this.current?.set(toResourceKey(resource), resource);
     this.options.onChange();
   }
 
@@ -182,7 +182,7 @@ function statusReason(status: number, body: string): string {
   return message === undefined ? `unexpected response with status ${status}` : `status ${status}: ${message}`;
 }
 
-async function* linesOf(body: Readable): AsyncGenerator<string> {
+async function* readLines(body: Readable): AsyncGenerator<string> {
   const decoder = new StringDecoder('utf8');
   let rest = '';
   for await (const chunk of body as AsyncIterable<Buffer>) {

@@ -55,11 +55,13 @@ export class RuleResources {
       if (groups !== undefined) inUse.set(name, groups);
       if (rules.ok) {
         valid.set(name, text);
-        for (const text of textsOf(name, rules.warnings)) warnings.add(text);
+        for (const text of formatResourceFindings(name, rules.warnings)) warnings.add(text);
         continue;
       }
       invalid.add(name);
-      errors.push(...textsOf(name, rules.findings).map((text) => ({ text, keepsRules: groups !== undefined })));
+      errors.push(
+        ...formatResourceFindings(name, rules.findings).map((text) => ({ text, keepsRules: groups !== undefined })),
+      );
     }
     this.parsed.endLoad();
     this.lastValid = inUse;
@@ -78,6 +80,6 @@ export class RuleResources {
 }
 
 /** Formats findings without line numbers, which would refer to generated JSON rather than the user's manifest. */
-function textsOf(name: string, findings: readonly YamlFinding[]): readonly string[] {
+function formatResourceFindings(name: string, findings: readonly YamlFinding[]): readonly string[] {
   return findings.map((finding) => `${name}: ${formatFindingMessage(finding)}`);
 }

@@ -2,7 +2,7 @@ import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { toMetricDocRow, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { aRuleGroup } from '../testing/a-rule-group';
-import { EvaluatorMetrics, evaluatorMetrics, groupLabel } from './evaluator.metrics';
+import { EvaluatorMetrics, evaluatorMetrics, toGroupLabel } from './evaluator.metrics';
 
 const group = aRuleGroup({ name: 'disks', intervalMs: 15_000, rules: [] });
 const of = '{rule_group="rules.yml;disks"}';
@@ -77,7 +77,7 @@ describe('evaluator metrics of a rule group', () => {
   it('are removed with it', async () => {
     metrics.groupAdded(group);
     metrics.evaluationStarted(group, 0);
-    metrics.all.restoreDuration.set(groupLabel(group), 1);
+    metrics.all.restoreDuration.set(toGroupLabel(group), 1);
     const quiet = { ids: new Set<string>(), durationMs: 0 };
     metrics.groupEvaluated(group, { evaluatedAtMs: 0, durationMs: 1, rules: {}, quiet }, 0);
     metrics.groupRemoved(group);

@@ -174,7 +174,7 @@ export class EvaluatorMetrics {
   /** Creates the series of a group. */
   groupAdded(group: RuleGroup): void {
     const { all: metrics } = this;
-    const labels = groupLabel(group);
+    const labels = toGroupLabel(group);
     const { iterations, missed, timesCorrected, evaluations, failures, incomplete } = metrics;
     for (const each of [iterations, missed, timesCorrected, evaluations, failures, incomplete]) each.inc(labels, 0);
     metrics.interval.set(labels, group.intervalMs / 1000);
@@ -183,17 +183,17 @@ export class EvaluatorMetrics {
 
   groupRemoved(group: RuleGroup): void {
     for (const [key, { labels }] of Object.entries<MetricDefinition>(evaluatorMetrics)) {
-      if (labels.includes('rule_group')) (this.all[key as keyof typeof this.all] as Gauge).remove(groupLabel(group));
+      if (labels.includes('rule_group')) (this.all[key as keyof typeof this.all] as Gauge).remove(toGroupLabel(group));
     }
   }
 
   evaluationsMissed(group: RuleGroup, count: number): void {
-    this.all.iterations.inc(groupLabel(group), count);
-    this.all.missed.inc(groupLabel(group), count);
+    this.all.iterations.inc(toGroupLabel(group), count);
+    this.all.missed.inc(toGroupLabel(group), count);
   }
 
   evaluationStarted(group: RuleGroup, lateMs: number): void {
-    this.all.iterations.inc(groupLabel(group));
+    this.all.iterations.inc(toGroupLabel(group));
     this.all.lateness.observe(Math.max(0, lateMs) / 1000);
   }
 
@@ -201,7 +201,7 @@ export class EvaluatorMetrics {
     const { all: metrics } = this;
     const { evaluatedAtMs, durationMs, quiet = NO_QUIET_RULES } = evaluated;
     const rules = Object.values(evaluated.rules);
-    const labels = groupLabel(group);
+    const labels = toGroupLabel(group);
     const durationsMs = [
       ...rules.map((rule) => rule.durationMs),
       ...Array<number>(quiet.ids.size).fill(quiet.durationMs),
@@ -254,7 +254,7 @@ export class EvaluatorMetrics {
 }
 
 /** Returns the `rule_group` label for a group's metrics, in Prometheus's `file;name` format. */
-export function groupLabel(group: RuleGroup): { rule_group: string } {
+export function toGroupLabel(group: RuleGroup): { rule_group: string } {
   return { rule_group: groupKey(group) };
 }
 
@@ -265,6 +265,6 @@ const PROMETHEUS = '3.16.0';
  * Returns the compatible Prometheus version, with Tocsin's version as semver build metadata. Clients such as Grafana enable
  * features based on it.
  */
-export function prometheusVersion(ownVersion: string): string {
+export function toPrometheusVersion(ownVersion: string): string {
   return `${PROMETHEUS}+tocsin.${ownVersion}`;
 }

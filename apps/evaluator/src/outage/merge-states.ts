@@ -1,6 +1,6 @@
-import { coveredUntil } from '../evaluation/group-summary';
+import { getCoveredUntilMs } from '../evaluation/group-summary';
 import { RESOLVED_RETENTION_MS } from '../state/advance-alert';
-import { afterGap } from '../state/advance-rule';
+import { skipEvaluationGap } from '../state/advance-rule';
 import { NO_ALERTS, type RuleAlerts, type TrackedAlert } from '../state/alert-state';
 import type { GroupState } from '../state/group-states.service';
 
@@ -33,10 +33,12 @@ export function mergeStates(own: GroupState, stored: GroupState | null, context:
   if (stored === null) return withAlerts(own, own.alerts);
   const { outageModeFromMs, forOutageToleranceMs } = context;
   const ownSide = { ...own, knownUntilMs: own.evaluationTimeMs + own.summary.intervalMs + RETURN_MS };
-  const unevaluatedMs = outageModeFromMs - coveredUntil(stored, stored.summary);
+  const unevaluatedMs = outageModeFromMs - getCoveredUntilMs(stored, stored.summary);
   const storedSide = {
     ...stored,
-    alerts: new Map(Array.from(stored.alerts, ([id, all]) => [id, afterGap(all, unevaluatedMs, forOutageToleranceMs)])),
+    alerts: new Map(
+      Array.from(stored.alerts, ([id, all]) => [id, skipEvaluationGap(all, unevaluatedMs, forOutageToleranceMs)]),
+    ),
     knownUntilMs: Math.max(stored.evaluationTimeMs, outageModeFromMs),
   };
   const isOwnLater = own.evaluationTimeMs >= stored.evaluationTimeMs;

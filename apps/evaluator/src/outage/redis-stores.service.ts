@@ -45,7 +45,7 @@ export class RedisStores {
         evaluations: new RedisDueQueue({ queue: EVALUATIONS_QUEUE, redis, keys, clock }),
       },
       mode: this.mode,
-      groupOf: (id) => ruleGroups.find(id),
+      findGroup: (id) => ruleGroups.find(id),
       forOutageToleranceMs,
       clock,
       log,

@@ -5,7 +5,7 @@ import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
 import { type DueQueue, LEASE_MS } from '@tocsin/state/due-queue/due-queue';
 import type { RuleGroup } from '../rules/rule-group';
-import { evaluationTimeAt, scheduleOf } from '../scheduling/group-schedule';
+import { getLatestEvaluationTime, getSchedule } from '../scheduling/group-schedule';
 import type { EvaluationQueue } from '../scheduling/group-scheduler.service';
 import { DiskRuleStateStore } from '../state/disk-rule-state.store';
 import { EVALUATION_PARTITION } from '../state/evaluation-queue-names';
@@ -30,7 +30,7 @@ export interface SwitchedGroupsOptions {
   readonly shared: GroupStores;
   readonly mode: Pick<OutageModeService, 'isAvailable' | 'isInOutageMode'>;
   /** A configured group by its id, as of the last reload. */
-  readonly groupOf: (id: string) => RuleGroup | undefined;
+  readonly findGroup: (id: string) => RuleGroup | undefined;
   /** See `RuleSettings`. */
   readonly forOutageToleranceMs: number;
   readonly clock: Clock;
@@ -101,15 +101,15 @@ export class SwitchedGroups implements GroupStores {
       return this.ask(ids, String, ({ evaluations }, some) => evaluations.dueTimes(partition, some));
     },
     extend: async (claims, leaseMs) => {
-      const lost = claims.map((claim) => this.storesOf(claim.id).evaluations.extend([claim], leaseMs));
+      const lost = claims.map((claim) => this.getStores(claim.id).evaluations.extend([claim], leaseMs));
       return (await Promise.all(lost)).flat();
     },
     complete: async (completions) => {
-      const results = completions.map((one) => this.storesOf(one.claim.id).evaluations.complete([one]));
+      const results = completions.map((one) => this.getStores(one.claim.id).evaluations.complete([one]));
       return (await Promise.all(results)).flat();
     },
     bringForward: (partitions, latest, ids) =>
-      this.storesOf(ids?.[0] ?? '').evaluations.bringForward(partitions, latest, ids),
+      this.getStores(ids?.[0] ?? '').evaluations.bringForward(partitions, latest, ids),
     members: (partition) =>
       (this.options.mode.isInOutageMode ? this.local : this.options.shared).evaluations.members(partition),
   };
@@ -129,12 +129,12 @@ export class SwitchedGroups implements GroupStores {
     },
     save: (groupId, change) => {
       if (this.outageModeFromMs.get(groupId) === null) this.outageModeFromMs.set(groupId, change.evaluationTimeMs);
-      return this.storesOf(groupId).states.save(groupId, change);
+      return this.getStores(groupId).states.save(groupId, change);
     },
-    remove: (groupId) => this.storesOf(groupId).states.remove(groupId),
+    remove: (groupId) => this.getStores(groupId).states.remove(groupId),
   };
 
-  private storesOf(groupId: string): GroupStores {
+  private getStores(groupId: string): GroupStores {
     return this.outageModeFromMs.has(groupId) ? this.local : this.options.shared;
   }
 
@@ -147,10 +147,10 @@ export class SwitchedGroups implements GroupStores {
   /** Makes one call for the groups in memory and one for those in Redis. Returns the results in the order of `items`. */
   private async ask<Item, Result>(
     items: readonly Item[],
-    groupIdOf: (item: Item) => string,
+    getGroupId: (item: Item) => string,
     call: (stores: GroupStores, items: readonly Item[]) => Promise<readonly Result[]>,
   ): Promise<Result[]> {
-    const isLocal = items.map((item) => this.outageModeFromMs.has(groupIdOf(item)));
+    const isLocal = items.map((item) => this.outageModeFromMs.has(getGroupId(item)));
     const own = items.filter((_, at) => isLocal[at]);
     const others = items.filter((_, at) => !isLocal[at]);
     const local = (own.length > 0 ? await call(this.local, own) : []).values();
@@ -160,14 +160,14 @@ export class SwitchedGroups implements GroupStores {
 
   /** Moves groups to memory. They are due immediately, because their latest evaluation may have been missed. */
   private async takeOverInOutageMode(ids: readonly string[]): Promise<void> {
-    const { mode, groupOf, clock } = this.options;
+    const { mode, findGroup, clock } = this.options;
     if (!mode.isInOutageMode) return;
     const arms = ids
       .filter((id) => !this.outageModeFromMs.has(id))
       .map((id) => {
         this.outageModeFromMs.set(id, null);
-        const group = groupOf(id);
-        const dueMs = group ? evaluationTimeAt(scheduleOf(group), clock.nowMs()) : clock.nowMs();
+        const group = findGroup(id);
+        const dueMs = group ? getLatestEvaluationTime(getSchedule(group), clock.nowMs()) : clock.nowMs();
         return { partition: EVALUATION_PARTITION, id, dueMs, mode: 'set' } as const;
       });
     await this.local.evaluations.arm(arms);
@@ -187,7 +187,7 @@ export class SwitchedGroups implements GroupStores {
   private async restoreFromCopy(groupId: string, knownTimeMs: number | null): Promise<LoadedGroup> {
     const copy = await this.loadLocal(groupId, knownTimeMs);
     if (copy.kind !== 'newer') return { kind: 'missing' };
-    await this.options.shared.states.save(groupId, asChange(copy.group));
+    await this.options.shared.states.save(groupId, toGroupChange(copy.group));
     return copy;
   }
 
@@ -228,7 +228,7 @@ export class SwitchedGroups implements GroupStores {
         const [known] = await states.summaries([id]);
         const loaded = await shared.states.load(id, known?.evaluationTimeMs ?? null);
         if (loaded.kind !== 'newer' || this.outageModeFromMs.has(id)) continue;
-        await Promise.all([states.remove(id), states.save(id, asChange(loaded.group))]);
+        await Promise.all([states.remove(id), states.save(id, toGroupChange(loaded.group))]);
       }
       this.copyFailure.recovered('States of rule groups are copied from Redis again');
     } catch (error) {
@@ -238,6 +238,6 @@ export class SwitchedGroups implements GroupStores {
   }
 }
 
-function asChange({ evaluationTimeMs, summary, rules }: StoredGroup): GroupChange {
+function toGroupChange({ evaluationTimeMs, summary, rules }: StoredGroup): GroupChange {
   return { evaluationTimeMs, summary, written: rules, removed: [] };
 }

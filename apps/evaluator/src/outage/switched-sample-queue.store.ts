@@ -1,4 +1,4 @@
-import type { Added, Addition, QueuedRecord, SampleQueue, SentRecords } from '../remote-write/sample-queue';
+import type { AddedRecord, SampleAddition, QueuedRecord, SampleQueue, SentRecords } from '../remote-write/sample-queue';
 import type { OutageModeService } from './outage-mode.service';
 
 /** A sample queue that uses Redis, but switches to a queue in memory while the evaluator is in outage mode. */
@@ -11,7 +11,7 @@ export class SwitchedSampleQueue implements SampleQueue {
     private readonly mode: Pick<OutageModeService, 'isAvailable' | 'isInOutageMode'>,
   ) {}
 
-  async add(additions: readonly Addition[]): Promise<readonly Added[]> {
+  async add(additions: readonly SampleAddition[]): Promise<readonly AddedRecord[]> {
     if (!this.mode.isInOutageMode) return this.shared.add(additions);
     for (const { remote, groupId } of additions) {
       if ((await this.local.oldest(remote, groupId, 1)).length > 0) continue;

@@ -6,7 +6,7 @@ import { DatasourceModule } from '../datasource/datasource.module';
 import { DatasourceService } from '../datasource/datasource.service';
 import { WebModule } from '../web/web.module';
 import { WebService } from '../web/web.service';
-import { MetricsInputController, PushServerController } from './metrics-source.controller';
+import { MetricsInputController, PushServerController } from './metrics-input.controller';
 
 /** The ports for pushes have different routes from the main port, so they need an application of their own. */
 @Module({ controllers: [MetricsInputController, PushServerController] })

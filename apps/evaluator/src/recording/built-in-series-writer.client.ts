@@ -1,5 +1,5 @@
 import type { MetricsStore, RuleSample } from '@tocsin/promql-engine/metrics-store';
-import { reasonForAll, type SeriesBatch, type SeriesWriter, type WriteResult } from './series-writer';
+import { toReasonsByRule, type SeriesBatch, type SeriesWriter, type WriteResult } from './series-writer';
 
 /** Writes series to the built-in metrics store. They can be queried as soon as `write` resolves. */
 export class BuiltInSeriesWriter implements SeriesWriter {
@@ -9,7 +9,10 @@ export class BuiltInSeriesWriter implements SeriesWriter {
     const samples = batch.rules.flatMap((rule) => rule.samples.filter(isNumber));
     const written = await this.source.write(samples);
     if (written.kind === 'unavailable')
-      return { kind: 'failed', reasons: reasonForAll(batch, `built-in metrics store unavailable: ${written.reason}`) };
+      return {
+        kind: 'failed',
+        reasons: toReasonsByRule(batch, `built-in metrics store unavailable: ${written.reason}`),
+      };
     if (written.value.size === 0) return { kind: 'accepted' };
     const ruleIds = batch.rules.flatMap((rule) => rule.samples.filter(isNumber).map(() => rule.ruleId));
     const reasons = Array.from(

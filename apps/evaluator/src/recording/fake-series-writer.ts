@@ -1,5 +1,5 @@
 import { sortedNames } from '@tocsin/labels/label-set';
-import { reasonForAll, type SeriesBatch, type SeriesWriter, type WriteResult } from './series-writer';
+import { toReasonsByRule, type SeriesBatch, type SeriesWriter, type WriteResult } from './series-writer';
 
 /** Records batches and returns what the test sets. */
 export class FakeSeriesWriter implements SeriesWriter {
@@ -11,7 +11,7 @@ export class FakeSeriesWriter implements SeriesWriter {
 
   async write(batch: SeriesBatch, mode: 'queued' | 'written', _signal: AbortSignal): Promise<WriteResult> {
     if (this.rejectAllWith !== null) {
-      if (mode === 'written') return { kind: 'failed', reasons: reasonForAll(batch, this.rejectAllWith) };
+      if (mode === 'written') return { kind: 'failed', reasons: toReasonsByRule(batch, this.rejectAllWith) };
       for (const { ruleId } of batch.rules) this.rejections.set(ruleId, this.rejectAllWith);
       return { kind: 'accepted' };
     }

@@ -42,6 +42,6 @@ export type WriteResult =
 export type ReasonsByRule = ReadonlyMap<string, string>;
 
 /** Returns a map that gives the same reason for every rule in a batch. */
-export function reasonForAll({ rules }: SeriesBatch, reason: string): ReasonsByRule {
+export function toReasonsByRule({ rules }: SeriesBatch, reason: string): ReasonsByRule {
   return new Map(rules.map(({ ruleId }) => [ruleId, reason]));
 }

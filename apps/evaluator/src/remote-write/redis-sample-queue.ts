@@ -9,8 +9,8 @@ import countSamplesText from './commands/countSamples-1.lua';
 import removeSentSamplesText from './commands/removeSentSamples-2.lua';
 import sampleCounts from './commands/sampleCounts.lua';
 import {
-  type Added,
-  type Addition,
+  type AddedRecord,
+  type SampleAddition,
   QUEUE_BYTES,
   type QueuedRecord,
   type SampleQueue,
@@ -25,7 +25,7 @@ const countSamples = luaCommand('countSamples-1', countSamplesText, { sampleCoun
 /** Maximum text in one command, UTF-16 units, so that none blocks Redis for long. A single record may be larger. */
 const MAX_TEXT = 256 * 1024;
 /** The number of records to read with one `LRANGE`. */
-const READ_AT_ONCE = 32;
+const RECORDS_PER_READ = 32;
 /** How long samples are kept for a target that is not configured any more, ms. */
 const RETENTION_MS = 24 * 3_600_000;
 
@@ -53,8 +53,8 @@ export class RedisSampleQueue implements SampleQueue {
     await this.options.redis.subscribe(this.options.keys.samplesSettled(), this.onMessage);
   }
 
-  async add(additions: readonly Addition[]): Promise<readonly Added[]> {
-    const added: Added[] = [];
+  async add(additions: readonly SampleAddition[]): Promise<readonly AddedRecord[]> {
+    const added: AddedRecord[] = [];
     for (let from = 0; from < additions.length;) {
       let to = from + 1;
       let length = additions[from]!.text.length;
@@ -70,8 +70,8 @@ export class RedisSampleQueue implements SampleQueue {
     const list = keys.samples(remote, groupId);
     const records: QueuedRecord[] = [];
     let samples = 0;
-    for (let from = 0; ; from += READ_AT_ONCE) {
-      const entries = await redis.commands.lrange(list, from, from + READ_AT_ONCE - 1);
+    for (let from = 0; ; from += RECORDS_PER_READ) {
+      const entries = await redis.commands.lrange(list, from, from + RECORDS_PER_READ - 1);
       for (const entry of entries) {
         const afterPosition = entry.indexOf(' ');
         const afterSamples = entry.indexOf(' ', afterPosition + 1);
@@ -79,7 +79,7 @@ export class RedisSampleQueue implements SampleQueue {
         if (records.length > 0 && samples > maxSamples) return records;
         records.push({ position: Number(entry.slice(0, afterPosition)), text: entry.slice(afterSamples + 1) });
       }
-      if (entries.length < READ_AT_ONCE) return records;
+      if (entries.length < RECORDS_PER_READ) return records;
     }
   }
 
@@ -104,7 +104,7 @@ export class RedisSampleQueue implements SampleQueue {
   /** Does nothing, because another instance may still use the old configuration. Lists and due times expire. */
   async keepOnly(): Promise<void> {}
 
-  private async addPart(additions: readonly Addition[]): Promise<Added[]> {
+  private async addPart(additions: readonly SampleAddition[]): Promise<AddedRecord[]> {
     const { redis, keys, clock, maxBytes = QUEUE_BYTES } = this.options;
     const dueMs = clock.nowMs();
     const arms = additions.map(({ remote, groupId }): Arm => ({ partition: remote, id: groupId, dueMs, mode: 'keep' }));

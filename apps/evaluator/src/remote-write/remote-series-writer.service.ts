@@ -6,9 +6,9 @@ import type { Labels } from '@tocsin/labels/label-set';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 import { RemoteWriteTarget } from '@tocsin/remote-write/remote-write-target.service';
 import type { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
-import { reasonForAll, type SeriesBatch, type SeriesWriter, type WriteResult } from '../recording/series-writer';
-import type { Addition, SampleQueue } from './sample-queue';
-import { samplesToQueue } from './sample-record';
+import { toReasonsByRule, type SeriesBatch, type SeriesWriter, type WriteResult } from '../recording/series-writer';
+import type { SampleAddition, SampleQueue } from './sample-queue';
+import { toSampleAdditions } from './sample-record';
 import { SendProgress } from './send-progress';
 
 /** Maximum time that `write` waits until samples can be queried, ms. Waiting longer would delay the rules that read
@@ -58,7 +58,7 @@ export class RemoteSeriesWriter implements SeriesWriter {
         positions.push(position);
       }
     } catch (error) {
-      return { kind: 'failed', reasons: reasonForAll(batch, `series could not be queued: ${describeError(error)}`) };
+      return { kind: 'failed', reasons: toReasonsByRule(batch, `series could not be queued: ${describeError(error)}`) };
     }
     if (mode === 'queued') return { kind: 'accepted' };
     const waits = additions.map((addition, at) => this.untilSent(addition, positions[at] ?? 0, signal));
@@ -70,7 +70,7 @@ export class RemoteSeriesWriter implements SeriesWriter {
     }
     if (reasons.size > 0) return { kind: 'failed', reasons };
     if (delay === null) return { kind: 'accepted' };
-    return { kind: 'delayed', reasons: reasonForAll(batch, delay) };
+    return { kind: 'delayed', reasons: toReasonsByRule(batch, delay) };
   }
 
   takeRejection(groupId: string, ruleId: string): string | null {
@@ -83,10 +83,10 @@ export class RemoteSeriesWriter implements SeriesWriter {
     await Promise.all(Array.from(this.current.values(), (target) => target.close()));
   }
 
-  private additionsFor(batch: SeriesBatch): Addition[] {
+  private additionsFor(batch: SeriesBatch): SampleAddition[] {
     const newestMs = batch.rules.reduce((newest, { samples }) => Math.max(newest, samples.at(-1)?.atMs ?? 0), 0);
     return Array.from(this.current.values(), (target) => {
-      const { additions, dropped } = samplesToQueue(target, batch);
+      const { additions, dropped } = toSampleAdditions(target, batch);
       this.metrics.dropped(target.config, dropped, 'dropped_series');
       if (additions.length > 0) this.metrics.toWrite(target.config, newestMs);
       return additions;
@@ -94,7 +94,7 @@ export class RemoteSeriesWriter implements SeriesWriter {
   }
 
   /** Waits until the target has accepted or rejected a record. Returns null then, or else the reason for giving up. */
-  private async untilSent({ remote, groupId }: Addition, position: number, signal: AbortSignal) {
+  private async untilSent({ remote, groupId }: SampleAddition, position: number, signal: AbortSignal) {
     if (this.progress.isSent(remote, groupId, position)) return null;
     const wake = new AbortController();
     const cancel = this.progress.onSent(remote, groupId, position, () => wake.abort());

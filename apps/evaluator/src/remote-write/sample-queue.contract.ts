@@ -1,6 +1,6 @@
 import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { Addition, SampleQueue, SentRecords } from './sample-queue';
+import type { SampleAddition, SampleQueue, SentRecords } from './sample-queue';
 
 export interface QueueSetup {
   readonly queue: SampleQueue;
@@ -19,7 +19,7 @@ export function sampleQueueContract(name: string, setUp: () => Promise<QueueSetu
     });
     afterEach(() => setup.tearDown());
 
-    const addition = (text: string, more: Partial<Addition> = {}): Addition => {
+    const addition = (text: string, more: Partial<SampleAddition> = {}): SampleAddition => {
       return { remote: 'r', groupId: 'g', text, samples: 1, ...more };
     };
     const texts = async (queue: SampleQueue, maxSamples = 100, groupId = 'g') =>

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { decodeRecord, encodedSeries, encodeRecord, type SeriesOfRule } from './sample-record';
+import { decodeRecord, splitRecord, encodeRecord, type SeriesOfRule } from './sample-record';
 import { encodeLabels, encodeWriteRequest } from '@tocsin/remote-write/write-request';
 
 describe('sample records', () => {
@@ -22,7 +22,7 @@ describe('sample records', () => {
       [1, 2, 3].map((value) => ({ labels, value })),
       5,
     );
-    const series = encodedSeries(decodeRecord(`5 ${rules} ${Buffer.from(request).toString('latin1')}`));
+    const series = splitRecord(decodeRecord(`5 ${rules} ${Buffer.from(request).toString('latin1')}`));
     expect(series.map(({ ruleId }) => ruleId)).toEqual(seriesPerRule);
     expect(Buffer.concat(series.map(({ bytes }) => bytes))).toEqual(Buffer.from(request));
   });

@@ -7,7 +7,7 @@ import {
   encodeWriteRequest,
 } from '@tocsin/remote-write/write-request';
 import type { SeriesBatch } from '../recording/series-writer';
-import type { Addition } from './sample-queue';
+import type { SampleAddition } from './sample-queue';
 
 /** Samples of a rule group with the same timestamp, as they are queued. */
 export interface SampleRecord {
@@ -45,7 +45,7 @@ export function decodeRecord(text: string): SampleRecord {
 }
 
 /** Splits the request of a record into series. */
-export function encodedSeries({ atMs, seriesPerRule, request }: SampleRecord): EncodedSeriesOfRule[] {
+export function splitRecord({ atMs, seriesPerRule, request }: SampleRecord): EncodedSeriesOfRule[] {
   let rule = 0;
   let before = 0;
   return splitSeries(request).map((bytes, at) => {
@@ -68,10 +68,10 @@ interface SampleOfRule extends EncodedSample {
 }
 
 /** Converts a batch to queue records for one target, oldest first. `dropped` counts the series that relabeling drops. */
-export function samplesToQueue(
+export function toSampleAdditions(
   target: SeriesEncoder,
   { groupId, rules }: SeriesBatch,
-): { readonly additions: readonly Addition[]; readonly dropped: number } {
+): { readonly additions: readonly SampleAddition[]; readonly dropped: number } {
   const sent: SampleOfRule[] = [];
   let dropped = 0;
   for (const { ruleId, samples } of rules) {
@@ -81,13 +81,13 @@ export function samplesToQueue(
       else sent.push({ ruleId, labels: encoded, value, atMs });
     }
   }
-  const additions: Addition[] = [];
+  const additions: SampleAddition[] = [];
   for (const [atMs, all] of [...Map.groupBy(sent, ({ atMs }) => atMs)].sort(([a], [b]) => a - b)) {
     for (let from = 0; from < all.length; from += target.maxSamplesPerSend) {
       const part = all.slice(from, from + target.maxSamplesPerSend);
       const text = encodeRecord({
         atMs,
-        seriesPerRule: seriesPerRuleOf(part),
+        seriesPerRule: countSeriesPerRule(part),
         request: encodeWriteRequest(part, atMs),
       });
       additions.push({ remote: target.id, groupId, text, samples: part.length });
@@ -96,7 +96,7 @@ export function samplesToQueue(
   return { additions, dropped };
 }
 
-function seriesPerRuleOf(samples: readonly SampleOfRule[]): SeriesOfRule[] {
+function countSeriesPerRule(samples: readonly SampleOfRule[]): SeriesOfRule[] {
   const seriesPerRule: [string, number][] = [];
   for (const { ruleId } of samples) {
     const last = seriesPerRule.at(-1);

@@ -6,7 +6,7 @@ import { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import { type DueQueue, LEASE_MS, type PartitionCapacity, POISON_INTERVAL_MS } from '@tocsin/state/due-queue/due-queue';
 import { DueRunner, type LeasedClaim } from '@tocsin/state/due-queue/due-runner.service';
 import type { Rejection, SampleQueue } from './sample-queue';
-import { decodeRecord, encodedSeries, type SampleRecord } from './sample-record';
+import { decodeRecord, splitRecord, type SampleRecord } from './sample-record';
 
 /** How long `stop` waits for running requests, ms. Their samples are still queued. */
 const CANCEL_AFTER_MS = 5_000;
@@ -99,7 +99,7 @@ export class SendSamplesService {
   }
 
   private async write(target: RemoteWriteTarget, records: readonly SampleRecord[], claim: LeasedClaim) {
-    const rejected = await target.write(records.flatMap(encodedSeries), {
+    const rejected = await target.write(records.flatMap(splitRecord), {
       maySend: () => claim.isHeld(),
       stopping: this.stopping.signal,
       cancelling: this.cancelling.signal,

@@ -3,7 +3,7 @@ import type { Steps } from '@tocsin/promql-engine/vectors/steps';
 import { type Datasource, type DatasourceResult, NO_EXTRAS, type QueryExtras } from '../datasource/datasource';
 import { type DatasourceServers, isRejected, type ServerResult } from '../datasource/datasource-servers.client';
 import { parseRangeResponse } from '../datasource/prometheus-response.schema';
-import { instantResult } from '../datasource/prometheus.client';
+import { toInstantResult } from '../datasource/prometheus.client';
 
 /** Number of attempts if the datasource is unavailable, because it may be restarting. */
 const ATTEMPTS = 5;
@@ -63,7 +63,7 @@ export class RangeDatasource implements Datasource {
     for (let attempt = 1; ;) {
       const range = { startMs, stepMs: this.stepMs, count: Math.min(left, length) };
       const response = await this.request(expr, range, signal, extras);
-      const results = resultsOf(response, range);
+      const results = toStepResults(response, range);
       const [first] = results;
       const isGood = first.kind === 'vector' && first.isComplete;
       if (!isGood && range.count > 1) {
@@ -97,12 +97,12 @@ export class RangeDatasource implements Datasource {
 type Results = readonly [DatasourceResult, ...DatasourceResult[]];
 
 /** Returns one result per step, or a single failure. */
-function resultsOf(response: ServerResult, range: Steps): Results {
-  if (response.kind !== 'success' || range.count === 1) return [instantResult(response)];
+function toStepResults(response: ServerResult, range: Steps): Results {
+  if (response.kind !== 'success' || range.count === 1) return [toInstantResult(response)];
   const matrix = parseRangeResponse(response.body, range);
   if (matrix.kind === 'failed') return [matrix];
   const { steps, isComplete, warnings } = matrix;
   const [first = [], ...others] = steps;
-  const resultOf = (samples: (typeof steps)[number]) => ({ kind: 'vector', samples, isComplete, warnings }) as const;
-  return [resultOf(first), ...others.map(resultOf)];
+  const toResult = (samples: (typeof steps)[number]) => ({ kind: 'vector', samples, isComplete, warnings }) as const;
+  return [toResult(first), ...others.map(toResult)];
 }

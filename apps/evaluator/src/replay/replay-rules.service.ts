@@ -7,15 +7,15 @@ import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-c
 import { RemoteWriteTarget } from '@tocsin/remote-write/remote-write-target.service';
 import { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import { encodeWriteRequest } from '@tocsin/remote-write/write-request';
-import { seriesText } from '../datasource/datasource';
+import { formatSeries } from '../datasource/datasource';
 import { type DatasourceOptions, DatasourceServers } from '../datasource/datasource-servers.client';
 import { PrometheusClient } from '../datasource/prometheus.client';
-import { trialEvaluator } from '../evaluation/evaluate-rule.service';
+import { createTrialEvaluator } from '../evaluation/evaluate-rule.service';
 import { orderRules } from '../evaluation/rule-order';
 import type { SeriesSample } from '../recording/series-writer';
 import type { Rule, RuleGroup } from '../rules/rule-group';
-import { nextEvaluationTime, scheduleOf } from '../scheduling/group-schedule';
-import { labelsKey, NO_ALERTS, type RuleAlerts } from '../state/alert-state';
+import { getNextEvaluationTime, getSchedule } from '../scheduling/group-schedule';
+import { toLabelsKey, NO_ALERTS, type RuleAlerts } from '../state/alert-state';
 import { NO_SERIES } from '../state/rule-series';
 import { RangeDatasource } from './range-datasource.client';
 
@@ -39,7 +39,7 @@ export interface ReplayOptions {
 /** The result of a replay: which alerts would have fired, and what was written. */
 export interface ReplayReport {
   readonly evaluations: number;
-  readonly episodes: readonly Episode[];
+  readonly episodes: readonly FiringPeriod[];
   /** Written samples or, without targets, those that would have been written. */
   readonly samples: number;
   readonly failures: readonly ReplayFailure[];
@@ -66,7 +66,7 @@ export class ReplayRulesService {
   private readonly servers: DatasourceServers;
   private readonly instant: PrometheusClient;
   private readonly targets: readonly RemoteWriteTarget[];
-  private readonly episodes = new Episodes();
+  private readonly episodes = new FiringPeriods();
   private readonly failures = new Map<string, ReplayFailure>();
   private samples = 0;
   private done = 0;
@@ -87,7 +87,7 @@ export class ReplayRulesService {
 
   async run(): Promise<ReplayReport> {
     const { groups, signal, onProgress } = this.options;
-    const times = groups.map((group) => this.evaluationTimesOf(group));
+    const times = groups.map((group) => this.listEvaluationTimes(group));
     const total = groups.reduce((sum, { rules }, at) => sum + rules.length * (times[at]?.length ?? 0), 0);
     onProgress(0, total);
     for (const [at, group] of groups.entries()) {
@@ -102,11 +102,12 @@ export class ReplayRulesService {
     await Promise.all([this.servers.close(), ...this.targets.map((target) => target.close())]);
   }
 
-  private evaluationTimesOf(group: RuleGroup): number[] {
+  private listEvaluationTimes(group: RuleGroup): number[] {
     const { fromMs, toMs } = this.options;
-    const schedule = scheduleOf(group);
+    const schedule = getSchedule(group);
     const times: number[] = [];
-    for (let atMs = nextEvaluationTime(schedule, fromMs - 1); atMs <= toMs; atMs += group.intervalMs) times.push(atMs);
+    for (let atMs = getNextEvaluationTime(schedule, fromMs - 1); atMs <= toMs; atMs += group.intervalMs)
+      times.push(atMs);
     return times;
   }
 
@@ -114,7 +115,7 @@ export class ReplayRulesService {
   private async replayGroup(group: RuleGroup, times: readonly number[], total: number): Promise<void> {
     const { datasource, http, signal, maxPoints, externalLabels } = this.options;
     const source = new RangeDatasource(this.servers, group.intervalMs, http.clock);
-    const rules = trialEvaluator(source, { labels: externalLabels, url: datasource.urls[0] ?? '' }, http.clock);
+    const rules = createTrialEvaluator(source, { labels: externalLabels, url: datasource.urls[0] ?? '' }, http.clock);
     const order = orderRules(group.rules);
     const alerts = new Map(group.rules.map(({ id }) => [id, NO_ALERTS]));
     const series = new Map(group.rules.map(({ id }) => [id, NO_SERIES]));
@@ -169,7 +170,7 @@ export class ReplayRulesService {
   private async untilVisible(sample: SeriesSample | undefined): Promise<void> {
     const { signal, http } = this.options;
     if (sample === undefined || this.targets.length === 0) return;
-    const expr = `last_over_time(${seriesText(sample.labels)}[1m])`;
+    const expr = `last_over_time(${formatSeries(sample.labels)}[1m])`;
     const untilMs = http.clock.nowMs() + VISIBLE_LIMIT_MS;
     while (!signal.aborted && http.clock.nowMs() < untilMs) {
       const seen = await this.instant.query(expr, sample.atMs, signal);
@@ -186,7 +187,7 @@ export class ReplayRulesService {
 }
 
 /** One period in which an alert fired. Times are evaluation times, epoch ms. */
-export interface Episode {
+export interface FiringPeriod {
   readonly file: string;
   readonly group: string;
   readonly labels: Labels;
@@ -199,8 +200,8 @@ export interface Episode {
 }
 
 /** Collects the periods in which alerts fired. */
-class Episodes {
-  private readonly known = new Map<string, Episode>();
+class FiringPeriods {
+  private readonly known = new Map<string, FiringPeriod>();
 
   /** Call it after every change of a rule's alerts. */
   add({ file, name }: Pick<RuleGroup, 'file' | 'name'>, rule: Pick<Rule, 'id'>, alerts: RuleAlerts): void {
@@ -208,13 +209,13 @@ class Episodes {
       if (state.phase === 'pending') continue;
       const { activeAtMs, firedAtMs } = state;
       const resolvedAtMs = state.phase === 'resolved' ? state.resolvedAtMs : null;
-      const key = `${file};${name};${rule.id};${firedAtMs};${labelsKey(labels)}`;
+      const key = `${file};${name};${rule.id};${firedAtMs};${toLabelsKey(labels)}`;
       this.known.set(key, { file, group: name, labels, annotations, activeAtMs, firedAtMs, resolvedAtMs });
     }
   }
 
   /** Sorted by start. */
-  all(): readonly Episode[] {
+  all(): readonly FiringPeriod[] {
     return [...this.known.values()].sort((a, b) => a.firedAtMs - b.firedAtMs);
   }
 }

@@ -135,12 +135,12 @@ export function compareSamples(
 function areEqual(a: number, b: number, isFuzzy: boolean): boolean {
   if (a === b) return true;
   if (!isFuzzy || Number.isNaN(a) || Number.isNaN(b)) return false;
-  const distance = placeOf(a) - placeOf(b);
+  const distance = toFloatRank(a) - toFloatRank(b);
   return distance === 1n || distance === -1n;
 }
 
 /** Returns the position of a number among all float64 values, so that adjacent floats differ by 1. */
-function placeOf(value: number): bigint {
+function toFloatRank(value: number): bigint {
   const [bits = 0n] = new BigInt64Array(Float64Array.of(value).buffer);
   return bits < 0n ? -(2n ** 63n) - bits : bits;
 }

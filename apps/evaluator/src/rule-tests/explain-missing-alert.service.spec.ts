@@ -1,9 +1,9 @@
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { printExpression } from '@tocsin/promql/print-expression';
 import { describe, expect, it } from 'vitest';
-import { conditionsOf } from './explain-missing-alert.service';
+import { listConditions } from './explain-missing-alert.service';
 
-describe('conditionsOf', () => {
+describe('listConditions', () => {
   it.each<[string, string[]]>([
     ['up == 0', ['up == 0: up']],
     ['3 < a', ['3 < a: a']],
@@ -13,7 +13,7 @@ describe('conditionsOf', () => {
   ])('returns what %s compares', (text, conditions) => {
     const parsed = parseExpression(text);
     if (!parsed.ok) throw new Error(parsed.error);
-    const found = conditionsOf(parsed.expression);
+    const found = listConditions(parsed.expression);
     expect(found.map(({ text, compared }) => `${text}: ${printExpression(compared)}`)).toEqual(conditions);
   });
 });

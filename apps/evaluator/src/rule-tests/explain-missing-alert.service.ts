@@ -6,7 +6,7 @@ import { parseExpression } from '@tocsin/promql/parse-expression';
 import { printExpression } from '@tocsin/promql/print-expression';
 import type { Datasource } from '../datasource/datasource';
 import type { AlertingRule } from '../rules/rule-group';
-import { labelsKey, type RuleAlerts } from '../state/alert-state';
+import { toLabelsKey, type RuleAlerts } from '../state/alert-state';
 import type { ConditionHistory, MissingAlertReason } from './compare-results';
 import type { AlertTexts } from './rule-test.schema';
 
@@ -35,18 +35,18 @@ export async function explainMissingAlert(
   const count = Math.min(MAX_TIMES, Math.floor((atMs - startMs) / intervalMs) + 1);
   const times = Array.from({ length: count }, (_, at) => atMs - (count - 1 - at) * intervalMs);
   const parsed = parseExpression(rule.expr);
-  const conditions = parsed.ok ? conditionsOf(parsed.expression) : [];
+  const conditions = parsed.ok ? listConditions(parsed.expression) : [];
   const isRelevant = (series: Labels): boolean => {
     return Object.keys(series).every(
       (name) => name === '__name__' || name in rule.labels || labels[name] === series[name],
     );
   };
   const histories = conditions.map(async ({ text, compared }): Promise<ConditionHistory> => {
-    const all = await historyOf(compared, times, context.datasource);
+    const all = await queryHistory(compared, times, context.datasource);
     const relevant = all.filter((one) => isRelevant(one.labels));
     return { text, series: (relevant.length > 0 ? relevant : all).slice(0, MAX_SERIES) };
   });
-  const state = alerts.get(labelsKey(labels))?.state;
+  const state = alerts.get(toLabelsKey(labels))?.state;
   return {
     alert: labels,
     pending: state?.phase === 'pending' ? { sinceMs: state.activeAtMs - startMs, forMs: rule.forMs } : null,
@@ -55,7 +55,7 @@ export async function explainMissingAlert(
   };
 }
 
-async function historyOf(
+async function queryHistory(
   expression: Expression,
   times: readonly number[],
   datasource: Datasource,
@@ -64,7 +64,7 @@ async function historyOf(
   for (const [at, timeMs] of times.entries()) {
     const result = await datasource.query(printExpression(expression), timeMs, NEVER);
     for (const { labels, value } of result.kind === 'vector' ? result.samples : []) {
-      const key = labelsKey(labels);
+      const key = toLabelsKey(labels);
       const one = series.get(key) ?? { labels, values: times.map(() => null) };
       one.values[at] = toSampleNumber(value);
       series.set(key, one);
@@ -82,12 +82,12 @@ interface Condition {
 }
 
 /** Splits an expression at `and`, `or`, and `unless`, and returns the parts in the order they are written. */
-export function conditionsOf(expression: Expression): Condition[] {
-  if (expression.kind === 'parentheses') return conditionsOf(expression.inner);
+export function listConditions(expression: Expression): Condition[] {
+  if (expression.kind === 'parentheses') return listConditions(expression.inner);
   const text = printExpression(expression);
   if (expression.kind !== 'binary') return [{ text, compared: expression }];
   const { operator, left, right } = expression;
-  if (isSetOperator(operator)) return [...conditionsOf(left), ...conditionsOf(right)];
+  if (isSetOperator(operator)) return [...listConditions(left), ...listConditions(right)];
   if (!isComparison(operator)) return [{ text, compared: expression }];
   return [{ text, compared: getValueType(left) === 'scalar' ? right : left }];
 }

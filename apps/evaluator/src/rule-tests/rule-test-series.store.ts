@@ -5,7 +5,7 @@ import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import { SampleColumns } from '@tocsin/promql-engine/sample-columns';
 import { sortByLabels } from '@tocsin/promql-engine/vectors/series-labels';
 import type { SeriesDescription, SeriesValue } from '@tocsin/promql/parse-series';
-import { seriesText } from '../datasource/datasource';
+import { formatSeries } from '../datasource/datasource';
 import type { SeriesBatch, SeriesWriter, WriteResult } from '../recording/series-writer';
 
 interface Input {
@@ -19,7 +19,7 @@ interface Input {
 export class RuleTestSeries implements SeriesWriter {
   readonly all = new MemorySeries();
   /** Why a rule's samples were rejected, by rule ID. */
-  readonly refused = new Map<string, string>();
+  readonly rejectionsByRule = new Map<string, string>();
   private readonly inputs: readonly Input[];
 
   /** If a series is described twice, the last description counts. */
@@ -51,7 +51,7 @@ export class RuleTestSeries implements SeriesWriter {
       for (const { labels, value, atMs } of samples) {
         const reason = append(this.all.getOrCreateSamples(labels), atMs, value as number | 'stale');
         // Another rule may write the same series, so a stale marker can come too late. Source: Prometheus.
-        if (reason !== null && value !== 'stale') this.refused.set(ruleId, reason);
+        if (reason !== null && value !== 'stale') this.rejectionsByRule.set(ruleId, reason);
       }
     }
     return { kind: 'accepted' };
@@ -75,7 +75,7 @@ function append(samples: SampleColumns, timeMs: number, value: number | 'stale')
 }
 
 /** Formats all series and their samples as Prometheus prints a range vector. */
-export function allSeriesText(series: MemorySeries): string {
+export function formatAllSeries(series: MemorySeries): string {
   const numbers = [...series.select([])].map((number) => ({ number, labels: series.labels(number) }));
   return runToCompletion(sortByLabels(numbers))
     .map(({ number, labels }) => {
@@ -84,7 +84,7 @@ export function allSeriesText(series: MemorySeries): string {
       const lines = Array.from({ length: samples.length }, (_, at) => at)
         .filter((at) => !samples.isStale(at))
         .map((at) => `${formatFloat(samples.values[at]!)} @[${samples.timesMs[at]}]`);
-      return [`${seriesText(labels)} =>`, ...lines].join('\n');
+      return [`${formatSeries(labels)} =>`, ...lines].join('\n');
     })
     .join('\n');
 }

@@ -1,8 +1,8 @@
 // cspell:ignore rankfurt
 import { describe, expect, it } from 'vitest';
-import { differingParts } from './rule-test-text';
+import { formatDifference } from './rule-test-text';
 
-describe('differingParts', () => {
+describe('formatDifference', () => {
   it.each([
     ['page', 'warning', '"page"', '"warning"'],
     [null, 'a', '-', '"a"'],
@@ -12,5 +12,5 @@ describe('differingParts', () => {
       '…"rankfurt is 95% full, ple"…',
       '…"rankfurt is 5% full, ple"…',
     ],
-  ])('shows %j and %j', (a, b, ...shown) => expect(differingParts(a, b)).toEqual(shown));
+  ])('shows %j and %j', (a, b, ...shown) => expect(formatDifference(a, b)).toEqual(shown));
 });

@@ -4,7 +4,7 @@ import { quote } from '@tocsin/go/text/quote';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { formatDurationMs } from '@tocsin/go/time/duration';
 import { type Labels, formatLabelSet, createLabels, NO_LABELS, sortedNames } from '@tocsin/labels/label-set';
-import { seriesText } from '../datasource/datasource';
+import { formatSeries } from '../datasource/datasource';
 import type {
   AlertPair,
   ComparedSample,
@@ -19,7 +19,7 @@ import type { AlertTexts } from './rule-test.schema';
  *
  * `name` is the test's name, or empty if it has none. `asDiff` selects the format of `--diff`.
  */
-export function failureText(failure: RuleTestFailure, name: string, asDiff: boolean): string {
+export function formatTestFailure(failure: RuleTestFailure, name: string, asDiff: boolean): string {
   switch (failure.kind) {
     case 'invalid':
       return failure.reason;
@@ -103,7 +103,7 @@ function pairRows(pairs: readonly AlertPair[]): Row[] {
 function differingTexts(kind: string, expected: Labels, actual: Labels): Row[] {
   const names = sortedNames({ ...expected, ...actual }).filter((name) => expected[name] !== actual[name]);
   return names.map((name): Row => {
-    const [wanted, found] = differingParts(expected[name] ?? null, actual[name] ?? null);
+    const [wanted, found] = formatDifference(expected[name] ?? null, actual[name] ?? null);
     return [`  ${kind} ${name}`, wanted, found];
   });
 }
@@ -112,7 +112,7 @@ function sampleTable({ expected, actual }: SampleDifference): string[] {
   const rows = new Map<string, [expected: string, actual: string]>();
   for (const [at, samples] of [expected, actual].entries()) {
     for (const { labels, value } of samples) {
-      const key = seriesText(labels);
+      const key = formatSeries(labels);
       const row = rows.get(key) ?? ['-', '-'];
       row[at] = String(value);
       rows.set(key, row);
@@ -136,7 +136,10 @@ function reasonLines({ alert, pending, timesMs, conditions }: MissingAlertReason
   const rows = conditions.flatMap(({ text, series }) => [
     [text, ...times],
     ...(series.length === 0 ? [['  no series', ...times.map(() => '-')]] : []),
-    ...series.map(({ labels, values }) => [`  ${seriesText(labels)}`, ...values.map((value) => String(value ?? '-'))]),
+    ...series.map(({ labels, values }) => [
+      `  ${formatSeries(labels)}`,
+      ...values.map((value) => String(value ?? '-')),
+    ]),
   ]);
   return [`        ${alertText(alert)} ${state}`, ...columns(rows).map((line) => `  ${line}`)];
 }
@@ -147,7 +150,7 @@ const MAX_LENGTH = 40;
 const AROUND = 12;
 
 /** Quotes two strings for side-by-side display, trimming the common prefix and suffix of long ones. Null is shown as `-`. */
-export function differingParts(a: string | null, b: string | null): [a: string, b: string] {
+export function formatDifference(a: string | null, b: string | null): [a: string, b: string] {
   if (a === null || b === null || Math.max(a.length, b.length) <= MAX_LENGTH) return [shown(a), shown(b)];
   const shorter = Math.min(a.length, b.length);
   let start = 0;

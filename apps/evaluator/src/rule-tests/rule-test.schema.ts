@@ -93,14 +93,14 @@ export function parseRuleTests(content: string): ParsedRuleTests {
   const parsed = parseYaml(content);
   if (!parsed.ok) return parsed;
   const decoded = decodeDocument(parsed.document, ruleTestFile);
-  return decoded.ok ? { ok: true, file: fileOf(decoded.value) } : decoded;
+  return decoded.ok ? { ok: true, file: toRuleTestFile(decoded.value) } : decoded;
 }
 
 const DEFAULT_INTERVAL_MS = 60_000;
 
 /** A file for `tocsin test rules`. */
-export type RuleTestFile = ReturnType<typeof fileOf>;
-export type RuleTest = ReturnType<typeof testOf>;
+export type RuleTestFile = ReturnType<typeof toRuleTestFile>;
+export type RuleTest = ReturnType<typeof toRuleTest>;
 export type AlertTest = RuleTest['alerts'][number];
 export type ExpressionTest = RuleTest['expressions'][number];
 
@@ -109,7 +109,7 @@ export interface AlertTexts {
   readonly annotations: Labels;
 }
 
-function fileOf(written: Decoded<typeof ruleTestFile>) {
+function toRuleTestFile(written: Decoded<typeof ruleTestFile>) {
   const intervalMs = written.evaluation_interval || DEFAULT_INTERVAL_MS;
   return {
     /** Patterns, relative to the file. */
@@ -122,11 +122,11 @@ function fileOf(written: Decoded<typeof ruleTestFile>) {
     isFuzzy: written.fuzzy_compare,
     /** The path of alertmanager.yml, relative to the test file. Null if the file names none. */
     alertmanagerConfig: written.alertmanager_config || null,
-    tests: written.tests.map((test, at) => testOf(test, at, intervalMs)),
+    tests: written.tests.map((test, at) => toRuleTest(test, at, intervalMs)),
   };
 }
 
-function testOf(test: Decoded<typeof ruleTest>, at: number, intervalMs: number) {
+function toRuleTest(test: Decoded<typeof ruleTest>, at: number, intervalMs: number) {
   return {
     /** '' if it has none. */
     name: test.name,
@@ -158,6 +158,6 @@ function testOf(test: Decoded<typeof ruleTest>, at: number, intervalMs: number) 
 }
 
 /** Returns the latest `eval_time` of a test, in ms since its start. */
-export function lastEvalTime({ alerts, expressions, notifications }: RuleTest): number {
+export function getLastEvalTimeMs({ alerts, expressions, notifications }: RuleTest): number {
   return Math.max(0, ...[...alerts, ...expressions, ...notifications].map(({ evalTimeMs }) => evalTimeMs));
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseRuleFile } from '../rules/parse-rule-files';
-import { failureText } from './rule-test-text';
+import { formatTestFailure } from './rule-test-text';
 import { parseRuleTests } from './rule-test.schema';
 import { runRuleTest } from './run-rule-test.service';
 
@@ -15,7 +15,7 @@ async function run(rules: unknown[], test: object, file: object = {}) {
   const tests = parseRuleTests(JSON.stringify({ ...file, tests: [test] }));
   if (!tests.ok) throw new Error(tests.findings.map(({ message }) => message).join('\n'));
   const result = await runRuleTest(tests.file.tests[0]!, tests.file, parsed.groups);
-  return { ...result, texts: result.failures.map((failure) => failureText(failure, '', false)) };
+  return { ...result, texts: result.failures.map((failure) => formatTestFailure(failure, '', false)) };
 }
 
 const series = (text: string, values: string) => ({ series: text, values });
@@ -126,7 +126,7 @@ describe('runRuleTest', () => {
   });
 });
 
-describe('failureText', () => {
+describe('formatTestFailure', () => {
   it('shows differing alerts side by side after the output of promtool', async () => {
     const rule = { alert: 'A', expr: 'up == 0', labels: { severity: 'warning' } };
     const { texts } = await run([rule], {

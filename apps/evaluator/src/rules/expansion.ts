@@ -6,7 +6,7 @@ import type { Sample } from '../datasource/datasource';
 import type { NamedTemplates } from './rule-group';
 import {
   type ActionTemplate,
-  type External,
+  type ExternalSettings,
   runTemplate,
   type TemplateData,
   templateData,
@@ -23,7 +23,7 @@ export interface TemplateQueryResults {
 }
 
 /** Returns the error for a failed `query` call in a template. Strips the HTTP API's prefix, to match Prometheus's text. */
-export function failedTemplateQuery(reason: string): FunctionFailure {
+export function toTemplateQueryFailure(reason: string): FunctionFailure {
   return new FunctionFailure(reason.replace(/^bad_data: invalid parameter "query": /, ''));
 }
 
@@ -35,16 +35,16 @@ export interface ExpansionContext {
   /** False if the datasource returned partial data. */
   readonly isComplete: boolean;
   readonly evaluationTimeMs: number;
-  readonly external: External;
+  readonly external: ExternalSettings;
   readonly queryResults: TemplateQueryResults;
   /** Number of samples in the result of the rule. */
   readonly sampleCount: number;
 }
 
-/** Expanded labels or annotations. `isLasting` is true if they depend only on the sample, not on the time, and can be cached. */
+/** Expanded labels or annotations. `isCacheable` is true if they depend only on the sample, not on the time, and can be cached. */
 export interface ExpandedTexts {
   readonly texts: Labels;
-  readonly isLasting: boolean;
+  readonly isCacheable: boolean;
 }
 
 /** Limits for one template and sample: about 0.1 s at worst. */
@@ -57,7 +57,7 @@ const RULE_STEPS = { min: 5_000_000, perSample: 500 };
 const MAX_EXCEEDED = 20;
 
 /** Placeholder for a missing query result. The expansion is repeated with the result. */
-const UNANSWERED = new FunctionFailure('the query has no result yet');
+const QUERY_PENDING = new FunctionFailure('the query has no result yet');
 
 export interface ExpansionCount {
   all: number;
@@ -67,7 +67,7 @@ export interface ExpansionCount {
 /** Expands the templates of one rule in one evaluation, and supplies template functions with query results and the time. */
 export class Expansion implements PrometheusInputs {
   /** Queries of templates without result yet. If there are any, the expanded texts are not valid. */
-  readonly unanswered = new Set<string>();
+  readonly pendingQueries = new Set<string>();
   readonly count: ExpansionCount = { all: 0, failed: 0 };
   private readonly maxSteps: number;
   private stepsLeft: number;
@@ -75,7 +75,7 @@ export class Expansion implements PrometheusInputs {
   private readonly exceeded = new Map<ActionTemplate, { count: number; text: string }>();
   private firstFailure: string | null = null;
   /** False if the current template uses a value that changes with time. */
-  private isLasting = true;
+  private isCacheable = true;
 
   constructor(readonly context: ExpansionContext) {
     this.maxSteps = Math.max(RULE_STEPS.min, RULE_STEPS.perSample * context.sampleCount);
@@ -94,27 +94,27 @@ export class Expansion implements PrometheusInputs {
     { labels, value }: Sample,
     activeAtMs = this.context.evaluationTimeMs,
   ): ExpandedTexts {
-    this.isLasting = true;
+    this.isCacheable = true;
     let data: GoStruct | null = null;
     const texts = templates.map(([name, template]): [string, string] => {
       if (typeof template === 'string') return [name, template];
       data ??= templateData(new SampleData(this, labels, value, activeAtMs));
       return [name, this.expand(template, data)];
     });
-    return { texts: createLabels(texts), isLasting: this.isLasting };
+    return { texts: createLabels(texts), isCacheable: this.isCacheable };
   }
 
   /** Called when a template uses a value that changes with time. */
   changesWithTime(): void {
-    this.isLasting = false;
+    this.isCacheable = false;
   }
 
   query(expression: string): TemplateQueryResult {
     this.changesWithTime();
     const result = this.context.queryResults.get(expression);
     if (result !== undefined) return result;
-    this.unanswered.add(expression);
-    return UNANSWERED;
+    this.pendingQueries.add(expression);
+    return QUERY_PENDING;
   }
 
   get nowSeconds(): number {
@@ -127,18 +127,18 @@ export class Expansion implements PrometheusInputs {
   }
 
   get pathPrefix(): string {
-    return pathOf(this.externalUrl);
+    return getUrlPath(this.externalUrl);
   }
 
   private expand(template: ActionTemplate, data: GoStruct): string {
     this.count.all++;
     const exceeded = this.exceeded.get(template);
     if (exceeded !== undefined && exceeded.count >= MAX_EXCEEDED) {
-      this.isLasting = false;
+      this.isCacheable = false;
       return exceeded.text;
     }
     if (this.stepsLeft <= 0) {
-      this.isLasting = false;
+      this.isCacheable = false;
       return this.failed(`exceeded ${this.maxSteps} steps for all samples`);
     }
     const budget = new Budget(TEMPLATE_LIMITS);
@@ -169,7 +169,7 @@ class SampleData implements TemplateData {
     private readonly sinceMs: number,
   ) {}
 
-  get external(): External {
+  get external(): ExternalSettings {
     return this.expansion.context.external;
   }
 
@@ -189,6 +189,6 @@ class SampleData implements TemplateData {
 }
 
 /** The path of a URL, without trailing slash. */
-function pathOf(url: string): string {
+function getUrlPath(url: string): string {
   return URL.canParse(url) ? new URL(url).pathname.replace(/(?<!\/)\/+$/, '') : '';
 }

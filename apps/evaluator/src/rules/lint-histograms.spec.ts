@@ -1,15 +1,15 @@
 import { ALL_FEATURES } from '@tocsin/promql/features';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { describe, expect, it } from 'vitest';
-import { histogramProblem } from './lint-histograms';
+import { findHistogramProblem } from './lint-histograms';
 
-function problemOf(text: string): string | null {
+function checkSelector(text: string): string | null {
   const parsed = parseExpression(text, ALL_FEATURES);
   if (!parsed.ok) throw new Error(parsed.error);
-  return histogramProblem(parsed.expression);
+  return findHistogramProblem(parsed.expression);
 }
 
-describe('histogramProblem', () => {
+describe('findHistogramProblem', () => {
   it.each([
     ['histogram_count(sum(rate(x[5m]))) < 1', 'use x_count'],
     ['histogram_avg(rate(x[5m]))', 'use rate(x_sum[5m]) / rate(x_count[5m])'],
@@ -21,7 +21,7 @@ describe('histogramProblem', () => {
     ['histogram_fraction(0, 1, x_seconds)', 'x_seconds_bucket'],
     ['histogram_sum(x) or histogram_sum(y)', 'use x_sum'],
     ['rate(x_bucket{le="1"}[5m]) / rate(x_count[5m])', 'write le="1.0"'],
-  ])('says what to write instead of %s', (text, advice) => expect(problemOf(text)).toContain(advice));
+  ])('says what to write instead of %s', (text, advice) => expect(checkSelector(text)).toContain(advice));
 
   it.each([
     'histogram_quantile(0.9, sum by (le, job) (rate(x_bucket[5m])))',
@@ -34,5 +34,5 @@ describe('histogramProblem', () => {
     'up unless histogram_count(x)',
     'absent(histogram_count(x))',
     'x_bucket{le=~"1(.0)?"} + x_bucket{le="0.5"}',
-  ])('accepts %s', (text) => expect(problemOf(text)).toBeNull());
+  ])('accepts %s', (text) => expect(checkSelector(text)).toBeNull());
 });

@@ -11,7 +11,7 @@ const NATIVE_ONLY: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Explains why an expression can't work with the built-in metrics store, which has only classic histograms. Null if it can. */
-export function histogramProblem(node: Expression): string | null {
+export function findHistogramProblem(node: Expression): string | null {
   if (node.kind === 'vectorSelector') return boundProblem(node);
   if (node.kind === 'call' && node.name.startsWith('absent')) return null;
   if (node.kind === 'call' && node.name.startsWith('histogram_')) {
@@ -22,7 +22,7 @@ export function histogramProblem(node: Expression): string | null {
     const reason = `this ${node.name} needs a native histogram, but the built-in metrics store has only classic ones`;
     if (classic !== null) return `never has a result: ${reason}: use ${classic.replaceAll('NAME', () => name)}`;
   }
-  const problems = listOperands(node).map(histogramProblem);
+  const problems = listOperands(node).map(findHistogramProblem);
   // Rules for both kinds of histograms join them with `or`.
   if (node.kind === 'binary' && node.operator === 'or' && problems.includes(null)) return null;
   if (node.kind === 'binary' && node.operator === 'unless') problems.pop();

@@ -7,7 +7,7 @@ import { compareLabelSets, type Labels, formatLabelSet, labelValue, sortedNames 
 import type { Expression } from '@tocsin/promql/ast';
 import { listSelectors, getValueType } from '@tocsin/promql/expressions';
 import { getLookbackMs } from '@tocsin/promql/expression-inputs';
-import { histogramProblem } from './lint-histograms';
+import { findHistogramProblem } from './lint-histograms';
 import type { CheckedRuleFile } from './read-rule-file';
 
 /** Checks for valid but suspicious rules. `duplicate-rules` is promtool's. */
@@ -33,11 +33,11 @@ export const RULE_MISTAKES: ReadonlySet<RuleLint> = new Set([
 ]);
 
 /** Runs the lints in `RULE_MISTAKES` on a file. See `lintRule` for `retentionMs`. */
-export function* ruleMistakes(file: string, read: CheckedRuleFile, retentionMs: number): Sliced<YamlFinding[]> {
+export function* findRuleMistakes(file: string, read: CheckedRuleFile, retentionMs: number): Sliced<YamlFinding[]> {
   const found: YamlFinding[] = [];
   for (const rule of locateRules(file, read)) {
     yield;
-    for (const problem of problemsOf(rule, (lint) => RULE_MISTAKES.has(lint), retentionMs)) {
+    for (const problem of findProblems(rule, (lint) => RULE_MISTAKES.has(lint), retentionMs)) {
       found.push({ ...read.document.findPosition(rule.path), path: rule.path, message: `${rule.title}: ${problem}` });
     }
   }
@@ -45,7 +45,7 @@ export function* ruleMistakes(file: string, read: CheckedRuleFile, retentionMs: 
 }
 
 /** Returns promtool's message about rules with the same name and labels. Null if there are no duplicates. */
-export function duplicateRules(rules: readonly LocatedRule[]): string | null {
+export function describeDuplicateRules(rules: readonly LocatedRule[]): string | null {
   const duplicates = [...byIdentity(rules).values()].flatMap((same) => (same.length > 1 ? same.slice(0, 1) : []));
   if (duplicates.length === 0) return null;
   const sorted = duplicates.sort((a, b) => compareBytes(a.name, b.name) || compareLabelSets(a.labels, b.labels));
@@ -58,7 +58,7 @@ export function duplicateRules(rules: readonly LocatedRule[]): string | null {
 }
 
 /** Finds rules that are in several files. */
-export function duplicatesAcrossFiles(rules: readonly LocatedRule[]): string[] {
+export function findDuplicatesAcrossFiles(rules: readonly LocatedRule[]): string[] {
   return [...byIdentity(rules).values()].flatMap(([first, ...others]) => {
     const elsewhere = others.find(({ file }) => file !== first?.file);
     if (elsewhere === undefined) return [];
@@ -68,17 +68,17 @@ export function duplicatesAcrossFiles(rules: readonly LocatedRule[]): string[] {
 
 /** Lints one rule. `retentionMs` is the retention of the built-in metrics store, or Infinity for another datasource. */
 export function lintRule(rule: LocatedRule, isWanted: (lint: RuleLint) => boolean, retentionMs: number): string[] {
-  return problemsOf(rule, isWanted, retentionMs).map((problem) => `${rule.place}: ${problem}`);
+  return findProblems(rule, isWanted, retentionMs).map((problem) => `${rule.place}: ${problem}`);
 }
 
-function problemsOf(rule: LocatedRule, isWanted: (lint: RuleLint) => boolean, retentionMs: number): string[] {
+function findProblems(rule: LocatedRule, isWanted: (lint: RuleLint) => boolean, retentionMs: number): string[] {
   const problems: [RuleLint, string | null][] = [
     ['missing-for', rule.kind === 'alerting' && !rule.hasFor ? 'has no `for`: it fires with the first result' : null],
     ['missing-severity', lacksSeverity(rule) ? 'has no label `severity`' : null],
     ['value-in-label', valueInLabel(rule)],
     ['result-type', rule.expression && resultProblem(rule.expression, rule.kind)],
     ['beyond-retention', rule.expression && lookbackProblem(rule.expression, retentionMs)],
-    ['histograms', rule.expression && retentionMs < Infinity ? histogramProblem(rule.expression) : null],
+    ['histograms', rule.expression && retentionMs < Infinity ? findHistogramProblem(rule.expression) : null],
   ];
   return problems.flatMap(([lint, problem]) => (problem === null || !isWanted(lint) ? [] : `${problem} (${lint})`));
 }

@@ -11,9 +11,9 @@ import {
 import { formatFindingMessage, type YamlFinding } from '@tocsin/config/yaml-document';
 import { isSeq } from 'yaml';
 import { compileRules, type RuleDefaults } from './compile-rules';
-import { ruleMistakes } from './lint-rules';
+import { findRuleMistakes } from './lint-rules';
 import { readRuleFileInSlices, type RuleReadOptions } from './read-rule-file';
-import { groupIdOf, type RuleGroup } from './rule-group';
+import { toGroupId, type RuleGroup } from './rule-group';
 import { RuleTemplates } from './rule-template';
 import type { RuleText } from './rule-texts.loader';
 
@@ -80,7 +80,7 @@ export function parseRuleFile(file: string, text: string, options: RuleParseOpti
 }
 
 function withTexts(file: string, parsed: ParsedRules): LoadedRules {
-  const texts = (findings: readonly YamlFinding[]) => findings.map((finding) => ruleFindingText(file, finding));
+  const texts = (findings: readonly YamlFinding[]) => findings.map((finding) => formatRuleFinding(file, finding));
   return parsed.ok ? { ...parsed, warnings: texts(parsed.warnings) } : { ok: false, errors: texts(parsed.findings) };
 }
 
@@ -89,7 +89,7 @@ function* parseRuleFileInSlices(file: string, text: string, options: RuleParseOp
   const groups: RuleGroup[] = [];
   const warnings: YamlFinding[] = [];
   const findings: YamlFinding[] = [];
-  const texts = yield* extractTexts(text, rulesInManifest);
+  const texts = yield* extractTexts(text, extractRuleTexts);
   if (texts.length === 0) {
     warnings.push({ line: 1, column: 1, path: [], message: 'the resources in this file contain no rules' });
   }
@@ -108,7 +108,7 @@ function* parseRuleFileInSlices(file: string, text: string, options: RuleParseOp
 
 function ofResource(group: RuleGroup, name: string): RuleGroup {
   const file = `${group.file} (${name})`;
-  return { ...group, file, id: groupIdOf(file, group.name) };
+  return { ...group, file, id: toGroupId(file, group.name) };
 }
 
 function* parseRules(
@@ -150,12 +150,12 @@ function* parseText(
   const read = yield* readRuleFileInSlices(text, options);
   if (!read.ok) return read;
   const groups = yield* compileRules(file, read.rules, options.defaults, read.expressions, templates);
-  const mistakes = yield* ruleMistakes(file, read, options.retentionMs ?? Infinity);
+  const mistakes = yield* findRuleMistakes(file, read, options.retentionMs ?? Infinity);
   return { ok: true, groups, warnings: [...read.warnings, ...mistakes] };
 }
 
 /** Formats a finding like Prometheus does for rule files. */
-export function ruleFindingText(file: string, finding: YamlFinding): string {
+export function formatRuleFinding(file: string, finding: YamlFinding): string {
   return `${file}: ${finding.line}:${finding.column}: ${formatFindingMessage(finding)}`;
 }
 
@@ -186,7 +186,7 @@ export function splitGroups(text: string): readonly string[] | null {
 }
 
 /** Extracts the rule files from a Kubernetes manifest: a `PrometheusRule` or similar, a `ConfigMap`, or a `Secret`. */
-export function rulesInManifest(manifest: Manifest): TextInFile[] {
+export function extractRuleTexts(manifest: Manifest): TextInFile[] {
   const { kind } = manifest;
   if (kind === 'PrometheusRule' || hasRules(manifest)) return [extractManifestSpec(manifest)];
   const isHolder = kind === 'Secret' || kind === 'ConfigMap';

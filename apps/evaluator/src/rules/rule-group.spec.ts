@@ -1,19 +1,19 @@
 import { runToCompletion } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
 import { parseRuleFile } from './parse-rule-files';
-import { diffRules, groupIdOf, type RuleGroup, ruleIds } from './rule-group';
+import { diffRules, toGroupId, type RuleGroup, createRuleIds } from './rule-group';
 
-describe('groupIdOf', () => {
+describe('toGroupId', () => {
   it('depends on file and name only', () => {
-    expect(groupIdOf('rules.yml', 'g')).toBe(groupIdOf('rules.yml', 'g'));
-    expect(groupIdOf('rules.yml', 'g')).toMatch(/^[0-9a-f]{24}$/);
-    expect(new Set([groupIdOf('a', 'g'), groupIdOf('b', 'g'), groupIdOf('a', 'h')]).size).toBe(3);
+    expect(toGroupId('rules.yml', 'g')).toBe(toGroupId('rules.yml', 'g'));
+    expect(toGroupId('rules.yml', 'g')).toMatch(/^[0-9a-f]{24}$/);
+    expect(new Set([toGroupId('a', 'g'), toGroupId('b', 'g'), toGroupId('a', 'h')]).size).toBe(3);
   });
 });
 
 describe('ruleIds', () => {
   it('differ by kind, name and labels, but not by the order of labels', () => {
-    const [a, swapped, other, named, recorded] = ruleIds([
+    const [a, swapped, other, named, recorded] = createRuleIds([
       { kind: 'alerting', name: 'A', labels: { x: '1', y: '2' } },
       { kind: 'alerting', name: 'A', labels: { y: '2', x: '1' } },
       { kind: 'alerting', name: 'A', labels: { x: '1', y: '3' } },
@@ -25,7 +25,7 @@ describe('ruleIds', () => {
   });
 
   it('number equal rules: -2, -3', () => {
-    const [first, second, third] = ruleIds(
+    const [first, second, third] = createRuleIds(
       ['A', 'A', 'A'].map((name) => ({ kind: 'alerting', name, labels: {} }) as const),
     );
     expect([second, third]).toEqual([`${first}-2`, `${first}-3`]);

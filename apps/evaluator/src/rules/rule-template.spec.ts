@@ -2,7 +2,7 @@ import { FunctionFailure } from '@tocsin/go-template/value';
 import { describe, expect, it } from 'vitest';
 import type { Sample } from '../datasource/datasource';
 import { Expansion, NO_QUERY_RESULTS, type TemplateQueryResult } from './expansion';
-import { type RuleTemplate, RuleTemplates, templateError } from './rule-template';
+import { type RuleTemplate, RuleTemplates, findTemplateError } from './rule-template';
 
 const labels = { __name__: 'up', instance: 'db-1.example.com:9100', job: 'node', empty: '', ['__proto__']: 'odd' };
 const external = { labels: { cluster: 'eu' }, url: 'http://mon.example.com:9090/prom' };
@@ -25,7 +25,7 @@ function expansion(queryResults: Readonly<Record<string, TemplateQueryResult>> =
 const templateOf = (text: string): RuleTemplate => new RuleTemplates().of(text);
 
 function expanded(text: string, value: Sample['value'] = 0.95, using = expansion()): string {
-  const error = templateError('A', text);
+  const error = findTemplateError('A', text);
   if (error !== null) return `invalid: ${error}`;
   return using.expandAll([['text', templateOf(text)]], { labels, value }).texts['text'] ?? '';
 }
@@ -186,7 +186,7 @@ describe('Expansion with queries', () => {
     const first = expansion();
     expanded(text, 0, first);
     const second = expansion({ up });
-    expect([[...first.unanswered], expanded(text, 0, second), [...second.unanswered]]).toEqual([
+    expect([[...first.pendingQueries], expanded(text, 0, second), [...second.pendingQueries]]).toEqual([
       ['up'],
       'a=0 b=1 ',
       [],
@@ -213,10 +213,10 @@ describe('Expansion with queries', () => {
   });
 });
 
-describe('Expansion.isLasting', () => {
+describe('Expansion.isCacheable', () => {
   it('recognises texts that change with time', () => {
     const lasts = (text: string): boolean => {
-      return expansion({ q: [] }).expandAll([['x', templateOf(text)]], { labels, value: 1 }).isLasting;
+      return expansion({ q: [] }).expandAll([['x', templateOf(text)]], { labels, value: 1 }).isCacheable;
     };
     expect(['{{ $value }}', '{{ $for }}', '{{ if false }}{{ now }}{{ end }}'].map(lasts)).toEqual([true, true, true]);
     expect(['{{ now }}', '{{ query "q" }}', '{{ $activeAt }}', '{{ $isPartial }}'].map(lasts)).toEqual([

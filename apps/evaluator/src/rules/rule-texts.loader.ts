@@ -9,7 +9,7 @@ import { readTextFile } from '@tocsin/config/text-file.loader';
 import { quote } from '@tocsin/go/text/quote';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
-import { NO_SHARED_TEMPLATES, sharedTemplates, type SharedTemplates } from './rule-template';
+import { NO_SHARED_TEMPLATES, parseSharedTemplates, type SharedTemplates } from './rule-template';
 
 export type RuleText = { ok: true; text: string } | { ok: false; error: string };
 
@@ -22,13 +22,13 @@ export async function readRuleTexts(
   const files = new Set<string>();
   for (const pattern of patterns) {
     try {
-      for (const file of await filesOf(pattern)) files.add(file);
+      for (const file of await expandRulePattern(pattern)) files.add(file);
     } catch (error) {
       texts.set(pattern, { ok: false, error: describeError(error) });
     }
   }
   for (const file of files) {
-    const name = nameOf(file, texts);
+    const name = toDisplayName(file, texts);
     const read = await readRuleText(file, http);
     texts.set(name, read.ok ? read : { ok: false, error: `${name}: ${read.error}` });
   }
@@ -36,7 +36,7 @@ export async function readRuleTexts(
 }
 
 /** Expands a path, glob pattern, or URL into a list of files. Throws if a plain path doesn't exist. */
-export async function filesOf(pattern: string): Promise<string[]> {
+export async function expandRulePattern(pattern: string): Promise<string[]> {
   if (isRuleUrl(pattern)) return [pattern];
   const [, scheme] = /^(\w+):\/\//.exec(pattern) ?? [];
   if (scheme !== undefined)
@@ -49,7 +49,7 @@ export async function filesOf(pattern: string): Promise<string[]> {
 }
 
 /** Returns a file's name for the API, metrics, and alerts. Hides secrets in URLs, and numbers URLs that then look the same. */
-function nameOf(file: string, others: ReadonlyMap<string, RuleText>): string {
+function toDisplayName(file: string, others: ReadonlyMap<string, RuleText>): string {
   if (!isRuleUrl(file)) return file;
   const name = hideUrlSecrets(file.replace(/^(https?:\/\/)[^/?#]*@/, '$1'));
   let unique = name;
@@ -109,7 +109,7 @@ export async function loadRuleTemplates(patterns: readonly string[]): Promise<Lo
       (error: unknown) => errors.push(`${path}: ${describeFileError(error)}`),
     );
   }
-  const shared = sharedTemplates(files);
+  const shared = parseSharedTemplates(files);
   return errors.length + shared.errors.length > 0
     ? { ok: false, errors: [...errors, ...shared.errors] }
     : { ok: true, templates: shared.templates };

@@ -1,8 +1,8 @@
-import { groupIdOf } from './rule-group';
+import { toGroupId } from './rule-group';
 
 /** The file name of the system alerts, as shown in the API and in the `rule_group` label. */
 export const SYSTEM_FILE = 'built-in';
 
 export const SYSTEM_GROUP_NAME = 'tocsin';
 
-export const SYSTEM_GROUP_ID = groupIdOf(SYSTEM_FILE, SYSTEM_GROUP_NAME);
+export const SYSTEM_GROUP_ID = toGroupId(SYSTEM_FILE, SYSTEM_GROUP_NAME);

@@ -7,7 +7,7 @@ import { ALERT_SERIES } from './rule-group';
 
 /** Finds rules that select series without data in the last hour, such as misspelt names. Series that one of these rules
  *  records are accepted. A failed query is reported, too. */
-export async function unknownSeries(
+export async function findUnknownSeries(
   rules: readonly LocatedRule[],
   datasource: Datasource,
   nowMs: number,
@@ -17,10 +17,10 @@ export async function unknownSeries(
   const problems: string[] = [];
   for (const { expression, place } of rules) {
     for (const selector of expression === null ? [] : listSelectors(expression)) {
-      const name = metricOf(selector);
+      const name = getMetricName(selector);
       if (recorded.has(name) || ALERT_SERIES.has(name)) continue;
       const text = printExpression({ ...selector, at: null, offset: 0, edges: null });
-      if (!known.has(text)) known.set(text, await problemOf(text, datasource, nowMs));
+      if (!known.has(text)) known.set(text, await checkSelector(text, datasource, nowMs));
       const problem = known.get(text) ?? null;
       if (problem !== null) problems.push(`${place}: ${problem} (unknown-series)`);
     }
@@ -28,13 +28,13 @@ export async function unknownSeries(
   return [...new Set(problems)];
 }
 
-async function problemOf(selector: string, datasource: Datasource, nowMs: number): Promise<string | null> {
+async function checkSelector(selector: string, datasource: Datasource, nowMs: number): Promise<string | null> {
   const query = `count(last_over_time(${selector}[1h]))`;
   const result = await datasource.query(query, nowMs, new AbortController().signal);
   if (result.kind === 'failed') return `cannot check series for ${selector}: ${result.reason}`;
   return result.samples.length > 0 ? null : `no series for ${selector} in the last hour`;
 }
 
-function metricOf({ name, matchers }: VectorSelector): string {
+function getMetricName({ name, matchers }: VectorSelector): string {
   return name || (matchers.find((matcher) => matcher.name === '__name__' && matcher.operator === '=')?.value ?? '');
 }

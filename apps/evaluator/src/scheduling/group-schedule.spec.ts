@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import {
-  evaluationTimeAt,
+  getLatestEvaluationTime,
   METRICS_SINCE,
-  missedEvaluations,
-  nextEvaluationTime,
-  preferredInstance,
-  scheduleOf,
+  countMissedEvaluations,
+  getNextEvaluationTime,
+  choosePreferredInstance,
+  getSchedule,
 } from './group-schedule';
 
 const minute = { intervalMs: 60_000, phaseMs: 17_250 };
 
-describe('evaluationTimeAt, nextEvaluationTime', () => {
+describe('getLatestEvaluationTime, getNextEvaluationTime', () => {
   it.each([
     ['at an evaluation time', 60_000 + 17_250, 77_250, 137_250],
     ['just before an evaluation time', 77_249, 17_250, 77_250],
@@ -23,25 +23,28 @@ describe('evaluationTimeAt, nextEvaluationTime', () => {
     ],
     ['before the phase of the epoch', 0, -42_750, 17_250],
   ])('%s', (_, nowMs, evaluationTimeMs, nextMs) => {
-    expect([evaluationTimeAt(minute, nowMs), nextEvaluationTime(minute, nowMs)]).toEqual([evaluationTimeMs, nextMs]);
+    expect([getLatestEvaluationTime(minute, nowMs), getNextEvaluationTime(minute, nowMs)]).toEqual([
+      evaluationTimeMs,
+      nextMs,
+    ]);
   });
 });
 
-describe('missedEvaluations', () => {
+describe('countMissedEvaluations', () => {
   it.each([
     ['0 if it is on time', 77_250, 77_250, 0],
     ['0 within the interval', 77_250, 137_249, 0],
     ['the number of passed evaluation times', 77_250, 77_250 + 180_000, 3],
     ['0 for an earlier evaluation time', 137_250, 77_250, 0],
   ])('returns %s', (_, dueMs, evaluationTimeMs, missed) => {
-    expect(missedEvaluations(minute, dueMs, evaluationTimeMs)).toBe(missed);
+    expect(countMissedEvaluations(minute, dueMs, evaluationTimeMs)).toBe(missed);
   });
 });
 
-describe('scheduleOf', () => {
+describe('getSchedule', () => {
   it('derives the phase from file and name, and spreads groups over the interval', () => {
     const phase = (name: string, file = 'a.yml') =>
-      scheduleOf({ file, name, intervalMs: 60_000, evalOffsetMs: null }).phaseMs;
+      getSchedule({ file, name, intervalMs: 60_000, evalOffsetMs: null }).phaseMs;
     expect(phase('g')).toBe(phase('g'));
     expect(phase('g')).not.toBe(phase('g', 'b.yml'));
     const quarters = [0, 0, 0, 0];
@@ -53,7 +56,7 @@ describe('scheduleOf', () => {
     [10_000, 10_000],
     [-5_000, 55_000],
   ])('converts eval_offset %s to phase %s', (evalOffsetMs, phaseMs) => {
-    expect(scheduleOf({ file: 'a', name: 'g', intervalMs: 60_000, evalOffsetMs })).toEqual({
+    expect(getSchedule({ file: 'a', name: 'g', intervalMs: 60_000, evalOffsetMs })).toEqual({
       intervalMs: 60_000,
       phaseMs,
     });
@@ -63,16 +66,16 @@ describe('scheduleOf', () => {
 const live = (...names: string[]) => names.map((name) => ({ name, address: '' }));
 const groups = Array.from({ length: 300 }, (_, n) => `group-${n}`);
 
-describe('preferredInstance', () => {
+describe('choosePreferredInstance', () => {
   it('returns null without live instances', () => {
-    expect(preferredInstance('g', [], 0)).toBeNull();
+    expect(choosePreferredInstance('g', [], 0)).toBeNull();
   });
 
   it('distributes groups evenly, regardless of the order of instances', () => {
     const counts = new Map<string | null, number>();
     for (const group of groups) {
-      const name = preferredInstance(group, live('a-1', 'a-2', 'a-3'), 0);
-      expect(preferredInstance(group, live('a-3', 'a-1', 'a-2'), 0)).toBe(name);
+      const name = choosePreferredInstance(group, live('a-1', 'a-2', 'a-3'), 0);
+      expect(choosePreferredInstance(group, live('a-3', 'a-1', 'a-2'), 0)).toBe(name);
       counts.set(name, (counts.get(name) ?? 0) + 1);
     }
     for (const name of ['a-1', 'a-2', 'a-3']) expect(counts.get(name)).toBeGreaterThan(60);
@@ -80,8 +83,8 @@ describe('preferredInstance', () => {
 
   it('moves only the groups of an instance that leaves', () => {
     for (const group of groups) {
-      const before = preferredInstance(group, live('a', 'b', 'c'), 0);
-      const after = preferredInstance(group, live('a', 'c'), 0);
+      const before = choosePreferredInstance(group, live('a', 'b', 'c'), 0);
+      const after = choosePreferredInstance(group, live('a', 'c'), 0);
       if (before !== 'b') expect(after).toBe(before);
     }
   });
@@ -96,7 +99,7 @@ describe('preferredInstance', () => {
     const instances = live('a', 'b').map((instance, at) => {
       return { ...instance, details: { [METRICS_SINCE]: String([sinceMs, otherSinceMs][at]) } };
     });
-    const preferred = new Set(groups.map((group) => preferredInstance(group, instances, 100 * HOUR_MS)));
+    const preferred = new Set(groups.map((group) => choosePreferredInstance(group, instances, 100 * HOUR_MS)));
     expect([...preferred].sort()).toEqual(expected);
   });
 });

@@ -12,7 +12,7 @@ export interface Schedule {
  * Returns a group's schedule. Unless `eval_offset` is set, the phase is a hash of the file and name, so all instances agree
  * on it and groups are spread over the interval.
  */
-export function scheduleOf(group: Pick<RuleGroup, 'file' | 'name' | 'intervalMs' | 'evalOffsetMs'>): Schedule {
+export function getSchedule(group: Pick<RuleGroup, 'file' | 'name' | 'intervalMs' | 'evalOffsetMs'>): Schedule {
   const { intervalMs, evalOffsetMs } = group;
   if (evalOffsetMs !== null) return { intervalMs, phaseMs: ((evalOffsetMs % intervalMs) + intervalMs) % intervalMs };
   // The low 52 bits, which a number can represent exactly.
@@ -21,17 +21,17 @@ export function scheduleOf(group: Pick<RuleGroup, 'file' | 'name' | 'intervalMs'
 }
 
 /** Returns the latest evaluation time at or before `nowMs`. */
-export function evaluationTimeAt({ intervalMs, phaseMs }: Schedule, nowMs: number): number {
+export function getLatestEvaluationTime({ intervalMs, phaseMs }: Schedule, nowMs: number): number {
   return Math.floor((nowMs - phaseMs) / intervalMs) * intervalMs + phaseMs;
 }
 
 /** Returns the first evaluation time after `nowMs`. */
-export function nextEvaluationTime(schedule: Schedule, nowMs: number): number {
-  return evaluationTimeAt(schedule, nowMs) + schedule.intervalMs;
+export function getNextEvaluationTime(schedule: Schedule, nowMs: number): number {
+  return getLatestEvaluationTime(schedule, nowMs) + schedule.intervalMs;
 }
 
 /** Returns how many evaluations were skipped if a group was due at `dueMs` but is evaluated at `evaluationTimeMs`. */
-export function missedEvaluations({ intervalMs }: Schedule, dueMs: number, evaluationTimeMs: number): number {
+export function countMissedEvaluations({ intervalMs }: Schedule, dueMs: number, evaluationTimeMs: number): number {
   return Math.max(0, Math.floor((evaluationTimeMs - dueMs) / intervalMs));
 }
 
@@ -48,7 +48,7 @@ const MAX_DIFFERENCE_MS = 30 * 60_000;
  * Returns the instance that gets the first chance to claim a group, chosen among those with the longest metrics history.
  * It uses rendezvous hashing, so when an instance joins or leaves, only its own share of the groups moves.
  */
-export function preferredInstance(groupId: string, live: readonly Instance[], nowMs: number): string | null {
+export function choosePreferredInstance(groupId: string, live: readonly Instance[], nowMs: number): string | null {
   let best: string | null = null;
   let bestWeight = '';
   for (const { name } of withLongestHistory(live, nowMs)) {

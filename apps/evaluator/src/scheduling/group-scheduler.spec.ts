@@ -11,7 +11,7 @@ import { EvaluatorMetrics } from '../metrics/evaluator.metrics';
 import type { RuleGroup } from '../rules/rule-group';
 import { aRuleGroup } from '../testing/a-rule-group';
 import { memoryStore } from '../testing/memory-store';
-import { nextEvaluationTime, preferredInstance, scheduleOf } from './group-schedule';
+import { getNextEvaluationTime, choosePreferredInstance, getSchedule } from './group-schedule';
 import { GroupSchedulerService } from './group-scheduler.service';
 
 const MINUTE = 60_000;
@@ -82,7 +82,7 @@ const evaluationsOf = (group: string) =>
 
 /** The next evaluation times of a group. */
 function evaluationTimes(group: RuleGroup, count: number, fromMs = clock.nowMs()): number[] {
-  const first = nextEvaluationTime(scheduleOf(group), fromMs);
+  const first = getNextEvaluationTime(getSchedule(group), fromMs);
   return Array.from({ length: count }, (_, n) => first + n * group.intervalMs);
 }
 
@@ -90,7 +90,7 @@ function evaluationTimes(group: RuleGroup, count: number, fromMs = clock.nowMs()
 function instancesFor(group: RuleGroup): [string, string] {
   const names = ['one', 'two'];
   const preferred =
-    preferredInstance(
+    choosePreferredInstance(
       group.id,
       names.map((name) => ({ name, address: '' })),
       0,

@@ -1,6 +1,6 @@
 import type { AlertMessage } from '@tocsin/state/queue/alerts.queue';
 import { describe, expect, it } from 'vitest';
-import { AlertBacklog, sentAt, toWaitingAlerts, type WaitingAlert } from './alert-backlog';
+import { AlertBacklog, toDelayedMessage, toWaitingAlerts, type WaitingAlert } from './alert-backlog';
 
 function alert(name: string, endsAtMs = 0): AlertMessage {
   return { labels: { alertname: name }, annotations: {}, startsAtMs: 0, endsAtMs, generatorURL: '' };
@@ -67,6 +67,8 @@ describe('sentAt', () => {
     ['does not change an alert that resolved at the evaluation', 100_000, 1_000_000, 100_000],
     ['does not change an alert that resolved before', 40_000, 1_000_000, 40_000],
   ])('%s', (_, endsAtMs, nowMs, sentEndMs) => {
-    expect(sentAt({ alert: alert('a', endsAtMs), evaluationTimeMs: 100_000 }, nowMs)).toEqual(alert('a', sentEndMs));
+    expect(toDelayedMessage({ alert: alert('a', endsAtMs), evaluationTimeMs: 100_000 }, nowMs)).toEqual(
+      alert('a', sentEndMs),
+    );
   });
 });

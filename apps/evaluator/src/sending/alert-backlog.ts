@@ -1,7 +1,7 @@
 import { getEndOnArrivalMs } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
 import { type AlertMessage, type AlertsMessage, isLaterEvaluation } from '@tocsin/state/queue/alerts.queue';
-import { labelsKey } from '../state/alert-state';
+import { toLabelsKey } from '../state/alert-state';
 
 /** An alert in the backlog of an Alertmanager. */
 export interface WaitingAlert {
@@ -26,7 +26,7 @@ export function toWaitingAlerts(message: AlertsMessage, isQueued: boolean, nowMs
 }
 
 /** Returns the alert to send now. Extends a firing alert's end time by the delay, so that waiting doesn't resolve it. */
-export function sentAt(
+export function toDelayedMessage(
   { alert, evaluationTimeMs }: Pick<WaitingAlert, 'alert' | 'evaluationTimeMs'>,
   nowMs: number,
 ): AlertMessage {
@@ -49,7 +49,7 @@ export class AlertBacklog {
   /** Returns how many alerts were dropped because of the capacity. */
   add(waiting: readonly WaitingAlert[]): number {
     for (const one of waiting) {
-      const key = labelsKey(one.alert.labels);
+      const key = toLabelsKey(one.alert.labels);
       const known = this.alerts.get(key);
       if (known && isLaterEvaluation(known.evaluationTimeMs, one.evaluationTimeMs, one.addedAtMs)) continue;
       this.alerts.delete(key);
@@ -76,7 +76,7 @@ export class AlertBacklog {
   /** Removes alerts that were sent, unless there is a newer message by now. */
   remove(sent: readonly WaitingAlert[]): void {
     for (const waiting of sent) {
-      const key = labelsKey(waiting.alert.labels);
+      const key = toLabelsKey(waiting.alert.labels);
       if (this.alerts.get(key) === waiting) this.alerts.delete(key);
     }
   }

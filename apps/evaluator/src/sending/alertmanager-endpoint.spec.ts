@@ -5,7 +5,7 @@ import { CONSUMER_HEADER, NO_CONSUMER, REJECTED_HEADER } from '@tocsin/state/que
 import { describe, expect, it } from 'vitest';
 import { vector } from '../datasource/fake-datasource';
 import { EvaluatorMetrics } from '../metrics/evaluator.metrics';
-import { labelsKey } from '../state/alert-state';
+import { toLabelsKey } from '../state/alert-state';
 import { aRuleGroup } from '../testing/a-rule-group';
 import { anEvaluator } from '../testing/an-evaluator';
 import { toWaitingAlerts } from './alert-backlog';
@@ -36,7 +36,7 @@ function setUp(consumerHeader?: string) {
     states,
     isNotifierLive: async (name) => name === 'own',
     hasGroup: (id) => groupIds.has(id),
-    toSentKey: labelsKey,
+    toSentKey: toLabelsKey,
   });
   const endpoint = new AlertmanagerEndpoint(
     'http://notifier/api/v2/alerts',

@@ -1,7 +1,7 @@
 import { createLabels } from '@tocsin/labels/label-set';
 import { describe, expect, it } from 'vitest';
 import type { RuleAlerts, TrackedAlert } from '../state/alert-state';
-import { alertsToSend, generatorUrl, type SendContext } from './alerts-to-send';
+import { selectAlertsToSend, buildGeneratorUrl, type SendContext } from './alerts-to-send';
 
 const minute = 60_000;
 const rule = { expr: 'disk' };
@@ -28,7 +28,7 @@ function resolved(resolvedAtMs: number, lastSentMs: number | null): RuleAlerts {
   return tracked({ phase: 'resolved', activeAtMs: minute, firedAtMs: 2 * minute, resolvedAtMs, lastSentMs });
 }
 
-describe('alertsToSend', () => {
+describe('selectAlertsToSend', () => {
   it.each([
     ['does not send a pending alert', tracked({ phase: 'pending', activeAtMs: 0 }), {}, false],
     ['sends a new firing alert', firing(null), {}, true],
@@ -46,14 +46,14 @@ describe('alertsToSend', () => {
     ],
     ['sends a resolved alert again after the resend delay', resolved(5 * minute, 8 * minute), {}, true],
   ])('%s', (_, state, change, isSent) => {
-    const sent = alertsToSend(rule, state, context(change));
+    const sent = selectAlertsToSend(rule, state, context(change));
     expect(sent.messages).toHaveLength(isSent ? 1 : 0);
     if (isSent) expect(sent.alerts.get('key')?.state).toMatchObject({ lastSentMs: 10 * minute });
     else expect(sent.alerts).toBe(state);
   });
 
   it('sets start and end time of a firing alert', () => {
-    const [alert] = alertsToSend(rule, firing(null), context()).messages;
+    const [alert] = selectAlertsToSend(rule, firing(null), context()).messages;
     expect(alert).toEqual({
       labels: { alertname: 'DiskFull' },
       annotations: { summary: 'full' },
@@ -65,14 +65,14 @@ describe('alertsToSend', () => {
   });
 
   it('sets the end time to four intervals if they are longer than the resend delay', () => {
-    const [alert] = alertsToSend(rule, firing(null), context({ intervalMs: 5 * minute })).messages;
+    const [alert] = selectAlertsToSend(rule, firing(null), context({ intervalMs: 5 * minute })).messages;
     expect(alert?.endsAtMs).toBe(30 * minute);
   });
 
   it('sets end time and reason of a resolved alert', () => {
-    const [alert] = alertsToSend(rule, resolved(9 * minute, null), context()).messages;
+    const [alert] = selectAlertsToSend(rule, resolved(9 * minute, null), context()).messages;
     expect(alert).toMatchObject({ endsAtMs: 9 * minute, resolution: { because: 'no-result' } });
-    expect(alertsToSend(rule, firing(null), context()).messages[0]?.resolution).toEqual({ because: 'no-data' });
+    expect(selectAlertsToSend(rule, firing(null), context()).messages[0]?.resolution).toEqual({ because: 'no-data' });
   });
 
   it('adds external labels that the alert does not have', () => {
@@ -81,7 +81,7 @@ describe('alertsToSend', () => {
       { alertname: 'DiskFull', cluster: 'own' },
     );
     const labels = { cluster: 'theirs', replica: 'a' };
-    const { messages } = alertsToSend(rule, state, context({ external: { labels, url: '' } }));
+    const { messages } = selectAlertsToSend(rule, state, context({ external: { labels, url: '' } }));
     expect(messages[0]?.labels).toEqual({ alertname: 'DiskFull', cluster: 'own', replica: 'a' });
   });
 
@@ -92,14 +92,14 @@ describe('alertsToSend', () => {
         throw new Error('not needed');
       },
     };
-    expect(alertsToSend(rule, firing(10 * minute), context({ external })).messages).toEqual([]);
-    expect(() => alertsToSend(rule, firing(null), context({ external }))).toThrow('not needed');
+    expect(selectAlertsToSend(rule, firing(10 * minute), context({ external })).messages).toEqual([]);
+    expect(() => selectAlertsToSend(rule, firing(null), context({ external }))).toThrow('not needed');
   });
 });
 
-describe('generatorUrl', () => {
+describe('buildGeneratorUrl', () => {
   it('escapes the expression like Go', () => {
-    expect(generatorUrl('http://e:8880/x', "up{job='a b'} == 0 * (1)")).toBe(
+    expect(buildGeneratorUrl('http://e:8880/x', "up{job='a b'} == 0 * (1)")).toBe(
       'http://e:8880/x/graph?g0.expr=up%7Bjob%3D%27a+b%27%7D+%3D%3D+0+%2A+%281%29&g0.tab=1',
     );
   });

@@ -8,7 +8,7 @@ export interface InstallationParts {
   /** Returns whether the notifier with this instance name has a recent heartbeat in this evaluator's Redis. */
   readonly isNotifierLive: (name: string) => Promise<boolean>;
   readonly hasGroup: (groupId: string) => boolean;
-  /** Returns the `labelsKey` with which an alert is sent. */
+  /** Returns the `toLabelsKey` with which an alert is sent. */
   readonly toSentKey: (labels: Labels) => string;
 }
 

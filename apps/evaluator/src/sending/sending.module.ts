@@ -15,7 +15,7 @@ import { GroupStatesService } from '../state/group-states.service';
 import { OutageMode } from '../state/outage-mode';
 import { StateModule } from '../state/state.module';
 import { AlertmanagerAlertSender } from './alertmanager-alert.sender';
-import { sentKey } from './alerts-to-send';
+import { toSentLabelsKey } from './alerts-to-send';
 import { CombinedAlertSender, type QueueUse } from './combined-alert.sender';
 import { InstallationService } from './installation.service';
 import { SendingMetrics } from './sending.metrics';
@@ -79,7 +79,7 @@ function createInstallation(
     isNotifierLive: async (name) =>
       backend.kind === 'redis' && outage.isAvailable && isInstanceLive(backend, 'notifier', name),
     hasGroup: (groupId) => groupId === SYSTEM_GROUP_ID || active.groups.some(({ id }) => id === groupId),
-    toSentKey: (labels) => sentKey(labels, active.config.externalLabels, active.config.alertRelabelConfigs),
+    toSentKey: (labels) => toSentLabelsKey(labels, active.config.externalLabels, active.config.alertRelabelConfigs),
   });
 }
 

@@ -1,5 +1,5 @@
 import type { Labels } from '@tocsin/labels/label-set';
-import { labelsKey, type TrackedAlert } from '../state/alert-state';
+import { toLabelsKey, type TrackedAlert } from '../state/alert-state';
 import type { GroupState } from '../state/group-states.service';
 import type { WaitingAlert } from './alert-backlog';
 
@@ -9,7 +9,7 @@ import type { WaitingAlert } from './alert-backlog';
  * A backlog can't tell this on its own, because the group may have moved to another evaluator. That evaluator has sent the later
  * state or is about to. A resolved alert that the group has forgotten is still needed, because no evaluator repeats it.
  *
- * `state` is the group's shared state, and `toSentKey` returns the `labelsKey` with which an alert of that state is sent.
+ * `state` is the group's shared state, and `toSentKey` returns the `toLabelsKey` with which an alert of that state is sent.
  */
 export function findSuperseded(
   waiting: readonly WaitingAlert[],
@@ -20,7 +20,7 @@ export function findSuperseded(
   if (earlier.length === 0) return [];
   const tracked = [...state.alerts.values()].flatMap((alerts) => [...alerts.values()]);
   const trackedBySentKey = Map.groupBy(tracked, ({ labels }) => toSentKey(labels));
-  return earlier.filter((one) => isSuperseded(one, trackedBySentKey.get(labelsKey(one.sourceLabels)) ?? []));
+  return earlier.filter((one) => isSuperseded(one, trackedBySentKey.get(toLabelsKey(one.sourceLabels)) ?? []));
 }
 
 /** Returns whether an alert has ended or been sent again since. `tracked` is its current state, with several entries if relabeling makes

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { vector as result } from '../datasource/fake-datasource';
 import { NO_QUERY_RESULTS } from '../rules/expansion';
 import { aRule } from '../testing/a-rule-group';
-import { advanceRule, afterGap } from './advance-rule';
+import { advanceRule, skipEvaluationGap } from './advance-rule';
 import { NO_ALERTS, type RuleAlerts } from './alert-state';
 
 const external = { labels: {}, url: '' };
@@ -15,7 +15,7 @@ const at = (evaluationTimeMs: number, limit = 0) => ({
   queryResults: NO_QUERY_RESULTS,
 });
 
-function alertsOf(state: RuleAlerts): string[] {
+function decodeAlerts(state: RuleAlerts): string[] {
   return Array.from(state.values(), ({ labels, state: { phase } }) => `${labels['host'] ?? ''} ${phase}`);
 }
 
@@ -73,11 +73,11 @@ describe('advanceRule', () => {
       result({ labels: { __name__: 'x', host: 'a', ...change.labels }, value: change.value ?? 1 });
     const rule = aRule({ annotations: { text }, labels: { host: 'b' } });
     const known = advanceRule(rule, NO_ALERTS, seen(), at(0)).state;
-    const annotationsOf = (state: RuleAlerts): Labels | undefined => [...state.values()][0]?.annotations;
+    const expandAnnotations = (state: RuleAlerts): Labels | undefined => [...state.values()][0]?.annotations;
 
     it('reuses them if nothing they depend on has changed', () => {
       const next = advanceRule(rule, known, seen(), at(60_000)).state;
-      expect(annotationsOf(next)).toBe(annotationsOf(known));
+      expect(expandAnnotations(next)).toBe(expandAnnotations(known));
       expect([...next.values()][0]).toBe([...known.values()][0]);
     });
 
@@ -90,14 +90,17 @@ describe('advanceRule', () => {
       ['the rule', aRule({ annotations: { text: 'new' }, labels: { host: 'b' } }), seen(), at(1), 'new'],
     ])('expands them again after a change of %s', (_, rule, seen, context, text) => {
       const next = advanceRule(rule, known, seen, context).state;
-      expect([annotationsOf(next)?.['text'], annotationsOf(next) === annotationsOf(known)]).toEqual([text, false]);
+      expect([expandAnnotations(next)?.['text'], expandAnnotations(next) === expandAnnotations(known)]).toEqual([
+        text,
+        false,
+      ]);
     });
 
     it('expands them at every evaluation if they contain the time', () => {
       const rule = aRule({ annotations: { text: '{{ now }}' } });
       const first = advanceRule(rule, NO_ALERTS, result({ host: 'a' }), at(0));
       const second = advanceRule(rule, first.state, result({ host: 'a' }), at(60_000));
-      expect([first, second].map(({ state }) => annotationsOf(state))).toEqual([{ text: '0' }, { text: '60' }]);
+      expect([first, second].map(({ state }) => expandAnnotations(state))).toEqual([{ text: '0' }, { text: '60' }]);
     });
 
     it('has the start of the alert in $activeAt, also after it fired before', () => {
@@ -105,7 +108,7 @@ describe('advanceRule', () => {
       let state: RuleAlerts = NO_ALERTS;
       const texts = [true, true, false, true].map((isSeen, minute) => {
         state = advanceRule(rule, state, isSeen ? result({ host: 'a' }) : result(), at(minute * 60_000)).state;
-        return annotationsOf(state)?.['text'];
+        return expandAnnotations(state)?.['text'];
       });
       expect(texts).toEqual(['0', '0', '0', '180']);
     });
@@ -125,7 +128,7 @@ describe('advanceRule', () => {
     for (const minute of [1, 2]) {
       ({ state } = advanceRule(rule, state, series(hosts, minute), at(minute * 60_000)));
       const firing = hosts.split(' ').map((host) => `${host} firing`);
-      expect(alertsOf(state)).toEqual([...firing, ...resolved.map((host) => `${host} resolved`)]);
+      expect(decodeAlerts(state)).toEqual([...firing, ...resolved.map((host) => `${host} resolved`)]);
       const texts = Array.from(state.values(), ({ annotations }) => annotations['text']);
       expect(texts).toEqual([
         ...hosts.split(' ').map((host) => `${host} ${minute}`),
@@ -138,7 +141,7 @@ describe('advanceRule', () => {
     const rule = aRule({ labels: { host: '{{ $value }}' } });
     const first = advanceRule(rule, NO_ALERTS, result({ labels: { job: 'x' }, value: 1 }), at(0));
     const second = advanceRule(rule, first.state, result({ labels: { job: 'x' }, value: 2 }), at(60_000));
-    expect(alertsOf(second.state)).toEqual(['2 firing', '1 resolved']);
+    expect(decodeAlerts(second.state)).toEqual(['2 firing', '1 resolved']);
   });
 
   it.each(['a', 'b'])('fails if two samples give the same alert, and changes nothing (%s)', (host) => {
@@ -155,7 +158,10 @@ describe('advanceRule', () => {
   it('keeps alerts that are missing in an incomplete result', () => {
     const { state } = advanceRule(aRule(), NO_ALERTS, result({ host: 'a' }, { host: 'b' }), at(0));
     const partial = { ...result({ host: 'b' }), isComplete: false };
-    expect(alertsOf(advanceRule(aRule(), state, partial, at(60_000)).state).sort()).toEqual(['a firing', 'b firing']);
+    expect(decodeAlerts(advanceRule(aRule(), state, partial, at(60_000)).state).sort()).toEqual([
+      'a firing',
+      'b firing',
+    ]);
   });
 
   it('fails above the limit: existing alerts stay active or resolve, and new ones are rejected', () => {
@@ -163,10 +169,10 @@ describe('advanceRule', () => {
     const { state } = advanceRule(rule, NO_ALERTS, result({ host: 'a' }, { host: 'b' }), at(0, 2));
     const over = advanceRule(rule, state, result({ host: 'b' }, { host: 'c' }, { host: 'd' }), at(60_000, 2));
     expect(over.error).toBe('exceeded limit of 2 with 3 alerts');
-    expect(alertsOf(over.state)).toEqual(['b firing', 'a resolved']);
+    expect(decodeAlerts(over.state)).toEqual(['b firing', 'a resolved']);
     const back = advanceRule(rule, over.state, result({ host: 'b' }, { host: 'c' }), at(120_000, 2));
     expect(back.error).toBeNull();
-    expect(alertsOf(back.state)).toEqual(['b firing', 'c firing', 'a resolved']);
+    expect(decodeAlerts(back.state)).toEqual(['b firing', 'c firing', 'a resolved']);
   });
 
   it('does not reactivate a resolved alert above the limit', () => {
@@ -174,7 +180,7 @@ describe('advanceRule', () => {
     const first = advanceRule(rule, NO_ALERTS, result({ host: 'a' }), at(0, 1));
     const gone = advanceRule(rule, first.state, result(), at(60_000, 1));
     const over = advanceRule(rule, gone.state, result({ host: 'a' }, { host: 'b' }), at(120_000, 1));
-    expect([over.error, ...alertsOf(over.state)]).toEqual(['exceeded limit of 1 with 2 alerts', 'a resolved']);
+    expect([over.error, ...decodeAlerts(over.state)]).toEqual(['exceeded limit of 1 with 2 alerts', 'a resolved']);
   });
 
   it('keeps alerts firing if the number of results varies around the limit', () => {
@@ -195,16 +201,18 @@ describe('advanceRule', () => {
     const rule = aRule();
     const first = advanceRule(rule, NO_ALERTS, result({ host: 'a' }), at(0, 1));
     const second = advanceRule(rule, first.state, result({ host: 'b' }), at(60_000, 1));
-    expect([second.error, ...alertsOf(second.state)]).toEqual([null, 'b firing', 'a resolved']);
+    expect([second.error, ...decodeAlerts(second.state)]).toEqual([null, 'b firing', 'a resolved']);
   });
 });
 
-describe('afterGap', () => {
+describe('skipEvaluationGap', () => {
   it('excludes time without evaluations from pending alerts, and drops them after a long gap', () => {
     const rule = aRule({ forMs: 300_000 });
     const { state } = advanceRule(rule, NO_ALERTS, result({ host: 'a' }), at(0));
-    expect(afterGap(state, 0, 3_600_000)).toBe(state);
-    expect([...afterGap(state, 600_000, 3_600_000).values()]).toMatchObject([{ state: { activeAtMs: 600_000 } }]);
-    expect(afterGap(state, 3_600_001, 3_600_000).size).toBe(0);
+    expect(skipEvaluationGap(state, 0, 3_600_000)).toBe(state);
+    expect([...skipEvaluationGap(state, 600_000, 3_600_000).values()]).toMatchObject([
+      { state: { activeAtMs: 600_000 } },
+    ]);
+    expect(skipEvaluationGap(state, 3_600_001, 3_600_000).size).toBe(0);
   });
 });

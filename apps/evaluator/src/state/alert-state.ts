@@ -1,7 +1,7 @@
 import type { Resolution } from '@tocsin/labels/alert';
 import { type Labels, sortedNames } from '@tocsin/labels/label-set';
 import type { NamedTemplates } from '../rules/rule-group';
-import type { External } from '../rules/rule-template';
+import type { ExternalSettings } from '../rules/rule-template';
 
 /**
  * The state of an alert of a rule. Times are evaluation times, epoch ms.
@@ -68,7 +68,7 @@ export type Verdict =
   /** The alert has had no data for the whole grace period. It times out, although the problem may still exist. */
   | { readonly kind: 'expired'; readonly text: string };
 
-/** Verdicts by `labelsKey`. A missing alert that has no verdict resolves. */
+/** Verdicts by `toLabelsKey`. A missing alert that has no verdict resolves. */
 export type Verdicts = ReadonlyMap<string, Verdict>;
 
 /** A job that has sent no data at all since `sinceMs`. */
@@ -92,11 +92,11 @@ export const INACTIVE: Inactive = { phase: 'inactive' };
 /** The inputs from which an alert's annotations were expanded. It serves as a cache key, together with the value. */
 export interface AnnotationSource {
   readonly templates: NamedTemplates;
-  readonly external: External;
+  readonly external: ExternalSettings;
   /** Labels of the sample. Different samples may give the same alert. */
   readonly labels: Labels;
   /** False if the annotations change with time. */
-  readonly isLasting: boolean;
+  readonly isCacheable: boolean;
 }
 
 /** A pending, firing, or recently resolved alert of a rule. */
@@ -110,7 +110,7 @@ export interface TrackedAlert {
   readonly state: Exclude<AlertState, Inactive>;
 }
 
-/** The alerts of a rule by `labelsKey`. */
+/** The alerts of a rule by `toLabelsKey`. */
 export type RuleAlerts = ReadonlyMap<string, TrackedAlert>;
 
 export const NO_ALERTS: RuleAlerts = new Map();
@@ -121,7 +121,7 @@ export function isActive({ state }: Pick<TrackedAlert, 'state'>): boolean {
 }
 
 /** Returns a unique map key for a label set. Names and values are prefixed with their lengths to avoid collisions. */
-export function labelsKey(labels: Labels): string {
+export function toLabelsKey(labels: Labels): string {
   const parts: string[] = [];
   for (const name of sortedNames(labels)) {
     const value = labels[name] ?? '';

@@ -3,7 +3,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { aRuleGroup } from '../testing/a-rule-group';
 import { memoryStore } from '../testing/memory-store';
-import { labelsKey, NO_ALERTS, type RuleAlerts } from './alert-state';
+import { toLabelsKey, NO_ALERTS, type RuleAlerts } from './alert-state';
 import { DiskRuleStateStore } from './disk-rule-state.store';
 import { type ChangedRules, type GroupState, GroupStatesService } from './group-states.service';
 
@@ -14,7 +14,7 @@ function alerts(host: string, activeAtMs = 0): RuleAlerts {
   const labels = { host };
   return new Map([
     [
-      labelsKey(labels),
+      toLabelsKey(labels),
       { labels, annotations: {}, annotationSource: null, value: 1, state: { phase: 'pending', activeAtMs } },
     ],
   ]);

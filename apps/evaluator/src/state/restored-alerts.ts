@@ -2,7 +2,7 @@ import { type Labels, createLabels, labelValue } from '@tocsin/labels/label-set'
 import { toSampleNumber } from '@tocsin/promql/native-histogram';
 import type { Sample } from '../datasource/datasource';
 import type { AlertingRule } from '../rules/rule-group';
-import { type Firing, labelsKey, type RuleAlerts, type TrackedAlert } from './alert-state';
+import { type Firing, toLabelsKey, type RuleAlerts, type TrackedAlert } from './alert-state';
 
 /**
  * Candidate alerts recovered from `ALERTS_FOR_STATE`, by rule ID. A candidate is adopted only if it is in the rule's current
@@ -23,7 +23,7 @@ export interface RestoreContext {
  *
  * Unlike Prometheus, it also restores rules with a short `for`.
  */
-export function restoredAlerts(rule: AlertingRule, series: readonly Sample[], context: RestoreContext): RuleAlerts {
+export function rebuildAlerts(rule: AlertingRule, series: readonly Sample[], context: RestoreContext): RuleAlerts {
   const { writtenAtMs, unevaluatedMs } = context;
   const alerts = new Map<string, TrackedAlert>();
   for (const { labels: given, value } of series) {
@@ -31,7 +31,7 @@ export function restoredAlerts(rule: AlertingRule, series: readonly Sample[], co
     const sinceMs = toSampleNumber(value) * 1000;
     if (!isOfRule(rule, labels) || !Number.isSafeInteger(sinceMs) || sinceMs > writtenAtMs) continue;
     const wasFiring = writtenAtMs - sinceMs >= rule.forMs;
-    alerts.set(labelsKey(labels), {
+    alerts.set(toLabelsKey(labels), {
       labels,
       annotations: {},
       annotationSource: null,

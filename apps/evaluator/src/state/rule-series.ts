@@ -3,9 +3,9 @@ import { type Labels, withoutEmpty } from '@tocsin/labels/label-set';
 import type { Sample } from '../datasource/datasource';
 import type { SeriesSample } from '../recording/series-writer';
 import type { RecordingRule } from '../rules/rule-group';
-import { isActive, labelsKey, type RuleAlerts } from './alert-state';
+import { isActive, toLabelsKey, type RuleAlerts } from './alert-state';
 
-/** The series of a recording rule at its last successful evaluation, by `labelsKey`. */
+/** The series of a recording rule at its last successful evaluation, by `toLabelsKey`. */
 export type RecordedSeries = ReadonlyMap<string, Labels>;
 
 export const NO_SERIES: RecordedSeries = new Map();
@@ -41,7 +41,7 @@ export function recordSeries(
   let known = 0;
   for (const { labels: given, value } of result) {
     const made = recordedLabels(rule, given);
-    const key = labelsKey(made);
+    const key = toLabelsKey(made);
     const before = prev.get(key);
     if (before !== undefined) known++;
     // Keeps the label object, so that its encoded form can be cached.
@@ -65,7 +65,7 @@ export function recordSeries(
 }
 
 /** Returns stale markers for all of a recording rule's series. */
-export function endedSeries(series: RecordedSeries, atMs: number): SeriesSample[] {
+export function toStaleMarkers(series: RecordedSeries, atMs: number): SeriesSample[] {
   return Array.from(series.values(), (labels) => ({ labels, value: 'stale', atMs }));
 }
 
@@ -92,7 +92,7 @@ function getSeriesLabels(labels: Labels, kind: keyof SeriesLabels): Labels {
 }
 
 /** Returns the `ALERTS` and `ALERTS_FOR_STATE` samples of an evaluation, with stale markers for the series that ended. */
-export function alertSeries(prev: RuleAlerts, next: RuleAlerts, atMs: number): SeriesSample[] {
+export function buildAlertSamples(prev: RuleAlerts, next: RuleAlerts, atMs: number): SeriesSample[] {
   const samples: SeriesSample[] = [];
   for (const { labels, state } of next.values()) {
     if (state.phase === 'resolved') continue;

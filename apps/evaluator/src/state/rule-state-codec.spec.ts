@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { labelsKey, type RuleAlerts, type TrackedAlert } from './alert-state';
+import { toLabelsKey, type RuleAlerts, type TrackedAlert } from './alert-state';
 import {
   decodeRule,
   decodeSummary,
@@ -7,7 +7,7 @@ import {
   encodeRuleState,
   encodeSeries,
   encodeSummary,
-  healthOfRule,
+  getRuleHealth,
   RULE_STATE_NEWER,
   withLastSent,
 } from './rule-state-codec';
@@ -17,7 +17,7 @@ describe('rule state codec', () => {
     const labels = { alertname: 'A', ['__proto__']: 'odd', ü: '\u{1f514}' };
     const state: RuleAlerts = new Map([
       [
-        labelsKey(labels),
+        toLabelsKey(labels),
         {
           labels,
           annotations: { text: 'x' },
@@ -47,7 +47,7 @@ describe('rule state codec', () => {
     state: { phase: 'firing', activeAtMs: 0, firedAtMs: 0, lastSentMs, keepFiringSinceMs: null },
   });
   const stateOf = (...alerts: TrackedAlert[]): RuleAlerts =>
-    new Map(alerts.map((alert) => [labelsKey(alert.labels), alert]));
+    new Map(alerts.map((alert) => [toLabelsKey(alert.labels), alert]));
 
   it('encodes the times at which alerts were sent in the order of the stored alerts', () => {
     const stored = stateOf(anAlert('a', 1), anAlert('b', 1), anAlert('c', null));
@@ -68,7 +68,7 @@ describe('rule state codec', () => {
       { __name__: 'r', host: 'b,c=' },
       { __name__: 'r', ['__proto__']: 'x' },
     ];
-    const series = new Map(labels.map((one) => [labelsKey(one), one]));
+    const series = new Map(labels.map((one) => [toLabelsKey(one), one]));
     const text = encodeSeries(series);
     expect(decodeRule(text)).toEqual({ alerts: new Map(), series });
     expect(JSON.parse(text)).toMatchObject({ v: 1, alerts: [] });
@@ -79,9 +79,9 @@ describe('rule state codec', () => {
     const summary = { intervalMs: 1, evaluatedAtMs: 2, durationMs: 3, rules: { a: found }, orphans: {} };
     const decoded = decodeSummary(encodeSummary({ ...summary, quiet: { ids: new Set(['b']), durationMs: 0.25 } }));
     const nothing = { health: 'ok', lastError: '', durationMs: 0.25, evaluatedAtMs: 2 };
-    expect(['a', 'b', 'c'].map((id) => healthOfRule(decoded, id))).toEqual([found, nothing, undefined]);
+    expect(['a', 'b', 'c'].map((id) => getRuleHealth(decoded, id))).toEqual([found, nothing, undefined]);
     const older = decodeSummary(encodeSummary(summary));
-    expect(['a', 'b'].map((id) => healthOfRule(older, id))).toEqual([found, undefined]);
+    expect(['a', 'b'].map((id) => getRuleHealth(older, id))).toEqual([found, undefined]);
   });
 
   it('stores rule problems under the names of version 0.1.0', () => {
@@ -104,10 +104,10 @@ describe('rule state codec', () => {
   });
 });
 
-describe('labelsKey', () => {
+describe('toLabelsKey', () => {
   it('is different for different label sets, but not for another order', () => {
-    expect(labelsKey({ a: 'b', c: 'd' })).toBe(labelsKey({ c: 'd', a: 'b' }));
-    expect(labelsKey({ a: '1:c1:d' })).not.toBe(labelsKey({ a: '', c: 'd' }));
-    expect(new Set([{ a: 'bc' }, { ab: 'c' }, { a: 'b', c: '' }].map(labelsKey)).size).toBe(3);
+    expect(toLabelsKey({ a: 'b', c: 'd' })).toBe(toLabelsKey({ c: 'd', a: 'b' }));
+    expect(toLabelsKey({ a: '1:c1:d' })).not.toBe(toLabelsKey({ a: '', c: 'd' }));
+    expect(new Set([{ a: 'bc' }, { ab: 'c' }, { a: 'b', c: '' }].map(toLabelsKey)).size).toBe(3);
   });
 });

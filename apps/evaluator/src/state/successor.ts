@@ -2,7 +2,7 @@ import { getOrAdd } from '@tocsin/common/collections';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { RuleGroup } from '../rules/rule-group';
 import { isActive, type RuleAlerts } from './alert-state';
-import { type GroupSummary, healthOfRule } from './rule-state-codec';
+import { type GroupSummary, getRuleHealth } from './rule-state-codec';
 
 /** Alerts whose labels have the same names, apart from those of their rules. */
 interface SameNames {
@@ -19,7 +19,7 @@ export class Successors {
   add(labels: Labels, seriesLabels: readonly string[]): void {
     const key = JSON.stringify(seriesLabels);
     const same = getOrAdd(this.byNames, key, () => ({ names: seriesLabels, byValues: new Map() }));
-    const values = valuesOf(labels, seriesLabels);
+    const values = toValuesKey(labels, seriesLabels);
     getOrAdd(same.byValues, values, () => []).push(labels);
   }
 
@@ -28,7 +28,7 @@ export class Successors {
     let best: Labels | null = null;
     let mostEqual = -1;
     for (const { names, byValues } of this.byNames.values()) {
-      for (const other of byValues.get(valuesOf(labels, names)) ?? []) {
+      for (const other of byValues.get(toValuesKey(labels, names)) ?? []) {
         const equal = Object.keys(labels).filter((name) => labelValue(other, name) === labelValue(labels, name)).length;
         if (equal <= mostEqual) continue;
         best = other;
@@ -39,7 +39,7 @@ export class Successors {
   }
 }
 
-function valuesOf(labels: Labels, names: readonly string[]): string {
+function toValuesKey(labels: Labels, names: readonly string[]): string {
   return JSON.stringify(names.map((name) => labelValue(labels, name)));
 }
 
@@ -56,11 +56,11 @@ export function wasRelabelled(
   if (summary.orphans[ruleId] !== undefined) return summary.relabelled?.includes(ruleId) === true;
   const [first] = alerts.values();
   const alertname = first && labelValue(first.labels, 'alertname');
-  return rules.some(({ id, kind, name }) => kind === 'alerting' && name === alertname && !healthOfRule(summary, id));
+  return rules.some(({ id, kind, name }) => kind === 'alerting' && name === alertname && !getRuleHealth(summary, id));
 }
 
 /** Indexes the alerts that became active since a rule went missing, because a relabeled rule starts with new alerts. */
-export function successorsIn(
+export function indexSuccessors(
   { rules }: Pick<RuleGroup, 'rules'>,
   states: ReadonlyMap<string, RuleAlerts>,
   missingSinceMs: number,

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { ActiveFiles } from '../config/evaluator-files.loader';
 import { DatasourceService } from '../datasource/datasource.service';
 import type { RuleGroup } from '../rules/rule-group';
-import { type SystemAlertName, systemGroup } from './system-rules';
+import { type SystemAlertName, createSystemGroup } from './system-rules';
 
 export abstract class SystemAlertOptions {
   /** The built-in alerts about rules that are turned on. Defaults to none. */
@@ -19,7 +19,7 @@ export class RuleGroupsService {
     private readonly active: ActiveFiles,
     private readonly datasource: DatasourceService,
   ) {
-    this.system = systemGroup(systemAlerts);
+    this.system = createSystemGroup(systemAlerts);
   }
 
   list(): RuleGroup[] {

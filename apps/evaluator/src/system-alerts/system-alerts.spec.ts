@@ -7,11 +7,11 @@ import { DiskRuleStateStore } from '../state/disk-rule-state.store';
 import { aRuleGroup, type GroupText } from '../testing/a-rule-group';
 import { anEvaluator } from '../testing/an-evaluator';
 import { memoryStore } from '../testing/memory-store';
-import { SYSTEM_ALERT_NAMES, systemAlertsOf, systemGroup } from './system-rules';
+import { SYSTEM_ALERT_NAMES, parseSystemAlerts, createSystemGroup } from './system-rules';
 
 const MINUTE = 60_000;
 const never = new AbortController().signal;
-const system = systemGroup(SYSTEM_ALERT_NAMES);
+const system = createSystemGroup(SYSTEM_ALERT_NAMES);
 
 interface Case {
   readonly group?: GroupText;
@@ -131,7 +131,7 @@ describe('system alerts', () => {
 
   it('can be selected by name', () => {
     const names = (text: string): unknown => {
-      const chosen = systemAlertsOf(text);
+      const chosen = parseSystemAlerts(text);
       return chosen.ok ? chosen.names : chosen.error;
     };
     expect(names('none')).toEqual([]);

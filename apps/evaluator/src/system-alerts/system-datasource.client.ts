@@ -1,11 +1,11 @@
 import { describeError } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
-import { type Datasource, type DatasourceResult, FOUND_NOTHING } from '../datasource/datasource';
+import { type Datasource, type DatasourceResult, EMPTY_RESULT } from '../datasource/datasource';
 import type { SilentJobsService } from '../missing-data/silent-jobs.service';
 import type { RuleGroup } from '../rules/rule-group';
 import type { GroupStatesService } from '../state/group-states.service';
 import { SYSTEM_SERIES_NAMES } from './system-rules';
-import { type KnownGroup, systemSeries } from './system-series';
+import { type KnownGroup, computeSystemSeries } from './system-series';
 
 /** The datasource of system alerts: returns built-in series about all other rules. */
 export class SystemDatasource implements Datasource {
@@ -27,13 +27,13 @@ export class SystemDatasource implements Datasource {
   async query(expr: string, atMs: number, signal: AbortSignal): Promise<DatasourceResult> {
     const name = SYSTEM_SERIES_NAMES.find((one) => one === expr);
     if (name === undefined) return { kind: 'failed', reason: `unknown series: ${expr}` };
-    if (name === 'tocsin_datasource_without_data') return this.silentJobs?.query(atMs, signal) ?? FOUND_NOTHING;
+    if (name === 'tocsin_datasource_without_data') return this.silentJobs?.query(atMs, signal) ?? EMPTY_RESULT;
     try {
       if (this.last?.atMs !== atMs) this.last = { atMs, groups: await this.knownGroups() };
     } catch (error) {
       return { kind: 'failed', reason: `cannot read rule states: ${describeError(error)}` };
     }
-    const samples = systemSeries(name, this.last.groups, this.clock.nowMs());
+    const samples = computeSystemSeries(name, this.last.groups, this.clock.nowMs());
     return { kind: 'vector', samples, isComplete: true, warnings: [] };
   }
 

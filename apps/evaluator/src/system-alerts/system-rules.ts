@@ -1,6 +1,6 @@
 import { quote } from '@tocsin/go/text/quote';
-import { templatesOf } from '../rules/compile-rules';
-import { type AlertingRule, emptyGroup, type RuleGroup, ruleIds } from '../rules/rule-group';
+import { createTemplates } from '../rules/compile-rules';
+import { type AlertingRule, createEmptyGroup, type RuleGroup, createRuleIds } from '../rules/rule-group';
 import { RuleTemplates } from '../rules/rule-template';
 import { SYSTEM_FILE, SYSTEM_GROUP_ID, SYSTEM_GROUP_NAME } from '../rules/system-group';
 
@@ -86,7 +86,7 @@ export const SYSTEM_ALERT_NAMES = Object.keys(SYSTEM_ALERTS) as SystemAlertName[
 export type ChosenAlerts = { ok: true; names: readonly SystemAlertName[] } | { ok: false; error: string };
 
 /** Reads `--rules.system-alerts`: `default`, `all`, `none`, or names separated by commas. */
-export function systemAlertsOf(text: string): ChosenAlerts {
+export function parseSystemAlerts(text: string): ChosenAlerts {
   if (text === 'none') return { ok: true, names: [] };
   if (text === 'all') return { ok: true, names: SYSTEM_ALERT_NAMES };
   if (text === 'default')
@@ -103,8 +103,8 @@ const INTERVAL_MS = 30_000;
 const LABELS = { reason: '' };
 
 /** Creates the rule group that contains the selected built-in alerts. */
-export function systemGroup(names: readonly SystemAlertName[]): RuleGroup {
-  const ids = ruleIds(names.map((name) => ({ kind: 'alerting', name, labels: LABELS })));
+export function createSystemGroup(names: readonly SystemAlertName[]): RuleGroup {
+  const ids = createRuleIds(names.map((name) => ({ kind: 'alerting', name, labels: LABELS })));
   const templates = new RuleTemplates();
   const rules = names.map((name, at): AlertingRule => {
     const { series, forMs, summary, description } = SYSTEM_ALERTS[name];
@@ -118,8 +118,8 @@ export function systemGroup(names: readonly SystemAlertName[]): RuleGroup {
       reads: [],
       labels: LABELS,
       annotations,
-      labelTemplates: templatesOf(LABELS, templates),
-      annotationTemplates: templatesOf(annotations, templates),
+      labelTemplates: createTemplates(LABELS, templates),
+      annotationTemplates: createTemplates(annotations, templates),
       forMs,
       keepFiringForMs: 0,
       debug: false,
@@ -131,5 +131,5 @@ export function systemGroup(names: readonly SystemAlertName[]): RuleGroup {
     };
   });
   const identity = { id: SYSTEM_GROUP_ID, file: SYSTEM_FILE, name: SYSTEM_GROUP_NAME };
-  return { ...emptyGroup({ ...identity, intervalMs: INTERVAL_MS }), rules };
+  return { ...createEmptyGroup({ ...identity, intervalMs: INTERVAL_MS }), rules };
 }

@@ -17,7 +17,7 @@ export interface KnownGroup {
 const MISSED_INTERVALS = 3;
 
 /** Computes the samples that a built-in alert queries. Each has the labels of the resulting alert, plus `reason`. */
-export function systemSeries(
+export function computeSystemSeries(
   name: Exclude<SystemSeriesName, 'tocsin_datasource_without_data'>,
   groups: readonly KnownGroup[],
   nowMs: number,
@@ -30,7 +30,7 @@ export function systemSeries(
         }),
       );
     case 'tocsin_rule_in_doubt':
-      return samplesOfRules(groups, (health) => missingDataOf(health) !== null, ownLabels, missingDataOf);
+      return samplesOfRules(groups, (health) => describeMissingData(health) !== null, ownLabels, describeMissingData);
     case 'tocsin_rule_over_limit':
       return samplesOfRules(groups, has('limit'));
     case 'tocsin_rule_reads_nothing':
@@ -67,7 +67,7 @@ function has(problem: RuleProblem): (health: RuleHealth) => boolean {
 }
 
 /** Describes the missing data of a rule whose policy is `alert`. Null if nothing is missing. */
-function missingDataOf({ problems = [], lastError }: RuleHealth): string | null {
+function describeMissingData({ problems = [], lastError }: RuleHealth): string | null {
   if (problems.includes('query-failed')) return lastError;
   if (problems.includes('no-data')) return 'Series that the rule selects are missing.';
   return problems.includes('partial') ? 'The datasource returned partial data.' : null;
@@ -77,7 +77,7 @@ function samplesOfRules(
   groups: readonly KnownGroup[],
   isAffected: (health: RuleHealth) => boolean,
   moreLabels: (rule: Rule) => Labels = () => ({}),
-  reasonOf: (health: RuleHealth) => string | null = ({ lastError }) => lastError,
+  getReason: (health: RuleHealth) => string | null = ({ lastError }) => lastError,
 ): Sample[] {
   return groups.flatMap(({ group, latest }) => {
     // Rules with an empty result aren't listed here, so this is usually small.
@@ -87,7 +87,7 @@ function samplesOfRules(
       const health = healths[rule.id];
       if (health === undefined || !isAffected(health)) return [];
       const place = { rule_group: groupKey(group), rule: rule.name, rule_id: rule.id };
-      return [{ labels: { ...moreLabels(rule), ...place, reason: reasonOf(health) ?? '' }, value: 1 }];
+      return [{ labels: { ...moreLabels(rule), ...place, reason: getReason(health) ?? '' }, value: 1 }];
     });
   });
 }

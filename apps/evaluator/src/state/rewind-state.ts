@@ -11,20 +11,20 @@ interface EvaluatedState {
  * Rewinds a group's state as if its last evaluation had been at `atMs`, for use after the system clock was set back. All
  * timestamps after `atMs` move by the same amount.
  */
-export function setStateBack<State extends EvaluatedState>(state: State, atMs: number): State {
+export function rewindState<State extends EvaluatedState>(state: State, atMs: number): State {
   const byMs = state.evaluationTimeMs - atMs;
   const back = (ms: number): number => (ms > atMs ? ms - byMs : ms);
   const alerts = new Map<string, RuleAlerts>();
   for (const [ruleId, ofRule] of state.alerts) {
-    alerts.set(ruleId, new Map(Array.from(ofRule, ([key, alert]) => [key, setAlertBack(alert, byMs, back)])));
+    alerts.set(ruleId, new Map(Array.from(ofRule, ([key, alert]) => [key, rewindAlert(alert, byMs, back)])));
   }
   const { summary } = state;
   const orphans = Object.fromEntries(Object.entries(summary.orphans).map(([id, sinceMs]) => [id, back(sinceMs)]));
   return { ...state, evaluationTimeMs: atMs, summary: { ...summary, evaluatedAtMs: atMs, orphans }, alerts };
 }
 
-function setAlertBack(alert: TrackedAlert, byMs: number, back: (ms: number) => number): TrackedAlert {
-  const state = withDoubtBack(alert.state, byMs, back);
+function rewindAlert(alert: TrackedAlert, byMs: number, back: (ms: number) => number): TrackedAlert {
+  const state = rewindNoDataState(alert.state, byMs, back);
   // When the clock jumped ahead, `activeAtMs` moved with it so that the gap wouldn't count toward `for`. Undo that.
   if (state.phase === 'pending') return { ...alert, state: { ...state, activeAtMs: state.activeAtMs - byMs } };
   const firedAtMs = back(state.firedAtMs);
@@ -38,7 +38,7 @@ function setAlertBack(alert: TrackedAlert, byMs: number, back: (ms: number) => n
   return { ...alert, state: { ...state, ...times, keepFiringSinceMs: keepFiringSinceMs && back(keepFiringSinceMs) } };
 }
 
-function withDoubtBack(
+function rewindNoDataState(
   state: TrackedAlert['state'],
   byMs: number,
   back: (ms: number) => number,

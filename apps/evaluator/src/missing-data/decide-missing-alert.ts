@@ -19,7 +19,7 @@ export interface SilentTarget {
   readonly job: string;
   readonly instance: string;
   /** Whether other targets of the same job still send data. */
-  readonly hasLivingJob: boolean;
+  readonly hasHealthyJob: boolean;
   /** The time of its last sample, in epoch ms, if known. */
   readonly lastMs?: number | undefined;
   /** The error of its last scrape, if known. */
@@ -44,7 +44,7 @@ export interface Evidence {
   /** Whether the datasource has no trace of an input series, which suggests that it lost its data or was replaced. */
   readonly isLost: boolean;
   /** Whether the alert reappears when the rule, and the recording rules it depends on, are evaluated again. */
-  readonly isThereAfterAll: boolean;
+  readonly reappearsWhenRecomputed: boolean;
   /** Whether a range selector in the expression covers a gap in the samples. */
   readonly hasGap: boolean;
   /** The current value that the expression compares with its threshold, if there is one and it is known. */
@@ -71,7 +71,7 @@ const USUAL_DELAY_MS = 120_000;
 const OUTAGE_MS = 180_000;
 
 /** Decides whether an alert that is missing in its rule's result has ended. It has, unless a source of its series is unavailable. */
-export function decideEnd(alert: MissingAlert, evidence: Evidence, context: EndContext): Verdict {
+export function decideMissingAlert(alert: MissingAlert, evidence: Evidence, context: EndContext): Verdict {
   const { atMs, refillMs } = context;
   const { silent, value } = evidence;
   const endingTargets = silent.filter(isSeriesGone).length;
@@ -79,20 +79,20 @@ export function decideEnd(alert: MissingAlert, evidence: Evidence, context: EndC
 
   if (evidence.isLost && !context.isRuleChanged) {
     const job = alert.labels['job'] ?? '';
-    return withoutSamples([{ why: 'silent', job, instance: '', hasLivingJob: false }], doubt, context);
+    return withoutSamples([{ why: 'silent', job, instance: '', hasHealthyJob: false }], doubt, context);
   }
   const holding = evidence.endsAnyway ? [] : listHoldingTargets(alert, silent, atMs);
   const unavailable = holding.filter((target) => !isSeriesGone(target));
   if (unavailable.length > 0) return withoutSamples(unavailable, doubt, context);
   if (holding.length > 0 || (alert.hasPendingReplica && !alert.isPending)) return { kind: 'doubt', doubt, text: null };
-  if (evidence.isThereAfterAll) return holdWithoutData('its data arrives or is recorded late', doubt, context);
+  if (evidence.reappearsWhenRecomputed) return holdWithoutData('its data arrives or is recorded late', doubt, context);
 
   const backSinceMs = alert.doubt.backSinceMs ?? atMs;
   if (evidence.hasGap && atMs - backSinceMs < refillMs) {
     const refilling = changed(alert.doubt, endingTargets, backSinceMs);
     return holdWithoutData('its data is back, but not yet complete', refilling, context);
   }
-  return { kind: 'over', resolution: resolutionOf(silent, value, context) };
+  return { kind: 'over', resolution: toResolution(silent, value, context) };
 }
 
 /**
@@ -129,7 +129,7 @@ type GraceContext = Pick<EndContext, 'atMs' | 'graceMs'>;
 export function holdWithoutData(text: string | null, doubt: NoDataState, { atMs, graceMs }: GraceContext): Verdict {
   // One failed scrape is not worth mentioning.
   if (atMs <= doubt.sinceMs) return { kind: 'doubt', doubt, text: null };
-  return atMs - doubt.sinceMs < graceMs ? { kind: 'doubt', doubt, text } : expired(graceMs);
+  return atMs - doubt.sinceMs < graceMs ? { kind: 'doubt', doubt, text } : toTimedOutVerdict(graceMs);
 }
 
 /** Returns the verdict for an alert whose check is still running. The alert stays as the `last` check left it, if there was one. */
@@ -141,7 +141,7 @@ export function holdUntilChecked(doubt: NoDataState, last: Verdict | undefined, 
 }
 
 /** Returns the verdict for an alert that has timed out with no data. */
-export function expired(graceMs: number): Verdict {
+export function toTimedOutVerdict(graceMs: number): Verdict {
   const grace = graceMs === 3_600_000 ? 'one hour' : formatPrometheusDuration(graceMs);
   // This exact text is stored and sent to notifiers. `describeNoDataEnd` matches it, and rewords it for display.
   return { kind: 'expired', text: `no data for ${grace}: nobody knows whether this goes on` };
@@ -154,7 +154,7 @@ function withoutSamples(targets: readonly SilentTarget[], doubt: NoDataState, co
   if (first === undefined) return { kind: 'doubt', doubt, text: null };
   const sinceMs = first.lastMs ?? doubt.seenMs;
   const verdict = holdWithoutData(reasonText(first, mentioned.length - 1, sinceMs, context.atMs), doubt, context);
-  const isJobSilent = !first.hasLivingJob || first.why === 'silent' || first.why === 'late';
+  const isJobSilent = !first.hasHealthyJob || first.why === 'silent' || first.why === 'late';
   if (verdict.kind !== 'doubt' || verdict.text === null || !isJobSilent) return verdict;
   return { ...verdict, silentJob: { job: first.job, sinceMs } };
 }
@@ -173,7 +173,7 @@ function reasonText(
   return `no data${job && ` from job ${job}`} since ${since} UTC`;
 }
 
-function resolutionOf(
+function toResolution(
   silent: readonly SilentTarget[],
   value: number | undefined,
   { compared, annotations }: EndContext,

@@ -4,18 +4,18 @@ import { type Labels, createLabels, NO_LABELS } from '@tocsin/labels/label-set';
 import type { RelabelConfig } from '@tocsin/labels/relabel/relabel';
 import type { Datasource } from '../datasource/datasource';
 import type { AlertingRule, MissingDataPolicy, RuleGroup } from '../rules/rule-group';
-import { sentKey, sentLabels } from '../sending/alerts-to-send';
+import { toSentLabelsKey, sentLabels } from '../sending/alerts-to-send';
 import type { NoDataState, RuleAlerts, TrackedAlert, Verdict, Verdicts } from '../state/alert-state';
 import { BackgroundChecks, type CheckedEvaluation, limitCheckQueries } from './background-checks.service';
-import { decideEnd, holdUntilChecked, holdWithoutData, type MissingAlert } from './decide-end';
-import { gatherEvidence, refillMsOf } from './gather-evidence.service';
-import { Questions, type QuestionSources, Unanswered } from './questions.client';
-import { InputsOfRules, type RuleInputs } from './rule-inputs';
+import { decideMissingAlert, holdUntilChecked, holdWithoutData, type MissingAlert } from './decide-missing-alert';
+import { gatherEvidence, getRefillMs } from './gather-evidence.service';
+import { CheckQueries, type CheckSources, CheckQueryError } from './check-queries.client';
+import { RuleInputsCache, type RuleInputs } from './rule-inputs';
 import type { RemovedJobs } from './scrape-pools.service';
 import { withoutName } from './targets.service';
 
 /** A rule evaluation in which some of the rule's active alerts have dropped out of the query result. */
-export interface MissingIn {
+export interface MissingAlertsContext {
   /** The same object for all rules of the evaluation. */
   readonly evaluation: CheckedEvaluation & { readonly signal: AbortSignal };
   readonly rule: AlertingRule;
@@ -30,14 +30,17 @@ export interface MissingIn {
 }
 
 /** Decides whether alerts that dropped out of their rule's result have resolved, or merely have no data. */
-export interface AlertEnds {
+export interface MissingAlertDecider {
   /** Returns the rule's `on_no_data`, or the global default. Null if alerts with no data time out after the grace period. */
-  policyOf(rule: AlertingRule): MissingDataPolicy | null;
-  decide(missingIn: MissingIn): Promise<Verdicts>;
+  getNoDataPolicy(rule: AlertingRule): MissingDataPolicy | null;
+  decide(missingContext: MissingAlertsContext): Promise<Verdicts>;
 }
 
 /** Resolves every alert that drops out of the result, as Prometheus does. */
-export const AS_PROMETHEUS: AlertEnds = { policyOf: () => 'resolve', decide: async () => new Map() };
+export const RESOLVE_MISSING_ALERTS: MissingAlertDecider = {
+  getNoDataPolicy: () => 'resolve',
+  decide: async () => new Map(),
+};
 
 export interface MissingDataSettings {
   /** The default for `on_no_data`. If null, alerts with no data time out after `noDataGraceMs`. */
@@ -46,7 +49,7 @@ export interface MissingDataSettings {
   readonly noDataGraceMs: number;
 }
 
-export interface AlertEndsParts {
+export interface MissingAlertParts {
   readonly datasource: Datasource;
   readonly scrapePools: RemovedJobs;
   /** `groups`, `external` and `relabelConfigs` are as of the last reload. */
@@ -70,35 +73,35 @@ interface CheckedAlert {
 type CheckedAlerts = ReadonlyMap<string, CheckedAlert>;
 
 /** Checks why an alert dropped out of the result by querying the rule's *inputs*, the series it selects. See ADR 26. */
-export class AlertEndsService implements AlertEnds {
-  private readonly questions = new WeakMap<object, Questions>();
-  private readonly sources: QuestionSources;
+export class MissingAlertService implements MissingAlertDecider {
+  private readonly checkQueries = new WeakMap<object, CheckQueries>();
+  private readonly sources: CheckSources;
   private readonly checks: BackgroundChecks<CheckedAlerts>;
   /** The result of each rule's last finished check, for as long as it keeps any alert from resolving. */
   private readonly lastCheckedByRule = new WeakMap<AlertingRule, CheckedAlerts>();
-  private inputs: InputsOfRules | null = null;
+  private inputs: RuleInputsCache | null = null;
 
-  constructor(private readonly parts: AlertEndsParts) {
+  constructor(private readonly parts: MissingAlertParts) {
     const { datasource, scrapePools, clock } = parts;
     this.sources = { datasource, query: limitCheckQueries(datasource), scrapePools };
     this.checks = new BackgroundChecks(clock);
   }
 
-  policyOf({ missingData }: AlertingRule): MissingDataPolicy | null {
+  getNoDataPolicy({ missingData }: AlertingRule): MissingDataPolicy | null {
     return missingData.onNoData ?? this.parts.settings.onNoData;
   }
 
   /** Returns a verdict for each missing alert, or none if they resolve as in Prometheus. An alert stays as it is during a slow check. */
-  async decide(missingIn: MissingIn): Promise<Verdicts> {
-    const { evaluation, rule, missing } = missingIn;
-    const inputs = this.policyOf(rule) === 'resolve' ? null : this.inputsOf(rule);
+  async decide(missingContext: MissingAlertsContext): Promise<Verdicts> {
+    const { evaluation, rule, missing } = missingContext;
+    const inputs = this.getNoDataPolicy(rule) === 'resolve' ? null : this.getInputs(rule);
     if (inputs === null) return new Map();
-    const checked = await this.checks.run(evaluation, rule, () => this.check(missingIn, inputs));
+    const checked = await this.checks.run(evaluation, rule, () => this.check(missingContext, inputs));
     const lastChecked = this.lastCheckedByRule.get(rule);
     const context = { atMs: evaluation.evaluationTimeMs, graceMs: this.getGraceMs(rule) };
     const verdicts = new Map<string, Verdict>();
     for (const [key, alert] of missing) {
-      const doubt = getNoDataState(alert, missingIn);
+      const doubt = getNoDataState(alert, missingContext);
       const findVerdict = (alerts: CheckedAlerts | null | undefined): Verdict | undefined => {
         const found = alerts?.get(key);
         return found?.seenMs === doubt.seenMs ? found.verdict : undefined;
@@ -112,15 +115,15 @@ export class AlertEndsService implements AlertEnds {
   }
 
   /** Queries the datasource about all missing alerts, in batches of alerts that went missing at about the same time. */
-  private async check(missingIn: MissingIn, inputs: RuleInputs): Promise<CheckedAlerts> {
-    const getSeenMs = (alert: TrackedAlert) => getNoDataState(alert, missingIn).seenMs;
-    const batches = Map.groupBy(missingIn.missing, ([, { state }]) => {
-      const doubt = doubtIn(state);
+  private async check(missingContext: MissingAlertsContext, inputs: RuleInputs): Promise<CheckedAlerts> {
+    const getSeenMs = (alert: TrackedAlert) => getNoDataState(alert, missingContext).seenMs;
+    const batches = Map.groupBy(missingContext.missing, ([, { state }]) => {
+      const doubt = findNoDataState(state);
       return doubt && Math.floor(doubt.seenMs / TOGETHER_MS);
     });
     const checked = new Map<string, CheckedAlert>();
     const checkBatch = async (entries: readonly (readonly [string, TrackedAlert])[]): Promise<void> => {
-      const verdicts = await this.decideTogether(missingIn, inputs, entries);
+      const verdicts = await this.decideTogether(missingContext, inputs, entries);
       for (const [at, [key, alert]] of entries.entries()) {
         checked.set(key, { seenMs: getSeenMs(alert), verdict: verdicts[at]! });
       }
@@ -131,16 +134,16 @@ export class AlertEndsService implements AlertEnds {
 
   /** Returns the verdicts in the order of `entries`. */
   private async decideTogether(
-    missingIn: MissingIn,
+    missingContext: MissingAlertsContext,
     inputs: RuleInputs,
     entries: readonly (readonly [string, TrackedAlert])[],
   ): Promise<Verdict[]> {
-    const { evaluation, rule, next, isRuleChanged } = missingIn;
+    const { evaluation, rule, next, isRuleChanged } = missingContext;
     const { evaluationTimeMs: atMs, group, signal } = evaluation;
     const { droppedLabels, hasPending } = this.replicas(entries, next);
     const alerts = entries.map(([, alert]): MissingAlert => ({
       labels: labelsOfResult(rule, alert),
-      doubt: getNoDataState(alert, missingIn),
+      doubt: getNoDataState(alert, missingContext),
       isPending: alert.state.phase === 'pending',
       hasPendingReplica: hasPending(alert),
     }));
@@ -149,22 +152,23 @@ export class AlertEndsService implements AlertEnds {
       atMs,
       graceMs,
       isRuleChanged,
-      refillMs: refillMsOf(inputs),
+      refillMs: getRefillMs(inputs),
       compared: inputs.compared,
       annotations: rule.annotations,
     };
     const activeAtMs = entries.reduce((latest, [, { state }]) => Math.max(latest, state.activeAtMs), 0);
-    const keepsWithoutSource = this.policyOf(rule) !== null;
-    const inquiry = { rule: inputs, alerts, atMs, activeAtMs, keepsWithoutSource, droppedLabels };
-    const createQuestions = () => new Questions(this.sources, atMs - group.queryOffsetMs, signal, group.queryExtras);
-    const questions = getOrAdd(this.questions, evaluation, createQuestions);
+    const keepsWithoutSource = this.getNoDataPolicy(rule) !== null;
+    const request = { rule: inputs, alerts, atMs, activeAtMs, keepsWithoutSource, droppedLabels };
+    const createCheckQueries = () =>
+      new CheckQueries(this.sources, atMs - group.queryOffsetMs, signal, group.queryExtras);
+    const checkQueries = getOrAdd(this.checkQueries, evaluation, createCheckQueries);
     try {
-      const evidence = await gatherEvidence(inquiry, questions);
-      const cannotBeChecked = evidence.some(({ isLost }) => isLost) && !(await questions.evaluatesPromql());
+      const evidence = await gatherEvidence(request, checkQueries);
+      const cannotBeChecked = evidence.some(({ isLost }) => isLost) && !(await checkQueries.evaluatesPromql());
       if (cannotBeChecked) return alerts.map(() => ({ kind: 'over', resolution: { because: 'no-result' } }));
-      return alerts.map((alert, at) => decideEnd(alert, evidence[at]!, context));
+      return alerts.map((alert, at) => decideMissingAlert(alert, evidence[at]!, context));
     } catch (error) {
-      if (!(error instanceof Unanswered)) throw error;
+      if (!(error instanceof CheckQueryError)) throw error;
       const text = `its data cannot be checked: ${error.message}`;
       return alerts.map(({ doubt }) => holdWithoutData(text, doubt, context));
     }
@@ -172,7 +176,7 @@ export class AlertEndsService implements AlertEnds {
 
   /** Returns how long the rule's alerts may have no data before they time out. Infinity with an explicit `on_no_data`. */
   private getGraceMs(rule: AlertingRule): number {
-    return this.policyOf(rule) === null ? this.parts.settings.noDataGraceMs : Infinity;
+    return this.getNoDataPolicy(rule) === null ? this.parts.settings.noDataGraceMs : Infinity;
   }
 
   /** Alerts that are equal after `alert_relabel_configs` are replicas of each other. */
@@ -180,7 +184,7 @@ export class AlertEndsService implements AlertEnds {
     const configs = this.parts.relabelConfigs();
     const external = this.parts.external().labels;
     if (configs.length === 0) return { droppedLabels: [], hasPending: () => false };
-    const keyOf = ({ labels }: TrackedAlert) => sentKey(labels, external, configs);
+    const keyOf = ({ labels }: TrackedAlert) => toSentLabelsKey(labels, external, configs);
     const pending = new Set([...next.values()].filter(({ state }) => state.phase === 'pending').map(keyOf));
     const dropped = missing.flatMap(([, { labels }]) => {
       const sent = sentLabels(labels, external, configs) ?? labels;
@@ -190,23 +194,23 @@ export class AlertEndsService implements AlertEnds {
     return { droppedLabels: [...new Set(dropped)], hasPending: (alert: TrackedAlert) => pending.has(keyOf(alert)) };
   }
 
-  private inputsOf(rule: AlertingRule): RuleInputs | null {
+  private getInputs(rule: AlertingRule): RuleInputs | null {
     const { groups, datasource, external } = this.parts;
     if (this.inputs?.groups !== groups()) {
-      this.inputs = new InputsOfRules(groups(), datasource.isRemote ? external().labels : NO_LABELS);
+      this.inputs = new RuleInputsCache(groups(), datasource.isRemote ? external().labels : NO_LABELS);
     }
     return this.inputs.of(rule);
   }
 }
 
-function doubtIn(state: TrackedAlert['state']): NoDataState | undefined {
+function findNoDataState(state: TrackedAlert['state']): NoDataState | undefined {
   return state.phase === 'resolved' ? undefined : state.doubt;
 }
 
 /** Returns when an alert was last seen and when it went missing. If it was in the previous result, it went missing in this evaluation. */
-function getNoDataState({ state }: TrackedAlert, { evaluation, previousMs }: MissingIn): NoDataState {
+function getNoDataState({ state }: TrackedAlert, { evaluation, previousMs }: MissingAlertsContext): NoDataState {
   const sinceMs = evaluation.evaluationTimeMs;
-  return doubtIn(state) ?? { seenMs: previousMs, sinceMs, backSinceMs: null, endingTargets: 0 };
+  return findNoDataState(state) ?? { seenMs: previousMs, sinceMs, backSinceMs: null, endingTargets: 0 };
 }
 
 /** The labels that the alert had in the result. After a restart, those that the rule overwrites are unknown and left out. */

@@ -1,9 +1,9 @@
 import type { RelabelConfig } from '@tocsin/labels/relabel/relabel';
 import { compileRelabelRegex } from '@tocsin/labels/relabel/relabel-regex';
 import { describe, expect, it } from 'vitest';
-import { jobsWithoutData } from '../api/rule-view';
+import { listJobsWithoutData } from '../api/rule-view';
 import type { Datasource } from '../datasource/datasource';
-import { systemGroup } from '../system-alerts/system-rules';
+import { createSystemGroup } from '../system-alerts/system-rules';
 import { aRuleGroup, type GroupText } from '../testing/a-rule-group';
 import { type Play, playSeries } from '../testing/play-series';
 import type { RemovedJobs } from './scrape-pools.service';
@@ -99,7 +99,7 @@ describe('an alert that leaves the result', () => {
     expect(await ends('mem > 80', target('a', metrics))).toEqual(expected);
   });
 
-  it('goes on if its samples arrive between the query of its rule and the questions', async () => {
+  it('goes on if its samples arrive between the query of its rule and the checkQueries', async () => {
     const through = (source: Datasource): Datasource => {
       let isLate = true;
       return {
@@ -510,14 +510,14 @@ describe('the state "no data"', () => {
     expect(sent).toEqual(['11m a no data: no data from job node since 00:09 UTC']);
   });
 
-  it('does not begin if the datasource answers nothing but the rule', async () => {
+  it('does not begin if the datasource resultsByQuery nothing but the rule', async () => {
     const through = (source: Datasource): Datasource => ({
       query: (expr, atMs, signal) => source.query(expr === 'mem > 80' ? expr : 'nothing', atMs, signal),
     });
     expect(await ends('mem > 80', target('a', GOES_DOWN), { through })).toEqual(['10m a resolved: no-result']);
   });
 
-  it('begins if the datasource refuses the questions', async () => {
+  it('begins if the datasource refuses the checkQueries', async () => {
     const through = (source: Datasource): Datasource => ({
       query: async (expr, atMs, signal) =>
         expr.startsWith('topk') && atMs < 900_000
@@ -569,7 +569,7 @@ describe('the cost of missing data', () => {
 });
 
 describe('a job without data', () => {
-  const system = [systemGroup(['TocsinDatasourceWithoutData'])];
+  const system = [createSystemGroup(['TocsinDatasourceWithoutData'])];
   const own = 'up{job="tocsin",instance="self"} 1x200';
 
   it.each<[string, string, string[]]>([
@@ -604,7 +604,7 @@ describe('a job without data', () => {
       ...['x', 'y'].flatMap((name) => [`mem{job="db",instance="${name}"} 90x9`, `up{job="db",instance="${name}"} 1x9`]),
     ];
     const { states } = await play('mem > 80', series);
-    expect(jobsWithoutData(await states.latest([aRuleGroup().id]))).toEqual([
+    expect(listJobsWithoutData(await states.latest([aRuleGroup().id]))).toEqual([
       { job: 'db', since: '1970-01-01T00:09:00Z', keptAlerts: 2 },
     ]);
   });

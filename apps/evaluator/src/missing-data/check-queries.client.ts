@@ -5,10 +5,10 @@ import type { Datasource, QueryExtras, Sample } from '../datasource/datasource';
 import type { RemovedJobs } from './scrape-pools.service';
 
 /** Thrown when a query of a missing-data check fails or returns partial data. */
-export class Unanswered extends Error {}
+export class CheckQueryError extends Error {}
 
 /** The datasource that checks of missing data query, and what is known about its removed jobs. */
-export interface QuestionSources {
+export interface CheckSources {
   readonly datasource: Datasource;
   /** Sends the queries. Defaults to `datasource.query`. */
   readonly query?: Datasource['query'];
@@ -16,15 +16,15 @@ export interface QuestionSources {
 }
 
 /** Runs the queries of the missing-data checks in one evaluation. Sends each only once, even if several rules need it. */
-export class Questions {
+export class CheckQueries {
   readonly datasource: Datasource;
   readonly scrapePools: RemovedJobs;
   private readonly send: Datasource['query'];
-  private readonly answers = new Map<string, Promise<SeriesByLabels>>();
+  private readonly resultsByQuery = new Map<string, Promise<SeriesByLabels>>();
   private failures: Promise<readonly ScrapeFailure[]> | undefined;
 
   constructor(
-    { datasource, query, scrapePools }: QuestionSources,
+    { datasource, query, scrapePools }: CheckSources,
     /** The time of the rules' queries, epoch ms. */
     readonly atMs: number,
     private readonly signal: AbortSignal,
@@ -35,19 +35,19 @@ export class Questions {
     this.send = query ?? datasource.query.bind(datasource);
   }
 
-  /** Runs a query, or returns no series for null. Rejects with `Unanswered` if the query fails or its result is partial. */
+  /** Runs a query, or returns no series for null. Rejects with `CheckQueryError` if the query fails or its result is partial. */
   async ask(expression: string | null, atMs = this.atMs): Promise<SeriesByLabels> {
     if (expression === null) return NO_SAMPLES;
     const key = `${atMs} ${expression}`;
-    return getOrAdd(this.answers, key, () => this.query(expression, atMs));
+    return getOrAdd(this.resultsByQuery, key, () => this.query(expression, atMs));
   }
 
   /** Runs an optional query. Returns null if it fails, or if `expression` is null. */
-  async tryToAsk(expression: string | null): Promise<SeriesByLabels | null> {
+  async tryQuery(expression: string | null): Promise<SeriesByLabels | null> {
     try {
       return expression === null ? null : await this.ask(expression);
     } catch (error) {
-      if (error instanceof Unanswered) return null;
+      if (error instanceof CheckQueryError) return null;
       throw error;
     }
   }
@@ -64,8 +64,8 @@ export class Questions {
 
   private async query(expression: string, atMs: number): Promise<SeriesByLabels> {
     const result = await this.send(expression, atMs, this.signal, this.extras);
-    if (result.kind === 'failed') throw new Unanswered(result.reason);
-    if (!result.isComplete) throw new Unanswered('the datasource returned partial data');
+    if (result.kind === 'failed') throw new CheckQueryError(result.reason);
+    if (!result.isComplete) throw new CheckQueryError('the datasource returned partial data');
     return new SeriesByLabels(result.samples);
   }
 }
@@ -82,9 +82,9 @@ export class SeriesByLabels {
     const names = Object.keys(labels);
     const indexKey = JSON.stringify(names);
     const index = getOrAdd(this.indexes, indexKey, () =>
-      Map.groupBy(this.samples, ({ labels: own }) => valuesOf(own, names)),
+      Map.groupBy(this.samples, ({ labels: own }) => toValuesKey(own, names)),
     );
-    return index.get(valuesOf(labels, names)) ?? [];
+    return index.get(toValuesKey(labels, names)) ?? [];
   }
 
   has(labels: Labels): boolean {
@@ -94,6 +94,6 @@ export class SeriesByLabels {
 
 const NO_SAMPLES = new SeriesByLabels([]);
 
-function valuesOf(labels: Labels, names: readonly string[]): string {
+function toValuesKey(labels: Labels, names: readonly string[]): string {
   return JSON.stringify(names.map((name) => labelValue(labels, name) ?? ''));
 }
