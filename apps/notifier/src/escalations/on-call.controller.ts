@@ -23,7 +23,7 @@ const schedulesQuery = z.object({
   ),
 });
 
-/** Further incidents are only counted: nobody reads that many. */
+/** The response lists at most this many escalations and only counts the rest. */
 const MAX_INCIDENTS = 200;
 
 @Controller('api/tocsin/v1')

@@ -24,7 +24,7 @@ import {
 } from './sentence';
 import type { GroupTrace, TimeMuteTrace } from './trace-group';
 
-/** Whether the alert is firing, and why or why not. */
+/** Returns the first sentence of an explanation: whether the alert is firing, and why or why not. */
 export function firingSentence(explanation: Explanation): Sentence {
   const { latePush, nowMs } = explanation;
   const state = addRejection(stateText(explanation), explanation);
@@ -40,7 +40,7 @@ function addRejection(state: Sentence, { alert, rejection }: Explanation): Sente
   return sentence`${state} Tocsin rejected its latest update ${details}.`;
 }
 
-/** What the evaluator knows comes first. */
+/** Describes the alert's state. The evaluator's view takes precedence over the notifier's. */
 function stateText(explanation: Explanation): Sentence {
   const { alert, isFiring, labels, rules } = explanation;
   const found = findRuleAlert(rules, labels);
@@ -81,7 +81,7 @@ function endText(alert: StoredAlert, { nowMs, labels, data }: Explanation): Sent
   const noData = getNoDataEndReason(alert, nowMs);
   const why = whyResolved(alert, nowMs);
   const missing = missingText(data);
-  // With `on_no_data: resolve`, the evaluator says `no-result` also if the data was missing.
+  // With `on_no_data: resolve`, the evaluator reports `no-result` even if the data was missing.
   const isSuspect = missing !== null && (noData !== undefined || why?.because === 'no-result');
   const now = isSuspect ? sentence` The rule has no data: ${missing}.${dataText(data)}` : '';
   if (noData !== undefined) return sentence`Ended at ${at}. ${describeNoDataEnd(noData)}.${now}`;
@@ -145,7 +145,7 @@ function whyNot(lookup: RuleLookup, labels: Labels): Sentence {
   }
 }
 
-/** Everything that suppresses the alert at one route, with who, why and until when. Null: it is not suppressed. */
+/** Lists everything that suppresses the alert on one route: who, why, and until when. Null if it isn't suppressed. */
 export function suppressionSentence(
   { labels, inhibition, silences, nowMs }: Pick<Explanation, 'labels' | 'inhibition' | 'silences' | 'nowMs'>,
   { timeMute }: Pick<GroupTrace, 'timeMute'>,
@@ -173,7 +173,7 @@ function silencedText(silence: Silence, nowMs: number): Sentence {
 function inhibitedText({ rule, labels, equal, fingerprint }: InhibitionTrace, inhibited: Labels): Sentence {
   const source = { text: labelValue(labels, 'alertname') ?? formatLabelSet(labels), alert: fingerprint };
   const same = equal.map((name) => `${name}=${quote(labelValue(labels, name) ?? '')}`).join(', ');
-  // Otherwise it would read as if the alert inhibited itself.
+  // Name the labels that differ, or it would read as if the alert inhibited itself.
   const isSameName = labelValue(labels, 'alertname') === labelValue(inhibited, 'alertname');
   const differing = isSameName ? differingLabels(labels, inhibited) : [];
   const which = differing.length === 0 ? '' : ` with ${labelTexts(differing, labels)}`;
@@ -188,7 +188,7 @@ function mutedText({ kind, names, timeZones, endMs }: TimeMuteTrace, nowMs: numb
     : sentence`muted outside of active ${intervals} ${until}`;
 }
 
-/** `until 13:00 UTC (14:00 in Europe/Berlin, 4h47m)`: people know the interval by the time in its zone. */
+/** Returns, for example, `until 13:00 UTC (14:00 in Europe/Berlin, 4h47m)`, including the interval's own time zone. */
 function muteEndText(endMs: number, timeZones: readonly string[], nowMs: number): Sentence {
   const local = timeZones.filter((zone) => zone !== 'UTC').map((zone) => zonedTimeText(endMs, zone));
   const details = [...local, spanText(endMs - nowMs)].join(', ');

@@ -25,7 +25,7 @@ import type { Explanation, LaterExplanation } from './explain-alert';
 import { type Sentence, sentence, settingText, spanText } from './sentence';
 import type { GroupTrace, IntegrationTrace, StepTrace } from './trace-group';
 
-/** Answers "Why was I (not) notified?" for one integration. Command line and web page show this sentence first. */
+/** Explains why one integration was or wasn't notified. The command line and the web UI show this sentence first. */
 export function answerFor(
   explanation: Explanation,
   group: GroupTrace,
@@ -65,7 +65,7 @@ function describeDelivery(
   };
 }
 
-/** For a receiver without integrations. */
+/** Explains why nothing is sent for a group that has no integrations to notify. */
 export function answerWithoutIntegrations({ group: { route }, uncovered }: GroupTrace): DeliveryExplanation {
   if (uncovered.length > 0)
     return {
@@ -101,7 +101,7 @@ function answerIfItFired(
   return { state, sentence: sentence`If it fired now, ${result}.` };
 }
 
-/** For an alert that fires now, and perhaps no longer at the time in question. */
+/** Explains what will happen at a later time, assuming that the alert is still firing then. */
 function answerForLater(
   { current, unsuppressedMs }: LaterExplanation,
   { group }: GroupTrace,
@@ -120,9 +120,9 @@ function answerForLater(
     const text = sentence`If it still fires then, no notification will be sent: ${suppression}.`;
     return { state: 'suppressed', sentence: text };
   }
-  const currentGroup = current.groups.find((one) => one.group.id === group.id)!;
-  const now = currentGroup.integrations.find(({ key }) => key === integration.key);
-  if (now !== undefined) return answerFor(current, currentGroup, now);
+  const currentGroup = current.groups.find((one) => one.group.id === group.id);
+  const now = currentGroup?.integrations.find(({ key }) => key === integration.key);
+  if (currentGroup !== undefined && now !== undefined) return answerFor(current, currentGroup, now);
   const text = sentence`If it still fires then and nobody acknowledges, a notification will be sent: ${integration.receiver} is on call.`;
   return { state: 'scheduled', sentence: text };
 }
@@ -191,9 +191,9 @@ function answerForResolved(subject: Subject): DeliveryExplanation {
   const { alert, group, integration, suppression, nowMs } = subject;
   const { record, sendResolved, onMuted } = integration;
   const { lastNotified: last } = record;
-  const [ended, notification] = hasTimedOutWithNoData(alert, nowMs)
-    ? ['ended without data', '"No data" notification']
-    : ['resolved', 'Resolved notification'];
+  const hasNoData = hasTimedOutWithNoData(alert, nowMs);
+  const ended = hasNoData ? 'timed out with no data' : 'resolved';
+  const notification = hasNoData ? '"No data" notification' : 'Resolved notification';
   const resolved = sentence`it ${ended} at ${{ atMs: alert.endsAtMs }}`;
   const isSent = last !== null && isListed(last, last.resolved, alert);
   if (last === null || !(isSent || isOpen(last, alert))) return answerForNeverNotified(subject, resolved);
@@ -215,7 +215,7 @@ function answerForResolved(subject: Subject): DeliveryExplanation {
   return { state: 'scheduled', sentence: sentence`${notification} will be sent ${nextFlush(group, nowMs)}.` };
 }
 
-/** When the receiver was last notified that the alert fires, as far as the record shows. */
+/** Says when the receiver was last notified that the alert is firing, as far as the record shows. */
 function firingTime(last: DeliveredNotification, alert: StoredAlert): Sentence {
   if (isListed(last, last.firing, alert)) return sentence`at ${{ atMs: last.atMs }}`;
   return last.sentAtMs === undefined
@@ -245,12 +245,9 @@ function answerForNeverNotified(subject: Subject, resolved: Sentence): DeliveryE
   }
   const { groupWaitMs, groupIntervalMs } = group.group.route;
   const { afterMs } = integration.firstCall ?? { afterMs: 0 };
-  const [name, timerMs] =
-    afterMs > 0
-      ? (['after', afterMs] as const)
-      : last === null
-        ? (['group_wait', groupWaitMs] as const)
-        : (['group_interval', groupIntervalMs] as const);
+  const groupTimer =
+    last === null ? { name: 'group_wait', timerMs: groupWaitMs } : { name: 'group_interval', timerMs: groupIntervalMs };
+  const { name, timerMs } = afterMs > 0 ? { name: 'after', timerMs: afterMs } : groupTimer;
   const isShort = alert.endsAtMs - alert.startsAtMs <= timerMs + (afterMs > 0 ? groupWaitMs : 0);
   const reason = isShort
     ? sentence`${resolved}, before a notification was due (${settingText(name, timerMs)})`
@@ -267,7 +264,7 @@ function beyondMaxAlerts(
   return { state: 'not sent', sentence: text };
 }
 
-/** `at 12:00:30, in 9s (group_wait 30s)`. */
+/** Returns, for example, `at 12:00:30, in 9s (group_wait 30s)`. */
 function nextFlush(group: GroupTrace, nowMs: number): Sentence {
   const atMs = group.nextFlushMs;
   const wait = atMs - nowMs < 1_000 ? 'now' : sentence`at ${{ atMs }}, in ${spanText(atMs - nowMs)}`;
@@ -291,7 +288,7 @@ function timerText({ timer, group: { route } }: GroupTrace): string {
   }
 }
 
-/** The answer if the integration gets a notification only at a step of the escalation policy. Null: it gets others, too. */
+/** Explains that a person is waiting for their step of the escalation policy. Returns null if they aren't. */
 function waitingAnswer({ group, integration, nowMs }: Subject): DeliveryExplanation | null {
   const { isOwn, firstCall, record } = integration;
   if (isOwn || openFingerprints(record.lastNotified).length > 0) return null;
@@ -303,18 +300,18 @@ function waitingAnswer({ group, integration, nowMs }: Subject): DeliveryExplanat
   return { state: 'scheduled', sentence: sentence`Will be notified ${stepText(firstCall, `, in ${inTime},`)}.` };
 }
 
-/** The answer if the integration was notified of the alert, and of its acknowledgement. */
+/** Explains that the integration was notified of both the alert and its acknowledgement. */
 function knowingAnswer(acknowledgement: AcknowledgementSummary): DeliveryExplanation {
   const text = sentence`Notified. No repeats, as it was ${acknowledgedText(acknowledgement)}.`;
   return { state: 'notified', sentence: text };
 }
 
-/** `at 12:10:30 if nobody acknowledges (after 10m)`. */
+/** Returns, for example, `at 12:10:30 if no one acknowledges (after 10m)`. */
 function stepText({ atMs, afterMs }: StepTrace, inTime = ''): Sentence {
   return sentence`at ${{ atMs }}${inTime} if nobody acknowledges (${settingText('after', afterMs)})`;
 }
 
-/** `acknowledged by bob at 12:12:30: "looking at it"`. */
+/** Returns, for example, `acknowledged by bob at 12:12:30: "looking at it"`. */
 function acknowledgedText({ by, atMs, note, untilMs }: AcknowledgementSummary): Sentence {
   const until = untilMs === null ? '' : sentence`, until ${{ atMs: untilMs }}`;
   return sentence`acknowledged by ${by} at ${{ atMs }}${until}${note === '' ? '' : `: ${quote(note)}`}`;

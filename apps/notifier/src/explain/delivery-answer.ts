@@ -32,30 +32,30 @@ export interface DeliveryExplanation {
   readonly sentence: Sentence;
 }
 
-/** What an answer is about. */
+/** The alert, group, and integration that an explanation is about. */
 export interface Subject {
   readonly nowMs: number;
   readonly alert: StoredAlert;
-  /** See `Explanation`. */
+  /** Set if the alert had already ended when it arrived. */
   readonly ended: EndedOnArrival | null;
   readonly past: readonly TimelineEvent[];
   readonly group: GroupTrace;
   readonly integration: IntegrationTrace;
-  /** Why the alert is suppressed at this route. Null: it is not. */
+  /** Why the alert is suppressed on this route, or null if it isn't. */
   readonly suppression: Sentence | null;
 }
 
-/** Whether the receiver believes that the alert is firing. */
+/** Returns whether the receiver was told that the alert is firing, and not yet that it resolved. */
 export function isOpen(last: DeliveredNotification, alert: StoredAlert): boolean {
   return openAlerts(last, [alert]).length > 0;
 }
 
-/** Whether the alert is one of these of a notification. */
+/** Returns whether the alert is in `fingerprints`, which is one of the lists of `last`. */
 export function isListed(last: DeliveredNotification, fingerprints: readonly string[], alert: StoredAlert): boolean {
   return isOpen({ ...last, open: fingerprints }, alert);
 }
 
-/** The answer while the receiver has not accepted a notification of the alert. Null: there is none. */
+/** Explains a pending notification that lists the alert. Returns null if there is none. */
 export function undeliveredAnswer(subject: Subject): DeliveryExplanation | null {
   const { alert, integration, nowMs } = subject;
   const { pending, lastFailed } = integration.record;
@@ -80,7 +80,7 @@ export function undeliveredAnswer(subject: Subject): DeliveryExplanation | null 
   return { state: 'scheduled', sentence: sentence`Being sent ${times}.` };
 }
 
-/** Says which notification is meant, if an earlier one was delivered. */
+/** Returns the start of the sentence, which says which notification wasn't delivered. */
 function notDelivered({ alert, integration, nowMs }: Subject, saysResolved: boolean): Sentence {
   const { lastNotified: last } = integration.record;
   if (saysResolved && isResolved(alert, nowMs)) return ['Resolved notification not delivered'];
@@ -88,7 +88,7 @@ function notDelivered({ alert, integration, nowMs }: Subject, saysResolved: bool
   return sentence`Notified at ${{ atMs: last.atMs }}, but the next notification is not delivered`;
 }
 
-/** Why a notification was not tried yet. Null: it is being sent. */
+/** Says why a notification is waiting for its first attempt. Returns null if it is being sent. */
 function waitReason({ gate, limits }: IntegrationTrace, { lastError }: PendingNotification): Sentence | null {
   if (lastError !== null) return sentence`the receiver limits the rate of messages${{ error: lastError }}`;
   if (gate === null) return null;
@@ -100,7 +100,7 @@ function waitReason({ gate, limits }: IntegrationTrace, { lastError }: PendingNo
   return null;
 }
 
-/** The answer if the last notification failed and no later one was delivered. Null: this is not so. */
+/** Explains that the last notification failed. Returns null if it didn't, or if a later one was delivered. */
 export function failedAnswer(subject: Subject): DeliveryExplanation | null {
   const { alert, integration, nowMs } = subject;
   const { lastFailed: failed, lastNotified } = integration.record;
@@ -108,7 +108,7 @@ export function failedAnswer(subject: Subject): DeliveryExplanation | null {
   const how = failed.attempts === 0 ? 'before an attempt could finish' : `after ${countText(failed.attempts)}`;
   const failure = sentence`failed at ${{ atMs: failed.atMs }} ${how}${{ error: failed.error }}`;
   const earlier = earlierText(failed.earlier);
-  // A sequence number is the time of the decision: then the alert was still firing.
+  // A sequence number is the time of the decision, so this notification was decided while the alert was firing.
   if (isResolved(alert, nowMs) && failed.sequence < alert.endsAtMs) {
     if (lastNotified !== null && isOpen(lastNotified, alert)) return null;
     const which = failed.reason === 'first notification' ? 'the first notification' : 'its notification';
@@ -128,7 +128,10 @@ function earlierText(earlier: FailedNotification['earlier'] | null): Sentence {
   return sentence` ${earlier.count} earlier notifications failed since ${at}.`;
 }
 
-/** Who was called and who is next, after a space. It is the same for the whole group, so only the last person's answer has it. */
+/**
+ * Says who was paged and who is next, with a leading space. Only the last person's explanation includes this, because
+ * it is the same for the whole group.
+ */
 export function callsText({ group: { called, calls, integrations }, integration }: Subject): Sentence {
   const names = new Set(calls.flatMap(({ name, state }) => (state === 'next' ? [] : name)));
   const last = integrations.findLast(({ receiver, isOwn, isOffDuty }) => !isOwn && !isOffDuty && names.has(receiver));

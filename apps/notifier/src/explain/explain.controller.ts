@@ -43,7 +43,7 @@ export class ExplainController {
   }
 }
 
-/** More alerts than anybody reads. */
+/** The response lists at most this many matching alerts. */
 const MAX_MATCHING = 100;
 
 function explanationJson(explanation: Explanation): api.Explanation {
@@ -137,7 +137,7 @@ function groupJson(trace: GroupTrace): api.ExplainedGroup {
   };
 }
 
-/** The API calls the last notification `told`. */
+/** Converts an integration's trace to its API form, in which the last notification is named `told`. */
 function integrationJson({
   key,
   verdict,

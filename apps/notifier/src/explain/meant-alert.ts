@@ -5,11 +5,11 @@ import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { AlertView, StoredAlert } from '../alerts/alert-store';
 import { hasLabels, type RuleLookup } from '../evaluator/rule-lookup';
 
-/** Which alert a question is about. */
+/** The alert that a user's labels refer to. */
 export interface MeantAlert {
   /** All its labels, as far as they are known. */
   readonly labels: Labels;
-  /** If several alerts have at least the labels in question: these. Firing and pending ones, otherwise resolved ones. */
+  /** The candidates if the labels are ambiguous, or else empty. Resolved alerts are listed only if none is active. */
   readonly matching: readonly MatchingAlert[];
 }
 
@@ -24,8 +24,10 @@ interface Known {
   readonly nowMs: number;
 }
 
-/** Finds the alert with exactly these labels, otherwise the only one that has at least these. If there is none, it is the one that the
- *  rule would create. */
+/**
+ * Finds the alert with exactly these labels, or else the only one that has them among others. If there is none, returns
+ * the labels of the alert that the rule would create.
+ */
 export function findMeantAlert(typed: Labels, known: Known): MeantAlert {
   const pending = pendingAlerts(known.rules);
   const isExact = known.alerts.get(fingerprint(typed)) !== undefined || pending.some((one) => hasLabels(typed, one));
@@ -59,8 +61,10 @@ function findMatching(
   return current.length > 0 ? current : resolved;
 }
 
-/** The labels, also external ones, that the alerts of all these rules have with the same value. Values with a template are not known
- *  before the rule fires. */
+/**
+ * Returns the labels, including external ones, that all these rules give their alerts. Templated values are left out,
+ * because they are unknown until the rule fires.
+ */
 function ruleLabels(lookup: RuleLookup): Labels {
   if (lookup.kind !== 'rules') return {};
   const [first, ...others] = lookup.rules.map(({ labels, sentLabels = labels }) => sentLabels);
@@ -69,7 +73,7 @@ function ruleLabels(lookup: RuleLookup): Labels {
   return Object.fromEntries(Object.entries(first ?? {}).filter(isCommon));
 }
 
-/** The firing alert with the same alertname whose labels differ least. Null: there is none. */
+/** Returns the firing alert with the same alertname that shares the most labels, or null if there is none. */
 export function findSimilar(labels: Labels, alerts: AlertView, nowMs: number): StoredAlert | null {
   const alertname = labelValue(labels, 'alertname');
   let similar: StoredAlert | null = null;
@@ -77,17 +81,19 @@ export function findSimilar(labels: Labels, alerts: AlertView, nowMs: number): S
   for (const alert of alertname === undefined ? [] : alerts.values()) {
     if (labelValue(alert.labels, 'alertname') !== alertname || isResolved(alert, nowMs)) continue;
     const same = Object.keys(alert.labels).filter((name) => labelValue(labels, name) === alert.labels[name]).length;
-    if (same > most) [similar, most] = [alert, same];
+    if (same <= most) continue;
+    similar = alert;
+    most = same;
   }
   return similar;
 }
 
-/** Names of the wanted labels that the alert has with another value, or not at all. */
+/** Returns the names in `wanted` that are missing from `labels` or have a different value there. */
 export function differingLabels(wanted: Labels, labels: Labels): readonly string[] {
   return Object.keys(wanted).filter((name) => labelValue(labels, name) !== labelValue(wanted, name));
 }
 
-/** `instance="db2", without disk`. */
+/** Formats the named labels, for example `instance="db2", without disk`. */
 export function labelTexts(names: readonly string[], labels: Labels): string {
   const texts = names.map((name) => {
     const value = labelValue(labels, name);

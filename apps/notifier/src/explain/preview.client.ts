@@ -7,7 +7,7 @@ import type { ActiveConfig } from '../pipeline/active-config';
 import type { Rendered } from '../receivers/templates/templates';
 import type { PreviewTasks, SimulationAnswer } from './preview.processor';
 
-/** More than any simulation or template within its own limits needs, even on a busy machine, ms. */
+/** Longer than any simulation or template needs within its own limits, even on a busy machine. */
 const DEADLINE_MS = 20_000;
 
 /** Runs simulations and renders templates of API clients in another thread, so that they cannot delay notifications. */
@@ -21,7 +21,9 @@ export class PreviewClient {
     private readonly build: BuildInfo,
   ) {}
 
-  /** `body` is checked in the other thread, too: its regular expressions may take seconds to compile. */
+  /**
+   * Runs a simulation. The worker thread also validates `body`, because its regular expressions can be slow to compile.
+   */
   async simulate(body: unknown, nowMs: number): Promise<SimulationAnswer> {
     const { matcherMode, build } = this;
     const request = jsonOf(body);
@@ -29,7 +31,7 @@ export class PreviewClient {
     return valueOf(await this.worker.run('simulate', { request, nowMs, running, matcherMode, build }), 'simulation');
   }
 
-  /** With the templates of the running configuration. */
+  /** Renders a template, which can call the templates of the running configuration. */
   async render(preview: TemplatePreview): Promise<Rendered> {
     const { templateFiles } = this.active.config;
     return valueOf(await this.worker.run('render', { templateFiles, preview }), 'template');

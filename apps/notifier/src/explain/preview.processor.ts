@@ -12,7 +12,7 @@ import type { Rendered, TemplateLibrary } from '../receivers/templates/templates
 import { simulationJson } from './simulation-json';
 
 export interface SimulationTask {
-  /** JSON. */
+  /** The request body as JSON text. */
   readonly request: string;
   readonly nowMs: number;
   /** The text of the running configuration, for requests without one. */
@@ -22,12 +22,12 @@ export interface SimulationTask {
 }
 
 export interface RenderTask {
-  /** Of the running configuration. */
+  /** The template files of the running configuration. */
   readonly templateFiles: readonly TemplateFile[];
   readonly preview: TemplatePreview;
 }
 
-/** `json`: the response. */
+/** The API response as JSON text, or why the simulation was rejected. */
 export type SimulationAnswer =
   { readonly ok: true; readonly json: string } | { readonly ok: false; readonly error: string };
 
@@ -49,13 +49,13 @@ async function simulate({ request, nowMs, running, matcherMode, build }: Simulat
   return { ok: false, error: 'too many flushes: use a shorter duration or fewer alerts' };
 }
 
-/** The templates of the last preview, because a person tries several with the same configuration. */
+/** Caches the last preview's templates, because users tend to try several previews with the same configuration. */
 let last: { readonly files: readonly TemplateFile[]; readonly library: TemplateLibrary } | null = null;
 
 async function render({ templateFiles: files, preview }: RenderTask): Promise<Rendered> {
   if (last === null || !isDeepStrictEqual(last.files, files)) {
     const built = await buildTemplates(files, false);
-    // The running configuration was checked.
+    // This is a bug, because the running configuration has already been validated.
     if (!built.ok) throw new Error(built.errors.map(({ message }) => message).join('\n'));
     last = { files, library: built.templates };
   }

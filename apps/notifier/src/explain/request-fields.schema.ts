@@ -3,7 +3,7 @@ import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
 import { isValidLabelName, type Labels, createLabels } from '@tocsin/labels/label-set';
 import * as z from 'zod';
 
-/** An RFC 3339 time; becomes epoch ms. */
+/** Parses an RFC 3339 time into epoch ms. */
 export const timestamp = z.string().transform((text, context): number => {
   const time = parseRfc3339(text);
   if (time.ok && text !== '') return time.ms;
@@ -11,7 +11,7 @@ export const timestamp = z.string().transform((text, context): number => {
   return z.NEVER;
 });
 
-/** `z.record` would drop a label called `__proto__`. */
+/** Parses an object of strings into a `Map`, because `z.record` would drop a label named `__proto__`. */
 const stringMap = z.preprocess(
   (value) => (isRecord(value) ? new Map(Object.entries(value)) : value),
   z

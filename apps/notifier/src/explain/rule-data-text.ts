@@ -1,13 +1,13 @@
 import type { RuleData } from '../evaluator/rule-data';
 import type { Sentence } from './sentence';
 
-/** "there is no series disk_used_ratio". Null: the rule has something to read. */
+/** Names the missing series, as in "there is no series disk_used_ratio". Returns null if the rule has data. */
 export function missingText(data: RuleData | null): string | null {
   if (data?.kind !== 'data' || data.missing.length === 0 || data.values.length > 0) return null;
   return `there is no series ${data.missing.join(', and no ')}`;
 }
 
-/** Sentences about the value and the targets that are down, each after a space. */
+/** Describes the rule's current value and the targets that are down. Each sentence has a leading space. */
 export function dataText(data: RuleData | null): Sentence {
   if (data === null) return [];
   if (data.kind === 'failed') return [' Whether the rule has data is not known.', { error: data.reason }];

@@ -1,15 +1,15 @@
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 
-/** A sentence in pieces, so that each reader gets the times in its own time zone, and links to what is named. */
+/** A sentence in parts, so that each client can show times in its own time zone and link to alerts and silences. */
 export type Sentence = readonly SentencePart[];
 
 export type SentencePart =
   | string
-  /** Epoch ms. `isZoneNamed`: the text says that it is UTC, because the sentence has a time of another zone, too. */
+  /** A time, epoch ms. `isZoneNamed` adds "UTC", for sentences that also give a time in another zone. */
   | { readonly atMs: number; readonly isZoneNamed?: true }
-  /** `silence`: its ID. */
+  /** A link to the silence with this ID. */
   | { readonly text: string; readonly silence: string }
-  /** `alert`: its fingerprint. */
+  /** A link to the alert with this fingerprint. */
   | { readonly text: string; readonly alert: string }
   /** A raw error. It is shown below the sentence, not in this place. */
   | { readonly error: string };
@@ -32,11 +32,12 @@ export function sentence(texts: TemplateStringsArray, ...values: (SentencePart |
   return parts;
 }
 
+/** Joins sentences with a separator, like `Array.join`. */
 export function joinSentences(sentences: readonly Sentence[], separator: string): Sentence {
   return sentences.reduce((all, next) => (all.length === 0 ? next : sentence`${all}${separator}${next}`), []);
 }
 
-/** The sentence as text, with its times in UTC: `12:00:30`, or `2026-01-06 12:00` on another day than `nowMs`. */
+/** Returns the sentence as plain text with times in UTC: `12:00:30`, or `2026-01-06 12:00` if the day isn't today. */
 export function sentenceText(parts: Sentence, nowMs: number): string {
   return parts
     .map((part) => {
@@ -47,13 +48,13 @@ export function sentenceText(parts: Sentence, nowMs: number): string {
     .join('');
 }
 
-/** `14:00 in Europe/Berlin`. */
+/** Formats a time in a zone, such as `14:00 in Europe/Berlin`. */
 export function zonedTimeText(ms: number, timeZone: string): string {
   const format = new Intl.DateTimeFormat('en-GB', { timeZone, hour: '2-digit', minute: '2-digit', hourCycle: 'h23' });
   return `${format.format(ms)} in ${timeZone}`;
 }
 
-/** How long until then, or since then: `9s`, `4m30s`, `1h59m`, `2d3h`. */
+/** Formats the absolute value of a duration, rounded to at most two units: `9s`, `4m30s`, `1h59m`, `2d3h`. */
 export function spanText(ms: number): string {
   const unitMs = [DAY_MS, HOUR_MS].find((unit) => Math.abs(ms) >= unit);
   const stepMs = unitMs === undefined ? 1_000 : unitMs === DAY_MS ? HOUR_MS : 60_000;
@@ -74,7 +75,7 @@ function isSentence(value: SentencePart | Sentence | undefined): value is Senten
   return Array.isArray(value);
 }
 
-/** `group_wait 30s`. */
+/** Formats a duration setting, such as `group_wait 30s`. */
 export function settingText(name: string, ms: number): string {
   return `${name} ${formatPrometheusDuration(ms)}`;
 }

@@ -4,6 +4,7 @@ import type { NotifiedAlert } from '../notifications/notification-record';
 import { eventJson } from '../timeline/event-json';
 import type { SimulatedNotification, Simulation } from './simulation/simulation';
 
+/** Converts a simulation to the response of `POST /api/tocsin/v1/simulate`. */
 export function simulationJson({ startMs, endMs, notifications, events }: Simulation): api.Simulation {
   return {
     start: formatRfc3339Millis(startMs),

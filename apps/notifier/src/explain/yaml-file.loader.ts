@@ -4,7 +4,7 @@ import { readTextFile } from '@tocsin/config/text-file.loader';
 import { comparePositions, formatFindings, type YamlFinding } from '@tocsin/config/yaml-document';
 import { toYamlValues } from '@tocsin/config/yaml-values';
 
-/** `error`: one line for each error, with file, line and column. */
+/** A file's parsed content, or its errors with one line each, including file, line, and column. */
 export type LoadedFile<Value> = { ok: true; value: Value } | { ok: false; error: string };
 
 type Parsed = { ok: true } | { ok: false; errors: readonly InputError[] };

@@ -29,7 +29,10 @@ export interface Situation {
   readonly repeatIntervalMs: number;
 }
 
-/** Why someone is paged. `nobody reached before` is a step that runs early, and `nobody reached` is the page to the `fallback`. */
+/**
+ * Why someone is paged. `nobody reached before` means that a step runs early because the previous one was unreachable,
+ * and `nobody reached` is the page to the `fallback` receiver.
+ */
 export type PageReason = 'step' | 'nobody reached before' | 'came on call' | 'new alerts' | 'repeat' | 'nobody reached';
 
 /** The result of `advanceEscalation`. */
@@ -47,7 +50,7 @@ const MINUTE_MS = 60_000;
 /** How long to wait for a page to be delivered before treating the person as unreachable. */
 const PAGE_DELIVERY_TIMEOUT_MS = MINUTE_MS;
 
-/** How long to wait before the steps start again if the last one has reached no one. */
+/** How long to wait before the steps start again if everyone in the last step is unreachable. */
 const RESTART_WAIT_MS = 10 * MINUTE_MS;
 
 /** An escalation ends when no alert has been open for this long. */
@@ -59,11 +62,11 @@ export function advanceEscalation(stored: Escalation | null, now: Situation): Ad
   const updated = stored && withOutcomes(withShortFiring(stored, now), now);
   const current = updated === null || hasEnded(updated, now) ? null : updated;
   const isRunning = current !== null && current.pausedSinceMs === undefined;
-  // Rule 2: the clock of the steps runs only while an alert is open.
+  // Rule 2: the escalation's timer runs only while an alert is open.
   if (open === 'none' || (open === 'waiting' && !isRunning)) {
     return { escalation: isRunning ? pause(current, nowMs) : current, pages: new Map(), nextMs: Infinity };
   }
-  // Rule 1: an open alert starts the steps.
+  // Rule 1: an open alert starts the escalation.
   return makeMoves(current === null ? { startMs: nowMs, step: null, pages: {} } : resume(current, nowMs), now);
 }
 
@@ -76,7 +79,7 @@ function hasEnded(escalation: Escalation, { nowMs, open, acknowledgedMs, countKn
   if (nowMs - pausedSinceMs >= MAX_PAUSE_MS) return true;
   if (acknowledgedMs < startMs) return false;
   if (open === 'none') return true;
-  // People have acknowledged everything that they know of, so the other alerts get steps of their own.
+  // If everything that people were paged for is acknowledged, the remaining alerts get an escalation of their own.
   const delivered = Object.keys(pages).filter((name) => isDelivered(pages[name]));
   return delivered.length > 0 && delivered.every((name) => countKnown(name).known === 0);
 }
@@ -155,22 +158,28 @@ function makeMoves(start: Escalation, now: Situation): AdvancedEscalation {
   }
 }
 
-/** Rule 1: each step pages its people at its time. */
+/** Rule 1: each step pages its people at its scheduled time. */
 function runDueStep(progress: Progress): Move | null {
   const { coming, now } = progress;
   if (coming === null || coming.dueMs > now.nowMs) return null;
-  // A step that is late moves the later ones, so that everyone has time to respond.
+  // A step that runs late delays the later ones, so that everyone has time to respond.
   const isLate = now.nowMs - coming.dueMs >= MINUTE_MS;
   return runStep(progress, coming.next, isLate ? now.nowMs : coming.dueMs, 'step');
 }
 
-/** Returns the move that runs a step. It leaves out anyone who was paged within the last minute, unless there is news for them. */
+/**
+ * Returns the move that runs a step. It skips anyone who was paged within the last minute, unless an alert is new to
+ * them.
+ */
 function runStep(progress: Progress, { afterMs, names }: StepNow, atMs: number, reason: PageReason): Move {
   const paged = names.filter((name) => !progress.wasJustPaged(name) || progress.hasNews(name));
   return { kind: 'page', names: paged, reason, step: { afterMs, atMs } };
 }
 
-/** Rule 3: news pages the current step, and whoever comes on call is paged too. After the last step, the steps start again instead. */
+/**
+ * Rule 3: a newly open alert pages the current step again. Anyone who comes on call is paged too. If all steps have
+ * already run, they start over instead.
+ */
 function pageForNews(progress: Progress): Move | null {
   const { pastSteps, currentStep, coming, escalation } = progress;
   const arrived = pastSteps.flatMap(({ names }) => names).filter((name) => escalation.pages[name] === undefined);
@@ -182,7 +191,10 @@ function pageForNews(progress: Progress): Move | null {
   return { kind: 'page', names, reason: 'new alerts' };
 }
 
-/** Rule 4: if a step reaches no one, the next one runs immediately. After the last one, the steps start again ten minutes later. */
+/**
+ * Rule 4: if a step's pages can't be delivered, the next step runs immediately. After the last step, the steps start
+ * over ten minutes later.
+ */
 function skipUnreachable(progress: Progress): Move | null {
   const { pastSteps, currentStep, coming, escalation } = progress;
   const { fallback, nowMs } = progress.now;
@@ -200,7 +212,7 @@ function skipUnreachable(progress: Progress): Move | null {
   return restartMs > nowMs ? { kind: 'wait', untilMs: restartMs, isUnreached } : { kind: 'restart' };
 }
 
-/** Rule 8: after the last step, `repeat_interval` pages the first step that is reachable. */
+/** Rule 8: after the last step, each `repeat_interval` pages the first step that was reachable. */
 function waitOrRepeat(progress: Progress): Move {
   const { steps, repeatIntervalMs, nowMs } = progress.now;
   if (progress.coming !== null) return { kind: 'wait', untilMs: progress.coming.dueMs };
@@ -212,6 +224,7 @@ function waitOrRepeat(progress: Progress): Move {
   return { kind: 'page', names: first.names, reason: 'repeat' };
 }
 
+/** The next step of an escalation, and when it is due. */
 export interface ComingStep {
   readonly next: StepNow;
   /** Epoch ms. */
@@ -228,7 +241,7 @@ export function nextStep(
   return next === undefined ? null : { next, dueMs: atMs + next.afterMs - afterMs };
 }
 
-/** What an escalation says about its steps and people at one instant. */
+/** Read-only queries about an escalation's steps and pages at one instant. */
 class Progress {
   readonly pastSteps: readonly StepNow[];
   /** The last of `pastSteps` with a reachable person. */

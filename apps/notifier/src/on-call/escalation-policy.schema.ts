@@ -26,18 +26,21 @@ export interface StepFields {
   readonly notify: readonly Notified[];
 }
 
-/** `schedule`: who is on call now. */
+/** A target in a step's `notify` list. A schedule stands for whoever is on call when the step runs. */
 export interface Notified {
   readonly kind: 'person' | 'receiver' | 'schedule';
   readonly name: string;
 }
 
-/** More would be a mistake: somebody is notified for days. */
+/** A higher `repeat` is almost certainly a mistake, because it would page people for days. */
 const MAX_REPEAT = 100;
 
 const names = { person: optional(string), receiver: optional(string), schedule: optional(string) };
 
-/** People write the name alone, as in `notify: alice`. `written`: how `person: alice` is written here. */
+/**
+ * Wraps a decoder so that a bare name, as in `notify: alice`, gets a helpful error. `written` formats the suggested
+ * entry, such as `person: alice`, for this place in the file.
+ */
 function refusingNames<T>(of: Decoder<T>, written: (entry: string) => string): Decoder<T> {
   return {
     ...of,
@@ -72,7 +75,7 @@ const step = custom(
     notify.length === 0 ? report('the step notifies nobody', ['notify']) : { afterMs: after, notify },
 );
 
-/** The steps of a receiver. */
+/** Decodes one entry of `escalation_policies`. */
 export const escalationPolicy: Decoder<PolicyFields> = custom(
   object({
     steps: list(step),
@@ -100,7 +103,7 @@ export const escalationPolicy: Decoder<PolicyFields> = custom(
   },
 );
 
-/** `schedules`: by name, all that the steps name. */
+/** Builds a policy from its settings. `schedules` must contain every schedule that the steps refer to, by name. */
 export function compilePolicy(
   { steps, repeat, repeatAfterMs, acknowledgeTimeoutMs }: PolicyFields,
   schedules: ReadonlyMap<string, Schedule>,
@@ -114,7 +117,7 @@ export function compilePolicy(
   return buildPolicy(compiled, { repeat, repeatAfterMs }, acknowledgeTimeoutMs);
 }
 
-/** The policy as the status API shows it. */
+/** Returns the policy as the status API shows it. */
 export function policyView({ steps, repeat, repeatAfterMs, acknowledgeTimeoutMs }: PolicyFields) {
   return {
     steps: steps.map(({ afterMs, notify }) => ({

@@ -1,35 +1,37 @@
 import { type Schedule, shiftAt } from './schedule';
 
-/** Who is called, and when, as long as nobody acknowledges the alerts of a receiver. */
+/** The steps that say who is paged, and when, while a receiver's alerts are unacknowledged. */
 export interface EscalationPolicy {
-  /** The first round, in the order of their times. */
+  /** The steps as configured, ordered by time. */
   readonly steps: readonly EscalationStep[];
-  /** The same with all further rounds. */
+  /** The steps followed by all their repetitions (`repeat`). */
   readonly rounds: readonly EscalationStep[];
-  /** How long an acknowledgement lasts by default, ms. Null: until its alerts resolve. */
+  /** How long an acknowledgement lasts by default, ms. Null if it lasts until its alerts resolve. */
   readonly acknowledgeTimeoutMs: number | null;
 }
 
+/** The people and receivers that a policy pages at one point in an escalation. */
 export interface EscalationStep {
-  /** Since the steps started. */
+  /** The time since the escalation started. */
   readonly afterMs: number;
-  /** Names, as in `receivers`. */
+  /** The names of people. Each person is also a receiver with that name. */
   readonly people: readonly string[];
   readonly receivers: readonly string[];
-  /** They stand for the person who is on call. */
+  /** Each schedule pages whoever is on call when the step runs. */
   readonly schedules: readonly Schedule[];
 }
 
 /** When the steps run again after the first round. */
 export interface Rounds {
   readonly repeat: number;
-  /** Between the last step of a round and the first of the next, ms. Null: the time between the last two steps. */
+  /** The wait between the last step and the next round, ms. Null uses the time between the last two steps. */
   readonly repeatAfterMs: number | null;
 }
 
 /** Wait before the next round of a policy with a single step, ms. */
 const SINGLE_STEP_REPEAT_MS = 10 * 60_000;
 
+/** Builds a policy, expanding `repeat` into further rounds of steps. */
 export function buildPolicy(
   steps: readonly EscalationStep[],
   { repeat, repeatAfterMs }: Rounds,
@@ -47,7 +49,7 @@ function defaultRepeatAfterMs(steps: readonly EscalationStep[]): number {
   return beforeLast === undefined || last === undefined ? SINGLE_STEP_REPEAT_MS : last.afterMs - beforeLast.afterMs;
 }
 
-/** Everybody whom the steps name, without those who are only in schedules. */
+/** Returns the people and receivers that the steps name directly, not through a schedule. */
 export function namesIn({ steps }: Pick<EscalationPolicy, 'steps'>): readonly string[] {
   return [...new Set(steps.flatMap(({ people, receivers }) => [...people, ...receivers]))];
 }
@@ -55,13 +57,16 @@ export function namesIn({ steps }: Pick<EscalationPolicy, 'steps'>): readonly st
 /** A step with the people who are on call now. */
 export interface StepNow {
   readonly afterMs: number;
-  /** Who is called: names of people and receivers. */
+  /** The names of the people and receivers to page. */
   readonly names: readonly string[];
-  /** Of them, those who can take care of an alert. A receiver can only if the step has no people: a chat may be empty at night. */
+  /**
+   * Those of `names` who can respond. Receivers count only in a step without people, because a chat channel may be
+   * unattended at night.
+   */
   readonly people: readonly string[];
 }
 
-/** All rounds as of now, without names for which `canBeCalled` is false. */
+/** Returns all rounds with their schedules resolved at `nowMs`, leaving out names for which `canBeCalled` is false. */
 export function stepsAt(
   { rounds }: Pick<EscalationPolicy, 'rounds'>,
   nowMs: number,
@@ -76,7 +81,10 @@ export function stepsAt(
   });
 }
 
-/** When somebody else comes on call, epoch ms. Infinity: not within a week. */
+/**
+ * Returns when the next shift starts in any of the policy's schedules, epoch ms, or Infinity if it has no schedules.
+ * The search ends after about a week.
+ */
 export function nextHandoverMs({ steps }: Pick<EscalationPolicy, 'steps'>, nowMs: number): number {
   const ends = steps.flatMap(({ schedules }) => schedules.map((schedule) => shiftAt(schedule, nowMs).endMs));
   return Math.min(Infinity, ...ends);

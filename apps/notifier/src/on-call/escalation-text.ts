@@ -8,10 +8,13 @@ import { type PageReason, nextStep } from './advance-escalation';
 import type { EscalationPolicy, StepNow } from './escalation-policy';
 import { minuteText, onCallAt, type Schedule, shiftAt } from './schedule';
 
-/** Text with times, which each reader shows in their own time zone, and raw errors. */
+/** Text in parts. Times and errors are separate parts, so that each client can format them its own way. */
 export type TimedText = readonly (string | { readonly atMs: number } | { readonly error: string })[];
 
-/** Returns who was paged and who is next, such as `alice was called at 03:00 (failed: 404); next: bob at 03:10`. Empty for null. */
+/**
+ * Returns who was paged and who is next, such as `alice was paged at 03:00 (failed: 404); next: bob at 03:10`. Empty if
+ * there is no escalation.
+ */
 export function describeEscalation(escalation: Escalation | null, steps: readonly StepNow[]): TimedText {
   if (escalation === null) return [];
   const called = byTime(escalation).flatMap(([name, { atMs, outcome }], at) => {
@@ -25,6 +28,7 @@ export function describeEscalation(escalation: Escalation | null, steps: readonl
   return [...called, `${start}next: ${next.names.join(', ') || 'nobody on call'} at `, { atMs: dueMs }];
 }
 
+/** A past or upcoming page of an escalation. The values of `state` are part of the API. */
 export interface CallTrace {
   readonly name: string;
   readonly atMs: number;
@@ -41,7 +45,7 @@ export function callsOf(escalation: Escalation | null, steps: readonly StepNow[]
   return calls.concat(coming?.next.names.map((name) => ({ name, atMs: coming.dueMs, state: 'next' })) ?? []);
 }
 
-/** With times in UTC: `alice was called at 03:00; next: bob at 03:10 (UTC)` */
+/** Joins the parts with times in UTC, such as `alice was paged at 03:00; next: bob at 03:10 (UTC)`. */
 export function utcText(parts: TimedText): string {
   const texts = parts.map((part) =>
     typeof part === 'string' ? part : 'error' in part ? `: ${part.error}` : minuteText(part.atMs).slice(-5),
@@ -53,22 +57,23 @@ function byTime({ pages }: Escalation): [string, Page][] {
   return Object.entries(pages).sort(([, a], [, b]) => a.atMs - b.atMs);
 }
 
+/** The facts that `describePageReason` needs. */
 export interface PageContext {
   readonly reason: PageReason;
   /** The escalation, including the pages that are being sent now. */
   readonly escalation: Escalation;
   /** Whether someone has acknowledged another alert of the group. */
   readonly isAnyAcknowledged: boolean;
-  /** For what somebody is on call: schedules, or the receiver of the group. Empty: it is no person. */
+  /** What the person is on call for: schedule names, or else the group's receiver. Empty if a receiver is paged. */
   readonly duties: readonly string[];
-  /** Who can react: see `StepNow`. */
+  /** Everyone in the steps who can respond. See `StepNow.people`. */
   readonly people: ReadonlySet<string>;
-  /** For times. */
+  /** The time zone in which times are shown. */
   readonly zone: Zone;
   readonly nowMs: number;
 }
 
-/** Earlier calls in a text. */
+/** The maximum number of earlier pages that the text mentions. */
 const MAX_SHOWN = 3;
 
 /** Returns why someone is paged, such as `You are on call for db. Alice was paged at 03:02 UTC and has not acknowledged.` */
@@ -113,29 +118,30 @@ export function describeFlapping(alertName: string, firings: number): string {
   return `${alertName} is flapping: it has fired ${firings} times in the last hour. Set keep_firing_for in its rule to be notified only once.`;
 }
 
-/** A first name at the start of a sentence. */
+/** Capitalizes a plain lowercase name for the start of a sentence. */
 function atStart(name: string): string {
   return /^[a-z]+$/.test(name) ? name.charAt(0).toUpperCase() + name.slice(1) : name;
 }
 
 const WEEK_MS = 7 * 24 * 3_600_000;
 
-/** The schedules that escalation policies use. */
+/** Returns the distinct schedules that these escalation policies use. */
 export function schedulesOf(policies: Iterable<EscalationPolicy>): ReadonlySet<Schedule> {
   return new Set(Array.from(policies, ({ steps }) => steps.flatMap(({ schedules }) => schedules)).flat());
 }
 
-/** The schedules of the policies in which nobody is on call now. */
+/** Returns the policies' schedules in which no one is on call now, each with the end of its gap if that is known. */
 export function scheduleGaps(policies: Iterable<EscalationPolicy>, nowMs: number): ScheduleGap[] {
   return Array.from(schedulesOf(policies)).flatMap((schedule) => {
     const { person, endMs } = shiftAt(schedule, nowMs);
     if (person !== null) return [];
-    // If nobody is on call at the end either, it is only that of the search.
+    // If no one is on call at `endMs` either, it marks the end of the search and not of the gap.
     const isKnown = endMs < nowMs + WEEK_MS && onCallAt(schedule, endMs) !== null;
     return [{ schedule: schedule.name, until: isKnown ? endMs : null }];
   });
 }
 
+/** Returns a warning such as `No one is on call in schedule db until Mon 09:00 UTC.` */
 export function gapWarning({ schedule, until }: ScheduleGap): string {
   const end = until === null ? '' : ` until ${formatTime(instantFromMs(until, UTC), 'Mon 15:04 MST')}`;
   return `Nobody is on call in schedule ${schedule}${end}.`;

@@ -6,10 +6,10 @@ import { DiskText, type StoredText } from '@tocsin/state/values/stored-text.stor
 import { retryConflicts } from '../shared-rows/change-rows.service';
 import { CURRENT_KEY_ID, type ReplacedLinkKeyStore } from './replaced-link-key';
 
-/** How long a key is used before it is read again, ms. If Redis lost it, a notifier that still knows it stores it again. */
+/** How often the key is read again, ms. If Redis has lost it, a notifier that still has the key stores it again. */
 const READ_INTERVAL_MS = 60_000;
 
-/** The key that signs the links in notifications. All notifiers have the same, so each accepts the links of the others. */
+/** Manages the key that signs the links in notifications. Notifiers share it, so each accepts the others' links. */
 export class LinkKeyService {
   private key: string | null = null;
   private readAtMs = -Infinity;
@@ -25,7 +25,7 @@ export class LinkKeyService {
     this.failure = createFailureLog(log);
   }
 
-  /** Null: it could not be read since the start. */
+  /** Returns the signing key, or null if it hasn't been read successfully since the start. */
   current(): string | null {
     if (hasPassed(READ_INTERVAL_MS, this.readAtMs, this.clock.nowMs())) void this.read();
     return this.replaced.get(CURRENT_KEY_ID)?.key ?? this.key;
@@ -47,13 +47,13 @@ export class LinkKeyService {
     return nowMs;
   }
 
-  /** Continues with the key of another store, so that earlier links stay valid, unless this one already has a key. */
+  /** Adopts the key of another store so that earlier links stay valid, unless this store already has a key. */
   async continueFrom(other: Pick<StoredText, 'keepFirst'>): Promise<void> {
     this.key = await other.keepFirst(this.newKey());
     await this.read();
   }
 
-  /** Creates the key if there is none. Does not throw: without it, notifications have no links. */
+  /** Reads the key, creating it if there is none. Never throws; without a key, notifications have no links. */
   async read(): Promise<void> {
     this.readAtMs = this.clock.nowMs();
     try {
@@ -65,6 +65,7 @@ export class LinkKeyService {
   }
 }
 
+/** Opens the place where a standalone notifier stores its signing key. */
 export function openDiskLinkKey(store: DiskStore): StoredText {
   return new DiskText(store, 'link-key', 'key');
 }

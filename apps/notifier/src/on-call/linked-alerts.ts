@@ -11,6 +11,7 @@ export interface LinkedAlerts {
   readonly changedAtMs: number;
 }
 
+/** Stores the alert sets that signed links refer to, by ID. */
 export abstract class LinkedAlertsStore extends RowStore<LinkedAlerts> {}
 
 const stored = fields<Omit<LinkedAlerts, 'id'>>({ fingerprints: listOf(text), changedAtMs: time });

@@ -11,7 +11,7 @@ export const onCallMetrics = {
   uncovered: gauge('tocsin_oncall_uncovered', 'Whether nobody is on call in the schedule.', ['schedule']),
 } as const;
 
-/** Read at each scrape. */
+/** The state that the on-call gauges read at each scrape. */
 export interface OnCallState {
   readonly registry: MetricsRegistry;
   /** A reload replaces `config`. */
@@ -20,9 +20,10 @@ export interface OnCallState {
   readonly clock: Pick<Clock, 'nowMs'>;
 }
 
-/** Failed notifications that are searched for those of people on call. */
+/** How many failed notifications are searched for an escalation in which everyone is unreachable. */
 const MAX_FAILED = 1_000;
 
+/** Registers the on-call gauges and updates them at each scrape. */
 export function observeOnCall({ registry, active, records, clock }: OnCallState): void {
   const { uncovered, unreached } = registerMetrics(registry, onCallMetrics);
   registry.beforeScrape(async () => {
@@ -40,6 +41,7 @@ export const acknowledgementsMetrics = {
   changes: counter('tocsin_acknowledgement_changes_total', 'Acknowledgements that were made or withdrawn.', ['action']),
 } as const;
 
+/** Counts acknowledgements and their changes. */
 @Injectable()
 export class AcknowledgementsMetrics {
   private readonly metrics;

@@ -10,6 +10,7 @@ export interface ReplacedLinkKey {
   readonly changedAtMs: number;
 }
 
+/** Stores the signing key that replaced the original one. */
 export abstract class ReplacedLinkKeyStore extends RowStore<ReplacedLinkKey> {}
 
 /** The ID of the table's only row. */

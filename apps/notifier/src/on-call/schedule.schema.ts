@@ -7,7 +7,7 @@ import { instantOf, minuteText, parseLocalTime, type Schedule } from './schedule
 
 /** A schedule as written in the file. Local times are as `localMsAt` returns them. */
 export interface ScheduleFields {
-  /** Null: UTC. */
+  /** The IANA time zone, or null for UTC. */
   readonly location: string | null;
   readonly rotations: readonly RotationFields[];
   readonly overrides: readonly {
@@ -21,7 +21,7 @@ interface RotationFields {
   readonly people: readonly string[];
   readonly startLocalMs: number | null;
   readonly shiftMs: number;
-  /** Names. Empty: it always applies. */
+  /** The names of the time intervals in which the rotation applies. Empty if it always applies. */
   readonly activeTimeIntervals: readonly string[];
 }
 
@@ -74,7 +74,7 @@ export const schedule: Decoder<ScheduleFields> = custom(
       : { location: name, rotations, overrides },
 );
 
-/** `intervals`: all that the rotations name. */
+/** Builds a schedule from its settings. `intervals` must contain every time interval that the rotations refer to. */
 export function compileSchedule(name: string, fields: ScheduleFields, intervals: TimeIntervals): Schedule {
   const zone = zoneOf(fields.location);
   return {
@@ -94,7 +94,7 @@ export function compileSchedule(name: string, fields: ScheduleFields, intervals:
   };
 }
 
-/** The schedule as the status API shows it. */
+/** Returns the schedule as the status API shows it. */
 export function scheduleView({ location: name, rotations, overrides }: ScheduleFields) {
   return {
     ...(name !== null && { location: name }),

@@ -9,6 +9,7 @@ export interface AlertCounts {
   readonly suppressed: number;
 }
 
+/** Counts firing alerts. Silenced and inhibited ones count as suppressed; time intervals are ignored. */
 export function countAlerts(alerts: Iterable<StoredAlert>, suppression: Suppression, nowMs: number): AlertCounts {
   const counts = { active: 0, suppressed: 0 };
   for (const alert of alerts) {

@@ -1,8 +1,10 @@
 /** The Alertmanager version that this notifier is compatible with. */
 const ALERTMANAGER = '0.35.1';
 
-/** The version for API and metrics. Clients decide by it how to use the API: karma requires at least 0.22, and
- *  amtool warns if the first two numbers differ from its own. */
+/**
+ * Returns the version that the API and metrics report, such as `0.35.1+tocsin.0.3.0`. Clients check it: karma requires
+ * at least 0.22, and amtool warns if the major or minor version differs from its own.
+ */
 export function alertmanagerVersion(ownVersion: string): string {
   return `${ALERTMANAGER}+tocsin.${ownVersion}`;
 }

@@ -16,6 +16,7 @@ import { DeliverDueService } from './delivery/deliver-due.service';
 import { readFlushId } from './groups';
 import { NotifierMetrics } from './notifier.metrics';
 
+/** The command-line settings of the dispatcher. */
 export abstract class DispatchOptions {
   /** The delay before the first notifications after a start, ms. Source: `--dispatch.start-delay`. */
   abstract readonly dispatchStartDelayMs: number;
@@ -144,8 +145,10 @@ export class DeliveryRunner {
   }
 }
 
-/** The delay begins with the first call. Before that the time of Redis is not known, and the local clock may be hours ahead. If the
- *  clock is set back during the delay, it begins again. */
+/**
+ * Returns a function that says whether the start delay is over. The delay begins at its first call, because until then
+ * Redis's time is unknown and the local clock may be hours ahead. It restarts if the clock is set back.
+ */
 function startDelay(delayMs: number): (nowMs: number) => boolean {
   let endMs: number | null = null;
   return (nowMs) => {
@@ -154,7 +157,7 @@ function startDelay(delayMs: number): (nowMs: number) => boolean {
   };
 }
 
-/** For a flush or delivery that fails or crashes its notifier each time. */
+/** Builds the timeline event for a flush or delivery that keeps failing or crashing its notifier. */
 function unfinishedEvent(queue: QueueName, claim: Claim, nowMs: number): TimelineEvent {
   const { id, partition, unfinished } = claim;
   const isFlush = queue === 'groups';

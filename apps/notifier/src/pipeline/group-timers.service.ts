@@ -7,14 +7,15 @@ import { firstFlushMs, type RouteTree } from '../routing/route';
 import type { ActiveConfig } from './active-config';
 import type { GroupRef } from './groups';
 
-/** Groups in one command. */
+/** The maximum number of groups in one queue command. */
 const MAX_BATCH = 1_000;
 const INTERVAL_MS = 30_000;
 
 /**
- * Gives groups without due time one, and corrects those that have to wait for longer than their route says: after a start, after a
- * reload, and every 30 s. The last is necessary because of instances with another configuration: they may set the due times of other
- * groups when they receive an alert, and flush groups with a longer `group_interval`.
+ * Repairs the flush timers of groups: it sets missing ones, and shortens those that are longer than the route allows.
+ *
+ * It runs after a start, after a reload, and every 30 s. The periodic run is needed because notifiers with a different
+ * configuration may put an alert into other groups, or use a longer `group_interval`.
  */
 export class GroupTimersService {
   private readonly rounds: PeriodicTask;
@@ -41,7 +42,7 @@ export class GroupTimersService {
     return this.rounds.stop();
   }
 
-  /** Does not throw: the next round tries again. */
+  /** Repairs the timers of all groups. Never throws, because the next round tries again. */
   setMissing(): Promise<void> {
     return this.arm([...this.active.groups.groups()], (groups, nowMs) => this.missing(groups, nowMs));
   }
@@ -52,8 +53,10 @@ export class GroupTimersService {
     return this.arm([...this.active.groups.groups()], (groups, nowMs) => this.restarted(groups, nowMs, 'set'));
   }
 
-  /** Groups that still wait for the `group_wait` of the previous configuration wait for the shorter one instead. For groups that do not
-   *  wait any more, this is a flush between the regular ones. Does not throw. */
+  /**
+   * Applies a `group_wait` that is shorter than in the previous routing tree to existing groups. A group that is past
+   * its `group_wait` gets one extra flush. Never throws.
+   */
   shortenWaits({ byId }: RouteTree): Promise<void> {
     const groups = [...this.active.groups.groups()].filter(
       ({ route }) => route.groupWaitMs < (byId.get(route.id)?.groupWaitMs ?? 0),

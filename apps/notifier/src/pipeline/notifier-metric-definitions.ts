@@ -1,7 +1,10 @@
 import { BUILD_INFO_LABELS } from '@tocsin/common/metrics/build-info';
 import { counter, gauge, histogram } from '@tocsin/common/metrics/metric-definition';
 
-/** Metrics `alertmanager_*` have the names, types and labels of Alertmanager. `docs/reference/metrics.md` has the same texts. */
+/**
+ * The notifier's metrics. Those named `alertmanager_*` have Alertmanager's names, types, and labels. The help texts are
+ * repeated in `docs/reference/metrics.md`.
+ */
 export const notifierMetrics = {
   alerts: gauge('alertmanager_alerts', 'Firing alerts by state.', ['state', 'group_key']),
   received: counter(

@@ -16,7 +16,7 @@ const ALERT_STATES = ['active', 'suppressed', 'unprocessed'] as const;
 
 const SUPPRESSION_REASONS = ['silence', 'inhibition', 'mute_time_interval', 'active_time_interval'] as const;
 
-/** Read at each scrape. */
+/** The state that the gauges read at each scrape. */
 export interface ObservedState {
   /** Firing alerts. */
   alerts(): AlertCounts;
@@ -27,7 +27,7 @@ export interface ObservedState {
   instances(): InstanceRegistry | null;
 }
 
-/** Where alerts come from: value of Alertmanager's label `version`. */
+/** Where alerts come from. It is the value of Alertmanager's `version` label. */
 export type AlertSource = 'v2' | 'queue';
 
 type WithKind = Pick<Integration, 'kind'>;
@@ -46,6 +46,7 @@ const NO_FEATURES: MetricFeatures = {
   groupKeyInMetrics: false,
 };
 
+/** Registers the notifier's metrics and updates them. `all` gives direct access to each metric. */
 export class NotifierMetrics {
   readonly all;
   /** The labels for which `createAttemptSeries` was called. */
@@ -81,12 +82,12 @@ export class NotifierMetrics {
     });
   }
 
-  /** An alert was dropped because of `--alerts.per-alertname-limit`. */
+  /** Counts an alert that was dropped because of `--alerts.per-alertname-limit`. */
   alertLimited(alertname: string): void {
     this.all.limited.inc(this.features.alertNamesInMetrics ? { alertname } : {});
   }
 
-  /** Also counts invalid alerts. */
+  /** Counts received alerts. As in Alertmanager, the counts include invalid ones. */
   alertsReceived(source: AlertSource, received: { firing: number; resolved: number }): void {
     if (received.firing > 0) this.all.received.inc({ status: 'firing', version: source }, received.firing);
     if (received.resolved > 0) this.all.received.inc({ status: 'resolved', version: source }, received.resolved);
@@ -101,7 +102,7 @@ export class NotifierMetrics {
     this.all.rejections.inc({ code: String(status ?? 'none') });
   }
 
-  /** Alerts that had already ended when they arrived. */
+  /** Counts alerts that had already ended when they arrived. */
   alertsEnded(count: number): void {
     this.all.ended.inc(count);
   }
@@ -142,7 +143,7 @@ export class NotifierMetrics {
     metrics.receivers.set(receivers.length);
     metrics.integrations.set(receivers.reduce((count, { integrations }) => count + integrations.length, 0));
     metrics.inhibitionRules.set(config.inhibitRules.length);
-    // The receivers are known only now.
+    // Series with a receiver label can't be created until the configuration is loaded.
     if (this.features.receiverNameInMetrics) {
       for (const { name, integrations } of receivers)
         for (const { kind } of integrations) this.createAttemptSeries(this.labelsOf({ kind, receiver: name }));
@@ -218,7 +219,7 @@ export class NotifierMetrics {
     metrics.clusterMembers.set(1);
   }
 
-  /** Does not change existing series. */
+  /** Creates the notification series for these labels with value 0, unless they already exist. */
   private createAttemptSeries(labels: { integration: string; receiver_name?: string }): void {
     const key = JSON.stringify(labels);
     if (this.created.has(key)) return;

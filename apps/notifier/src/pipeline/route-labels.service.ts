@@ -12,7 +12,10 @@ export abstract class RouteLabels {
   abstract readonly render: RouteLabelsOf;
 }
 
-/** Renders the labels of routes. A label whose template fails is left out; the log has one line for each new error. */
+/**
+ * Returns a function that renders a route's labels. It leaves out a label whose template fails, and logs each new
+ * error.
+ */
 export function routeLabelsFor(
   active: Pick<ActiveConfig, 'config'>,
   externalUrl: () => string,
@@ -32,7 +35,8 @@ export function routeLabelsFor(
     });
     const facts = new NotificationFacts(notification, route.receiver, externalUrl());
     const rendered = renderRouteLabels(route.labels, facts, active.config.templates.go);
-    const known = failures.get(route) ?? failures.set(route, new Map()).get(route)!;
+    const known = failures.get(route) ?? new Map<string, { error: string; groupId: string }>();
+    failures.set(route, known);
     // Only a success in the group that failed counts: in other groups the label may never have failed.
     for (const name of Object.keys(rendered.labels)) if (known.get(name)?.groupId === id) known.delete(name);
     for (const { name, error } of rendered.failed) {

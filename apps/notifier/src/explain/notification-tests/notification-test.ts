@@ -2,19 +2,19 @@ import { matchString } from '@tocsin/go/text/regex';
 import type { Labels } from '@tocsin/labels/label-set';
 import { compare, matchesAlerts } from '../route-tests/route-test';
 
-/** Which notification a receiver is sent at a time. Without alerts: that it is sent none. */
+/** A notification that a rule test expects at a given time. If it lists no alerts, the test expects no notification. */
 export interface ExpectedNotification {
   /** Since the start of the test, ms. */
   readonly evalTimeMs: number;
   readonly receiver: string;
-  /** Some labels of each alert. */
+  /** One label set for each expected alert. The actual alert may have more labels. */
   readonly firing: readonly Labels[];
   readonly resolved: readonly Labels[];
-  /** A regular expression for the text of the message; null: any text. */
+  /** A regular expression that the message must match, or null to accept any text. */
   readonly textPattern: string | null;
 }
 
-/** Equal notifications of a receiver's integrations count as one. */
+/** A simulated notification. Identical ones to several integrations of a receiver count as one. */
 export interface ActualNotification {
   /** Since the start of the test, ms. */
   readonly atMs: number;
@@ -25,7 +25,7 @@ export interface ActualNotification {
   readonly texts: readonly string[];
 }
 
-/** The notifications of a receiver in one evaluation interval, if they are not the expected ones. */
+/** A mismatch between the expected and actual notifications of one receiver in one evaluation interval. */
 export interface NotificationDifference {
   readonly receiver: string;
   readonly fromMs: number;
@@ -34,7 +34,9 @@ export interface NotificationDifference {
   readonly extra: readonly ActualNotification[];
 }
 
-/** Compares notifications of the receivers and evaluation intervals that are expected; others are not checked. */
+/**
+ * Compares expected with sent notifications. Receivers and evaluation intervals without expectations are not checked.
+ */
 export function findNotificationDifferences(
   expected: readonly ExpectedNotification[],
   sent: readonly ActualNotification[],
@@ -57,7 +59,7 @@ function matches({ firing, resolved, textPattern }: ExpectedNotification, actual
   );
 }
 
-/** The pattern must be valid. */
+/** Returns whether any text of the notification matches. An invalid pattern matches nothing. */
 function matchesText(pattern: string | null, { texts }: ActualNotification): boolean {
   if (pattern === null) return true;
   return texts.some((text) => {

@@ -51,10 +51,10 @@ const testFile = z.strictObject({
   tests: z.array(test).min(1, 'expected at least one test'),
 });
 
-/** What is absent can have any value. `alerts`: some labels of each alert. */
+/** A group that a route test expects. Omitted fields match anything, and actual alerts may have more labels. */
 export type ExpectedGroup = z.output<typeof group>;
 
-/** As `ExpectedGroup`. */
+/** A notification that a route test expects. Omitted fields match anything. */
 export type ExpectedNotification = Omit<z.output<typeof notification>, 'at' | 'person'> & { atMs: number | undefined };
 
 /** A test in a file for `tocsin test routes`. What `expect` leaves out is not checked. */

@@ -8,7 +8,7 @@ export interface ActualGroup {
   readonly alerts: readonly Labels[];
 }
 
-/** Identical notifications of several integrations of a receiver are one. */
+/** A simulated notification. Identical ones to several integrations of a receiver count as one. */
 export interface ActualNotification {
   readonly atMs: number;
   readonly receiver: string;
@@ -17,10 +17,11 @@ export interface ActualNotification {
   readonly alerts: readonly Labels[];
 }
 
+/** What actually happened in a route test. */
 export interface RouteTestOutcome {
   readonly receivers: readonly string[];
   readonly groups: readonly ActualGroup[];
-  /** Null: the test does not check them. */
+  /** Null if the test doesn't check notifications. */
   readonly notifications: readonly ActualNotification[] | null;
 }
 
@@ -36,6 +37,7 @@ export interface RouteTestDifferences {
   readonly notifications: Difference<ExpectedNotification, ActualNotification>;
 }
 
+/** Compares what a route test expects with what happened. */
 export function findDifferences({ expect }: RouteTest, outcome: RouteTestOutcome): RouteTestDifferences {
   return {
     receivers: compare(expect.receivers, outcome.receivers, (a, b) => a === b),
@@ -44,6 +46,7 @@ export function findDifferences({ expect }: RouteTest, outcome: RouteTestOutcome
   };
 }
 
+/** Returns whether a route test failed. */
 export function hasDifferences({ receivers, groups, notifications }: RouteTestDifferences): boolean {
   return [receivers, groups, notifications].some(({ missing, extra }) => missing.length + extra.length > 0);
 }
@@ -67,6 +70,7 @@ function matchesNotification(expected: ExpectedNotification, actual: ActualNotif
   );
 }
 
+/** Returns whether each expected label set matches a different actual alert, with none left over. */
 export function matchesAlerts(expected: readonly Labels[] | undefined, actual: readonly Labels[]): boolean {
   const { missing, extra } = compare(expected, actual, (some, labels) => hasLabels(labels, some));
   return missing.length + extra.length === 0;
@@ -82,7 +86,7 @@ export function compare<Expected, Actual>(
   matches: (expected: Expected, actual: Actual) => boolean,
 ): Difference<Expected, Actual> {
   if (expected === undefined) return { missing: [], extra: [] };
-  /** Actual item → index of the expected one. */
+  /** The index of the expected item that each actual item is paired with. */
   const pairs = new Map<Actual, number>();
   const pairUp = (index: number, visited: Set<Actual>): boolean => {
     for (const candidate of actual) {

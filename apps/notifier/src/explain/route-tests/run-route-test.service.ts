@@ -6,6 +6,7 @@ import type { Scenario, SimulatedNotification } from '../simulation/simulation';
 import type { ActualGroup, ActualNotification, RouteTestOutcome } from './route-test';
 import type { RouteTest } from './route-test.schema';
 
+/** Routes a test's alerts, and also simulates their notifications if the test expects any. */
 export async function runRouteTest(
   config: NotifierConfig,
   { scenario, expect }: RouteTest,
@@ -32,7 +33,7 @@ function groupsOf(config: NotifierConfig, scenario: Scenario): ActualGroup[] {
   return [...groups.values()];
 }
 
-/** Identical notifications of several integrations of a receiver count once. */
+/** Merges identical notifications to several integrations of a receiver. */
 function distinct(notifications: readonly SimulatedNotification[]): ActualNotification[] {
   const byKey = new Map<string, ActualNotification>();
   for (const { atMs, receiver, groupKey, status, reason, alerts } of notifications) {

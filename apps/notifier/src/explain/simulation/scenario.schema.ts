@@ -83,7 +83,7 @@ type ScenarioInput = z.output<z.ZodObject<typeof scenarioFields>>;
 
 export type BuiltScenario = { ok: true; scenario: Scenario } | { ok: false; errors: readonly InputError[] };
 
-/** Fills in defaults and checks times and limits. `defaultStartMs`: used without `start`. */
+/** Fills in defaults and validates times and limits. `defaultStartMs` applies if the input has no `start`. */
 export function buildScenario(input: ScenarioInput, defaultStartMs: number): BuiltScenario {
   const startMs = input.start ?? defaultStartMs;
   const endMs = startMs + (input.duration ?? DEFAULT_DURATION_MS);
@@ -154,6 +154,7 @@ function alertOf({ labels, annotations }: z.output<typeof alert>, atMs: number) 
   };
 }
 
+/** The schema of a scenario file, which is also the body of a simulation request. */
 export const scenarioFile = z.strictObject({
   /** In a file, this is the name of a configuration file, relative to it. */
   config: z

@@ -11,10 +11,10 @@ import { NotifierMetrics } from '../../pipeline/notifier.metrics';
 import { SimulatedNotifier } from './simulated-notifier.service';
 import type { Scenario, Simulation, SimulationResult } from './simulation';
 
-/** `error`: one line for each error. */
+/** A parsed configuration, or its errors with one line each. */
 export type SimulatedConfig = { ok: true; config: NotifierConfig } | { ok: false; error: string };
 
-/** Computes until the simulation is done: see `PreviewClient` for servers. */
+/** Runs simulations on the calling thread. A server must use `PreviewClient` instead, which runs them in a worker. */
 export class SimulateService {
   /** The services of a simulated notifier need metrics; these are not served. */
   private metrics: NotifierMetrics | null = null;
@@ -35,7 +35,7 @@ export class SimulateService {
     return this.notifier(config, scenario).run();
   }
 
-  /** For scenarios of others. `maxWork`: see `MAX_WORK`. */
+  /** Runs an untrusted scenario, and stops it if it exceeds `maxWork` (see `MAX_WORK`). */
   simulateWithin(maxWork: number, config: NotifierConfig, scenario: Scenario): Promise<SimulationResult> {
     return this.notifier(config, scenario).runWithin(maxWork);
   }

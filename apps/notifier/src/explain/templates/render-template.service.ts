@@ -6,18 +6,19 @@ import { NotificationFacts } from '../../receivers/templates/notification-facts'
 import { withHandlebars } from '../../receivers/templates/open-templates.loader';
 import type { Rendered, TemplateLanguage, TemplateLibrary } from '../../receivers/templates/templates';
 
+/** A request to render one template for example alerts. */
 export interface TemplateRequest {
   readonly template: string;
-  /** Null: the language of the receiver, or of `global` without one. */
+  /** If null, the receiver's template language applies, or the global one if there is no receiver. */
   readonly language: TemplateLanguage | null;
   readonly type: 'text' | 'html';
-  /** Whose name and language to use. Null: none. */
+  /** The receiver whose name and template language to use, if any. */
   readonly receiver: string | null;
-  /** Null: an example. */
+  /** The alerts to render, or null for a built-in example. */
   readonly group: ExampleGroup | null;
 }
 
-/** A template with all that it needs, as plain data. */
+/** A template and its input as plain data, so that it can be passed to a worker thread. */
 export interface TemplatePreview {
   readonly template: string;
   readonly language: TemplateLanguage;
@@ -27,7 +28,7 @@ export interface TemplatePreview {
   readonly notification: Notification;
 }
 
-/** Renders templates like a receiver of the running configuration. They cannot see real alerts. */
+/** Renders templates as a receiver of the running configuration would. The templates have no access to real alerts. */
 export class RenderTemplateService {
   constructor(
     private readonly active: Pick<ActiveConfig, 'config'>,
@@ -53,7 +54,7 @@ export class RenderTemplateService {
   }
 }
 
-/** `library`: the templates that it can call. */
+/** Renders a preview. `library` has the named templates that it can call. */
 export async function renderPreview(library: TemplateLibrary, preview: TemplatePreview): Promise<Rendered> {
   const { template, language, type, receiver, externalUrl, notification } = preview;
   // Handlebars is only loaded at the start if a receiver uses it.

@@ -7,7 +7,7 @@ import { type Labels, createLabels } from '@tocsin/labels/label-set';
 import * as z from 'zod';
 import type { TemplateData } from '../../receivers/templates/go-template-data';
 
-/** An object as Go's `encoding/json` reads it: field names in any case, unknown fields are ignored. */
+/** Builds an object schema that works like Go's `encoding/json`: it ignores unknown fields and the case of names. */
 function goObject<Shape extends z.ZodRawShape>(shape: Shape) {
   const names = new Map(Object.keys(shape).map((name) => [name.toLowerCase(), name]));
   return z.preprocess((value) => {
@@ -59,7 +59,7 @@ const templateData = goObject({
   externalURL: text,
 });
 
-/** `error`: one line for each error. */
+/** The parsed template data, or its errors with one line each. */
 export type ParsedTemplateData = { ok: true; data: TemplateData } | { ok: false; error: string };
 
 /** Parses a file for `template render --template.data`. Source: Alertmanager, `template.Data` and amtool. */

@@ -6,13 +6,13 @@ import { madeUpAlert, madeUpNotification } from '../../receivers/templates/examp
 
 /** What to send to test a receiver. */
 export interface TestRequest {
-  /** Default `alertname`: `TocsinTest`. */
+  /** The test alert's labels. `alertname` defaults to `TocsinTest`. */
   readonly labels: Labels;
   readonly annotations: Labels;
   readonly status: 'firing' | 'resolved';
-  /** The only integration to test, such as `slack/0`; null: all of the receiver. */
+  /** The only integration to test, such as `slack/0`, or null to test all of the receiver's. */
   readonly integration: string | null;
-  /** Whether a resolved notification follows a firing one; null: only for receivers that open incidents. */
+  /** Whether to send a resolved notification afterward. If null, only integrations that open incidents get one. */
   readonly resolve: boolean | null;
 }
 
@@ -51,13 +51,13 @@ function withMark(annotations: Labels, receiver: string): Labels {
   return createLabels([...Object.entries(annotations), ['summary', marked], [MARK, EXPLANATION]]);
 }
 
-/** Whether a resolved notification follows the test notification. `kind`: of the integration, such as `slack`. */
+/** Returns whether a resolved notification follows the test. `kind` is the integration's, such as `slack`. */
 export function isResolvedAfterwards({ status, resolve }: TestRequest, kind: string): boolean {
   // An incident stays open until it gets a resolved notification.
   return status === 'firing' && (resolve ?? opensIncidents(kind));
 }
 
-/** Builds the resolved notification that follows `sent`. `receiverData`: what the integration returned for `sent`. */
+/** Builds the resolved notification that follows `sent`. `receiverData` is what the integration returned for `sent`. */
 export function buildResolvedNotification(sent: Notification, receiverData: ReceiverData, nowMs: number): Notification {
   const sequence = Math.max(sent.sequence + 1, nowMs);
   const firing = sent.alerts.map(({ fingerprint: id }) => id);

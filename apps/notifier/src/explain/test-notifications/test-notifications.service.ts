@@ -17,9 +17,10 @@ import {
   type TestRequest,
 } from './test-notification';
 
+/** The results of testing a receiver's integrations, or why the test didn't run. */
 export type ReceiverTestResult =
   | { readonly kind: 'unknown receiver' }
-  /** `known`: the integrations of the receiver, such as `slack/0`. */
+  /** `known` lists the receiver's integrations, such as `slack/0`. */
   | { readonly kind: 'unknown integration'; readonly known: readonly string[] }
   | { readonly kind: 'rate limited'; readonly retryAfterMs: number }
   | { readonly kind: 'done'; readonly integrations: readonly IntegrationTestResult[] };
@@ -31,8 +32,10 @@ export interface IntegrationTestResult {
   /** The response to the test notification, or to the resolved one if that failed, shortened to one line. Absent if there was none. */
   readonly response?: ReceiverResponse;
   readonly outcome:
-    /** `degraded`: why the fallback message was sent; null: the configured message was sent. `isResolved`: a resolved
-     *  notification was sent, too. */
+    /**
+     * `degraded` is the template error if a fallback message was sent. `isResolved` is true if a resolved notification
+     * was sent too.
+     */
     | { readonly kind: 'delivered'; readonly degraded: string | null; readonly isResolved: boolean }
     | { readonly kind: 'failed'; readonly error: string };
 }
@@ -46,7 +49,7 @@ function toFailure(error: string, response?: ReceiverResponse): TestOutcome {
   return { outcome: { kind: 'failed', error }, response };
 }
 
-/** For each receiver: three tests at once, then one every 20 s. */
+/** Each receiver allows a burst of three tests, and then one every 20 s. */
 const RATE = { perSecond: 1 / 20, burst: 3 };
 
 /** The time limit of an attempt without a configured timeout. Two attempts fit into the command line's two-minute timeout. */
@@ -54,7 +57,7 @@ const DEFAULT_TIMEOUT_MS = 55_000;
 
 const MAX_RESPONSE_LENGTH = 300;
 
-/** Sends test notifications, also to receivers that no route uses. Only the timeline and the log record them. */
+/** Sends test notifications, even to receivers that no route uses. Only the timeline and the log record them. */
 export class TestNotificationsService {
   private readonly buckets = new Map<string, TokenBucket>();
   private readonly attempts: Attempts;
@@ -85,7 +88,7 @@ export class TestNotificationsService {
     this.attempts.cancelAll();
   }
 
-  /** Null: the test may start. Else the time until the next one may, ms. */
+  /** Takes a token from the receiver's rate limit. Returns null on success, or else the wait for the next one, ms. */
   private takeToken(receiver: string): number | null {
     const nowMs = this.clock.nowMs();
     const bucket = refill(this.buckets.get(receiver) ?? null, RATE, nowMs);
@@ -172,7 +175,7 @@ function outcomeText(outcome: IntegrationTestResult['outcome']): string {
   return outcome.degraded === null ? 'delivered' : `delivered, fallback message sent: ${outcome.degraded}`;
 }
 
-/** Such as `slack/0`. */
+/** Returns the names of a receiver's integrations, such as `slack/0`. */
 function integrationsOf({ integrations }: Receiver): string[] {
   return integrations.map(({ kind, index }) => `${kind}/${index}`);
 }

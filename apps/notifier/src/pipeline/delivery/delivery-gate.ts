@@ -13,7 +13,7 @@ import {
 import type { Integration } from '../../notifications/integration';
 import type { ActiveConfig } from '../active-config';
 
-/** One delivery inside the gate. */
+/** The slot that one delivery occupies in a `DeliveryGate`. */
 export interface Pass {
   readonly enteredMs: number;
   /** Whether it counts towards the rate limit. */
@@ -24,11 +24,11 @@ export interface Pass {
 /** Delivery state of an integration on this instance. */
 export interface GateState {
   readonly inFlight: number;
-  /** The receiver has asked to wait until then (`Retry-After`). Null: no wait. */
+  /** When the receiver's `Retry-After` ends, epoch ms. Null if it doesn't apply. */
   readonly waitUntilMs: number | null;
-  /** The rate limit is reached until then. Null: it is not. */
+  /** When the configured rate limit allows the next attempt, epoch ms. Null if it allows one now. */
   readonly rateLimitedUntilMs: number | null;
-  /** See `DeliveryGate`. */
+  /** When the last wait for a rate limit ends, epoch ms, or -Infinity if there was none. */
   readonly heldBackUntilMs: number;
   /** The last attempt. */
   readonly last: { readonly atMs: number; readonly outcome: DeliveryOutcome } | null;
@@ -37,16 +37,17 @@ export interface GateState {
 /** How many deliveries may be claimed now. */
 export interface Capacity {
   readonly max: number;
-  /** When to ask again if `max` is 0. Null: when `leave` returns true. */
+  /** When to ask again if `max` is 0. If null, ask again when `leave` returns true. */
   readonly retryAtMs: number | null;
   /** Whether the rate limit has just been reached. */
   readonly isRateLimited: boolean;
 }
 
-/** Wait for more free places while only a few are free, because claiming one delivery costs about as much as
- *  claiming many. */
+/**
+ * How long to wait for more free slots when only a few are free. Claiming many deliveries costs about as much as one.
+ */
 const GATHER_MS = 5;
-/** A smaller share of `maxInFlight` counts as few. */
+/** The fraction of `maxInFlight` below which free slots count as few. */
 const FEW = 1 / 4;
 
 /** Without `max_in_flight`, this many attempts run at the same time, not counting slow ones. */
@@ -71,12 +72,12 @@ export class DeliveryGate {
   private limitedUntilMs = -Infinity;
   /** `capacity` returned 0, so the next `leave` must return true. */
   private isCallerWaiting = false;
-  /** `capacity` returned 0 although a few places are free. The caller asks again after `GATHER_MS`. */
+  /** True if `capacity` returned 0 although a few slots are free. The caller asks again after `GATHER_MS`. */
   private isGathering = false;
   private maxInFlight = 0;
   private enteredMs = -Infinity;
   private last: GateState['last'] = null;
-  /** The time of the last call. */
+  /** The latest `nowMs` seen, to detect a clock that was set back. */
   private latestMs = -Infinity;
 
   get isIdle(): boolean {
@@ -137,20 +138,20 @@ export class DeliveryGate {
     this.consecutiveFailures = isFailure ? this.consecutiveFailures + 1 : 0;
   }
 
-  /** Frees the place. Further calls have no effect. Returns true if the caller of `capacity` must be notified. */
+  /** Frees the slot; repeated calls do nothing. Returns true if the caller of `capacity` must be woken. */
   leave(pass: Pass): boolean {
     if (pass.hasLeft) return false;
     pass.hasLeft = true;
     this.inFlight--;
     this.counted.delete(pass);
     if (!pass.isAttempted && this.bucket !== null) this.bucket = { ...this.bucket, tokens: this.bucket.tokens + 1 };
-    // While gathering, the caller asks again anyway. Notify it earlier only if many places are free.
+    // While gathering, the caller asks again anyway, so wake it early only if many slots are free.
     if (!this.isCallerWaiting || (this.isGathering && this.areFew(this.maxInFlight - this.counted.size))) return false;
     this.isCallerWaiting = false;
     return true;
   }
 
-  /** If the clock was set back, waits do not become longer. */
+  /** Moves the stored times back if the clock was set back, so that waits don't get longer. */
   private shiftWaits(nowMs: number): void {
     const backMs = this.latestMs - nowMs;
     const isSetBack = wasSetAhead(this.latestMs, nowMs);
@@ -213,14 +214,14 @@ export class DeliveryGates {
 
   constructor(
     private readonly active: Pick<ActiveConfig, 'integrations'>,
-    /** Notifiers that share the rate limits, this one included. */
+    /** Returns how many notifiers share the rate limits, including this one. */
     private readonly notifierCount: () => number,
     /** See `DeliverDueService.onCapacity`. */
     private readonly onCapacity: (atMs: number) => void,
     private readonly onRateLimited: (integration: Integration) => void,
   ) {}
 
-  /** How many deliveries may be claimed now, by integration. */
+  /** Returns how many deliveries each integration can take now. Integrations at their limit are left out. */
   capacities(nowMs: number): PartitionCapacity[] {
     const capacities: PartitionCapacity[] = [];
     const integrations = this.active.integrations.all();
@@ -251,12 +252,12 @@ export class DeliveryGates {
     return this.active.integrations.all().filter(({ key }) => this.gates.get(key)?.isUnavailable);
   }
 
-  /** See `DeliveryGate`. */
+  /** Returns when the integration's last wait for a rate limit ends, epoch ms, or -Infinity if there was none. */
   heldBackUntilMs(integrationKey: string): number {
     return this.gates.get(integrationKey)?.heldBackUntilMs ?? -Infinity;
   }
 
-  /** Null: no delivery since the start. */
+  /** Returns the state of an integration's gate, or null if it hasn't been used since the start. */
   state(integrationKey: string, nowMs: number): GateState | null {
     return (
       this.gates.get(integrationKey)?.state(this.limitsOf(this.active.integrations.byKey(integrationKey)), nowMs) ??

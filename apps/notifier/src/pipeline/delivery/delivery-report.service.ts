@@ -15,6 +15,7 @@ import type { Timeline, TimelineEvent } from '../../timeline/timeline-event';
 import type { NotifierMetrics } from '../notifier.metrics';
 import { addedAlerts } from '../steps/notify-of-changes';
 
+/** One notification on its way to one integration. */
 export interface Delivery {
   readonly integration: Pick<Integration, 'key' | 'kind' | 'receiver'>;
   readonly groupId: string;
@@ -28,7 +29,7 @@ const REDIRECT_WARNING_INTERVAL_MS = 3_600_000;
 /** Reports deliveries to metrics, timeline and log. The log has one line when an integration starts to fail, when
  *  the reason changes, and when it works again, not one for each notification. */
 export class DeliveryReportService {
-  /** By integration: the last reason that was logged, until a notification is delivered. */
+  /** The last failure that was logged for each integration. A successful delivery clears it. */
   private readonly attemptFailures = new Map<string, string>();
   private readonly permanentFailures = new Map<string, string>();
   private readonly templateErrors = new Map<string, string>();
@@ -40,7 +41,7 @@ export class DeliveryReportService {
     private readonly log: Log,
   ) {}
 
-  /** `alerts`: those that were sent. `degraded`: why the fallback message was sent; null: it was not. */
+  /** Reports a delivery of `alerts`. `degraded` is the template error if a fallback message was sent, or else null. */
   delivered(delivery: Delivery, alerts: readonly NotifiedAlert[], degraded: string | null, nowMs: number): void {
     const { integration, pending, previous } = delivery;
     const attempts = pending.attempts + 1;
@@ -81,7 +82,7 @@ export class DeliveryReportService {
     this.record(delivery, nowMs, 'attempt', message, { attempts, failure: outcome.reason });
   }
 
-  /** The receiver asks to wait, because it gets too many notifications. This is no failure. */
+  /** Reports that the receiver is rate limiting us, which doesn't count as a failure. */
   private askedToWait(delivery: Delivery, message: string, nowMs: number): void {
     const { integration, pending } = delivery;
     this.metrics.all.rateLimited.inc({ integration: integration.kind });
@@ -92,7 +93,7 @@ export class DeliveryReportService {
     this.record(delivery, nowMs, 'system', text, {});
   }
 
-  /** A notifier stopped or crashed before the outcome was known. `decided again`: see `isInterrupted`. */
+  /** Reports that a notifier stopped or crashed before an attempt's outcome was known. See `isInterrupted`. */
   interrupted(delivery: Delivery, next: 'sent again' | 'decided again', nowMs: number): void {
     const { integration, pending } = delivery;
     this.log.info('Notification was interrupted by a stop of the notifier', fieldsOf(delivery, pending.attempts));
@@ -102,7 +103,7 @@ export class DeliveryReportService {
     this.record(delivery, nowMs, 'attempt', message, { interrupted: true });
   }
 
-  /** The notification will not be retried. Its last attempt is already in `delivery.pending`. */
+  /** Reports a notification that won't be retried. `delivery.pending` must already include the last attempt. */
   failedPermanently(delivery: Delivery, reason: FailureReason, nowMs: number): void {
     const { integration, pending } = delivery;
     const { attempts } = pending;
@@ -158,7 +159,7 @@ export class DeliveryReportService {
   }
 }
 
-/** Whether the reason differs from the last one of this integration, which it replaces. */
+/** Stores the integration's latest failure reason, and returns whether it differs from the previous one. */
 function isNew(reasons: Map<string, string>, { key }: Pick<Integration, 'key'>, reason: string): boolean {
   const isKnown = reasons.get(key) === reason;
   reasons.set(key, reason);

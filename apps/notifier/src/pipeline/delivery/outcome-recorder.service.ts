@@ -30,8 +30,10 @@ import { alertsToSettle } from './record-transitions';
 
 const MAX_BATCH = 128;
 
-/** How long recording an outcome is retried if the state is unavailable. With the default settings, the notifier works
- *  alone by then, on a state in its memory. */
+/**
+ * How long to retry storing an outcome while the state is unavailable. With default settings, the notifier has entered
+ * outage mode by then and writes to memory.
+ */
 const RETRY_FOR_MS = 60_000;
 const RETRY_INTERVAL_MS = 100;
 
@@ -51,13 +53,15 @@ export class OutcomeRecorder {
     this.writes = new MicroBatch((items) => records.write(items), MAX_BATCH);
   }
 
-  /** For shutdown: outcomes that cannot be stored at once are lost. */
+  /** Stops retrying, for shutdown. Outcomes that can't be stored immediately are lost. */
   stopRetrying(): void {
     this.isStopping = true;
   }
 
-  /** Stores `next` and completes the claim. Refused if the record has changed, or if another instance has the claim.
-   *  `due` null: writes without the claim. */
+  /**
+   * Stores `next` and completes the claim. The write is rejected if the record has changed or another notifier holds
+   * the claim. If `due` is null, the claim is neither checked nor completed.
+   */
   tryWrite(
     claim: Claim,
     current: NotificationRecord,
@@ -85,9 +89,10 @@ export class OutcomeRecorder {
     return this.retry(() => this.tryWrite(claim, current, next, due));
   }
 
-  /** Records that the receiver has accepted a notification, or may have. This is never refused: `update` is applied
-   *  to the current record. Returns `lost` if another instance has the claim, and so may have sent the same
-   *  notification. */
+  /**
+   * Records that the receiver has accepted a notification, or may have. On a conflict, `update` is applied again to the
+   * current record. Returns `lost` if another notifier holds the claim and so may have sent a duplicate.
+   */
   recordAccepted(
     claim: Claim,
     record: NotificationRecord,
@@ -97,7 +102,7 @@ export class OutcomeRecorder {
     return this.retry(() => this.updateRecord(claim, record, sent, update));
   }
 
-  /** An outcome that is not recorded means a repeated or a missing notification. */
+  /** Retries a write, because an outcome that isn't stored causes a duplicate or a missing notification. */
   private async retry<Result>(write: () => Promise<Result>): Promise<Result> {
     const untilMs = this.clock.nowMs() + RETRY_FOR_MS;
     for (;;) {
@@ -125,7 +130,7 @@ export class OutcomeRecorder {
       const result = await this.tryWrite(claim, current, next, isHeld ? due : null);
       if (result === 'written') {
         if (isHeld) return 'held';
-        // Again, because this notifier may have switched between Redis and its own state since the first time.
+        // Do this again, because the notifier may have entered or left outage mode since the first time.
         await this.unsettle(claim.id, sent);
         return 'lost';
       }
@@ -142,9 +147,8 @@ export class OutcomeRecorder {
    * Puts alerts that were sent as firing, and have resolved since, back into their group, so that the next flush sends
    * them as resolved.
    *
-   * While this instance did not have the claim, another one may have settled them, not knowing that the receiver was
-   * notified. This is done before the record is written, because a crash after the write would otherwise leave them
-   * settled.
+   * After this notifier lost the claim, another one may have removed the alerts from the group without knowing that
+   * the receiver was notified. Call this before writing the record, or a crash in between would leave them removed.
    */
   private async unsettle(groupId: string, { alerts, group }: PendingNotification): Promise<void> {
     const nowMs = this.clock.nowMs();
@@ -157,8 +161,10 @@ export class OutcomeRecorder {
 type Records = ReadonlyMap<string, NotificationRecord>;
 type Expiry = Parameters<NotificationLog['expire']>[0][number];
 
-/** Settles resolved alerts when all integrations of their group have been notified, and removes the group if it is
- *  empty. */
+/**
+ * Settles resolved alerts, which removes them from their group, once all of the group's integrations have been
+ * notified. Removes the group when it is empty.
+ */
 export class SettleDeliveredService {
   private readonly loads = new MicroBatch<string, Records>(async (groupIds) => {
     const { records } = await this.records.load(groupIds);
@@ -180,7 +186,7 @@ export class SettleDeliveredService {
     private readonly flushQueue: Pick<DueQueue, 'removeUnchanged'>,
   ) {}
 
-  /** Call it after a notification was delivered and recorded. */
+  /** Removes the notification's resolved alerts from the group if possible. Call it after recording the delivery. */
   async settle(groupId: string, delivered: PendingNotification, nowMs: number): Promise<void> {
     const { alerts, isGroupEmpty } = alertsToSettle(delivered);
     if (alerts.length === 0) return;
@@ -192,13 +198,13 @@ export class SettleDeliveredService {
     const { partition, revision } = delivered.group;
     const { active } = this;
     const route = active.groups.group(groupId)?.route;
-    // Redis may get this late, when the group has new alerts. Their next flush must come before the records expire.
+    // Redis may execute this late, when the group has new alerts. The records must outlive their next flush.
     const usualMs = route
       ? recordExpiryMs(nowMs, route)
       : latestRecordExpiryMs(nowMs, active.config.routes.byId.values());
     const expiresAtMs = Math.max(usualMs, earliestExpiryMs(nowMs, records.values()));
     await this.expiries.add({ groupId, expiresAtMs });
-    // Last, because the next flush repeats all of this after a crash, as long as the group has a due time.
+    // This comes last. As long as the group has a due time, the next flush repeats all of this after a crash.
     await this.removals.add({ partition, id: groupId, revision });
   }
 

@@ -12,7 +12,7 @@ import type { ActiveConfig } from '../active-config';
 
 const NO_SILENCES: readonly string[] = [];
 
-/** Inhibition rules and time intervals of the running configuration, and all silences. */
+/** Determines which alerts are silenced, inhibited, or muted under the running configuration. */
 export class CurrentSuppression {
   readonly untilResolved: UntilResolved;
 
@@ -25,6 +25,7 @@ export class CurrentSuppression {
     this.untilResolved = new UntilResolved(alerts);
   }
 
+  /** Returns a view of all suppression at `nowMs`. It caches results, so create a new one for each flush. */
   at(nowMs: number): Suppression {
     const { config, inhibition } = this.active;
     const endOfMute = this.muteEnds(nowMs);
@@ -46,9 +47,10 @@ export class CurrentSuppression {
     };
   }
 
-  /** A silence until resolved has no effect once its alerts have resolved, even before that is stored. So receivers get the
-   *  resolved notification of alerts that they were notified of before. To find that out, all alerts are looked at: once for
-   *  each silence, not for each alert. */
+  /**
+   * Returns a cached test for whether an until-resolved silence has ended. It ends as soon as its alerts resolve, even
+   * before that is stored, so that receivers get the resolved notification. The test scans all alerts.
+   */
   private endedSilences(nowMs: number): (id: string) => boolean {
     const known = new Map<string, boolean>();
     return (id) => {
@@ -57,7 +59,9 @@ export class CurrentSuppression {
     };
   }
 
-  /** Many groups share a route, and finding the end of its mute takes a while. */
+  /**
+   * Returns a cached lookup of when a route's mute ends, because that is slow to compute and many groups share a route.
+   */
   private muteEnds(nowMs: number): (route: MutedRoute, untilMs: number) => number {
     const known = new Map<string, number>();
     return (route, untilMs) => {

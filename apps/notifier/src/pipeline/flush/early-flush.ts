@@ -7,7 +7,7 @@ import { type GroupRef, onCallFlush, type PlannedFlush } from '../groups';
 import type { FlushContext } from '../steps/flush';
 import { decideNotification } from '../steps/notify-of-changes';
 
-/** No early flush this shortly before a regular one, ms: receivers would get two notifications in a row. */
+/** An early flush is skipped if the regular one follows within this time, to avoid two notifications in a row. */
 const MIN_LEAD_MS = 10_000;
 
 /**
@@ -16,13 +16,15 @@ const MIN_LEAD_MS = 10_000;
  */
 export const UNSUPPRESSED_WAIT_MS = 2 * 60_000;
 
-/** Whether an early flush comes long enough before the regular one at `regularMs`. */
+/** Returns whether an early flush comes long enough before the regular one at `regularMs`. */
 export function isWorthwhile(dueMs: number, regularMs: number): boolean {
   return dueMs + MIN_LEAD_MS < regularMs;
 }
 
-/** The early flushes that a group needs before its next regular one at `regularMs`, as far as known now. `nextOnCallMs`: see
- *  `Flush`. */
+/**
+ * Returns the early flushes that a group needs before its next regular one at `regularMs`. `nextOnCallMs` is when its
+ * escalation or acknowledgements next need a flush.
+ */
 export function planEarlyFlushes(
   group: Pick<GroupRef, 'id' | 'route'>,
   context: Pick<FlushContext, 'members' | 'suppressed' | 'nowMs'>,
@@ -34,12 +36,12 @@ export function planEarlyFlushes(
   const isNeeded = (plan: PlannedFlush | null): plan is PlannedFlush =>
     plan !== null && plan.dueMs > context.nowMs && isWorthwhile(plan.dueMs, regularMs);
   const needed = planned.filter(isNeeded);
-  // However near the regular flush is: people on call are notified on time.
+  // An on-call flush is planned however close the regular one is, so that people are paged on time.
   if (nextOnCallMs >= regularMs) return needed;
   return [...needed, onCallFlush(group.id, nextOnCallMs)];
 }
 
-/** For the first alert that will no longer be suppressed. That early flush plans the next one. */
+/** Plans a flush for when the first suppressed alert is no longer suppressed. That flush plans the next one. */
 function endOfFirstSuppression(
   { id: groupId, route }: Pick<GroupRef, 'id' | 'route'>,
   { members, suppressed, nowMs }: Pick<FlushContext, 'members' | 'suppressed' | 'nowMs'>,
@@ -57,7 +59,7 @@ function endOfFirstSuppression(
   return first;
 }
 
-/** With `resolved_wait`: for the time when all alerts have timed out. Usually their senders repeat them before. */
+/** Plans a flush for `resolved_wait` after the last alert times out. Usually senders refresh the alerts before then. */
 function endOfLastAlert(
   { id: groupId, route: { resolvedWaitMs } }: Pick<GroupRef, 'id' | 'route'>,
   { members }: Pick<FlushContext, 'members'>,
@@ -73,24 +75,24 @@ export interface DueEarlyFlush extends Pick<
 > {
   readonly route: Route;
   readonly reasonAtMs: number;
-  /** At the last moment before `reasonAtMs`. */
+  /** The suppression that applied just before `reasonAtMs`. */
   readonly before: Suppression;
-  /** When the regular flush is due, or its lease ends if it is running. Null: never. */
+  /** When the regular flush is due, or when its lease ends if it is running. Null if none is scheduled. */
   readonly regularMs: number | null;
-  /** Whether it would notify people on call, or of an acknowledgement. */
+  /** Whether the flush would page someone or send an acknowledgement update. */
   readonly isOnCallDue: boolean;
 }
 
 export type EarlyFlushStep =
   | { readonly kind: 'flush' }
-  /** Changes of alerts wait for the regular flush. */
+  /** Send only pages and acknowledgement updates. Other changes wait for the regular flush. */
   | { readonly kind: 'flush on call' }
   /** The regular flush is due now instead: the group will be empty, and only a regular flush removes its timer. */
   | { readonly kind: 'flush regularly' }
-  /** `nextMs`: when it is due again; null: it is not needed. */
+  /** Do nothing now. `nextMs` is when to check again, or null if the early flush is no longer needed. */
   | { readonly kind: 'wait'; readonly nextMs: number | null };
 
-/** What to do with an early flush that is due. */
+/** Decides what to do with an early flush that is due. */
 export function earlyFlushStep(due: DueEarlyFlush): EarlyFlushStep {
   const { nowMs, regularMs, isOnCallDue } = due;
   if (haveAllResolved(due)) return { kind: 'flush regularly' };
@@ -119,8 +121,10 @@ function isNotificationMissing(due: DueEarlyFlush): boolean {
   });
 }
 
-/** When it was last decided to notify the integration. A sequence number is the time of the decision; that of the record
- *  can be the time of a flush without one. */
+/**
+ * Returns when the integration's latest notification was decided, which its sequence number encodes. The record's own
+ * sequence number won't do, because a flush without a notification can also advance it.
+ */
 function decidedAtMs({ pending, lastNotified, lastFailed }: NotificationRecord): number {
   return Math.max(...[pending, lastNotified, lastFailed].map((notification) => notification?.sequence ?? 0));
 }

@@ -37,8 +37,9 @@ export interface EarlyFlushesParts {
 }
 
 /**
- * Arms early flushes for ends that flushes cannot foresee: a user expires or replaces a silence, a source alert
- * resolves or loses its data, an inhibited alert gets its data back, or the last alert of a group with `resolved_wait` resolves.
+ * Schedules early flushes for events that a flush can't foresee: a user expires or replaces a silence, a source alert
+ * resolves or loses its data, an inhibited alert gets its data back, or the last alert of a group with `resolved_wait`
+ * resolves.
  *
  * For this, it remembers which silences and source alerts suppress the groups that this notifier has flushed. After a
  * restart it looks at all groups once.
@@ -46,9 +47,9 @@ export interface EarlyFlushesParts {
 export class EarlyFlushesService {
   /** The suppressed alerts of each group at its last flush, by fingerprint. */
   private readonly suppressedIn = new Map<string, ReadonlyMap<string, SuppressedBy>>();
-  /** The ids of the groups that it has suppressed, by id of the silence or fingerprint of the source alert. */
+  /** The IDs of suppressed groups, by silence ID or source alert fingerprint. */
   private readonly groupsBy = new Map<string, Set<string>>();
-  /** Of all in `groupsBy` together. */
+  /** The total size of the sets in `groupsBy`. */
   private groupCount = 0;
   private pruneAt = PRUNE_FROM;
   private readonly attempt;
@@ -57,7 +58,7 @@ export class EarlyFlushesService {
     this.attempt = createLoggedAttempt(parts.log, 'Early flushes could not be armed', 'Early flushes can be armed again');
   }
 
-  /** Call it with the result of each flush. */
+  /** Records what suppresses a group's alerts. Call it after each flush. */
   remember(groupId: string, suppressed: ReadonlyMap<string, SuppressedBy>): void {
     if (suppressed.size === 0) this.suppressedIn.delete(groupId);
     else this.suppressedIn.set(groupId, suppressed);
@@ -67,7 +68,7 @@ export class EarlyFlushesService {
     }
   }
 
-  /** Looks at all groups and arms their early flushes, after a start or a reload. Does not throw. */
+  /** Checks all groups and schedules their early flushes, after a start or a reload. Never throws. */
   async rememberAll(): Promise<void> {
     const { active, suppression, clock } = this.parts;
     const groups = [...active.groups.groups()];
@@ -94,7 +95,7 @@ export class EarlyFlushesService {
     // The reload ended a suppression. Source: after a reload, Alertmanager notifies after `group_wait`.
     if (members.some(isFree)) return [{ partition, id, dueMs: nowMs + route.groupWaitMs, mode: 'earlier' }];
     const planned = planEarlyFlushes(group, { members, suppressed, nowMs }, suppression, nowMs + route.groupIntervalMs);
-    // That early flush knows the notification records, and plans the next step of the escalation, or the end of the acknowledgement.
+    // An immediate flush loads the records, and schedules the next escalation step or acknowledgement timeout.
     const isOnCall = config.escalationPolicies.has(route.receiver) || this.parts.acknowledgements.get(id) !== undefined;
     const onCall = isOnCall ? [onCallFlush(id, nowMs)] : [];
     return [...planned, ...onCall].map((early) => earlyFlushArm(partition, early));
@@ -115,12 +116,12 @@ export class EarlyFlushesService {
     if (resolved.length > 0) void this.arm(resolved);
   }
 
-  /** A deleted alert was the last one of some of its groups. */
+  /** Forgets the groups that no longer exist after this alert was deleted. */
   private forgetGroupsOf({ settledIn }: StoredAlert): void {
     for (const id of settledIn) if (this.parts.active.groups.group(id) === undefined) this.suppressedIn.delete(id);
   }
 
-  /** Early flushes for groups with `resolved_wait` whose last firing alert has resolved. */
+  /** Returns early flushes for the groups with `resolved_wait` whose last firing alert has resolved. */
   private resolvedGroups(changes: readonly AlertChange[]): Arm[] {
     const { active, alertStore, clock } = this.parts;
     const ended = new Map<GroupRef, number>();
@@ -139,7 +140,7 @@ export class EarlyFlushesService {
     });
   }
 
-  /** The end of a silence or source alert that suppresses groups, if it is earlier than before. */
+  /** Returns the new end of a silence or source alert if it suppresses any group and now ends earlier. */
   private endOf(
     suppressor: string,
     before: { readonly endsAtMs: number } | null,
@@ -182,7 +183,7 @@ export class EarlyFlushesService {
     for (let start = 0; start < arms.length; start += MAX_BATCH) await this.arm(arms.slice(start, start + MAX_BATCH));
   }
 
-  /** Does not throw: without an early flush, the next regular one notifies. */
+  /** Schedules flushes. Never throws, because the next regular flush sends the notification anyway. */
   private async arm(arms: readonly Arm[]): Promise<void> {
     if (arms.length === 0) return;
     await this.attempt(() => this.parts.flushQueue.arm(arms));

@@ -10,13 +10,13 @@ import { canAcknowledgeSome } from '../../receivers/integration-kinds';
 import { type Draft, forEachDraft, type SortedMembers } from './flush';
 import { addedAlerts, openAlerts } from './notify-of-changes';
 
-/** Everybody who was notified of an alert learns once who works on it, and once if nobody does any more. */
+/** The flush step that sends one update when an alert is acknowledged, and one when it is unacknowledged. */
 export const acknowledge = forEachDraft((draft, { members }) => {
   const { integration, record, firing } = draft;
   const { kind, isOwn, ignoresAcknowledgements } = integration;
   if (ignoresAcknowledgements) return draft;
   const unreported = unreportedFor(kind, record.lastNotified, members);
-  // A PagerDuty incident would ring at once. If it belongs to an escalation step, it is called at that step.
+  // Unacknowledging a PagerDuty incident would page immediately. If it is an escalation step, it waits for that step.
   const outdated = isOwn || canAcknowledgeSome(kind) ? outdatedFor(record, members) : [];
   const verdict = decideAcknowledgement(draft.verdict, record.lastNotified, {
     hasUnreported: unreported.length > 0,
@@ -27,13 +27,16 @@ export const acknowledge = forEachDraft((draft, { members }) => {
 });
 
 interface AcknowledgementNews {
-  /** Whether somebody has acknowledged an alert that the receiver was notified of, and the receiver does not know that. */
+  /** Whether an alert that the receiver was notified of has been acknowledged since. */
   readonly hasUnreported: boolean;
-  /** Whether the receiver believes that somebody works on a firing alert although nobody does. */
+  /** Whether the receiver was told that a firing alert is acknowledged, and it no longer is. */
   readonly isOutdated: boolean;
 }
 
-/** What acknowledgements change about a verdict. Other changes come first: they say who works on which alerts. */
+/**
+ * Adjusts the decision whether to notify for acknowledgements. A notification about new alerts takes precedence,
+ * because it shows the acknowledgements anyway.
+ */
 export function decideAcknowledgement<Verdict extends NotifyVerdict>(
   verdict: Verdict,
   lastNotified: DeliveredNotification | null,
@@ -45,7 +48,7 @@ export function decideAcknowledgement<Verdict extends NotifyVerdict>(
   return hasUnreported ? 'acknowledged' : verdict;
 }
 
-/** The acknowledged alerts that the receiver was notified of without learning who works on them. */
+/** Returns the alerts that the receiver was notified of, but whose acknowledgement it hasn't been told about. */
 function unreportedFor(
   kind: string,
   lastNotified: DeliveredNotification | null,
@@ -58,7 +61,7 @@ function unreportedFor(
   return firing.filter((alert) => !added.has(alert) && known[alert.fingerprint] !== acknowledged.get(alert)?.atMs);
 }
 
-/** The alerts on which nobody works although the receiver may believe that somebody does. */
+/** Returns the unacknowledged alerts that the receiver may still show as acknowledged. */
 export function outdatedFor(
   { lastNotified, pending }: NotificationRecord,
   { unacknowledged }: Pick<SortedMembers, 'unacknowledged'>,
@@ -69,7 +72,10 @@ export function outdatedFor(
   return openAlerts(lastNotified, unacknowledged).filter(({ fingerprint }) => known[fingerprint] !== undefined);
 }
 
-/** See `PendingNotification.acknowledged`. `firing`: the alerts of the notification. */
+/**
+ * Returns what a notification of `firing` tells the receiver about acknowledgements: the time of each by fingerprint,
+ * or null for an unacknowledged alert. Undefined if it tells nothing.
+ */
 export function learnedFrom(
   { integration: { kind, ignoresAcknowledgements }, record: { lastNotified } }: Pick<Draft, 'integration' | 'record'>,
   firing: readonly StoredAlert[],
@@ -77,7 +83,7 @@ export function learnedFrom(
   { acknowledged, unacknowledged }: SortedMembers,
 ): PendingNotification['acknowledged'] {
   if (ignoresAcknowledgements) return undefined;
-  // An incident for all alerts is acknowledged by notifications of that only, and stays so until there is another alert.
+  // An incident that covers the whole group is acknowledged only by an explicit update, and stays so until a new alert.
   const staysAcknowledged = unacknowledged.length === 0 && lastNotified?.acknowledged !== undefined;
   const taken = (canAcknowledgeSome(kind) || staysAcknowledged ? firing : []).flatMap((alert) => {
     const atMs = acknowledged.get(alert)?.atMs;
@@ -87,7 +93,7 @@ export function learnedFrom(
   return learned.length === 0 ? undefined : Object.fromEntries<number | null>(learned);
 }
 
-/** Without resolved alerts: the next notification is about them. */
+/** Turns the draft into an acknowledgement update. Resolved alerts are left for the next notification. */
 function acknowledgementDraft(draft: Draft, unreported: readonly StoredAlert[], members: SortedMembers): Draft {
   const { acknowledged, unacknowledged, notified } = members;
   const acknowledgement = summarize(unreported.flatMap((alert) => acknowledged.get(alert) ?? []));

@@ -9,7 +9,7 @@ import { type LabelledAlert, suppressorText } from '../../notifications/suppress
 import type { OnMuted } from '../../routing/route';
 import { type Draft, type Flush, forEachDraft, isTooEarly } from './flush';
 
-/** An integration is notified of the first alerts, of new ones and of resolved ones. */
+/** The flush step that notifies an integration of a new group, of new alerts, and of resolved alerts. */
 export const notifyOfChanges = forEachDraft((draft, flush) =>
   draft.verdict === 'none' && !isTooEarly(draft, flush) ? withChanges(draft, flush) : draft,
 );
@@ -26,9 +26,9 @@ function withChanges(draft: Draft, { context: { nowMs, group, describe } }: Flus
 
 /** A group as one integration sees it at a flush. */
 export interface NotifyInput {
-  /** Without suppressed alerts. */
+  /** The firing alerts that are not suppressed. */
   readonly firing: readonly LabelledAlert[];
-  /** Without suppressed alerts. With `on_muted: close`: the alerts that are sent as resolved, see `openAlerts`. */
+  /** The resolved alerts that are not suppressed. With `on_muted: close`, all alerts that are sent as resolved. */
   readonly resolved: readonly LabelledAlert[];
   readonly sendResolved: boolean;
   readonly repeatIntervalMs: number;
@@ -36,7 +36,10 @@ export interface NotifyInput {
   readonly onMuted: OnMuted;
 }
 
-/** Decides whether an integration must be notified, also to repeat a notification. Source: `DedupStage.needsUpdate` of Alertmanager. */
+/**
+ * Returns why an integration must be notified, including repeats, or `none`. Source: Alertmanager's
+ * `DedupStage.needsUpdate`.
+ */
 export function decideNotification(
   lastNotified: DeliveredNotification | null,
   input: NotifyInput,
@@ -78,7 +81,7 @@ function decideChange(
   return hasNewResolved ? 'some alerts resolved' : 'none';
 }
 
-/** Those of the alerts that the receiver believes to be firing. */
+/** Returns the *open* alerts among `alerts`: the receiver was told that they fire, and not yet that they resolved. */
 export function openAlerts<Alert extends LabelledAlert>(
   lastNotified: DeliveredNotification | null,
   alerts: readonly Alert[],
@@ -87,7 +90,7 @@ export function openAlerts<Alert extends LabelledAlert>(
   return open.length === 0 || alerts.length === 0 ? [] : alerts.filter(isIn(open, lastNotified));
 }
 
-/** Those of the firing alerts that the last notification did not have as firing. */
+/** Returns the alerts in `firing` that the last notification didn't list as firing. */
 export function addedAlerts<Alert extends LabelledAlert>(
   lastNotified: DeliveredNotification | null,
   firing: readonly Alert[],
@@ -109,7 +112,7 @@ function isIn(list: readonly string[], lastNotified: DeliveredNotification | nul
 const MAX_LIST_SEARCH = 8;
 
 /**
- * The group's receiver is notified again after `repeat_interval`. For people, the steps of their policy decide.
+ * The flush step that notifies the group's receiver again after `repeat_interval`. People are paged by `escalate`.
  *
  * There is no repeat for an acknowledged alert, unless the integration ignores acknowledgements, nor for an alert that its sender has
  * stopped sending. So a heartbeat lasts exactly as long as its alert keeps arriving.
