@@ -43,7 +43,7 @@ export class AlertQueriesController {
     return sendJsonPieces(reply, groupsJson(this.queries.findGroups(query), labelsOf));
   }
 
-  /** All receivers of the configuration, also those that no route uses. */
+  /** Lists all configured receivers, even those that no route uses. */
   @Get('receivers')
   receivers(@QueryOf() query: Query, @Res() reply: FastifyReply): Promise<void> {
     const matchers = parseReceiverMatchers(query, this.parsing);

@@ -8,7 +8,7 @@ import type { Suppression } from '../notifications/suppression';
 import { flushOrder, type GroupIndex, type GroupRef } from '../pipeline/groups';
 import type { Receiver } from '../receivers/receiver.schema';
 
-/** The current state, which is all in memory. */
+/** The in-memory state that alert queries search. */
 export interface AlertQuerySource {
   readonly alerts: AlertView;
   readonly groups: Pick<GroupIndex, 'groups' | 'groupsOf' | 'members'>;
@@ -16,15 +16,15 @@ export interface AlertQuerySource {
   readonly suppression: Suppression;
 }
 
-/** All conditions must be met. Source: parameters of Alertmanager's `GET /api/v2/alerts`. */
+/** The query parameters of Alertmanager's `GET /api/v2/alerts`. An alert must meet all conditions. */
 export interface AlertFilter {
-  /** False: without alerts that are neither silenced nor inhibited. */
+  /** Whether to include alerts that are neither silenced nor inhibited. */
   readonly active: boolean;
-  /** False: without silenced alerts. */
+  /** Whether to include silenced alerts. */
   readonly silenced: boolean;
-  /** False: without inhibited alerts. */
+  /** Whether to include inhibited alerts. */
   readonly inhibited: boolean;
-  /** False: without groups that are muted by a time interval. */
+  /** Whether to include groups that are muted by a time interval. */
   readonly muted: boolean;
   readonly matchers: readonly Matcher[];
   /** Must match one of the alert's receivers. */
@@ -33,6 +33,7 @@ export interface AlertFilter {
   readonly receiverMatchers: readonly Matcher[];
 }
 
+/** An alert in a query result, with its receivers and what suppresses it. */
 export interface AlertWithReceivers {
   readonly alert: StoredAlert;
   /** Names in the order of the routes; a name may occur several times. */
@@ -43,29 +44,33 @@ export interface AlertWithReceivers {
 export interface AlertStatus {
   /** Silence IDs. */
   readonly silencedBy: readonly string[];
-  /** Fingerprint of the inhibiting alert; null: not inhibited. */
+  /** The fingerprint of the inhibiting alert, or null if it is not inhibited. */
   readonly inhibitedBy: string | null;
 }
 
+/** A group in a query result, with those of its alerts that match. */
 export interface GroupWithAlerts {
   readonly group: GroupRef;
-  /** Names of time intervals. */
+  /** The names of the time intervals that mute the group. */
   readonly mutedBy: readonly string[];
   /** In flush order. */
   readonly alerts: readonly AlertWithReceivers[];
 }
 
-/** What a query finds. It yields nothing where it can be interrupted, because it may look at 100 000 alerts before it finds one. */
+/**
+ * The results of a query. It yields `undefined` wherever other work may run, because it may scan 100,000 alerts between
+ * results.
+ */
 export type Found<T> = Generator<T | void, void, void>;
 
-/** Alerts that are not resolved and match the filter, sorted by fingerprint. */
+/** Yields the firing alerts that match the filter, sorted by fingerprint. */
 export function* queryAlerts(source: AlertQuerySource, filter: AlertFilter, nowMs: number): Found<AlertWithReceivers> {
   const matchesReceiver = receiverTest(source.receivers, filter);
   const buckets: StoredAlert[][] = Array.from({ length: 256 }, () => []);
   const fingerprints = Array.from(source.alerts.values(), ({ fingerprint }) => fingerprint);
   for (const fingerprint of fingerprints) {
     yield;
-    // It may have changed in a pause.
+    // Read the alert again, because it may have changed while other work ran.
     const alert = source.alerts.get(fingerprint);
     if (alert === undefined || !matchesFilter(alert, source.suppression, filter, nowMs)) continue;
     if (matchesReceiver !== null && !receiversOf(source, alert).some(matchesReceiver)) continue;
@@ -81,7 +86,7 @@ export function* queryAlerts(source: AlertQuerySource, filter: AlertFilter, nowM
   }
 }
 
-/** Groups with at least one alert that matches the filter, sorted by labels and receiver. */
+/** Yields the groups with at least one alert that matches the filter, sorted by labels and receiver. */
 export function* queryGroups(source: AlertQuerySource, filter: AlertFilter, nowMs: number): Found<GroupWithAlerts> {
   const matchesReceiver = receiverTest(source.receivers, filter);
   const groups = [...source.groups.groups()].filter(({ route }) => matchesReceiver?.(route.receiver) ?? true);
@@ -108,13 +113,13 @@ function compareGroups(a: GroupRef, b: GroupRef): number {
   return compareLabelSets(a.labels, b.labels) || compareBytes(a.route.receiver, b.route.receiver);
 }
 
-/** Receivers whose labels match all matchers, in the order of the configuration. */
+/** Returns the receivers whose labels match all matchers, in configuration order. */
 export function queryReceivers(receivers: readonly Receiver[], matchers: readonly Matcher[]): Receiver[] {
   return receivers.filter(({ labels }) => matchers.every((matcher) => filterMatches(matcher, labels)));
 }
 
 function matchesFilter(alert: StoredAlert, suppression: Suppression, filter: AlertFilter, nowMs: number): boolean {
-  // Not `isResolved`: at the moment of its end, an alert is still in the answer. Source: Alertmanager, `alertFilter`.
+  // Unlike `isResolved`, this still lists an alert at the instant of its end. Source: Alertmanager's `alertFilter`.
   if (alert.endsAtMs < nowMs) return false;
   if (!filter.matchers.every((matcher) => filterMatches(matcher, alert.labels))) return false;
   if (filter.active && filter.silenced && filter.inhibited) return true;
@@ -132,7 +137,10 @@ function statusOf(alert: StoredAlert, suppression: Suppression): AlertStatus {
   };
 }
 
-/** Unlike for other matchers, an empty value tests whether the label exists. Source: Alertmanager, `alertMatchesFilterLabels`. */
+/**
+ * Tests a filter matcher. Unlike elsewhere, an empty value tests whether the label exists. Source: Alertmanager's
+ * `alertMatchesFilterLabels`.
+ */
 function filterMatches(matcher: Matcher, labels: Labels): boolean {
   const value = labelValue(labels, matcher.name);
   if (matcher.value !== '') return matcher.matches(value ?? '');
@@ -140,7 +148,7 @@ function filterMatches(matcher: Matcher, labels: Labels): boolean {
   return wantsAbsent ? value === undefined || matcher.matches(value) : value !== undefined || matcher.matches('');
 }
 
-/** Null: any receiver matches. */
+/** Returns a predicate for the receiver names that the filter allows, or null if it allows all. */
 function receiverTest(receivers: readonly Receiver[], filter: AlertFilter): ((name: string) => boolean) | null {
   const { receiver, receiverMatchers } = filter;
   if (receiver === null && receiverMatchers.length === 0) return null;
@@ -149,7 +157,7 @@ function receiverTest(receivers: readonly Receiver[], filter: AlertFilter): ((na
   return (name) => names.has(name);
 }
 
-/** In the order of the routes. */
+/** Returns an alert's receivers in route order. */
 function receiversOf({ groups }: AlertQuerySource, alert: StoredAlert): string[] {
   return groups.groupsOf(alert).map(({ route }) => route.receiver);
 }

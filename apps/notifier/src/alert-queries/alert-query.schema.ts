@@ -15,12 +15,13 @@ export function parseAlertFilter(query: Query, parsing: MatcherParsing): AlertFi
   };
 }
 
+/** Parses the `receiver_matchers` parameter. Throws a `ProblemError` if it is invalid. */
 export function parseReceiverMatchers(query: Query, parsing: MatcherParsing): readonly Matcher[] {
   return parseMatcherList(query['receiver_matchers'], parsing, 'failed to parse receiver_matchers param: ');
 }
 
 function parseReceiver(value = ''): AlertFilter['receiver'] {
-  return value === ''
-    ? null
-    : compileQueryMatchers([{ name: '', op: '=~', value }], 'failed to parse receiver param: ')[0]!.regex;
+  if (value === '') return null;
+  const [matcher] = compileQueryMatchers([{ name: '', op: '=~', value }], 'failed to parse receiver param: ');
+  return matcher?.regex ?? null;
 }

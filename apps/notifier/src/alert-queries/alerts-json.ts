@@ -7,7 +7,7 @@ import type { Receiver } from '../receivers/receiver.schema';
 import { htmlSafeJson, labelsJson, listJson } from '../requests/json-text';
 import type { AlertStatus, AlertWithReceivers, Found, GroupWithAlerts } from './alert-queries';
 
-/** Labels as Go writes a map: sorted by the bytes of the names. */
+/** Serializes labels as Go serializes a map, sorted by the bytes of the names. */
 function mapJson(labels: Labels): string {
   return escapeSeparators(encodeStringMap(labels));
 }
@@ -20,14 +20,16 @@ function textJson(text: string): string {
   return escapeSeparators(JSON.stringify(text));
 }
 
-/** The response of `GET /alerts`, alert by alert. It has empty pieces where the query can be interrupted. Like Alertmanager, it
- *  only escapes the content of alerts for HTML. */
+/**
+ * Yields the response of `GET /alerts` alert by alert, with empty pieces wherever other work may run. As in
+ * Alertmanager, only the content of alerts is escaped for HTML.
+ */
 export function* alertsJson(found: Found<AlertWithReceivers>): Generator<string> {
   yield* listJson(found, (item) => alertJson(item, []));
   yield '\n';
 }
 
-/** The response of `GET /alerts/groups`, alert by alert. */
+/** Yields the response of `GET /alerts/groups` alert by alert. */
 export function* groupsJson(
   found: Found<GroupWithAlerts>,
   routeLabelsOf: (group: GroupWithAlerts) => Labels,
@@ -43,7 +45,7 @@ export function* groupsJson(
   yield '\n';
 }
 
-/** `gettableAlert` of Alertmanager's API. */
+/** Serializes an alert as Alertmanager's `gettableAlert`. */
 function alertJson({ alert, receivers, status }: AlertWithReceivers, mutedBy: readonly string[]): string {
   const { fingerprint } = alert;
   const names = receivers.map((name) => `{"name":${sharedTextJson(name)}}`);
@@ -64,7 +66,7 @@ function statusJson({ silencedBy, inhibitedBy }: AlertStatus, mutedBy: readonly 
 
 const ACTIVE = '{"inhibitedBy":[],"mutedBy":[],"silencedBy":[],"state":"active"}';
 
-/** The response of `GET /receivers`. */
+/** Yields the response of `GET /receivers`. */
 export function* receiversJson(receivers: readonly Pick<Receiver, 'name' | 'labels'>[]): Generator<string> {
   const items = receivers.map(({ name, labels }) => `{"labels":${mapJson(labels)},"name":${textJson(name)}}`);
   yield `[${items.join(',')}]\n`;

@@ -16,13 +16,15 @@ import {
   rulesPath,
 } from './rule-lookup';
 
-/** The longest time between two pushes in the last day, seconds. Steps of five minutes keep the query cheap. They miss the pauses of a
- *  group that only pushed between two steps: those count as 0. */
+/**
+ * PromQL for the longest gap between two pushes in the last day, in seconds. Five-minute steps keep it cheap. A group
+ * whose pushes all fall between two steps gets 0.
+ */
 const USUAL_PAUSE = `(
   max_over_time((push_time_seconds - push_time_seconds offset 5m > 0)[1d:5m]) or 0 * (changes(push_time_seconds[1d]) > 0)
 )`;
 
-/** The time of the last push of each group, or 0 unless it is older than usual. docs/pushing.md says what that means. */
+/** PromQL for the time of each group's last push if it is overdue, or else 0. docs/pushing.md defines overdue. */
 export const LAST_PUSHES = `push_time_seconds and (
   time() - push_time_seconds > 25 * 3600 or time() - push_time_seconds > clamp_min(2 * ${USUAL_PAUSE}, 600)
 ) or 0 * push_time_seconds`;
@@ -31,7 +33,7 @@ const KEEP_PUSHES_MS = 30_000;
 
 /** The recent values that the rule of an alert compares with its thresholds. Times are epoch ms. */
 export interface AlertGraph {
-  /** At least one. */
+  /** Never empty. */
   readonly points: readonly (readonly [atMs: number, value: number])[];
   readonly thresholds: readonly number[];
   readonly startMs: number;
@@ -41,10 +43,10 @@ export interface AlertGraph {
 
 const HOUR_MS = 3_600_000;
 
-/** For each of the three requests of a graph. Somebody waits for the page, which is useful without it. */
+/** The timeout of each of a graph's three requests. It is short because the screen is useful without the graph. */
 const GRAPH_TIMEOUT_MS = 1_000;
 
-/** Asks the datasource of the evaluator. */
+/** Queries the evaluator's datasource, through the evaluator. */
 export class DatasourceClient {
   private pushes: { readonly atMs: number; readonly all: Promise<readonly LastPush[]> } | null = null;
 
@@ -53,13 +55,13 @@ export class DatasourceClient {
     private readonly clock: Clock,
   ) {}
 
-  /** What the rule finds for an alert with these labels. Null: there is nothing to ask. */
+  /** Returns what the rule finds for an alert with these labels, or null if the rule has no selectors to query. */
   async ruleData(rule: EvaluatedRule, labels: Labels): Promise<RuleData | null> {
     const queries = dataQueries(rule, labels);
     if (queries === null) return null;
     const { counts, down, values } = queries;
     const answers = [...counts.values(), down].map(async (query) => [query, await this.query(query)] as const);
-    // This query evaluates the whole expression and may time out. The answer then has no value.
+    // This query evaluates the whole expression and may time out. The result then simply has no values.
     if (values !== null)
       answers.push(
         this.query(values).then(
@@ -75,7 +77,7 @@ export class DatasourceClient {
     }
   }
 
-  /** The pushed groups of all jobs with a late group. Empty if the datasource cannot be asked. One query serves all clients. */
+  /** Returns the pushed groups of all jobs that have an overdue group, cached for 30 s. Empty if the query fails. */
   lastPushes(): Promise<readonly LastPush[]> {
     const atMs = this.clock.nowMs();
     if (this.pushes === null || hasPassed(KEEP_PUSHES_MS, this.pushes.atMs, atMs)) {
@@ -84,11 +86,15 @@ export class DatasourceClient {
     return this.pushes.all;
   }
 
-  /** Null if the values do not arrive in time, or if the alert is not from our evaluator: then it may be about other metrics. */
+  /**
+   * Returns the recent values behind an alert. Null if they don't arrive in time, or if the alert doesn't come from our
+   * evaluator, whose datasource might then have unrelated metrics.
+   */
   async graphOf({ labels, startsAtMs }: { labels: Labels; startsAtMs: number }): Promise<AlertGraph | null> {
     const endMs = this.clock.nowMs();
     const rangeMs = Math.min(24, Math.max(1, Math.ceil((2 * (endMs - startsAtMs)) / HOUR_MS))) * HOUR_MS;
-    const [startMs, stepMs] = [endMs - rangeMs, rangeMs / 120];
+    const startMs = endMs - rangeMs;
+    const stepMs = rangeMs / 120;
     try {
       const rules = await this.evaluator.get(
         rulesPath(labelValue(labels, 'alertname') ?? '', labels),

@@ -9,11 +9,11 @@ import type { EvaluatorResponse } from './rule-lookup';
 export type KnownEvaluator =
   readonly string[] | { get(path: string): Promise<{ status: number; body: string }> } | null;
 
-/** Enough for slow queries. */
+/** The default timeout, which allows for slow queries. */
 const TIMEOUT_MS = 60_000;
 const MAX_BYTES = 64 * 1024 * 1024;
 
-/** Requests rules and metrics from an evaluator for the web page. */
+/** Requests rules and metrics from an evaluator, for the web UI and `tocsin explain`. */
 export class EvaluatorClient {
   private readonly http: HttpClient;
   /** The base URL that responded last. It is tried first, so that a stopped evaluator delays only one request. */
@@ -27,7 +27,7 @@ export class EvaluatorClient {
     this.http = new HttpClient(config, options);
   }
 
-  /** `path` is relative to the evaluator's URL, such as `api/v1/rules?type=alert`. */
+  /** Sends a GET request. `path` is relative to the evaluator's URL, such as `api/v1/rules?type=alert`. */
   async get(path: string, timeoutMs = TIMEOUT_MS): Promise<EvaluatorResponse> {
     const evaluator = this.evaluator();
     if (evaluator === null) return { kind: 'no evaluator' };
@@ -62,7 +62,8 @@ export class EvaluatorClient {
     const result = await this.http.request('GET', url, request);
     if (result.kind === 'error') return { kind: 'failed', reason: `evaluator unavailable: ${result.message}` };
     if (result.truncated) return { kind: 'failed', reason: `response of the evaluator exceeds ${MAX_BYTES} bytes` };
-    // The evaluator refused the notifier's credentials. With the same status, the browser would ask the user for a password.
+    // The evaluator rejected the notifier's credentials. Forwarding the status would make the browser ask for a
+    // password.
     if (result.status === 401 || result.status === 403) {
       return { kind: 'failed', reason: `the evaluator refused the notifier: ${result.status}`, isRejected: true };
     }

@@ -15,7 +15,10 @@ function describeQuery(path: string, facts: Pick<Operation, 'id' | 'query' | 're
   return { ...facts, summary: `The evaluator's \`/api/v1/${path}\``, isInternal: true, isForwarded: true };
 }
 
-/** What the web UI shows of an evaluator, because browsers may not reach it. Status 204: none is configured. */
+/**
+ * Proxies the web UI's requests to an evaluator, which browsers may not be able to reach. Responds with 204 if there is
+ * none.
+ */
 @Controller('api/tocsin/v1')
 export class EvaluatorController {
   constructor(
@@ -23,7 +26,7 @@ export class EvaluatorController {
     private readonly datasource: DatasourceClient,
   ) {}
 
-  /** Pushed groups whose last push is older than usual. */
+  /** Lists the pushed groups of jobs whose last push is overdue. */
   @Get('pushes')
   @Operation({ id: 'listLatePushes', summary: 'Jobs that push late', isInternal: true, response: 'LastPush[]' })
   pushes(): Promise<readonly LastPush[]> {

@@ -8,6 +8,7 @@ import { DatasourceClient } from './datasource.client';
 import { EvaluatorClient, type KnownEvaluator } from './evaluator.client';
 import { EvaluatorController } from './evaluator.controller';
 
+/** The settings for reaching an evaluator. */
 export abstract class EvaluatorOptions {
   /** Returns the evaluator whose rules the web UI shows: the one in this process, or that of `--evaluator.url`. */
   abstract readonly evaluator: () => KnownEvaluator;

@@ -1,4 +1,4 @@
-// What a rule finds in the datasource. An empty result looks the same whether a disk has space or its exporter is dead.
+// Checks whether a rule has data. An empty result looks the same whether a disk has space or its exporter is down.
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { LabelMatcher, VectorSelector } from '@tocsin/promql/ast';
 import { findComparedValue } from '@tocsin/promql/compared-value';
@@ -9,14 +9,15 @@ import { parseExpression } from '@tocsin/promql/parse-expression';
 import { printExpression } from '@tocsin/promql/print-expression';
 import type { EvaluatedRule } from './rule-lookup';
 
+/** What the datasource has for a rule's selectors, or why it couldn't be queried. */
 export type RuleData =
   | {
       readonly kind: 'data';
       /** Selectors without any series. */
       readonly missing: readonly string[];
-      /** Targets that are down and may have its series: the first few, and the number of all. */
+      /** The targets that are down and may have the rule's series: the first few names, and the total count. */
       readonly down: { readonly names: readonly string[]; readonly count: number };
-      /** The lowest and the highest value that the rule compares. Empty: unknown. */
+      /** The lowest and highest value that the rule compares with its threshold. Empty if unknown. */
       readonly values: readonly number[];
       readonly threshold: number | null;
       /** Labels of the series with these values. */
@@ -29,12 +30,12 @@ export interface Series {
   readonly value: number;
 }
 
-/** Instant queries. Each has a few series as its result, however many the rule reads. */
+/** The instant queries that check a rule's data. Each returns only a few series, however many the rule reads. */
 export interface DataQueries {
-  /** The number of series, by selector. */
+  /** A query for the number of series, by selector. */
   readonly counts: ReadonlyMap<string, string>;
   readonly down: string;
-  /** Null: the rule compares nothing. */
+  /** A query for the lowest and highest compared value. Null if the rule has no comparison. */
   readonly values: string | null;
   readonly threshold: number | null;
 }
@@ -42,7 +43,10 @@ export interface DataQueries {
 const MAX_INPUTS = 5;
 const MAX_TARGETS = 3;
 
-/** The queries for the series that an alert with these labels would come from. Null: the rule has no inputs, or is not PromQL. */
+/**
+ * Builds the queries for the series behind an alert with these labels. Null if the rule has no selectors or isn't
+ * PromQL.
+ */
 export function dataQueries(rule: EvaluatedRule, labels: Labels): DataQueries | null {
   const parsed = parseExpression(rule.query, ALL_FEATURES);
   if (!parsed.ok) return null;
@@ -61,7 +65,7 @@ export function dataQueries(rule: EvaluatedRule, labels: Labels): DataQueries | 
   };
 }
 
-/** Without the labels that the rule and the evaluator add. */
+/** Returns matchers for the alert's labels that come from its series, not from the rule or the external labels. */
 function seriesLabels({ labels: own, sentLabels = {} }: EvaluatedRule, labels: Labels): LabelMatcher[] {
   return Object.entries(labels)
     .filter(([name, value]) => name !== 'alertname' && !Object.hasOwn(own, name) && sentLabels[name] !== value)
@@ -74,14 +78,14 @@ function narrow({ selector, shares }: ExpressionInput, labels: readonly LabelMat
   return { ...selector, matchers: [...labels.filter((one) => shares(one.name) && isNew(one)), ...selector.matchers] };
 }
 
-/** A query for the targets that are down in the jobs that have the series. Without any series, it is for all jobs. */
+/** Builds a query for the down targets of the jobs that have the series, or of all jobs if there is no such series. */
 function downTargets(text: string, selector: VectorSelector): string {
   const matchers = selector.matchers.filter(({ name }) => name === 'job' || name === 'instance');
   const down = `${printExpression({ ...selector, name: 'up', matchers, edges: null })} == 0`;
   return `${down} and on (job) ${text} or ${down} and on () absent(${text})`;
 }
 
-/** `resultOf`: the result of one of the queries. */
+/** Combines the results of `queries`. `resultOf` returns the result of one query. */
 export function readRuleData(queries: DataQueries, resultOf: (query: string) => readonly Series[]): RuleData {
   const down = resultOf(queries.down);
   const names = down.flatMap(({ labels }) => labelValue(labels, 'instance') ?? labelValue(labels, 'job') ?? []);

@@ -2,24 +2,25 @@ import type { AlertingRule, PrometheusResponse, RuleAlert, Rules } from '@tocsin
 import { type Labels, createLabels, labelValue } from '@tocsin/labels/label-set';
 import { parseJsonObject } from '../receivers/sending/http-outcome';
 
-/** Answer of an evaluator to a `GET` request. */
+/** The outcome of a GET request to an evaluator. */
 export type EvaluatorResponse =
-  /** `body`: JSON. */
+  /** `body` is JSON text. */
   | { readonly kind: 'response'; readonly status: number; readonly body: string }
   | { readonly kind: 'no evaluator' }
-  /** `isRejected`: it runs, but does not accept the notifier's credentials. */
+  /** `isRejected` means that the evaluator is running but rejects the notifier's credentials. */
   | { readonly kind: 'failed'; readonly reason: string; readonly isRejected?: true };
 
+/** An evaluator's HTTP API. See `EvaluatorClient`. */
 export interface Evaluator {
   get(path: string, timeoutMs: number): Promise<EvaluatorResponse>;
 }
 
-/** An answer without the evaluator's part is better than a late one. */
+/** This is short, because an explanation without the evaluator's part is better than a late one. */
 export const EVALUATOR_TIMEOUT_MS = 3_000;
 
-/** The alerting rules with the name of an alert. */
+/** The result of asking the evaluator for the alerting rules with an alert's name. */
 export type RuleLookup =
-  /** `others` set labels that the alert does not have. */
+  /** `others` have the same name, but set labels that contradict the alert's. */
   | {
       readonly kind: 'rules';
       readonly rules: readonly EvaluatedRule[];
@@ -30,16 +31,19 @@ export type RuleLookup =
   | { readonly kind: 'no evaluator' }
   | { readonly kind: 'failed'; readonly reason: string };
 
+/** An alerting rule as the evaluator's API reports it. */
 export interface EvaluatedRule extends AlertingRule {
-  /** Of its group, seconds. */
+  /** The evaluation interval of the rule's group, in seconds. */
   readonly interval: number;
 }
 
-/** Characters. Node.js accepts requests with 16 KiB of headers. */
+/** The maximum length of the labels in a URL. Node.js accepts only 16 KiB of request headers. */
 const MAX_LABELS_LENGTH = 4_096;
 
-/** Path of the request for the rules with this name. Of their alerts, it asks only for those that can have these labels: there may be
- *  thousands. Labels that are too long for a URL are left out, so the answer may have a few more alerts. */
+/**
+ * Returns the request path for the rules with this name. It asks only for alerts with these labels, because a rule may
+ * have thousands. Labels that don't fit into the URL are left out, so the response may have a few extra alerts.
+ */
 export function rulesPath(alertname: string, labels: Labels): string {
   let length = 0;
   const sent = Object.entries(labels).filter((label) => {
@@ -52,7 +56,7 @@ export function rulesPath(alertname: string, labels: Labels): string {
   return `api/v1/rules?${new URLSearchParams({ type: 'alert', 'rule_name[]': alertname, alert_labels: alertLabels }).toString()}`;
 }
 
-/** The data of an answer of Prometheus' API. */
+/** Extracts `data` from a response in the format of Prometheus's API, or returns why there is none. */
 export function readData<Data>(
   response: EvaluatorResponse,
 ): { readonly kind: 'data'; readonly data: Data } | Exclude<EvaluatorResponse, { kind: 'response' }> {
@@ -62,6 +66,7 @@ export function readData<Data>(
   return { kind: 'failed', reason: answer?.error ?? `it answered with status ${response.status}` };
 }
 
+/** Parses a response of `/api/v1/rules`, and separates the rules that can produce an alert with these labels. */
 export function readRules(response: EvaluatorResponse, labels: Labels): RuleLookup {
   const answer = readData<Rules>(response);
   if (answer.kind !== 'data') return answer;
@@ -73,12 +78,12 @@ export function readRules(response: EvaluatorResponse, labels: Labels): RuleLook
   return rulesFor({ kind: 'rules', rules, others: [] }, labels);
 }
 
-/** The notifier gets alerts with external labels, and relabelled. */
+/** Returns the alert with the labels that the notifier receives, after external labels and relabeling. */
 function asSent(alert: RuleAlert): RuleAlert {
   return { ...alert, labels: alert.sentLabels ?? alert.labels };
 }
 
-/** The rules that can have an alert with these labels come first. */
+/** Splits the rules into those that can produce an alert with these labels, and the others. */
 export function rulesFor(lookup: RuleLookup, labels: Labels): RuleLookup {
   if (lookup.kind !== 'rules') return lookup;
   const all = [...lookup.rules, ...lookup.others];
@@ -86,14 +91,17 @@ export function rulesFor(lookup: RuleLookup, labels: Labels): RuleLookup {
   return { kind: 'rules', rules, others: all.filter((rule) => !rules.includes(rule)) };
 }
 
-/** Whether the labels that a rule sets differ from none of the wanted ones. Those with a template can have any value. */
+/** Returns whether none of the rule's labels contradicts a wanted one. A templated label can have any value. */
 function isPossible(rule: AlertingRule, wanted: Labels): boolean {
   return Object.entries(rule.labels).every(
     ([name, value]) => value.includes('{{') || (labelValue(wanted, name) ?? value) === value,
   );
 }
 
-/** The alert with these labels at its rule. An evaluator of an earlier version does not say which external labels are added. */
+/**
+ * Finds the alert with these labels and its rule, or returns null. The labels may include external ones that older
+ * evaluators don't report.
+ */
 export function findRuleAlert(lookup: RuleLookup, labels: Labels): { rule: EvaluatedRule; alert: RuleAlert } | null {
   if (lookup.kind !== 'rules') return null;
   for (const rule of lookup.rules) {
@@ -103,12 +111,12 @@ export function findRuleAlert(lookup: RuleLookup, labels: Labels): { rule: Evalu
   return null;
 }
 
-/** Whether an alert has at least the wanted labels. */
+/** Returns whether `labels` contains all of `wanted`. */
 export function hasLabels(labels: Labels, wanted: Labels): boolean {
   return Object.entries(wanted).every(([name, value]) => labelValue(labels, name) === value);
 }
 
-/** When a pending alert fires if its expression still returns it: at the first evaluation after `for`. */
+/** Returns when a pending alert will fire if its expression keeps returning it: at the first evaluation after `for`. */
 export function firesAtMs({ duration, interval }: EvaluatedRule, { activeAt }: RuleAlert): number {
   const evaluations = Math.ceil(duration / interval);
   return Date.parse(activeAt) + evaluations * interval * 1_000;

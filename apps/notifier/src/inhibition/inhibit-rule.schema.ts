@@ -14,9 +14,9 @@ import {
 /** Inhibits alerts that match `target` while an alert that matches `source` fires and has the same values of the labels in
  *  `equal` (an absent label counts as ''). Source: Alertmanager configuration, `inhibit_rule`. */
 export interface InhibitRule {
-  /** '' for none. */
+  /** '' if the rule has no name. */
   readonly name: string;
-  /** Empty: matches all alerts. */
+  /** An empty list matches all alerts. */
   readonly source: readonly Matcher[];
   readonly target: readonly Matcher[];
   readonly equal: readonly string[];
@@ -30,7 +30,7 @@ export interface InhibitRuleFields {
   readonly equal: readonly string[];
 }
 
-/** Source: Alertmanager configuration, `inhibit_rule`. */
+/** Creates the decoder for one entry of `inhibit_rules`. Source: Alertmanager's `inhibit_rule`. */
 export function inhibitRuleDecoder(options: MatcherOptions): Decoder<InhibitRuleFields> {
   const nameMode = labelNameMode(options);
   const labelNames = custom(list(string), (names, report) => {

@@ -9,28 +9,30 @@ import { type Evaluator, EVALUATOR_TIMEOUT_MS, readData } from '../evaluator/rul
 
 export interface EvaluatorStatusParts {
   readonly evaluator: Evaluator;
-  /** The last heartbeat of any evaluator in Redis, epoch ms. Null: there is none, or Redis is not used or unavailable. */
+  /** Returns the time of the last heartbeat of any evaluator in Redis, epoch ms. Null if there is none, or no Redis. */
   readonly lastHeartbeatMs: () => Promise<number | null>;
   readonly clock: Clock;
-  /** Called when `current` has another result. */
+  /** Called when the result of `current` changes. */
   readonly onChange: () => void;
 }
 
-/** Checks also run while no page is open, so that a page opened later can show since when the evaluator is unavailable. */
+/**
+ * Checks run even while no one has the web UI open, so that it can later show when the evaluator became unavailable.
+ */
 const CHECK_INTERVAL_MS = 10_000;
-/** While a page is open. */
+/** The interval between checks while the web UI is open. */
 const REFRESH_MS = 4_000;
-/** How long an evaluator must be missing before the page says so, ms. A restart or a reconnect to Redis takes less. */
+/** How long an evaluator must be missing before the web UI says so. A restart or a reconnect to Redis takes less. */
 const GRACE_MS = 15_000;
 
 /**
- * Finds out whether rules are evaluated, for the strips of the web page. An evaluator runs if the one of `--evaluator.url` answers, or
- * if any has a heartbeat in Redis. A notifier with neither, such as one behind Prometheus, expects no evaluator.
+ * Checks whether rules are being evaluated, for the web UI's banners. An evaluator is running if `--evaluator.url`
+ * responds or if Redis has a recent heartbeat. A notifier with neither, such as one behind Prometheus, expects none.
  */
 export class EvaluatorStatusService {
   private status = ALL_EVALUATED;
   private seenAtMs: number | null = null;
-  /** Time of the first check that found no evaluator. Null: the last one found one. */
+  /** When the evaluator was first found missing. Null if the last check found one. */
   private missingSinceMs: number | null = null;
   private checkedAtMs = -Infinity;
   private refreshedAtMs = -Infinity;
@@ -47,12 +49,12 @@ export class EvaluatorStatusService {
     this.checks.start();
   }
 
-  /** Does not wait for a check: the evaluator may hang. */
+  /** Stops checking. It doesn't wait for a running check, because the evaluator may hang. */
   stop(): void {
     void this.checks.stop();
   }
 
-  /** For open pages. Returns what is known, the same object until it changes, and asks again if that is old. */
+  /** Returns the last known status, which is the same object until it changes, and refreshes it if it is stale. */
   current(): EvaluatorStatus {
     const nowMs = this.parts.clock.nowMs();
     if (hasPassed(REFRESH_MS, this.refreshedAtMs, nowMs)) {
@@ -76,7 +78,10 @@ export class EvaluatorStatusService {
     this.parts.onChange();
   }
 
-  /** Since when no evaluator runs, epoch ms. Null: one runs, none is expected, or it is too early to say. */
+  /**
+   * Returns since when no evaluator has been running, epoch ms. Null if one is, none is expected, or it is too early to
+   * say.
+   */
   private async check(): Promise<number | null> {
     const { evaluator, lastHeartbeatMs, clock } = this.parts;
     const nowMs = (this.checkedAtMs = clock.nowMs());
@@ -84,9 +89,9 @@ export class EvaluatorStatusService {
       evaluator.get('-/healthy', EVALUATOR_TIMEOUT_MS),
       lastHeartbeatMs(),
     ]);
-    // A proxy answers with 502 or more for a dead evaluator.
-    const answers = health.kind === 'response' ? health.status < 500 : health.kind === 'failed' && health.isRejected;
-    const isRunning = answers || (heartbeatMs !== null && !hasPassed(INSTANCE_TTL_MS, heartbeatMs, nowMs));
+    // A proxy responds with 502 or higher if the evaluator is down.
+    const responds = health.kind === 'response' ? health.status < 500 : health.kind === 'failed' && health.isRejected;
+    const isRunning = responds || (heartbeatMs !== null && !hasPassed(INSTANCE_TTL_MS, heartbeatMs, nowMs));
     if (isRunning) this.seenAtMs = nowMs;
     const isExpected = health.kind !== 'no evaluator' || heartbeatMs !== null;
     this.missingSinceMs = isRunning || !isExpected ? null : (this.missingSinceMs ?? nowMs);

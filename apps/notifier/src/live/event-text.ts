@@ -1,5 +1,5 @@
-// Server-sent events as text. Their data are the types of `libs/api/src/live-events.ts`. Items are written by hand, because
-// the JSON of labels is cached.
+// Formats server-sent events with the data types of `libs/api/src/live-events.ts`. The JSON of items is built by hand,
+// so that it can reuse the cached JSON of their labels.
 import type * as api from '@tocsin/api/live-events';
 import { getOrAdd } from '@tocsin/common/collections';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
@@ -9,9 +9,12 @@ import { labelsJson } from '../requests/json-text';
 import { silenceJson } from '../silences/silence-json';
 import type { LiveAlert, LiveGroup, LiveSnapshot } from './live-snapshot';
 
-/** Characters after which a `changes` event ends. So other work can run in between, and pages can show their progress. */
+/**
+ * A `changes` event is split after this many characters, so that other work can run and the web UI can show progress.
+ */
 const PART_LENGTH = 256 * 1024;
 
+/** Formats the first event of a stream, which says how many items there are and whether the client resumes. */
 export function helloEvent(snapshot: LiveSnapshot, isResumed: boolean, nowMs: number): string {
   const hello: api.Hello = {
     resumed: isResumed,
@@ -23,8 +26,10 @@ export function helloEvent(snapshot: LiveSnapshot, isResumed: boolean, nowMs: nu
   return event('hello', JSON.stringify(hello));
 }
 
-/** The events that bring a page from `version` to the current state: `changes`, in parts, then `ready` with the ID `id`. `version` null:
- *  the page has nothing yet. Items are read when their part is requested. */
+/**
+ * Yields the events that bring a client from `version` (null if it has nothing) to the current state: one or more
+ * `changes`, then `ready` with the ID `id`. Items are read lazily, as each event is requested.
+ */
 export function* eventsSince(
   snapshot: LiveSnapshot,
   version: number | null,
@@ -53,7 +58,7 @@ export function* eventsSince(
 
 type ListName = 'alerts' | 'groups' | 'silences';
 
-/** Groups come last: an alert that was added meanwhile is sent with its groups. */
+/** Yields the changed items. Groups come last, so that an alert that is added in the meantime gets its groups too. */
 function* changedItems(
   { alerts, groups, silences }: LiveSnapshot,
   version: number | null,
@@ -72,7 +77,7 @@ function event(name: string, data: string): string {
   return `event: ${name}\ndata: ${data}\n\n`;
 }
 
-/** JSON of `api.Group`. */
+/** Serializes a group as `api.Group`. */
 function groupJson({ id, route, receiver, labels, mutedBy, failed, retrying, unreached }: LiveGroup): string {
   const muted = mutedBy.length === 0 ? '' : `,"mutedBy":${JSON.stringify(mutedBy)}`;
   const failures = failed.length === 0 ? '' : `,"failed":${JSON.stringify(failed)}`;
@@ -82,7 +87,7 @@ function groupJson({ id, route, receiver, labels, mutedBy, failed, retrying, unr
   return `${text}${muted}${failures}${retries}${people}}`;
 }
 
-/** JSON of `api.Alert`. */
+/** Serializes an alert as `api.Alert`. */
 function alertJson(item: LiveAlert): string {
   const { alert, groups, silencedBy, inhibitedBy, isUndelivered, acknowledgements } = item;
   const { fingerprint, labels, annotations } = alert;

@@ -15,7 +15,7 @@ const HEADERS = {
   'X-Accel-Buffering': 'no',
 };
 
-/** A client that takes nothing for so long is disconnected. The feed sends something every 15 s. */
+/** A client that reads nothing for this long is disconnected. The feed sends something every 15 s. */
 const STALLED_MS = 60_000;
 
 /** `GET /api/tocsin/v1/events`: alerts, groups and silences as server-sent events: everything, then the changes. */

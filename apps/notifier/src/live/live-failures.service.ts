@@ -6,24 +6,25 @@ import type { FailedNotificationIndex, NotificationLog } from '../notifications/
 import { ESCALATION, type NotificationRecord, openFingerprints } from '../notifications/notification-record';
 import type { ActiveConfig } from '../pipeline/active-config';
 
-/** The failed notifications that web pages show. */
+/** The failed notifications that the web UI shows. */
 export interface LiveFailures {
-  /** Number of all failed notifications, also those of groups without alerts. */
+  /** The number of all failed notifications, including those of groups that no longer have alerts. */
   readonly count: number;
-  /** The group of each one that was loaded. */
+  /** The group ID of each failed notification that was loaded. */
   readonly groupIds: readonly string[];
   /** By group ID. */
   readonly groups: ReadonlyMap<string, GroupFailures>;
 }
 
+/** The delivery problems of one alert group. */
 export interface GroupFailures {
   /** Integrations whose last notification failed, as `receiver/kind/index`. */
   readonly integrations: readonly string[];
   /** Other integrations, whose notification is being retried after a failed attempt. */
   readonly retrying: readonly string[];
-  /** See `api.Group`. */
+  /** Why the group's escalation can't page anyone, if that is so. */
   readonly unreached?: string | undefined;
-  /** A notification has failed, has been retried for a while, or has nobody to go to. */
+  /** True if a notification has failed, has been retried for `LASTING_MS`, or has no one to go to. */
   readonly isLasting: boolean;
   /** Whether any integration was notified that the alert with this fingerprint is firing. */
   readonly hasNotified: (fingerprint: string) => boolean;
@@ -40,10 +41,10 @@ const LASTING_MS = 10_000;
 
 /** Minimum time between two loads. It is longer if loading takes more than a tenth of the time. */
 const MIN_INTERVAL_MS = 1_000;
-/** Loading can seem to take hours, because the clock jumped meanwhile. */
+/** Caps the interval, because a clock jump can make a load appear to take hours. */
 const MAX_INTERVAL_MS = 60_000;
 
-/** How long a page that opens waits for the failures. */
+/** How long a new client of the web UI waits for the failures to load. */
 const MAX_WAIT_MS = 200;
 
 /** The notifications that wait for their delivery. */
@@ -52,7 +53,7 @@ export interface PendingDeliveries {
   readonly deliveryQueue: Pick<DueQueue, 'members'>;
 }
 
-/** Loads failed notifications in the background, so that web pages get alerts at once even if Redis does not answer. */
+/** Loads failed notifications in the background, so that the web UI gets alerts immediately even if Redis hangs. */
 export class LiveFailuresService {
   private loaded = NO_FAILURES;
   private loading: Promise<void> | null = null;
@@ -63,7 +64,7 @@ export class LiveFailuresService {
     private readonly records: Pick<NotificationLog, 'load'> & FailedNotificationIndex,
     private readonly deliveries: PendingDeliveries,
     private readonly clock: Clock,
-    /** Called when other notifications have failed than before. */
+    /** Called when the set of failures changes. */
     private readonly onChange: () => void,
   ) {}
 
@@ -73,7 +74,9 @@ export class LiveFailuresService {
     return this.loaded;
   }
 
-  /** Resolves when `current` is up to date, or after a short time. A warning that comes after the alerts would push them down the page. */
+  /**
+   * Resolves when `current` is up to date, or after `MAX_WAIT_MS`. A banner that arrived later would shift the layout.
+   */
   async refresh(): Promise<void> {
     this.current();
     const done = new AbortController();
@@ -112,7 +115,7 @@ export class LiveFailuresService {
   private async waitingGroups(): Promise<readonly string[]> {
     const { active, deliveryQueue } = this.deliveries;
     const members = await Promise.all(active.integrations.all().map(({ key }) => deliveryQueue.members(key)));
-    // So that many notifications to one receiver do not hide the few to another one.
+    // Short queues come first, so that many notifications to one receiver don't hide a few to another.
     const fewestFirst = members.toSorted((a, b) => a.length - b.length);
     return fewestFirst.flat().slice(0, MAX_MARKED);
   }
@@ -130,7 +133,7 @@ export class LiveFailuresService {
       }
     }
     const unreached = records.get(ESCALATION)?.lastFailed;
-    // If no person is reached, the receiver of the group is still notified, if it has integrations.
+    // If everyone on call is unreachable, the group's receiver is still notified, provided that it has integrations.
     const mayArrive = ([key, { pending }]: [string, NotificationRecord]): boolean =>
       pending !== null || toIntegrationName(key).receiver === unreached?.receiver;
     const goesNowhere = Boolean(unreached) && ![...records].some(mayArrive);

@@ -7,7 +7,7 @@ import { LiveSnapshot, type LiveSource } from './live-snapshot';
 
 /** Minimum time between updates. It is longer if updates take more than a tenth of the time. */
 const MIN_UPDATE_INTERVAL_MS = 250;
-/** Some changes cause no event: silences start, alerts time out. */
+/** Updates run at least this often, because a silence that starts or an alert that times out causes no event. */
 const MAX_UPDATE_INTERVAL_MS = 5_000;
 /** Delay between an event and the update, so that one update covers several events. */
 const UPDATE_DELAY_MS = 25;
@@ -19,7 +19,7 @@ export const MAX_CLIENTS = 250;
 /** The events for one client. */
 export interface LiveStream {
   readonly texts: AsyncIterable<string>;
-  /** To be called when the client has disconnected. */
+  /** Call this when the client has disconnected. */
   close(): void;
 }
 
@@ -31,8 +31,8 @@ interface LatestChanges {
 }
 
 /**
- * Sends alerts, groups and silences to web pages, and then their changes. One update serves all clients; without clients
- * there are none.
+ * Streams alerts, groups, and silences to the web UI, followed by their changes. One update serves all clients, and
+ * no updates run without clients.
  *
  * Event IDs are `<name of this feed>-<version of the snapshot>`. A client that reconnects with the last ID gets the changes since
  * then. It gets everything if those are no longer known, or come from another instance.
@@ -40,7 +40,7 @@ interface LatestChanges {
 export class LiveFeedService {
   private snapshot = new LiveSnapshot(0);
   private readonly clients = new Set<LiveClient>();
-  /** Made once for all clients that have the version before. Null: there were none. */
+  /** The latest changes, formatted once for all clients that had the previous version. Null if no client had it. */
   private latest: LatestChanges | null = null;
   private timer: Timer | null = null;
   private updating: Promise<void> | null = null;
@@ -54,19 +54,19 @@ export class LiveFeedService {
   private nextPart: Promise<void> = Promise.resolve();
   private isStopped = false;
 
-  /** `name`: unique for each process. */
+  /** `name` must be unique to this process, because it is part of the event IDs. */
   constructor(
     private readonly source: (nowMs: number) => LiveSource,
     private readonly clock: Clock,
     private readonly log: Log,
     private readonly name: string,
-    /** Called once, for the first client: from then on `changed` has to be called. */
+    /** Called once, when the first client connects. It must arrange for `changed` to be called from then on. */
     private follow: () => void = () => {},
     /** Brings the source up to date for a new client. */
     private readonly refresh?: () => Promise<void>,
   ) {}
 
-  /** To be called when alerts, groups or silences may have changed. */
+  /** Schedules an update. Call it when alerts, groups, or silences may have changed. */
   changed(): void {
     if (this.clients.size === 0) return;
     const nowMs = this.clock.nowMs();
@@ -74,7 +74,7 @@ export class LiveFeedService {
     this.updateAt(Math.max(nowMs + UPDATE_DELAY_MS, isPausing ? this.updatedAtMs + this.intervalMs : -Infinity));
   }
 
-  /** `lastId`: of the last event that the client got before; null: it is new. Returns null if there are too many clients. */
+  /** Opens a stream that resumes after the event `lastId`, if given. Returns null if there are too many clients. */
   async open(lastId: string | null): Promise<LiveStream | null> {
     if (this.isStopped || this.clients.size >= MAX_CLIENTS) return null;
     this.follow();
@@ -116,7 +116,7 @@ export class LiveFeedService {
     }
   }
 
-  /** `from` null: everything. */
+  /** Yields the events that lead from version `from` to `version`, or the whole snapshot if `from` is null. */
   private async *changesTo(version: number, from: number | null): AsyncGenerator<string> {
     if (this.latest?.from === from && this.latest.to === version) return yield* this.latest.texts;
     const events = eventsSince(this.snapshot, from, this.idOf(version), this.clock.nowMs());
@@ -128,8 +128,10 @@ export class LiveFeedService {
     }
   }
 
-  /** Allows one part for each turn of the event loop, for all clients together. When an instance stops, all its clients
-   *  connect to another one at once, which must still send notifications in time. */
+  /**
+   * Allows one part per turn of the event loop across all clients. When a notifier stops, all its clients connect to
+   * another one at the same time, and that must not delay its notifications.
+   */
   private waitForPart(): Promise<void> {
     this.nextPart = this.nextPart.then(pause);
     return this.nextPart;
@@ -144,7 +146,7 @@ export class LiveFeedService {
     return `${this.name}-${version}`;
   }
 
-  /** Null: the client needs everything. */
+  /** Returns the snapshot version in an event ID, or null if the client can't resume from it. */
   private versionOf(lastId: string | null): number | null {
     const version = Number(/(?<!\d)\d+$/.exec(lastId ?? '')?.[0]);
     return lastId === this.idOf(version) && this.snapshot.knows(version) ? version : null;
@@ -199,15 +201,15 @@ export class LiveFeedService {
     if (this.clients.size > 0 || !hasPassed(KEEP_SNAPSHOT_MS, this.emptySinceMs, nowMs)) {
       return this.updateAt(nowMs + MAX_UPDATE_INTERVAL_MS);
     }
-    // Changes from now on are not noticed, so no earlier ID may count as the latest.
+    // Changes are no longer tracked, so skip a version to keep clients from resuming with an old ID.
     this.snapshot = new LiveSnapshot(this.snapshot.version + 1);
     this.latest = null;
   }
 }
 
-/** A web page that follows the feed. */
+/** One browser tab that follows the feed. */
 class LiveClient {
-  /** The version of the snapshot that the page has. Null: none yet. */
+  /** The snapshot version that the client has, or null if it has none yet. */
   version: number | null = null;
   hasEnded = false;
   private wake = new AbortController();

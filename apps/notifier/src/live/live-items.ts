@@ -1,6 +1,6 @@
 import { type Sliced } from '@tocsin/common/time/slices';
 
-/** Items that are compared before the work can be interrupted. */
+/** How many items are compared before other work may run. */
 const ITEMS_PER_STEP = 100;
 
 /** Maximum number of remembered IDs of removed items: a few MB. Those of the latest version are never forgotten. */
@@ -12,13 +12,13 @@ interface Entry<Item> {
   version: number;
 }
 
-/** Items of a snapshot, by ID. It knows what has changed since an earlier version of the snapshot. */
+/** The items of one kind in a snapshot, by ID, with what has changed since each earlier version. */
 export class LiveItems<Item> {
   private readonly entries = new Map<string, Entry<Item>>();
-  /** By ID of a removed item, the first version without it. Oldest first. */
+  /** The first version without each removed item, by ID, oldest first. */
   private readonly removed = new Map<string, number>();
 
-  /** `isSame`: whether web pages show both alike. */
+  /** `isSame` returns whether the web UI would show two items identically. */
   constructor(
     private readonly isSame: (before: Item, after: Item) => boolean,
     /** The latest version in which an item was changed or removed. */
@@ -31,7 +31,9 @@ export class LiveItems<Item> {
     return this.entries.size;
   }
 
-  /** Adds and changes items. Returns the IDs of all others, for `remove`. */
+  /**
+   * Adds or updates the current items. Returns the IDs of the items that are gone, which the caller passes to `remove`.
+   */
   *put(current: Iterable<readonly [id: string, Item]>, version: number): Sliced<ReadonlySet<string>> {
     const others = new Set(this.entries.keys());
     let count = 0;
@@ -56,14 +58,14 @@ export class LiveItems<Item> {
     }
   }
 
-  /** `version` null: all items. Items may change meanwhile. */
+  /** Yields the items that changed after `version`, or all if it is null. Items may change during the iteration. */
   *changedSince(version: number | null): Generator<Item> {
     for (const entry of this.entries.values()) {
       if (version === null || entry.version > version) yield entry.item;
     }
   }
 
-  /** IDs. `version` null: none. */
+  /** Returns the IDs of the items that were removed after `version`, or none if it is null. */
   removedSince(version: number | null): readonly string[] {
     if (version === null) return [];
     return Array.from(this.removed).flatMap(([id, removedIn]) => (removedIn > version ? [id] : []));
@@ -72,7 +74,7 @@ export class LiveItems<Item> {
   private putItem(id: string, item: Item, version: number): void {
     const entry = this.entries.get(id);
     if (entry !== undefined && this.isSame(entry.item, item)) {
-      // Replaced all the same, or objects from before a reload of the configuration would stay in memory.
+      // Replace the item anyway, or objects from before a configuration reload would stay in memory.
       entry.item = item;
       return;
     }

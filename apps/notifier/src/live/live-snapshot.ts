@@ -19,7 +19,7 @@ import type { SilenceView } from '../silences/silence-store';
 import type { LiveFailures } from './live-failures.service';
 import { LiveItems } from './live-items';
 
-/** The current state, which is all in memory. */
+/** The in-memory state from which a `LiveSnapshot` is updated. */
 export interface LiveSource {
   readonly alerts: AlertView;
   readonly groups: Pick<GroupIndex, 'groups' | 'groupsOf' | 'members'>;
@@ -27,7 +27,7 @@ export interface LiveSource {
   readonly suppression: Suppression;
   readonly acknowledgements: Pick<CurrentAcknowledgements, 'isEmpty' | 'ofAlert'>;
   readonly failures: LiveFailures;
-  /** Epoch ms. Null: it is available, or not used. */
+  /** When Redis became unavailable, epoch ms. Null if it is available or not used. */
   readonly redisUnavailableSinceMs: number | null;
   /** See `api.Changes`. */
   readonly scheduleGaps: readonly ScheduleGap[];
@@ -41,11 +41,11 @@ export interface LiveAlert {
   readonly groups: readonly GroupRef[];
   /** Silence IDs. */
   readonly silencedBy: readonly string[];
-  /** Fingerprint of the inhibiting alert; null: not inhibited. */
+  /** The fingerprint of the inhibiting alert, or null if it is not inhibited. */
   readonly inhibitedBy: string | null;
   /** No integration was notified of it, and in each of its groups a notification failed, or has been retried for a while. */
   readonly isUndelivered: boolean;
-  /** Who works on it, by ID of the group in which they have acknowledged it. */
+  /** The alert's acknowledgements, by group ID. */
   readonly acknowledgements: ReadonlyMap<string, AcknowledgementSummary>;
 }
 
@@ -55,8 +55,8 @@ export type LiveGroup = Required<Group>;
 const KEEP_EXPIRED_SILENCES_MS = 3_600_000;
 
 /**
- * The alerts, groups and silences that web pages show, and what has changed since each earlier version. So nothing has to be kept
- * for slow pages, and each gets only the latest state of an item.
+ * The alerts, groups, and silences that the web UI shows, with what has changed since each earlier version. Nothing has
+ * to be queued for slow clients, and each gets only the latest state of an item.
  *
  * Whether an alert is suppressed depends on silences, other alerts, the configuration and the time. So an update compares
  * everything, instead of working out which alerts an event affects.
@@ -65,7 +65,7 @@ export class LiveSnapshot {
   readonly alerts: LiveItems<LiveAlert>;
   readonly groups: LiveItems<LiveGroup>;
   readonly silences: LiveItems<StoredSilence>;
-  /** What pages show besides the items. */
+  /** What the web UI shows besides the items, mostly in banners. */
   status: Omit<Changes, 'alerts' | 'groups' | 'silences' | 'gone'> = {
     failedNotifications: 0,
     redisUnavailableSince: null,
@@ -83,7 +83,7 @@ export class LiveSnapshot {
     this.silences = new LiveItems((a, b) => a.version === b.version, version);
   }
 
-  /** Whether all changes since this version are known. */
+  /** Returns whether all changes since this version are still known. */
   knows(version: number): boolean {
     return version <= this.version && this.lists().every(({ knownSince }) => knownSince <= version);
   }
@@ -94,7 +94,7 @@ export class LiveSnapshot {
     const otherGroups = yield* this.groups.put(currentGroups(source), next);
     const otherAlerts = yield* this.alerts.put(currentAlerts(source, nowMs), next);
     const otherSilences = yield* this.silences.put(currentSilences(source, nowMs), next);
-    // All at once, so that no page has an alert without its groups.
+    // Remove them in one step, so that no client gets an alert without its groups.
     this.groups.remove(otherGroups, next);
     this.alerts.remove(otherAlerts, next);
     this.silences.remove(otherSilences, next);
@@ -156,13 +156,13 @@ function* currentSilences({ silences }: LiveSource, nowMs: number): Generator<[s
   }
 }
 
-/** A failed notification of alerts that are over needs nobody's attention. */
+/** Counts the failed notifications of groups that are still firing. The others need no attention. */
 function failedWhileFiring({ failures, groups, alerts }: LiveSource, nowMs: number): number {
   const isFiring = (fingerprint: string): boolean => (alerts.get(fingerprint)?.endsAtMs ?? 0) >= nowMs;
   return failures.count - failures.groupIds.filter((id) => ![...groups.members(id)].some(isFiring)).length;
 }
 
-/** A group without lasting failures has notified its receiver, or will. */
+/** Returns whether every group of the alert has a lasting failure and hasn't notified anyone of the alert. */
 function hasFailedEverywhere(fingerprint: string, groups: readonly GroupRef[], failures: LiveFailures): boolean {
   if (failures.groups.size === 0 || groups.length === 0) return false;
   return groups.every(({ id }) => {
@@ -179,7 +179,7 @@ function intervalTexts(mute: TimeMute | null): readonly string[] {
 const NONE: readonly string[] = [];
 const NOBODY: LiveAlert['acknowledgements'] = new Map();
 
-/** The ID is made of the route and the labels. */
+/** Compares two groups with the same ID, which implies the same route and labels. */
 function isSameGroup(a: LiveGroup, b: LiveGroup): boolean {
   return (
     a.receiver === b.receiver &&

@@ -9,7 +9,7 @@ import { ActiveConfig } from '../pipeline/active-config';
 import { DeliverDueService } from '../pipeline/delivery/deliver-due.service';
 import type { GateState } from '../pipeline/delivery/delivery-gate';
 
-/** Delivery status of all receivers. */
+/** Reports the delivery status of all receivers. */
 @Injectable()
 export class ReceiverHealthService {
   constructor(
@@ -18,7 +18,7 @@ export class ReceiverHealthService {
     private readonly deliverer: DeliverDueService,
   ) {}
 
-  /** In the order of the configuration. */
+  /** Returns the status of each receiver's integrations, in configuration order. */
   async list(): Promise<api.Receivers> {
     const { config, integrations } = this.active;
     const receivers = config.receivers.map(async ({ name }) => {
@@ -31,7 +31,7 @@ export class ReceiverHealthService {
 
   private async statusOf({ key, kind, sendResolved }: Integration): Promise<api.Integration> {
     const waiting = await this.deliveryQueue.size([key]);
-    // Null: no delivery on this instance since the start.
+    // This is null if this notifier hasn't used the integration since it started.
     const gate = this.deliverer.gateState(key);
     const pausedUntilMs = gate?.waitUntilMs ?? null;
     return {

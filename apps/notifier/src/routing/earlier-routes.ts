@@ -30,7 +30,7 @@ export function keepRouteIds(
   for (const [hash, present] of tree.idByHash) {
     if (ids.has(hash)) continue;
     let id = present;
-    // Another route may have kept it.
+    // Another route may have inherited this ID.
     while (taken.has(id)) id = digest(id);
     ids.set(hash, id);
     taken.add(id);
@@ -41,7 +41,7 @@ export function keepRouteIds(
 
 type Identity = (hash: string, route: Route) => string;
 
-/** The most exact one first. */
+/** The ways to recognize a route in an earlier tree, most exact first. */
 const IDENTITIES: readonly Identity[] = [
   (hash) => hash,
   (_, { key, receiver, groupBy }) =>
@@ -62,6 +62,7 @@ function routesOf({ idByHash, byId }: RouteTree): [hash: string, route: Route][]
   return Array.from(idByHash, ([hash, id]) => [hash, byId.get(id)!]);
 }
 
+/** Serializes a routing tree as JSON, without route IDs. */
 export function encodeRoutes({ root }: RouteTree): string {
   return JSON.stringify(encodeRoute(root));
 }
@@ -74,7 +75,10 @@ function encodeRoute({ id: _id, key: _key, matchers, children, ...route }: Route
   };
 }
 
-/** `keptIds`: see `buildRouteTree`. Null if the text has the format of another version. */
+/**
+ * Parses the result of `encodeRoutes`, or returns null if it has another version's format. See `buildRouteTree` for
+ * `keptIds`.
+ */
 export function decodeRoutes(text: string, keptIds?: RouteTree['idByHash']): RouteTree | null {
   try {
     return buildRouteTree(decodeRoute(JSON.parse(text) as EncodedRoute), keptIds);

@@ -24,11 +24,12 @@ export type TextMap = Readonly<Record<string, string>>;
 
 const NO_TEXTS: TextMap = {};
 
+/** Returns which label names are valid in a matcher mode: any UTF-8 name, unless the mode is `classic`. */
 export function labelNameMode({ matcherMode }: Pick<MatcherOptions, 'matcherMode'>): LabelNameMode {
   return matcherMode === 'classic' ? 'classic' : 'utf8';
 }
 
-/** `match`: values by label name. Label names must be classic ones. */
+/** Decodes the deprecated `match` setting: values by label name. It allows only classic label names. */
 export const equalities: Decoder<TextMap> = withDefault(
   custom(map(string), (values, report) => {
     for (const name of Object.keys(values)) {
@@ -39,7 +40,7 @@ export const equalities: Decoder<TextMap> = withDefault(
   NO_TEXTS,
 );
 
-/** `match_re`: regexes by label name. Label names must be classic ones. */
+/** Decodes the deprecated `match_re` setting: regexes by label name. It allows only classic label names. */
 export const regexes: Decoder<TextMap> = withDefault(
   custom(map(optional(string)), (patterns, report) => {
     for (const [name, pattern] of Object.entries(patterns)) {
@@ -53,7 +54,7 @@ export const regexes: Decoder<TextMap> = withDefault(
   NO_TEXTS,
 );
 
-/** `matchers`: a list of texts with any number of matchers each. The result is in Alertmanager's order. */
+/** Creates the decoder for `matchers`, where each string may hold several. The result is sorted as in Alertmanager. */
 export function matcherList({ matcherMode, onWarning }: MatcherOptions): Decoder<readonly Matcher[]> {
   const strings = list(string);
   return {
@@ -78,7 +79,9 @@ export function matcherList({ matcherMode, onWarning }: MatcherOptions): Decoder
   };
 }
 
-/** For `name: value` and `name == value`. */
+/**
+ * Suggests the correct syntax for the common mistakes `name: value` and `name == value`. Returns '' for other texts.
+ */
 function suggestionFor(text: string): string {
   const [, name, value] = /^([a-zA-Z_]\w*) *(?::|==)([^{}]*)$/.exec(text.trim()) ?? [];
   if (name === undefined || value === undefined) return '';
@@ -104,7 +107,7 @@ export interface WrittenMatchers {
   readonly matchers: readonly Matcher[];
 }
 
-/** The matchers of all three fields, in Alertmanager's order. */
+/** Combines `match`, `match_re`, and `matchers` into one list, sorted as in Alertmanager. */
 export function allMatchers({ match, matchRe, matchers }: WrittenMatchers): readonly Matcher[] {
   const equal = Object.entries(match).map(([name, value]) => matcher(name, '=', value));
   const like = Object.entries(matchRe).map(([name, pattern]) => {

@@ -39,7 +39,7 @@ export interface RouteFields extends WrittenMatchers {
   readonly children: readonly RouteFields[];
 }
 
-/** Source: Alertmanager configuration, `route`. */
+/** Creates the decoder for a route and its children. Source: Alertmanager's `route`. */
 export function routeDecoder(options: MatcherOptions): Decoder<RouteFields> {
   const nameMode = labelNameMode(options);
   const child: Decoder<RouteFields> = {
@@ -86,7 +86,7 @@ export function routeDecoder(options: MatcherOptions): Decoder<RouteFields> {
   return route;
 }
 
-/** `on_muted` of a route or an integration. */
+/** Decodes the `on_muted` setting of a route or an integration. */
 export const onMuted: Decoder<OnMuted> = custom(string, (value, report) =>
   value === 'ignore' || value === 'close' ? value : report('on_muted must be ignore or close'),
 );

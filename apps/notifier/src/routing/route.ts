@@ -13,7 +13,7 @@ export interface Route {
   readonly key: string;
   readonly matchers: readonly Matcher[];
   readonly receiver: string;
-  /** Label names. `all` stands for `group_by: ['...']`. Default none: one group. */
+  /** The label names to group by, or `all` for `group_by: ['...']`. An empty list puts all alerts into one group. */
   readonly groupBy: readonly string[] | 'all';
   /** Wait before a new group's first notification, ms. Default 30 000. */
   readonly groupWaitMs: number;
@@ -21,10 +21,12 @@ export interface Route {
   readonly groupIntervalMs: number;
   /** Time after which an unchanged notification is sent again, ms. Default 14 400 000. */
   readonly repeatIntervalMs: number;
-  /** Wait before the resolved notification once all alerts of a group have resolved, ms. Null: until the next flush.
-   *  Source: `resolved_wait` (ours). */
+  /**
+   * How long to wait after all alerts of a group have resolved before notifying, ms. Null waits for the next flush.
+   * Source: Tocsin's `resolved_wait`.
+   */
   readonly resolvedWaitMs: number | null;
-  /** Names of time intervals. Not inherited, nor are the active ones. */
+  /** Names of time intervals. Child routes inherit neither these nor `activeTimeIntervals`. */
   readonly muteTimeIntervals: readonly string[];
   readonly activeTimeIntervals: readonly string[];
   /** Default `ignore`. */
@@ -35,17 +37,20 @@ export interface Route {
   readonly children: readonly Route[];
 }
 
+/** The routing tree, with indexes of its routes. */
 export interface RouteTree {
   readonly root: Route;
-  /** Partition of the due queue `groups`: a hash of `idByHash`. */
+  /** The partition of the flush queue that this tree's groups use. It is a hash of `idByHash`. */
   readonly partition: string;
   readonly byId: ReadonlyMap<string, Route>;
-  /** A hash is made of matchers, receiver and grouping from the root to the route; equal siblings are numbered. A new route has its hash
-   *  as id. */
+  /**
+   * Each route's ID by its hash, which covers the matchers, receiver, and grouping from the root down to the route.
+   * Identical siblings are numbered. A new route's ID is its hash.
+   */
   readonly idByHash: ReadonlyMap<string, string>;
 }
 
-/** There are several with a key if siblings have the same matchers. */
+/** Groups the routes by Alertmanager's route key. Siblings with the same matchers share a key. */
 export function routesByKey({ byId }: Pick<RouteTree, 'byId'>): ReadonlyMap<string, readonly Route[]> {
   const byKey = new Map<string, Route[]>();
   for (const route of byId.values()) {
@@ -54,8 +59,10 @@ export function routesByKey({ byId }: Pick<RouteTree, 'byId'>): ReadonlyMap<stri
   return byKey;
 }
 
-/** When a new group is flushed first: after `group_wait`, or at once if its first alert is older than that.
- *  Source: Alertmanager, `aggrGroup.insert`. */
+/**
+ * Returns when a new group is first flushed: after `group_wait`, or immediately if its first alert is older than that.
+ * Source: Alertmanager's `aggrGroup.insert`.
+ */
 export function firstFlushMs(
   firstAlert: { readonly startsAtMs: number },
   { groupWaitMs }: Pick<Route, 'groupWaitMs'>,
@@ -64,7 +71,7 @@ export function firstFlushMs(
   return firstAlert.startsAtMs + groupWaitMs < nowMs ? nowMs : nowMs + groupWaitMs;
 }
 
-/** The longest time for which a group waits for its next flush, ms. */
+/** Returns the longest `group_wait` or `group_interval` of any route, ms. */
 export function longestGroupDelayMs({ byId }: Pick<RouteTree, 'byId'>): number {
   let longestMs = 0;
   for (const { groupWaitMs, groupIntervalMs } of byId.values()) {
@@ -73,8 +80,10 @@ export function longestGroupDelayMs({ byId }: Pick<RouteTree, 'byId'>): number {
   return longestMs;
 }
 
-/** What happens when all open alerts of a group become suppressed: nothing, as in Alertmanager, or a resolved
- *  notification. Source: `on_muted` of a route or integration (ours). Default `ignore`. */
+/**
+ * Tocsin's `on_muted` setting: what to send when all open alerts of a group become suppressed. `ignore`, the default,
+ * sends nothing, as in Alertmanager. `close` sends a resolved notification.
+ */
 export type OnMuted = 'ignore' | 'close';
 
 /** A route with inherited settings filled in, but without id and key. */
@@ -82,7 +91,9 @@ export interface RouteSpec extends Omit<Route, 'id' | 'key' | 'children'> {
   readonly children: readonly RouteSpec[];
 }
 
-/** Gives every route its key and id. `keptIds`: by hash. The id of other routes is their hash. */
+/**
+ * Builds the tree, giving every route its key and ID. `keptIds` has earlier IDs by hash; other routes use their hash.
+ */
 export function buildRouteTree(root: RouteSpec, keptIds: RouteTree['idByHash'] = new Map()): RouteTree {
   const placed: Placed = { keptIds, idByHash: new Map(), byId: new Map() };
   const shape = shapeOf(root);
@@ -93,9 +104,12 @@ export function buildRouteTree(root: RouteSpec, keptIds: RouteTree['idByHash'] =
   return Object.freeze({ root: rootRoute, partition, byId, idByHash });
 }
 
-/** The routes that notify of an alert, in order. If no child of a route matches, the route itself notifies. The
- *  first matching child ends the search, unless it has `continue`. Source: Alertmanager, `Route.Match`. `evaluated`
- *  gets the result of each route that a search without an index would test. */
+/**
+ * Returns the routes that an alert matches, in order. If no child of a route matches, the route itself does. The first
+ * matching child ends the search unless it has `continue`. Source: Alertmanager's `Route.Match`.
+ *
+ * If `evaluated` is given, it receives the result for every route that was tested.
+ */
 export function matchRoutes(tree: RouteTree, labels: Labels, evaluated?: Map<Route, boolean>): Route[] {
   const matched: Route[] = [];
   collect(tree.root, labels, matched, evaluated);
@@ -164,18 +178,20 @@ function childHashes(children: readonly Shape[], parent: string): Map<Shape, str
   return hashes;
 }
 
-/** 16 hex digits. NUL separates the parts: it cannot occur in them, because JSON escapes it. */
+/** Hashes the parts to 16 hex digits. They are joined with NUL, which can't occur in them because JSON escapes it. */
 export function digest(...parts: readonly string[]): string {
   return createHash('sha256').update(parts.join('\0')).digest('hex').slice(0, 16);
 }
 
-/** With fewer children, testing all of them is as fast. */
+/** The minimum number of child routes for which an index is faster than testing all of them. */
 const MIN_INDEXED = 16;
 
-/** Created when a route is first used. */
+/** The index of each route's children, created on first use. */
 const lookups = new WeakMap<Route, MatcherLookup>();
 
-/** The children of a route that may match, in order. Some configurations have thousands of them, one for each team or namespace. */
+/**
+ * Returns the children that may match, in order. Some configurations have thousands, one for each team or namespace.
+ */
 function childrenToTest(route: Route, labels: Labels): readonly Route[] {
   const { children } = route;
   if (children.length < MIN_INDEXED) return children;
@@ -183,7 +199,7 @@ function childrenToTest(route: Route, labels: Labels): readonly Route[] {
   return lookup.candidates(labels).map((position) => children[position]!);
 }
 
-/** Identity of a group: a hash of the route's id and the group labels, 24 hex digits. */
+/** Returns a group's ID: 24 hex digits of a hash of the route's ID and the group labels. */
 export function groupId(route: Pick<Route, 'id'>, groupLabels: Labels): string {
   const pairs = sortedNames(groupLabels).map((name) => [name, groupLabels[name]]);
   return createHash('sha256')
@@ -192,13 +208,18 @@ export function groupId(route: Pick<Route, 'id'>, groupLabels: Labels): string {
     .toString('hex', 0, 12);
 }
 
-/** Alertmanager's group key: `{}/{severity="critical"}:{alertname="x"}`. Groups of equal sibling routes have the
- *  same. */
+/**
+ * Returns Alertmanager's group key, such as `{}/{severity="critical"}:{alertname="x"}`. Unlike the group ID, it is the
+ * same for sibling routes with the same matchers.
+ */
 export function groupKey(route: Pick<Route, 'key'>, groupLabels: Labels): string {
   return `${route.key}:${formatLabelSet(groupLabels)}`;
 }
 
-/** SHA-256 of a group key, hex: the deduplication key that receivers get. Source: Alertmanager, `notify.Key.Hash`. */
+/**
+ * Returns the hex SHA-256 of a group key, which receivers use for deduplication. Source: Alertmanager's
+ * `notify.Key.Hash`.
+ */
 export function groupKeyHash(key: string): string {
   return createHash('sha256').update(key).digest('hex');
 }

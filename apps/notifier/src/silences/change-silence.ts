@@ -8,11 +8,14 @@ import { hasSameMatchers, type Silence, silenceState, type StoredSilence } from 
 /** A silence as sent by a client. The id is empty for a new one. */
 export type SilenceDraft = Omit<Silence, 'updatedAtMs' | 'changedBy'>;
 
+/** What storing a silence from a client does. */
 export type SilencePlan =
   | { readonly kind: 'created'; readonly silence: Silence }
   | { readonly kind: 'updated'; readonly silence: Silence }
-  /** By a silence with a new id, because the draft changes the past or the matchers. `expired`: the old silence, expired now;
-   *  null if it had expired before. */
+  /**
+   * The request changes the matchers or the past, so it gets a new ID. `expired` is the old silence after expiring it,
+   * or null if it had already expired.
+   */
   | {
       readonly kind: 'replaced';
       readonly silence: Silence;
@@ -35,11 +38,11 @@ export function planSilence(
   nowMs: number,
   by?: string,
 ): SilencePlan {
-  // Many clients send the name of the creator again, also if somebody else changes the silence.
+  // Many clients resend the creator's name even if someone else changes the silence.
   const changedBy = by ?? (draft.createdBy === known?.createdBy ? undefined : draft.createdBy);
   if (known !== null && isUpdate(known, draft, nowMs)) {
     const annotations = annotationsAfter(known, draft);
-    // The login stays with the author that it vouches for. `changedBy` names whoever edits the silence.
+    // `login` identifies the author, so it changes only with `createdBy`. `changedBy` names whoever edits the silence.
     const { login } = draft.createdBy === known.createdBy ? known : draft;
     return {
       kind: 'updated',
@@ -59,8 +62,8 @@ export function planSilence(
 }
 
 /**
- * The draft as an update of `created`, if a client repeats the request that created it; otherwise null. Commands such as
- * `amtool silence add` start each silence now, so the times differ.
+ * Returns the draft as an update of `created` if the client is retrying the request that created it, or else null. The
+ * start times may differ, because commands such as `amtool silence add` use the current time.
  */
 export function asRepetition(draft: SilenceDraft, created: Silence, nowMs: number): SilenceDraft | null {
   const { id, matcherSets, startsAtMs, createdBy, comment } = created;
@@ -71,8 +74,10 @@ export function asRepetition(draft: SilenceDraft, created: Silence, nowMs: numbe
   return hasSameMatchers(matcherSets, draft.matcherSets) ? { ...draft, id, startsAtMs } : null;
 }
 
-/** The silence, expired now; null if it had expired before. `changedBy`: who expires it, if known. Source: Alertmanager
- *  `Silences.expire`. */
+/**
+ * Returns the silence expired at `nowMs`, or null if it had already expired. `changedBy` is who expires it, if known.
+ * Source: Alertmanager's `Silences.expire`.
+ */
 export function expireSilence(silence: StoredSilence, nowMs: number, changedBy?: string): Silence | null {
   if (silenceState(silence, nowMs) === 'expired') return null;
   const { version: _, changedBy: __, ...rest } = silence;
@@ -80,8 +85,10 @@ export function expireSilence(silence: StoredSilence, nowMs: number, changedBy?:
   return { ...rest, startsAtMs, endsAtMs: nowMs, updatedAtMs: nowMs, ...(changedBy !== undefined && { changedBy }) };
 }
 
-/** A silence that was changed while the clock was ahead, with the times that a right clock would have given it. If it began then, it keeps
- *  its length. Other times that a user chose stay. */
+/**
+ * Corrects the times of a silence that was changed while the clock was ahead. A silence that began then keeps its
+ * length. Other times that a user chose are left unchanged.
+ */
 export function correctSilence(silence: Silence, { fromMs, byMs }: TimeAhead): Silence {
   const { startsAtMs, endsAtMs, updatedAtMs } = silence;
   const isByClock = (ms: number): boolean => ms >= fromMs && ms <= updatedAtMs;
@@ -94,15 +101,17 @@ export function correctSilence(silence: Silence, { fromMs, byMs }: TimeAhead): S
   };
 }
 
-/** Older clients, such as amtool 0.25, leave out annotations. Then a silence until resolved stays one, unless its end is changed:
- *  otherwise a new comment would make it last until its latest end. */
+/**
+ * Returns the annotations after an update. Older clients, such as amtool 0.25, omit annotations. An until-resolved
+ * silence then keeps its own unless its end changes, or editing the comment would turn it into an ordinary silence.
+ */
 function annotationsAfter(known: Silence, { annotations, endsAtMs }: SilenceDraft): Silence['annotations'] {
   const isEndUnchanged = secondsOf(endsAtMs) === secondsOf(known.endsAtMs);
   const isLeftOut = Object.keys(annotations).length === 0;
   return isLeftOut && isEndUnchanged && isUntilResolved(known) ? known.annotations : annotations;
 }
 
-/** Whether the draft changes only the future of the silence. */
+/** Returns whether the draft changes only the future of the silence, so that it can keep its ID. */
 export function isUpdate(known: Silence, draft: SilenceDraft, nowMs: number): boolean {
   if (silenceState(known, nowMs) === 'expired' || !hasSameMatchers(known.matcherSets, draft.matcherSets)) return false;
   if (known.startsAtMs > nowMs) return draft.startsAtMs >= nowMs;
@@ -120,6 +129,7 @@ type SilenceAction =
   | { kind: 'replaced'; replaces: string }
   | { kind: 'expired'; because?: SilenceDetail['because'] };
 
+/** Builds the timeline event for a change to a silence. */
 export function silenceEvent(action: SilenceAction, silence: Silence, nowMs: number): TimelineEvent {
   const matchers = silenceText(silence);
   const { id, createdBy, login, changedBy, comment, startsAtMs, endsAtMs } = silence;
@@ -155,7 +165,7 @@ function messageOf(action: SilenceAction, silence: Silence, matchers: string): s
   return `silence ${matchers} ${action.kind}${by}${why} (${created})`;
 }
 
-/** `{a="1"} or {b="2"}` for two sets. */
+/** Formats the matcher sets, such as `{a="1"} or {b="2"}`. */
 function silenceText({ matcherSets }: Silence): string {
   return matcherSets.map((set) => formatMatchers(set)).join(' or ');
 }

@@ -4,7 +4,7 @@ import type { RedisClient } from '@tocsin/state/redis/lua-command.loader';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import type { LastMatches, MatchTimes } from './last-matches.service';
 
-/** Last matches of a single process. Writes do not wait for the disk, because a crash loses only the last minute. */
+/** Stores last matches on disk. Writes don't wait for the disk, because a crash loses only the last minute. */
 export class DiskLastMatches implements LastMatches {
   private readonly table: DiskTable<number>;
   private readonly times: Map<string, number>;
@@ -31,7 +31,7 @@ export class DiskLastMatches implements LastMatches {
   }
 }
 
-/** Last matches of an installation: the latest time that any notifier has reported. */
+/** Stores last matches in Redis, keeping the latest time that any notifier has reported. */
 export class RedisLastMatches implements LastMatches {
   private readonly key: string;
 

@@ -56,7 +56,7 @@ export class ResolvedSilencesService {
 
   private async expireResolved(): Promise<void> {
     const nowMs = this.clock.nowMs();
-    // After an outage, alerts look resolved until the guard has extended their lifetime.
+    // After downtime, alerts look resolved until `DowntimeRecoveryService` has extended their lifetime.
     if (!this.outageGuard.isClear(nowMs)) return;
     const resolved = [...this.store.values()].filter(
       (silence) => silenceState(silence, nowMs) === 'active' && this.untilResolved.hasEnded(silence, nowMs),

@@ -7,9 +7,9 @@ import type { SilenceMatcher } from './silence';
 /** A matcher set of a silence. */
 export interface IndexedSet<Owner> {
   readonly owner: Owner;
-  /** By cost, lowest first. */
+  /** Sorted by cost, lowest first. */
   readonly matchers: readonly LazyMatcher[];
-  /** Null: the set is tested for every alert. */
+  /** Null if the set is not indexed, and so is tested for every alert. */
   readonly key: IndexKey | null;
 }
 
@@ -18,10 +18,10 @@ type IndexKey =
   | { readonly kind: 'values' | 'prefixes' | 'suffixes'; readonly name: string; readonly texts: Iterable<string> }
   | { readonly kind: 'tested'; readonly name: string; readonly matcher: LazyMatcher };
 
-/** A regex is tested only if every look-up key returns at least this many sets. */
+/** Makes a regex the index key only if every other possible key would return at least this many sets. */
 const TEST_PENALTY = 16;
 
-/** Cost of testing one regex compared with one set returned by a look-up: results are cached for each label value. */
+/** The cost of testing a regex, relative to one set that a lookup returns. It is low because results are cached. */
 const TEST_COST = 1 / 16;
 
 /** A matcher with more alternatives is not used as a key. */
@@ -58,7 +58,7 @@ export class SilenceIndex<Owner> {
     if (index?.isEmpty) this.labels.delete(set.key.name);
   }
 
-  /** The owners of matching sets. */
+  /** Returns the owners of the sets that match these labels. */
   owners(labels: Labels): Set<Owner> {
     const owners = new Set<Owner>();
     const test = (set: IndexedSet<Owner>): void => {
@@ -80,13 +80,15 @@ export class SilenceIndex<Owner> {
   }
 }
 
-/** Whether all matchers of a set match. */
+/** Returns whether all matchers of a set match. */
 export function isMatch({ matchers }: Pick<IndexedSet<unknown>, 'matchers'>, labels: Labels): boolean {
   for (const matcher of matchers) if (!matcher.test(labelValue(labels, matcher.name) ?? '')) return false;
   return true;
 }
 
-/** None for a matcher that also matches alerts without the label. */
+/**
+ * Returns the keys under which a matcher can be indexed. There are none if it also matches alerts without the label.
+ */
 function possibleKeys(matcher: LazyMatcher): IndexKey[] {
   const { name, op, value, shape } = matcher;
   if (op === '=') return value === '' ? [] : [{ kind: 'values', name, texts: [value] }];
@@ -116,7 +118,7 @@ class LabelIndex<Entry> {
   private tested: Tested<Entry>[] = [];
   private readonly testedBy = new Map<LazyMatcher, Tested<Entry>>();
   private removed = 0;
-  /** Results by label value. `upTo`: how many of `tested` they include. */
+  /** Cached results by label value. `upTo` is how many entries of `tested` they cover. */
   private results = new Map<string, { upTo: number; hits: Tested<Entry>[] }>();
 
   get isEmpty(): boolean {
@@ -230,16 +232,19 @@ class TextIndex<Entry> {
   }
 }
 
-/** A matcher whose regex is compiled at its first use: compiling those of thousands of silences at once takes noticeable time. */
+/**
+ * A matcher that compiles its regex on first use, because compiling those of thousands of silences would delay the
+ * start.
+ */
 export class LazyMatcher {
   readonly name: string;
   readonly op: SilenceMatcher['op'];
   readonly value: string;
-  /** Null for other operators than `=~`. */
+  /** Null unless the operator is `=~`. */
   readonly shape: RegexShape | null;
   /** Matchers with lower cost are tested first: equality, then prefixes and suffixes, then regexes. */
   readonly cost: number;
-  /** Undefined: not compiled yet. Null: the regex is invalid and matches nothing. */
+  /** Undefined until compiled. Null if the regex is invalid, in which case it matches nothing. */
   private compiled: Matcher | null | undefined;
 
   constructor({ name, op, value }: SilenceMatcher) {
@@ -250,7 +255,7 @@ export class LazyMatcher {
     this.cost = this.shape === null ? (op === '!~' ? 3 : 0) : this.shape.literals === null ? 2 : 1;
   }
 
-  /** An absent label has the value ''. */
+  /** Returns whether a label value matches. Pass '' for a missing label. */
   test(value: string): boolean {
     if (this.op === '=') return value === this.value;
     if (this.op === '!=') return value !== this.value;

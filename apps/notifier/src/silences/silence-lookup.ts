@@ -10,7 +10,7 @@ import type { SilenceChange } from './silence-store';
 /** If at most this many silences were added since an alert's last look-up, only those are tested. */
 const MAX_BEHIND = 64;
 
-/** How long a silence stays in `current` after its end: early flushes ask what it suppressed just before. */
+/** How long a silence stays in `current` after it expires, because early flushes ask what it suppressed just before. */
 const RECENT_MS = 600_000;
 
 const NONE: readonly string[] = Object.freeze([]);
@@ -55,7 +55,7 @@ export class SilenceLookup {
   /** The last `MAX_BEHIND` silences added to `current`. */
   private readonly newest: IndexedSilence[] = [];
 
-  /** `nowMs`: default before the end of all silences. */
+  /** Indexes the silences. Without `nowMs`, none is treated as expired. */
   constructor(silences: Iterable<StoredSilence>, nowMs = -Infinity) {
     this.endedBeforeMs = nowMs - RECENT_MS;
     for (const silence of silences) this.add(silence);
@@ -78,7 +78,9 @@ export class SilenceLookup {
     return this.byId.get(id)?.silence;
   }
 
-  /** Ids of active silences, earliest start first. Nothing is cached for an alert without fingerprint. */
+  /**
+   * Returns the IDs of the active silences that match, earliest start first. An empty fingerprint bypasses the cache.
+   */
   silencedBy(alert: LabelledAlert, nowMs: number): readonly string[] {
     const { fingerprint, labels } = alert;
     const current = fingerprint === '' ? [...this.current.owners(labels)] : this.cachedMatches(labels);
@@ -96,21 +98,21 @@ export class SilenceLookup {
   private cachedMatches(labels: Labels): readonly IndexedSilence[] {
     const cached = this.cache.get(labels);
     if (cached?.upTo === this.added) return cached.matches;
-    const behind = cached === undefined ? Infinity : this.added - cached.upTo;
-    const matches =
-      behind <= this.newest.length ? this.updated(cached!.matches, behind, labels) : [...this.current.owners(labels)];
+    const behind = this.added - (cached?.upTo ?? 0);
+    const canUpdate = cached !== undefined && behind <= this.newest.length;
+    const matches = canUpdate ? this.updated(cached.matches, behind, labels) : [...this.current.owners(labels)];
     this.cache.set(labels, { matches, upTo: this.added });
     return matches;
   }
 
-  /** Cached matches, updated by the last `behind` silences added. */
+  /** Returns cached matches updated with the last `behind` silences that were added. */
   private updated(cached: readonly IndexedSilence[], behind: number, labels: Labels): readonly IndexedSilence[] {
     const added = this.newest.slice(this.newest.length - behind);
     const matching = added.filter(({ isRemoved, sets }) => !isRemoved && sets.some((set) => isMatch(set, labels)));
     return [...cached.filter(({ isRemoved }) => !isRemoved), ...matching];
   }
 
-  /** If the clock was ahead the last time, silences also return from `ended`. */
+  /** Moves expired silences to `ended`. If the clock was ahead the last time, it also moves some back. */
   private setEndedAside(nowMs: number): void {
     this.endedBeforeMs = nowMs - RECENT_MS;
     for (const indexed of [...this.byId.values()]) {
@@ -157,14 +159,14 @@ function byStart(a: StoredSilence, b: StoredSilence): number {
 
 type MatcherSets = Silence['matcherSets'];
 
-/** Says whether the alerts of a silence until resolved have all resolved. */
+/** Detects when an until-resolved silence has ended, because no alert that it matches is firing. */
 export class UntilResolved {
-  /** The firing alert that was found last, by the matchers of the silence. While it fires, no other one has to be looked at. */
+  /** The firing alert that last matched each silence. While it keeps firing, no other alert needs to be checked. */
   private readonly found = new WeakMap<MatcherSets, string>();
 
   constructor(private readonly alerts: Pick<AlertView, 'get' | 'values'>) {}
 
-  /** False for all other silences. */
+  /** Returns true for an until-resolved silence that matches no firing alert, and false for any other silence. */
   hasEnded(silence: Pick<Silence, 'annotations' | 'matcherSets'>, nowMs: number): boolean {
     return isUntilResolved(silence) && !this.isAnyFiring(silence.matcherSets, nowMs);
   }

@@ -7,7 +7,7 @@ export interface SilenceMatcher {
   readonly value: string;
 }
 
-/** Source: Alertmanager `silencepb.Silence`. */
+/** A silence, with times in epoch ms. Source: Alertmanager's `silencepb.Silence`. */
 export interface Silence {
   /** UUID. */
   readonly id: string;
@@ -22,28 +22,32 @@ export interface Silence {
   readonly login?: string | undefined;
   readonly comment: string;
   readonly annotations: Readonly<Record<string, string>>;
-  /** Who changed or expired it last. Absent: nobody, or the client did not say. */
+  /** Who last changed or expired the silence. Absent if no one has, or if the client didn't say. */
   readonly changedBy?: string | undefined;
 }
 
+/** A silence as the store holds it. */
 export interface StoredSilence extends Silence {
   /** Increases with every write. A write names the version that it replaces. */
   readonly version: number;
 }
 
-/** Whether somebody works on the alerts: karma acknowledges with short silences whose comments have a prefix. `prefix`: '' for none. */
+/**
+ * Returns whether a silence counts as an acknowledgement because its comment starts with `prefix`, as karma's do.
+ * Always false if `prefix` is ''.
+ */
 export function isAcknowledgingSilence({ comment }: Pick<Silence, 'comment'>, prefix: string): boolean {
   return prefix !== '' && comment.startsWith(prefix);
 }
 
-/** The silence that ends last. */
+/** Returns the silence that expires last, or undefined if there are none. */
 export function longestSilence<S extends Silence>(silences: readonly S[]): S | undefined {
   return [...silences].sort((a, b) => b.endsAtMs - a.endsAtMs)[0];
 }
 
 export type SilenceState = 'pending' | 'active' | 'expired';
 
-/** Expired from `endsAt` on. Source: Alertmanager, `silence.StateAt`. */
+/** Returns a silence's state at `nowMs`. It is expired from `endsAtMs` on. Source: Alertmanager's `silence.StateAt`. */
 export function silenceState(
   { startsAtMs, endsAtMs }: Pick<Silence, 'startsAtMs' | 'endsAtMs'>,
   nowMs: number,
@@ -64,21 +68,24 @@ function sameMatchers(a: readonly SilenceMatcher[], b: readonly SilenceMatcher[]
   );
 }
 
+/** The query parameters of `GET /api/v2/silences`. */
 export interface SilenceFilter {
   /** A silence must contain each of them, written in the same way. */
   readonly matchers: readonly SilenceMatcher[];
   readonly states: ReadonlySet<SilenceState>;
 }
 
-/** Whether one set of the silence contains all these matchers. */
+/** Returns whether one matcher set of the silence contains all these matchers. */
 export function hasMatchers({ matcherSets }: Silence, wanted: readonly SilenceMatcher[]): boolean {
   const isWanted = (set: readonly SilenceMatcher[]): boolean =>
     wanted.every(({ name, op, value }) => set.some((own) => own.name === name && own.op === op && own.value === value));
   return matcherSets.some(isWanted);
 }
 
-/** Active silences by end, then pending ones by start, then expired ones by end, latest first. Source: Alertmanager
- *  `SortSilences`. */
+/**
+ * Sorts active silences by end, then pending ones by start, then expired ones with the latest end first. Source:
+ * Alertmanager's `SortSilences`.
+ */
 export function sortSilences(silences: readonly StoredSilence[], nowMs: number): StoredSilence[] {
   const rank = { active: 0, pending: 1, expired: 2 };
   const keyed = silences.map((silence) => {

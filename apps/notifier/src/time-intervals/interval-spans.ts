@@ -12,7 +12,7 @@ const HOUR_MINUTES = 60;
 /** The UTC offsets of all time zones are multiples of this. */
 const OFFSET_MINUTES = 15;
 
-/** The periods between two times that one of the elements contains. */
+/** Returns the periods between `fromMs` and `toMs` that any of the elements covers, in order. */
 export function spansOf(elements: readonly TimeInterval[], fromMs: number, toMs: number): Span[] {
   const spans: Span[] = [];
   let sinceMs: number | null = null;
@@ -32,7 +32,7 @@ export function spansOf(elements: readonly TimeInterval[], fromMs: number, toMs:
 /** How far ahead to look for the end of a mute, ms: longer than any weekly interval. */
 export const MAX_MUTE_MS = 8 * 24 * 3_600_000;
 
-/** When a route that is muted now is not muted any more, epoch ms. Infinity: not before `untilMs`. */
+/** Returns when a route that is muted now stops being muted, epoch ms, or Infinity if that isn't before `untilMs`. */
 export function muteEndMs(
   route: Pick<Route, 'activeTimeIntervals' | 'muteTimeIntervals'>,
   intervals: TimeIntervals,
@@ -47,7 +47,7 @@ export function muteEndMs(
   return Infinity;
 }
 
-/** The times between two others at which a period of these elements can start or end. */
+/** Yields every time between `fromMs` and `toMs` at which a period of these elements could start or end. */
 export function* possibleChanges(elements: readonly TimeInterval[], fromMs: number, toMs: number): Generator<number> {
   const minutes = changingMinutes(elements);
   const hourMs = HOUR_MINUTES * MINUTE_MS;
@@ -59,7 +59,7 @@ export function* possibleChanges(elements: readonly TimeInterval[], fromMs: numb
   }
 }
 
-/** The minutes of an hour at which a period can start or end in some time zone: at midnight, or at a limit of `times`. */
+/** Returns the minutes of an hour at which midnight, or a start or end in `times`, can fall in some time zone. */
 function changingMinutes(elements: readonly TimeInterval[]): number[] {
   const limits = elements.flatMap(({ times }) => times?.flatMap(({ begin, end }) => [begin, end]) ?? []);
   const minutes = new Set<number>();

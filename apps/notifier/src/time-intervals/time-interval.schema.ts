@@ -28,7 +28,8 @@ const timeRange: Decoder<Range> = custom(
   object({ start_time: withDefault(string, ''), end_time: withDefault(string, '') }),
   ({ start_time, end_time }, report) => {
     if (start_time === '' || end_time === '') return report('both start and end times must be provided');
-    const [begin, end] = [parseClock(start_time), parseClock(end_time)];
+    const begin = parseClock(start_time);
+    const end = parseClock(end_time);
     if (!begin.ok) report(begin.error, ['start_time']);
     if (!end.ok) report(end.error, ['end_time']);
     if (!begin.ok || !end.ok) return undefined;
@@ -58,7 +59,8 @@ function range(parse: (text: string) => Parsed<number>, problem: (range: Range) 
     const text = written.toLowerCase();
     const [first = '', second = first, ...more] = text.split(':');
     if (more.length > 0) return report(`couldn't parse range ${text}, invalid format`);
-    const [begin, end] = [parse(first), parse(second)];
+    const begin = parse(first);
+    const end = parse(second);
     if (!begin.ok) return report(begin.error);
     if (!end.ok) return report(end.error);
     const parsed = { begin: begin.value, end: end.value };
@@ -67,7 +69,7 @@ function range(parse: (text: string) => Parsed<number>, problem: (range: Range) 
   });
 }
 
-/** `friday:monday` goes beyond the end of the week. */
+/** Accepts any order, because a range such as `friday:monday` wraps around the end of the week. */
 const weekdayRange = range(parseWeekday, () => null);
 
 /** A range that is valid in the shortest month is valid in all. */
@@ -92,13 +94,13 @@ const yearRange = range(parseInteger, ({ begin, end }) =>
   begin > end ? `end year ${end} is before start year ${begin}` : null,
 );
 
-/** The name of a time zone. */
+/** Decodes the name of a time zone, and suggests a similar one if it is unknown. */
 export const location: Decoder<string> = custom(string, (name, report) => {
   const loaded = loadZone(name);
   return loaded.ok ? loaded.zone.name : report(loaded.error + similarZone(name));
 });
 
-/** For `Berlin` and `europe/berlin`. */
+/** Returns a "did you mean" hint for near misses such as `Berlin` or `europe/berlin`, or ''. */
 function similarZone(name: string): string {
   const wanted = `/${name.toLowerCase()}`;
   const found = Intl.supportedValuesOf('timeZone').find((zone) => `/${zone.toLowerCase()}`.endsWith(wanted));
@@ -124,7 +126,7 @@ const element: Decoder<TimeInterval> = custom(
   }),
 );
 
-/** An element of `time_intervals` or of the older `mute_time_intervals`. Source: Alertmanager configuration. */
+/** Creates the decoder for an entry of `time_intervals`, or of the older `mute_time_intervals`. */
 export function namedInterval(kind: 'time interval' | 'mute time interval'): Decoder<NamedInterval> {
   const name = custom(withDefault(string, ''), (text, report) =>
     text === '' ? report(`missing name in ${kind}`) : text,
@@ -133,7 +135,7 @@ export function namedInterval(kind: 'time interval' | 'mute time interval'): Dec
   return custom(fields, (raw) => ({ name: raw.name, elements: raw.time_intervals }));
 }
 
-/** An element of a named interval in the format of Alertmanager's status API, where months are numbers. */
+/** Returns an element of a time interval in the format of Alertmanager's status API, where months are numbers. */
 export function intervalView(interval: TimeInterval): Record<string, unknown> {
   const { times, weekdays, daysOfMonth, months, years, location } = interval;
   return {

@@ -2,7 +2,7 @@ import { loadZone, UTC, type Zone } from '@tocsin/go/time/zone';
 import type { TimeMute } from '../notifications/suppression';
 import type { Route } from '../routing/route';
 
-/** Includes both ends. */
+/** A range of integers that includes both ends. */
 export interface Range {
   readonly begin: number;
   readonly end: number;
@@ -20,14 +20,14 @@ export interface TimeInterval {
   /** 1 … 12. */
   readonly months: readonly Range[] | null;
   readonly years: readonly Range[] | null;
-  /** IANA name, `UTC` or `Local`; null: UTC. */
+  /** An IANA time zone, `UTC`, or `Local`. Null means UTC. */
   readonly location: string | null;
 }
 
 /** The elements of each named interval. The interval contains a time if one of its elements does. */
 export type TimeIntervals = ReadonlyMap<string, readonly TimeInterval[]>;
 
-/** Whether the time is in one range of each field that is not null. */
+/** Returns whether the time matches every field of the interval that is set. */
 export function containsTime(interval: TimeInterval, nowMs: number): boolean {
   const { times, weekdays, daysOfMonth, months, years, location } = interval;
   const time = new Date(localMsAt(nowMs, zoneOf(location)));
@@ -41,7 +41,7 @@ export function containsTime(interval: TimeInterval, nowMs: number): boolean {
   );
 }
 
-/** Null contains every value, an empty list none. */
+/** Returns whether any range contains the value. Null matches every value, and an empty list matches none. */
 function isInOne(ranges: readonly Range[] | null, contains: (range: Range) => boolean): boolean {
   return ranges === null || ranges.some(contains);
 }
@@ -62,15 +62,20 @@ function containsDay({ begin, end }: Range, time: Date): boolean {
   return time.getUTCDate() >= inMonth(begin) && time.getUTCDate() <= inMonth(end);
 }
 
-/** The names of intervals that contain the time. As in Alertmanager, a name is repeated for each element that contains it. */
+/**
+ * Returns the names of the intervals that contain the time. As in Alertmanager, a name appears once per matching
+ * element.
+ */
 export function intervalsContaining(names: readonly string[], intervals: TimeIntervals, nowMs: number): string[] {
   return names.flatMap((name) =>
     (intervals.get(name) ?? []).filter((interval) => containsTime(interval, nowMs)).map(() => name),
   );
 }
 
-/** Null: the route is not muted at this time. Active intervals are checked before mute intervals. Source: Alertmanager, stages
- *  TimeActive and TimeMute. */
+/**
+ * Returns why a route is muted at this time, or null if it isn't. Active intervals are checked before mute intervals.
+ * Source: Alertmanager's `TimeActiveStage` and `TimeMuteStage`.
+ */
 export function timeMute(
   route: Pick<Route, 'activeTimeIntervals' | 'muteTimeIntervals'>,
   intervals: TimeIntervals,
@@ -84,13 +89,15 @@ export function timeMute(
   return names.length > 0 ? { kind: 'mute_time_interval', names } : null;
 }
 
-/** Null: UTC. The name was checked with the configuration. */
+/** Returns the time zone with this already validated name, or UTC for null. */
 export function zoneOf(location: string | null): Zone {
   const loaded = loadZone(location ?? '');
   return loaded.ok ? loaded.zone : UTC;
 }
 
-/** The local time in ms since 1970-01-01 00:00, as if all days had 24 hours: 09:00 is always 9 hours after midnight. */
+/**
+ * Converts epoch ms to local time: ms since 1970-01-01 00:00 on the zone's wall clock, where every day has 24 hours.
+ */
 export function localMsAt(atMs: number, zone: Zone): number {
   return atMs + zone.at(Math.floor(atMs / 1000)).offsetSec * 1000;
 }

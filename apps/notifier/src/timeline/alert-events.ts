@@ -14,7 +14,7 @@ import { resolvedText, whyResolved } from '../alerts/why-resolved';
 import type { NotifyReason } from '../notifications/notification-record';
 import type { TimelineEvent } from './timeline-event';
 
-/** An event about several alerts, as far as it is about this one. */
+/** Narrows an event about several alerts to the one with this fingerprint, adapting its message and details. */
 export function eventOfAlert(event: TimelineEvent, fingerprint: string): TimelineEvent {
   if ((event.fingerprints?.length ?? 0) <= 1) return event;
   const one = { ...event, fingerprints: [fingerprint] };
@@ -36,13 +36,16 @@ function suppressedOf(event: TimelineEvent, fingerprint: string): TimelineEvent 
   return { ...event, message: own.text, detail: own.kind === undefined ? {} : { suppressedBy: [own.kind] } };
 }
 
-/** `silenced by jane: moving eu1`, without the ID of the silence. `event`: about one alert. Null: it says no such thing. */
+/**
+ * Returns why an event says its alert is suppressed, such as `silenced by jane: moving eu1`, without the silence's ID.
+ * Null if the event reports no suppression.
+ */
 export function suppressionIn({ message, detail }: TimelineEvent): string | null {
   const { suppressedBy = [] } = (detail ?? {}) as Partial<SuppressionDetail>;
   return suppressedBy.length === 0 ? null : message.replace(/^silenced by [\da-f-]{36} \((.*)\)$/s, 'silenced by $1');
 }
 
-/** Replaces the numbers of alerts by the state in which this one was sent. */
+/** Replaces the alert counts in a delivery's message with the state in which this one alert was sent. */
 function deliveredOf(event: TimelineEvent, count: number, fingerprint: string): TimelineEvent {
   const resolved = (event.detail?.['resolved'] ?? []) as readonly string[];
   const noData = (event.detail?.['noData'] ?? []) as readonly string[];
@@ -67,8 +70,10 @@ const changeTexts: Readonly<Record<ReceivedDetail['change'], string>> = {
   ended: 'already ended when received',
 };
 
-/** Such as `resolved (its rule was removed)`. `names` lists the alerts; it is empty in the timeline of one alert. Newer versions may
- *  know other changes. */
+/**
+ * Describes a change, such as `resolved (its rule was removed)`. `names` lists the alerts, and is empty in the timeline
+ * of a single alert. A change that only a newer version knows is shown by its raw name.
+ */
 export function changeText({ change, because, reason, alerts = [] }: ReceivedDetail, names = ''): string {
   const own = alerts.length === 1 ? alerts[0]?.reason : undefined;
   if (because === 'no-data') return `ended${names}. ${own ?? 'No data: the problem may still be there'}`;
@@ -76,7 +81,7 @@ export function changeText({ change, because, reason, alerts = [] }: ReceivedDet
   return `${changeTexts[change] ?? change}${names}${why === undefined ? '' : ` (${why})`}`;
 }
 
-/** `2 firing, 1 resolved`. `noData`: how many of those that were sent as resolved had no data. */
+/** Formats alert counts, such as `2 firing, 1 resolved`. `noData` is how many of `resolved` timed out with no data. */
 export function countsText(firing: number, resolved: number, noData = 0): string {
   const counts = [
     firing > 0 && `${firing} firing`,
@@ -89,14 +94,16 @@ export function countsText(firing: number, resolved: number, noData = 0): string
 /** The API returns these names in `detail`. */
 type Change = ReceivedDetail['change'];
 
-/** Alertnames in a message. */
+/** The maximum number of alert names in a message. */
 const MAX_NAMES = 3;
 
-/** Alerts in an event that describes them, so that its line does not become too long. */
+/** The maximum number of alerts in one event, which keeps its stored line short. */
 const MAX_DESCRIBED = 256;
 
-/** Timeline events for a batch of writes to the alert store, one for each kind of change and reason. Refreshes are not
- *  recorded. `refused` are the fingerprints of refused writes. */
+/**
+ * Returns the timeline events for a batch of writes to the alert store, one for each kind of change and reason.
+ * `refused` has the fingerprints of the writes that the store rejected. Refreshes cause no event.
+ */
 export function receivedEvents(
   writes: readonly AlertWrite[],
   refused: readonly string[],
@@ -116,19 +123,21 @@ export function receivedEvents(
     if (!isRepeatedEnd(write, nowMs)) changed[changeOf(write, nowMs)].push(write.alert);
   }
   const { started, resolved, changed: updated, ended } = changed;
-  const byDoubt = Map.groupBy(changed['in-doubt'], ({ annotations }) => annotations[NO_DATA]!);
+  const byNoDataReason = Map.groupBy(changed['in-doubt'], ({ annotations }) => annotations[NO_DATA] ?? '');
   return [
     ...eventsOf({ change: 'started' }, started, nowMs),
     ...resolvedEvents(resolved, nowMs),
-    ...Array.from(byDoubt).flatMap(([reason, some]) => eventsOf({ change: 'in-doubt', reason }, some, nowMs)),
+    ...Array.from(byNoDataReason).flatMap(([reason, some]) => eventsOf({ change: 'in-doubt', reason }, some, nowMs)),
     ...eventsOf({ change: 'data-back' }, changed['data-back'], nowMs),
     ...eventsOf({ change: 'changed' }, updated, nowMs),
     ...eventsOf({ change: 'ended' }, ended, nowMs),
   ];
 }
 
-/** Timeline events for alerts of a group that resolved without a message. Each flush repeats them, and the timeline stores them
- *  once. */
+/**
+ * Returns the timeline events for a group's alerts that resolved by timing out. Every flush produces them again, and
+ * the timeline deduplicates them by their `state`.
+ */
 export function timedOutEvents(groupId: string, alerts: readonly Alert[], nowMs: number): TimelineEvent[] {
   const byEnd = Map.groupBy(alerts, ({ endsAtMs }) => endsAtMs);
   return Array.from(byEnd).flatMap(([endsAtMs, some]) =>
@@ -151,18 +160,18 @@ function isRepeatedEnd({ expected, alert }: Extract<AlertWrite, { kind: 'store' 
 }
 
 function changeOf({ expected, alert }: Extract<AlertWrite, { kind: 'store' }>, nowMs: number): Change {
-  const wasFiring = expected !== null && !isResolved(expected, nowMs);
   const isFiring = !isResolved(alert, nowMs);
-  if (expected === null && !isFiring) return 'ended';
+  if (expected === null) return isFiring ? 'started' : 'ended';
+  const wasFiring = !isResolved(expected, nowMs);
   if (isFiring) return wasFiring ? changeWhileFiring(expected.annotations ?? {}, alert.annotations) : 'started';
   // It may have timed out a moment ago, before any flush has seen that.
-  return wasFiring || expected!.endsAtMs > expected!.updatedAtMs ? 'resolved' : 'changed';
+  return wasFiring || expected.endsAtMs > expected.updatedAtMs ? 'resolved' : 'changed';
 }
 
 function changeWhileFiring(before: Labels, after: Labels): Change {
-  const [was, is] = [labelValue(before, NO_DATA), labelValue(after, NO_DATA)];
-  if (was === is) return 'changed';
-  return is === undefined ? 'data-back' : 'in-doubt';
+  const noDataReason = labelValue(after, NO_DATA);
+  if (noDataReason === labelValue(before, NO_DATA)) return 'changed';
+  return noDataReason === undefined ? 'data-back' : 'in-doubt';
 }
 
 function eventsOf(change: Omit<ReceivedDetail, 'alerts'>, alerts: readonly Alert[], nowMs: number): TimelineEvent[] {
@@ -188,7 +197,7 @@ function messageOf(detail: ReceivedDetail, alerts: readonly Alert[]): string {
   return changeText(detail, `: ${names.join(', ')}${more}`);
 }
 
-/** The alert is deleted soon after its end. Then this is all that is known of it. */
+/** Copies an ended alert's details into its event, because the store deletes the alert soon afterward. */
 function endedAlert(alert: Alert, nowMs: number): EndedAlert {
   const { fingerprint, labels, startsAtMs, endsAtMs, generatorURL, resolution } = alert;
   const noData = getNoDataEndReason(alert, nowMs);
@@ -208,11 +217,13 @@ function endedAlert(alert: Alert, nowMs: number): EndedAlert {
 
 type Labelled = { readonly labels: Labels };
 
-/** Added alerts in a text. */
+/** The maximum number of new alerts that a notification's reason names. */
 const MAX_SHOWN = 3;
 
-/** The reason for a notification with the alerts `all`. Names the added ones by the labels in which the alerts differ, such as
- *  `new alerts added: {host="b"}`. */
+/**
+ * Describes why a notification with the alerts `all` is sent. New alerts are named by the labels that distinguish them,
+ * as in `new alerts added: {host="b"}`.
+ */
 export function reasonText(reason: NotifyReason, added: readonly Labelled[], all: readonly Labelled[]): string {
   if (reason !== 'new alerts added' || added.length === 0) return reason;
   const isShared = (name: string, value: string): boolean =>

@@ -25,7 +25,7 @@ interface BatchSize {
 
 const KEY_DIGITS = 12;
 
-/** Batches in one page. */
+/** The number of batches that are read from disk together. */
 const PAGE = 64;
 
 /** The timeline of a single process, with one row for each batch of events. Only the times and sizes of the batches are

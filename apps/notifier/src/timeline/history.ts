@@ -1,5 +1,6 @@
-// What became of the alerts of a period: the events of the timeline, joined by alert.
+// Builds the History screen's rows by joining the timeline events of a period by alert.
 import * as api from '@tocsin/api/timeline';
+import { getOrAdd } from '@tocsin/common/collections';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { NO_DATA } from '@tocsin/labels/alert';
@@ -10,33 +11,34 @@ import type { TimelineFilter } from './timeline-query';
 
 export const HISTORY_KINDS = ['received', 'verdict', 'delivered', 'dead-letter', 'acknowledgement'] as const;
 
-/** `kinds`: only alerts with such an event. Of `received`, only their end counts. */
+/** A filter for the history. `kinds` selects alerts that have such an event, where `received` means that they ended. */
 export interface HistoryQuestion extends Pick<TimelineFilter, 'fingerprint' | 'kinds' | 'fromMs' | 'toMs'> {
-  /** For labels, or with the name `@receiver` for somebody who was notified. */
+  /** Matchers on the alert's labels. The name `@receiver` matches the receivers that were notified. */
   readonly matchers: readonly Matcher[];
-  /** In a label, an annotation, or the name of somebody who was notified or has acknowledged. */
+  /** Text to find in a label, an annotation, or the name of anyone who was notified or acknowledged the alert. */
   readonly text: string | null;
-  /** Only alerts for which somebody was called, or that somebody acknowledged. */
+  /** Selects only alerts for which someone was paged, or that someone acknowledged. */
   readonly isPeopleOnly: boolean;
   readonly limit: number;
 }
 
 interface Trace {
-  /** Each time that the alert fired. */
+  /** One entry for each time that the alert fired. */
   readonly alerts: api.EndedAlert[];
-  /** Newest first. Also those after the period: they say what became of it. */
+  /** Newest first. Events after the period are included, because they show how the alert ended. */
   readonly events: TimelineEvent[];
 }
 
 const MAX_ALERTS = 50;
 const MAX_CALLS = 1_000;
 
+/** Returns whether the history uses an event. It ignores test notifications and flushes that suppressed nothing. */
 export function isForHistory(event: TimelineEvent): boolean {
   if (event.kind === 'verdict') return suppressionIn(event) !== null;
   return event.kind === 'dead-letter' ? api.isFailedNotification(event) : !api.isTestNotification(event);
 }
 
-/** `events`: newest first. `stored`: the alerts that the notifier still has. */
+/** Builds the history from `events` (newest first) and the alerts that are still `stored`. */
 export function* historyOf(
   events: readonly TimelineEvent[],
   stored: readonly api.EndedAlert[],
@@ -47,8 +49,7 @@ export function* historyOf(
   const traces = new Map<string, Trace>();
   for (const event of events) {
     for (const fingerprint of event.fingerprints ?? []) {
-      if (!traces.has(fingerprint)) traces.set(fingerprint, { alerts: [], events: [] });
-      traces.get(fingerprint)!.events.push(event);
+      getOrAdd(traces, fingerprint, () => ({ alerts: [], events: [] })).events.push(event);
     }
     yield;
   }
@@ -58,10 +59,7 @@ export function* historyOf(
     if (isWanted(trace, question)) wanted.push(trace);
     yield;
   }
-  const joined = Map.groupBy(
-    wanted,
-    ({ alerts: [one] }) => `${one!.labels['alertname']} ${one!.labels['severity']} ${placeOf(one!)}`,
-  );
+  const joined = Map.groupBy(wanted, ({ alerts: [first] }) => first && toRowKey(first));
   const rows: api.HistoryRow[] = [];
   for (const some of joined.values()) {
     const row = rowOf(some, toMs, nowMs);
@@ -72,16 +70,20 @@ export function* historyOf(
   return { rows: rows.slice(0, limit), total: rows.length, calls: callsIn(eventsOf(wanted, toMs)) };
 }
 
-/** Null: the alerts fired only after `toMs`. */
+/** Builds the row for alerts with the same name, severity, and place. Returns null if they fired only after `toMs`. */
 function rowOf(traces: readonly Trace[], toMs: number | null, nowMs: number): api.HistoryRow | null {
   const all = traces.flatMap(({ alerts }) => alerts).filter(({ startsAtMs }) => startsAtMs <= (toMs ?? Infinity));
   all.sort((a, b) => a.startsAtMs - b.startsAtMs);
   let [last] = all;
   if (last === undefined) return null;
-  // Alerts that overlap count as one time. `last` is the one that ends last.
-  let [times, startsAtMs] = [1, last.startsAtMs];
+  // Overlapping firings count as one. `last` is the alert that ends last.
+  let times = 1;
+  let { startsAtMs } = last;
   for (const alert of all) {
-    if (alert.startsAtMs > last.endsAtMs) [times, startsAtMs] = [times + 1, alert.startsAtMs];
+    if (alert.startsAtMs > last.endsAtMs) {
+      times++;
+      startsAtMs = alert.startsAtMs;
+    }
     if (alert.endsAtMs > last.endsAtMs) last = alert;
   }
   const firing = new Set(all.filter((one) => one.endsAtMs > nowMs).map(({ fingerprint }) => fingerprint));
@@ -96,7 +98,9 @@ function rowOf(traces: readonly Trace[], toMs: number | null, nowMs: number): ap
     alerts: [...alerts.values()].slice(0, MAX_ALERTS),
     total: alerts.size,
     summary: last.annotations['summary'] ?? '',
-    ...{ times, startsAtMs, endsAtMs },
+    times,
+    startsAtMs,
+    endsAtMs,
     ...outcomeOf(last, ofLastTime, startsAtMs, endsAtMs === null),
     receivers: receiversIn(eventsOf(traces, toMs)),
   };
@@ -131,7 +135,7 @@ function outcomeOf(alert: api.EndedAlert, events: readonly TimelineEvent[], star
       outcome: `${by} acknowledged after ${after}${isFiring ? ', still firing' : ''}`.trim(),
     } as const;
   }
-  // A notification after it shows that the suppression has ended.
+  // Only the latest event counts, because a later notification shows that a suppression has ended.
   const latest = events.find((one) => one.kind !== 'received' && one.fingerprints?.includes(alert.fingerprint));
   const suppression = latest && suppressionIn(eventOfAlert(latest, alert.fingerprint));
   const why = suppression?.replace(/^(silenced.*?): .*/s, '$1');
@@ -155,7 +159,7 @@ function receiversIn(events: readonly TimelineEvent[]): api.HistoryRow['receiver
   );
 }
 
-/** A person with several contacts has an event for each. */
+/** Lists the pages in these events, oldest first. A page to several contact methods counts once. */
 function callsIn(events: readonly TimelineEvent[]): api.History['calls'] {
   const calls = new Map<string, api.History['calls'][number]>();
   for (const { kind, group, receiver = '', detail = {} } of events) {
@@ -167,7 +171,7 @@ function callsIn(events: readonly TimelineEvent[]): api.History['calls'] {
   return [...calls.values()].slice(0, MAX_CALLS).reverse();
 }
 
-/** Each one once, newest first. */
+/** Returns the distinct events of these alerts up to `toMs`, newest first. */
 function eventsOf(traces: readonly Trace[], toMs: number | null): TimelineEvent[] {
   const all = [...new Set(traces.flatMap(({ events }) => events))];
   return all.filter(({ atMs }) => atMs <= (toMs ?? Infinity)).sort((a, b) => b.atMs - a.atMs);
@@ -177,6 +181,8 @@ function endedIn({ detail }: TimelineEvent): readonly api.EndedAlert[] {
   return (detail as Partial<api.ReceivedDetail> | undefined)?.alerts ?? [];
 }
 
-function placeOf({ labels }: api.EndedAlert): string {
-  return labels['namespace'] ?? labels['node'] ?? '';
+/** Returns the key by which alerts share a row: their name, severity, and namespace or node. */
+function toRowKey({ labels }: api.EndedAlert): string {
+  const place = labels['namespace'] ?? labels['node'] ?? '';
+  return `${labels['alertname']} ${labels['severity']} ${place}`;
 }

@@ -7,7 +7,7 @@ import { encodeEvent, entriesOf, type TimelineBatch, type TimelineLimits, type T
 
 const appendTimeline = luaCommand('appendTimeline-3', appendTimelineLua);
 
-/** Batches in one page. */
+/** The number of batches that one Redis command reads. */
 const PAGE = 32;
 
 export interface RedisTimelineOptions {
@@ -17,8 +17,10 @@ export interface RedisTimelineOptions {
   limits: TimelineLimits;
 }
 
-/** The timeline in Redis: a stream with one entry for each batch of events. The last states of keys are stored in one
- *  hash for each period as long as the retention, so that old ones expire without a search. */
+/**
+ * The timeline in Redis: a stream with one entry for each batch of events. The states that deduplicate events are kept
+ * in one hash per retention period, so that old ones expire without a scan.
+ */
 export class RedisTimeline implements TimelineStore {
   constructor(private readonly options: RedisTimelineOptions) {}
 
@@ -42,8 +44,10 @@ export class RedisTimeline implements TimelineStore {
     );
   }
 
-  /** Removes events that reset the state of a key without a state. Every flush creates some of them, and looking up
-   *  their keys is much cheaper than sending the events. */
+  /**
+   * Drops events that would clear a state that isn't set. Every flush creates some, and looking up their keys is much
+   * cheaper than sending them.
+   */
   private async withoutUnknownResets(
     events: readonly TimelineEvent[],
     [current, before]: readonly [string, string],

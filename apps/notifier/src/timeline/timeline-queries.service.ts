@@ -23,6 +23,7 @@ import type { TimelineService } from './timeline.service';
 /** Characters that are searched in one turn of the event loop. */
 const SEARCHED_PER_TURN = 512 * 1024;
 
+/** A filter that matches every event. */
 export const ANY_EVENT: TimelineFilter = {
   fingerprint: null,
   group: null,
@@ -33,25 +34,28 @@ export const ANY_EVENT: TimelineFilter = {
   toMs: null,
 };
 
+/** A request for one page of timeline events. */
 export interface TimelineQuestion extends TimelineFilter {
-  /** Only events about alerts that all of these match. */
+  /** Selects only events about alerts that match all of these. */
   readonly matchers: readonly Matcher[];
   readonly limit: number;
-  /** Only events before this one; null: from the newest. */
+  /** Selects only events before this position. Null starts with the newest. */
   readonly before: TimelineCursor | null;
-  /** `latest` of an earlier answer: only what was stored since. Null: everything. */
+  /** The `latest` value of an earlier result, to get only the events stored since. Null selects all. */
   readonly after: string | null;
 }
 
+/** One page of timeline events. */
 export interface TimelineAnswer {
   /** Newest first. */
   readonly events: readonly FoundEvent[];
-  /** `before` for the next page; null: this is the last one. */
+  /** The `before` value for the next page, or null if this is the last page. */
   readonly next: TimelineCursor | null;
-  /** ID of the first batch that was read, with matching events or not. Null: there is none. */
+  /** The ID of the newest batch that was searched, even if nothing in it matched. Null if there is none. */
   readonly latest: string | null;
 }
 
+/** Searches and summarizes the timeline without blocking the event loop. */
 export class TimelineQueriesService {
   /** A summary has all its events in memory, so only one is made at a time. */
   private readonly summaries = new ConcurrencyLimit(1);
@@ -63,7 +67,7 @@ export class TimelineQueriesService {
     private readonly alerts: { values(): Iterable<EndedAlert> },
   ) {}
 
-  /** Includes events that this instance has not stored yet. */
+  /** Returns a page of matching events. It stores this notifier's buffered events first, so that they are included. */
   async query(question: TimelineQuestion): Promise<TimelineAnswer> {
     const { before, after, limit, fingerprint, matchers } = question;
     await this.timeline.flush();
@@ -84,7 +88,7 @@ export class TimelineQueriesService {
 
   history(question: HistoryQuestion, nowMs: number): Promise<History> {
     return this.summaries.run(async () => {
-      // Also later events: the end of an alert has its labels.
+      // Read past the end of the period, because only the event about an alert's end has its labels.
       const { events } = await this.scan(HISTORY_KINDS, question.fromMs, isForHistory);
       return runInSlices(historyOf(events, [...this.alerts.values()], question, nowMs));
     });
@@ -99,7 +103,7 @@ export class TimelineQueriesService {
     });
   }
 
-  /** Fingerprints of the current and past alerts that match. Events about an alert's end or rejection have its labels. */
+  /** Returns the fingerprints of current and past alerts that match. Past labels come from end and rejection events. */
   private async findAlerts(matchers: readonly Matcher[], fromMs: number | null): Promise<ReadonlySet<string>> {
     const found = new Set<string>();
     function* add(alerts: readonly Pick<EndedAlert, 'fingerprint' | 'labels'>[]): Sliced<void> {
@@ -117,7 +121,7 @@ export class TimelineQueriesService {
     return found;
   }
 
-  /** The events since `fromMs`, newest first. `oldestMs`: the start of the timeline; null if it goes back further. */
+  /** Returns the events since `fromMs`, newest first. `oldestMs` is set if the timeline starts later than `fromMs`. */
   private async scan(kinds: readonly TimelineKind[], fromMs: number | null, keeps = (_: TimelineEvent) => true) {
     await this.timeline.flush();
     const search = new TimelineSearch({ ...ANY_EVENT, kinds, fromMs });
@@ -131,7 +135,7 @@ export class TimelineQueriesService {
     return { events, oldestMs };
   }
 
-  /** Newest first. Lets other work run in between. */
+  /** Yields the stored batches, newest first, and regularly lets other work run. */
   private async *batches(upTo: string | null, after: string | null = null): AsyncGenerator<TimelineBatch> {
     let searched = 0;
     for await (const page of this.store.batches(upTo, after)) {

@@ -8,15 +8,15 @@ import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { TimelineEvent } from './timeline-event';
 import { decodeEvent } from './timeline-store';
 
-/** Null: any value. */
+/** Conditions on timeline events. A field that is null matches any value. */
 export interface TimelineFilter {
   readonly fingerprint: string | null;
   readonly group: string | null;
   readonly receiver: string | null;
   readonly integration: string | null;
-  /** Any of these. */
+  /** The event must be of one of these kinds. */
   readonly kinds: readonly TimelineKind[] | null;
-  /** Inclusive, as `toMs`. */
+  /** Both `fromMs` and `toMs` are inclusive. */
   readonly fromMs: number | null;
   readonly toMs: number | null;
 }
@@ -33,16 +33,18 @@ export interface FoundEvent {
   readonly event: TimelineEvent;
 }
 
+/** Formats a cursor for the API as `<batch ID>.<line>`. */
 export function formatCursor({ batch, line }: TimelineCursor): string {
   return `${batch}.${line}`;
 }
 
-/** Null: not a cursor. */
+/** Parses the result of `formatCursor`. Returns null if the text is malformed. */
 export function parseCursor(text: string): TimelineCursor | null {
   const [, batch = '', line] = /^(.*)\.(\d{1,9})$/.exec(text) ?? [];
   return isBatchId(batch) ? { batch, line: Number(line) } : null;
 }
 
+/** Returns whether a text has the form of a batch ID: a row number on disk, or a Redis stream ID. */
 export function isBatchId(text: string): boolean {
   return /^\d{1,20}(-\d{1,20})?$/.test(text);
 }
@@ -50,10 +52,10 @@ export function isBatchId(text: string): boolean {
 /** Finds events in lines of JSON. To be fast, it only parses lines that contain all texts that a match must have. */
 export class TimelineSearch {
   private readonly needles: readonly string[];
-  /** One of them must be in a match. Null: any kind. */
+  /** A matching line must contain one of these texts. Null if any kind matches. */
   private readonly kinds: readonly string[] | null;
 
-  /** `alerts`: fingerprints; only events about one of them are found. Null: all. */
+  /** If `alerts` is given, only events about one of those fingerprints match. */
   constructor(
     private readonly filter: TimelineFilter,
     private readonly alerts: ReadonlySet<string> | null = null,
@@ -68,12 +70,12 @@ export class TimelineSearch {
     ];
   }
 
-  /** Whether all events that were stored at this time or before are too old. */
+  /** Returns whether a batch stored at this time, and so every earlier one, is before the searched period. */
   isPast(keptAtMs: number): boolean {
     return this.filter.fromMs !== null && keptAtMs < this.filter.fromMs;
   }
 
-  /** Matching events in the first `lines` lines of a batch, newest first. */
+  /** Yields the matching events in the first `lines` lines of a batch, newest first. */
   *find(batch: string, text: string, lines = Infinity): Generator<FoundEvent> {
     if (!this.mayMatch(text)) return;
     const all = text.split('\n');
@@ -107,12 +109,12 @@ export class TimelineSearch {
 
 export const HOUR_MS = 3_600_000;
 
-/** In UTC. */
+/** Rounds epoch ms down to a full hour in UTC. */
 export function startOfHour(ms: number): number {
   return Math.floor(ms / HOUR_MS) * HOUR_MS;
 }
 
-/** Counts the notifications in timeline events, by integration and hour. Newest events first. */
+/** Counts delivered and failed notifications by integration and hour. `events` must be ordered newest first. */
 export function notificationCounts(events: readonly TimelineEvent[]): IntegrationHistory[] {
   const counted = events.filter((one) =>
     one.kind === 'delivered' ? !isTestNotification(one) : isFailedNotification(one),

@@ -10,6 +10,7 @@ import { TimelineStore } from './timeline-store';
 import { TimelineController } from './timeline.controller';
 import { TimelineService } from './timeline.service';
 
+/** The command-line settings of the timeline. */
 export abstract class TimelineOptions {
   /** How long events are kept, ms. Default 172 800 000. Source: `--timeline.retention`. */
   abstract readonly timelineRetentionMs: number;

@@ -13,6 +13,7 @@ const MAX_BATCH = 256;
 const FLUSH_DELAY_MS = 200;
 const RETRY_DELAY_MS = 2_000;
 
+/** The counters that the timeline updates. */
 export abstract class TimelineMetrics {
   /** Counts stored events. */
   abstract timelineRecorded(events: number): void;
@@ -45,7 +46,7 @@ export class TimelineService implements Timeline {
     else this.timer ??= this.clock.setTimer(this.isFailing ? RETRY_DELAY_MS : FLUSH_DELAY_MS, () => void this.flush());
   }
 
-  /** Stores the waiting events. Also resolves if that fails. */
+  /** Stores the buffered events. Resolves even if that fails. */
   flush(): Promise<void> {
     this.timer?.cancel();
     this.timer = null;

@@ -1,6 +1,6 @@
 import { type Silence, type SilenceMatcher, type StoredSilence } from '../silence';
 
-/** `name=value`, with any of the four operators. */
+/** Parses a matcher such as `name=value`, with any of the four operators. */
 export function aMatcher(text: string): SilenceMatcher {
   const [, name = '', op = '=', value = ''] = /^(.*?)(=~|!~|!=|=)(.*)$/s.exec(text) ?? [];
   return { name, op: op as SilenceMatcher['op'], value };

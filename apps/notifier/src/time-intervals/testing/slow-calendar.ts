@@ -62,7 +62,8 @@ export const TRANSITIONS = Object.values(rules).flatMap(({ begins, ends }) =>
 function offsetMs(zone: string, ms: number): number {
   const { standardMs, summerMs, begins, ends } = rules[zone]!;
   const year = new Date(ms).getUTCFullYear();
-  const [from, to] = [begins(year), ends(year)];
+  const from = begins(year);
+  const to = ends(year);
   const isSummer = from < to ? ms >= from && ms < to : ms >= from || ms < to;
   return isSummer ? summerMs : standardMs;
 }
