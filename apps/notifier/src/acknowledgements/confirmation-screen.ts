@@ -10,17 +10,18 @@ import { httpUrl } from '../receivers/templates/links';
 import { minuteText } from '../receivers/templates/notification-facts';
 import { graphPicture } from './graph-picture';
 
+/** The HTTP response for a link in a notification. */
 export interface LinkPage {
   readonly status: number;
   readonly html: string;
 }
 
 export interface LinkPageContext {
-  /** Of the web page. */
+  /** The URL of the web UI. */
   readonly externalUrl: string;
   readonly nonce: string;
   readonly nowMs: number;
-  /** Of the first alert. */
+  /** The graph of the first alert, if it is available. */
   readonly graph: AlertGraph | null;
 }
 
@@ -29,7 +30,9 @@ const MAX_LINKED = 100;
 
 const BUTTONS: Readonly<Record<LinkedAction, string>> = { acknowledge: 'Acknowledge', silence: 'Silence for 1 h' };
 
-/** A page for a phone at night: one button or what happened, what fires, and where to go on. */
+/**
+ * Renders the screen that a link opens, designed for a phone: the action or its result, the alerts, and further links.
+ */
 export function linkPage(state: LinkState, { externalUrl, nonce, nowMs, graph }: LinkPageContext): LinkPage {
   const { status, title, text, alerts = [], button, canUnacknowledge = false } = contentOf(state, nowMs);
   const [first] = alerts;
@@ -62,7 +65,7 @@ export function linkPage(state: LinkState, { externalUrl, nonce, nowMs, graph }:
   return { status, html };
 }
 
-/** One alert, the list of a few, or that of all. */
+/** Returns the web UI's path for these alerts: one alert's details, a filtered list, or the list of all alerts. */
 function pathOf(alerts: readonly StoredAlert[]): string {
   const ids = alerts.map(({ fingerprint }) => fingerprint);
   if (ids.length === 0 || ids.length > MAX_LINKED) return '/';
@@ -71,12 +74,12 @@ function pathOf(alerts: readonly StoredAlert[]): string {
     : `/#/alerts?filter=${encodeURIComponent(`@fingerprint=~"${ids.join('|')}"`)}`;
 }
 
-/** What somebody reads who has pressed a button in a chat. */
+/** Returns the reply that someone sees after pressing a button in a chat. */
 export function answerText(state: LinkState, nowMs: number): string {
   if (state.kind === 'invalid') return 'This button is not valid. Open the alerts instead.';
   if (state.kind === 'expired') return 'Buttons work for a day. Open the alerts instead.';
   const { title, text, alerts = [] } = contentOf(state, nowMs);
-  // Who silences alerts must see which ones: nobody is notified of them.
+  // Show which alerts were silenced, because no one will be notified of them anymore.
   const isSilenced = state.kind === 'done' && state.action === 'silence';
   return [title, text, isSilenced ? namesText(alerts) : ''].filter(Boolean).join('\n');
 }
@@ -84,10 +87,10 @@ export function answerText(state: LinkState, nowMs: number): string {
 interface Content {
   readonly status: number;
   readonly title: string;
-  /** '' for none. */
+  /** '' if there is no text. */
   readonly text: string;
   readonly alerts?: readonly StoredAlert[];
-  /** Absent: nothing can be done. */
+  /** The label of the main button. Absent if there is nothing to do. */
   readonly button?: string;
   readonly canUnacknowledge?: boolean;
 }
@@ -107,11 +110,11 @@ function contentOf(state: LinkState, nowMs: number): Content {
     case 'refused':
       return { status: 400, title: 'Not possible', text: state.message };
     case 'resolved':
-      // Not "resolved": they may have ended without data.
+      // This avoids the word "resolved", because the alerts may have timed out with no data.
       return { status: 200, title: 'The alerts no longer fire', text: 'There is nothing to acknowledge or silence.' };
     case 'outdated': {
       const text = 'Alerts are firing that this notification does not cover. Use the latest one, or open the alerts.';
-      // Not 200: ntfy would remove the notification, as if it had worked.
+      // With status 200, ntfy would dismiss the notification as if the action had worked.
       return { status: 409, title: 'Nothing changed: this notification is out of date', text };
     }
     case 'silenced':
@@ -155,7 +158,7 @@ function contentOf(state: LinkState, nowMs: number): Content {
   }
 }
 
-/** `DiskFull db1, DiskFull db2 and 3 more` */
+/** Lists the alerts, such as `DiskFull db1, DiskFull db2 and 3 more`. */
 function namesText(alerts: readonly StoredAlert[]): string {
   const more = alerts.length - MAX_ALERTS;
   return `${alerts.slice(0, MAX_ALERTS).map(nameOf).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
@@ -172,7 +175,7 @@ function alertHtml({ labels, annotations, startsAtMs }: StoredAlert, nowMs: numb
   return `<b>${escapeHtml(labelValue(labels, 'alertname') ?? '')}</b><small>${escapeHtml(place)}</small>${escapeHtml(summary)}`;
 }
 
-/** The colours are those of the web page. The buttons stay in sight below a long list. */
+/** The screen's CSS, with the web UI's colors. The buttons stay visible below a long list. */
 const STYLE = [
   ':root{--ground:#f4f6f8;--surface:#fff;--ink:#1b2430;--dim:#566273;--line:#cbd3dc;--red:#c5221f;--soft:#fdeceb}',
   '@media (prefers-color-scheme:dark){:root{--ground:#10151b;--surface:#161c24;--ink:#dde4ec;--dim:#97a4b3;--line:#3a4552;--red:#ff8a80;--soft:#3a2023}}',

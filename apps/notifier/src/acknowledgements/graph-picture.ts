@@ -1,16 +1,21 @@
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { AlertGraph } from '../evaluator/datasource.client';
 
-/** The edges of the plot. The labels of the axes are left of it and below it. */
-const [LEFT, RIGHT, TOP, BOTTOM] = [46, 314, 8, 120];
+/** The edges of the plot in SVG units. The axis labels are to its left and below it. */
+const LEFT = 46;
+const RIGHT = 314;
+const TOP = 8;
+const BOTTOM = 120;
 
-/** The values of an alert with its thresholds and the time for which it has been firing, as HTML that needs no script. */
+/** Renders an alert's values, thresholds, and firing period as an inline SVG that needs no script. */
 export function graphPicture(
   { points, thresholds, startMs, endMs, stepMs }: AlertGraph,
   firingSinceMs: number,
 ): string {
   const values = [...points.map(([, value]) => value), ...thresholds.filter(Number.isFinite)];
-  const [low, high] = [Math.min(...values), Math.max(...values)];
+  const low = Math.min(...values);
+  const high = Math.max(...values);
+  const [, lastValue = NaN] = points.at(-1) ?? [];
   const x = (ms: number): number => Math.round(LEFT + (RIGHT - LEFT) * Math.max(0, (ms - startMs) / (endMs - startMs)));
   const y = (value: number): number => Math.round(BOTTOM - (BOTTOM - TOP) * ((value - low) / (high - low) || 0));
   const { format } = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
@@ -29,7 +34,7 @@ export function graphPicture(
     `<path class="series" d="${line.join('')}"/>`,
     text(LEFT, BOTTOM + 18, `${formatPrometheusDuration(endMs - startMs)} ago`, 'start'),
     text(RIGHT, BOTTOM + 18, 'now'),
-    `</svg><figcaption>Last value <b>${format(points.at(-1)![1])}</b>.`,
+    `</svg><figcaption>Last value <b>${format(lastValue)}</b>.`,
     thresholds.length === 0 ? '' : ` Threshold ${thresholds.map(format).join(', ')} (dashed line).`,
     '</figcaption></figure>',
   ].join('');

@@ -23,10 +23,10 @@ import { nameText, requesterOf } from '../requests/requester';
 import { acknowledgementJson } from './acknowledgement-json';
 import { CurrentAcknowledgementsService } from './current-acknowledgements.service';
 
-/** A body can name all alerts of the group. */
+/** Large enough for a body that lists every alert of a group. */
 const MAX_BODY_BYTES = 4 * MIB;
 
-/** A time, or a duration from now on. */
+/** When an acknowledgement expires: at a given time, or after a duration. */
 type End = { readonly kind: 'at'; readonly ms: number } | { readonly kind: 'after'; readonly ms: number };
 
 const end = z.string().transform((text, context): End => {
@@ -128,7 +128,7 @@ export class GroupsController {
     @Req() request: FastifyRequest,
   ): Promise<void> {
     const { 'content-length': length = '0', 'transfer-encoding': encoding } = request.headers;
-    // A body of another type was not read. Without it, the acknowledgements of all alerts would end.
+    // A body with another content type wasn't parsed. Ignoring it would unacknowledge all alerts of the group.
     if (!request.body && (Number(length) > 0 || encoding !== undefined)) {
       throw badRequest('the body needs the header Content-Type: application/json');
     }
@@ -150,7 +150,7 @@ function refused(id: string, reason: RejectionReason): ProblemError {
   return new ProblemError({ kind: 'not-found', message: messages[reason] });
 }
 
-/** JSON of `FiringGroups`, group by group. */
+/** Yields the JSON of `FiringGroups` group by group. */
 function* groupsJson(
   found: Found<GroupWithAlerts>,
   acknowledgements: Pick<CurrentAcknowledgements, 'ofAlert'>,

@@ -12,8 +12,10 @@ import { answerText, linkPage } from './confirmation-screen';
 
 const MAX_LOADING_GRAPHS = 2;
 
-/** `/a/TOKEN`: the links in notifications. Scanners of mail servers open them, so only `POST` changes something. `/a/slack` and
- *  `/a/telegram` are for the buttons in these chats. */
+/**
+ * Serves the links in notifications at `/a/TOKEN`. Email scanners open links, so only POST changes anything. `/a/slack`
+ * and `/a/telegram` receive button presses from those chats.
+ */
 @Controller('a')
 export class LinksController {
   private loadingGraphs = 0;
@@ -36,14 +38,14 @@ export class LinksController {
     await this.answer(reply, await this.actions.look(token));
   }
 
-  /** The token is the permission: pages of other origins do not know it, and ntfy's web app is one. */
+  /** The token authorizes the request, so other origins, such as ntfy's web app, may send it. */
   @Post(':token')
   @RouteFlags({ hasOwnPermission: true })
   async act(@Param('token') token: string, @Query('do') what: unknown, @Res() reply: FastifyReply): Promise<void> {
     await this.answer(reply, await this.actions[what === 'withdraw' ? 'withdraw' : 'act'](token));
   }
 
-  /** The body contains the whole message with the button. */
+  /** Handles a button press in Slack. The body limit is high because Slack includes the whole message. */
   @Post('slack')
   @RouteFlags({ maxBodyBytes: MIB, hasOwnPermission: true, hasRawBody: true })
   pressedInSlack(@Req() request: FastifyRequest, @Body() body: unknown, @Res() reply: FastifyReply): Promise<void> {
